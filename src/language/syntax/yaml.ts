@@ -17,7 +17,6 @@ import { booleanWord, plainNumber } from '../runtime/python/plain-scalars.ts';
 import { type Entry, type MapNode, type Node, shortened, startOf } from './document.ts';
 import { locator, type ScalarStyle } from './locate.ts';
 import { parseWithLooseQuotes } from './loose-quotes.ts';
-import { parsePlainYaml } from './plain-yaml.ts';
 import { isEncrypted, vaultDiagnostic } from './vault.ts';
 import { duplicateKey, syntaxError, tooDeep, unquoted } from './yaml-errors.ts';
 
@@ -40,12 +39,6 @@ export function parseYaml(source: Source, { hasWords = true } = {}): Outcome<Nod
   }
   const nothing = whyUnreadable(source);
   if (nothing) return { diagnostics: [nothing] };
-  const plain = hasWords && !source.name.endsWith('.json') ? parsePlainYaml(source) : undefined;
-  return plain ? { value: plain, diagnostics: [] } : parseAnyYaml(source, hasWords);
-}
-
-/** Reads all of YAML, in ten times the time that `parsePlainYaml` takes. */
-export function parseAnyYaml(source: Source, hasWords: boolean): Outcome<Node> {
   // The parser compares each key of a map with all others: they are looked at here instead. Nothing is logged; where it were to be
   // silent, it would not tell of a second document.
   const parse = (text: string) =>
