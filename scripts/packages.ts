@@ -1,5 +1,5 @@
 // The Debian packages that the checks need and this machine lacks: those of the practice cluster, an sshd for the
-// tests of the ssh transport, sudo for those of `become`, Jinja, with which expressions and templates are compared, and shellcheck. Installs them where it may;
+// tests of the ssh transport, ClusterShell for those of gateways, sudo for those of `become`, Jinja, with which expressions and templates are compared, and shellcheck. Installs them where it may;
 // where it may not, says what is missing and what that costs.
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -21,6 +21,8 @@ const shellcheck: Missing = {
   debianPackage: 'shellcheck',
 };
 
+const clush: Missing = { what: 'ClusterShell', remedy: 'apt-get install clustershell', debianPackage: 'clustershell' };
+
 const machine = thisMachine({
   packageRoot: fileURLToPath(new URL('..', import.meta.url)),
   environment: process.env,
@@ -33,6 +35,7 @@ const lacking = [
   ...(existsSync('/usr/sbin/sshd') ? [] : [sshd]),
   ...(existsSync('/usr/lib/python3/dist-packages/jinja2') ? [] : [jinja]),
   ...(existsSync('/usr/bin/shellcheck') ? [] : [shellcheck]),
+  ...(existsSync('/usr/bin/clush') ? [] : [clush]),
 ];
 const mayInstall = process.getuid?.() === 0 && existsSync('/usr/bin/apt-get');
 const missing = mayInstall ? await installMissing(machine, lacking) : lacking;

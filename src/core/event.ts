@@ -4,6 +4,7 @@ import type { Progress } from './host.ts';
 import type { Login } from './inventory.ts';
 import type { ManualStep } from './manual-steps.ts';
 import type { Change } from './module.ts';
+import type { JobRecord } from './transport.ts';
 import type { Json } from './value.ts';
 
 /**
@@ -158,6 +159,8 @@ export type RunEvent =
       readonly type: 'changing';
       readonly where: Where;
       readonly changes: readonly Change[];
+      /** For a command that must run only once: where a resume finds its outcome. */
+      readonly job?: JobRecord;
       /** The state before the change, if the module needs it to detect whether the change was made. */
       readonly state?: Json;
     }
@@ -209,7 +212,7 @@ export type RunEvent =
       readonly type: 'decided';
       readonly where: Where;
       readonly decision: 'done' | 'again';
-      readonly how: 'typed' | '--assume-done' | '--repeat';
+      readonly how: 'typed' | '--assume-done' | '--repeat' | 'record';
     }
   | { readonly type: 'warning'; readonly message: string }
   | {

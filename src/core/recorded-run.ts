@@ -1,6 +1,7 @@
 import { type ErrorReport, executionKey, type Status, type Where } from './event.ts';
 import type { Evidence } from './guard.ts';
 import type { Change } from './module.ts';
+import type { JobRecord } from './transport.ts';
 import type { Json, Value } from './value.ts';
 
 /** The result of an execution in an earlier process of the same run. */
@@ -29,6 +30,8 @@ export interface InterruptedChange {
   readonly begunAtMs: number;
   /** The state before the change, if the module needs it to detect whether the change was made. */
   readonly state?: Json;
+  /** For a command: its record on the host. */
+  readonly job?: JobRecord;
 }
 
 /**

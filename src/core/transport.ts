@@ -11,6 +11,13 @@ export interface Job extends RunOptions {
   readonly onOutput?: (line: string) => void;
 }
 
+/** Where the record of a job is on its host. */
+export interface JobRecord {
+  readonly id: string;
+  /** Identifies the directory of the records; it has another name after a reboot, or if it was removed in between. */
+  readonly directory: string;
+}
+
 /**
  * The connection to one host. Throws `Unreachable` if nothing was sent. If an answer is lost, it finds the job's
  * record, waits for the job or kills it, and returns its `Out`; it throws `AnswerLost` only if that is impossible.
@@ -19,6 +26,13 @@ export interface Connection {
   execute(job: Job): Promise<Out>;
   readFile(path: string, signal: AbortSignal): Promise<Uint8Array | undefined>;
   writeFile(path: string, bytes: Uint8Array, mode: number, signal: AbortSignal): Promise<void>;
-  /** Closes the channels and deletes the run's records from the host. Never throws. */
-  close(): Promise<void>;
+  /** As in `JobRecord`. Absent if the host keeps no records. */
+  readonly directory?: string;
+  /**
+   * The result of a job that an earlier process of the run has sent. `never`: it was not started, and never will be. Undefined if the
+   * host cannot tell.
+   */
+  recover?(record: JobRecord): Promise<Out | 'never' | undefined>;
+  /** Closes the channels and deletes the run's records from the host, unless a resume needs them. Never throws. */
+  close(options?: { readonly keepsRecords: boolean }): Promise<void>;
 }

@@ -77,13 +77,17 @@ class RecordedResults {
         break;
       }
       case 'changing': {
-        const { where, changes, state, atMs } = event;
+        const { where, changes, state, job, atMs } = event;
         this.#runsLive(where);
         const before = state === undefined ? {} : { state };
         this.#started.add(executionKey(where));
-        this.#interrupted.set(executionKey(where), { where, changes, begunAtMs: atMs, ...before });
+        this.#interrupted.set(executionKey(where), { where, changes, begunAtMs: atMs, ...before, ...(job && { job }) });
         break;
       }
+      case 'decided':
+        // A failure that follows is that of the command itself.
+        if (event.how === 'record') this.#started.add(executionKey(event.where));
+        break;
       case 'ended':
         this.#addEnd(event);
         break;
@@ -98,12 +102,21 @@ class RecordedResults {
     // A failure before the change was started again says nothing about the change that an earlier process started.
     const isConclusive = isFinal(status) || (this.#started.has(key) && !(error && inconclusive.has(error.code)));
     if (isConclusive) this.#interrupted.delete(key);
+    else if (this.#started.has(key) && error?.code !== 'answer-lost') this.#distrustRecord(key);
     if (this.#repeated.delete(key)) {
       const at = this.#current.findLastIndex(it => executionKey(it.where) === key);
       if (at >= 0) this.#current.splice(at, 1);
     }
     const why = { ...(error === undefined ? {} : { error }), ...(notMade ? { notMade } : {}) };
     this.#current.push({ where, status, changes, result, facts, withheld: withheld === true, endedAtMs: atMs, ...why });
+  }
+
+  /** A command that quorate has stopped may be half done, whatever status it ended with. */
+  #distrustRecord(key: string): void {
+    const interrupted = this.#interrupted.get(key);
+    if (!interrupted) return;
+    const { job: _, ...change } = interrupted;
+    this.#interrupted.set(key, change);
   }
 
   /** Discards the results of this host that are no longer valid. */

@@ -173,7 +173,12 @@ export const events = {
     because: Type.String(),
   },
   judged: { where, verdict },
-  changing: { where, changes, state: optional(anything) },
+  changing: {
+    where,
+    changes,
+    state: optional(anything),
+    job: optional(object({ id: own(), directory: Type.String() }, 'The record of a command on its host.')),
+  },
   settling: { where, limitMs: ms('The maximum time to wait for the effect') },
   ended: {
     where,
@@ -212,7 +217,7 @@ export const events = {
       Type.Literal(true, { description: 'The recorded result is not sufficient, so the task runs again.' }),
     ),
   },
-  decided: { where, decision: words('done', 'again'), how: words('typed', '--assume-done', '--repeat') },
+  decided: { where, decision: words('done', 'again'), how: words('typed', '--assume-done', '--repeat', 'record') },
   warning: { message: Type.String() },
   'run-ended': {
     outcome: words('done', 'failed', 'unreachable', 'refused', 'locked', 'interrupted', 'defect'),

@@ -2,7 +2,8 @@ import type { StampedEvent } from '../core/event.ts';
 import { after } from '../core/timer.ts';
 import { hostRanges, MOST_LINES } from './text/host-ranges.ts';
 
-type OfHost = Extract<StampedEvent, { readonly type: 'changing' | 'ended' | 'settling' }>;
+const FOLDED = ['recalled', 'decided', 'changing', 'settling', 'retry', 'ended'] as const;
+type OfHost = Extract<StampedEvent, { readonly type: (typeof FOLDED)[number] }>;
 
 /** Events of hosts are held back for at most this long. */
 const HOLD_MS = 1_000;
@@ -33,10 +34,12 @@ export class HostFolding {
         ...('durationMs' in event ? { durationMs: 0 } : {}),
       });
       if (this.#held.size === 0) this.#cancelTimer = after(HOLD_MS, () => this.#flush());
-      this.#held.set(key, [...(this.#held.get(key) ?? []), event]);
+      const alike = this.#held.get(key);
+      if (alike) alike.push(event);
+      else this.#held.set(key, [event]);
       return;
     }
-    this.#flush();
+    if (event.type !== 'progress') this.#flush();
     this.#emit(event);
   }
 
@@ -58,6 +61,6 @@ export class HostFolding {
   }
 }
 
-const isOfHost = (event: StampedEvent): event is OfHost => ['changing', 'ended', 'settling'].includes(event.type);
+const isOfHost = (event: StampedEvent): event is OfHost => FOLDED.some(type => type === event.type);
 
 const withHost = ({ where }: OfHost, host: string): OfHost['where'] => ({ ...where, host, on: host });

@@ -7,6 +7,7 @@ import { memberNames, quorumLine } from './membership.ts';
 import type { RunEnded, RunProgress } from './run-progress.ts';
 import { labelledRows } from './text/columns.ts';
 import { errorLines, formatDuration, oneLine, titleOf } from './text/format.ts';
+import { hostList } from './text/host-ranges.ts';
 import type { Paint } from './text/paint.ts';
 
 /** Maximum number of lines for each kind of detail. */
@@ -115,7 +116,7 @@ function failures(story: RunProgress, { error }: RunEnded): Row[] {
 }
 
 function waiting({ waiting: left = [] }: RunEnded): Row[] {
-  const texts = left.map(({ handler, hosts }) => `${oneLine(handler)}, ${hosts.join(', ')}`);
+  const texts = left.map(({ handler, hosts }) => `${oneLine(handler)}, ${hostList(hosts)}`);
   return rowsOf('handlers to run', texts.slice(0, MOST), texts.length, 'more');
 }
 

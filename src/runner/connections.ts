@@ -14,13 +14,14 @@ export class Connections {
   readonly #connect: (host: InventoryHost, signal: AbortSignal) => Promise<Connection>;
   readonly #process: string;
   readonly #open = new Map<string, Promise<Connection>>();
-  readonly #established = new Set<Connection>();
+  readonly #established = new Map<Connection, string>();
   readonly #memos = new Map<string, Promise<unknown>>();
   /** Hosts that tasks have added. */
   readonly #added = new Map<string, InventoryHost>();
   readonly #closing = new AbortController();
   /** The number of jobs of each host. */
   readonly #jobs = new Map<string, number>();
+  #usesGateways: boolean;
 
   /**
    * `connect` must stop connecting when its signal fires. `process` distinguishes the jobs of this process from those
@@ -36,15 +37,17 @@ export class Connections {
     this.#process = process;
     this.inventory = inventory;
     this.#connect = connect;
+    this.#usesGateways = inventory.hosts.values().some(({ via }) => via !== undefined);
   }
 
   /** True if some hosts are reached through gateways. */
   get usesGateways(): boolean {
-    return [...this.inventory.hosts.values()].some(({ via }) => via !== undefined);
+    return this.#usesGateways;
   }
 
   addHost(host: InventoryHost): void {
     this.#added.set(host.name, host);
+    this.#usesGateways ||= host.via !== undefined;
   }
 
   /** Throws Failure `no-hosts` for a name that is not in the inventory. */
@@ -75,7 +78,7 @@ export class Connections {
     const host = via && !isDirect ? { ...direct, via } : direct;
     return cacheUnlessFailed(this.#open, connectionKey(host), async () => {
       const connection = await this.#connect(host, this.#closing.signal);
-      this.#established.add(connection);
+      this.#established.set(connection, name);
       return connection;
     });
   }
@@ -97,16 +100,18 @@ export class Connections {
 
   /**
    * Closes open connections first, without waiting for hosts that are still connecting: killing a running job may need
-   * a new connection, so these are cancelled last.
+   * a new connection, so these are cancelled last. The hosts `unsettled` keep their records for the next resume.
    */
-  async close(): Promise<void> {
-    const established = [...this.#established];
-    await Promise.allSettled(established.map(async connection => await connection.close()));
+  async close(unsettled: ReadonlySet<string> = new Set()): Promise<void> {
+    const closeEstablished = async () => {
+      const all = [...this.#established];
+      this.#established.clear();
+      await Promise.allSettled(all.map(async ([one, host]) => await one.close({ keepsRecords: unsettled.has(host) })));
+    };
+    await closeEstablished();
     this.#closing.abort();
-    const lateConnections = (await Promise.allSettled(this.#open.values())).flatMap(one =>
-      one.status === 'fulfilled' && !established.includes(one.value) ? [one.value] : [],
-    );
-    await Promise.allSettled(lateConnections.map(async connection => await connection.close()));
+    await Promise.allSettled(this.#open.values());
+    await closeEstablished();
   }
 }
 

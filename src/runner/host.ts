@@ -1,8 +1,9 @@
 import { Cancelled } from '../core/failure.ts';
 import type { Risk } from '../core/guard.ts';
-import type { Clock, Host, LocalFiles, PeerOptions, Probe, Progress, RunOptions, TaskHost } from '../core/host.ts';
+import type { Clock, Host, LocalFiles, Out, PeerOptions, Probe, Progress, RunOptions, TaskHost } from '../core/host.ts';
 import type { Login } from '../core/inventory.ts';
-import type { Connection } from '../core/transport.ts';
+import { PRIVATE_KEY } from '../core/private-key.ts';
+import type { Connection, Job } from '../core/transport.ts';
 import type { Value } from '../core/value.ts';
 import type { Connections } from './connections.ts';
 import { loginOfGuards, loginOfPeers } from './login.ts';
@@ -21,6 +22,8 @@ export interface ConnectionOptions {
   readonly connections: Connections;
   /** The task's ID, for the names of its jobs. */
   readonly task: string;
+  /** The ID for the only job that changes something, if the journal has recorded it in advance. */
+  readonly jobId?: string;
   readonly signal: AbortSignal;
   readonly clock: Clock;
   /** True in check mode and in a dry run. */
@@ -57,7 +60,7 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     ...(connectionOptions.diff ? { diff: true } : {}),
     assumed: connectionOptions.assumed,
     read: async command =>
-      await (await connectionTo(name, connectionOptions)).execute({
+      await execute(name, connectionOptions, {
         ...withVariables(command, connectionOptions),
         id: connections.nextJob(name, connectionOptions.task),
         signal,
@@ -86,21 +89,30 @@ export function hostOf(name: string, connectionOptions: ConnectionOptions): Host
   return {
     ...probeOf(name, connectionOptions),
     run: async (argv: readonly string[], options: RunOptions = {}) =>
-      await (await connectionTo(name, connectionOptions)).execute({
+      await execute(name, connectionOptions, {
         ...withVariables(options, connectionOptions),
         argv,
-        id: connections.nextJob(name, connectionOptions.task, true),
+        id: connectionOptions.jobId ?? connections.nextJob(name, connectionOptions.task, true),
         signal,
         ...(options.showsOutput ? { onOutput: (text: string) => connectionOptions.progress({ text }) } : {}),
       }),
     writeFile: async (path, bytes, mode) =>
-      await (await connectionTo(name, connectionOptions)).writeFile(path, bytes, mode, signal),
+      await (await connectionTo(name, routeFor([bytes], connectionOptions))).writeFile(path, bytes, mode, signal),
     peer: (peer, options) => hostOf(peer, forPeers(connectionOptions, options)),
   };
 }
 
+async function execute(name: string, connectionOptions: ConnectionOptions, job: Job): Promise<Out> {
+  const { argv, input = '', cwd = '', environment = {} } = job;
+  const route = routeFor([argv.join(' '), input, cwd, ...Object.values(environment)], connectionOptions);
+  return await (await connectionTo(name, route)).execute(job);
+}
+
 /** The connection; a signal also ends the wait for one, so that the `timeout` of a task holds for a host that does not answer. */
-async function connectionTo(name: string, { connections, login, signal }: ConnectionOptions): Promise<Connection> {
+export async function connectionTo(
+  name: string,
+  { connections, login, signal }: ConnectionOptions,
+): Promise<Connection> {
   let stop = (): void => {};
   const stopped = new Promise<never>((_, reject) => {
     stop = () => reject(new Cancelled(`the connection to ${name} was no longer waited for`));
@@ -113,19 +125,31 @@ async function connectionTo(name: string, { connections, login, signal }: Connec
   }
 }
 
-/** The options for changes of members and overlays: ClusterShell's gateways are not involved. */
+/** A gateway keeps a copy of a request for each of its hosts. */
+const MOST_BROADCAST_BYTES = 2 ** 20;
+
+/** All hosts behind a gateway receive what is sent to one of them, so secrets and large files take a direct connection. */
+function routeFor(payload: readonly (string | Uint8Array)[], connectionOptions: ConnectionOptions): ConnectionOptions {
+  const { connections, holdsSecret } = connectionOptions;
+  if (!connections.usesGateways) return connectionOptions;
+  const isSecret = (text: string) => PRIVATE_KEY.test(text) || holdsSecret?.(text) === true;
+  const isDirect = payload.some(part => part.length > MOST_BROADCAST_BYTES || isSecret(Buffer.from(part).toString()));
+  return isDirect ? withoutGateways(connectionOptions) : connectionOptions;
+}
+
+/** The same options with a direct connection, for what must not depend on ClusterShell's gateways or be seen by them. */
 export function withoutGateways(connectionOptions: ConnectionOptions): ConnectionOptions {
   if (!connectionOptions.connections.usesGateways) return connectionOptions;
   return { ...connectionOptions, login: { ...connectionOptions.login, isDirect: true } };
 }
 
-/** The options for guards and locks: without the task's environment, and not as a user with fewer permissions. */
+/** The options for guards and locks: direct, without the task's environment, and not as a user with fewer permissions. */
 export function withoutTaskOptions({
   environment: _environment,
   login,
   ...connectionOptions
 }: ConnectionOptions): ConnectionOptions {
-  return login ? { ...connectionOptions, login: loginOfGuards(login) } : connectionOptions;
+  return withoutGateways(login ? { ...connectionOptions, login: loginOfGuards(login) } : connectionOptions);
 }
 
 function forPeers(connectionOptions: ConnectionOptions, options?: PeerOptions): ConnectionOptions {

@@ -1,6 +1,6 @@
 import { Failure } from '../core/failure.ts';
 import type { MembershipView, Risk } from '../core/guard.ts';
-import { probeOf } from './host.ts';
+import { probeOf, withoutGateways } from './host.ts';
 import type { RunState } from './run-state.ts';
 
 /** The inventory group of the hosts on which BCM runs etcd. */
@@ -28,7 +28,7 @@ export async function readMembership(
       progress: () => {},
     };
     try {
-      const view = await deps.guard.membership(probeOf(host, connectionOptions), deps.access);
+      const view = await deps.guard.membership(probeOf(host, withoutGateways(connectionOptions)), deps.access);
       if (view) return view;
     } catch (error) {
       // An unreachable host is no error here: the next one is tried.

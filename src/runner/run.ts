@@ -43,7 +43,7 @@ export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
     return await endRun(runState, { pass, fault, startMs });
   } finally {
     await runState.locks.release(deps.recordedRun !== undefined && needsConfirmation(plan));
-    await runState.connections.close();
+    await runState.connections.close(pass.resumeState.unsettledHosts);
   }
 }
 

@@ -27,6 +27,8 @@ const HELLO_LIMIT_MS = 30_000;
 const HELLO_BYTES = 2 ** 20;
 /** Of the first line of an answer. */
 const HEAD_BYTES = 1024;
+/** Of the name of the records, which goes into the journal. */
+const NAME_BYTES = 100;
 /** More runs than this are not cleared away at once. */
 const MOST_OTHERS = 1000;
 
@@ -51,7 +53,7 @@ export class Channel {
     this.#child = child;
     this.#lines = lines;
     this.#over = over;
-    this.records = records;
+    this.records = records.slice(0, NAME_BYTES);
     this.others = others;
     void child.ended.then(() => {
       this.#usable = false;

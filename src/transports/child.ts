@@ -22,6 +22,12 @@ export interface Child {
   kill(): void;
 }
 
+interface ChildOptions {
+  readonly onStderr?: (bytes: Buffer) => void;
+  /** `kill` also ends the processes that it has started. */
+  readonly killDescendants?: boolean;
+}
+
 const KEPT_STDERR = 8192;
 
 /**
@@ -32,7 +38,7 @@ export function startChild(
   program: string,
   args: readonly string[],
   environment: Environment,
-  onStderr?: (bytes: Buffer) => void,
+  { onStderr, killDescendants = false }: ChildOptions = {},
 ): Child {
   const child = execa(program, args, {
     stdin: 'pipe',
@@ -41,6 +47,7 @@ export function startChild(
     buffer: false,
     encoding: 'buffer',
     detached: true,
+    killDescendants,
     cleanup: false,
     reject: false,
     extendEnv: false,

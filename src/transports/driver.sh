@@ -31,7 +31,7 @@
 # non-interactive shell has SIGINT ignored, so nothing is put there; `$(…)` would wait for grandchildren, so output goes
 # to files; dash's kill takes `--` only after `-s`; a failed redirection of a special builtin (`:`) ends the shell, so `true` stands there.
 #
-# `run`, `grace` (tenths of a second), `patience` (seconds) and `cr` (a carriage return) are set by driver.ts, in a line before this text.
+# `run`, `grace` (tenths of a second) and `patience` (seconds) are set by driver.ts, in a line before this text.
 # Words are split on purpose: they come from /proc, and from lists of records. `lead` is for the commands of driver.ts.
 # shellcheck disable=SC2086,SC2154,SC2034,SC2015
 # Whoever asked may be gone when the answer comes; what was asked before that is done all the same. Jobs have the default again.
@@ -44,7 +44,7 @@ case :$PATH: in *:/usr/sbin:*) ;; *) PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin;
 nl='
 '
 home=$PWD
-answered=; count=0; last=
+answered=; changes=; count=0; last=
 for tool in base64 head mkdir rm sleep timeout wc; do
   command -v "$tool" > /dev/null || { echo "quorate-channel lacks $tool"; exit 1; }
 done
@@ -85,15 +85,15 @@ alive() {
   [ "${20}" = "$start" ]
 }
 
-# Sets `text` to what FILE of SIZE bytes holds, and `newlines`. False if it is long, if it must come in base64 (NUL, carriage return), or if there is
+# Sets `text` to what FILE of SIZE bytes holds, and `newlines`. False if it is long, if it must come in base64 (anything but lines of ASCII), or if there is
 # more than SIZE: a job may open its output anew (/dev/stdout).
 short() {
   text=; newlines=0
   case $2 in 0) [ ! -s "$1" ]; return ;; [1-9] | [1-9][0-9] | [1-9][0-9][0-9]) ;; *) return 1 ;; esac
   while [ "${#text}" -le "$2" ] && IFS= read -r line; do text=$text$line$nl; newlines=$((newlines + 1)); done < "$1"
   text=$text$line
-  # ClusterShell takes a carriage return for the end of a line.
-  case $text in *"$cr"*) return 1 ;; esac
+  # ClusterShell takes a carriage return for the end of a line, and replaces what it cannot decode.
+  case $text in *[![:print:][:blank:]"$nl"]*) return 1 ;; esac
   [ "${#text}" = "$2" ]
 }
 
@@ -200,9 +200,18 @@ earlier() {
   done
 }
 
+# Removes the records of answered jobs. The names of changes are kept, so that they are not taken for jobs that never began.
 forget() {
+  [ -z "$changes" ] || echo "$changes " >> "$base/.forgotten" || return
   [ -z "$answered" ] || rm -f $answered
-  answered=; count=0
+  answered=; changes=; count=0
+}
+
+forgotten() {
+  while IFS= read -r line; do
+    case $line in *" $1 "*) return 0 ;; esac
+  done < "$base/.forgotten"
+  return 1
 }
 
 # Of a dead run's drivers those are older than this one. A younger one shows that the run is gone on with meanwhile.
@@ -251,11 +260,12 @@ exec 2>/dev/null
 while read -r verb id size command; do
   # That another request comes shows that the last answer has arrived.
   [ -z "$last" ] || answered="$answered $base/$last.pid $base/$last.out $base/$last.err $base/$last.status"
+  case $last in *.do-*) changes="$changes $last" ;; esac
   count=$((count + 1)); last=
   [ "$count" -lt 32 ] || forget
   case $verb in
     run) begin ;;
-    settle) if claim "$id"; then echo "= $id never"; else await "$id"; last=$id; fi ;;
+    settle) if ! claim "$id"; then await "$id"; elif forgotten "$id"; then echo "= $id vanished"; else echo "= $id never"; fi ;;
     earlier) echo "= $id done 0 - -"; earlier | base64 -w 0; echo; echo ;;
     end) if claim "$id"; then echo "= $id never"; else end "$id"; echo "= $id ended"; fi ;;
     sweep) (sweep "$id"); echo "= $id ended" ;;

@@ -23,7 +23,7 @@ export interface Driver {
 
 /** After the program, the driver reads a line with the name of the host: `recordName`. */
 export function driver(run: string, graceMs: number): Driver {
-  const text = `run=${quote(run)}; grace=${Math.ceil(graceMs / 100)}; patience=${Math.ceil(graceMs / 1000)}; cr='\r'\n${DRIVER}`;
+  const text = `run=${quote(run)}; grace=${Math.ceil(graceMs / 100)}; patience=${Math.ceil(graceMs / 1000)}\n${DRIVER}`;
   return { command: `eval "$(head -c ${Buffer.byteLength(text)})"`, text };
 }
 

@@ -1,9 +1,10 @@
 import { AnswerLost, Cancelled, Failure, Unreachable } from '../core/failure.ts';
 import type { Clock, Out } from '../core/host.ts';
 import { NOT_NEEDED } from '../core/timer.ts';
-import type { Connection, Job } from '../core/transport.ts';
+import type { Connection, Job, JobRecord } from '../core/transport.ts';
 import { type Channel, ChannelLost, type Reply } from './channel.ts';
 import { commandText } from './driver.ts';
+import type { EarlierJobs } from './earlier-jobs.ts';
 import { Files } from './files.ts';
 import { followOutput, tailCommand } from './live-output.ts';
 import { Pool } from './pool.ts';
@@ -26,16 +27,10 @@ export interface JobsOptions {
   readonly open: () => Promise<Channel>;
   /** How long a host may be unreachable, with an answer due, until the answer counts as lost. */
   readonly reconnectMs: number;
+  /** True if a second channel is too expensive just to show the output of long jobs. */
+  readonly hasNoLiveOutput?: boolean;
   /** After the channels are closed. Must not throw. */
   readonly closed?: () => Promise<void>;
-}
-
-/** For a resume: jobs that earlier processes of the run left running on the host are handled first. */
-export interface Earlier {
-  /** Ends the waiting for it. */
-  readonly signal: AbortSignal;
-  /** Reports what was found to the user. */
-  readonly tell: (text: string) => void;
 }
 
 /**
@@ -44,8 +39,6 @@ export interface Earlier {
  */
 export type Over = (runs: readonly string[]) => Promise<readonly string[]>;
 
-const EARLIER_POLL_MS = 500;
-const EARLIER_BYTES = 2 ** 16;
 const RECONNECT_EVERY_MS = 500;
 /** After this many broken connections in a row, a host counts as unreachable. */
 const MOST_LOSSES = 10;
@@ -55,13 +48,18 @@ const STUBBORN_MS = 5_000;
 const LOOKS_END_MS = 3_000;
 /** As the driver tells them: a change says so in its name, and a file may be written. */
 const onlyLooks = (id: string): boolean => !/\.do-|^file-/.test(id);
+/** A job that never began is sent once more, under another name. */
+const attemptIds = (id: string): readonly string[] => [id, `${id}~2`];
+const JOB_ID = /^[\w.~-]+$/;
 
 /** A connection over channels: every command a job with a record, and a lost answer looked up there. */
 export class Jobs implements Connection {
+  directory = '';
   readonly #host: string;
   readonly #clock: Clock;
   readonly #pool: Pool;
   readonly #reconnectMs: number;
+  readonly #hasLiveOutput: boolean;
   readonly #files: Files;
   readonly #closed: (() => Promise<void>) | undefined;
   /** What is under way and changes nothing. */
@@ -72,6 +70,7 @@ export class Jobs implements Connection {
     this.#clock = options.clock;
     this.#reconnectMs = options.reconnectMs;
     this.#pool = new Pool(options.host, options.open, options.clock);
+    this.#hasLiveOutput = !options.hasNoLiveOutput;
     this.#closed = options.closed;
     // Its jobs bear the time, because an earlier process of the same run may have left records.
     const unique = `${options.host.replaceAll(/[^\w.-]/g, '_')}-${options.clock.now().toString(36)}`;
@@ -79,51 +78,41 @@ export class Jobs implements Connection {
   }
 
   /** Opens the first channel, so that a host that cannot be reached is known at once. Throws `Unreachable`. */
-  async connect({ earlier, over }: { readonly earlier?: Earlier; readonly over?: Over } = {}): Promise<this> {
+  async connect({ earlier, over }: { readonly earlier?: EarlierJobs; readonly over?: Over } = {}): Promise<this> {
     const channel = await this.#pool.acquireAtOnce();
     try {
-      if (earlier) await this.#settleEarlier(channel, earlier);
+      this.directory = channel.records;
+      await earlier?.settle(this.#host, channel);
       if (over && channel.others.length > 0)
         for (const run of await over(channel.others)) await channel.request(`sweep ${run}`);
       this.#pool.release(channel);
       return this;
     } catch (error) {
       this.#pool.release(channel);
-      await this.#pool.close();
+      await this.#pool.close({ keepsRecords: earlier !== undefined });
       if (error instanceof ChannelLost) throw new Unreachable(this.#host, error.message);
       throw error;
-    }
-  }
-
-  /**
-   * Ends what only looked, and waits for what changes something: interrupting a change would leave more to repair. Each
-   * command has its own time limit, or its user's patience.
-   */
-  async #settleEarlier(channel: Channel, { signal, tell }: Earlier): Promise<void> {
-    const awaited = new Set<string>();
-    for (;;) {
-      const reply = await channel.request('earlier earlier');
-      if (reply.state !== 'done') throw new ChannelLost('unexpected answer');
-      const lines = reply.stdout.toString('utf8', 0, EARLIER_BYTES).matchAll(/^([\w.~-]+) (\w+)$/gm);
-      const jobs = new Map([...lines].map(([, job = '', state = '']) => [job, state]));
-      for (const [job, state] of jobs) {
-        const task = job.replace(/\.do-.*/, '');
-        if (state === 'running' && !awaited.has(job)) {
-          awaited.add(job);
-          tell(`${this.#host}: what ${task} began before is still running; it is waited for`);
-        } else if (state !== 'running' && awaited.delete(job)) {
-          const how = state === 'vanished' ? 'has gone without a trace' : `ended with status ${state}`;
-          tell(`${this.#host}: what ${task} began before ${how}`);
-        }
-      }
-      if (![...jobs.values()].includes('running')) return;
-      await this.#clock.sleep(EARLIER_POLL_MS, signal);
     }
   }
 
   async execute(job: Job): Promise<Out> {
     const { input, ...rest } = job;
     return textOf(await this.run(input === undefined ? rest : { ...rest, input: Buffer.from(input) }));
+  }
+
+  async recover({ id, directory }: JobRecord): Promise<Out | 'never' | undefined> {
+    if (!JOB_ID.test(id)) return undefined;
+    try {
+      for (const attempt of attemptIds(id)) {
+        const reply = await this.#settle(attempt, { argv: [id] }, directory, 'the run was interrupted');
+        if (reply.state === 'never') continue;
+        return reply.state === 'done' ? textOf({ ...reply, durationMs: 0 }) : undefined;
+      }
+      return 'never';
+    } catch (error) {
+      if (error instanceof AnswerLost) return undefined;
+      throw error;
+    }
   }
 
   readFile(path: string, signal: AbortSignal): Promise<Uint8Array | undefined> {
@@ -135,7 +124,7 @@ export class Jobs implements Connection {
   }
 
   /** Looks that nobody waits for any more (another host answered first) are ended before; else their records would stay. */
-  async close(): Promise<void> {
+  async close(options?: { readonly keepsRecords: boolean }): Promise<void> {
     const looks = [...this.#looks];
     for (const { stop } of looks) stop();
     if (looks.length > 0) {
@@ -144,7 +133,7 @@ export class Jobs implements Connection {
       await Promise.race([Promise.allSettled(looks.map(({ ended }) => ended)), limit]);
       enough.abort();
     }
-    await this.#pool.close();
+    await this.#pool.close(options);
     await this.#closed?.();
   }
 
@@ -163,7 +152,7 @@ export class Jobs implements Connection {
       );
     }
     const look = { stop: cancel, ended: this.#finish(job, stopping.signal) };
-    if (job.onOutput) this.#follow(job.id, job.onOutput, timer.signal);
+    if (job.onOutput && this.#hasLiveOutput) this.#follow(job.id, job.onOutput, timer.signal);
     if (onlyLooks(job.id)) this.#looks.add(look);
     try {
       const { code, stdout, stderr } = await look.ended;
@@ -196,7 +185,7 @@ export class Jobs implements Connection {
 
   /** Sends it, and once more where the host says that the first one never began. */
   async #finish(job: ByteJob, stopping: AbortSignal): Promise<Reply & { state: 'done' }> {
-    for (const id of [job.id, `${job.id}~2`]) {
+    for (const id of attemptIds(job.id)) {
       const reply = await this.#try(id, job, stopping);
       stopping.throwIfAborted();
       if (reply.state === 'done') return reply;
@@ -205,12 +194,13 @@ export class Jobs implements Connection {
   }
 
   async #try(id: string, job: ByteJob, stopping: AbortSignal): Promise<Reply> {
-    if (!/^[\w.~-]+$/.test(id)) throw new Error(`not usable as the name of a job: ${id}`);
+    if (!JOB_ID.test(id)) throw new Error(`not usable as the name of a job: ${id}`);
     const size = job.input?.length ?? 0;
     const line = `run ${id} ${size} ${commandText(job.argv, job, size > 0)}`;
     const channel = await this.#pool.acquire(stopping);
     if (stopping.aborted) this.#pool.release(channel);
     stopping.throwIfAborted();
+    this.directory = channel.records;
     const answered = new AbortController();
     let ending: Promise<void> | undefined;
     let stubborn = false;
@@ -246,7 +236,7 @@ export class Jobs implements Connection {
   }
 
   /** Finds the record of a job whose answer did not come, and waits for its end. */
-  async #settle(id: string, job: ByteJob, records: string, firstWhy: string): Promise<Reply> {
+  async #settle(id: string, job: Pick<Job, 'argv'>, records: string, firstWhy: string): Promise<Reply> {
     let why = firstWhy;
     let deadlineMs = this.#clock.now() + this.#reconnectMs;
     for (let losses = 0; losses < MOST_LOSSES && !this.#pool.closed && this.#clock.now() < deadlineMs; ) {
@@ -284,7 +274,7 @@ export class Jobs implements Connection {
     }
   }
 
-  #lost(job: ByteJob, why: string): AnswerLost {
+  #lost(job: Pick<Job, 'argv'>, why: string): AnswerLost {
     return new AnswerLost(this.#host, named(job), why);
   }
 }

@@ -5,7 +5,8 @@ import type { Connection } from '../core/transport.ts';
 import { becomeFailure, shellAs } from './become.ts';
 import { Channel, NoDriver } from './channel.ts';
 import { type Environment, startChild } from './child.ts';
-import { type Earlier, Jobs, type Over } from './jobs.ts';
+import type { EarlierJobs } from './earlier-jobs.ts';
+import { Jobs, type Over } from './jobs.ts';
 
 export interface OpenOptions {
   readonly clock: Clock;
@@ -18,7 +19,7 @@ export interface OpenOptions {
   /** How long a host may be unreachable, with an answer due, until the answer counts as lost. Default 30 s. */
   readonly reconnectMs?: number;
   /** In a resume. */
-  readonly earlier?: Earlier;
+  readonly earlier?: EarlierJobs;
   /** Absent: the records of other runs on hosts are kept. */
   readonly over?: Over;
 }

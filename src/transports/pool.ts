@@ -52,13 +52,13 @@ export class Pool {
   }
 
   /** Never throws. */
-  async close(): Promise<void> {
+  async close({ keepsRecords = false } = {}): Promise<void> {
     this.#closed = true;
     const all = [...this.#channels];
     this.#channels.clear();
     this.#idle.length = 0;
     // An answer that nobody hears is left for the next process of the run.
-    this.#forgets = !all.some(channel => channel.asked);
+    this.#forgets = !keepsRecords && !all.some(channel => channel.asked);
     // One after the other, so that the last one finds the directory of the records empty and can remove it.
     for (const channel of all) await channel.close(this.#clock, CLOSE_LIMIT_MS, { forget: this.#forgets });
   }

@@ -81,7 +81,9 @@ export async function openSsh(host: InventoryHost, run: string, options: SshOpti
     }
   };
   try {
-    return await new Jobs({ host: host.name, clock, reconnectMs, open, closed: () => master.stop() }).connect(options);
+    const hasNoLiveOutput = host.via !== undefined;
+    const jobs = new Jobs({ host: host.name, clock, reconnectMs, open, hasNoLiveOutput, closed: () => master.stop() });
+    return await jobs.connect(options);
   } catch (error) {
     if (error instanceof NotDrivable)
       return openPlain(

@@ -5,6 +5,7 @@ import { Cancelled } from '../../src/core/failure.ts';
 import { Channel } from '../../src/transports/channel.ts';
 import { startChild } from '../../src/transports/child.ts';
 import { commandText } from '../../src/transports/driver.ts';
+import { EarlierJobs } from '../../src/transports/earlier-jobs.ts';
 import { openLocal } from '../../src/transports/local.ts';
 import { isAlive, runName } from '../support/processes.ts';
 import { realClock } from '../support/real-clock.ts';
@@ -44,7 +45,7 @@ describe.each(['dash', 'bash'])('local, where sh is %s', shell => {
       await leave('p0.t1-x-1', `echo $$ > ${file}.p0.t1-x-1; sleep 60`);
       await leave('p0.t2.do-x-2', `echo $$ > ${file}.p0.t2.do-x-2; sleep 2; echo x >> ${file}; exit 3`);
       const told: string[] = [];
-      const earlier = { signal: new AbortController().signal, tell: (text: string) => told.push(text) };
+      const earlier = new EarlierJobs({ clock: realClock, signal: new AbortController().signal, tell: text => told.push(text) });
       const options = { clock: realClock, environment: where, graceMs: 500 };
       const next = await openLocal({ name: 'left' }, run, { ...options, earlier });
       expect(read(file)).toBe('x');
@@ -61,7 +62,7 @@ describe.each(['dash', 'bash'])('local, where sh is %s', shell => {
     test('is left alone where the user does not wait for it', async () => {
       await leave('p0.t4.do-x-3', `echo $$ > ${file}.p0.t4.do-x-3; exec sleep 60`);
       const stop = new AbortController();
-      const earlier = { signal: stop.signal, tell: () => stop.abort() };
+      const earlier = new EarlierJobs({ clock: realClock, signal: stop.signal, tell: () => stop.abort() });
       const opened = openLocal({ name: 'left' }, run, { clock: realClock, environment: where, graceMs: 500, earlier });
       await expect(opened).rejects.toBeInstanceOf(Cancelled);
       const pid = read(`${file}.p0.t4.do-x-3`);

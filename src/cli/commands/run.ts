@@ -20,6 +20,7 @@ import { isRepeated } from '../history/repeated-run.ts';
 import { shareState } from '../history/shared-state.ts';
 import { type FileLock, takeLock, trustedStateDirectory, withStateDirectory } from '../history/state.ts';
 import { exit, type Io } from '../io.ts';
+import { checkTopology } from '../load/connector.ts';
 import { loadInventory } from '../load/hosts.ts';
 import { readInputs } from '../load/inputs.ts';
 import { readLimit } from '../load/limit.ts';
@@ -122,7 +123,12 @@ export async function planFrom(
   const read = (given: Inputs | undefined) =>
     loadPlaybook(io, name, { inventory: hosts, inputs: given, files, folders: options.modules });
   const limit = await readLimit(io, options.limit, files);
-  const others = [...inputs.diagnostics, ...hosts.diagnostics, ...limit.diagnostics];
+  const others = [
+    ...inputs.diagnostics,
+    ...hosts.diagnostics,
+    ...limit.diagnostics,
+    ...(await checkTopology(io, inventory)),
+  ];
   const first = await read(inputs.value);
   const isReadable = !hasErrors([...first.diagnostics, ...others]);
   const mayAsk = isReadable && first.value && inputs.value && !options.json;

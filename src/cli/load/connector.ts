@@ -1,9 +1,12 @@
-import { availableParallelism, hostname } from 'node:os';
-import type { InventoryHost } from '../../core/inventory.ts';
+import { availableParallelism } from 'node:os';
+import type { Diagnostic } from '../../core/diagnostic.ts';
+import { Failure } from '../../core/failure.ts';
+import type { Inventory, InventoryHost } from '../../core/inventory.ts';
 import type { Connection } from '../../core/transport.ts';
 import { inTurn, Semaphore } from '../../runner/parallel.ts';
 import { clearAbandoned, type Opener } from '../../transports/abandoned.ts';
 import { Fleet, type FleetOptions } from '../../transports/clustershell/fleet.ts';
+import { readTopology } from '../../transports/clustershell/topology.ts';
 import type { OpenOptions } from '../../transports/local.ts';
 import { openConnection } from '../../transports/open.ts';
 import { isDead, isOfEarlierBoot, processName } from '../history/lock-owner.ts';
@@ -29,8 +32,7 @@ export function connector(io: Io, run: string, { planned = [], warn = () => {}, 
   };
   const handshakes = new Semaphore(HANDSHAKES_PER_CORE * availableParallelism());
   const takeTurn = <T>(work: () => Promise<T>) => inTurn(handshakes, TURN_MS, work);
-  const root = hostname().split('.', 1)[0] ?? '';
-  const fleet = new Fleet({ clock: io.clock, environment: io.env, root, opener, planned, warn });
+  const fleet = new Fleet({ clock: io.clock, environment: io.env, opener, planned, warn });
   let cleared: Promise<void> | undefined;
   return async (host: InventoryHost, signal: AbortSignal): Promise<Connection> => {
     cleared ??= clearAbandoned(opener, io.env);
@@ -40,4 +42,21 @@ export function connector(io: Io, run: string, { planned = [], warn = () => {}, 
     // Gateways do the handshakes of their hosts.
     return await (host.via ? open() : takeTurn(open));
   };
+}
+
+/** Checks before the run that ClusterShell can reach the hosts that ask for it. */
+export async function checkTopology(io: Io, inventory: Inventory | undefined): Promise<readonly Diagnostic[]> {
+  const hosts = [...(inventory?.hosts.values() ?? [])].filter(({ via }) => via !== undefined);
+  if (hosts.length === 0) return [];
+  try {
+    const topology = await readTopology(io.env);
+    if (hosts.some(host => topology.gatewaysTo(host).length > 0)) return [];
+    const message = 'no gateway in topology.conf leads to a host of the inventory, so all are reached directly';
+    const hint = `add a route such as GATEWAY: ${hosts[0]?.name}; hosts with a port or an identity_file never use a gateway`;
+    return [{ code: 'invalid-inventory', severity: 'warning', message, hint }];
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error;
+    const { code, message, hint } = error;
+    return [{ code, severity: 'error', message, ...(hint === undefined ? {} : { hint }) }];
+  }
 }

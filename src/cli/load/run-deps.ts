@@ -14,6 +14,7 @@ import { withLocalhost } from '../../inventory/localhost.ts';
 import { reachedVia } from '../../inventory/via.ts';
 import type { EventSink } from '../../runner/event-sink.ts';
 import type { RunDeps } from '../../runner/run-deps.ts';
+import { EarlierJobs } from '../../transports/earlier-jobs.ts';
 import { fullDisk } from '../full-disk.ts';
 import { lockOwner } from '../history/lock-owner.ts';
 import { finishedRuns, stateDirectory } from '../history/state.ts';
@@ -43,7 +44,7 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
     over: finishedRuns(io),
     planned: hostsOf(plan).flatMap(name => shared.inventory.hosts.get(name) ?? []),
     warn: tell,
-    ...(shared.recordedRun ? { earlier: { signal: interrupts.stop, tell } } : {}),
+    ...(shared.recordedRun ? { earlier: new EarlierJobs({ clock: io.clock, signal: interrupts.stop, tell }) } : {}),
   };
   return {
     ...shared,

@@ -166,6 +166,7 @@ export const command = act({
   },
   risks: risksOf,
   commands: given => analyzeCommand(given).commands,
+  isOneJob: true,
   async apply(host, given) {
     const argv = wordsOf(given);
     const words = given.expand_argument_vars ? await expandWords(argv, host, given.environment) : argv;

@@ -40,6 +40,7 @@ export const raw = act<typeof params, typeof shell.returns>({
   risks: (given, host, files) => shell.risks(asShell(given), host, files),
   commands: given => shell.commands?.(asShell(given)) ?? [],
   byHand: (given, place) => shell.byHand?.(asShell(given), place) ?? [],
+  isOneJob: true,
   apply: async (host, given) => await shell.apply(host, asShell(given)),
 });
 

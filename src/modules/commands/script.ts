@@ -90,6 +90,7 @@ export const script = act<typeof params, typeof command.returns>({
     const line = readCommandLine(['sh', '-c', textOf(fileOf(given, files))]);
     return commandRisks({ ...line, opaque: true }, `script ${given.cmd}`, host);
   },
+  isOneJob: true,
   async apply(host, given) {
     const words = wordsOf(given);
     return await reportedAs([...words], words[0], async () => await command.apply(host, asCommand(given, host.files)));

@@ -60,6 +60,7 @@ export const shell = act<typeof params, typeof command.returns>({
   risks: (given, host, files) => command.risks(asCommand(given), host, files),
   commands: given => command.commands?.(asCommand(given)) ?? [],
   byHand: (given, place) => command.byHand?.(asCommand(given), place) ?? [],
+  isOneJob: true,
   apply: async (host, given) =>
     await reportedAs(given.cmd, undefined, async () => await command.apply(host, asCommand(given))),
 });

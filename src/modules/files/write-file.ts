@@ -6,6 +6,7 @@ import type { Risk } from '../../core/guard.ts';
 import { type Host, INPUT_FILE, type Probe } from '../../core/host.ts';
 import { type ManualStep, shellCommand } from '../../core/manual-steps.ts';
 import type { Change, Observation } from '../../core/module.ts';
+import { PRIVATE_KEY } from '../../core/private-key.ts';
 import { readCommand } from '../../core/read-command.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { touchesDataDirectory } from '../../etcd/data-directory.ts';
@@ -228,7 +229,6 @@ async function checkContent(host: Host, validate: string, { bytes, hostFile = ''
 }
 
 const PRIVATE_MODE = '0600';
-const PRIVATE_KEY = /-----BEGIN [A-Z ]*PRIVATE KEY-----/;
 
 /** The mode of a new file if `mode` is not given. */
 async function defaultMode(probe: Probe, { bytes, hostFile = '', isPrivate }: FileToWrite): Promise<string> {

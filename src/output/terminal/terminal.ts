@@ -7,6 +7,7 @@ import { decisionText, resumedLines } from '../resume.ts';
 import { RunProgress } from '../run-progress.ts';
 import { renderSummary } from '../summary.ts';
 import { changeLine, countOf, formatDuration, isQuestion, oneLine, titleWithItem } from '../text/format.ts';
+import { hostList } from '../text/host-ranges.ts';
 import { painter } from '../text/paint.ts';
 import { TaskBoard } from './board.ts';
 import { showDryRun } from './dry-run.ts';
@@ -100,7 +101,8 @@ export function terminalView(
         if (!event.again) boardOf(event.where).end(event.where, recalledEnd(event));
         break;
       case 'decided':
-        screen.say(`  ${paint('yellow', decisionText(event))}\n`);
+        // What the hosts' records tell needs no attention: it shows as the result of the task.
+        if (event.how !== 'record') screen.say(`  ${paint('yellow', decisionText(event))}\n`);
         break;
       case 'dry-run':
         showDryRun(screen, event.at);
@@ -118,7 +120,7 @@ export function terminalView(
         break;
       case 'play-started':
         alone = event.hosts.length === 1;
-        screen.say(`\n${paint('bold', oneLine(event.name))}  ${paint('dim', event.hosts.join(', '))}\n`);
+        screen.say(`\n${paint('bold', oneLine(event.name))}  ${paint('dim', hostList(event.hosts))}\n`);
         break;
       case 'include-entered': {
         const depth = ' '.repeat(2 * Math.max(1, event.within.length));

@@ -59,6 +59,11 @@ export class ResumeState {
     return this.#underWay.get(this.#keyOf(where));
   }
 
+  /** The hosts whose records may still tell the outcome of an interrupted command. */
+  get unsettledHosts(): ReadonlySet<string> {
+    return new Set(this.#underWay.values().flatMap(({ where, job }) => (job ? [where.on] : [])));
+  }
+
   /** Marks a change as interrupted, because the task runs again although its outcome is recorded. */
   reopen(where: Where, { changes, endedAtMs }: RecordedResult): void {
     this.#underWay.set(this.#keyOf(where), { where, changes, begunAtMs: endedAtMs });

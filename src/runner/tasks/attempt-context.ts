@@ -2,7 +2,7 @@ import type { Where } from '../../core/event.ts';
 import type { LocalFiles, Probe, TaskHost } from '../../core/host.ts';
 import { withAbsolutePaths } from '../../core/parameters/host-path.ts';
 import type { Json } from '../../core/value.ts';
-import { type ConnectionOptions, probeOf } from '../host.ts';
+import { type ConnectionOptions, probeOf, withoutGateways } from '../host.ts';
 import { moduleVariables, type Variables } from './environment.ts';
 import type { Execution } from './execution.ts';
 import type { Mode } from './mode.ts';
@@ -35,7 +35,7 @@ export async function attemptContext(
   const { task, where, runState } = execution;
   const { deps, connections } = runState;
   const environment = moduleVariables(task, variables);
-  const connectionOptions: ConnectionOptions = {
+  const options: ConnectionOptions = {
     connections,
     task: where.task,
     signal,
@@ -55,6 +55,7 @@ export async function attemptContext(
     progress: progress => runState.emit({ type: 'progress', where, progress }),
     holdsSecret: text => deps.mask(text) !== text,
   };
+  const connectionOptions = task.noLog ? withoutGateways(options) : options;
   const probe = probeOf(where.on, connectionOptions);
   const withPaths = await withAbsolutePaths(task.module, params, probe);
   return { ...execution, params: withPaths, probe, connectionOptions, mode, onceOnly };

@@ -39,7 +39,7 @@ export async function checkGuards(risks: readonly Risk[], attempt: AttemptContex
   if (transfer) {
     runState.emit({ type: 'judged', where, verdict: transfer.verdict });
     await runState.deps.transferLeadership(
-      hostOf(where.on, withoutGateways(withoutTaskOptions(attempt.connectionOptions))),
+      hostOf(where.on, withoutTaskOptions(attempt.connectionOptions)),
       transfer.access,
       transfer.risk.to,
     );

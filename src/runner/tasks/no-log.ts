@@ -12,7 +12,12 @@ export function withoutDetails(event: RunEvent): RunEvent | undefined {
     case 'retry':
       return { ...event, because: HIDDEN };
     case 'changing':
-      return { type: event.type, where: event.where, changes: [{ what: HIDDEN }] };
+      return {
+        type: event.type,
+        where: event.where,
+        changes: [{ what: HIDDEN }],
+        ...(event.job && { job: event.job }),
+      };
     case 'ended': {
       const { text: _text, facts: _facts, answer: _answer, condition, ...rest } = event;
       const why = condition ? { condition: { ...condition, values: {} } } : {};

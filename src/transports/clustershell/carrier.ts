@@ -1,15 +1,17 @@
 import type { Clock } from '../../core/host.ts';
-import { NOT_NEEDED } from '../../core/timer.ts';
+import { after, NOT_NEEDED } from '../../core/timer.ts';
 import { type Child, type Environment, startChild } from '../child.ts';
 import type { Driver } from '../driver.ts';
 import { lineReader } from '../lines.ts';
-import { Framing, type Parcel } from './frames.ts';
+import { Outbox } from './frames.ts';
 import { relay } from './relay.ts';
 import { RemoteShell } from './remote-shell.ts';
 
-/** How often the hosts are asked for a sign of life, and how many requests in a row one may leave without an answer. */
-const ASK_EVERY_MS = 5_000;
-const MOST_SILENCES = 3;
+/** How often the hosts are asked for a sign of life, and how many pings in a row may go unanswered. */
+const PING_EVERY_MS = 5_000;
+const MOST_MISSED_PINGS = 3;
+/** How long a request waits for those of the other hosts, which are probably the same. */
+const BATCH_MS = 20;
 /** How long `clush` may take to end by itself. */
 const END_LIMIT_MS = 5_000;
 
@@ -24,6 +26,8 @@ export interface CarrierOptions {
   readonly command: string;
   readonly environment: Environment;
   readonly clock: Clock;
+  /** True if other carriers get answers through the same gateway, so that silence is not its fault. */
+  readonly isGatewayAnswering: () => boolean;
   /** Called if the connection through the gateway breaks while hosts are in use. */
   readonly onBreak: (why: string) => void;
 }
@@ -33,46 +37,56 @@ export interface CarrierOptions {
  * gateway, so the hosts are asked for signs of life.
  */
 export class Carrier {
-  readonly #onBreak: (why: string) => void;
+  readonly #options: CarrierOptions;
   readonly #clush: Child;
-  readonly #clock: Clock;
   readonly #shells: ReadonlyMap<string, RemoteShell>;
-  readonly #framing = new Framing();
+  readonly #outbox = new Outbox();
   readonly #over = new AbortController();
-  #parcels: Parcel[] = [];
+  #cancelFlush = (): void => {};
+  #hasAnswered = false;
+  #missedPings = 0;
   #isBroken = false;
+  /** The first error of `clush` itself, or of its connection to the gateway. */
+  #complaint: string | undefined;
 
-  constructor({ topology, addresses, user, driver, command, environment, clock, onBreak }: CarrierOptions) {
-    this.#clock = clock;
-    this.#onBreak = onBreak;
+  constructor(options: CarrierOptions) {
+    const { topology, addresses, user, driver, command, environment } = options;
+    this.#options = options;
+    const tokens = new Set<string>();
+    const shellOptions = {
+      send: (token: string, bytes: Buffer) => this.#send(token, bytes),
+      reserve: (token: string) => !tokens.has(token) && Boolean(tokens.add(token)),
+      onEnd: () => this.#closeIfUnused(),
+    };
+    this.#shells = new Map(addresses.map(address => [address, new RemoteShell(shellOptions)]));
     const remote = relay(driver, command);
     const args = [
       `--topology=${topology}`,
       ...(user === undefined ? [] : ['-l', user]),
-      // Each host needs a place at once, and no answer may wait for others.
-      ...['-q', '-f', String(addresses.length), '--grooming=0.0001', '-w', addresses.join(','), remote.command],
+      // The site's clush.conf must not change the output, or end the drivers.
+      ...['-q', '--color=never', '-O', 'maxrc=no', '-O', 'command_timeout=0'],
+      // All hosts are connected at once, and no answer waits for others.
+      ...['-f', String(addresses.length), '--grooming=0.002', '-w', addresses.join(','), remote.command],
     ];
-    const options = {
-      send: (token: string, bytes: Buffer) => this.#send({ token, bytes }),
-      onEnd: () => this.#closeIfUnused(),
-    };
-    this.#shells = new Map(addresses.map(address => [address, new RemoteShell(options)]));
     // Python would keep its output until there is more.
     const unbuffered = { ...environment, PYTHONUNBUFFERED: '1' };
-    const onStderr = lineReader(line => this.#heardError(line.toString()));
-    this.#clush = startChild('clush', args, unbuffered, onStderr);
-    const onStdout = lineReader(line => this.#heard(line));
+    const onStderr = lineReader(line => this.#receiveError(line.toString()));
+    this.#clush = startChild('clush', args, unbuffered, { onStderr, killDescendants: true });
+    const onStdout = lineReader(line => this.#receiveOutput(line));
     this.#clush.stdout.on('data', onStdout);
     this.#clush.stdin.write(remote.input);
-    void this.#clush.ended.then(({ code, stderr }) =>
-      this.#break(stderr.split('\n', 1)[0] || `clush ended with status ${code}`),
-    );
-    void this.#watch();
+    void this.#clush.ended.then(() => this.#break(this.#complaint ?? 'the connection to it ended'));
+    void this.#ping();
   }
 
-  /** The driver on a host; undefined if somebody has taken it, or it has ended. */
+  /** The driver on a host; undefined if it was taken before, or has ended. */
   take(address: string): Child | undefined {
-    return this.#shells.get(address)?.take();
+    return this.#over.signal.aborted ? undefined : this.#shells.get(address)?.take();
+  }
+
+  /** True if `take` would return a driver. */
+  offers(address: string): boolean {
+    return !this.#over.signal.aborted && this.#shells.get(address)?.isFree === true;
   }
 
   /** True after `onBreak` was called. */
@@ -80,49 +94,63 @@ export class Carrier {
     return this.#isBroken;
   }
 
+  /** True if a host has answered the last ping or the one before. */
+  get isAnswering(): boolean {
+    return this.#hasAnswered && this.#missedPings <= 1 && !this.#over.signal.aborted;
+  }
+
   /** Resolves when the process has ended. */
   get ended(): Promise<unknown> {
     return this.#clush.ended;
   }
 
-  /** What is sent at the same time to several hosts goes out as one frame, where it is equal. */
-  #send(parcel: Parcel): void {
-    if (this.#parcels.length === 0) {
-      setImmediate(() => {
-        this.#clush.stdin.write(this.#framing.frames(this.#parcels));
-        this.#parcels = [];
-      });
-    }
-    this.#parcels.push(parcel);
+  #send(token: string, bytes: Buffer): void {
+    if (this.#outbox.hostCount === 0) this.#cancelFlush = after(BATCH_MS, () => this.#flush());
+    this.#outbox.add(token, bytes);
+    if (this.#outbox.hostCount >= this.#inUse().length) setImmediate(() => this.#flush());
+  }
+
+  #flush(): void {
+    this.#cancelFlush();
+    if (this.#outbox.hostCount > 0) this.#clush.stdin.write(this.#outbox.takeFrames());
   }
 
   /** `node001: text` */
-  #heard(line: Buffer): void {
+  #receiveOutput(line: Buffer): void {
     const colon = line.indexOf(': ');
-    this.#shells.get(line.toString('utf8', 0, Math.max(colon, 0)))?.heard(line.subarray(colon + 2));
+    this.#sender(line.toString('utf8', 0, Math.max(colon, 0)))?.receiveOutput(line.subarray(colon + 2));
   }
 
   /** The same, and `clush: node001: exited with exit code 255`. */
-  #heardError(line: string): void {
-    const [, address = '', text = ''] = /^(?:clush: )?([^\s:]+): (.*)$/.exec(line) ?? [];
-    const shell = this.#shells.get(address);
+  #receiveError(line: string): void {
+    const [, address = '', text = line] = /^(?:clush: )?([^\s:]+): (.*)$/.exec(line) ?? [];
+    const shell = this.#sender(address);
     const [, status] = /^(?:quorate-relay ended|exited with exit code) (\d+)$/.exec(text) ?? [];
-    if (status === undefined) shell?.heardError(text);
-    else shell?.end(Number(status));
+    if (!shell) this.#complaint ??= text.slice(0, 200);
+    else if (status === undefined) shell.receiveError(text);
+    else shell.end(Number(status));
   }
 
-  async #watch(): Promise<void> {
-    try {
-      for (;;) {
-        await this.#clock.sleep(ASK_EVERY_MS, this.#over.signal);
-        const used = this.#inUse();
-        const silent = used.filter(shell => shell.asked() >= MOST_SILENCES);
-        if (silent.length === used.length) this.#break('no host behind it answers');
-        for (const shell of silent) shell.end(undefined, 'it does not answer');
-        this.#clush.stdin.write('?\n');
-      }
-    } catch {
-      // It is over.
+  /** The shell that a line came from. Any such line proves that the gateway works. */
+  #sender(address: string): RemoteShell | undefined {
+    const shell = this.#shells.get(address);
+    if (!shell) return undefined;
+    this.#hasAnswered = true;
+    this.#missedPings = 0;
+    return shell;
+  }
+
+  async #ping(): Promise<void> {
+    const { clock, isGatewayAnswering } = this.#options;
+    for (;;) {
+      await clock.sleep(PING_EVERY_MS, this.#over.signal).catch(() => {});
+      if (this.#over.signal.aborted) return;
+      this.#missedPings += 1;
+      if (this.#missedPings > MOST_MISSED_PINGS && !isGatewayAnswering()) this.#break('it does not answer');
+      // One ping later than a gateway, so that the hosts of a silent gateway are not blamed for it.
+      for (const shell of this.#inUse())
+        if (shell.countPing() > MOST_MISSED_PINGS + 1) shell.kill('the connection timed out');
+      this.#clush.stdin.write('?\n');
     }
   }
 
@@ -130,30 +158,22 @@ export class Carrier {
     return [...this.#shells.values()].filter(shell => shell.isInUse);
   }
 
-  /** Ends all shells. Where some are in use, the gateway may be the cause. */
+  /** Ends all shells. If some are in use, the gateway counts as the cause. */
   #break(why: string): void {
-    if (this.#inUse().length > 0 && !this.#isBroken) {
+    if (this.#inUse().length > 0) {
       this.#isBroken = true;
-      this.#onBreak(why);
+      this.#options.onBreak(why);
     }
     this.#over.abort(NOT_NEEDED);
     this.#clush.kill();
-    for (const shell of this.#shells.values()) shell.end(undefined, `the connection through its gateway broke: ${why}`);
+    for (const shell of this.#shells.values()) shell.end(undefined, `its gateway was lost: ${why}`);
   }
 
   #closeIfUnused(): void {
-    if (this.#inUse().length > 0 || this.#over.signal.aborted) return;
+    if (this.#over.signal.aborted || this.#inUse().length > 0) return;
     this.#over.abort(NOT_NEEDED);
-    void this.#close();
-  }
-
-  async #close(): Promise<void> {
-    // After the frames that are still to be written.
-    setImmediate(() => this.#clush.stdin.end());
-    const patience = new AbortController();
-    const tooLong = this.#clock.sleep(END_LIMIT_MS, patience.signal).catch(() => {});
-    await Promise.race([this.#clush.ended, tooLong]);
-    patience.abort(NOT_NEEDED);
-    this.#clush.kill();
+    this.#flush();
+    this.#clush.stdin.end();
+    void this.#clush.ended.then(after(END_LIMIT_MS, () => this.#clush.kill()));
   }
 }

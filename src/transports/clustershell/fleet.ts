@@ -7,16 +7,16 @@ import { shellAs } from '../become.ts';
 import type { Child, Environment } from '../child.ts';
 import type { Driver } from '../driver.ts';
 import { Carrier, type CarrierOptions } from './carrier.ts';
-import { type Routes, readRoutes } from './routes.ts';
+import { readTopology, type Topology } from './topology.ts';
 
 /** Hosts that ask for a connection within this time share a `clush` process. */
 const GATHER_MS = 20;
+/** A gateway process has three pipes to each host, and usually may open 1,024 files. */
+const MOST_HOSTS_PER_CARRIER = 256;
 
 export interface FleetOptions {
   readonly clock: Clock;
   readonly environment: Environment;
-  /** The short name of this machine, which the topology begins with. */
-  readonly root: string;
   readonly opener?: Opener;
   /** Hosts that the run will need: they are connected with the first one. */
   readonly planned: readonly InventoryHost[];
@@ -30,95 +30,119 @@ export interface Carried {
   readonly carrier: Pick<Carrier, 'isBroken'>;
 }
 
-/** The hosts of a run that are reached through gateways: one `clush` process a gateway, others for further connections. */
+/** The connections that can share a carrier: through the same gateway, as the same user. */
+interface Route extends Pick<CarrierOptions, 'driver' | 'command' | 'user'> {
+  readonly gateway: string;
+  readonly carriers: Set<Carrier>;
+  /** The hosts that have asked for such a connection. */
+  readonly requested: Set<string>;
+  /** The carrier that is about to start, and still takes more hosts. */
+  next?: { readonly addresses: Set<string>; readonly started: Promise<void> };
+}
+
+/** The hosts of a run that are reached through gateways: one `clush` process per gateway, and more for further connections. */
 export class Fleet {
   readonly #options: FleetOptions;
-  /** By what they have in common: the gateway, the user, and the command that starts the driver. */
-  readonly #carriers = new Map<string, Carrier[]>();
-  readonly #starting = new Map<string, { readonly addresses: Set<string>; readonly carrier: Promise<Carrier> }>();
+  readonly #routes = new Map<string, Route>();
   readonly #gatewayOf = new Map<string, string>();
+  /** The number of hosts that each gateway serves. */
+  readonly #load = new Map<string, number>();
   readonly #lost = new Set<string>();
-  #routes: Promise<Routes> | undefined;
+  #topology: Promise<Topology> | undefined;
 
   constructor(options: FleetOptions) {
     this.#options = options;
   }
 
   /** A driver on the host; undefined if no gateway leads there. Throws Failure `invalid-inventory`. */
-  async open(host: InventoryHost, program: Driver): Promise<Carried | undefined> {
-    this.#routes ??= readRoutes(this.#options.environment, this.#options.root);
-    const routes = await this.#routes;
+  async open(host: InventoryHost, driver: Driver): Promise<Carried | undefined> {
+    this.#topology ??= readTopology(this.#options.environment);
+    const topology = await this.#topology;
     for (;;) {
-      const gateway = this.#gatewayFor(host, routes);
+      const gateway = this.#gatewayFor(host, topology);
       if (gateway === undefined) return undefined;
-      const command = shellAs(host.become, program.command);
-      const key = JSON.stringify([gateway, host.user, command]);
-      const carriers = this.#carriers.get(key) ?? [];
-      this.#carriers.set(key, carriers);
-      const free = firstFree(carriers, host);
-      if (free) return free;
-      const { addresses, carrier } = this.#starting.get(key) ?? {
-        addresses: new Set(carriers.length === 0 ? this.#plannedBehind(gateway, host, routes) : []),
-        carrier: this.#startSoon(key, gateway, { driver: program, command, user: host.user }),
-      };
-      this.#starting.set(key, { addresses, carrier });
-      addresses.add(host.address);
-      const started = firstFree([await carrier], host);
-      if (started) return started;
+      const route = this.#routeFor(gateway, host, driver);
+      route.requested.add(host.address);
+      for (const carrier of route.carriers) {
+        const shell = carrier.take(host.address);
+        if (shell) return { shell, carrier };
+      }
+      route.next ??= { addresses: new Set(), started: this.#startCarrier(route, topology) };
+      route.next.addresses.add(host.address);
+      await route.next.started;
     }
   }
 
-  #lose(gateway: string, why: string): void {
-    if (!this.#lost.has(gateway)) this.#options.warn(`the gateway ${gateway} is not used any longer: ${why}`);
-    this.#lost.add(gateway);
+  #routeFor(gateway: string, { user, become }: InventoryHost, driver: Driver): Route {
+    const command = shellAs(become, driver.command);
+    const key = JSON.stringify([gateway, user, command]);
+    const route = this.#routes.get(key) ?? {
+      gateway,
+      user,
+      command,
+      driver,
+      carriers: new Set(),
+      requested: new Set(),
+    };
+    this.#routes.set(key, route);
+    return route;
   }
 
-  async #startSoon(
-    key: string,
-    gateway: string,
-    options: Pick<CarrierOptions, 'driver' | 'command' | 'user'>,
-  ): Promise<Carrier> {
-    const { clock, environment, root, opener } = this.#options;
-    const folder = await connectionFolder(gateway, opener);
-    await clock.sleep(GATHER_MS, new AbortController().signal);
-    const addresses = [...(this.#starting.get(key)?.addresses ?? [])];
-    this.#starting.delete(key);
-    const topology = join(folder, 'topology.conf');
-    await writeFile(topology, `[routes]\n${root}: ${gateway}\n${gateway}: ${addresses.join(',')}\n`);
-    const carrier = new Carrier({
-      ...options,
-      ...{ topology, addresses, clock, environment },
-      onBreak: why => this.#lose(gateway, why),
-    });
-    void carrier.ended.then(() => rm(folder, { recursive: true, force: true })).catch(() => {});
-    this.#carriers.get(key)?.push(carrier);
-    return carrier;
+  /** Hosts that find no place on this carrier ask for the next one. */
+  async #startCarrier(route: Route, topology: Topology): Promise<void> {
+    const { clock, environment, opener } = this.#options;
+    const { gateway, carriers, driver, command, user } = route;
+    try {
+      await clock.sleep(GATHER_MS, new AbortController().signal);
+      const folder = await connectionFolder(gateway, opener);
+      const wanted = new Set([...(route.next?.addresses ?? []), ...this.#expectedOn(route, topology)]);
+      const addresses = [...wanted].slice(0, MOST_HOSTS_PER_CARRIER);
+      const file = join(folder, 'topology.conf');
+      await writeFile(file, `[routes]\n${topology.root}: ${gateway}\n${gateway}: ${addresses.join(',')}\n`);
+      const carrier = new Carrier({
+        ...{ topology: file, addresses, driver, command, user, clock, environment },
+        isGatewayAnswering: () => this.#isAnswering(gateway),
+        onBreak: why => this.#giveUp(gateway, why),
+      });
+      carriers.add(carrier);
+      void carrier.ended.then(async () => {
+        carriers.delete(carrier);
+        await rm(folder, { recursive: true, force: true }).catch(() => {});
+      });
+    } finally {
+      delete route.next;
+    }
+  }
+
+  /** Hosts that will probably ask later, as with `serial`: each would need a `clush` process of its own then. */
+  #expectedOn({ gateway, user, requested, carriers }: Route, topology: Topology): readonly string[] {
+    return this.#options.planned
+      .filter(host => host.via !== undefined && host.user === user && this.#gatewayFor(host, topology) === gateway)
+      .map(({ address }) => address)
+      .filter(address => !requested.has(address) && !carriers.values().some(carrier => carrier.offers(address)));
+  }
+
+  #isAnswering(gateway: string): boolean {
+    const routes = this.#routes.values().filter(route => route.gateway === gateway);
+    return routes.flatMap(({ carriers }) => carriers).some(carrier => carrier.isAnswering);
+  }
+
+  #giveUp(gateway: string, why: string): void {
+    if (this.#lost.has(gateway)) return;
+    this.#lost.add(gateway);
+    this.#options.warn(`the gateway ${gateway} is lost (${why}); its hosts are reached through others, or directly`);
   }
 
   /** The same one as before, or else the one with the fewest hosts. */
-  #gatewayFor({ address, port, identityFile }: InventoryHost, routes: Routes): string | undefined {
-    // ClusterShell would use these for the gateway, too.
-    if (port !== undefined || identityFile !== undefined) return undefined;
-    const usable = (routes.get(address) ?? []).filter(gateway => !this.#lost.has(gateway));
-    const known = this.#gatewayOf.get(address);
+  #gatewayFor(host: InventoryHost, topology: Topology): string | undefined {
+    const usable = topology.gatewaysTo(host).filter(gateway => !this.#lost.has(gateway));
+    const known = this.#gatewayOf.get(host.name);
     if (known !== undefined && usable.includes(known)) return known;
-    const hosts = [...this.#gatewayOf.values()];
-    const load = (gateway: string) => hosts.filter(other => other === gateway).length;
-    const [best] = usable.toSorted((a, b) => load(a) - load(b));
-    if (best !== undefined) this.#gatewayOf.set(address, best);
+    const loadOf = (gateway: string) => this.#load.get(gateway) ?? 0;
+    const [best] = usable.toSorted((a, b) => loadOf(a) - loadOf(b));
+    if (best === undefined) return undefined;
+    this.#gatewayOf.set(host.name, best);
+    this.#load.set(best, loadOf(best) + 1);
     return best;
   }
-
-  #plannedBehind(gateway: string, { user }: InventoryHost, routes: Routes): readonly string[] {
-    const alike = this.#options.planned.filter(host => host.via !== undefined && host.user === user);
-    return alike.filter(host => this.#gatewayFor(host, routes) === gateway).map(({ address }) => address);
-  }
-}
-
-function firstFree(carriers: readonly Carrier[], { address }: InventoryHost): Carried | undefined {
-  for (const carrier of carriers) {
-    const shell = carrier.take(address);
-    if (shell) return { shell, carrier };
-  }
-  return undefined;
 }

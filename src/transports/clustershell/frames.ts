@@ -1,56 +1,55 @@
 const NEWLINE = 10;
 
-/** What is to be sent to one host. */
-export interface Parcel {
-  readonly token: string;
-  readonly bytes: Buffer;
-}
-
 /**
- * Turns what is meant for single hosts into frames for all of them (`relay.sh` describes them). What several hosts are to get in the
- * same order is sent once.
+ * Collects what is meant for single hosts, and turns it into frames for all of them (`relay.sh` describes these). What several hosts
+ * get at the same point of their input is sent once.
  */
-export class Framing {
-  /** The names of sets, by their tokens. */
-  readonly #sets = new Map<string, string>();
+export class Outbox {
+  /** By token. */
+  readonly #queues = new Map<string, Buffer[]>();
+  /** The tokens that the last `@` frame named. */
+  #selected = '';
 
-  frames(parcels: readonly Parcel[]): Buffer {
-    const queues = new Map<string, Buffer[]>();
-    for (const { token, bytes } of parcels) {
-      const queue = queues.get(token);
-      if (queue) queue.push(bytes);
-      else queues.set(token, [bytes]);
-    }
+  /** The number of hosts for which something waits. */
+  get hostCount(): number {
+    return this.#queues.size;
+  }
+
+  /** An empty buffer ends the input of the host. */
+  add(token: string, bytes: Buffer): void {
+    this.#queues.set(token, [...(this.#queues.get(token) ?? []), bytes]);
+  }
+
+  takeFrames(): Buffer {
     const frames: Buffer[] = [];
-    for (let [first] = queues.values(); first; [first] = queues.values()) {
-      const bytes = first[0] ?? Buffer.alloc(0);
-      const tokens: string[] = [];
-      for (const [token, queue] of queues) {
-        if (!queue[0]?.equals(bytes)) continue;
-        tokens.push(token);
-        queue.shift();
-        if (queue.length === 0) queues.delete(token);
+    while (this.#queues.size > 0) {
+      for (const { bytes, tokens } of this.#takeFirstOfEach()) {
+        const selected = tokens.sort().join(' ');
+        if (selected !== this.#selected) frames.push(Buffer.from(`@ ${selected}\n`));
+        this.#selected = selected;
+        frames.push(Buffer.from(headerOf(bytes)), bytes);
       }
-      const to = this.#address(tokens, frames);
-      if (bytes.length === 0) frames.push(Buffer.from(`. ${to}\n`));
-      else if (isLine(bytes)) frames.push(Buffer.from(`= ${to} `), bytes);
-      else frames.push(Buffer.from(`: ${to} ${bytes.length}\n`), bytes);
     }
     return Buffer.concat(frames);
   }
 
-  /** The token of a single host, or the name of the set, which is made known where it is new. */
-  #address(tokens: readonly string[], frames: Buffer[]): string {
-    const all = tokens.join(' ');
-    if (tokens.length === 1) return all;
-    const known = this.#sets.get(all);
-    if (known !== undefined) return known;
-    const name = `s${this.#sets.size + 1}`;
-    this.#sets.set(all, name);
-    frames.push(Buffer.from(`+ ${name} ${all}\n`));
-    return name;
+  #takeFirstOfEach() {
+    const groups: { readonly bytes: Buffer; readonly tokens: string[] }[] = [];
+    for (const [token, queue] of this.#queues) {
+      const bytes = queue.shift();
+      if (queue.length === 0) this.#queues.delete(token);
+      if (!bytes) continue;
+      const group = groups.find(other => other.bytes.equals(bytes));
+      if (group) group.tokens.push(token);
+      else groups.push({ bytes, tokens: [token] });
+    }
+    return groups;
   }
 }
 
-/** A shell can read a line, but no NUL. */
-const isLine = (bytes: Buffer): boolean => bytes.indexOf(NEWLINE) === bytes.length - 1 && !bytes.includes(0);
+function headerOf(bytes: Buffer): string {
+  if (bytes.length === 0) return '.\n';
+  // A shell can read a line without starting a process, but no NUL.
+  const isLine = bytes.indexOf(NEWLINE) === bytes.length - 1 && !bytes.includes(0);
+  return isLine ? '= ' : `: ${bytes.length}\n`;
+}

@@ -8,6 +8,8 @@ const MOST_UNREAD_BYTES = 2 ** 27;
 export interface RemoteShellOptions {
   /** Sends bytes to the relay with this token; none end its input. */
   readonly send: (token: string, bytes: Buffer) => void;
+  /** False if another host has this token already: it would get the requests for this one. */
+  readonly reserve: (token: string) => boolean;
   readonly onEnd: () => void;
 }
 
@@ -24,7 +26,7 @@ export class RemoteShell implements Child {
   /** What was written before that. */
   readonly #early: Buffer[] = [];
   #state: 'free' | 'taken' | 'ended' = 'free';
-  #silences = 0;
+  #missedPings = 0;
   #stderr = '';
 
   constructor(options: RemoteShellOptions) {
@@ -48,34 +50,42 @@ export class RemoteShell implements Child {
     return this.#state === 'taken';
   }
 
-  /** For the only one who may use it; undefined if it was taken before, or has ended. */
+  get isFree(): boolean {
+    return this.#state === 'free';
+  }
+
+  /** Hands the shell to its only user; undefined if it was taken before, or has ended. */
   take(): Child | undefined {
-    if (this.#state !== 'free') return undefined;
+    if (!this.isFree) return undefined;
     this.#state = 'taken';
     return this;
   }
 
   /** A line of output, without its end. The relay's first one has the token. */
-  heard(line: Buffer): void {
-    this.#silences = 0;
+  receiveOutput(line: Buffer): void {
+    this.#missedPings = 0;
     if (this.#token !== undefined) {
       if (this.#state !== 'ended') this.stdout.write(Buffer.concat([line, NEWLINE]));
-      if (this.stdout.readableLength > MOST_UNREAD_BYTES) this.kill();
+      if (this.stdout.writableLength > MOST_UNREAD_BYTES) this.kill();
       return;
     }
-    this.#token = /^quorate-relay ([0-9a-f]{8})$/.exec(line.toString())?.[1];
-    if (this.#token !== undefined) for (const bytes of this.#early.splice(0)) this.#send(bytes);
+    // A profile may print a greeting first.
+    const token = /^quorate-relay ([0-9a-f]{8})$/.exec(line.toString())?.[1];
+    if (token === undefined) return;
+    if (!this.#options.reserve(token)) this.end(undefined, 'it claims to be another host');
+    this.#token = token;
+    for (const bytes of this.#early.splice(0)) this.#send(bytes);
   }
 
-  heardError(line: string): void {
-    this.#silences = 0;
+  receiveError(line: string): void {
+    this.#missedPings = 0;
     if (line !== 'quorate-relay alive') this.#stderr = `${this.#stderr}${line}\n`.slice(-KEPT_STDERR);
   }
 
-  /** Counts a request for a sign of life. Returns how many in a row had no answer. */
-  asked(): number {
-    this.#silences += 1;
-    return this.#silences - 1;
+  /** Counts a ping, and returns how many there were since the last answer. A host that is still logging in misses none. */
+  countPing(): number {
+    if (this.#token !== undefined) this.#missedPings += 1;
+    return this.#missedPings;
   }
 
   end(code: number | undefined, why = ''): void {
@@ -86,9 +96,9 @@ export class RemoteShell implements Child {
     this.#options.onEnd();
   }
 
-  kill(): void {
+  kill(why?: string): void {
     this.#send(Buffer.alloc(0));
-    this.end(undefined);
+    this.end(undefined, why);
   }
 
   #send(bytes: Buffer): void {

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { buffer } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
-import { Framing } from '../../../src/transports/clustershell/frames.ts';
+import { Outbox } from '../../../src/transports/clustershell/frames.ts';
 import { relay } from '../../../src/transports/clustershell/relay.ts';
 
 const program = 'the program of the driver\n';
@@ -27,12 +27,10 @@ test.each(['sh', 'bash'])('%s: each host gets what is meant for it', async shell
       return { child, token, early: first.subarray(first.indexOf(10) + 1) };
     }),
   );
-  const framing = new Framing();
-  const parcels = relays.flatMap(({ token }, i) =>
-    (wanted[i] ?? []).map(text => ({ token, bytes: Buffer.from(text) })),
-  );
-  const ends = relays.map(({ token }) => ({ token, bytes: Buffer.alloc(0) }));
-  const frames = Buffer.concat([framing.frames(parcels), Buffer.from('?\n'), framing.frames(ends)]);
+  const outbox = new Outbox();
+  for (const [i, { token }] of relays.entries())
+    for (const text of [...(wanted[i] ?? []), '']) outbox.add(token, Buffer.from(text));
+  const frames = Buffer.concat([Buffer.from('?\n'), outbox.takeFrames()]);
   const outputs = await Promise.all(
     relays.map(async ({ child, early }) => {
       child.stdin.end(frames);
@@ -48,11 +46,10 @@ test.each(['sh', 'bash'])('%s: each host gets what is meant for it', async shell
   );
 });
 
-test('what several hosts are to get at the same time is sent once, and a set is explained once', () => {
-  const framing = new Framing();
-  const toBoth = (text: string) => ['a', 'b'].map(token => ({ token, bytes: Buffer.from(text) }));
-  expect(framing.frames([...toBoth('x\n'), { token: 'a', bytes: Buffer.from('y\n') }]).toString()).toBe(
-    '+ s1 a b\n= s1 x\n= a y\n',
-  );
-  expect(framing.frames(toBoth('two\nlines')).toString()).toBe(': s1 9\ntwo\nlines');
+test('what several hosts get is sent once, also after lines that differ', () => {
+  const outbox = new Outbox();
+  for (const token of ['b', 'a']) for (const text of [`for ${token}\n`, 'x\n']) outbox.add(token, Buffer.from(text));
+  expect(outbox.takeFrames().toString()).toBe('@ b\n= for b\n@ a\n= for a\n@ a b\n= x\n');
+  for (const token of ['a', 'b']) outbox.add(token, Buffer.from('two\nlines'));
+  expect(outbox.takeFrames().toString()).toBe(': 9\ntwo\nlines');
 });

@@ -1,16 +1,18 @@
 import type { Where } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Risk } from '../../../core/guard.ts';
-import type { Probe } from '../../../core/host.ts';
+import type { Host, Probe } from '../../../core/host.ts';
 import type { ActModule, Change } from '../../../core/module.ts';
 import { saysNoChange } from '../../../core/plan.ts';
+import type { InterruptedChange } from '../../../core/recorded-run.ts';
 import { type Json, Unknown, type ValueMap } from '../../../core/value.ts';
 import { faultOf } from '../../fault.ts';
 import { askWhetherCompleted } from '../../resume/interrupted-task.ts';
+import { recoverJob, reserveJob } from '../../resume/recorded-job.ts';
 import { resultMap } from '../../values.ts';
 import { changesInDiff } from '../ansible-diff.ts';
 import { type AttemptContext, describeResult, type Retry } from '../attempt-context.ts';
-import { checkGuards, hostForChange, predictVerdicts, recordMembership } from '../check-guards.ts';
+import { checkGuards, hostForChange, needsGuard, predictVerdicts, recordMembership } from '../check-guards.ts';
 import { addFacts } from '../facts.ts';
 import { manualStepContext, withTaskUser } from '../manual-steps.ts';
 import type { Done, ModuleOutcome } from '../result.ts';
@@ -37,19 +39,19 @@ export async function applyAct(module: ActModule, attempt: AttemptContext): Prom
   const foreseen = attempt.mode === 'real' ? undefined : await foreseeAct(module, attempt);
   if (foreseen) return foreseen;
   const risks = module.risks(params, where.on, attempt.probe.files);
-  if (interrupted && mustRunOnce(module, risks, attempt) && (await askWhetherCompleted(interrupted, attempt))) {
-    return { kind: 'done', changed: true, changes: interrupted.changes, result: {}, assumed: true };
-  }
+  const completed =
+    interrupted && mustRunOnce(module, risks, attempt) && (await completedEarlier(module, risks, interrupted, attempt));
+  if (completed) return completed;
   if (attempt.mode === 'check') return await predictAct(module, risks, attempt, hasRead);
   if (attempt.mode === 'alone') return skippedByOwnMode(where, describeAction(module, risks, attempt));
 
   const turn = await turnIfRisky(risks, attempt);
   try {
-    const changes = await beginAction(module, risks, attempt);
+    const { changes, host } = await beginAction(module, risks, attempt);
     const members = await membersBeforeCommand(risks, attempt);
     let returnValue: unknown;
     try {
-      returnValue = await module.apply(hostForChange(risks, attempt), params);
+      returnValue = await module.apply(host, params);
     } finally {
       if (members) await compareMembers(members, attempt);
     }
@@ -67,6 +69,23 @@ export async function applyAct(module: ActModule, attempt: AttemptContext): Prom
   } finally {
     turn?.release();
   }
+}
+
+/** The outcome of an interrupted action, from its record on the host or else from the user. Undefined if it has to run now. */
+async function completedEarlier(
+  module: ActModule,
+  risks: readonly Risk[],
+  interrupted: InterruptedChange,
+  attempt: AttemptContext,
+): Promise<Done | undefined> {
+  const done = { kind: 'done', changed: true, changes: interrupted.changes } as const;
+  const out = module.isOneJob && (await recoverJob(interrupted, attempt));
+  if (out === 'never') return undefined;
+  if (!out)
+    return (await askWhetherCompleted(interrupted, attempt)) ? { ...done, result: {}, assumed: true } : undefined;
+  attempt.onceOnly(retryOf(module, risks));
+  const replay: Host = { ...hostForChange(risks, attempt), run: async () => out };
+  return { ...done, result: resultMap(await module.apply(replay, attempt.params)) };
 }
 
 /** Shows the `diff` of a module of Ansible, which is known only after the change. */
@@ -159,19 +178,23 @@ function retryOf({ freeForm, isOfAnsible }: ActModule, risks: readonly Risk[]): 
   return isCommand && risks.every(({ kind }) => kind !== 'membership') ? 'unless-lost' : 'never';
 }
 
-/** Checks the guards and records that the action starts. Returns its changes. */
+/** Checks the guards and records that the action starts. Returns its changes, and the host to make them on. */
 async function beginAction(
   module: ActModule,
   risks: readonly Risk[],
   attempt: AttemptContext,
-): Promise<readonly Change[]> {
+): Promise<{ readonly changes: readonly Change[]; readonly host: Host }> {
   const { runState, where, params } = attempt;
   await checkGuards(risks, attempt);
   const changes = describeAction(module, risks, attempt);
-  await runState.recordChange({ type: 'changing', where, changes });
-  if (mustRunOnce(module, risks, attempt)) attempt.onceOnly(retryOf(module, risks));
+  const isOnce = mustRunOnce(module, risks, attempt);
+  // After a guarded change, an exit status does not say enough: the user checks the cluster.
+  const job = isOnce && module.isOneJob && !needsGuard(risks) ? await reserveJob(attempt) : undefined;
+  await runState.recordChange({ type: 'changing', where, changes, ...(job && { job }) });
+  if (isOnce) attempt.onceOnly(retryOf(module, risks));
   if (module.changes?.(params) !== 'no') runState.beginChange(where);
-  return changes;
+  const connectionOptions = { ...attempt.connectionOptions, ...(job && { jobId: job.id }) };
+  return { changes, host: hostForChange(risks, { ...attempt, connectionOptions }) };
 }
 
 /** Describes the action in a line: the command, if there is one. */

@@ -1,11 +1,18 @@
 import { readFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { Failure } from '../../core/failure.ts';
+import type { InventoryHost } from '../../core/inventory.ts';
 import type { Environment } from '../child.ts';
 
-/** The gateways that lead to each host, by the names that ssh knows. A host without any is reached directly. */
-export type Routes = ReadonlyMap<string, readonly string[]>;
+/** What quorate uses of a site's `topology.conf`. */
+export interface Topology {
+  /** The short name of this machine, where all routes begin. */
+  readonly root: string;
+  /** The gateways that lead to a host, which the file names by its name or its address. Without any, it is reached directly. */
+  gatewaysTo(host: InventoryHost): readonly string[];
+}
 
 /** Where ClusterShell looks for its topology, the last first (ClusterShell/Defaults.py, `config_paths`). */
 function topologyFiles({ HOME = '/', XDG_CONFIG_HOME, CLUSTERSHELL_CFGDIR }: Environment): readonly string[] {
@@ -18,10 +25,11 @@ function topologyFiles({ HOME = '/', XDG_CONFIG_HOME, CLUSTERSHELL_CFGDIR }: Env
 }
 
 /**
- * Reads the site's `topology.conf`, for the machine that ClusterShell calls `root`. Only the first level of gateways counts: nested ones
+ * Reads the site's `topology.conf`. Only the first level of gateways counts: nested ones
  * are reported to hang (clustershell #419, #471). Throws Failure `invalid-inventory`.
  */
-export async function readRoutes(environment: Environment, root: string): Promise<Routes> {
+export async function readTopology(environment: Environment): Promise<Topology> {
+  const root = hostname().replace(/\..*/, '');
   const { file, text } = await findTopology(environment);
   const routes = await Promise.all(
     linesOf(text).map(async ([from, to]) => ({
@@ -40,8 +48,12 @@ export async function readRoutes(environment: Environment, root: string): Promis
     const gateways = from.filter(gateway => firstHops.has(gateway));
     for (const host of to) gatewaysOf.set(host, [...(gatewaysOf.get(host) ?? []), ...gateways]);
   }
-  return gatewaysOf;
+  return { root, gatewaysTo: host => (isRoutable(host) && (gatewaysOf.get(host.name) ?? gatewaysOf.get(host.address))) || [] };
 }
+
+/** ClusterShell would use a port or a key for the gateway too, and read other characters of an address as a node set. */
+const isRoutable = ({ address, port, identityFile }: InventoryHost): boolean =>
+  port === undefined && identityFile === undefined && /^\w[\w.-]*$/.test(address);
 
 async function findTopology(environment: Environment): Promise<{ readonly file: string; readonly text: string }> {
   const files = topologyFiles(environment);
