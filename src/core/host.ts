@@ -157,3 +157,6 @@ export interface Host extends Probe {
   writeFile(path: string, bytes: Uint8Array, mode: number): Promise<void>;
   peer(host: string, options?: PeerOptions): Host;
 }
+
+/** Matches a private key in PEM format (RFC 7468), which counts as secret without being declared so. */
+export const PRIVATE_KEY = /-----BEGIN [A-Z ]*PRIVATE KEY-----/;

@@ -112,6 +112,8 @@ export interface ObserveModule<P extends TObject = TObject, R extends TSchema = 
    * made. Otherwise check mode skips it, and its result is unknown.
    */
   readonly foresees: boolean;
+  /** True if it never waits and its answer is small, so that it may be run ahead of its task, and in vain. */
+  readonly isInstant?: true;
   /** True if it waits until an added member has started, so that check mode can assume this afterwards. */
   readonly awaitsStart?: true;
   /**
@@ -227,6 +229,8 @@ export type RunEffect =
 
 export interface ControlModule<P extends TObject = TObject, R extends TSchema = TSchema> extends ModuleBase<P, R> {
   readonly kind: 'control';
+  /** True if it neither waits nor sets variables, so that later tasks may read their hosts before it. */
+  readonly isInstant?: true;
   /**
    * True if the parameter names are names of facts (`set_fact`): in check mode, a fact without a known value is then
    * unknown instead of undefined.

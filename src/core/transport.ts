@@ -7,6 +7,8 @@ export interface Job extends RunOptions {
   readonly id: string;
   /** Kills the job's process group on the host, then throws `Cancelled`. */
   readonly signal: AbortSignal;
+  /** For a short read: it is sent without waiting for the answers to others of its kind. After a broken connection it may run twice. */
+  readonly isPipelined?: boolean;
   /** Called from time to time with the last line that a long command has printed. */
   readonly onOutput?: (line: string) => void;
 }

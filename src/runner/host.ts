@@ -1,8 +1,8 @@
 import { Cancelled } from '../core/failure.ts';
 import type { Risk } from '../core/guard.ts';
 import type { Clock, Host, LocalFiles, Out, PeerOptions, Probe, Progress, RunOptions, TaskHost } from '../core/host.ts';
+import { PRIVATE_KEY } from '../core/host.ts';
 import type { Login } from '../core/inventory.ts';
-import { PRIVATE_KEY } from '../core/private-key.ts';
 import type { Connection, Job } from '../core/transport.ts';
 import type { Value } from '../core/value.ts';
 import type { Connections } from './connections.ts';
@@ -31,6 +31,8 @@ export interface ConnectionOptions {
   /** As in `Probe`. */
   readonly frozen?: true;
   readonly diff?: true;
+  /** As in `Job`, for reads. */
+  readonly isPipelined?: true;
   readonly assumed: readonly Risk[];
   /** User and connection; absent: the inventory's. */
   readonly login?: Login;
@@ -62,10 +64,12 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     read: async command =>
       await execute(name, connectionOptions, {
         ...withVariables(command, connectionOptions),
+        ...(connectionOptions.isPipelined && { isPipelined: true }),
         id: connections.nextJob(name, connectionOptions.task),
         signal,
       }),
-    readFile: async path => await (await connectionTo(name, connectionOptions)).readFile(path, signal),
+    readFile: async path =>
+      await (await connectionTo(name, routeFor([path], connectionOptions))).readFile(path, signal),
     peer: (peer, options) => probeOf(peer, forPeers(connectionOptions, options)),
     group: group => connections.inventory.groups.get(group) ?? [],
     hostAt: nameOrAddress => connections.hostAt(nameOrAddress),
@@ -97,7 +101,7 @@ export function hostOf(name: string, connectionOptions: ConnectionOptions): Host
         ...(options.showsOutput ? { onOutput: (text: string) => connectionOptions.progress({ text }) } : {}),
       }),
     writeFile: async (path, bytes, mode) =>
-      await (await connectionTo(name, routeFor([bytes], connectionOptions))).writeFile(path, bytes, mode, signal),
+      await (await connectionTo(name, routeFor([path, bytes], connectionOptions))).writeFile(path, bytes, mode, signal),
     peer: (peer, options) => hostOf(peer, forPeers(connectionOptions, options)),
   };
 }

@@ -7,6 +7,7 @@ import type { RoleScope } from '../core/plan.ts';
 import { isFinal, type RecordedResult } from '../core/recorded-run.ts';
 import type { Template } from '../core/template.ts';
 import { isMap, type Json, type Value } from '../core/value.ts';
+import { CommandWatch } from './command-watch.ts';
 import type { Connections } from './connections.ts';
 import { type DryRunRecorder, type SkippedChange, withStartedLearners } from './dry-run/dry-run-recorder.ts';
 import { ExpectedOverlays } from './dry-run/expected-overlays.ts';
@@ -26,6 +27,7 @@ import { NotifiedHandlers } from './steps/notified-handlers.ts';
 import { RoleExports } from './steps/role-exports.ts';
 import { DetachedJobs } from './tasks/detached-jobs.ts';
 import { withoutDetails, withoutDiff } from './tasks/no-log.ts';
+import { ReadAhead } from './tasks/read-ahead.ts';
 import type { ExecutionResult } from './tasks/result.ts';
 import { Totals } from './totals.ts';
 
@@ -50,6 +52,7 @@ export class RunState {
   readonly changeTurns = new Semaphore(1);
   readonly promptTurns = new Semaphore(1);
   readonly jobs = new DetachedJobs();
+  readonly readAhead = new ReadAhead();
   /** With the strategy `free`: whose turn it is at tasks with `throttle`, by task. */
   readonly throttleTurns = new Map<string, Semaphore>();
   readonly evidence: Evidence[] = [];
@@ -101,8 +104,7 @@ export class RunState {
   readonly #included = new Map<string, Map<string, Template>>();
   /** Variables that public roles have added to a play, by play. */
   readonly #exposed = new Map<string, RoleExports>();
-  /** Voters that commands of unknown effect have stopped: the command by member ID. */
-  readonly stoppedByCommands = new Map<string, Where>();
+  readonly commandWatch = new CommandWatch(this);
   /** IDs of tasks with `no_log`. */
   readonly noLogTasks = new Set<string>();
   /** IDs of tasks with `diff: false`. */

@@ -32,6 +32,7 @@ export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
     else {
       await runPlays(plan, runState);
       await finishJobs(runState);
+      await runState.commandWatch.compare();
       await checkResult(plan, runState, before);
     }
   } catch (error) {

@@ -58,6 +58,11 @@ export class Names implements Scope {
     return new Names(this.#fixed, [...this.#layers.toReversed(), ...layers], this);
   }
 
+  /** The same names, for expressions that must have no effect: what depends on this machine is unknown. */
+  withoutMachine(): Names {
+    return new Names(this.#fixed, this.#layers.toReversed(), { derived: this.derived });
+  }
+
   /** The names inside a role. */
   inRole({ params, blockVars, vars, defaults }: RoleScope): Names {
     return this.with(

@@ -32,7 +32,7 @@ const NAME_BYTES = 100;
 /** More runs than this are not cleared away at once. */
 const MOST_OTHERS = 1000;
 
-/** One shell at the far end. It takes one request at a time; whoever holds the channel must wait for the answer. */
+/** One shell at the far end. It answers requests in the order in which they were sent. */
 export class Channel {
   /** Names the place of the records: another one means that the host was booted, or the place removed, since. */
   readonly records: string;
@@ -42,7 +42,8 @@ export class Channel {
   readonly #lines: AsyncIterator<Buffer>;
   readonly #over: AbortController;
   #usable = true;
-  #asked = false;
+  #unanswered = 0;
+  #lastReply: Promise<unknown> = Promise.resolve();
 
   private constructor(
     child: Child,
@@ -114,15 +115,22 @@ export class Channel {
 
   /** Throws `ChannelLost`; `Failure` where a command printed too much to be taken. */
   async request(line: string, input?: Buffer): Promise<Reply> {
-    this.#asked = true;
-    const reply = await this.#answer(line, input);
-    this.#asked = false;
-    return reply;
-  }
-
-  async #answer(line: string, input?: Buffer): Promise<Reply> {
     this.#child.stdin.write(line + '\n');
     if (input !== undefined && input.length > 0) this.#child.stdin.write(input);
+    this.#unanswered += 1;
+    const reply = this.#lastReply.then(
+      () => this.#readReply(),
+      () => this.#broken('an earlier answer was lost'),
+    );
+    this.#lastReply = reply;
+    await reply;
+    this.#unanswered -= 1;
+    // An idle channel must not keep a large output in memory.
+    if (this.#unanswered === 0) this.#lastReply = Promise.resolve();
+    return await reply;
+  }
+
+  async #readReply(): Promise<Reply> {
     const head = (await this.#line()).toString('utf8', 0, HEAD_BYTES);
     const [mark, , state, code = '', out = '', err = ''] = head.split(' ');
     if (mark !== '=') return this.#broken(`unexpected answer: ${head.slice(0, 80)}`);
@@ -149,7 +157,7 @@ export class Channel {
 
   /** True while an answer is waited for, and for good once one was lost. */
   get asked(): boolean {
-    return this.#asked;
+    return this.#unanswered > 0;
   }
 
   /** Waits for the driver's end, at most `limitMs`. `forget`: it removes all records first, the unheard ones too. */

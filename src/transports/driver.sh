@@ -85,7 +85,7 @@ alive() {
   [ "${20}" = "$start" ]
 }
 
-# Sets `text` to what FILE of SIZE bytes holds, and `newlines`. False if it is long, if it must come in base64 (anything but lines of ASCII), or if there is
+# Sets `text` to what FILE of SIZE bytes holds, and `newlines`. False if it is long, if it must come in base64 (anything but lines of printable ASCII), or if there is
 # more than SIZE: a job may open its output anew (/dev/stdout).
 short() {
   text=; newlines=0
@@ -93,7 +93,7 @@ short() {
   while [ "${#text}" -le "$2" ] && IFS= read -r line; do text=$text$line$nl; newlines=$((newlines + 1)); done < "$1"
   text=$text$line
   # ClusterShell takes a carriage return for the end of a line, and replaces what it cannot decode.
-  case $text in *[![:print:][:blank:]"$nl"]*) return 1 ;; esac
+  case $text in *[!"$nl"' '-~]*) return 1 ;; esac
   [ "${#text}" = "$2" ]
 }
 
@@ -258,7 +258,7 @@ done
 echo "quorate-channel ready $name$others"
 exec 2>/dev/null
 while read -r verb id size command; do
-  # That another request comes shows that the last answer has arrived.
+  # That another request comes shows that the last answer has arrived, except for pipelined reads, which can be repeated.
   [ -z "$last" ] || answered="$answered $base/$last.pid $base/$last.out $base/$last.err $base/$last.status"
   case $last in *.do-*) changes="$changes $last" ;; esac
   count=$((count + 1)); last=

@@ -197,7 +197,7 @@ export class Jobs implements Connection {
     if (!JOB_ID.test(id)) throw new Error(`not usable as the name of a job: ${id}`);
     const size = job.input?.length ?? 0;
     const line = `run ${id} ${size} ${commandText(job.argv, job, size > 0)}`;
-    const channel = await this.#pool.acquire(stopping);
+    const channel = await (job.isPipelined ? this.#pool.acquireShared('run') : this.#pool.acquire(stopping));
     if (stopping.aborted) this.#pool.release(channel);
     stopping.throwIfAborted();
     this.directory = channel.records;
@@ -205,7 +205,7 @@ export class Jobs implements Connection {
     let ending: Promise<void> | undefined;
     let stubborn = false;
     const end = () => {
-      ending = this.#end(id);
+      ending = this.#end(id, job);
       void ending
         .then(() => this.#clock.sleep(STUBBORN_MS, answered.signal))
         .then(
@@ -236,13 +236,13 @@ export class Jobs implements Connection {
   }
 
   /** Finds the record of a job whose answer did not come, and waits for its end. */
-  async #settle(id: string, job: Pick<Job, 'argv'>, records: string, firstWhy: string): Promise<Reply> {
+  async #settle(id: string, job: Pick<Job, 'argv' | 'isPipelined'>, records: string, firstWhy: string): Promise<Reply> {
     let why = firstWhy;
     let deadlineMs = this.#clock.now() + this.#reconnectMs;
     for (let losses = 0; losses < MOST_LOSSES && !this.#pool.closed && this.#clock.now() < deadlineMs; ) {
       let channel: Channel | undefined;
       try {
-        channel = await this.#pool.acquireAtOnce();
+        channel = await (job.isPipelined ? this.#pool.acquireShared('settle') : this.#pool.acquireAtOnce());
         const reply = await channel.request(`settle ${id}`);
         // Where the records are others, as after a boot, the absence of one shows nothing.
         if (reply.state === 'never' && channel.records !== records)
@@ -262,10 +262,10 @@ export class Jobs implements Connection {
   }
 
   /** Ends a job that another channel waits for. If the host cannot be reached, that channel reports it. */
-  async #end(id: string): Promise<void> {
+  async #end(id: string, job: ByteJob): Promise<void> {
     let channel: Channel | undefined;
     try {
-      channel = await this.#pool.acquireAtOnce();
+      channel = await (job.isPipelined ? this.#pool.acquireShared('end') : this.#pool.acquireAtOnce());
       await channel.request(`end ${id}`);
     } catch (error) {
       if (!(error instanceof ChannelLost || error instanceof Unreachable)) throw error;

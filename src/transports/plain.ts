@@ -61,9 +61,15 @@ export function openPlain(
     return { code: result.exitCode, stdout, stderr, durationMs: clock.now() - startedMs };
   };
   const files = new Files(host, 'plain', run);
+  // Each takes a session, of which sshd allows only a few.
+  let pipeline: Promise<unknown> = Promise.resolve();
   return {
     async execute({ input, ...rest }: Job): Promise<Out> {
-      return textOf(await run(input === undefined ? rest : { ...rest, input: Buffer.from(input) }));
+      const start = async () => textOf(await run(input === undefined ? rest : { ...rest, input: Buffer.from(input) }));
+      if (!rest.isPipelined) return await start();
+      const out = pipeline.then(start, start);
+      pipeline = out;
+      return await out;
     },
     readFile: (path, signal) => files.read(path, signal),
     writeFile: (path, bytes, mode, signal) => files.write(path, bytes, mode, signal),

@@ -7,7 +7,10 @@ const MOST_CHANNELS = 4;
 /** A busy host takes seconds to remove the records. */
 const CLOSE_LIMIT_MS = 10_000;
 
-/** The channels to one host: opened when needed, used one job at a time. */
+/** The requests of one kind can wait for each other, but an `end` must not wait for the `run` that it ends. */
+type SharedUse = 'run' | 'settle' | 'end';
+
+/** The channels to one host: opened when needed, and lent to one job at a time or shared by pipelined ones. */
 export class Pool {
   readonly #host: string;
   readonly #open: () => Promise<Channel>;
@@ -15,6 +18,8 @@ export class Pool {
   readonly #channels = new Set<Channel>();
   readonly #idle: Channel[] = [];
   readonly #waiting: (() => void)[] = [];
+  readonly #shared = new Map<SharedUse, Promise<Channel>>();
+  readonly #sharers = new Map<Channel, { readonly use: SharedUse; count: number }>();
   /** Those in use or being opened. */
   #busy = 0;
   #closed = false;
@@ -39,7 +44,36 @@ export class Pool {
     return this.#take();
   }
 
+  /** Lends the same channel to all who ask for this use, until the last has released it or it breaks. Throws `Unreachable`. */
+  async acquireShared(use: SharedUse): Promise<Channel> {
+    for (let lent = this.#shared.get(use); lent; lent = this.#shared.get(use)) {
+      const channel = await lent;
+      const sharers = this.#sharers.get(channel);
+      if (sharers?.use === use && channel.usable) {
+        sharers.count += 1;
+        return channel;
+      }
+      if (this.#shared.get(use) === lent) this.#shared.delete(use);
+    }
+    const taking = this.#take();
+    this.#shared.set(use, taking);
+    try {
+      const channel = await taking;
+      this.#sharers.set(channel, { use, count: 1 });
+      return channel;
+    } catch (error) {
+      this.#shared.delete(use);
+      throw error;
+    }
+  }
+
   release(channel: Channel): void {
+    const sharers = this.#sharers.get(channel);
+    if (sharers && sharers.count > 1) {
+      sharers.count -= 1;
+      return;
+    }
+    this.#sharers.delete(channel);
     this.#busy -= 1;
     if (channel.usable) this.#idle.push(channel);
     else this.#channels.delete(channel);

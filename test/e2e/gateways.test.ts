@@ -30,15 +30,16 @@ type Gate = 'before' | 'during' | 'after';
 const sessionsOf = (host: string) => `$(ip netns pids ${host} | grep -v -x -f run/${host}/sshd.pid)`;
 /** A process may end by itself before its turn. */
 const signal = (name: string, host: string) => `for pid in ${sessionsOf(host)}; do kill -${name} $pid || :; done`;
+/** Packets to a wrong hardware address are dropped in silence. */
+const setMac = (host: string, mac: string) => `
+  ip neighbour change $(grep -w ${host} hosts | cut -d ' ' -f 1) lladdr ${mac} dev ${host}
+  ip -netns ${host} neighbour change 10.200.255.254 lladdr ${mac} dev eth0`;
 
 /** Shell text that causes a fault of a host, and that ends it. */
 const faults = {
   killed: (host: string) => ({ cause: signal('KILL', host), end: ':' }),
   frozen: (host: string) => ({ cause: signal('STOP', host), end: signal('CONT', host) }),
-  'cut off': (host: string) => ({
-    cause: `ip rule add iif ${host} blackhole`,
-    end: `ip rule delete iif ${host} blackhole`,
-  }),
+  'cut off': (host: string) => ({ cause: setMac(host, '02:00:00:00:00:02'), end: setMac(host, '02:00:00:00:00:01') }),
 };
 
 describe.skipIf(siteMissing && process.env.CI !== 'true')(`${NODES} nodes behind 4 gateways`, () => {
@@ -93,7 +94,7 @@ describe.skipIf(siteMissing && process.env.CI !== 'true')(`${NODES} nodes behind
     expectEachOnce();
     const clients = Map.groupBy(site.nodes, node => read(site.fileOf(node, 'client')).split(' ')[0]);
     expect([...clients.values()].map(nodes => nodes.length)).toEqual(Array(4).fill(NODES / 4));
-    expect(output).toContain(`node001..${site.nodes.at(-1)}: second`);
+    expect(output).toContain(`node001..${site.nodes.at(-1)}: assert`);
     expect(await site.shell('find run -path "*/quorate/*"')).toBe('');
   });
 

@@ -63,7 +63,8 @@ async function writeConfiguration({ folder, nodes, gateways }: Pick<Site, 'folde
   const publicKey = await readFile(`${key}.pub`, 'utf8');
   const users = await readFile('/etc/passwd', 'utf8');
   const hosts = [...gateways, ...nodes];
-  const addressOf = (name: string) => `10.200.${Math.floor(hosts.indexOf(name) / 250)}.${(hosts.indexOf(name) % 250) + 1}`;
+  const addressOf = (name: string) =>
+    `10.200.${Math.floor(hosts.indexOf(name) / 250)}.${(hosts.indexOf(name) % 250) + 1}`;
   const files = {
     '.ssh/authorized_keys': [publicKey],
     '.ssh/known_hosts': [`* ${publicKey}`],

@@ -39,6 +39,14 @@ describe('the driver', () => {
     expect(await settler.request('settle j1')).toEqual({ state: 'never' });
   });
 
+  test('does not take a change whose record it has removed for one that never began', async () => {
+    const channel = await open();
+    await Promise.all(Array.from({ length: 40 }, (_, i) => channel.request(`run t.do-${i + 10} 0 true`)));
+    expect(await channel.request('settle t.do-10')).toEqual({ state: 'vanished' });
+    expect(await channel.request('settle t.do-10')).toEqual({ state: 'vanished' });
+    expect(await channel.request('settle t.do-1')).toEqual({ state: 'never' });
+  });
+
   test('reads the input of a job that it does not begin', async () => {
     const channel = await open();
     await channel.request('end j1');

@@ -48,6 +48,31 @@ export function jobsCases(name: string, run: string, open: (host: string) => Pro
     return condition();
   };
 
+  describe('pipelined reads', () => {
+    const numbers = Array.from({ length: 50 }, (_, i) => i);
+    const all = (script: (i: number) => string, more: Partial<Job> = {}) =>
+      numbers.map(i => connection.execute(sh(script(i), { isPipelined: true, ...more })));
+
+    test('share one shell', async () => {
+      const outs = await Promise.all(all(() => `${ANCESTORS} echo $driver`));
+      expect(new Set(outs.map(({ stdout }) => stdout)).size).toBe(1);
+    });
+
+    test('each get their own answer, also if the connection breaks among them', async () => {
+      const outs = await Promise.all(all(i => `${i === 20 ? `${ANCESTORS} kill -KILL $driver;` : ''} echo ${i}`));
+      expect(outs.map(({ stdout }) => Number(stdout))).toEqual(numbers);
+    });
+
+    test('are all stopped behind one that hangs', async () => {
+      const stop = new AbortController();
+      const file = join(directory, 'pipelined');
+      const ends = Promise.allSettled(all(() => `echo began > ${file}; exec sleep 600`, { signal: stop.signal }));
+      await expect.poll(() => isWritten(file), { timeout: 60_000 }).toBe(true);
+      stop.abort();
+      expect(await ends).toEqual(numbers.map(() => ({ status: 'rejected', reason: expect.any(Cancelled) })));
+    });
+  });
+
   describe('commands', () => {
     test('give status, stdout and stderr apart', async () => {
       const out = await connection.execute(sh('echo out; echo err >&2; sleep 0.1; exit 255'));

@@ -45,7 +45,11 @@ describe.each(['dash', 'bash'])('local, where sh is %s', shell => {
       await leave('p0.t1-x-1', `echo $$ > ${file}.p0.t1-x-1; sleep 60`);
       await leave('p0.t2.do-x-2', `echo $$ > ${file}.p0.t2.do-x-2; sleep 2; echo x >> ${file}; exit 3`);
       const told: string[] = [];
-      const earlier = new EarlierJobs({ clock: realClock, signal: new AbortController().signal, tell: text => told.push(text) });
+      const earlier = new EarlierJobs({
+        clock: realClock,
+        signal: new AbortController().signal,
+        tell: text => told.push(text),
+      });
       const options = { clock: realClock, environment: where, graceMs: 500 };
       const next = await openLocal({ name: 'left' }, run, { ...options, earlier });
       expect(read(file)).toBe('x');

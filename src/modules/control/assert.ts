@@ -46,6 +46,7 @@ export const assert = control({
       ].join('\n'),
     },
   ],
+  isInstant: true,
   control({ that, fail_msg, success_msg, quiet }): readonly RunEffect[] {
     const conditions = typeof that === 'boolean' ? [that] : that;
     const failed = conditions.indexOf(false);

@@ -44,6 +44,7 @@ export const debug = control({
     'msg' in params && 'var' in params
       ? [{ at: ['var'], severity: 'error', message: 'debug shows either msg or var', hint: 'remove one of them' }]
       : [],
+  isInstant: true,
   control(params) {
     if ('msg' in params && 'var' in params) {
       return [{ kind: 'check', that: false, message: 'debug shows either msg or var; remove one of them' }];

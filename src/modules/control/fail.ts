@@ -24,6 +24,7 @@ export const fail = control({
       ),
     },
   ],
+  isInstant: true,
   control: ({ msg, hint }) => {
     const message = typeof msg === 'string' ? msg : Array.isArray(msg) ? msg.join('\n') : JSON.stringify(msg);
     return [{ kind: 'check', that: false, message, ...(hint === undefined ? {} : { hint }) }];

@@ -123,6 +123,7 @@ export const stat = observe<typeof params, typeof returns>({
     },
   ],
   foresees: false,
+  isInstant: true,
   async observe(probe, given) {
     const { path, follow } = given;
     const found = await fileStatus(probe, path, follow);

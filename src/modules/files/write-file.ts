@@ -3,10 +3,9 @@
 import { digest } from '../../core/digest.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Risk } from '../../core/guard.ts';
-import { type Host, INPUT_FILE, type Probe } from '../../core/host.ts';
+import { type Host, INPUT_FILE, PRIVATE_KEY, type Probe } from '../../core/host.ts';
 import { type ManualStep, shellCommand } from '../../core/manual-steps.ts';
 import type { Change, Observation } from '../../core/module.ts';
-import { PRIVATE_KEY } from '../../core/private-key.ts';
 import { readCommand } from '../../core/read-command.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { touchesDataDirectory } from '../../etcd/data-directory.ts';

@@ -21,6 +21,7 @@ export const ping = observe({
   answer: () => true,
   examples: [{ title: 'Whether the host answers', yaml: '- ping:' }],
   foresees: true,
+  isInstant: true,
   async observe(probe, { data }) {
     const { code } = await probe.read(readCommand(['true']));
     if (code !== 0) throw new Failure('task-failed', `\`true\` on ${probe.name} ended with status ${code}`);

@@ -1,5 +1,5 @@
 import type { Inventory, InventoryHost } from '../../core/inventory.ts';
-import { CURRENT_FACTS, type Play } from '../../core/plan.ts';
+import { CURRENT_FACTS, type Play, type Step } from '../../core/plan.ts';
 import type { Template } from '../../core/template.ts';
 import { OMIT, type Value } from '../../core/value.ts';
 import type { RunState } from '../run-state.ts';
@@ -25,6 +25,8 @@ export interface StepContext {
   readonly cleaning: boolean;
   /** Inside a role: the hosts for which `end_role` has ended it. */
   readonly endedRole?: Set<string>;
+  /** The list of steps that is being run. */
+  readonly siblings?: readonly Step[];
   readonly play: Play;
   readonly batch: Batch;
   /**
@@ -103,7 +105,8 @@ function namesOf(play: Play, host: string, hostvars: Record<string, Value>, runS
     { level: 'found', kind: 'values', values: runState.hostVarsOf(host) },
     valuesLayer('params', play.params),
   ];
-  return new Names(fixed, layers, runState.deps);
+  const { derived, machine } = runState.deps;
+  return new Names(fixed, layers, { derived, machine: machine && runState.readAhead.watch(machine) });
 }
 
 /** The variables of a host, which tasks can add to: `group_by`, `add_host`. */

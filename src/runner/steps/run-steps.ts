@@ -20,6 +20,7 @@ export async function runSteps(
   stepContext: StepContext,
 ): Promise<Faults> {
   const faults: Faults = new Map();
+  const inList = { ...stepContext, siblings: steps };
   for (const step of steps) {
     const { batch, endedRole } = stepContext;
     const remaining = contexts.filter(
@@ -31,7 +32,7 @@ export async function runSteps(
       for (const context of remaining) faults.set(context.host, halted);
       break;
     }
-    for (const [host, fault] of await runStep(step, remaining, stepContext)) faults.set(host, fault);
+    for (const [host, fault] of await runStep(step, remaining, inList)) faults.set(host, fault);
     countFailures(faults, step, stepContext);
   }
   return faults;

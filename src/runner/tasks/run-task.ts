@@ -11,6 +11,7 @@ import { taskName } from '../steps/step-name.ts';
 import { numberIfKnown } from '../values.ts';
 import { type Execution, failedResult } from './execution.ts';
 import { runLoopItems } from './loop-items.ts';
+import { isInstant } from './read-ahead.ts';
 import type { ExecutionResult } from './result.ts';
 import { runTaskOnHost } from './run-task-on-host.ts';
 
@@ -21,6 +22,10 @@ export async function runTask(
   stepContext: StepContext,
 ): Promise<Faults> {
   const { runState, cleaning } = stepContext;
+  if (!isInstant(task)) {
+    runState.readAhead.discard();
+    if (task.module.kind !== 'act') await runState.commandWatch.compare();
+  }
   const { atOnce, oneByOne } = await restartOrder(task, unordered, stepContext);
   const contexts = [...atOnce, ...oneByOne];
   announceTask(task, contexts, stepContext);
@@ -114,6 +119,7 @@ async function runOnHost(
   const turn = await turns.acquire();
   try {
     if (runState.halted(cleaning)) return undefined;
+    await runState.readAhead.start(task, { host, names: hostNames }, stepContext);
     const names = hostNames.with(...varsLayer('task', task.vars));
     const where = { task: task.id, name: taskName(task, names), module: task.module.name, host, on: host, within };
     const execution: Execution = { ...stepContext, task, names, where };

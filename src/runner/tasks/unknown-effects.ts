@@ -1,11 +1,11 @@
 import { Cancelled } from '../../core/failure.ts';
 import type { MembershipView, Risk, ServiceRisk } from '../../core/guard.ts';
 import { saysNoChange } from '../../core/plan.ts';
+import { healthyVoters } from '../command-watch.ts';
 import { isAllowed } from '../dry-run/planned-changes.ts';
 import { faultOf } from '../fault.ts';
 import { probeOf, withoutTaskOptions } from '../host.ts';
 import { ETCD_GROUP, readMembership } from '../membership.ts';
-import { membersText } from '../membership-tracker.ts';
 import type { Turn } from '../parallel.ts';
 import { waitForMembers } from '../steps/rolling-restart.ts';
 import type { AttemptContext } from './attempt-context.ts';
@@ -16,11 +16,12 @@ import { needsGuard, refusalFailure } from './check-guards.ts';
  * for a turn. Throws `Cancelled` if the run was halted in the meantime.
  */
 export async function turnIfRisky(risks: readonly Risk[], attempt: AttemptContext): Promise<Turn | undefined> {
-  const { runState, cleaning } = attempt;
+  const { runState, cleaning, where } = attempt;
   const mayStop = mayStopMember(risks, attempt);
   if (!needsGuard(risks) && !mayStop) return undefined;
   const turn = await runState.changeTurns.acquire();
   try {
+    await runState.commandWatch.compare(needsGuard(risks) ? undefined : where.on);
     const halted = runState.halted(cleaning);
     if (halted) throw new Cancelled(`not started, because the run is being stopped: ${halted.failure.message}`);
     if (mayStop) await waitForStopped(attempt);
@@ -47,15 +48,16 @@ function mayStopMember(risks: readonly Risk[], { runState, task, where }: Attemp
 async function waitForStopped(attempt: AttemptContext): Promise<void> {
   const { runState, task, where, connectionOptions } = attempt;
   const { access, guard, clock, options } = runState.deps;
+  const { stoppedVoters } = runState.commandWatch;
   // On the same host, this command may be the one that starts the member again.
-  const elsewhere = [...runState.stoppedByCommands].filter(([, { on }]) => on !== where.on);
+  const elsewhere = [...stoppedVoters].filter(([, { on }]) => on !== where.on);
   const [first] = elsewhere.map(([, { name, on }]) => `${name} stopped a voter on ${on}, and may do the same here`);
   if (first === undefined) return;
   const stopped = elsewhere.map(([id]) => id);
   const isBack = (now: MembershipView) => stopped.every(id => healthyVoters(now).has(id));
   const view = await waitForMembers(isBack, () => readMembership(runState), connectionOptions);
-  for (const id of healthyVoters(view)) runState.stoppedByCommands.delete(id);
-  if (!stopped.some(id => runState.stoppedByCommands.has(id))) return;
+  for (const id of healthyVoters(view)) stoppedVoters.delete(id);
+  if (!stopped.some(id => stoppedVoters.has(id))) return;
   const risk: ServiceRisk = { kind: 'service', effect: 'stop', hosts: [where.on], together: false, access };
   const { verdict } = await guard.judge(risk, {
     probe: probeOf(where.on, withoutTaskOptions(connectionOptions)),
@@ -66,29 +68,16 @@ async function waitForStopped(attempt: AttemptContext): Promise<void> {
   throw refusalFailure({ ...verdict, reason: `${first}: ${verdict.reason}` }, task.allow);
 }
 
-/** The members before a command of unknown effect, if they can be read; undefined for any other change. */
-export async function membersBeforeCommand(
+/** Call before a change. For a command of unknown effect, returns the function to call after it. */
+export async function watchCommand(
   risks: readonly Risk[],
-  { runState }: AttemptContext,
-): Promise<MembershipView | undefined> {
-  if (!risks.some(risk => risk.kind === 'opaque')) return undefined;
-  return runState.membership.get(runState.deps.access)?.view ?? (await readMembership(runState));
-}
-
-/** Warns if a command of unknown effect has changed the members, and records the voters that it stopped. */
-export async function compareMembers(before: MembershipView, { runState, where }: AttemptContext): Promise<void> {
-  const after = await readMembership(runState);
-  if (after) runState.membership.record(runState.deps.access, after, 'between');
-  if (after && membersText(before) !== membersText(after)) {
-    const message = `${where.name} on ${where.on} changed the membership: ${membersText(before)} → ${membersText(after)}`;
-    runState.emit({ type: 'warning', message });
-  }
-  const healthy = healthyVoters(after);
-  const stopped = [...healthyVoters(before)].filter(id => !healthy.has(id));
-  for (const id of stopped) runState.stoppedByCommands.set(id, where);
-}
-
-function healthyVoters(view: MembershipView | undefined): ReadonlySet<string> {
-  const voters = view?.members.filter(({ role, health }) => role === 'voter' && health === 'healthy') ?? [];
-  return new Set(voters.map(({ id }) => id));
+  { runState: { commandWatch }, where }: AttemptContext,
+): Promise<(() => Promise<void>) | undefined> {
+  if (!risks.some(({ kind }) => kind === 'opaque')) return undefined;
+  const end = await commandWatch.begin(where);
+  return async () => {
+    await end();
+    // Otherwise the read after a guarded change would take the command's effects for somebody else's.
+    if (needsGuard(risks)) await commandWatch.compare();
+  };
 }

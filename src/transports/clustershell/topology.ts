@@ -48,7 +48,10 @@ export async function readTopology(environment: Environment): Promise<Topology> 
     const gateways = from.filter(gateway => firstHops.has(gateway));
     for (const host of to) gatewaysOf.set(host, [...(gatewaysOf.get(host) ?? []), ...gateways]);
   }
-  return { root, gatewaysTo: host => (isRoutable(host) && (gatewaysOf.get(host.name) ?? gatewaysOf.get(host.address))) || [] };
+  return {
+    root,
+    gatewaysTo: host => (isRoutable(host) && (gatewaysOf.get(host.name) ?? gatewaysOf.get(host.address))) || [],
+  };
 }
 
 /** ClusterShell would use a port or a key for the gateway too, and read other characters of an address as a node set. */

@@ -101,8 +101,45 @@ const once = () => playbook(ONCE.replaceAll('>> log', '>> FOLDER/log').replaceAl
 /** The newest run, which has to be named where there is no terminal. */
 const resume = async (...words: string[]) => await quorate('resume', (await runs())[0]?.run ?? '', ...words);
 
-describe('what must happen once, and was under way', () => {
-  test('is waited for and asked about; without a terminal a word on the command line says it, and is kept', async () => {
+/** As a reboot of the host does. */
+const loseRecords = async () => await rm(join(RECORDS, (await journal()).run), { recursive: true, maxRetries: 5 });
+
+describe('a command that has killed quorate', () => {
+  async function killedBy(rest: string, keywords = ''): Promise<void> {
+    const script = `echo ran >> log; if [ -e pid ]; then kill -KILL $(cat pid); rm pid; fi; ${rest}`;
+    const wait = 'until [ -s pid ]; do sleep 0.1; done';
+    const tasks = `{ shell: "${wait}" }, { shell: "${script}", register: it${keywords} }, { debug: var=it.stdout }`;
+    await playbook(`- { hosts: all, tasks: [${tasks}] }`);
+    const running = start('run', 'site.yml', '-i', 'hosts.yml');
+    await writeFile(join(folder, 'pid'), String(running.pid));
+    expect((await running).signal).toBe('SIGKILL');
+  }
+
+  test.each(['', ', no_log: true'])('has its result from the record on the host%s', async keywords => {
+    await killedBy('echo answer$((6 * 7))', keywords);
+    expect(await resume()).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('answer42') });
+    expect(await logged()).toBe('ran\n');
+    expect(existsSync(join(RECORDS, (await journal()).run))).toBe(false);
+  });
+
+  test('fails as it would have, and only the next resume retries it', async () => {
+    await killedBy('exit 3');
+    expect(await resume()).toMatchObject({ exitCode: 4, stdout: expect.stringContaining('ended with status 3') });
+    expect(await logged()).toBe('ran\n');
+    expect(await resume()).toMatchObject({ exitCode: 4 });
+    expect(await logged()).toBe('ran\nran\n');
+  });
+
+  test('has an unknown outcome if a signal ended it', async () => {
+    await killedBy('kill -KILL $$');
+    expect(await resume()).toMatchObject({ exitCode: 6, stdout: expect.stringContaining('outcome-unknown') });
+    expect(await resume('--assume-done', 'p0.t1')).not.toMatchObject({ exitCode: 6 });
+    expect(await logged()).toBe('ran\n');
+  });
+});
+
+describe('what must happen once, and was under way on a host that has lost its records', () => {
+  test('is asked about; without a terminal a word on the command line says it, and is kept', async () => {
     await once();
     // While it is under way on the host: its trace is there, and its end is not.
     const midway = (send: (signal: NodeJS.Signals) => void) => {
@@ -113,6 +150,7 @@ describe('what must happen once, and was under way', () => {
       }, 20);
     };
     await disturbed(/changing[\s\S]*changing[^\n]*\n[^\n]*echo two/, midway, ...RUN);
+    await loseRecords();
     const [{ run, outcome } = { run: '', outcome: '' }] = await runs();
     expect(outcome).toBe('unfinished');
 
@@ -146,6 +184,7 @@ describe('what must happen once, and was under way', () => {
   test('is done again where that is said; what only its name knows is refused', async () => {
     await once();
     await disturbed(/echo one/, kill, ...RUN);
+    await loseRecords();
     expect(await resume('-e', `token=${SECRET}`, '--repeat', 'other')).toMatchObject({ exitCode: 6 });
     expect(await resume('-e', `token=${SECRET}`, '--repeat', 'p0.t0')).toMatchObject({ exitCode: 0 });
     expect((await logged()).replace(/^one\none\n/, 'one\n')).toBe(`one\ntwo\nlast ${SECRET.length} me\n`);

@@ -1,5 +1,5 @@
 // A command whose effect nobody knows may stop the member on its host: run on all hosts of etcd, it must not stop all.
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { MembershipView } from '../../../src/core/guard.ts';
 import { acts, brings, eventsOf, guardOf, lit, runSteps, task } from '../../support/world.ts';
 
@@ -101,3 +101,33 @@ test('on the same host is run all the same: it may be what starts the member aga
   const alone = { ...world(seen), hosts: ['node001'] };
   expect((await runSteps([task(seen.command(['node001'])), task(seen.command([]))], alone)).outcome).toBe('done');
 });
+
+/** Commands, each on one host; a `!` marks the one that stops the member on node001. */
+test.each<[string, string, number]>([
+  ['node001 node001 node001 node001', 'done', 2],
+  ['head head head head', 'done', 2],
+  ['node001 node002 node003', 'done', 4],
+  ['node001! node001 node001', 'done', 2],
+  ['node001! head node001', 'done', 3],
+])('%s: %s, and the members are read %d times', async (commands, outcome, reads) => {
+  expect(await runSeries(commands)).toEqual({ outcome, reads, ran: commands.split(' ').length });
+});
+
+test.each(['node001! node001 node002', 'node001 node001! head node002', 'head! head node002', 'node002 head! node002'])(
+  '%s: the last command is refused',
+  async commands => {
+    expect(await runSeries(commands)).toMatchObject({ outcome: 'refused', ran: commands.split(' ').length - 1 });
+  },
+);
+
+async function runSeries(commands: string) {
+  const seen = cluster();
+  const view = vi.fn(seen.view);
+  const tasks = commands.split(' ').map(word => {
+    const apply = () => seen.runOn('node001', word.endsWith('!') ? HOSTS : []).then(() => ({}));
+    const module = acts(apply, { risks: () => [{ kind: 'opaque', command: word }] });
+    return task(module, { delegateTo: lit(word.replace('!', '')), runOnce: lit(true) });
+  });
+  const { outcome } = await runSteps(tasks, { ...world({ ...seen, view }), hosts: [...HOSTS, 'head'] });
+  return { outcome, reads: view.mock.calls.length, ran: seen.log.length };
+}

@@ -20,9 +20,10 @@ test.each(['sh', 'bash'])('%s: each host gets what is meant for it', async shell
   const remote = relay({ command: '', text: program }, 'cat');
   const relays = await Promise.all(
     wanted.map(async () => {
-      const child = spawn(shell, ['-c', remote.command], { stdio: ['pipe', 'pipe', 'pipe'] });
+      const child = spawn(shell, ['-c', remote.command], { env: { PATH: process.env.PATH, HOME: '/nonexistent' } });
       child.stdin.write(remote.input);
-      const [first] = (await once(child.stdout, 'data')) as [Buffer];
+      await once(child.stdout, 'readable');
+      const first: Buffer = child.stdout.read();
       const token = /^quorate-relay ([0-9a-f]{8})\n/.exec(first.toString())?.[1] ?? '';
       return { child, token, early: first.subarray(first.indexOf(10) + 1) };
     }),

@@ -16,7 +16,7 @@ import { checkGuards, hostForChange, needsGuard, predictVerdicts, recordMembersh
 import { addFacts } from '../facts.ts';
 import { manualStepContext, withTaskUser } from '../manual-steps.ts';
 import type { Done, ModuleOutcome } from '../result.ts';
-import { compareMembers, membersBeforeCommand, turnIfRisky } from '../unknown-effects.ts';
+import { turnIfRisky, watchCommand } from '../unknown-effects.ts';
 
 /** Runs an action whose effect is not visible as a state, unless the module can tell that it was already done. */
 export async function applyAct(module: ActModule, attempt: AttemptContext): Promise<ModuleOutcome> {
@@ -48,12 +48,12 @@ export async function applyAct(module: ActModule, attempt: AttemptContext): Prom
   const turn = await turnIfRisky(risks, attempt);
   try {
     const { changes, host } = await beginAction(module, risks, attempt);
-    const members = await membersBeforeCommand(risks, attempt);
+    const endWatch = await watchCommand(risks, attempt);
     let returnValue: unknown;
     try {
       returnValue = await module.apply(host, params);
     } finally {
-      if (members) await compareMembers(members, attempt);
+      await endWatch?.();
     }
     await recordMembership(risks, attempt);
     if (module.proves) runState.evidence.push(...module.proves(returnValue, runState.deps.clock.now()));

@@ -8,7 +8,7 @@ import { type AttemptContext, describeResult } from '../attempt-context.ts';
 import { checkGuards, hostForChange, predictVerdicts, recordMembership } from '../check-guards.ts';
 import { manualStepContext } from '../manual-steps.ts';
 import { type Done, type ModuleOutcome, unknownRegister } from '../result.ts';
-import { compareMembers, membersBeforeCommand, turnIfRisky } from '../unknown-effects.ts';
+import { turnIfRisky, watchCommand } from '../unknown-effects.ts';
 
 const SETTLE_POLL_MS = 1000;
 
@@ -28,7 +28,7 @@ export async function applyConverge(module: ConvergeModule, attempt: AttemptCont
     if (observation.kind === 'same') return unchangedOutcome(observation, attempt);
     const risks = module.risks(params, observation.state);
     await beginChange(module, risks, observation, attempt);
-    const members = await membersBeforeCommand(risks, attempt);
+    const endWatch = await watchCommand(risks, attempt);
     let returnValue: unknown;
     let lostAnswer: AnswerLost | undefined;
     try {
@@ -38,7 +38,7 @@ export async function applyConverge(module: ConvergeModule, attempt: AttemptCont
       if (!(error instanceof AnswerLost)) throw error;
       lostAnswer = error;
     } finally {
-      if (members) await compareMembers(members, attempt);
+      await endWatch?.();
     }
     const { result } = await settle(module, attempt, observation, lostAnswer);
     await recordMembership(risks, attempt);

@@ -20,7 +20,7 @@ export async function applyObserve(module: ObserveModule, attempt: AttemptContex
     const text = 'not run: the module cannot take the skipped changes into account';
     return { kind: 'unknown', because: new Unknown(describeResult(attempt.where)), changes: [], text };
   }
-  const returned = await module.observe(attempt.probe, attempt.params);
+  const returned = await runState.readAhead.observe(module, attempt);
   if (runState.check && module.awaitsStart) runState.assumeStarted();
   const result = resultMap(returned);
   const facts = addFacts(module, result, attempt);

@@ -1,0 +1,143 @@
+// Consecutive tasks that only inspect a host, and the items of their loops, send their requests together instead of waiting for a
+// round trip each. The tasks still run in order: each takes its answer only if it asks exactly what was foreseen.
+import type { ObserveModule } from '../../core/module.ts';
+import type { Step, Task } from '../../core/plan.ts';
+import type { Machine } from '../../core/template.ts';
+import { Unknown, unknownIn } from '../../core/value.ts';
+import { probeOf } from '../host.ts';
+import { executionHost, loginOf } from '../login.ts';
+import { type Names, valuesLayer, varsLayer } from '../scope.ts';
+import type { HostContext, StepContext } from '../steps/host-context.ts';
+import { iterationsOf } from '../steps/loop.ts';
+import { allHold, jsonOf, withoutOmitted } from '../values.ts';
+import { type AttemptContext, attemptContext } from './attempt-context.ts';
+import { environmentOf } from './environment.ts';
+import { conditionsOf, type Execution } from './execution.ts';
+import { modeOf } from './mode.ts';
+
+/** Per host. */
+const MOST_AHEAD = 100;
+/** An answer to an older request is not used. */
+const FRESH_MS = 5_000;
+/** The calls with which an expression can change something. */
+const EFFECTS: readonly PropertyKey[] = ['run', 'fetch', 'save', 'plugin'] satisfies (keyof Machine)[];
+
+/** What was requested in advance for one host. */
+interface Window {
+  /** The tasks that have not started yet. */
+  readonly tasks: Set<Task>;
+  readonly answers: Map<string, Promise<unknown>>;
+  readonly requestedAtMs: number;
+}
+
+/** The observations that were started before their tasks. */
+export class ReadAhead {
+  readonly #windows = new Map<string, Window>();
+
+  /** Starts the observations of this task and those after it, unless an earlier task has. Never throws. */
+  async start(task: Task, { host, names }: HostContext, stepContext: StepContext): Promise<void> {
+    if (task.module.kind !== 'observe' || !isInstant(task) || !isQuiet(host, stepContext)) return;
+    if (this.#windows.get(host)?.tasks.delete(task)) return;
+    const attempts: AttemptContext[] = [];
+    const tasks = new Set<Task>();
+    // Lookups are not evaluated, and results that are still to come are unknown.
+    let known = names.withoutMachine();
+    for (const next of instantTasksFrom(task, stepContext.siblings)) {
+      if (attempts.length >= MOST_AHEAD || tasks.size >= 2 * MOST_AHEAD) break;
+      if (next !== task) tasks.add(next);
+      if (next.register) known = known.with(valuesLayer('found', { [next.register]: new Unknown('an earlier task') }));
+      if (next.module.kind !== 'observe') continue;
+      const foreseen = await foresee(next, { host, names: known }, stepContext).catch(() => undefined);
+      // The task reports the error when it runs.
+      if (!foreseen) break;
+      attempts.push(...foreseen);
+    }
+    const answers = new Map<string, Promise<unknown>>();
+    for (const attempt of attempts.length > 1 ? attempts.slice(0, MOST_AHEAD) : []) request(attempt, answers);
+    this.#windows.set(host, { tasks, answers, requestedAtMs: stepContext.runState.deps.clock.now() });
+  }
+
+  /** The result of the module: from a request in advance, or else from one that is sent now. */
+  observe(module: ObserveModule, attempt: AttemptContext): Promise<unknown> {
+    const window = this.#windows.get(attempt.where.host);
+    const isFresh = window && attempt.probe.clock.now() - window.requestedAtMs < FRESH_MS;
+    const answer = isFresh ? window.answers.get(keyOf(attempt)) : undefined;
+    window?.answers.delete(keyOf(attempt));
+    return answer ?? module.observe(attempt.probe, attempt.params);
+  }
+
+  /** Call before anything that may change a host. All answers go, because hosts can share files. */
+  discard(): void {
+    for (const { answers } of this.#windows.values()) answers.clear();
+  }
+
+  /** The same machine, but a lookup that may change something discards the answers. */
+  watch(machine: Machine): Machine {
+    return new Proxy(machine, {
+      get: (target, name) => {
+        if (EFFECTS.includes(name)) this.discard();
+        return Reflect.get(target, name);
+      },
+    });
+  }
+}
+
+/** True for a task that neither changes anything nor waits, and that each host runs for itself without limits. */
+export function isInstant(task: Task): boolean {
+  const { module, until, retries, timeout, poll, throttle, runOnce, delegateTo, loop } = task;
+  const settings = [until[0], retries, timeout, poll, throttle, runOnce, delegateTo, loop?.pause, loop?.breakWhen];
+  return 'isInstant' in module && settings.every(setting => setting === undefined);
+}
+
+/** True if the next tasks will really ask the host, and nothing else of the run can change it in the meantime. */
+function isQuiet(host: string, { runState, play }: StepContext): boolean {
+  return !play.free && !runState.jobs.isRunning && runState.skippedChanges === 0 && runState.resumeState.isLive(host);
+}
+
+function* instantTasksFrom(task: Task, siblings: readonly Step[] = []): Generator<Task> {
+  // A handler is not among them.
+  for (const step of siblings.includes(task) ? siblings.slice(siblings.indexOf(task)) : [task]) {
+    if (step.kind !== 'task' || !isInstant(step)) return;
+    yield step;
+  }
+}
+
+/** The attempts of a task that are known already. Throws Failure. */
+async function foresee(task: Task, context: HostContext, stepContext: StepContext): Promise<readonly AttemptContext[]> {
+  const { host } = context;
+  const where = { task: task.id, name: '', module: task.module.name, host, on: host, within: stepContext.within };
+  const attempts = scopesOf(task, context.names.with(...varsLayer('task', task.vars))).map(names =>
+    foreseeAttempt({ ...stepContext, task, names, where }),
+  );
+  return (await Promise.all(attempts)).filter(attempt => attempt !== undefined);
+}
+
+function scopesOf({ loop }: Task, names: Names): readonly Names[] {
+  const iterations = loop ? iterationsOf(loop, names) : [{ names }];
+  return iterations instanceof Unknown ? [] : iterations.slice(0, MOST_AHEAD).map(iteration => iteration.names);
+}
+
+async function foreseeAttempt(execution: Execution): Promise<AttemptContext | undefined> {
+  const { task, names, runState, cleaning } = execution;
+  if (allHold(conditionsOf(execution), names) !== true) return undefined;
+  const args = withoutOmitted(task.args.render(names));
+  const variables = environmentOf(task, names);
+  const login = loginOf(task, names);
+  if (unknownIn(args) || variables instanceof Unknown || login instanceof Unknown) return undefined;
+  const where = { ...execution.where, ...executionHost(execution.where.host, login, runState.inventory) };
+  const params = runState.deps.validate(task.module, jsonOf(args));
+  const inputs = { params, variables, mode: modeOf(execution, params) };
+  return await attemptContext({ ...execution, where }, inputs, runState.waitSignal(cleaning), () => {});
+}
+
+function request(attempt: AttemptContext, answers: Window['answers']): void {
+  const { task, where, connectionOptions, params } = attempt;
+  if (task.module.kind !== 'observe') return;
+  const answer = task.module.observe(probeOf(where.on, { ...connectionOptions, isPipelined: true }), params);
+  // A failure counts only if its task takes it.
+  answer.catch(() => {});
+  answers.set(keyOf(attempt), answer);
+}
+
+const keyOf = ({ where, params, mode, connectionOptions }: AttemptContext): string =>
+  JSON.stringify([where.task, where.on, where.as, params, mode, connectionOptions.environment]);
