@@ -1,36 +1,41 @@
 import { execa } from 'execa';
 
-/** A command that is measured. */
-export interface Command {
-  readonly name: string;
-  readonly argv: readonly string[];
-}
+/** A command line, or a function that makes a new one for each round. */
+export type Command = readonly string[] | (() => readonly string[]);
 
 /**
- * Prints how many times as long as the first each of the commands takes: medians of so many rounds, in which all take their turn, so that
- * what else the machine does strikes all of them.
+ * The median time of each command in milliseconds. They take turns in each round, so that whatever else the machine does affects all of
+ * them. Throws if one fails.
  */
-export async function compareTimes(
-  title: string,
-  commands: readonly Command[],
-  o: { readonly rounds: number; readonly cwd: string; readonly env?: Readonly<Record<string, string>> },
-): Promise<void> {
-  const times = new Map<string, number[]>(commands.map(({ name }) => [name, []]));
-  for (let round = 0; round <= o.rounds; round += 1) {
-    for (const { name, argv } of commands) {
-      const [command = '', ...words] = argv;
-      const begunMs = performance.now();
-      const { failed, all } = await execa(command, words, { cwd: o.cwd, env: { ...o.env }, all: true, reject: false });
-      if (failed) throw new Error(`${name} failed: ${all.slice(-2000)}`);
+export async function medianTimes(commands: readonly Command[], rounds = 5): Promise<readonly number[]> {
+  const times = commands.map((): number[] => []);
+  for (let round = 0; round <= rounds; round += 1) {
+    for (const [i, command] of commands.entries()) {
+      const [program = '', ...args] = typeof command === 'function' ? command() : command;
+      const { durationMs } = await execa(program, args, { stdin: 'ignore' });
       // The first round fills the caches of the machine.
-      if (round > 0) times.get(name)?.push(performance.now() - begunMs);
+      if (round > 0) times[i]?.push(durationMs);
     }
   }
-  const median = (name: string): number => times.get(name)?.toSorted((a, b) => a - b)[Math.floor(o.rounds / 2)] ?? 0;
-  const base = median(commands[0]?.name ?? '');
-  console.log(title);
-  for (const { name } of commands) {
-    const ms = median(name);
-    console.log(`  ${name.padEnd(44)} ${(ms / base).toFixed(2).padStart(7)} ×  ${ms.toFixed(0).padStart(7)} ms`);
-  }
+  return times.map(all => all.toSorted((a, b) => a - b)[Math.floor(rounds / 2)] ?? Number.NaN);
 }
+
+/** True if the program is on the PATH. */
+export async function isInstalled(program: string): Promise<boolean> {
+  return !(await execa('sh', ['-c', 'command -v "$0"', program], { reject: false })).failed;
+}
+
+/** Prints a row of a Markdown table. */
+export const printRow = (...cells: readonly (string | number)[]): void => console.log(`| ${cells.join(' | ')} |`);
+
+export function printHead(...titles: readonly string[]): void {
+  console.log();
+  printRow(...titles);
+  console.log(`|${'---|'.repeat(titles.length)}`);
+}
+
+/** Empty if the time was not measured. */
+export const ratio = (ms: number | undefined, floorMs = Number.NaN): string =>
+  ms === undefined ? '' : (ms / floorMs).toFixed(1);
+
+export const seconds = (ms = Number.NaN): string => `${(ms / 1000).toPrecision(2)} s`;

@@ -1,22 +1,7 @@
-// What linting takes: `node scripts/build.ts && node bench/lint.ts`. One playbook, against an empty Node process (wanted: at most 2.5
-// times it); a thousand playbooks, against what parsing their YAML alone takes (wanted: at most 1.5 times it), once with files of their
-// own and once with those of the shipped playbooks, which share procedures that are parsed once but checked for each; and against
-// Debian's ansible-lint and `ansible-playbook --syntax-check`, on a playbook that all can read. Each is a process of its own, in turns with what it is measured
-// against, so that what else the machine does strikes both: read the ratios.
-import { cp, mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { execa } from 'execa';
-import { type Command, compareTimes } from './compare-times.ts';
-
-const root = fileURLToPath(new URL('..', import.meta.url));
-const quorate = join(root, 'dist', 'quorate.js');
-const scratch = await mkdtemp(join(tmpdir(), 'quorate-bench-'));
-
-const node = (name: string, ...argv: string[]): Command => ({ name, argv: [process.execPath, ...argv] });
-const compare = (title: string, rounds: number, commands: readonly Command[]) =>
-  compareTimes(title, commands, { rounds, cwd: scratch });
+// Lint of one playbook against an empty Node process, and of a thousand against only parsing their YAML.
+import { cp, mkdir, readdir, writeFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { isInstalled, medianTimes, printHead, printRow, ratio, seconds } from './compare-times.ts';
 
 /** A playbook of modules and keywords that Ansible has too, with so many tasks. */
 const common = (tasks: number): string =>
@@ -27,16 +12,16 @@ const common = (tasks: number): string =>
       `    - name: Show ${i}\n      ansible.builtin.debug:\n        msg: "{{ seen${i}.stdout_lines | length }}"\n      when: seen${i}.rc == 0\n`,
   ).join('')}`;
 
-async function apart(): Promise<string> {
+async function apart(scratch: string): Promise<string> {
   const folder = join(scratch, 'apart');
   await mkdir(folder);
   for (let i = 0; i < 1000; i += 1) await writeFile(join(folder, `${i}.yml`), common(10));
   return folder;
 }
 
-async function shared(): Promise<string> {
+async function shared(scratch: string): Promise<string> {
   const folder = join(scratch, 'shared');
-  await cp(join(root, 'playbooks'), folder, { recursive: true });
+  await cp('playbooks', folder, { recursive: true });
   const names = (await readdir(folder)).filter(name => name.endsWith('.yml'));
   for (let i = names.length; i < 1000; i += 1) {
     const name = names[i % names.length] ?? '';
@@ -45,36 +30,24 @@ async function shared(): Promise<string> {
   return folder;
 }
 
-try {
-  await writeFile(join(scratch, 'empty.js'), '');
-  await writeFile(join(scratch, 'one.yml'), common(10));
-  await compare('one playbook', 21, [
-    node('an empty Node process', 'empty.js'),
-    node('quorate --version', quorate, '--version'),
-    node('quorate lint, 20 tasks', quorate, 'lint', 'one.yml'),
-    node('quorate lint, add-member and its procedures', quorate, 'lint', join(root, 'playbooks', 'add-member.yml')),
-  ]);
-  for (const [title, folder] of [
-    ['a thousand playbooks of 20 tasks', await apart()],
-    ['a thousand copies of the shipped playbooks', await shared()],
+export async function compareLint(scratch: string, alone: boolean): Promise<void> {
+  const [one, nothing] = [join(scratch, 'one.yml'), join(scratch, 'empty.js')];
+  await writeFile(one, common(10));
+  await writeFile(nothing, '');
+  const lint = (path: string) => ['env', `--chdir=${scratch}`, resolve('bin/quorate'), 'lint', path];
+  const node = (...args: string[]) => ['env', process.execPath, ...args];
+  const syntaxCheck = ['ansible-playbook', '--syntax-check', '-i', 'localhost,', one];
+  const ansible = !alone && (await isInstalled('ansible-playbook')) ? [syntaxCheck] : [];
+  const [own, copies] = [await apart(scratch), await shared(scratch)];
+  const parse = (folder: string) => node('bench/parse-yaml.ts', folder);
+  printHead('lint of', 'floor', 'goal', 'quorate', 'ansible-playbook --syntax-check');
+  for (const [title, goal, rounds, commands] of [
+    ['one playbook of 20 tasks', 2.5, 21, [node(nothing), lint(one), ...ansible]],
+    ['`add-member` with its procedures', 2.5, 21, [node(nothing), lint(join(copies, 'add-member.yml'))]],
+    ['a thousand playbooks of 20 tasks', 1.5, 5, [parse(own), lint(own)]],
+    ['a thousand copies of the shipped playbooks', 1.5, 5, [parse(copies), lint(copies)]],
   ] as const) {
-    await compare(title, 3, [
-      node('their YAML parsed', join(root, 'bench', 'parse-yaml.ts'), folder),
-      node('quorate lint', quorate, 'lint', folder),
-    ]);
+    const [floorMs, lintMs, ansibleMs] = await medianTimes(commands, rounds);
+    printRow(title, seconds(floorMs), goal, ratio(lintMs, floorMs), ratio(ansibleMs, floorMs));
   }
-  const hasAnsible = (await execa('ansible-lint', ['--version'], { reject: false })).exitCode === 0;
-  if (!hasAnsible) console.log('ansible-lint is not here: apt-get install ansible-lint');
-  else {
-    await compare('a playbook that Ansible can read too', 3, [
-      node('quorate lint', quorate, 'lint', 'one.yml'),
-      {
-        name: 'ansible-playbook --syntax-check',
-        argv: ['ansible-playbook', '--syntax-check', '-i', 'localhost,', 'one.yml'],
-      },
-      { name: 'ansible-lint', argv: ['ansible-lint', '--offline', '-q', 'one.yml'] },
-    ]);
-  }
-} finally {
-  await rm(scratch, { recursive: true, force: true });
 }

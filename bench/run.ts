@@ -1,12 +1,11 @@
-// Commands on hosts, cold: `node scripts/build.ts && node bench/run.ts [--without-ansible]`. Each way as a multiple of the floor: one ssh
-// session a host that runs the same programs, one after the other. All hosts are this machine, by ssh, so what they do costs the same processor.
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+// Whole runs, from the start of the program and without open connections, as multiples of the floor: one ssh session per host that
+// runs the same programs one after the other. The hosts are those of a simulated site, so they share this machine's processors.
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { startSshd } from '../test/support/sshd.ts';
-import { type Command, compareTimes } from './compare-times.ts';
+import { type Site, startSite } from '../test/support/site.ts';
+import { type Command, isInstalled, medianTimes, printHead, printRow, ratio, seconds } from './compare-times.ts';
 
 interface Load {
-  readonly title: string;
   readonly hosts: number;
   /** As shell commands. */
   readonly commands: readonly string[];
@@ -14,73 +13,82 @@ interface Load {
   readonly tasks: readonly string[];
 }
 
-const ROUNDS = 5;
 const numbers = (count: number) => Array.from({ length: count }, (_, i) => i + 1);
-const echo = (hosts: number, count: number): Load => ({
-  title: `${count} × command, ${hosts} hosts`,
+
+export const echoes = (count: number, hosts: number): Load => ({
   hosts,
   // The program, as a task runs it, not the shell's own `echo`.
   commands: numbers(count).map(n => `/bin/echo ${n}`),
   tasks: numbers(count).map(n => `command: echo ${n}`),
 });
-const loads: readonly Load[] = [
-  echo(1, 1),
-  echo(5, 10),
-  echo(5, 50),
-  {
-    ...echo(1, 100),
-    title: 'a loop of 100, 1 host',
-    tasks: [`command: echo {{ item }}\n      loop: "{{ range(100) }}"`],
-  },
-  {
-    title: '10 × stat, 10 hosts',
-    hosts: 10,
-    commands: numbers(10).map(n => `stat /etc/hosts.${n} || true`),
-    tasks: numbers(10).map(n => `stat: { path: /etc/hosts.${n} }`),
-  },
+
+/** Half of them exist. */
+const paths = ['hosts', 'passwd', 'group', 'shells', 'profile'].flatMap(name => [`/etc/${name}`, `/etc/${name}.new`]);
+const fileChecks: Load = {
+  hosts: 10,
+  commands: paths.map(path => `stat ${path} || true`),
+  tasks: paths.map(path => `stat: path=${path} get_checksum=false get_mime=false get_attributes=false`),
+};
+const loop: Load = { ...echoes(100, 1), tasks: ['{ command: "echo {{ item }}", loop: "{{ range(100) | list }}" }'] };
+
+/** Unlike `echo`, each of these waits for the journal to reach the disk. */
+const touches = numbers(50).map(n => `touch /run/file${n}`);
+const changes: Load = { hosts: 5, commands: touches, tasks: touches.map(command => `command: ${command}`) };
+
+const loads: readonly (readonly [title: string, goal: number, load: Load])[] = [
+  ['1 command × 1 host', 1.8, echoes(1, 1)],
+  ['10 commands × 5 hosts', 1.8, echoes(10, 5)],
+  ['50 commands × 5 hosts', 2, echoes(50, 5)],
+  ['50 changes × 5 hosts', 2, changes],
+  ['loop of 100 × 1 host', 2, loop],
+  ['10 file checks × 10 hosts', 1.5, fileChecks],
 ];
 
-const folder = mkdtempSync('/tmp/quorate-bench-');
-const sshd = await startSshd();
-try {
-  const file = (name: string, text: string, mode = 0o644): string => {
-    writeFileSync(join(folder, name), text, { mode });
-    chmodSync(join(folder, name), mode);
-    return join(folder, name);
-  };
-  // Every tool finds this ssh, which knows the key and the hosts.
-  const [, config = ''] = sshd.args.ordinary;
-  const { port } = sshd.host;
-  const target = `Host node*\nHostName 127.0.0.1\nPort ${port}\nHostKeyAlias [127.0.0.1]:${port}\nLogLevel ERROR\nHost *\n`;
-  const settings = file('ssh_config', `${target}${readFileSync(config, 'utf8')}\n`);
-  file('ssh', `#!/bin/sh\nexec /usr/bin/ssh -F ${settings} "$@"\n`, 0o755);
-  const env = {
-    PATH: `${folder}:${process.env.PATH}`,
-    PDSH_RCMD_TYPE: 'ssh',
-    ANSIBLE_PIPELINING: 'true',
-    QUORATE_STATE_DIR: join(folder, 'state'),
-  };
-  for (const [at, load] of loads.entries()) {
-    const hosts = numbers(load.hosts).map(n => `node${n}`);
-    const inventory = file(
-      `hosts${at}`,
-      `${hosts.join('\n')}\n[all:vars]\nansible_python_interpreter=/usr/bin/python3\n`,
-    );
-    const tasks = load.tasks.map(task => `    - ${task}\n`).join('');
-    const playbook = file(`site${at}.yml`, `- hosts: all\n  gather_facts: false\n  tasks:\n${tasks}`);
-    const session = hosts.map(host => `ssh ${host} '${load.commands.join('; ')}' &`).join('\n');
-    const each = load.commands.map(command => `pdsh -w ${hosts.join(',')} '${command}'`).join('\n');
-    const quorate = [resolve('bin/quorate'), 'run', playbook, '-i', inventory, '--yes'];
-    const ansible = ['ansible-playbook', playbook, '-i', inventory, '-f', String(load.hosts)];
-    const commands: readonly Command[] = [
-      { name: 'one ssh session a host', argv: ['sh', file(`floor${at}.sh`, `${session}\nwait\n`)] },
-      { name: 'quorate', argv: quorate },
-      { name: 'pdsh', argv: ['sh', file(`pdsh${at}.sh`, each)] },
-      ...(process.argv.includes('--without-ansible') ? [] : [{ name: 'ansible-playbook, pipelining', argv: ansible }]),
-    ];
-    await compareTimes(load.title, commands, { rounds: ROUNDS, cwd: folder, env });
+/** The ways to run a load. `scratch` is on a disk, because quorate waits for its journal. */
+export function waysToRun(load: Load, site: Site, scratch: string) {
+  const hosts = site.nodes.slice(0, load.hosts);
+  const tasks = load.tasks.map(task => `    - ${task}\n`).join('');
+  writeFileSync(join(site.folder, 'site.yml'), `- hosts: all\n  gather_facts: false\n  tasks:\n${tasks}`);
+  writeFileSync(join(site.folder, 'inventory'), `${hosts.join('\n')}\n`);
+  const run = ['site.yml', '-i', 'inventory'];
+  // The other tools may reuse connections within a run, as quorate does.
+  const reuse = () => `-o ControlMaster=auto -o ControlPersist=10 -o ControlPath=${mkdtempSync(`${scratch}/`)}/%n`;
+  const sessions = `printf '%s\\n' ${hosts.join(' ')} | xargs -P 32 -I HOST ssh HOST '${load.commands.join('; ')}'`;
+  const pdsh = load.commands.map(command => `pdsh -S -R ssh -w ${hosts.join()} '${command}'`).join('\n');
+  const ansible = ['ANSIBLE_PIPELINING=true', 'ANSIBLE_PYTHON_INTERPRETER=/usr/bin/python3', 'ansible-playbook'];
+  return {
+    floor: site.onHead(['sh', '-c', sessions]),
+    quorate: site.onHead([`QUORATE_STATE_DIR=${scratch}/state`, resolve('bin/quorate'), 'run', ...run]),
+    pdsh: () => site.onHead([`PDSH_SSH_ARGS_APPEND=${reuse()}`, 'sh', '-ec', pdsh]),
+    'ansible-playbook': () => site.onHead([`ANSIBLE_SSH_ARGS=${reuse()}`, ...ansible, ...run, '-f', `${load.hosts}`]),
+  } satisfies Record<string, Command>;
+}
+
+/** quorate beside the other tools that are installed, unless it is measured `alone`. */
+export async function compareRuns(scratch: string, alone: boolean): Promise<void> {
+  const others: ('pdsh' | 'ansible-playbook')[] = [];
+  for (const tool of alone ? [] : (['pdsh', 'ansible-playbook'] as const)) {
+    if (await isInstalled(tool)) others.push(tool);
+    else console.error(`${tool} is not installed, and is left out`);
   }
-} finally {
-  sshd.stop();
-  rmSync(folder, { recursive: true, force: true });
+  await using site = await startSite({ nodes: 10, gateways: 0 });
+  // The first starts after a build also write compiled code.
+  await medianTimes([waysToRun(echoes(1, 1), site, scratch).quorate]);
+  printHead('load', 'floor', 'goal', 'quorate', ...others);
+  for (const [title, goal, load] of loads) {
+    const ways = waysToRun(load, site, scratch);
+    const [floorMs, ...times] = await medianTimes([ways.floor, ways.quorate, ...others.map(tool => ways[tool])]);
+    printRow(title, seconds(floorMs), goal, ...times.map(ms => ratio(ms, floorMs)));
+  }
+}
+
+/** Direct connections beside ClusterShell's tree. */
+export async function compareManyHosts(scratch: string): Promise<void> {
+  await using site = await startSite({ nodes: 200, gateways: 4 });
+  printHead('3 commands on', 'floor', 'quorate', 'quorate through 4 gateways');
+  for (const hosts of [50, 100, 200]) {
+    const { floor, quorate } = waysToRun(echoes(3, hosts), site, scratch);
+    const [floorMs, ...times] = await medianTimes([floor, quorate, [...quorate, '--via', 'clustershell']]);
+    printRow(`${hosts} hosts`, seconds(floorMs), ...times.map(ms => ratio(ms, floorMs)));
+  }
 }

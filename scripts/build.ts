@@ -36,6 +36,8 @@ const commonJs = {
 const { outputFiles } = await build({
   ...commonJs,
   entryPoints: { bundle: 'src/bundle.ts' },
+  // The library's build for Node reads a debug setting from the environment for each token.
+  alias: { yaml: './node_modules/yaml/browser/index.js' },
   // `import()` becomes `require`: code with a cache of its own cannot import.
   supported: { 'dynamic-import': false },
   plugins: [{ name: 'apart', setup: ({ onResolve }) => onResolve({ filter: /\/import-file\.ts$/ }, apart) }],

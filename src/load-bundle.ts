@@ -11,8 +11,11 @@ const { crc32 } = process.getBuiltinModule('node:zlib');
 /** Of the bundle that was built with this file, because V8 compares only the length of a source. */
 declare const BUNDLE_DIGEST: string;
 
-/** Commands that are typed often. What each runs is kept apart, because all of it is read at the start. */
-const frequent: readonly (string | undefined)[] = ['lint', 'run', 'status'];
+/**
+ * Commands that are typed often. What each runs is kept apart, because all of it is read at the start.
+ * The worker has a memory limit, and V8 takes only code that was compiled with the same flags.
+ */
+const frequent: readonly (string | undefined)[] = ['lint', 'lint-worker', 'run', 'status'];
 
 /** Each of so many processes with the same command adds the functions that it ran. Later ones only read. */
 const MOST_ADDITIONS = 5;
@@ -25,13 +28,17 @@ const HEADER_BYTES = 8;
 export function loadBundle(folder: string, command: string | undefined): typeof import('./bundle.ts') {
   const file = join(folder, 'bundle.cjs');
   const use = frequent.includes(command) ? command : 'other';
-  const kept = join(folder, 'compiled', `${use}-${BUNDLE_DIGEST}-${process.version}-${process.arch}`);
-  const found = readKept(kept);
+  const pathFor = (name = '') =>
+    join(folder, 'compiled', `${name}-${BUNDLE_DIGEST}-${process.version}-${process.arch}`);
+  const kept = pathFor(use);
+  const own = readKept(kept);
+  // Installers run a lint, so that users who cannot write there find compiled code too.
+  const found = own ?? readKept(pathFor('lint'));
   const script = new Script(
     `(function (exports, require, module, __filename, __dirname) {${readFileSync(file, 'utf8')}\n})`,
     { filename: file, ...(found && { cachedData: found.code }) },
   );
-  const additions = script.cachedDataRejected ? 0 : (found?.additions ?? 0);
+  const additions = script.cachedDataRejected ? 0 : (own?.additions ?? 0);
   if (additions < (use === 'other' ? 1 : MOST_ADDITIONS)) process.once('exit', () => keep(kept, script, additions + 1));
   const require = createRequire(file);
   const module = new Module(file);

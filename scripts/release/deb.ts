@@ -6,6 +6,11 @@ import { makePackageRoot } from './tree.ts';
 
 export const SUMMARY = 'Playbooks that change an etcd cluster under Bright Cluster Manager';
 
+/** Compiled code depends on the processor, so it is made where the package is installed (src/load-bundle.ts). */
+export const AFTER_INSTALL =
+  'cd /usr/lib/quorate && bin/quorate lint playbooks/add-member.yml > /dev/null 2>&1; exit 0';
+export const BEFORE_REMOVAL = 'rm -rf /usr/lib/quorate/dist/compiled';
+
 export async function makeDeb(release: Release, target: Target, tree: string): Promise<void> {
   const folder = await makePackageRoot(release, target, tree, 'deb');
   const { stdout: kilobytes } = await execa('du', ['-sk', tree]);
@@ -24,6 +29,8 @@ export async function makeDeb(release: Release, target: Target, tree: string): P
   await mkdir(join(folder, 'DEBIAN'));
   const lines = Object.entries(control).map(([field, value]) => `${field}: ${value}\n`);
   await writeFile(join(folder, 'DEBIAN/control'), lines.join(''), { mode: 0o644 });
+  for (const [name, script] of Object.entries({ postinst: AFTER_INSTALL, prerm: BEFORE_REMOVAL }))
+    await writeFile(join(folder, 'DEBIAN', name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   await setTimes(release, folder);
   const path = join(release.out, `quorate_${release.version}_${target.debian}.deb`);
   // Older systems unpack gzip too.

@@ -1,7 +1,7 @@
 import { mkdir, readdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { SUMMARY } from './deb.ts';
+import { AFTER_INSTALL, BEFORE_REMOVAL, SUMMARY } from './deb.ts';
 import { type Release, setTimes, type Target } from './release.ts';
 import { makePackageRoot } from './tree.ts';
 
@@ -43,6 +43,12 @@ ${SUMMARY}, without losing quorum.
 
 %install
 cp -a ${folder}/. %{buildroot}
+
+%preun
+${BEFORE_REMOVAL}
+
+%posttrans
+${AFTER_INSTALL}
 
 %files
 %defattr(-,root,root)

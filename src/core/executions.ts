@@ -1,18 +1,34 @@
 import { executionKey, type Where } from './event.ts';
 
+/** For executions of which only the number and the last ones matter: a long run must not keep them all. */
+export const RECENT = 10_000;
+
 /** Values of executions of tasks, in the order in which they were added. Of a loop, the items count, and not the loop itself. */
 export class Executions<T = Where> {
   readonly #values = new Map<string, T>();
   /** The loops of which there is an item. */
   readonly #loops = new Set<string>();
+  readonly #mostKept: number;
+  #dropped = 0;
+
+  /** Beyond `mostKept` values, the older half is only counted. */
+  constructor(mostKept = Number.POSITIVE_INFINITY) {
+    this.#mostKept = mostKept;
+  }
 
   /** Adds a value, unless there is one for this execution. */
   add(where: Where, value: T): void {
     const key = executionKey(where);
-    const { item, ...loop } = where;
-    if (item !== undefined) this.#loops.add(executionKey(loop));
-    else if (this.#loops.has(key)) return;
+    if (where.item !== undefined) {
+      const { item: _, ...loop } = where;
+      this.#loops.add(executionKey(loop));
+    } else if (this.#loops.delete(key)) return;
     if (!this.#values.has(key)) this.#values.set(key, value);
+    if (this.#values.size <= this.#mostKept) return;
+    for (const old of this.#values.keys().take(this.#mostKept / 2)) {
+      this.#values.delete(old);
+      this.#dropped += 1;
+    }
   }
 
   delete(where: Where): void {
@@ -24,6 +40,6 @@ export class Executions<T = Where> {
   }
 
   get size(): number {
-    return this.#values.size;
+    return this.#dropped + this.#values.size;
   }
 }

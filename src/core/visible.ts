@@ -30,6 +30,7 @@ const IGNORABLE = new RegExp(INVISIBLE, 'gu');
 
 /** The common case, which needs no further work. */
 const PLAIN = /^[\t\n\x20-\x7e]*$/;
+const NOT_PLAIN_LINE = /[^\x20-\x7e]|^ | $| {2}/;
 
 /**
  * Removes everything that could control a terminal or deceive a reader. Escape sequences and control characters are
@@ -42,6 +43,7 @@ export function visibleText(text: string): string {
 
 /** The same on a single line, so that it cannot be mistaken for output of quorate. */
 export function visibleLine(text: string): string {
+  if (!NOT_PLAIN_LINE.test(text)) return text;
   return visibleText(text.replaceAll(/[\u0085\u2028\u2029]/g, '\n'))
     .replaceAll(/\s+/g, ' ')
     .trim();

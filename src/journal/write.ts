@@ -46,11 +46,7 @@ function journalOn(file: number, folder: string): Journal {
   });
   return {
     folder,
-    event: event => {
-      writeLine(file, event);
-      // Nobody waits for it. If it fails, so will the one before the next change.
-      if (event.type === 'ended' && event.changes.length > 0) persisted().catch(() => undefined);
-    },
+    event: event => writeLine(file, event),
     persisted,
     close: async () => {
       if (!open) return;

@@ -1,6 +1,6 @@
 import type { Code } from '../core/codes.ts';
 import { type ErrorReport, type StampedEvent, unreachable, type Where } from '../core/event.ts';
-import { Executions } from '../core/executions.ts';
+import { Executions, RECENT } from '../core/executions.ts';
 import type { MembershipView } from '../core/guard.ts';
 
 export type RunEnded = StampedEvent & { readonly type: 'run-ended' };
@@ -17,11 +17,11 @@ export class RunProgress {
   resumed = false;
   before?: MembershipView;
   after?: MembershipView;
-  readonly changed = new Executions();
+  readonly changed = new Executions(RECENT);
   /** Tasks that failed after they had started to change something. */
   readonly partialChanges: Where[] = [];
   /** In check mode: tasks that were not run, or depend on one that was not run. */
-  readonly unknown = new Executions();
+  readonly unknown = new Executions(RECENT);
   /** Changes that were started and whose outcome is unknown. */
   readonly interrupted = new Executions();
   /** Unhandled failures, which ended the run on a host. */

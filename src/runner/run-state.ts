@@ -1,5 +1,5 @@
 import { executionKey, type LeftFile, type ManualTask, type RunEvent, type Status, type Where } from '../core/event.ts';
-import { Executions } from '../core/executions.ts';
+import { Executions, RECENT } from '../core/executions.ts';
 import { Cancelled } from '../core/failure.ts';
 import type { Evidence, PlannedChange, Risk } from '../core/guard.ts';
 import type { ManualStep } from '../core/manual-steps.ts';
@@ -78,7 +78,7 @@ export class RunState {
   readonly expectedOverlays = new ExpectedOverlays();
   readonly locks: Locks;
   /** Completed changes, for the summary of a run that stops early. */
-  readonly changed = new Executions();
+  readonly changed = new Executions(RECENT);
   readonly #underWay = new Map<string, Where>();
   /** Tasks that failed after they had started to change something. */
   readonly partialChanges: Where[] = [];

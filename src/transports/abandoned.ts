@@ -1,10 +1,9 @@
 // The folders of connections: one holds the socket of an ssh master and the name of the process that opened it, so that the sockets of killed processes can be found.
 import { lstat, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { connect } from 'node:net';
 import { join } from 'node:path';
 import { geteuid } from 'node:process';
-import { execa } from 'execa';
 import { Unreachable } from '../core/failure.ts';
-import type { Environment } from './child.ts';
 
 /** The process that opens connections. */
 export interface Opener {
@@ -33,25 +32,29 @@ export async function connectionFolder(host: string, opener: Opener | undefined,
 export const socketIn = (folder: string): string => join(folder, 'master');
 
 /** Ends the masters of processes of this user that were killed, and removes their folders. Never throws. */
-export async function clearAbandoned(opener: Opener, environment: Environment): Promise<void> {
+export async function clearAbandoned(opener: Opener): Promise<void> {
   const names = await readdir(PARENT).catch(() => []);
   const folders = names.filter(name => name.startsWith(PREFIX)).map(name => join(PARENT, name));
-  await Promise.all(folders.map(folder => clearOne(folder, opener, environment).catch(() => {})));
+  await Promise.all(folders.map(folder => clearOne(folder, opener).catch(() => {})));
 }
 
-async function clearOne(folder: string, opener: Opener, environment: Environment): Promise<void> {
+async function clearOne(folder: string, opener: Opener): Promise<void> {
   const found = await lstat(folder);
   // Anyone can write to /tmp, so files of other users are not trusted.
   if (!found.isDirectory() || found.uid !== geteuid?.()) return;
   if (!opener.hasEnded(await readFile(join(folder, 'opener'), 'utf8'))) return;
-  await execa('ssh', ['-O', 'exit', '-o', `ControlPath=${socketIn(folder)}`, 'whoever'], {
-    stdin: 'ignore',
-    stdout: 'ignore',
-    stderr: 'ignore',
-    reject: false,
-    extendEnv: false,
-    env: { ...environment },
-    timeout: END_LIMIT_MS,
+  await closeConnection(folder);
+}
+
+/** What `ssh -O exit` sends, as 32-bit words: MUX_MSG_HELLO for version 4, then MUX_C_TERMINATE (OpenSSH's PROTOCOL.mux). */
+const TERMINATE = Buffer.from('00000008 00000001 00000004 00000008 10000005 00000000'.replaceAll(' ', ''), 'hex');
+
+/** Ends the master in a folder, without the cost of starting another ssh for it, and removes the folder. Never throws. */
+export async function closeConnection(folder: string): Promise<void> {
+  await new Promise(resolve => {
+    const socket = connect(socketIn(folder)).on('error', resolve).on('close', resolve).resume();
+    socket.setTimeout(END_LIMIT_MS, () => socket.destroy());
+    socket.write(TERMINATE);
   });
-  await rm(folder, { recursive: true, force: true });
+  await rm(folder, { recursive: true, force: true }).catch(() => {});
 }

@@ -78,6 +78,7 @@ export function startChild(
     kill() {
       child.stdin.destroy();
       child.stdout.destroy();
+      child.stderr.destroy();
       child.kill('SIGKILL');
     },
   };

@@ -60,7 +60,7 @@ fi
 if [ -O /run ] && [ -w /run ]; then root=/run/quorate; else root=/tmp/quorate-$(id -u); fi
 # Anybody may have taken that name in /tmp. Nobody knows that of the run before it is there; all channels of the run find it again.
 own() { [ -d "$1" ] && [ -O "$1" ] && [ ! -L "$1" ]; }
-if own "$root-$run" || { mkdir "$root" 2>/dev/null; ! own "$root"; }; then root=$root-$run; fi
+if own "$root-$run" || { [ -d "$root" ] || mkdir "$root" 2>/dev/null; ! own "$root"; }; then root=$root-$run; fi
 base=$root/$run/$host
 mkdir -p "$base" && own "$root" && [ -O "$base" ] || {
   echo "quorate-channel refused $base"; exit 1

@@ -16,6 +16,12 @@ interface Target {
   readonly command: string;
 }
 
+const tooSlow: Omit<Known, 'sign'> = {
+  why: 'it answers too slowly',
+  hint: t => `it may be busy; try again, or see what it does: ${t.command.replace(/ true$/, '')} uptime`,
+  presence: 'busy',
+};
+
 // The messages are OpenSSH's (ssh.c, sshconnect.c, sshconnect2.c) and the C library's; the first is the driver's (driver.ts).
 const known: readonly Known[] = [
   {
@@ -48,12 +54,7 @@ const known: readonly Known[] = [
     hint: t => `check the spelling of ${t.address}, or give the host an address in the inventory`,
     presence: 'locked',
   },
-  {
-    sign: /timed out during banner exchange|its shell did not answer/i,
-    why: 'it answers too slowly',
-    hint: t => `it may be busy; try again, or see what it does: ${t.command.replace(/ true$/, '')} uptime`,
-    presence: 'busy',
-  },
+  { sign: /timed out during banner exchange/i, ...tooSlow },
   {
     sign: /timed out|timeout/i,
     why: 'it does not answer (timed out)',
@@ -82,6 +83,7 @@ const known: readonly Known[] = [
     hint: () => 'install it: apt-get install openssh-client',
     presence: 'locked',
   },
+  { sign: /its shell did not answer/, ...tooSlow },
 ];
 
 /** Why ssh did not get through: reads what it wrote to stderr. */

@@ -1,10 +1,7 @@
-import { readFile, rm } from 'node:fs/promises';
-import { join } from 'node:path';
-import { execa } from 'execa';
 import { Failure, Unreachable } from '../core/failure.ts';
 import type { InventoryHost } from '../core/inventory.ts';
 import type { Connection } from '../core/transport.ts';
-import { connectionFolder, type Opener, socketIn } from './abandoned.ts';
+import { closeConnection, connectionFolder, type Opener, socketIn } from './abandoned.ts';
 import { becomeFailure, shellAs } from './become.ts';
 import { Channel, NoDriver } from './channel.ts';
 import { type Child, startChild } from './child.ts';
@@ -53,7 +50,7 @@ export async function openSsh(host: InventoryHost, run: string, options: SshOpti
   const openOver = (start: (command: string) => Child) =>
     Channel.open(start, { run, host: host.name }, graceMs, clock, options.signal);
   const openDirect = async () => {
-    await master.ensure();
+    if (options.signal?.aborted) throw master.unreachable('it is not waited for any longer');
     return await openOver(command => startChild('ssh', master.args(shellAs(host.become, command)), environment));
   };
   const { fleet, takeTurn = work => work() } = options;
@@ -75,8 +72,8 @@ export async function openSsh(host: InventoryHost, run: string, options: SshOpti
       if (!(error instanceof NoDriver)) throw error;
       const refused = becomeFailure(host, error);
       if (refused) throw refused;
-      if (error.code === SSH_FAILED || error.code === undefined)
-        throw master.unreachable(`${error.message}\n${error.stderr}`);
+      if (error.code === SSH_FAILED) throw master.unreachable(error.stderr);
+      if (error.code === undefined) throw master.unreachable(`${error.message}\n${error.stderr}`);
       throw new NotDrivable(host.name, error.message);
     }
   };
@@ -100,14 +97,11 @@ export async function openSsh(host: InventoryHost, run: string, options: SshOpti
 /** Login works, but there is no POSIX shell with coreutils. */
 class NotDrivable extends Unreachable {}
 
-/** The one connection to a host that its channels share. */
+/** The one connection to a host that its channels share. The first ssh that finds none opens it, and leaves it in the background. */
 class Master {
   readonly #host: InventoryHost;
   readonly #options: SshOptions;
   readonly #directory: string;
-  #starting: Promise<void> | undefined;
-  #wasTried = false;
-  #hasStarted = false;
 
   private constructor(host: InventoryHost, options: SshOptions, directory: string) {
     this.#host = host;
@@ -124,15 +118,16 @@ class Master {
 
   /** The arguments of an ssh that uses the connection. */
   args(command: string): string[] {
-    return ['-o', 'ControlMaster=no', ...this.#common(), this.#host.address, command];
-  }
-
-  /** Starts the connection if there is none. */
-  async ensure(): Promise<void> {
-    this.#starting ??= this.#ensure().finally(() => {
-      this.#starting = undefined;
-    });
-    await this.#starting;
+    const { address, user, port, identityFile } = this.#host;
+    const shared = ['ControlMaster=auto', `ControlPersist=${IDLE_S}`, `ControlPath=${socketIn(this.#directory)}`];
+    return [
+      ...(this.#options.sshArgs ?? []),
+      ...[...shared, ...FIXED].flatMap(option => ['-o', option]),
+      ...(user === undefined ? [] : ['-l', user]),
+      ...(port === undefined ? [] : ['-p', String(port)]),
+      ...(identityFile === undefined ? [] : ['-i', identityFile]),
+      ...[address, command],
+    ];
   }
 
   unreachable(stderr: string): Unreachable {
@@ -146,64 +141,6 @@ class Master {
 
   /** Never throws. */
   async stop(): Promise<void> {
-    if (this.#wasTried) await this.#ssh(['-O', 'exit', ...this.#common(), this.#host.address]).catch(() => {});
-    await rm(this.#directory, { recursive: true, force: true }).catch(() => {});
-  }
-
-  async #ensure(): Promise<void> {
-    if (this.#hasStarted) {
-      const check = await this.#ssh(['-O', 'check', ...this.#common(), this.#host.address]);
-      if (check.exitCode === 0) return;
-    }
-    if (this.#options.signal?.aborted) throw this.unreachable('it is not waited for any longer');
-    this.#wasTried = true;
-    const log = join(this.#directory, 'log');
-    await rm(socketIn(this.#directory), { force: true });
-    await rm(log, { force: true });
-    // It goes into the background when it is connected, and would keep pipes open there: its words go to a file.
-    const started = await this.#ssh(
-      [
-        '-fN',
-        '-E',
-        log,
-        '-o',
-        'ControlMaster=yes',
-        '-o',
-        `ControlPersist=${IDLE_S}`,
-        ...this.#common(),
-        this.#host.address,
-      ],
-      this.#options.signal,
-    );
-    this.#hasStarted = started.exitCode === 0;
-    if (this.#hasStarted) return;
-    throw this.unreachable((await readFile(log, 'utf8').catch(() => '')) || (started.shortMessage ?? ''));
-  }
-
-  #ssh(args: readonly string[], cancelSignal?: AbortSignal) {
-    return execa('ssh', args, {
-      stdin: 'ignore',
-      stdout: 'ignore',
-      stderr: 'ignore',
-      detached: true,
-      cleanup: false,
-      reject: false,
-      extendEnv: false,
-      env: { ...this.#options.environment },
-      ...(cancelSignal === undefined ? {} : { cancelSignal }),
-    });
-  }
-
-  #common(): string[] {
-    const { user, port, identityFile } = this.#host;
-    return [
-      ...(this.#options.sshArgs ?? []),
-      '-o',
-      `ControlPath=${socketIn(this.#directory)}`,
-      ...FIXED.flatMap(o => ['-o', o]),
-      ...(user === undefined ? [] : ['-l', user]),
-      ...(port === undefined ? [] : ['-p', String(port)]),
-      ...(identityFile === undefined ? [] : ['-i', identityFile]),
-    ];
+    await closeConnection(this.#directory);
   }
 }

@@ -52,7 +52,7 @@ describe.skipIf(siteMissing && process.env.CI !== 'true')(`${NODES} nodes behind
   afterEach(async () => {
     await site.shell('rm -rf at.* gate.* state run/*/count run/*/quorate');
   });
-  afterAll(() => site?.stop());
+  afterAll(() => site?.[Symbol.asyncDispose]());
 
   const until = (isTrue: () => boolean) => expect.poll(isTrue, { timeout: 300_000, interval: 100 }).toBe(true);
   const read = (path: string) => (existsSync(path) ? readFileSync(path, 'utf8') : '');
@@ -62,7 +62,7 @@ describe.skipIf(siteMissing && process.env.CI !== 'true')(`${NODES} nodes behind
 
   function quorate(...words: string[]) {
     const start = ['sh', '-c', 'echo $$ > pid; exec "$@"', 'sh', join(projectRoot, 'bin/quorate'), ...words];
-    const [program, ...args] = site.onHead(['env', `QUORATE_STATE_DIR=${site.folder}/state`, ...start]);
+    const [program, ...args] = site.onHead([`QUORATE_STATE_DIR=${site.folder}/state`, ...start]);
     return execa(program, args, { stdin: 'ignore', all: true, reject: false });
   }
 

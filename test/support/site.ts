@@ -9,18 +9,17 @@ import { execa } from 'execa';
 /** True where no site can be started. */
 export const siteMissing = process.getuid?.() !== 0 || !['/usr/sbin/sshd', '/usr/bin/clush'].every(existsSync);
 
-export interface Site {
+export interface Site extends AsyncDisposable {
   /** The working directory on the head node, with `inventory` and `topology.conf`. */
   readonly folder: string;
   readonly nodes: readonly string[];
   readonly gateways: readonly string[];
-  /** The command line that runs `argv` on the head node. */
+  /** The command line that runs `argv` on the head node; it may begin with `NAME=value`. */
   onHead(argv: readonly string[]): readonly [string, ...string[]];
   /** Runs a shell script on the head node. Throws if it fails. */
   shell(script: string): Promise<string>;
   /** The path on this machine of the host's `/run/NAME`. */
   fileOf(host: string, name: string): string;
-  stop(): Promise<void>;
 }
 
 /** Starts `node001`… and `gw1`…; every gateway leads to all nodes. */
@@ -47,7 +46,7 @@ export async function startSite(size: { readonly nodes: number; readonly gateway
       return (await execa(program, args, { stdin: 'ignore' })).stdout;
     },
     fileOf: (host, name) => join(folder, 'run', host, name),
-    async stop() {
+    async [Symbol.asyncDispose]() {
       head.stdin.end();
       await head;
       await rm(folder, { recursive: true, force: true });

@@ -150,7 +150,7 @@ describe.skipIf(sshdMissing)('ssh', () => {
     const gone = await openedBy('gone');
     const [abandoned = ''] = directories();
     await using(await openedBy('living'), async living => {
-      await clearAbandoned({ process: 'another', hasEnded: process => process === 'gone' }, process.env);
+      await clearAbandoned({ process: 'another', hasEnded: process => process === 'gone' });
       expect(existsSync(abandoned)).toBe(false);
       await expect.poll(directories).toHaveLength(1);
       expect((await living.execute(job(['echo', 'x']))).stdout).toBe('x\n');

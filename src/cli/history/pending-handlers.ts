@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import type { Plan } from '../../core/plan.ts';
 import { type HandlerOnHost, handlersOf, keyOf } from '../../journal/pending-handlers.ts';
 import { oneLine } from '../../output/text/format.ts';
+import { needsConfirmation } from '../../runner/dry-run/dry-run.ts';
 import { commandLine } from '../command-line.ts';
 import type { Io } from '../io.ts';
 import { readableJournal } from './recorded-runs.ts';
@@ -22,6 +23,8 @@ export function playbookSlug({ source }: Plan): string {
  * and does not notify them again, so the service would silently keep its old configuration.
  */
 export async function tellPendingHandlers(io: Io, state: string, plan: Plan): Promise<void> {
+  // The journals can be large. Steps that are read late, for which a plan needs confirmation, may bring handlers too.
+  if (plan.plays.every(({ handlers }) => handlers.length === 0) && !needsConfirmation(plan)) return;
   const left = await pendingFrom({ state, cwd: io.cwd }, plan);
   if (!left) return;
   const hosts = Map.groupBy(left.pending, ({ handler }) => handler);

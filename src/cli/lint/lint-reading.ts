@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { VarsFolders } from '../../inventory/vars-beside.ts';
 import type { ReadOptions } from '../../language/analysis/analyze-playbook.ts';
@@ -49,8 +50,10 @@ export function lintReading(
 /** Gives access to the files and folders in `tree`. */
 export function foldersIn(io: Io, tree: LintTree): VarsFolders {
   const all = varsFolders(io);
+  // Most paths at which a role could be do not exist, which is much faster to find out than where they lead.
+  const isReadable = (path: string) => existsSync(resolve(io.cwd, path)) && tree.has(path);
   return {
-    readFile: path => (tree.has(path) ? all.readFile(path) : undefined),
-    list: path => (tree.has(path) ? all.list(path) : undefined),
+    readFile: path => (isReadable(path) ? all.readFile(path) : undefined),
+    list: path => (isReadable(path) ? all.list(path) : undefined),
   };
 }

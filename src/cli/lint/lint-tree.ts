@@ -1,5 +1,5 @@
-import { lstatSync, realpathSync, statSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
 
 /** Files here are not text, can be endless, or reveal information about this process. */
 const NO_FILES = ['/proc', '/sys', '/dev'];
@@ -76,7 +76,7 @@ export class LintTree {
 
 function realOf(path: string): string | undefined {
   try {
-    return realpathSync(path);
+    return existsSync(path) ? realpathSync(path) : undefined;
   } catch {
     return undefined;
   }
@@ -113,13 +113,17 @@ function repositoryOf(from: string): string | undefined {
 
 /** Returns true if a real path is in a real folder and not hidden there. */
 function isOpen(path: string, folder: string): boolean {
-  if (!isInside(path, folder) || NO_FILES.some(root => isInside(path, root))) return false;
-  const names = relative(folder, path).split('/');
+  if (!isBelow(path, folder) || NO_FILES.some(root => isBelow(path, root))) return false;
+  const names = path.slice(folder.length).split('/');
   const file = names.pop() ?? '';
   return !names.some(name => name.startsWith('.')) && (!file.startsWith('.') || /\.(?:ya?ml|j2)$/.test(file));
 }
 
 export function isInside(path: string, folder: string): boolean {
-  const way = relative(folder, path);
-  return way !== '..' && !way.startsWith('../');
+  return isBelow(resolve(path), resolve(folder));
+}
+
+/** The same for paths that are absolute and normalized. */
+function isBelow(path: string, folder: string): boolean {
+  return folder === '/' || path === folder || path.startsWith(`${folder}/`);
 }

@@ -35,7 +35,7 @@ export function connector(io: Io, run: string, { planned = [], warn = () => {}, 
   const fleet = new Fleet({ clock: io.clock, environment: io.env, opener, planned, warn });
   let cleared: Promise<void> | undefined;
   return async (host: InventoryHost, signal: AbortSignal): Promise<Connection> => {
-    cleared ??= clearAbandoned(opener, io.env);
+    cleared ??= clearAbandoned(opener);
     await cleared;
     const open = () =>
       openConnection(host, run, { clock: io.clock, environment: io.env, signal, opener, takeTurn, fleet, ...more });

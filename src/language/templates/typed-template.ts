@@ -25,7 +25,14 @@ type Parts = Omit<TypedTemplate, 'uses' | 'definedWhenTrue' | 'literal'> & Parti
 
 /** Makes a template from what is particular to it. */
 export function createTemplate(parts: Parts): TypedTemplate {
-  return { literal: false, definedWhenTrue: [], uses: () => parts.check(anyNames).uses, ...parts };
+  // A value without expressions is the same everywhere, so all tasks and playbooks that use it share one check.
+  let checked: Checked | undefined;
+  const checkOnce = (): Checked => {
+    checked ??= parts.check(anyNames);
+    return checked;
+  };
+  const check = parts.literal ? checkOnce : parts.check;
+  return { literal: false, definedWhenTrue: [], uses: () => checkOnce().uses, ...parts, check };
 }
 
 /** A value without expressions. */

@@ -89,7 +89,7 @@ function sameType(a: Type, b: Type): boolean {
 
 /** Either of them. `any` and `unknown` swallow the rest; strings with values are put together. */
 export function union(...types: readonly Type[]): Type {
-  const flat = types.flatMap(alternatives);
+  const flat = types.some(({ kind }) => kind === 'union') ? types.flatMap(alternatives) : types;
   const open = flat.find(isOpen);
   if (open) return open;
   const kept: Type[] = [];

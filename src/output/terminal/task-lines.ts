@@ -29,6 +29,8 @@ export interface TaskStyle {
 
 const WIDEST = 110;
 const BAR = 20;
+/** Of many hosts that are still at a task, so many are shown. */
+const LIVE_HOSTS = 5;
 
 export interface Marks {
   readonly status: Readonly<Record<Ended['status'], string>>;
@@ -150,9 +152,11 @@ export function liveLines(
   if (task.rows.length === 1)
     return [line(task, mark, titleOn(task, first, look), since(first), look), ...waits(first)];
   const done = task.rows.length - open.length;
+  const shown = open.length > MOST_LINES ? open.slice(0, LIVE_HOSTS) : open;
   return [
     line(task, mark, task.title, `${done} of ${task.rows.length}`, look),
-    ...open.flatMap(row => [hostLine(task, row, since(row), look), ...waits(row, deeper(task, 2))]),
+    ...shown.flatMap(row => [hostLine(task, row, since(row), look), ...waits(row, deeper(task, 2))]),
+    ...(shown === open ? [] : [indent(task, 6) + look.paint('dim', `and ${open.length - shown.length} more hosts`)]),
   ];
 }
 

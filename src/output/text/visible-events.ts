@@ -11,6 +11,7 @@ const OPEN: ReadonlySet<string> = new Set(['inputs', 'result', 'facts', 'state',
  * a line of quorate's own. Everything that is rendered for people goes through this function.
  */
 export function withVisibleText<T>(value: T): T {
+  if (isPlain(value)) return value;
   // The shape is unchanged: only strings are replaced, by strings.
   return cleaned(value, visibleLine) as T;
 }
@@ -21,6 +22,14 @@ export function withVisibleEvents(view: View): View {
     event: event => view.event(withVisibleText(event)),
     ...(view.close ? { close: async () => await view.close?.() } : {}),
   };
+}
+
+/** True if there is nothing to clean, as in almost all events. This takes a fraction of the time of a copy. */
+function isPlain(value: unknown): boolean {
+  if (typeof value === 'string') return visibleLine(value) === value;
+  if (typeof value !== 'object' || value === null) return true;
+  if (Array.isArray(value)) return value.every(isPlain);
+  return Object.keys(value).every(isPlain) && Object.values(value).every(isPlain);
 }
 
 function cleaned(value: unknown, clean: (text: string) => string): unknown {

@@ -44,10 +44,14 @@ export interface Checked {
 
 /** A value of this type, made of parts that were checked. */
 export function checkedAs(type: Type, parts: readonly Checked[] = []): Checked {
-  return {
-    type,
-    diagnostics: parts.flatMap(part => part.diagnostics),
-    uses: parts.flatMap(part => part.uses),
-    lookups: parts.flatMap(part => part.lookups),
-  };
+  const diagnostics: Diagnostic[] = [];
+  const uses: NameUse[] = [];
+  const lookups: LookupUse[] = [];
+  // Loops, because `flatMap` takes several times as long, and this runs for every value.
+  for (const part of parts) {
+    for (const diagnostic of part.diagnostics) diagnostics.push(diagnostic);
+    for (const use of part.uses) uses.push(use);
+    for (const lookup of part.lookups) lookups.push(lookup);
+  }
+  return { type, diagnostics, uses, lookups };
 }

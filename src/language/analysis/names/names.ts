@@ -197,7 +197,9 @@ export class Names implements TypeScope {
 
   /** What conditions around this place test with `is defined` or `in`, besides names. */
   get testedPaths(): readonly string[] {
-    return this.assumed.flatMap(one => [...one.keys()].filter(path => path.includes('.')));
+    const paths: string[] = [];
+    for (const scope of this.assumed) for (const path of scope.keys()) if (path.includes('.')) paths.push(path);
+    return paths;
   }
 
   get surroundings(): Surroundings {

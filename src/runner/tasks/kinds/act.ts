@@ -190,9 +190,13 @@ async function beginAction(
   const isOnce = mustRunOnce(module, risks, attempt);
   // After a guarded change, an exit status does not say enough: the user checks the cluster.
   const job = isOnce && module.isOneJob && !needsGuard(risks) ? await reserveJob(attempt) : undefined;
-  await runState.recordChange({ type: 'changing', where, changes, ...(job && { job }) });
+  const onlyReads = module.changes?.(params) === 'no';
+  const intent = { type: 'changing', where, changes, ...(job && { job }) } as const;
+  // If a power failure loses the record of a read, the resume just reads again.
+  if (onlyReads && !isOnce) runState.emit(intent);
+  else await runState.recordChange(intent);
   if (isOnce) attempt.onceOnly(retryOf(module, risks));
-  if (module.changes?.(params) !== 'no') runState.beginChange(where);
+  if (!onlyReads) runState.beginChange(where);
   const connectionOptions = { ...attempt.connectionOptions, ...(job && { jobId: job.id }) };
   return { changes, host: hostForChange(risks, { ...attempt, connectionOptions }) };
 }

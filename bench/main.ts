@@ -1,0 +1,35 @@
+// `npm run bench -- [PART…] [--alone]` prints the tables of docs/performance.md. `--alone` leaves out pdsh and Ansible.
+import { mkdtemp, rm } from 'node:fs/promises';
+import { siteMissing } from '../test/support/site.ts';
+import { compareGuards } from './guards.ts';
+import { compareLint } from './lint.ts';
+import { measureLongRun } from './long-run.ts';
+import { compareManyHosts, compareRuns } from './run.ts';
+
+const parts = new Map<string, (scratch: string, alone: boolean) => Promise<void>>([
+  ['runs', compareRuns],
+  ['lint', compareLint],
+  ['hosts', compareManyHosts],
+  ['guards', compareGuards],
+  ['long', measureLongRun],
+]);
+
+const named = process.argv.slice(2).filter(word => word !== '--alone');
+const chosen = named.length > 0 ? named : ['runs', 'lint'];
+const unknown = chosen.find(name => !parts.has(name));
+if (unknown !== undefined) {
+  console.error(`no such benchmark: ${unknown} (there are ${[...parts.keys()].join(', ')})`);
+  process.exit(2);
+}
+if (siteMissing && chosen.some(name => name !== 'lint')) {
+  console.error('simulated hosts need root, and: apt-get install openssh-server clustershell iproute2');
+  process.exit(2);
+}
+// Some versions of Node read these certificates at each start, which would raise the floor of lint.
+delete process.env.NODE_EXTRA_CA_CERTS;
+const scratch = await mkdtemp('/var/tmp/quorate-bench-');
+try {
+  for (const name of chosen) await parts.get(name)?.(scratch, process.argv.includes('--alone'));
+} finally {
+  await rm(scratch, { recursive: true, force: true });
+}
