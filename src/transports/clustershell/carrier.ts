@@ -66,7 +66,7 @@ export class Carrier {
       // The site's clush.conf must not change the output, or end the drivers.
       ...['-q', '--color=never', '-O', 'maxrc=no', '-O', 'command_timeout=0'],
       // All hosts are connected at once, and no answer waits for others.
-      ...['-f', String(addresses.length), '--grooming=0.002', '-w', addresses.join(','), remote.command],
+      ...['-f', String(addresses.length), '--grooming=0.01', '-w', addresses.join(','), remote.command],
     ];
     // Python would keep its output until there is more.
     const unbuffered = { ...environment, PYTHONUNBUFFERED: '1' };
@@ -77,6 +77,8 @@ export class Carrier {
     this.#clush.stdin.write(remote.input);
     void this.#clush.ended.then(() => this.#break(this.#complaint ?? 'the connection to it ended'));
     void this.#ping();
+    // The hosts that asked for it take their shells at once, unless they have moved to another gateway in the meantime.
+    setImmediate(() => this.#closeIfUnused());
   }
 
   /** The driver on a host; undefined if it was taken before, or has ended. */
