@@ -123,8 +123,6 @@ describe.skipIf(siteMissing && process.env.CI !== 'true')(`${NODES} nodes behind
     await arrival('after');
     // A gateway that comes back delivers its old requests, which must not run.
     for (const gateway of gateways) await site.shell(faults[fault](gateway).end);
-    if (fault === 'frozen')
-      for (const gateway of gateways) await site.shell(`while [ -n "${sessionsOf(gateway)}" ]; do sleep 0.1; done`);
     openLast();
     const output = await outputOf(running);
     expectEachOnce();

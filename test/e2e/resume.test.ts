@@ -143,7 +143,7 @@ if (full)
       expect(refused.stdout).toMatch(
         /“count \(two\)” on node00\d must run only once; it was started at .*outcome-unknown/,
       );
-      expect(refused.stdout).toMatch(/--assume-done p0\.t0, or quorate resume \S+ --repeat p0\.t0/);
+      expect(refused.stdout).toMatch(/--assume-done p0\.t0 if it was, or quorate resume \S+ --repeat p0\.t0 if not/);
       // Before anybody was asked, its job was waited for, if it was not over by then.
       for (const node of NODES) expect((await lab.exec(node, ['pgrep', '-f', 'echo told'])).stdout).toBe('');
 
@@ -228,7 +228,7 @@ if (full)
       const shared = 'QUORATE_STATE_DIR=/cm/shared/state quorate';
       await killed(lab, `${shared} run /cm/shared/once.yml -e token=${SECRET} --json`, '"type":"changing"');
       // It cannot see whether a process there lives, so it waits until the lock was not renewed for 10 s.
-      const other = `unshare --uts sh -c 'hostname headnode-b; ${shared} resume -e token=${SECRET} --assume-done count'`;
+      const other = `unshare --uts sh -c 'hostname headnode-b; ${shared} resume $(ls /cm/shared/state/runs) -e token=${SECRET} --assume-done count'`;
       let resumed = await lab.exec('headnode', ['sh', '-c', other]);
       for (let tries = 0; resumed.exitCode === 7 && tries < 30; tries += 1) {
         expect(resumed.stderr).toContain('root on headnode');
@@ -261,7 +261,7 @@ if (full)
         '- hosts: headnode\n  tasks:\n    - fail: { msg: no etcd }\n',
       );
       expect((await inState('run --check /root/fail.yml')).stdout).toMatch(
-        /no etcd; the disk of headnode is full \(\/mnt\/q\), which may be why \[condition-not-met\]\n +→ make room on headnode first: df -h \/mnt\/q/,
+        /no etcd; the disk of headnode is full \(\/mnt\/q\), which may be why \[condition-not-met\] at \S+\n +→ make room on headnode first: df -h \/mnt\/q/,
       );
       await lab.must('headnode', ['rm', '/mnt/q/filler']);
       const done = Number(await lab.must('headnode', ['sh', '-c', 'wc -l < /root/full']));
@@ -276,7 +276,7 @@ if (full)
       expect(Number(announced)).toBe(done);
 
       await lab.must('headnode', ['mount', '-o', 'remount,size=10m', '/mnt/q']);
-      succeeded(await inState('resume --assume-done fill'));
+      succeeded(await inState('resume $(ls /mnt/q/runs) --assume-done fill'));
       expect(await lab.must('headnode', ['sh', '-c', 'wc -l < /root/full'])).toBe('20');
     });
   });

@@ -1,5 +1,5 @@
 // On many hosts, a log has one line for those that fare alike.
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { RunEvent } from '../../src/core/event.ts';
 import { plainView } from '../../src/output/plain.ts';
 import { stamped, where } from '../support/run-events.ts';
@@ -39,3 +39,16 @@ test('of more than 20 hosts, those that are alike share a line, with the time of
 });
 
 test('of fewer, each has its own', () => expect(log(20)).toHaveLength(23));
+
+test('hosts that end one after the other share a line, which is written when no more follow', () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const write = vi.fn();
+  const view = plainView(write);
+  for (const event of stamped(eventsOf(200).slice(0, 7), 0)) {
+    view.event(event);
+    vi.advanceTimersByTime(1_000);
+  }
+  vi.runAllTimers();
+  expect(write.mock.calls.slice(1)).toEqual([[expect.stringContaining('node001..node006: look')]]);
+});

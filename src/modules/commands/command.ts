@@ -82,7 +82,7 @@ export const command = act({
     'In the free form, `creates=`, `removes=` and `chdir=` are parameters, as in Ansible. Relative paths begin in `chdir`.',
     '',
     '`until` and `retries` repeat a command, unless it changes a membership or stops a member. `resume` assumes that a command must run only',
-    'once, and asks whether an interrupted one was completed. This does not apply to commands that are known to be read-only',
+    'once: it reads the outcome of an interrupted one from the host, or asks whether it was completed. This does not apply to commands that are known to be read-only',
     '(`etcdctl member list`, `systemctl show`, `cat` …), to commands with `repeatable: true`, and to tasks with `changed_when: false`.',
     '',
     'The guards recognize commands that change a membership or stop a member (`etcdctl member remove`, `systemctl stop etcd`, `reboot`,',

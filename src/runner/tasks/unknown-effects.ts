@@ -17,20 +17,24 @@ import { needsGuard, refusalFailure } from './check-guards.ts';
  */
 export async function turnIfRisky(risks: readonly Risk[], attempt: AttemptContext): Promise<Turn | undefined> {
   const { runState, cleaning, where } = attempt;
-  const mayStop = mayStopMember(risks, attempt);
-  if (!needsGuard(risks) && !mayStop) return undefined;
+  if (!isRisky(risks, attempt)) return undefined;
   const turn = await runState.changeTurns.acquire();
   try {
     await runState.commandWatch.compare(needsGuard(risks) ? undefined : where.on);
     const halted = runState.halted(cleaning);
     if (halted) throw new Cancelled(`not started, because the run is being stopped: ${halted.failure.message}`);
-    if (mayStop) await waitForStopped(attempt);
+    if (mayStopMember(risks, attempt)) await waitForStopped(attempt);
     return turn;
   } catch (error) {
     runState.halt(faultOf(error));
     turn.release();
     throw error;
   }
+}
+
+/** True if the change could harm a cluster. */
+export function isRisky(risks: readonly Risk[], attempt: AttemptContext): boolean {
+  return needsGuard(risks) || mayStopMember(risks, attempt);
 }
 
 /**

@@ -130,6 +130,12 @@ describe('a command that has killed quorate', () => {
     expect(await logged()).toBe('ran\nran\n');
   });
 
+  test('is asked about on a host of etcd, whose member it may have stopped', async () => {
+    await writeFile(join(folder, 'hosts.yml'), 'etcd:\n  hosts:\n    here: { ansible_connection: local }\n');
+    await killedBy('true');
+    expect(await resume()).toMatchObject({ exitCode: 6, stdout: expect.stringContaining('outcome-unknown') });
+  });
+
   test('has an unknown outcome if a signal ended it', async () => {
     await killedBy('kill -KILL $$');
     expect(await resume()).toMatchObject({ exitCode: 6, stdout: expect.stringContaining('outcome-unknown') });

@@ -12,11 +12,11 @@ import { recoverJob, reserveJob } from '../../resume/recorded-job.ts';
 import { resultMap } from '../../values.ts';
 import { changesInDiff } from '../ansible-diff.ts';
 import { type AttemptContext, describeResult, type Retry } from '../attempt-context.ts';
-import { checkGuards, hostForChange, needsGuard, predictVerdicts, recordMembership } from '../check-guards.ts';
+import { checkGuards, hostForChange, predictVerdicts, recordMembership } from '../check-guards.ts';
 import { addFacts } from '../facts.ts';
 import { manualStepContext, withTaskUser } from '../manual-steps.ts';
 import type { Done, ModuleOutcome } from '../result.ts';
-import { turnIfRisky, watchCommand } from '../unknown-effects.ts';
+import { isRisky, turnIfRisky, watchCommand } from '../unknown-effects.ts';
 
 /** Runs an action whose effect is not visible as a state, unless the module can tell that it was already done. */
 export async function applyAct(module: ActModule, attempt: AttemptContext): Promise<ModuleOutcome> {
@@ -188,8 +188,8 @@ async function beginAction(
   await checkGuards(risks, attempt);
   const changes = describeAction(module, risks, attempt);
   const isOnce = mustRunOnce(module, risks, attempt);
-  // After a guarded change, an exit status does not say enough: the user checks the cluster.
-  const job = isOnce && module.isOneJob && !needsGuard(risks) ? await reserveJob(attempt) : undefined;
+  // If it may have harmed a member, its exit status does not say enough: the user checks the cluster.
+  const job = isOnce && module.isOneJob && !isRisky(risks, attempt) ? await reserveJob(attempt) : undefined;
   const onlyReads = module.changes?.(params) === 'no';
   const intent = { type: 'changing', where, changes, ...(job && { job }) } as const;
   // If a power failure loses the record of a read, the resume just reads again.
