@@ -4,6 +4,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { geteuid } from 'node:process';
 import { Unreachable } from '../core/failure.ts';
+import { after } from '../core/timer.ts';
 
 /** The process that opens connections. */
 export interface Opener {
@@ -53,8 +54,8 @@ const TERMINATE = Buffer.from('00000008 00000001 00000004 00000008 10000005 0000
 export async function closeConnection(folder: string): Promise<void> {
   await new Promise(resolve => {
     const socket = connect(socketIn(folder)).on('error', resolve).on('close', resolve).resume();
-    socket.setTimeout(END_LIMIT_MS, () => socket.destroy());
-    socket.write(TERMINATE);
+    const cancelTimer = after(END_LIMIT_MS, () => socket.destroy());
+    socket.on('close', cancelTimer).write(TERMINATE);
   });
   await rm(folder, { recursive: true, force: true }).catch(() => {});
 }

@@ -93,14 +93,12 @@ describe('what survives a power failure', () => {
     await journal.close?.();
   });
 
-  test('the result of a change, without being asked; tasks that only look cost nothing', async () => {
-    const looking = await write({ type: 'progress', where: at, progress: { text: 'half' } }, ended);
+  test('results, together with the next change or at the end; they cost no sync of their own', async () => {
+    const journal = await write(ended, { ...ended, status: 'changed', changes: [{ what: 'x' }] });
+    await new Promise(resolve => setImmediate(resolve));
     expect(syncs).not.toHaveBeenCalled();
-    await looking.close?.();
-    await rm(looking.folder, { recursive: true });
-    const changing = await write({ ...ended, status: 'changed', changes: [{ what: 'x' }] });
-    await vi.waitFor(() => expect(syncs).toHaveBeenCalledTimes(1));
-    await changing.close?.();
+    await journal.close?.();
+    expect(syncs).toHaveBeenCalledTimes(1);
   });
 
   test('hosts that wait at the same time share a sync, which begins after the last of them has written', async () => {

@@ -105,7 +105,7 @@ describe('a frame on the way', () => {
     const lines = terminal.text.split('\n');
     expect(lines.length).toBeLessThan(21);
     expect(lines.slice(0, -2).every(line => [...line].length < 40)).toBe(true);
-    expect(terminal.text).toContain('and 35 more lines');
+    expect(terminal.text).toContain('and 45 more hosts');
   });
 });
 
