@@ -1,4 +1,5 @@
 import type { Readable, Writable } from 'node:stream';
+import { setImmediate } from 'node:timers/promises';
 import { execa } from 'execa';
 
 /** The environment of the program itself, as `process.env` gives it. */
@@ -71,8 +72,9 @@ export function startChild(
     stdin: child.stdin,
     stdout: child.stdout,
     ended: exited.then(async code => {
-      // The last output on stderr can arrive after the exit.
-      await new Promise(resolve => setImmediate(resolve));
+      // Node may notice an exit before the last output. It reads all pipes between two turns of the event loop.
+      await setImmediate();
+      await setImmediate();
       return { code, stderr: stderr.trimEnd() };
     }),
     kill() {

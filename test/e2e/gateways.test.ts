@@ -126,7 +126,7 @@ describe.skipIf(siteMissing && process.env.CI !== 'true')(`${NODES} nodes behind
     openLast();
     const output = await outputOf(running);
     expectEachOnce();
-    expect(output.match(/(?<=the gateway )\w+(?= is lost)/g)?.sort()).toEqual(gateways);
+    expect(output.match(/(?<=the gateway )\w+(?= is lost)/g)?.sort(), output).toEqual(gateways);
     for (const gateway of gateways) await site.shell(faults.killed(gateway).cause);
   });
 
