@@ -106,7 +106,7 @@ stat --format='%b %o %t %T' -- "$1" || echo
 { [ -n "$2" ] && [ -f "$1" ] && "$2" < "$1"; } || echo
 { [ -n "$3" ] && file --brief --mime-type --mime-encoding -- "$1"; } || echo
 { [ -n "$4" ] && lsattr -vd -- "$1"; } || echo
-readlink -z -- "$1" && readlink -z -m -- "$1"
+[ -L "$1" ] && readlink -z -- "$1" && readlink -z -m -- "$1"
 exit 0`;
 
 /** Succeeds if port $2 of host $1 accepts a TCP connection. Sends nothing. */
