@@ -85,6 +85,13 @@ export interface LeftFile {
   readonly bytes?: number;
 }
 
+/** A voter that a command of unknown effect has stopped, or may have stopped. */
+export interface WatchedVoter {
+  readonly id: string;
+  /** Commands may still run on this host, because one of them may start the voter again. */
+  readonly on: string;
+}
+
 export type RunResult = 'done' | 'failed' | 'unreachable' | 'refused' | 'locked' | 'interrupted' | 'defect';
 
 /**
@@ -164,6 +171,8 @@ export type RunEvent =
       /** The state before the change, if the module needs it to detect whether the change was made. */
       readonly state?: Json;
     }
+  /** The voters that a resume has to check before its next command on an etcd host. Replaces the last such event. */
+  | { readonly type: 'watching'; readonly voters: readonly WatchedVoter[] }
   /** The change was made (or its answer lost), and the task now waits for its effect. */
   | { readonly type: 'settling'; readonly where: Where; readonly limitMs: number }
   | {

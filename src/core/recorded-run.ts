@@ -1,4 +1,4 @@
-import { type ErrorReport, executionKey, type Status, type Where } from './event.ts';
+import { type ErrorReport, executionKey, type Status, type WatchedVoter, type Where } from './event.ts';
 import type { Evidence } from './guard.ts';
 import type { Change } from './module.ts';
 import type { JobRecord } from './transport.ts';
@@ -44,6 +44,7 @@ export interface RecordedRun {
   /** In the order in which they ended. Failed ones are included to keep that order. */
   readonly ended: readonly RecordedResult[];
   readonly interrupted: readonly InterruptedChange[];
+  readonly watchedVoters?: readonly WatchedVoter[];
   /** Head nodes that were active when the run worked on them, and no longer are. */
   readonly otherHeads?: readonly string[];
 }

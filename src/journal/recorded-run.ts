@@ -24,10 +24,12 @@ export function recordedRunOf(events: readonly StampedEvent[], heads?: HeadNodes
   const results = new RecordedResults();
   for (const event of events) results.add(heads ? onActiveHead(event, heads) : event);
   const begun = events.find(({ type }) => type === 'run-started');
+  const watching = events.findLast(event => event.type === 'watching');
   return {
     begunAtMs: begun?.atMs ?? 0,
     ended: results.ended,
     interrupted: results.interrupted,
+    ...(watching ? { watchedVoters: watching.voters } : {}),
     ...(heads ? { otherHeads: heads.others } : {}),
   };
 }

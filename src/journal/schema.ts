@@ -179,6 +179,11 @@ export const events = {
     state: optional(anything),
     job: optional(object({ id: own(), directory: Type.String() }, 'The record of a command on its host.')),
   },
+  watching: {
+    voters: Type.Array(object({ id: own(), on: Type.String() }), {
+      description: 'The voters that commands of unknown effect have stopped, or may have stopped.',
+    }),
+  },
   settling: { where, limitMs: ms('The maximum time to wait for the effect') },
   ended: {
     where,

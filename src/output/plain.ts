@@ -120,6 +120,8 @@ export function plainView(write: (text: string) => void, { patch, verbose = 0 }:
           hostOf(event.where),
           event.changes.flatMap(changeLines),
         );
+      case 'watching':
+        return '';
       case 'settling':
         return line(
           event,

@@ -131,6 +131,7 @@ export function planView(): View & { report(): PlanReport } {
         case 'progress':
         case 'retry':
         case 'changing':
+        case 'watching':
         case 'settling':
           break;
         default:

@@ -63,6 +63,7 @@ export class RunProgress {
       case 'progress':
       case 'retry':
       case 'judged':
+      case 'watching':
       case 'settling':
       case 'run-ended':
         return;

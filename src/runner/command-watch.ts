@@ -1,6 +1,7 @@
-import type { Where } from '../core/event.ts';
+import { isDeepStrictEqual } from 'node:util';
+import type { WatchedVoter, Where } from '../core/event.ts';
 import type { MembershipView } from '../core/guard.ts';
-import { readMembership } from './membership.ts';
+import { ETCD_GROUP, readMembership } from './membership.ts';
 import { membersText } from './membership-tracker.ts';
 import { Semaphore } from './parallel.ts';
 import type { RunState } from './run-state.ts';
@@ -16,8 +17,10 @@ interface Series {
   readonly startMs: number;
 }
 
-/** A command or a series, as messages name it. `on` is the name of a host only if the cause is known to be there. */
-type Cause = Pick<Where, 'name' | 'on'>;
+interface StoppedVoter extends WatchedVoter {
+  /** `tidy up stopped a voter on node001` */
+  readonly cause: string;
+}
 
 /**
  * Finds out what commands of unknown effect have done to the members. Reading these takes much longer than a typical command, so
@@ -25,23 +28,32 @@ type Cause = Pick<Where, 'name' | 'on'>;
  */
 export class CommandWatch {
   /** Voters that commands have stopped, by member ID. */
-  readonly stoppedVoters = new Map<string, Cause>();
+  readonly stoppedVoters = new Map<string, StoppedVoter>();
   readonly #runState: RunState;
   readonly #turns = new Semaphore(1);
   /** The members before the commands, if the run has not read them yet. Resolves to undefined if they cannot be read. */
   #firstView: Promise<MembershipView | undefined> | undefined;
   #series: Series | undefined;
+  #runningCommands = 0;
+  /** The voters that an earlier process was watching, until this one has read their health. */
+  #inherited: readonly WatchedVoter[];
+  #recorded: readonly WatchedVoter[];
 
-  constructor(runState: RunState) {
+  constructor(runState: RunState, inherited: readonly WatchedVoter[] = []) {
     this.#runState = runState;
+    this.#inherited = inherited;
+    this.#recorded = inherited;
   }
 
   /** Call before a command. Returns the function to call after it, whether it has succeeded or not. */
   async begin({ name, on }: Where): Promise<() => Promise<void>> {
-    const { clock } = this.#runState.deps;
-    await this.#baseline();
+    const { clock, persisted } = this.#runState.deps;
+    const before = await this.#baseline();
+    this.#runningCommands += 1;
+    if (this.#record(before)) await persisted?.();
     const startMs = clock.now();
     return async () => {
+      this.#runningCommands -= 1;
       this.#series ??= { names: new Set(), hosts: new Set(), startMs };
       this.#series.names.add(name);
       this.#series.hosts.add(on);
@@ -56,6 +68,7 @@ export class CommandWatch {
   async compare(continuesOn?: string): Promise<void> {
     const turn = await this.#turns.acquire();
     try {
+      await this.#checkInherited();
       const series = this.#series;
       if (!series || series.hosts.values().every(host => host === continuesOn)) return;
       this.#series = undefined;
@@ -65,6 +78,39 @@ export class CommandWatch {
     } finally {
       turn.release();
     }
+  }
+
+  /** Stops watching the voters that are healthy again. */
+  release(view: MembershipView): void {
+    for (const id of healthyVoters(view)) this.stoppedVoters.delete(id);
+    this.#record(view);
+  }
+
+  async #checkInherited(): Promise<void> {
+    if (this.#inherited.length === 0) return;
+    const view = await readMembership(this.#runState);
+    for (const { id, on } of this.#inherited)
+      this.stoppedVoters.set(id, { id, on, cause: `a command of this run may have stopped a voter on ${on}` });
+    this.#inherited = [];
+    if (view) this.release(view);
+  }
+
+  /** Tells the journal which voters are stopped, or not compared yet. Returns false if it knows that already. */
+  #record(view: MembershipView | undefined): boolean {
+    const uncompared = view && (this.#runningCommands > 0 || this.#series) ? this.#withHosts(view) : [];
+    const all = [...uncompared, ...this.#inherited, ...this.stoppedVoters.values()];
+    const voters = [...new Map(all.map(({ id, on }) => [id, { id, on }])).values()];
+    if (isDeepStrictEqual(voters, this.#recorded)) return false;
+    this.#recorded = voters;
+    this.#runState.emit({ type: 'watching', voters });
+    return true;
+  }
+
+  /** The healthy voters, each with its own host. */
+  #withHosts(view: MembershipView): readonly WatchedVoter[] {
+    const hosts = this.#runState.inventory.groups.get(ETCD_GROUP) ?? [];
+    const hostOf = new Map(hosts.map(host => [memberOn(host, view, this.#runState)?.id, host]));
+    return [...healthyVoters(view)].map(id => ({ id, on: hostOf.get(id) ?? 'another host' }));
   }
 
   async #baseline(): Promise<MembershipView | undefined> {
@@ -84,9 +130,10 @@ export class CommandWatch {
       runState.emit({ type: 'warning', message });
     }
     for (const id of healthyVoters(before).difference(healthyVoters(after))) {
-      const ownHost = hosts.values().find(host => memberOn(host, before, runState)?.id === id);
-      this.stoppedVoters.set(id, { name, on: ownHost ?? on });
+      const place = hosts.values().find(host => memberOn(host, before, runState)?.id === id) ?? on;
+      this.stoppedVoters.set(id, { id, on: place, cause: `${name} stopped a voter on ${place}` });
     }
+    this.#record(after);
   }
 }
 

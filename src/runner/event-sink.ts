@@ -91,6 +91,7 @@ export function createEventSink(
   return {
     emit: send,
     persisted: async () => {
+      if (journalFailure) throw journalFailure;
       await journal?.persisted?.().catch((error: unknown) => {
         throw fail(error);
       });

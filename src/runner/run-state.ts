@@ -104,7 +104,7 @@ export class RunState {
   readonly #included = new Map<string, Map<string, Template>>();
   /** Variables that public roles have added to a play, by play. */
   readonly #exposed = new Map<string, RoleExports>();
-  readonly commandWatch = new CommandWatch(this);
+  readonly commandWatch: CommandWatch;
   /** IDs of tasks with `no_log`. */
   readonly noLogTasks = new Set<string>();
   /** IDs of tasks with `diff: false`. */
@@ -131,6 +131,7 @@ export class RunState {
     this.#emit = pass.emit;
     this.#recorder = pass.recorder;
     this.membership = new MembershipTracker(event => this.emit(event));
+    this.commandWatch = new CommandWatch(this, pass.check ? [] : deps.recordedRun?.watchedVoters);
     this.locks = new Locks(deps, pass.connections);
     this.resumeState = new ResumeState(deps.recordedRun, where => maskWhere(where, deps.mask));
   }

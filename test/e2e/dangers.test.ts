@@ -175,6 +175,10 @@ describeOnLab('dangers', () => {
       ]);
       expect(run.exitCode).toBe(6);
       expect(run.said).toContain('stopped a voter on node001, and may do the same here');
+      const id = run.events.find(event => event.type === 'run-started')?.run ?? '';
+      const resumed = await lab.exec('headnode', ['quorate', 'resume', id, '--yes']);
+      expect(resumed.exitCode).toBe(6);
+      expect(resumed.stdout + resumed.stderr).toContain('may have stopped a voter on node001');
       const tidied = VOTERS.map(node => lab.must(node, ['sh', '-c', 'ls /root/tidied 2>/dev/null | wc -l']));
       expect((await Promise.all(tidied)).map(Number)).toEqual([1, 0, 0]);
     });

@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import type { RunEvent, StampedEvent, View } from '../../src/core/event.ts';
 import { Failure } from '../../src/core/failure.ts';
 import { createEventSink } from '../../src/runner/event-sink.ts';
@@ -125,6 +125,25 @@ test('an intent that does not reach the disk: the change is not made', async () 
   expect(outside.events).toContainEqual(
     expect.objectContaining({ type: 'ended', error: expect.objectContaining({ code: 'journal-failed' }) }),
   );
+});
+
+test('an event that could not be written never counts as persisted', async () => {
+  const event = () => {
+    throw new Error('ENOSPC');
+  };
+  const sink = createEventSink(fakeClock(), { event, persisted: async () => {} }, []);
+  expect(() => sink.emit({ type: 'watching', voters: [] })).toThrow('ENOSPC');
+  await expect(sink.persisted()).rejects.toThrow('ENOSPC');
+});
+
+test.each([
+  ['no', 0],
+  ['yes', 1],
+  ['unknown', 1],
+] as const)('a command that changes something: %s; it waits for the disk %d times', async (changes, times) => {
+  const persisted = vi.fn(async () => {});
+  await run(plan(play([task(acts(async () => ({}), { changes: () => changes }))])), world({ persisted }).deps);
+  expect(persisted).toHaveBeenCalledTimes(times);
 });
 
 test('written ahead: the intent is out before the change is made', async () => {

@@ -243,7 +243,7 @@ export interface World {
   readonly deps: RunDeps;
 }
 
-export interface WorldMore {
+export interface WorldMore extends Pick<RunDeps, 'recordedRun' | 'persisted'> {
   readonly hosts?: readonly string[];
   readonly groups?: Readonly<Record<string, readonly string[]>>;
   readonly hostVars?: Readonly<Record<string, Json>>;
@@ -294,6 +294,8 @@ export function world(more: WorldMore = {}): World {
   });
   const deps: RunDeps = {
     run: 'r1',
+    ...(more.recordedRun && { recordedRun: more.recordedRun }),
+    ...(more.persisted && { persisted: more.persisted }),
     inventory,
     connect: more.connect ?? (async host => connection(host.name)),
     guard: more.guard ?? guardOf('safe'),

@@ -152,6 +152,8 @@ export function terminalView(
         boardOf(event.where).waits(event.where.host, text, {});
         break;
       }
+      case 'watching':
+        break;
       case 'settling': {
         const text = `waiting for the change to take effect, at most ${formatDuration(event.limitMs)}`;
         boardOf(event.where).waits(event.where.host, text, { sinceMs: event.atMs });

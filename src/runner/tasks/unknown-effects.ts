@@ -52,16 +52,15 @@ function mayStopMember(risks: readonly Risk[], { runState, task, where }: Attemp
 async function waitForStopped(attempt: AttemptContext): Promise<void> {
   const { runState, task, where, connectionOptions } = attempt;
   const { access, guard, clock, options } = runState.deps;
-  const { stoppedVoters } = runState.commandWatch;
+  const { commandWatch } = runState;
   // On the same host, this command may be the one that starts the member again.
-  const elsewhere = [...stoppedVoters].filter(([, { on }]) => on !== where.on);
-  const [first] = elsewhere.map(([, { name, on }]) => `${name} stopped a voter on ${on}, and may do the same here`);
-  if (first === undefined) return;
-  const stopped = elsewhere.map(([id]) => id);
-  const isBack = (now: MembershipView) => stopped.every(id => healthyVoters(now).has(id));
+  const elsewhere = () => [...commandWatch.stoppedVoters.values()].filter(({ on }) => on !== where.on);
+  if (elsewhere().length === 0) return;
+  const isBack = (now: MembershipView) => elsewhere().every(({ id }) => healthyVoters(now).has(id));
   const view = await waitForMembers(isBack, () => readMembership(runState), connectionOptions);
-  for (const id of healthyVoters(view)) stoppedVoters.delete(id);
-  if (!stopped.some(id => stoppedVoters.has(id))) return;
+  if (view) commandWatch.release(view);
+  const [stopped] = elsewhere();
+  if (!stopped) return;
   const risk: ServiceRisk = { kind: 'service', effect: 'stop', hosts: [where.on], together: false, access };
   const { verdict } = await guard.judge(risk, {
     probe: probeOf(where.on, withoutTaskOptions(connectionOptions)),
@@ -69,7 +68,8 @@ async function waitForStopped(attempt: AttemptContext): Promise<void> {
     nowMs: clock.now(),
   });
   if (verdict.kind !== 'refused' || isAllowed(verdict, options.allow)) return;
-  throw refusalFailure({ ...verdict, reason: `${first}: ${verdict.reason}` }, task.allow);
+  const reason = `${stopped.cause}, and may do the same here: ${verdict.reason}`;
+  throw refusalFailure({ ...verdict, reason }, task.allow);
 }
 
 /** Call before a change. For a command of unknown effect, returns the function to call after it. */
@@ -81,7 +81,7 @@ export async function watchCommand(
   const end = await commandWatch.begin(where);
   return async () => {
     await end();
-    // Otherwise the read after a guarded change would take the command's effects for somebody else's.
+    // Otherwise the read after a guarded change would attribute the command's effects to another user.
     if (needsGuard(risks)) await commandWatch.compare();
   };
 }

@@ -1,6 +1,8 @@
 // A command whose effect nobody knows may stop the member on its host: run on all hosts of etcd, it must not stop all.
-import { expect, test, vi } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import type { RunEvent } from '../../../src/core/event.ts';
 import type { MembershipView } from '../../../src/core/guard.ts';
+import { recordedRunOf } from '../../../src/journal/recorded-run.ts';
 import { acts, brings, eventsOf, guardOf, lit, runSteps, task } from '../../support/world.ts';
 
 const HOSTS = ['node001', 'node002', 'node003'];
@@ -39,9 +41,9 @@ function cluster(awayFor = Number.POSITIVE_INFINITY) {
         await runOn(name, stops);
         return {};
       },
-      { risks: () => [{ kind: 'opaque', command: '/root/x.sh' }] },
+      { risks: () => [{ kind: 'opaque', command: '/root/x.sh' }], repeat: () => 'never' },
     );
-  return { view, runOn, command, log, peak: () => peak };
+  return { view, away, runOn, command, log, peak: () => peak };
 }
 
 const world = ({ view }: ReturnType<typeof cluster>, allow: readonly string[] = []) => ({
@@ -131,3 +133,53 @@ async function runSeries(commands: string) {
   const { outcome } = await runSteps(tasks, { ...world({ ...seen, view }), hosts: [...HOSTS, 'head'] });
   return { outcome, reads: view.mock.calls.length, ran: seen.log.length };
 }
+
+describe('after a resume', () => {
+  /** Stops etcd on node001 and is refused on node002. `resume` continues from the events that `kept` selects. */
+  async function refusedRun(kept = (events: readonly RunEvent[]) => events) {
+    const seen = cluster();
+    const stops = [...HOSTS];
+    const tasks = [task(seen.command(stops), { name: 'x' })];
+    const journal = [...kept((await runSteps(tasks, world(seen))).events)];
+    const resume = async (allow: readonly string[] = []) => {
+      const recordedRun = recordedRunOf(journal.map((event, sequence) => ({ ...event, sequence, atMs: 0 })));
+      const options = { allow, assumeDone: ['x'] };
+      const { outcome, events } = await runSteps(tasks, { ...world(seen), options, recordedRun });
+      journal.push(...events);
+      return outcome;
+    };
+    return { seen, stops, resume };
+  }
+
+  test.each<[string, RunEvent['type']]>([
+    ['was killed during the command', 'watching'],
+    ['was killed after the command', 'ended'],
+    ['was refused', 'run-ended'],
+  ])('of a run that %s, the next host is spared, also by a second resume', async (_, last) => {
+    const { seen, resume } = await refusedRun(events =>
+      events.slice(0, events.findIndex(({ type }) => type === last) + 1),
+    );
+    expect([await resume(), await resume(), seen.log]).toEqual(['refused', 'refused', ['node001']]);
+  });
+
+  test('the command runs once the voter is back', async () => {
+    const { seen, stops, resume } = await refusedRun();
+    seen.away.clear();
+    stops.length = 0;
+    expect([await resume(), seen.log]).toEqual(['done', HOSTS]);
+  });
+
+  test('the risk can be accepted', async () => {
+    const { seen, resume } = await refusedRun();
+    await resume(['lost-quorum']);
+    expect(seen.log).toEqual(HOSTS);
+  });
+
+  test('a voter that was down before is not blamed on a command, and none is watched after the comparison', async () => {
+    const seen = cluster();
+    seen.away.set('node003', Number.POSITIVE_INFINITY);
+    const { events } = await runSteps([task(seen.command([]))], { ...world(seen), hosts: ['node001'] });
+    const watched = eventsOf(events, 'watching').map(({ voters }) => voters.map(({ on }) => on));
+    expect(watched).toEqual([['node001', 'node002'], []]);
+  });
+});

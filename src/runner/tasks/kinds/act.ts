@@ -170,7 +170,7 @@ function mustRunOnce(module: ActModule, risks: readonly Risk[], { task, params }
 }
 
 /**
- * Whoever writes `until` or `retries` for a command says that it may be repeated. A change of the membership never is,
+ * `until` or `retries` on a command says that it may be repeated. A change of the membership never is,
  * because it may have been made although the command failed.
  */
 function retryOf({ freeForm, isOfAnsible }: ActModule, risks: readonly Risk[]): Retry {
