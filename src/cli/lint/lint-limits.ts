@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { OutOfTime, withinTime } from '../../core/limits/time-limit.ts';
 import { after } from '../../core/timer.ts';
@@ -19,6 +20,8 @@ export interface LintLimits {
 }
 
 const START_FACTOR = 5;
+/** On a busy machine, a limit is extended to at most this multiple. */
+const BUSY_FACTOR = 5;
 
 const USUAL: LintLimits = { usualMs: 1500, fileMs: 6_000, allMs: 600_000, megabytes: 768 };
 
@@ -54,13 +57,18 @@ export function timeLimit(
   { clock }: Pick<Io, 'clock'>,
 ): Required<Pick<LintOptions, 'limited' | 'hasTime'>> {
   let beganMs: number | undefined;
+  let hasExpired = false;
   return {
     hasTime: () => beganMs !== undefined && clock.now() - beganMs < limitMs / 10,
     limited: work => {
+      if (hasExpired) throw new OutOfTime();
       if (beganMs !== undefined) return work();
       beganMs = clock.now();
       try {
         return withinTime(limitMs, work);
+      } catch (error) {
+        hasExpired = error instanceof OutOfTime;
+        throw error;
       } finally {
         beganMs = undefined;
       }
@@ -102,7 +110,8 @@ async function runWorker(
   { paths, settings }: Pick<LintWork, 'paths' | 'settings'>,
   { fileMs, allMs, megabytes }: LintLimits,
 ): Promise<Checked | Exceeded> {
-  const work: LintWork = { cwd: io.cwd, packageRoot: io.packageRoot, paths, settings, longestMs: 2 * fileMs };
+  const longestMs = 2 * BUSY_FACTOR * fileMs;
+  const work: LintWork = { cwd: io.cwd, packageRoot: io.packageRoot, paths, settings, longestMs };
   const { fork } = process.getBuiltinModule('node:child_process');
   const child = fork(join(io.packageRoot, 'dist/lint-worker.js'), [], {
     execArgv: [`--max-old-space-size=${megabytes}`],
@@ -112,7 +121,9 @@ async function runWorker(
   const { promise, resolve, reject } = Promise.withResolvers<Checked | Exceeded>();
   let at = paths[0] ?? '';
   const end = (limit: string, isOverall = false): void => resolve({ path: at, limit, isOverall });
-  const within = (limitMs: number) => after(limitMs, () => end(`it takes more than ${limitMs / 1000} s`));
+  const queuedMs = () => queuedMsOf(child.pid);
+  const within = (limitMs: number) =>
+    afterWorking(limitMs, queuedMs, () => end(`it takes more than ${limitMs / 1000} s`));
   const cancelOverall = after(allMs, () => end(`all files take more than ${allMs / 60_000} minutes`, true));
   // Before the first file, the program starts and reads the inventory.
   let cancelOfFile = within(START_FACTOR * fileMs);
@@ -141,6 +152,30 @@ async function runWorker(
     cancelOverall();
     cancelOfFile();
     child.kill('SIGKILL');
+  }
+}
+
+/** Like `after`, but the time in which a process waits for a processor does not count: a busy machine must not fail a playbook. */
+export function afterWorking(limitMs: number, queuedMs: () => number, expire: () => void): () => void {
+  const queuedBeforeMs = queuedMs();
+  let grantedMs = limitMs;
+  const extend = (): void => {
+    const restMs = Math.min(limitMs + queuedMs() - queuedBeforeMs, BUSY_FACTOR * limitMs) - grantedMs;
+    grantedMs += restMs;
+    if (restMs < 1) expire();
+    else cancel = after(restMs, extend);
+  };
+  let cancel = after(limitMs, extend);
+  return () => cancel();
+}
+
+/** How long the main thread of a process has waited for a processor (Linux, sched-stats.rst); 0 where that is unknown. */
+function queuedMsOf(pid: number | undefined): number {
+  try {
+    const [, nanoseconds = 0] = readFileSync(`/proc/${pid}/schedstat`, 'utf8').split(' ');
+    return Number(nanoseconds) / 1e6;
+  } catch {
+    return 0;
   }
 }
 

@@ -3,5 +3,9 @@ export type Awaitable<T> = T | Promise<T>;
 
 /** Continues with a value at once if it is there. `await` would always let other work run first. */
 export function whenReady<T, R>(value: Awaitable<T>, next: (value: T) => Awaitable<R>): Awaitable<R> {
-  return value instanceof Promise ? value.then(next) : next(value);
+  if (!(value instanceof Promise)) return next(value);
+  const result = value.then(next);
+  // A time limit can end the caller before it awaits this. An unhandled rejection would then end the process.
+  result.catch(() => {});
+  return result;
 }
