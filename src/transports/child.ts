@@ -1,5 +1,4 @@
 import type { Readable, Writable } from 'node:stream';
-import { setImmediate } from 'node:timers/promises';
 import { execa } from 'execa';
 
 /** The environment of the program itself, as `process.env` gives it. */
@@ -73,8 +72,7 @@ export function startChild(
     stdout: child.stdout,
     ended: exited.then(async code => {
       // Node may notice an exit before the last output. It reads all pipes between two turns of the event loop.
-      await setImmediate();
-      await setImmediate();
+      await new Promise(resolve => setImmediate(() => setImmediate(resolve)));
       return { code, stderr: stderr.trimEnd() };
     }),
     kill() {
