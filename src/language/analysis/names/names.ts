@@ -326,7 +326,10 @@ export class Names implements TypeScope {
   /** A fact, from here on. What several tasks set counts as set by one of them. */
   setFact(name: string, type: Type, span: Span, mayBeUntagged: boolean): void {
     const isFirst = !this.results.has(name);
-    this.set(name, type, span);
+    const mayBeSkipped = mayBeUntagged || this.conditions.length > 0;
+    // Then a var or a gathered fact of this name keeps its value.
+    const hasOtherValue = isFirst && mayBeSkipped && (this.isSet(name) || this.analysis.factType(name) !== undefined);
+    this.set(name, hasOtherValue ? anything : type, span);
     if (isFirst) this.doubts.set(name, factSet(name, { conditions: this.conditions, mayBeUntagged, at: span }));
   }
 
