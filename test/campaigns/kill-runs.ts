@@ -73,6 +73,8 @@ export function killing(lab: TestLab, random: () => number, done: KillProgress):
       if (last.exitCode !== 137)
         throw new Error(`after ${kills} kills it ended with ${last.exitCode}: ${lastLines(last)}`);
       kills += 1;
+      // Killed after the last line of its journal.
+      if (begun && (await newestRun(lab)).outcome === 'done') break;
     }
     await compare(playbook, end, asked);
     const covered = (await lab.must('headnode', ['cat', COVERED])).split('\n').filter(Boolean);
