@@ -19,6 +19,8 @@ const FIRST_STEPS = [
   'quorate run first.yml',
 ].join(' && ');
 
+const HAS_COMPILED_CODE = 'ls /usr/lib/quorate/dist/compiled/lint-*';
+
 describeOnLab('a release', () => {
   let folder: string;
   const released = (name: string) => join(folder, 'first', name);
@@ -66,7 +68,7 @@ describeOnLab('a release', () => {
     await execa('chroot', [root, '/bin/busybox', '--install', '-s', '/bin'], { env: { PATH: '/usr/sbin:/usr/bin' } });
     await execa('ln', ['-s', '/bin/busybox', join(root, 'usr/bin/env')]);
     await cp(released(`quorate-0.1.0-linux-${target?.arch}.run`), join(root, 'root/quorate.run'));
-    const said = await inRoot(root, `sh quorate.run && ${FIRST_STEPS}`);
+    const said = await inRoot(root, `sh quorate.run && ls /opt/quorate/*/dist/compiled/lint-* && ${FIRST_STEPS}`);
     expect(said).toContain('type next: quorate status');
     expect(said).toContain('done after');
   });
@@ -74,14 +76,19 @@ describeOnLab('a release', () => {
   test('the Debian package, on Debian 11', async () => {
     const root = await debianRoot('bullseye');
     await cp(released(`quorate_0.1.0_${target?.debian}.deb`), join(root, 'root/quorate.deb'));
-    expect(await inRoot(root, `dpkg -i quorate.deb && ${FIRST_STEPS}`)).toContain('done after');
+    expect(await inRoot(root, `dpkg -i quorate.deb && ${HAS_COMPILED_CODE} && ${FIRST_STEPS}`)).toContain('done after');
+    await inRoot(root, 'dpkg --remove quorate && test ! -e /usr/lib/quorate');
   });
 
   test('the RPM package, unpacked on Debian 12', async () => {
     const root = await debianRoot('bookworm');
     const file = released(`quorate-0.1.0-1.${target?.machine}.rpm`);
-    await execa('rpm', ['--root', root, '--dbpath', '/var/lib/rpm', '--nodeps', '--install', file]);
-    expect(await inRoot(root, FIRST_STEPS)).toContain('done after');
+    const rpm = (...words: string[]) =>
+      execa('rpm', ['--root', root, '--dbpath', '/var/lib/rpm', '--nodeps', ...words]);
+    await rpm('--install', file);
+    expect(await inRoot(root, `${HAS_COMPILED_CODE} && ${FIRST_STEPS}`)).toContain('done after');
+    await rpm('--erase', 'quorate');
+    await inRoot(root, 'test ! -e /usr/lib/quorate');
   });
 
   test('the npm package, offline, on its stated Node', async () => {
