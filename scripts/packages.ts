@@ -9,6 +9,7 @@ const testPackages = {
   'openssh-server': '/usr/sbin/sshd',
   sudo: '/usr/bin/sudo',
   clustershell: '/usr/bin/clush',
+  'busybox-static': '/bin/busybox',
   shellcheck: '/usr/bin/shellcheck',
   // Expressions, templates and filters are compared with the originals.
   'python3-jinja2': '/usr/lib/python3/dist-packages/jinja2',

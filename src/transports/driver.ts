@@ -24,7 +24,12 @@ export interface Driver {
 /** After the program, the driver reads a line with the name of the host: `recordName`. */
 export function driver(run: string, graceMs: number): Driver {
   const text = `run=${quote(run)}; grace=${Math.ceil(graceMs / 100)}; patience=${Math.ceil(graceMs / 1000)}\n${DRIVER}`;
-  return { command: `eval "$(head -c ${Buffer.byteLength(text)})"`, text };
+  return { command: loaderOf(text), text };
+}
+
+/** Shell text that reads this program from stdin and runs it. The `head -c` of BusyBox would also consume what follows. */
+export function loaderOf(program: string): string {
+  return `eval "$(dd bs=${Buffer.byteLength(program)} count=1 iflag=fullblock status=none)"`;
 }
 
 /** The name of a host, safe as a file name. */

@@ -44,7 +44,7 @@ export async function startSshd(): Promise<Sshd> {
   const keys = [
     publicKey('ordinary'),
     forced('echo Welcome; eval "$SSH_ORIGINAL_COMMAND"') + publicKey('greeted'),
-    forced('case "$SSH_ORIGINAL_COMMAND" in *head*) exit 127 ;; esac; eval "$SSH_ORIGINAL_COMMAND"') +
+    forced('case "$SSH_ORIGINAL_COMMAND" in *fullblock*) exit 127 ;; esac; eval "$SSH_ORIGINAL_COMMAND"') +
       publicKey('bare'),
   ];
   publicKey('stranger');

@@ -2,6 +2,7 @@ import { existsSync, mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync }
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { Channel } from '../../src/transports/channel.ts';
 import { startChild } from '../../src/transports/child.ts';
+import { busyboxMissing, busyboxPath } from '../support/busybox.ts';
 import { runName } from '../support/processes.ts';
 import { realClock } from '../support/real-clock.ts';
 import { RECORDS } from './jobs-cases.ts';
@@ -23,7 +24,7 @@ describe('the driver', () => {
   };
   const bin = mkdtempSync('/tmp/quorate-test-bin-');
   beforeAll(() => {
-    for (const tool of ['base64', 'env', 'head', 'id', 'mkdir', 'rm', 'sed', 'sleep']) {
+    for (const tool of ['base64', 'dd', 'env', 'head', 'id', 'mkdir', 'rm', 'sed', 'sleep']) {
       symlinkSync(`/usr/bin/${tool}`, `${bin}/${tool}`);
     }
   });
@@ -45,6 +46,14 @@ describe('the driver', () => {
     expect(await channel.request('settle t.do-10')).toEqual({ state: 'vanished' });
     expect(await channel.request('settle t.do-10')).toEqual({ state: 'vanished' });
     expect(await channel.request('settle t.do-1')).toEqual({ state: 'never' });
+  });
+
+  test.skipIf(busyboxMissing)('starts and takes input on a host that has only BusyBox', async () => {
+    const start = (command: string) => startChild('sh', ['-c', command], { PATH: busyboxPath() });
+    const channel = await Channel.open(start, { run, host: 'busybox' }, 500, realClock);
+    channels.push(channel);
+    const input = Buffer.from('abc');
+    expect(await channel.request('run j1 3 cat', input)).toMatchObject({ code: 0, stdout: input });
   });
 
   test('reads the input of a job that it does not begin', async () => {

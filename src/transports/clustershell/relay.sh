@@ -16,13 +16,15 @@ read -r token < /proc/sys/kernel/random/uuid
 token=${token%%-*}
 echo "quorate-relay $token"
 selected=false
+# The `head -c` of BusyBox would also consume the next frames.
+copy() { dd bs="$1" count=1 iflag=fullblock status=none; }
 {
   LC_ALL=C
-  head -c "$size"
+  copy "$size"
   while IFS= read -r frame; do
     case $frame in
       '= '*) if $selected; then printf '%s\n' "${frame#= }"; fi ;;
-      ': '*) if $selected; then head -c "${frame#: }"; else head -c "${frame#: }" > /dev/null; fi || break ;;
+      ': '*) if $selected; then copy "${frame#: }"; else copy "${frame#: }" > /dev/null; fi || break ;;
       '@'*" $token"*) selected=true ;;
       '@'*) selected=false ;;
       '.') if $selected; then break; fi ;;

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { Driver } from '../driver.ts';
+import { type Driver, loaderOf } from '../driver.ts';
 import { quote } from '../quote.ts';
 
 /** The program that runs on each host behind a gateway. Its protocol is described in `relay.sh`. Comments stay here. */
@@ -8,5 +8,5 @@ const RELAY = readFileSync(new URL('./relay.sh', import.meta.url), 'utf8').repla
 /** A relay for a driver that `command` starts: what ClusterShell runs on the hosts, and what it gives them first. */
 export function relay({ text }: Driver, command: string): { readonly command: string; readonly input: string } {
   const program = `size=${Buffer.byteLength(text)}; command=${quote(command)}\n${RELAY}`;
-  return { command: `exec sh -c 'eval "$(head -c ${Buffer.byteLength(program)})"'`, input: program + text };
+  return { command: `exec sh -c '${loaderOf(program)}'`, input: program + text };
 }

@@ -5,6 +5,7 @@ import { buffer } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import { Outbox } from '../../../src/transports/clustershell/frames.ts';
 import { relay } from '../../../src/transports/clustershell/relay.ts';
+import { busyboxMissing, busyboxPath } from '../../support/busybox.ts';
 
 const program = 'the program of the driver\n';
 const binary = Buffer.from([0, 10, 255, 13, 10, 0, 32, 10]);
@@ -16,11 +17,13 @@ const wanted: readonly (readonly (string | Buffer)[])[] = [
   [],
 ];
 
-test.each(['sh', 'bash'])('%s: each host gets what is meant for it', async shell => {
+test.for(['sh', 'bash', 'ash'])('%s: each host gets what is meant for it', async (shell, { skip }) => {
+  skip(shell === 'ash' && busyboxMissing);
+  const path = shell === 'ash' ? busyboxPath() : process.env.PATH;
   const remote = relay({ command: '', text: program }, 'cat');
   const relays = await Promise.all(
     wanted.map(async () => {
-      const child = spawn(shell, ['-c', remote.command], { env: { PATH: process.env.PATH, HOME: '/nonexistent' } });
+      const child = spawn(shell, ['-c', remote.command], { env: { PATH: path, HOME: '/nonexistent' } });
       child.stdin.write(remote.input);
       await once(child.stdout, 'readable');
       const first: Buffer = child.stdout.read();
