@@ -35,6 +35,8 @@ export class CommandWatch {
   #firstView: Promise<MembershipView | undefined> | undefined;
   #series: Series | undefined;
   #runningCommands = 0;
+  /** The voters that were healthy before commands after which the members have not been read yet. */
+  #uncompared: readonly WatchedVoter[] = [];
   /** The voters that an earlier process was watching, until this one has read their health. */
   #inherited: readonly WatchedVoter[];
   #recorded: readonly WatchedVoter[];
@@ -50,7 +52,8 @@ export class CommandWatch {
     const { clock, persisted } = this.#runState.deps;
     const before = await this.#baseline();
     this.#runningCommands += 1;
-    if (this.#record(before)) await persisted?.();
+    if (before) this.#uncompared = this.#withHosts(before);
+    if (this.#record()) await persisted?.();
     const startMs = clock.now();
     return async () => {
       this.#runningCommands -= 1;
@@ -83,7 +86,7 @@ export class CommandWatch {
   /** Stops watching the voters that are healthy again. */
   release(view: MembershipView): void {
     for (const id of healthyVoters(view)) this.stoppedVoters.delete(id);
-    this.#record(view);
+    this.#record();
   }
 
   async #checkInherited(): Promise<void> {
@@ -96,9 +99,8 @@ export class CommandWatch {
   }
 
   /** Tells the journal which voters are stopped, or not compared yet. Returns false if it knows that already. */
-  #record(view: MembershipView | undefined): boolean {
-    const uncompared = view && (this.#runningCommands > 0 || this.#series) ? this.#withHosts(view) : [];
-    const all = [...uncompared, ...this.#inherited, ...this.stoppedVoters.values()];
+  #record(): boolean {
+    const all = [...this.#uncompared, ...this.#inherited, ...this.stoppedVoters.values()];
     const voters = [...new Map(all.map(({ id, on }) => [id, { id, on }])).values()];
     if (isDeepStrictEqual(voters, this.#recorded)) return false;
     this.#recorded = voters;
@@ -133,7 +135,8 @@ export class CommandWatch {
       const place = hosts.values().find(host => memberOn(host, before, runState)?.id === id) ?? on;
       this.stoppedVoters.set(id, { id, on: place, cause: `${name} stopped a voter on ${place}` });
     }
-    this.#record(after);
+    if (this.#runningCommands === 0 && !this.#series) this.#uncompared = [];
+    this.#record();
   }
 }
 

@@ -80,7 +80,7 @@ export class Pool {
     this.#waiting.shift()?.();
   }
 
-  /** True if no channel is in use. */
+  /** True after `close`. */
   get closed(): boolean {
     return this.#closed;
   }

@@ -183,3 +183,16 @@ describe('after a resume', () => {
     expect(watched).toEqual([['node001', 'node002'], []]);
   });
 });
+
+test('a voter stays watched while its command is not compared, although the members are read for another one', async () => {
+  const seen = cluster();
+  const stopOn = (host: string) => task(seen.command(HOSTS), { delegateTo: lit(host), runOnce: lit(true) });
+  const { events } = await runSteps(['node001', 'node002', 'node002'].map(stopOn), world(seen, ['lost-quorum']));
+  const watched = eventsOf(events, 'watching').map(({ voters }) =>
+    voters
+      .map(({ id }) => id.at(-1))
+      .sort()
+      .join(''),
+  );
+  expect(watched).toEqual(['123', '1', '123', '12']);
+});
