@@ -115,7 +115,7 @@ describeOnLab('mistakes', () => {
       const interrupted = await lab.exec('headnode', ['bash', '-c', interrupt]);
       const said = saidPlainly(interrupted);
       expect(interrupted.exitCode).toBe(130);
-      expect(said).toMatch(/next:\n {2}quorate status\n {2}quorate resume \S+-extend-to-three-\w+\n/);
+      expect(said).toMatch(/next:\n {2}quorate resume \S+-extend-to-three-\w+\n/);
       const again = await lab.exec('headnode', [...RUN, '--yes']);
       saidPlainly(again);
       expect(again.exitCode).toBe(0);
