@@ -5,10 +5,10 @@
     msg: >-
       {{ 'a member that never started' if other.name == '' else other.name }} at {{ other.peer_url }} blocks the addition. If nobody else is
       adding it now: quorate run {{ 'cancel-add' if other.role == 'learner' else 'remove-member' }} -e id={{ other.id }}{{ site.inputs }}
-  loop: >-
-    {{ (before.members | selectattr('role', 'equalto', 'learner') | list + before.members | rejectattr('started') | list)
-    | rejectattr('peer_url', 'in', joining) | list }}
+  loop: "{{ before.members | selectattr('role', 'equalto', 'learner') | list + before.members | rejectattr('started') | list }}"
   loop_control: { loop_var: other, label: "{{ other.peer_url }}" }
+  # At a joining peer URL, only a learner with the name of that node is the one being added.
+  when: other.peer_url not in joining or (other.started and site.peer_urls[other.name] | default('') != other.peer_url)
 
 # BCM starts a new member with its own list of peer URLs. etcd refuses to start if they differ from those in the cluster's member list.
 - name: "6.2 Does BCM know the peer URL of every member?"

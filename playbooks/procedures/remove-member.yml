@@ -56,7 +56,8 @@
 - name: "5.2 Remove {{ node }}"
   etcdctl_member:
     environment_module: "{{ environment_module }}"
-    name: "{{ node }}"
+    # A learner that was chosen by its ID may have another name than its node.
+    name: "{{ learner_name | default(node, true) }}"
     peer_url: "{{ peer_url }}"
     state: absent
 

@@ -74,7 +74,7 @@ describeOnLab('dangers', () => {
       const task = await runTasks(lab, [member('node005', 'learner')]);
       expect(task.exitCode).toBe(4);
       expect(task.said).toMatch(
-        /node004 is already a learner, and etcd allows only one at a time\s+finish adding node004, or give it up/,
+        /node004 is already a learner, and etcd allows only one at a time\s+complete the addition of node004, or remove it/,
       );
       expect(await members()).toEqual([...VOTERS, 'node004 learner']);
     });
@@ -224,6 +224,9 @@ describeOnLab('dangers', () => {
       const moved = `etcdctl_member: { name: node003, peer_url: "https://${addressOf('node005')}:2380", state: learner }`;
       expect(await runTasks(lab, [moved])).toMatchObject({ ...UNTOUCHED, exitCode: 4 });
       expect(await members()).toEqual([...VOTERS, 'stranger learner']);
+      const [, advice = ''] = /quorate run (cancel-add -e id=\w+)/.exec(add.said) ?? [];
+      expect(await runPlaybook(lab, advice.split(' '))).toMatchObject({ exitCode: 0, said: '' });
+      expect(await members()).toEqual(VOTERS);
     });
   });
 });
