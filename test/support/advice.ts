@@ -26,7 +26,7 @@ export async function followAdvice(lab: TestLab): Promise<Followed> {
   const typed: string[] = [];
   const seen = new Set<string>();
   for (;;) {
-    const { command, reason } = await adviceOf(lab);
+    const { command, reason } = await adviceAfterElection(lab);
     if (command === null) return { typed, reason };
     const situation = `${command}\n${await situationOf(lab)}`;
     const story = [...typed, command].join('\n  ');
@@ -35,6 +35,14 @@ export async function followAdvice(lab: TestLab): Promise<Followed> {
     seen.add(situation);
     typed.push(command);
     await type(lab, command);
+  }
+}
+
+/** The advice to wait for a leader is followed too. */
+async function adviceAfterElection(lab: TestLab): Promise<Advice> {
+  for (const deadlineMs = Date.now() + 60_000; ; await sleep(500)) {
+    const advice = await adviceOf(lab);
+    if (!advice.reason.includes('until they elect one') || Date.now() > deadlineMs) return advice;
   }
 }
 
