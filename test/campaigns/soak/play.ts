@@ -20,7 +20,7 @@ export interface Played extends Measured {
 /** What ends is gone by then: a connection, the processes at its other end. */
 const REST_MS = 20_000;
 /** An end of a connection whose other end was cut off or crashed stays until sshd's own keepalive finds out. */
-const HALF_OPEN = /^node\d+: (process (sshd|sh|dd|head)|socket of ssh)$/;
+const HALF_OPEN = /^node\d+: (process (sshd|sh|head)|socket of ssh)$/;
 const LEAVE_HALF_OPEN = ['cut', 'head-cut', 'head-off'];
 
 export const whatOf = ({ playbook, combination }: Drawn): string => (combination ? textOf(combination) : playbook);

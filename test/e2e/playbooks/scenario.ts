@@ -36,11 +36,6 @@ export const LONGEST_GAP_MS = {
    */
   calm: 2000,
   /**
-   * etcd 3.4 has no pre-vote by default: a member that was isolated returns with a higher term, and forces elections that it
-   * cannot win. 3.1 to 5.6 s were seen.
-   */
-  'forced elections': 10_000,
-  /**
    * BCM restarts all voters at the same moment (6.3). The leader tries for 7 s to hand over to a peer that is stopping
    * too, and afterwards they elect one: 1.4 to 8 s were seen, more on a busy machine.
    */
