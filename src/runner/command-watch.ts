@@ -83,9 +83,12 @@ export class CommandWatch {
     }
   }
 
-  /** Stops watching the voters that are healthy again. */
+  /** Forgets the stops of voters that are healthy again, so that their next stop is noticed. */
   release(view: MembershipView): void {
-    for (const id of healthyVoters(view)) this.stoppedVoters.delete(id);
+    const { membership, deps } = this.#runState;
+    const recovered = healthyVoters(view).intersection(this.stoppedVoters);
+    for (const id of recovered) this.stoppedVoters.delete(id);
+    membership.recordRecovery(deps.access, recovered);
     this.#record();
   }
 

@@ -40,6 +40,19 @@ export class MembershipTracker {
     }
   }
 
+  /** Marks voters of the last view as healthy. Recording a whole view instead would hide what else has changed since. */
+  recordRecovery(access: ClusterAccess, ids: ReadonlySet<string>): void {
+    const known = this.#clusters.get(this.#reached.get(JSON.stringify(access)) ?? '');
+    if (!known) return;
+    const { view, since } = known;
+    const members = view.members.map(member =>
+      ids.has(member.id) ? { ...member, health: 'healthy' as const } : member,
+    );
+    const healthy = members.filter(({ role, health }) => role === 'voter' && health === 'healthy').length;
+    const quorumStatus = { ...view.quorumStatus, healthy, spareVoters: healthy - view.quorumStatus.quorum };
+    this.#clusters.set(view.clusterId, { view: { ...view, members, quorumStatus }, since });
+  }
+
   #forget(id: string): void {
     this.#clusters.delete(id);
     for (const [access, reached] of this.#reached) if (reached === id) this.#reached.delete(access);

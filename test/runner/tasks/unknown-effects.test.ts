@@ -196,3 +196,19 @@ test('a voter stays watched while its command is not compared, although the memb
   );
   expect(watched).toEqual(['123', '1', '123', '12']);
 });
+
+test('a voter that came back and is stopped again holds back the next host', async () => {
+  const seen = cluster();
+  const commandOn = (host: string, awayFor?: number) => {
+    const apply = async () => {
+      seen.log.push(host);
+      if (awayFor) seen.away.set('node001', awayFor);
+      return {};
+    };
+    const module = acts(apply, { risks: () => [{ kind: 'opaque', command: 'x' }] });
+    return task(module, { delegateTo: lit(host), runOnce: lit(true) });
+  };
+  const tasks = [commandOn('head', 3), commandOn('node001', Number.POSITIVE_INFINITY), commandOn('node002')];
+  const { outcome } = await runSteps(tasks, { ...world(seen), hosts: [...HOSTS, 'head'] });
+  expect([outcome, seen.log]).toEqual(['refused', ['head', 'node001']]);
+});
