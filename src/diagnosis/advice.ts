@@ -180,7 +180,7 @@ export function explain(cause: Cause, site: SiteInputs): Explanation {
       };
     case 'etcd-stopped': {
       const { node, lastExit, others = [] } = cause;
-      const nodes = [node, ...others].toSorted();
+      const nodes = [node, ...others];
       return {
         text: `etcd on ${nodes.join(', ')} is stopped${lastExit === undefined || others.length > 0 ? '' : ` (${lastExit})`}; its data are there, and nothing prevents it from starting`,
         command: run('start-member', { node: nodes.join(',') }),

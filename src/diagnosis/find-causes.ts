@@ -97,7 +97,9 @@ const withoutOffset = (node: NodeState, ownOffsetMs: number): NodeState =>
 
 /** What several nodes have in common is one cause, which can be fixed on all of them at once. */
 function withSharedCauses(causes: readonly Cause[]): readonly Cause[] {
-  const stopped = causes.filter(cause => cause.kind === 'etcd-stopped');
+  const stopped = causes
+    .filter(cause => cause.kind === 'etcd-stopped')
+    .toSorted((a, b) => a.node.localeCompare(b.node));
   const off = causes.filter(cause => cause.kind === 'node-off');
   const expiring = causes
     .filter(cause => cause.kind === 'certificate-expires')
