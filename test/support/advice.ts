@@ -1,7 +1,7 @@
 // Does as `quorate status` says, as somebody would who types its advice and thinks nothing of their own.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { TestLab } from './lab.ts';
-import { cmsh, quickly } from './runs.ts';
+import { cmsh, quickly, until } from './runs.ts';
 
 /** What `quorate status --json` has as `advice`: the command to type now, or why there is none. */
 interface Advice {
@@ -26,7 +26,7 @@ export async function followAdvice(lab: TestLab): Promise<Followed> {
   const typed: string[] = [];
   const seen = new Set<string>();
   for (;;) {
-    const { command, reason } = await adviceAfterElection(lab);
+    const { command, reason } = await waitForAdvice(lab, advice => !advice.reason.includes('until they elect one'));
     if (command === null) return { typed, reason };
     const situation = `${command}\n${await situationOf(lab)}`;
     const story = [...typed, command].join('\n  ');
@@ -38,15 +38,19 @@ export async function followAdvice(lab: TestLab): Promise<Followed> {
   }
 }
 
-/** The advice to wait for a leader is followed too. */
-async function adviceAfterElection(lab: TestLab): Promise<Advice> {
-  for (const deadlineMs = Date.now() + 60_000; ; await sleep(500)) {
-    const advice = await adviceOf(lab);
-    if (!advice.reason.includes('until they elect one') || Date.now() > deadlineMs) return advice;
-  }
+/** Asks until the advice is as wanted. After a minute, throws with the last one. */
+export async function waitForAdvice(lab: TestLab, isWanted: (advice: Advice) => boolean): Promise<Advice> {
+  let advice: Advice = { command: null, reason: '' };
+  await until('other advice', async () => {
+    advice = await adviceOf(lab);
+    return isWanted(advice);
+  }).catch((cause: unknown) => {
+    throw new Error(`the last advice was ${JSON.stringify(advice)}`, { cause });
+  });
+  return advice;
 }
 
-export async function adviceOf(lab: TestLab): Promise<Advice> {
+async function adviceOf(lab: TestLab): Promise<Advice> {
   const { stdout, stderr } = await lab.exec('headnode', ['quorate', 'status', '--json']);
   const { advice } = JSON.parse(stdout || '{}');
   if (typeof advice?.reason !== 'string') throw new Error(`status gives no advice: ${stdout}${stderr}`);

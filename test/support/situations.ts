@@ -1,5 +1,5 @@
 // What goes wrong with an etcd cluster under BCM, each brought about as it happens.
-import { adviceOf } from './advice.ts';
+import { waitForAdvice } from './advice.ts';
 import { succeeded, type TestLab } from './lab.ts';
 import { addByHand, cmsh, isActive, memberId, replaceDisk, serve, until } from './runs.ts';
 
@@ -248,7 +248,7 @@ export const situations: readonly Situation[] = [
       for (const node of emptied) await fault(lab, 'power-on', node);
       await serve(lab, emptied);
       await fault(lab, 'power-on', 'node001');
-      await until('node001 is no longer starting', async () => (await adviceOf(lab)).command !== null);
+      await waitForAdvice(lab, ({ command }) => command !== null);
     },
     advice: /^quorate run restore-cluster .*-e snapshot=\S+node001/m,
   },
@@ -256,7 +256,7 @@ export const situations: readonly Situation[] = [
     name: 'a member that runs and does nothing',
     comesAbout: async lab => {
       await fault(lab, 'freeze-etcd', 'node002');
-      await until('it counts as hanging', async () => (await adviceOf(lab)).command !== null);
+      await waitForAdvice(lab, ({ command }) => command !== null);
     },
     advice: /^quorate run start-member -e node=node002$/m,
   },
