@@ -21,7 +21,7 @@ export function ansibleConfig(io: Io): AnsibleConfig | undefined {
   return undefined;
 }
 
-/** Returns a setting, such as `roles_path`. */
+/** Returns a setting, such as `roles_path`. As in Ansible, the case of a key does not matter. */
 export function settingIn(text: string, name: string): string | undefined {
-  return new RegExp(`^${name}[ \\t]*[=:][ \\t]*([^\\n]*?)[ \\t]*(?:[ \\t][;#].*)?$`, 'm').exec(text)?.[1];
+  return new RegExp(`^${name}[ \\t]*[=:][ \\t]*([^\\n]*?)[ \\t]*(?:[ \\t][;#].*)?$`, 'im').exec(text)?.[1];
 }
