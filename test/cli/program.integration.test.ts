@@ -3,8 +3,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { builtProgram } from '../support/built-program.ts';
+import { withReachableProgram } from '../support/reachable-program.ts';
 
 let folder = '';
 beforeAll(async () => {
@@ -100,16 +101,21 @@ test('a run says what it did, and ends with 0', async () => {
 });
 
 // Any number may be the user in a container. Only root can become somebody whom the system does not know.
-test.runIf(process.getuid?.() === 0).each<[Record<string, string>, string[], number, RegExp]>([
-  [{}, ['--version'], 0, /^quorate/],
-  [{}, ['runs'], 0, /there are no runs in \/\.local\/state/],
-  [{ HOME: '/' }, ['doc', 'copy'], 0, /^copy/],
-  [{ HOME: '/nonexistent' }, ['run', 'verify'], 3, /invalid-inventory/],
-])('a user without an entry in passwd, with %j: quorate %j ends with %i', async (env, words, code, says) => {
-  const as = { uid: 54_321, gid: 54_321, cwd: '/', env, extendEnv: false, reject: false, all: true } as const;
-  const { exitCode, all } = await execa(process.execPath, [builtProgram, ...words], { ...as, stdin: 'ignore' });
-  expect(all).toMatch(says);
-  expect(exitCode).toBe(code);
+describe.runIf(process.getuid?.() === 0)('a user without an entry in passwd', () => {
+  const reachable = withReachableProgram();
+
+  test.each<[Record<string, string>, string[], number, RegExp]>([
+    [{}, ['--version'], 0, /^quorate/],
+    [{}, ['runs'], 0, /there are no runs in \/\.local\/state/],
+    [{ HOME: '/' }, ['doc', 'copy'], 0, /^copy/],
+    [{ HOME: '/nonexistent' }, ['run', 'verify'], 3, /invalid-inventory/],
+  ])('with %j: quorate %j ends with %i', async (env, words, code, says) => {
+    const as = { uid: 54_321, gid: 54_321, cwd: '/', env, extendEnv: false, reject: false, all: true } as const;
+    const { node, program } = reachable();
+    const { exitCode, all } = await execa(node, [program, ...words], { ...as, stdin: 'ignore' });
+    expect(all).toMatch(says);
+    expect(exitCode).toBe(code);
+  });
 });
 
 test('a reader that goes away is no error, and hides none', async () => {

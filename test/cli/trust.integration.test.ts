@@ -8,6 +8,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { Channel } from '../../src/transports/channel.ts';
 import { startChild } from '../../src/transports/child.ts';
 import { builtProgram } from '../support/built-program.ts';
+import { withReachableProgram } from '../support/reachable-program.ts';
 import { realClock } from '../support/real-clock.ts';
 
 const NOBODY = ['--reuid', '65534', '--regid', '65534', '--clear-groups'];
@@ -17,6 +18,7 @@ const [mine, theirs] = [
 ];
 
 describe.skipIf(process.getuid?.() !== 0)('as root, among others', () => {
+  const reachable = withReachableProgram();
   let open = '';
   let proof = '';
   beforeEach(() => {
@@ -90,7 +92,8 @@ describe.skipIf(process.getuid?.() !== 0)('as root, among others', () => {
     write('hosts.yml', theirs);
     const state = join(open, 'state');
     const env = `env HOME=${open} QUORATE_STATE_DIR=${state}`;
-    nobody(`${env} ${process.execPath} ${builtProgram} run play.yml -i hosts.yml > log 2>&1 || test $? = 4`);
+    const { node, program } = reachable();
+    nobody(`${env} ${node} ${program} run play.yml -i hosts.yml > log 2>&1 || test $? = 4`);
     expect(readFileSync(join(open, 'log'), 'utf8')).toContain('FAILED');
     for (const words of [['resume'], ['runs'], ['run', '../play.yml', '-i', '../hosts.yml']]) {
       const { said } = await quorate(words, { QUORATE_STATE_DIR: state });
