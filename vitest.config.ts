@@ -5,6 +5,8 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 // cluster. ARCHITECTURE.md says what belongs where.
 const integration = 'test/**/*.integration.test.ts';
 const e2e = 'test/e2e/**';
+/** What releases made, which includes tests for `quorate test`. */
+const fixtures = 'test/compatibility/releases/**';
 
 /** The files that run playbooks take longest: begun last, they would be waited for alone. */
 class PlaybooksFirst extends BaseSequencer {
@@ -26,7 +28,7 @@ export default defineConfig({
         test: {
           name: 'unit',
           include: ['test/**/*.test.ts'],
-          exclude: [integration, e2e],
+          exclude: [integration, e2e, fixtures],
           setupFiles: ['test/support/no-processes.ts'],
           maxWorkers: '100%',
           // The files share their modules, most of which would otherwise be loaded 120 times. So `vi.mock` can't be used in them.
