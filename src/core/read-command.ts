@@ -4,6 +4,7 @@ import { INPUT_FILE } from './host.ts';
 import { EXAMINE_NODE } from './host-scripts/examine-node.ts';
 import { FIND_API_SERVER } from './host-scripts/find-api-server.ts';
 import { GATHER_FACTS } from './host-scripts/gather-facts.ts';
+import { READ_SETTINGS } from './host-scripts/read-settings.ts';
 import { PYTHON_PATH, RUN_ANSIBLE } from './host-scripts/run-ansible.ts';
 import { SNAPSHOT_SCHEDULE } from './host-scripts/snapshot-schedule.ts';
 
@@ -34,6 +35,7 @@ const ruled: Readonly<Record<string, (argv: readonly string[], options: RunOptio
       (argv[2] === FILE_DETAILS && argv.length === 8 && /^((md5|sha\d+)sum)?$/.test(argv[5] ?? '')) ||
       (argv[2] === SNAPSHOT_SUMS && argv.length === 5) ||
       ([EXAMINE_NODE, FIND_API_SERVER].includes(argv[2] ?? '') && argv.length === 3) ||
+      (argv[2] === READ_SETTINGS && argv.length === 5) ||
       (argv[2] === GATHER_FACTS && argv.length === 3) ||
       (argv[2] === SNAPSHOT_SCHEDULE && argv.length === 5) ||
       (argv[2] === CLUSTER_LOOK &&

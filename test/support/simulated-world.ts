@@ -23,6 +23,7 @@ import { runCmsh } from './cmsh-host.ts';
 import { answersOn, type FakeCluster } from './etcd-answers.ts';
 import { memoryStore } from './memory-store.ts';
 import { realClock } from './real-clock.ts';
+import { SETTINGS_COMMAND, settingsPrinted } from './settings-printed.ts';
 import { clusterState } from './standin.ts';
 
 const projectRoot = fileURLToPath(new URL('../..', import.meta.url));
@@ -80,6 +81,8 @@ export function simulatedWorld(cluster: FakeCluster, differs: Differences = {}):
     const answer = differs.answers?.[host]?.[text] ?? etcd.get(host)?.[text];
     if (answer !== undefined) return out(typeof answer === 'string' ? { stdout: answer } : answer);
     if (text === LOOK) return out(host === 'headnode' ? apiServer(members.map(urlOf).join(','), 7) : NO_API_SERVER);
+    if (text === SETTINGS_COMMAND)
+      return out({ stdout: settingsPrinted({ flags: [], state: runs(host) ? 'active' : 'inactive' }) });
     if (text.endsWith('/readyz')) return out({ stdout: 'ok' });
     if (text.startsWith('systemctl show ')) return out({ stdout: unit(runs(host)) });
     if (text.startsWith('df ')) return out({ stdout: 'Avail\n40000\n' });

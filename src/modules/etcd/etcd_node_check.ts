@@ -7,7 +7,9 @@ import { observe } from '../../core/module.ts';
 import { readCommand } from '../../core/read-command.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { certificateFault, readCertificate } from '../../diagnosis/certificate.ts';
+import type { CertificateFiles } from '../../etcd/settings.ts';
 import { clusterInput } from '../../etcd-client/manual-steps.ts';
+import { readSettings } from '../../etcd-client/read-settings.ts';
 import { PATH } from '../paths.ts';
 
 const params = Type.Object(
@@ -81,13 +83,14 @@ export const etcdNodeCheck = observe<typeof params, typeof returns>({
           hint: `free some disk space: ssh ${probe.name} df -h ${given.data_dir}; then quorate status`,
         },
       );
-    const unit = await readUnit(probe, given.unit);
-    const fault = await certificateProblem(probe, given, unit.flags);
+    const { unit, nextStart } = await readSettings(probe, given.unit);
+    const files = nextStart?.peerCertificate;
+    const fault = files && (await certificateProblem(probe, given, files));
     if (fault !== undefined) {
       const renewed = unit.state !== 'inactive' && !fault.foreign;
       const renew = `quorate run renew-certificate -e node=${probe.name}${clusterInput(given.etcd_cluster)}`;
       throw new Failure('task-failed', `the certificate of etcd on ${probe.name} ${fault.why}`, {
-        hint: renewed ? renew : moveAside(probe.name, unit.flags),
+        hint: renewed ? renew : moveAside(probe.name, files?.cert ?? ''),
       });
     }
     return { state: unit.state, free_mb, startable: await isStartable(probe, given, unit.state) };
@@ -106,18 +109,8 @@ async function freeMegabytes(probe: Probe, directory: string): Promise<number> {
   );
 }
 
-async function readUnit(probe: Probe, unit: string) {
-  const out = await probe.read(readCommand(['systemctl', 'show', '--property=ActiveState,ExecStart', '--', unit]));
-  const state = /^ActiveState=(.*)$/m.exec(out.stdout)?.[1] ?? 'unknown';
-  return {
-    state,
-    flags: new Map([...out.stdout.matchAll(/ --([\w-]+)=(\S+)/g)].map(([, name = '', value = '']) => [name, value])),
-  };
-}
-
 /** BCM issues a new certificate if there is none when it starts etcd. */
-function moveAside(node: string, flags: ReadonlyMap<string, string>): string {
-  const path = flags.get('peer-cert-file') ?? '';
+function moveAside(node: string, path: string): string {
   return `move it aside, so that BCM issues a new one: ${shellCommand(['ssh', node, 'mv', '--backup=numbered', path, `${path}.old`])}`;
 }
 
@@ -125,16 +118,16 @@ function moveAside(node: string, flags: ReadonlyMap<string, string>): string {
 async function certificateProblem(
   probe: Probe,
   { peer_url }: Params,
-  flags: ReadonlyMap<string, string>,
+  { cert, authority }: CertificateFiles,
 ): Promise<{ readonly why: string; readonly foreign?: true } | undefined> {
-  const textOf = async (flag: string) => {
-    const bytes = flags.has(flag) ? await probe.readFile(flags.get(flag) ?? '') : undefined;
+  const textOf = async (path: string | undefined) => {
+    const bytes = path === undefined ? undefined : await probe.readFile(path);
     return bytes && new TextDecoder().decode(bytes);
   };
-  const [pem, authorities] = await Promise.all([textOf('peer-cert-file'), textOf('peer-trusted-ca-file')]);
+  const [pem, authorities] = await Promise.all([textOf(cert), textOf(authority)]);
   if (pem === undefined) return undefined;
   if (authorities === undefined)
-    return { why: `is from another etcd cluster: ${flags.get('peer-trusted-ca-file')} does not exist`, foreign: true };
+    return { why: `is from another etcd cluster: ${authority} does not exist`, foreign: true };
   const host = new URL(peer_url).hostname.replace(/^\[|\]$/g, '');
   const certificate = readCertificate(pem, authorities, '');
   const why = certificate ? certificateFault(certificate, [host], probe.clock.now()) : 'cannot be read';

@@ -4,6 +4,7 @@ import { readCommand } from '../../core/read-command.ts';
 import { Type } from '../../core/schema.ts';
 import { updateProblem } from '../../etcd/version.ts';
 import { lastLine } from '../../etcd-client/client.ts';
+import { readSettings } from '../../etcd-client/read-settings.ts';
 
 const params = Type.Object(
   {
@@ -35,8 +36,7 @@ export const etcdVersion = observe<typeof params, typeof returns>({
     },
   ],
   async observe(probe, { running }) {
-    const unit = await probe.read(readCommand(['systemctl', 'show', '--property=ExecStart', '--', 'etcd']));
-    const program = /path=(\/[^\s;]*\/etcd) ;/.exec(unit.stdout)?.[1];
+    const program = (await readSettings(probe)).nextStart?.program;
     if (program === undefined)
       throw new Failure('task-failed', `${probe.name} has no unit that starts etcd`, {
         hint: `to see its units: ssh ${probe.name} systemctl list-unit-files 'etcd*'`,

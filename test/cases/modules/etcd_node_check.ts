@@ -1,13 +1,16 @@
 import type { Answer, ModuleCase } from '../../../src/testing/module-case.ts';
 import { AUTHORITY, EXPIRED, MEMBER } from '../../support/certificates.ts';
+import { SETTINGS_COMMAND, settingsPrinted } from '../../support/settings-printed.ts';
 
 const DIRECTORY = '/var/lib/etcd';
 const roomFor = (path: string) => `df --output=avail --block-size=1M -- ${path}`;
 const room = (mb: number) => ({ [roomFor(DIRECTORY)]: `Avail\n${mb}\n` });
 const unit = (state: string) => ({
-  'systemctl show --property=ActiveState,ExecStart -- etcd': `ActiveState=${state}
-ExecStart={ path=/cm/etcd ; argv[]=/cm/etcd --name=node004 --peer-cert-file=/etc/member.pem --peer-trusted-ca-file=/etc/ca.pem ; ignore_errors=no }
-`,
+  [SETTINGS_COMMAND]: settingsPrinted({
+    state,
+    flags: ['--peer-cert-file=/etc/member.pem'],
+    variables: ['ETCD_PEER_TRUSTED_CA_FILE=/etc/ca.pem'],
+  }),
 });
 const data = (there: boolean): Record<string, Answer> =>
   Object.fromEntries(['wal', 'snap/db'].map(part => [`test -s ${DIRECTORY}/member/${part}`, { code: there ? 0 : 1 }]));
@@ -40,7 +43,7 @@ export const cases: readonly ModuleCase[] = [
         answers: {
           [roomFor('/data/etcd')]: { code: 1 },
           [roomFor('/data')]: 'Avail\n4000\n',
-          'systemctl show --property=ActiveState,ExecStart -- etcd': 'ActiveState=inactive\n',
+          [SETTINGS_COMMAND]: settingsPrinted({}),
           'test -s /data/etcd/member/wal': { code: 1 },
         },
       },

@@ -1,11 +1,10 @@
 import type { ModuleCase } from '../../../src/testing/module-case.ts';
+import { SETTINGS_COMMAND, settingsPrinted } from '../../support/settings-printed.ts';
 
 const PROGRAM = '/cm/local/apps/etcd/current/bin/etcd';
-const unit = (program: string): string =>
-  `ExecStart={ path=${program} ; argv[]=${program} --name=node002 ; ignore_errors=no }\n`;
 const node = (program: string, said = '') => ({
   node002: {
-    answers: { 'systemctl show --property=ExecStart -- etcd': unit(program), [`${PROGRAM} --version`]: said },
+    answers: { [SETTINGS_COMMAND]: settingsPrinted({ program, flags: [] }), [`${PROGRAM} --version`]: said },
   },
 });
 const version = (text: string): string => `etcd Version: ${text}\nGit SHA: GitNotFound\n`;

@@ -1,0 +1,150 @@
+import { posix } from 'node:path';
+import { parseDocument } from 'yaml';
+
+/** A text, and the file in which it is written. No file has what only a process or systemd's memory still holds. */
+export interface Sourced {
+  readonly value: string;
+  readonly file: string | undefined;
+}
+
+/** One way in which etcd is started, before etcd has interpreted it. */
+export interface Launch {
+  /** The program and its arguments. */
+  readonly words: readonly Sourced[];
+  readonly environment: ReadonlyMap<string, Sourced>;
+  readonly workingDirectory: string;
+}
+
+export interface Setting extends Sourced {
+  readonly form: 'flag' | 'variable' | 'config-file';
+}
+
+export interface CertificateFiles {
+  readonly cert: string | undefined;
+  readonly key: string | undefined;
+  readonly authority: string | undefined;
+}
+
+/** The settings that count for one start of etcd. Paths are absolute; etcd's defaults are filled in, except in `values`. */
+export interface EtcdSettings {
+  /** Undefined if the command line names no program called etcd. */
+  readonly program: string | undefined;
+  /** All that are set, by the name of the flag without its dashes. */
+  readonly values: ReadonlyMap<string, Setting>;
+  readonly name: string;
+  readonly dataDir: string;
+  /** `member/wal` in the data directory, unless `--wal-dir` is set. */
+  readonly walDir: string;
+  /** As advertised. */
+  readonly peerUrls: readonly string[];
+  readonly clientUrls: readonly string[];
+  /** What etcd presents to clients. */
+  readonly serverCertificate: CertificateFiles;
+  readonly peerCertificate: CertificateFiles;
+}
+
+/** The etcd of one host. */
+export interface HostSettings {
+  readonly unit: {
+    readonly load: 'loaded' | 'masked' | 'missing';
+    /** systemd's ActiveState: `active`, `activating`, `inactive`, `failed` … */
+    readonly state: string;
+    /** For a masked unit, the file behind the mask. */
+    readonly file: string | undefined;
+  };
+  /** Undefined if no etcd runs. It need not be the unit's process. */
+  readonly running: EtcdSettings | undefined;
+  /** What `systemctl start` would use; for a masked unit, after unmasking. Undefined without a unit. */
+  readonly nextStart: EtcdSettings | undefined;
+  /** The same after `systemctl daemon-reload`, which BCM or a reboot may do at any time. */
+  readonly afterReload: EtcdSettings | undefined;
+  /** Files that may hold settings and that the user may not read. */
+  readonly unreadable: readonly string[];
+}
+
+/** What etcd runs with, or else would be started with. Undefined if the host has no etcd. */
+export function effectiveSettings(host: HostSettings): EtcdSettings | undefined {
+  return host.running ?? host.nextStart;
+}
+
+/**
+ * Applies etcd's precedence: a configuration file replaces all flags and variables; otherwise the last flag of a name counts, then the
+ * variable. `configFiles`: texts by path.
+ */
+export function resolveSettings(launch: Launch, configFiles: ReadonlyMap<string, string>): EtcdSettings {
+  // A wrapper such as `ionice` or `sh -c` may come first.
+  const programAt = launch.words.findIndex(({ value }) => /^([^=]*\/)?etcd$/.test(value));
+  const given = new Map([...variablesIn(launch.environment), ...flagsIn(launch.words.slice(programAt + 1))]);
+  const configFile = given.get('config-file');
+  const values = configFile?.value
+    ? new Map([...configIn(configFile.value, configFiles.get(configFile.value) ?? ''), ['config-file', configFile]])
+    : given;
+
+  const text = (name: string): string | undefined => values.get(name)?.value || undefined;
+  const absolute = (path: string): string => posix.resolve('/', launch.workingDirectory, path);
+  const path = (name: string): string | undefined => {
+    const value = text(name);
+    return value && absolute(value);
+  };
+  const certificate = (prefix: string): CertificateFiles => ({
+    cert: path(`${prefix}cert-file`),
+    key: path(`${prefix}key-file`),
+    authority: path(`${prefix}trusted-ca-file`),
+  });
+  const name = text('name') ?? 'default';
+  const dataDir = path('data-dir') ?? absolute(`${name}.etcd`);
+  return {
+    program: launch.words[programAt]?.value,
+    values,
+    name,
+    dataDir,
+    walDir: path('wal-dir') ?? posix.join(dataDir, 'member/wal'),
+    peerUrls: (text('initial-advertise-peer-urls') ?? 'http://localhost:2380').split(','),
+    clientUrls: (text('advertise-client-urls') ?? 'http://localhost:2379').split(','),
+    serverCertificate: certificate(''),
+    peerCertificate: certificate('peer-'),
+  };
+}
+
+type Entry = readonly [name: string, setting: Setting];
+
+/** etcd ignores an empty variable. */
+function variablesIn(environment: Launch['environment']): readonly Entry[] {
+  return [...environment]
+    .filter(([variable, { value }]) => variable.startsWith('ETCD_') && value !== '')
+    .map(([variable, written]) => [
+      variable.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-'),
+      { ...written, form: 'variable' },
+    ]);
+}
+
+const FLAG = /^--?([a-z][a-z0-9-]*)(?:=(.*))?$/s;
+
+/** etcd takes no other arguments than flags, so a word that is no flag is the value of the one before. */
+function flagsIn(words: readonly Sourced[]): readonly Entry[] {
+  return words.flatMap(({ value: word, file }, at): Entry[] => {
+    const [, name, attached] = FLAG.exec(word) ?? [];
+    if (name === undefined) return [];
+    const next = words[at + 1]?.value;
+    const separate = next === undefined || FLAG.test(next) ? 'true' : next;
+    return [[name, { value: attached ?? separate, file, form: 'flag' }]];
+  });
+}
+
+/** The sections of a configuration file, and how the flags for their keys begin. */
+const SECTIONS: ReadonlyMap<string, string> = new Map([
+  ['client-transport-security', ''],
+  ['peer-transport-security', 'peer-'],
+]);
+
+function configIn(file: string, text: string): readonly Entry[] {
+  const entriesOf = (map: unknown, prefix: string): readonly Entry[] =>
+    Object.entries(typeof map === 'object' && map !== null ? map : {}).flatMap(([key, value]) => {
+      const section = SECTIONS.get(key);
+      if (section !== undefined) return entriesOf(value, section);
+      return value === null ? [] : [[`${prefix}${key}`, { value: String(value), file, form: 'config-file' }]];
+    });
+  // etcd reads YAML 1.1, in which `yes` is true. It does not start with a file that is no YAML.
+  const document = parseDocument(text, { version: '1.1', uniqueKeys: false });
+  return document.errors.length > 0 ? [] : entriesOf(document.toJS(), '');
+}
