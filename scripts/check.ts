@@ -1,7 +1,8 @@
-// Every check, one after the other; a check that fails does not keep the others from running. An end-to-end test that fails
-// is tried once more on fresh labs. The end names the slowest files, what is flaky and what failed, for those who see only the
-// end of a log. The last line counts: each check that is not a test suite counts as one, a suite counts its tests.
-import { mkdir, readFile, rm } from 'node:fs/promises';
+// The checks of `npm test`, one after the other, or those that are named; a check that fails does not keep the others from
+// running. An end-to-end test that fails is tried once more on fresh labs. The end names the slowest files, what is flaky and
+// what failed, for those who see only the end of a log; with `--append`, also of the call before. The last line counts: each
+// check that is not a test suite counts as one, a suite counts its tests.
+import { glob, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
@@ -18,14 +19,25 @@ import {
 
 /** Where the output of the suites is kept until the next `npm test`. */
 const KEPT = 'test-results';
+const RESULTS = join(KEPT, 'results.json');
+
+/** The one end-to-end file of `npm test`. */
+const MAIN_JOB = 'test/e2e/extend-to-three.test.ts';
 
 /** More files than these do not fail by chance, and to try them again would take as long as the first time. */
 const MOST_TRIED_AGAIN = 4;
 
+interface Results {
+  readonly checks?: TestResult[];
+  readonly suites?: SuiteReport[];
+  readonly flaky?: TestResult[];
+}
+
 const root = fileURLToPath(new URL('..', import.meta.url));
-const checks: TestResult[] = [];
-const suites: SuiteReport[] = [];
-const flaky: TestResult[] = [];
+const words = process.argv.slice(2);
+const appends = words.includes('--append');
+const earlier = appends ? await readFile(RESULTS, 'utf8').catch(() => '{}') : '{}';
+const { checks = [], suites = [], flaky = [] }: Results = JSON.parse(earlier);
 
 /** One command, which passes or fails as a whole. */
 async function check(title: string, command: string, ...argv: string[]): Promise<void> {
@@ -58,19 +70,26 @@ async function suite(title: string, project: string): Promise<void> {
   suites.push(await vitest(project, project));
 }
 
-async function endToEnd(): Promise<void> {
-  console.log('… end to end, on the practice cluster');
+async function endToEnd(title: string, name: string, chosen: readonly string[]): Promise<void> {
+  console.log(`… ${title}, on the practice cluster`);
   await images;
-  const first = await vitest('e2e', 'e2e');
+  const first = await vitest('e2e', name, chosen);
   const files = [...new Set(failuresIn(first).map(({ file }) => file))];
   if (files.length === 0 || files.length > MOST_TRIED_AGAIN) {
     suites.push(first);
     return;
   }
   console.log(`… once more, on fresh labs: ${files.join(', ')}`);
-  const merged = mergeRuns(first, await vitest('e2e', 'e2e-again', files));
+  const merged = mergeRuns(first, await vitest('e2e', `${name}-again`, files));
   suites.push(merged.report);
   flaky.push(...merged.flaky);
+}
+
+/** Of these, vitest.config.ts leaves out the files of `npm run e2e:full`. */
+async function otherEndToEndFiles(): Promise<readonly string[]> {
+  const files: string[] = [];
+  for await (const file of glob('test/e2e/**/*.test.ts')) if (file !== MAIN_JOB) files.push(file);
+  return files;
 }
 
 const steps: Readonly<Record<string, () => Promise<void>>> = {
@@ -81,25 +100,28 @@ const steps: Readonly<Record<string, () => Promise<void>>> = {
   playbooks: () => check('the shipped playbooks lint clean', 'bin/quorate', 'lint', 'playbooks'),
   unit: () => suite('unit tests and data cases', 'unit'),
   integration: () => suite('integration: real shells, sshd, Python, and quorate itself', 'integration'),
-  e2e: endToEnd,
+  'main-job': () => endToEnd('the main job', 'main-job', [MAIN_JOB]),
+  e2e: async () => endToEnd('the other end-to-end tests', 'e2e', await otherEndToEndFiles()),
 };
-const [only] = process.argv.slice(2);
-if (only !== undefined && !Object.hasOwn(steps, only)) {
-  console.error(`no such check: ${only} (there are ${Object.keys(steps).join(', ')})`);
+const named = words.filter(word => word !== '--append');
+const unknown = named.find(name => !Object.hasOwn(steps, name));
+if (unknown !== undefined) {
+  console.error(`no such check: ${unknown} (there are ${Object.keys(steps).join(', ')})`);
   process.exit(2);
 }
 
-await rm(KEPT, { recursive: true, force: true });
-await mkdir(KEPT);
-const chosen = Object.entries(steps).filter(([name]) => only === undefined || name === only);
+if (!appends) await rm(KEPT, { recursive: true, force: true });
+await mkdir(KEPT, { recursive: true });
+const chosen = Object.entries(steps).filter(([name]) => (named.length > 0 ? named.includes(name) : name !== 'e2e'));
 // Downloads, mostly: made while the other checks run.
-const images = chosen.some(([name]) => name === 'e2e') ? prepareImages() : undefined;
+const images = chosen.some(([name]) => name === 'main-job' || name === 'e2e') ? prepareImages() : undefined;
 for (const [, run] of chosen) await run();
+await writeFile(RESULTS, JSON.stringify({ checks, suites, flaky } satisfies Results));
 
 const slowest = slowestFiles(suites, 10);
 if (slowest.length > 0) console.log(`\nthe slowest files:\n${slowest.join('\n')}`);
 for (const one of flaky) console.log(`\nflaky: ${failureText(one)}`);
-if (flaky.length > 0) console.log(`\nboth outputs are in ${KEPT}/e2e.log and ${KEPT}/e2e-again.log`);
+if (flaky.length > 0) console.log(`\nboth outputs are in ${KEPT}; that of the second try ends in -again.log`);
 const results = [...checks, ...suites.flatMap(({ tests }) => tests)];
 const failures = results.filter(({ status }) => status === 'failed');
 for (const one of failures) console.log(`\n✗ ${failureText(one)}`);
