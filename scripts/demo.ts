@@ -1,6 +1,8 @@
 // The main job on a practice cluster of its own: one member becomes three, while a client writes all the time.
 // What is given to `npm start --` goes to `quorate lab up` (`npm start -- --realtime`: the article's own delays).
 import { execa } from 'execa';
+import { thisProcess } from '../src/lab/machine.ts';
+import { labRequirements, requirementsProblem } from '../src/lab/requirements.ts';
 
 const LAB = 'demo';
 const NODES = 'node001,node002,node003';
@@ -15,6 +17,13 @@ async function quorate(...argv: string[]): Promise<number> {
 async function must(...argv: string[]): Promise<void> {
   const code = await quorate(...argv);
   if (code !== 0) process.exit(code);
+}
+
+// `lab up --install` brings what is a Debian package.
+const missing = await labRequirements({ ...thisProcess, path: process.env.PATH ?? '' });
+if (missing.some(({ debianPackage }) => debianPackage === undefined)) {
+  console.error(`start: ${requirementsProblem(missing).message}`);
+  process.exit(2);
 }
 
 console.log('start: a fresh practice cluster of a head node and three nodes, one of them an etcd member (about 10 s;');

@@ -30,6 +30,8 @@ export const tools: readonly Tool[] = [
 export interface Findings {
   readonly platform: string;
   readonly root: boolean;
+  /** False for the root of a container that may not mount or make network devices. */
+  readonly privileged: boolean;
   readonly debian: boolean;
   readonly overlayfs: boolean;
   readonly missingTools: readonly Tool[];
@@ -41,6 +43,12 @@ export function judge(found: Findings): Missing[] {
   }
   const missing: Missing[] = [];
   if (!found.root) missing.push({ what: 'root', remedy: 'run it as root: network namespaces and mounts need it' });
+  else if (!found.privileged) {
+    missing.push({
+      what: 'the capabilities CAP_SYS_ADMIN and CAP_NET_ADMIN',
+      remedy: 'use a virtual machine, or start the container with --privileged',
+    });
+  }
   if (!found.overlayfs) missing.push({ what: 'overlayfs in the kernel', remedy: 'modprobe overlay' });
   if (!found.debian) {
     missing.push({
@@ -61,6 +69,7 @@ export async function labRequirements(at: { platform: string; uid: number; path:
   return judge({
     platform: at.platform,
     root: at.uid === 0,
+    privileged: await isPrivileged(),
     debian: await exists('/etc/debian_version'),
     // A module that is not loaded yet is listed nowhere; the mount loads it.
     overlayfs:
@@ -101,6 +110,15 @@ export function requirementsProblem(missing: readonly Missing[]): LabProblem {
     ].join('\n'),
     hint,
   );
+}
+
+/** CAP_NET_ADMIN and CAP_SYS_ADMIN, as capabilities(7) numbers them. */
+const CAPABILITIES = (1n << 12n) | (1n << 21n);
+
+async function isPrivileged(): Promise<boolean> {
+  const status = await readFile('/proc/self/status', 'utf8').catch(() => '');
+  const effective = /^CapEff:\s*([0-9a-f]+)$/m.exec(status)?.[1];
+  return effective === undefined || (BigInt(`0x${effective}`) & CAPABILITIES) === CAPABILITIES;
 }
 
 async function onPath(command: string, path: string): Promise<boolean> {

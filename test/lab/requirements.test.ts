@@ -1,7 +1,14 @@
 import { expect, test } from 'vitest';
 import { type Findings, judge, requirementsProblem, tools } from '../../src/lab/requirements.ts';
 
-const whole: Findings = { platform: 'linux', root: true, debian: true, overlayfs: true, missingTools: [] };
+const whole: Findings = {
+  platform: 'linux',
+  root: true,
+  privileged: true,
+  debian: true,
+  overlayfs: true,
+  missingTools: [],
+};
 
 test('a machine that has everything lacks nothing', () => {
   expect(judge(whole)).toEqual([]);
@@ -26,6 +33,13 @@ test('everything that is missing is said at once, with how to get it and what wo
     ].join('\n'),
     hint: undefined,
   });
+});
+
+test("a container's root is told about its capabilities, and another user only about root", () => {
+  expect(judge({ ...whole, privileged: false }).map(one => one.remedy)).toEqual([
+    expect.stringContaining('--privileged'),
+  ]);
+  expect(judge({ ...whole, root: false, privileged: false }).map(one => one.what)).toEqual(['root']);
 });
 
 test('where only packages are missing, --install is the next thing to type', () => {
