@@ -15,7 +15,7 @@ fail() {
 if [ "$(id -u)" = 0 ]; then
   folder=/opt/quorate local=/usr/local
 else
-  folder=${XDG_CACHE_HOME:-${HOME:?}/.cache}/quorate local=${HOME:?}/.local
+  folder=${XDG_DATA_HOME:-${HOME:?}/.local/share}/quorate local=${HOME:?}/.local
 fi
 program=$folder/$version
 

@@ -47,7 +47,7 @@ function start(words: readonly string[] = [], o: { from?: string; path?: string 
 }
 
 test('it installs itself, once', async () => {
-  const program = join(home, '.cache/quorate/1.2.3');
+  const program = join(home, '.local/share/quorate/1.2.3');
   const installed = [
     `installed: quorate 1.2.3 in ${program}, and ${home}/.local/bin/quorate`,
     'quorate self-check',
@@ -64,8 +64,8 @@ test('with arguments it is quorate, also where several start at once', async () 
   const numbers = Array.from({ length: 20 }, (_, n) => `${n}`);
   const runs = await Promise.all(numbers.map(n => start(['status', n])));
   expect(runs.map(({ all }) => all)).toEqual(numbers.map(n => `quorate status ${n}`));
-  expect(await readdir(join(home, '.cache/quorate'))).toEqual(['.lock', '1.2.3']);
-  expect(await readdir(home)).toEqual(['.cache']);
+  expect(await readdir(join(home, '.local/share/quorate'))).toEqual(['.lock', '1.2.3']);
+  expect(await readdir(join(home, '.local'))).toEqual(['share']);
 });
 
 test('a copy that is cut off installs nothing', async () => {
