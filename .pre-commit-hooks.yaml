@@ -7,4 +7,5 @@
   entry: quorate lint
   args: [.]
   pass_filenames: false
-  types: [yaml]
+  # A template can have any name, and pre-commit does not list deleted files.
+  always_run: true

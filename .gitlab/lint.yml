@@ -1,10 +1,9 @@
 # include: it, with quorate on the PATH of the runner or of its image; docs/ci.md shows it at work.
 quorate-lint:
   stage: test
-  variables:
-    QUORATE_PATHS: .
   script:
-    - quorate lint --format gitlab --output quorate-code-quality.json $QUORATE_PATHS
+    # The default is not a variable of this job, because that would override the project's own.
+    - quorate lint --format gitlab --output quorate-code-quality.json ${QUORATE_PATHS:-.}
   artifacts:
     when: always
     reports:

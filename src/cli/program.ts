@@ -121,6 +121,7 @@ export async function program(argv: readonly string[], io: Io): Promise<number> 
       new Option('--format <format>', 'output format of the findings').choices(lintFormats).default('human' as const),
     )
     .option('--output <file>', 'write the findings to a file in that format, and print them for humans')
+    .option('--no-suppressed', 'leave ignored findings and those in the baseline out of the report')
     .addOption(
       new Option('--max-warnings <n>', 'exit with 3 if there are more warnings than this').argParser(
         nonNegativeInteger,

@@ -2,6 +2,8 @@
 export interface Source {
   readonly name: string;
   readonly text: string;
+  /** Of a template or a file of variables: where a task names it. */
+  readonly namedAt?: Span;
 }
 
 /** A range of a source. Offsets count UTF-16 code units from 0; `end` is exclusive. Lines are computed when printed. */

@@ -1,4 +1,4 @@
-import { matchesGlob } from 'node:path';
+import { matchesGlob, posix } from 'node:path';
 
 /** The number of globs to which the braces of one glob may expand. */
 const MAX_EXPANDED = 100;
@@ -9,7 +9,7 @@ const MAX_PATH_DEPTH = 100;
 /** A glob that matches a folder matches everything in it. */
 export function matchesAny(path: string, globs: readonly string[]): boolean {
   if (globs.length === 0 || path.split('/').length > MAX_PATH_DEPTH) return false;
-  return globs.some(glob => matchesGlob(path, glob) || matchesGlob(path, `${glob.replace(/\/$/, '')}/**`));
+  return globs.some(glob => matchesGlob(path, posix.normalize(glob)) || matchesGlob(path, posix.join(glob, '**')));
 }
 
 /** Explains why a glob is not accepted, because matching it could take too long; undefined if it is accepted. */

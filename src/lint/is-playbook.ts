@@ -1,7 +1,8 @@
+import leven from 'leven';
 import { isAnsibleModule } from '../language/analysis/modules/ansible-modules.ts';
 import { surelyMeant } from '../language/hints/did-you-mean.ts';
 import { entry, type MapNode, type Node } from '../language/syntax/document.ts';
-import { taskKeywords } from '../language/syntax/keywords.ts';
+import { playKeywords, taskKeywords } from '../language/syntax/keywords.ts';
 import { withoutPrefix } from '../language/syntax/prefix.ts';
 import { isEncrypted } from '../language/syntax/vault.ts';
 
@@ -21,6 +22,8 @@ const OF_TASKS = /(?:^|\/)(?:tasks|handlers)\//;
 const OF_MOLECULE = /(?:^|\/)molecule\//;
 
 const plays = ['hosts', 'import_playbook'];
+const IMPORT = 'import_playbook:';
+const sections = ['tasks', 'pre_tasks', 'post_tasks', 'handlers', 'roles'];
 const steps = [
   'block',
   'include_tasks',
@@ -41,40 +44,87 @@ export function isPlaybookFile(file: FoundFile, modules: Iterable<string>): bool
   const { path, text, node } = file;
   if (OF_MOLECULE.test(path)) return false;
   if (isEncrypted(text)) return false;
-  if (!node) return isBrokenPlaybook(path, text);
+  const names = new Set(modules);
+  const content = text.replaceAll(/^(?:[ \t]*#|---).*$/gm, '').trimStart();
+  if (startsWithPlay(content)) return true;
+  if (!node) return isBrokenPlaybook(path, content, names);
+  if (node.kind === 'scalar') return false;
   if (node.kind === 'list') {
     const items = node.items.filter(item => item.kind === 'map');
-    if (items.some(item => item.entries.some(({ key }) => plays.includes(withoutPrefix(key))))) return true;
-    const names = new Set(modules);
-    const isTasksFile = OF_TASKS.test(path) && items.length > 0;
-    return isTasksFile || items.some(item => isTask(item, names));
+    if (OF_TASKS.test(path) && items.length > 0) return true;
+    return items.some(item => isPlay(item, names) || isTask(item, names));
   }
-  if (node.kind !== 'map' || (entry(node, 'apiVersion') && entry(node, 'kind'))) return false;
-  if (OF_VARS.test(path)) return true;
-  // A play whose "- " was forgotten.
-  const isPlay = entry(node, 'hosts') !== undefined && ['tasks', 'roles'].some(key => entry(node, key));
-  return isPlay || (node.entries.length > 0 && node.entries.every(({ value }) => isGroup(value)) && isInventory(node));
+  if (entry(node, 'apiVersion') && entry(node, 'kind')) return false;
+  if (OF_VARS.test(path) || isPlayWithoutDash(node, names)) return true;
+  return node.entries.length > 0 && node.entries.every(({ value }) => isGroup(value)) && isInventory(node);
+}
+
+const keysOf = (map: MapNode): readonly string[] => map.entries.map(({ key }) => withoutPrefix(key));
+
+/** True for one of the words, also misspelt. */
+const resembles = (key: string, words: readonly string[]): boolean =>
+  words.includes(key) || surelyMeant(key, words) !== undefined;
+
+const isModule = (name: string, modules: ReadonlySet<string>): boolean =>
+  steps.includes(name) || modules.has(name) || isAnsibleModule(name);
+
+/** An import, or a play in braces, is one line, and a typo can turn that into any kind of value. */
+function startsWithPlay(content: string): boolean {
+  const [line = ''] = content.slice(0, 1000).split('\n');
+  const start = content.replace(/^\W*/, '').slice(0, IMPORT.length);
+  return line.includes(IMPORT) || leven(start, IMPORT) <= 3 || /\bhosts:.*\b(?:tasks|roles):/.test(line);
+}
+
+/** True for an item of a list that is a play, also if `hosts` is missing or misspelt. */
+function isPlay(map: MapNode, modules: ReadonlySet<string>): boolean {
+  const keys = keysOf(map);
+  if (keys.some(key => plays.includes(key)) || hasTasks(map, modules)) return true;
+  const foreign = keys.filter(key => !resembles(key.replace(/\W/g, ''), Object.keys(playKeywords)));
+  return keys.some(key => sections.includes(key)) && foreign.length === 0;
+}
+
+/** Other programs have `tasks` and `roles` at the top too, so this asks for more than `isPlay`. */
+function isPlayWithoutDash(map: MapNode, modules: ReadonlySet<string>): boolean {
+  const keys = keysOf(map);
+  // A colon after `---` makes the plays the value of a key.
+  if (keys.length === 1 && /^-+$/.test(keys.join())) return true;
+  if (!keys.some(key => sections.includes(key))) return false;
+  const { source, start } = map.span;
+  const isIndented = source.text[start - 1] === ' ';
+  const hasOnlyKeywords = keys.every(key => Object.hasOwn(playKeywords, key));
+  return keys.includes('hosts') || (hasOnlyKeywords && (isIndented || hasTasks(map, modules)));
+}
+
+function hasTasks(map: MapNode, modules: ReadonlySet<string>): boolean {
+  const lists = map.entries.filter(({ key }) => sections.includes(key)).map(({ value }) => value);
+  return lists.some(
+    list => list.kind === 'list' && list.items.some(item => item.kind === 'map' && isTask(item, modules)),
+  );
 }
 
 /** True for a map with exactly one module, possibly misspelt, and otherwise only keywords. */
 function isTask(map: MapNode, modules: ReadonlySet<string>): boolean {
-  const keywords = Object.keys(taskKeywords);
-  const isKeyword = (key: string): boolean =>
-    keywords.includes(key) || key.startsWith('with_') || surelyMeant(key, keywords) !== undefined;
-  const others = map.entries.map(({ key }) => withoutPrefix(key)).filter(key => modules.has(key) || !isKeyword(key));
-  const [name, second] = others;
+  const isKeyword = (key: string): boolean => key.startsWith('with_') || resembles(key, Object.keys(taskKeywords));
+  const [name, second] = keysOf(map).filter(key => modules.has(key) || !isKeyword(key));
   if (name === undefined || second !== undefined) return false;
-  return steps.includes(name) || modules.has(name) || isAnsibleModule(name) || surelyMeant(name, modules) !== undefined;
+  return isModule(name, modules) || surelyMeant(name, modules) !== undefined;
 }
 
-/** True for invalid YAML that was most likely meant for quorate, so that its author learns of the error. */
-function isBrokenPlaybook(path: string, text: string): boolean {
-  if (text.trim() === '') return false;
-  // Go templates, as in Helm charts, and Kubernetes manifests.
-  if (/\{\{-|-\}\}|\{\{ *(?:\.|if |end\b|include |range |with |template )/.test(text) || /^apiVersion:/m.test(text))
-    return false;
-  if (OF_VARS.test(path) || OF_TASKS.test(path)) return /^[^\s#-]|^- /m.test(text.replace(/^---.*$/m, ''));
-  return /^(?:- +| {2,})?(?:hosts|import_playbook|ansible\.builtin\.\w+):/m.test(text);
+/** A Kubernetes manifest, or a line with a statement of a Go template, as in a Helm chart. */
+const OF_KUBERNETES = /^(?:apiVersion|kind):|^ *\{\{-? *(?:\.|\/\*|(?:if|end|include|range|with|template|define)\b)/m;
+
+/** True for invalid YAML that may have been meant for quorate, so that its author learns of the error. */
+function isBrokenPlaybook(path: string, content: string, modules: ReadonlySet<string>): boolean {
+  const words = [...content.matchAll(/(?:^[ \t-]*|[{,] *)([\w.]+)/gm)].map(([, word = '']) => withoutPrefix(word));
+  const isList = /^[-[]/.test(content);
+  const hasSection = words.some(word => sections.includes(word));
+  if (isList && (hasSection || words.some(word => plays.includes(word)))) return true;
+  if (content === '' || OF_KUBERNETES.test(content)) return false;
+  if (OF_VARS.test(path) || OF_TASKS.test(path)) return true;
+  const hasModule = words.some(word => isModule(word, modules));
+  if (isList) return hasModule && !/(?:^|\/)templates\//.test(path);
+  // The first line of a play is damaged, or it is an inventory.
+  return /^ {1,4}(?:hosts|(?:pre_|post_)?tasks|roles):|^\W*(?:hosts|import_playbook)\b/m.test(content);
 }
 
 const isGroup = (node: Node): boolean =>

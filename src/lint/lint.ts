@@ -10,6 +10,7 @@ import { analyzePlaybook, namesBesideIn, type ReadOptions } from '../language/an
 import { anyNames } from '../language/analysis/expressions/checked.ts';
 import { type Awaitable, whenReady } from '../language/analysis/modules/awaitable.ts';
 import { analyzeStandaloneFile, rolePartAt, type StandaloneKind } from '../language/analysis/standalone-file.ts';
+import type { Node } from '../language/syntax/document.ts';
 import { FileLoader, type Files, isTasksFile } from '../language/syntax/files.ts';
 import { Findings, leftOutside } from '../language/syntax/findings.ts';
 import { parseTemplate } from '../language/syntax/parse-values.ts';
@@ -148,7 +149,10 @@ export class Linter {
     if (source && options.passOver?.({ path, text: source.text, node })) return undefined;
     const part = node && rolePartAt(path, node);
     if (!part && source && isVarsFile(path)) return [...diagnostics, ...varsFindings(source, options)];
+    if (source && isEmptyRolePart(path, node, diagnostics)) return [];
     if (!part && source && (isIni(source) || (node && isInventory(node)))) {
+      // A template can look like an inventory: if a playbook reads the file, only its findings count.
+      this.#included.set(path, undefined);
       return [...(isIni(source) ? [] : diagnostics), ...inventoryFindings(source, options)];
     }
     if (node?.kind === 'list' && !part && !isTasksFile(node)) {
@@ -192,6 +196,12 @@ function inventoryFindings(
   // Findings about the vars files themselves are reported when those are linted.
   const given = varsFolders ? varsBeside(posix.dirname(source.name), 'inventory', varsFolders, new Findings()) : [];
   return limited(() => readInventory(source, validators.inventory, given)).diagnostics;
+}
+
+/** `ansible-galaxy init` creates such files. */
+function isEmptyRolePart(path: string, node: Node | undefined, diagnostics: readonly Diagnostic[]): boolean {
+  const isEmpty = node ? node.kind === 'scalar' && node.value === null : diagnostics.length === 0;
+  return isEmpty && /(?:^|\/)(?:tasks|handlers|defaults|meta)\/[^/]+$/.test(path);
 }
 
 /** True for files in folders that hold only variables. */

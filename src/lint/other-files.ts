@@ -1,25 +1,46 @@
 import type { Diagnostic } from '../core/diagnostic.ts';
 import { shellCommand } from '../core/manual-steps.ts';
+import { positionOf, type Span } from '../core/source.ts';
 
 /** The names of playbooks, inventories and the files that they include. */
 const EXPECTED_NAMES =
   /\.(?:ya?ml|ini|j2)$|(?:^|\/)(?:group_vars|host_vars|templates|inventory|inventories)\/|(?:^|\/)(?:hosts|inventory)$/;
 
+/** True if findings may quote the lines of a file that the command line does not name. */
+export const isQuotable = (file: string): boolean => EXPECTED_NAMES.test(file);
+
 /**
- * Replaces findings that would show lines of unrelated files by one finding per file without a line. A playbook under lint can include any file of the
- * repository, even one with the credentials of the build. `isNamed` tells whether the command line names a file.
+ * Keeps findings from showing lines of unrelated files: a playbook under lint can include any file of the repository, even one with the
+ * credentials of the build. Such a finding keeps its severity, and moves to the line that names the file.
  */
 export function withoutForeignLines(
   findings: readonly Diagnostic[],
-  isNamed: (file: string) => boolean,
+  mayQuote: (file: string) => boolean,
 ): readonly Diagnostic[] {
-  const isForeign = ({ span }: Diagnostic): boolean =>
-    span !== undefined && !EXPECTED_NAMES.test(span.source.name) && !isNamed(span.source.name);
-  const foreign = new Set(findings.filter(isForeign).flatMap(({ span }) => span?.source.name ?? []));
-  const instead = [...foreign].map((name): Diagnostic => {
-    const message = `${name} is not a file of a playbook, so its lines are not shown`;
-    const hint = `to see what is wrong with it, lint it by name: quorate lint ${shellCommand([name])}`;
-    return { code: 'unreadable-file', severity: 'error', message, hint };
+  return findings.map(finding => {
+    const { span } = finding;
+    return span && !mayQuote(span.source.name) ? withoutLine(finding, span, mayQuote) : finding;
   });
-  return [...findings.filter(finding => !isForeign(finding)), ...instead];
+}
+
+function withoutLine(
+  { code, severity, message }: Diagnostic,
+  span: Span,
+  mayQuote: (file: string) => boolean,
+): Diagnostic {
+  const { name, namedAt } = span.source;
+  const hint = `to see the line, add ${shellCommand([name])} to the paths of this command`;
+  if (!namedAt || !mayQuote(namedAt.source.name)) {
+    const hidden = `${name} is not a file of a playbook, so its lines are not shown`;
+    return { code: 'unreadable-file', severity, message: hidden, hint };
+  }
+  const what = isInBraces(span) ? message : 'the text of this finding could show the content of the file';
+  const { line } = positionOf(span.source, span.start);
+  return { code, severity, message: `${name}, line ${line}: ${what}`, span: namedAt, hint };
+}
+
+/** A message can quote what its span covers. Only Jinja's own markers count: a task can declare any text to be one. */
+function isInBraces({ source, start }: Span): boolean {
+  const opened = Math.max(source.text.lastIndexOf('{{', start), source.text.lastIndexOf('{%', start));
+  return opened >= 0 && !/[}%]\}|\n/.test(source.text.slice(opened, start));
 }

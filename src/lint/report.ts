@@ -19,6 +19,10 @@ export interface LintReport {
   /** YAML files in linted folders that are not for quorate. */
   readonly passedOver: readonly string[];
   readonly judged: readonly JudgedFinding[];
+  /** How many warnings are allowed; by default any number. */
+  readonly maxWarnings?: number | undefined;
+  /** Converts the name of a file to its path from the top of the repository. */
+  readonly repositoryPath: (name: string) => string;
 }
 
 export interface Counts {

@@ -40,11 +40,12 @@ const odd: JudgedFinding = {
 
 const report: LintReport = {
   version: '1.2.3',
+  repositoryPath: name => name,
   files: Object.keys(texts),
   passedOver: ['docker-compose.yml'],
   judged: [...known(await judged(texts)), odd],
 };
-const empty: LintReport = { version: '1.2.3', files: ['sound.yml'], passedOver: [], judged: [] };
+const empty: LintReport = { ...report, files: ['sound.yml'], passedOver: [], judged: [] };
 
 test('the report has every kind of finding', () => {
   const kinds = report.judged.map(({ finding, suppressed }) => suppressed?.kind ?? finding.severity);

@@ -2,7 +2,9 @@
 import { expect, test } from 'vitest';
 import { parseYaml } from '../../src/language/syntax/yaml.ts';
 import { isPlaybookFile } from '../../src/lint/is-playbook.ts';
+import { lint } from '../../src/lint/lint.ts';
 import { modules } from '../../src/modules/index.ts';
+import { validatorsOf } from '../support/playbook-world.ts';
 
 const names = modules.map(({ name }) => name);
 const ours = (path: string, text: string): boolean =>
@@ -36,6 +38,11 @@ test.each<[string, string]>([
   ['mkdocs.yml', 'site_name: a\nnav:\n  - Home: index.md\n'],
   ['alerts.yml', 'groups:\n  - name: a\n    rules: [{ alert: b, expr: c }]\n'],
   ['crd.yaml', '- name: a\n  path: b\n  file: c\n'],
+  ['charts/a/templates/env.yaml', '- name: a\n  command: {{ .Values.a }}\n'],
+  ['evergreen.yml', 'tasks:\n  - name: a\n    run_on: linux\n    commands: [{ command: shell.exec }]\n'],
+  ['users.yml', '- name: a\n  email: b\n  roles: [admin]\n'],
+  ['gitlab-ci.yml', 'test:\n  script: !reference [.setup, script]\n'],
+  ['retired.yml', '# - hosts: all\n#   tasks: []\n'],
   ['empty.yml', ''],
   ['comment.yml', '# later\n'],
   ['list.yml', '- one\n- two\n'],
@@ -49,6 +56,11 @@ test.each<[string, string]>([
   ['site.yml', '- hosts: all\n  tasks:\n    - debug: { msg: hi\n'],
   ['site.yml', '- hosts: all\n\ttasks: []\n'],
   ['site.yml', '- name: a\n  hosts: all\n  vars: { a: {{ b }} }\n'],
+  ['site.yml', '- name: a\n  host: headnode\n  tasks:\n    - etcdctl_member: { name: a, state: absent }\n'],
+  ['site.yml', '- name: a\n  tasks:\n    - ping:\n'],
+  ['site.yml', '- hosts: a\n  tasks:\n    - command: !unsafe kubectl get nodes -o go-template={{.kind}}\n   - ping:\n'],
+  ['site.yml', '- hosts: a\n  tasks:\n    - debug: { msg: "{{- a -}}" }\n   - ping:\n'],
+  ['steps.yml', '- name: a\n  debug: { msg: hi\n'],
   ['steps.yml', '- debug: { msg: hi }\n'],
   ['steps.yml', '- name: a\n  debgu: { msg: hi }\n  retires: 3\n'],
   ['steps.yml', '- name: a\n  mail: { msg: hi }\n'],
@@ -61,3 +73,37 @@ test.each<[string, string]>([
   ['group_vars/all.yml', 'size: 1\n'],
   ['roles/a/defaults/main.yml', 'size: 1\n'],
 ])('%s is ours: %j', (path, text) => expect(ours(path, text)).toBe(true));
+
+const SOUND = [
+  '- hosts: all\n  tasks:\n    - ping:\n',
+  '- hosts: all\n  roles: [web]\n',
+  '- import_playbook: other.yml\n',
+  '- { hosts: all, tasks: [{ ping: }] }\n',
+  '---\n# Why.\n- name: Look\n  hosts: etcd\n  become: true\n  tasks:\n    - name: Nodes\n      command: !unsafe kubectl get nodes -o go-template={{.kind}}\n',
+];
+
+/** Every text that is one typo or one deleted line away. */
+function damaged(text: string): readonly string[] {
+  return [...text].flatMap((character, at) => {
+    const [before, after] = [text.slice(0, at), text.slice(at + 1)];
+    return [
+      before + after,
+      before + after.charAt(0) + character + after.slice(1),
+      before.slice(0, before.lastIndexOf('\n') + 1) + text.slice(text.indexOf('\n', at) + 1),
+      ...[...'x :-#"\'{[\t\n&*!|'].flatMap(typed => [before + typed + character + after, before + typed + after]),
+    ];
+  });
+}
+
+test.each(SOUND)('every small damage that lint finds in a named playbook, it finds in its folder: %j', async sound => {
+  const options = { modules: new Map(modules.map(module => [module.name, module])), validators: validatorsOf(modules) };
+  // A playbook of one line can be commented out or deleted entirely.
+  const texts = [...new Set(damaged(sound))].filter(text => /^[^#\n]*\w/m.test(text));
+  const missed: string[] = [];
+  for (const text of texts.filter(one => !ours('site.yml', one))) {
+    const findings = await lint(['site.yml'], { ...options, readFile: path => (path === 'site.yml' ? text : '[]') });
+    if (findings.length > 0) missed.push(text);
+  }
+  expect(texts.length).toBeGreaterThan(500);
+  expect(missed).toEqual([]);
+});

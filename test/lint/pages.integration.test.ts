@@ -80,13 +80,17 @@ async function hook(said: string, cwd: string): Promise<Printed> {
   const [only, ...others] = await yamlOf('.pre-commit-hooks.yaml');
   expect(others).toEqual([]);
   expect(only).toMatchObject({ id: 'quorate-lint', language: 'system', args: ['.'], pass_filenames: false });
+  // Otherwise it is skipped if a commit only changes a template or deletes a file.
+  expect(only.always_run).toBe(true);
   return step(['sh', '-c'], `${only.entry} ${said}`, cwd, {});
 }
 
 async function gitlab(said: string, cwd: string): Promise<Printed> {
   const { 'quorate-lint': job } = await yamlOf('.gitlab/lint.yml');
   expect(job.artifacts.reports.codequality).toBe('quorate-code-quality.json');
-  return step(['bash', '-eo', 'pipefail', '-c'], job.script.join('\n'), cwd, { QUORATE_PATHS: said });
+  // A variable of a job overrides one at the top of the project's file.
+  const variables = { QUORATE_PATHS: said, ...job.variables };
+  return step(['bash', '-eo', 'pipefail', '-c'], job.script.join('\n'), cwd, variables);
 }
 
 async function run(said: string, cwd: string): Promise<Printed> {
@@ -127,14 +131,28 @@ describe.each(['docs/linting.md', 'docs/ci.md'])('%s', async page => {
   );
 });
 
-test('the action writes SARIF where it is told to', async () => {
+test('the action writes SARIF where it is told to, without ignored findings', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-page-'));
   folders.push(folder);
-  await writeFile(join(folder, 'a b.yml'), '- hosts: all\n  tasks:\n    - debug: { msg: hi }\n');
+  await writeFile(
+    join(folder, 'a b.yml'),
+    '- hosts: all\n  tasks:\n    - ping:\n      become: yes # quorate-ignore boolean-string: old\n',
+  );
   const { printed, exitCode } = await action('sarif=out.sarif', folder);
-  expect(printed).toBe('1 file checked: 0 errors, 0 warnings');
+  expect(printed).toBe('1 file checked: 0 errors, 0 warnings, 1 ignored');
   expect(exitCode).toBe(0);
   expect(JSON.parse(await readFile(join(folder, 'out.sarif'), 'utf8')).runs[0].results).toEqual([]);
+  const unwritable = await action('sarif=out.sarif/below', folder);
+  expect(unwritable).toEqual({ exitCode: 2, printed: expect.stringContaining('cannot be written') });
+});
+
+test('the GitLab job lints the paths that the project names, and by default everything', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'quorate-page-'));
+  folders.push(folder);
+  await writeFile(join(folder, 'sound.yml'), '- hosts: all\n  tasks:\n    - ping:\n');
+  await writeFile(join(folder, 'broken.yml'), '- hosts: all\n  tasks:\n    - pnig:\n');
+  expect((await gitlab('sound.yml', folder)).exitCode).toBe(0);
+  expect((await gitlab('', folder)).printed).toContain('2 files checked: 1 error');
 });
 
 test('the page names the codes that a team decides', async () => {

@@ -83,6 +83,7 @@ const reportOf = (attack: string) => ({
   version: '1',
   files: [`site.yml${attack}`],
   passedOver: [],
+  repositoryPath: (name: string) => name,
   judged: [
     { finding: finding(attack) },
     { finding: finding(attack), suppressed: { kind: 'ignored', reason: attack } as const },

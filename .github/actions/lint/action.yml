@@ -1,4 +1,4 @@
-# uses: OWNER/quorate/.github/actions/lint@REF; docs/ci.md shows it at work.
+# uses: YOUR-ORG/quorate/.github/actions/lint@REF; docs/ci.md shows it at work.
 name: quorate lint
 description: Checks playbooks without touching a host, and shows what it finds at the lines of a pull request.
 inputs:
@@ -32,6 +32,8 @@ runs:
       run: |
         quorate=$GITHUB_ACTION_PATH/../../../bin/quorate
         mapfile -t paths < <(printf '%s\n' "$PATHS" | sed '/^[[:space:]]*$/d')
-        # Its own exit code says nothing new: the next command finds the same.
-        if [ -n "$SARIF" ]; then "$quorate" lint --format sarif --output "$SARIF" -- "${paths[@]}" >/dev/null 2>&1 || true; fi
+        if [ -n "$SARIF" ]; then
+          # Code scanning would show suppressed results as open alerts. Exit code 3 means findings, which the next command shows.
+          said=$("$quorate" lint --format sarif --no-suppressed --output "$SARIF" -- "${paths[@]}" 2>&1) || [ $? = 3 ] || { echo "$said"; exit 2; }
+        fi
         "$quorate" lint --format github ${MAX_WARNINGS:+--max-warnings "$MAX_WARNINGS"} -- "${paths[@]}"

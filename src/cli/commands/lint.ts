@@ -1,8 +1,9 @@
-import { resolve } from 'node:path';
+import { mkdir } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
 import { type Diagnostic, hasErrors } from '../../core/diagnostic.ts';
-import { visibleText } from '../../core/visible.ts';
+import { withEscapes } from '../../core/visible.ts';
 import { BASELINE, noConfig } from '../../lint/config.ts';
-import { summaryText } from '../../lint/formats/words.ts';
+import { excessWarningsText, summaryText } from '../../lint/formats/words.ts';
 import { countsOf, type LintReport } from '../../lint/report.ts';
 import { exit, type Io } from '../io.ts';
 import type { Checked, Settings } from '../lint/lint-check.ts';
@@ -10,6 +11,7 @@ import { loadConfig } from '../lint/lint-config.ts';
 import { inventoryText } from '../lint/lint-inventory.ts';
 import { check } from '../lint/lint-limits.ts';
 import { LintTree } from '../lint/lint-tree.ts';
+import { repositoryPath } from '../lint/repository.ts';
 import { packageVersion } from '../package.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
 
@@ -19,6 +21,8 @@ export interface LintCommandOptions {
   readonly modules?: readonly string[];
   readonly config?: string;
   readonly output?: string;
+  /** False leaves ignored findings and those in the baseline out of the report. */
+  readonly suppressed: boolean;
   readonly maxWarnings?: number;
   readonly baseline?: string;
   readonly writeBaseline?: true;
@@ -65,7 +69,7 @@ export async function lintCommand(io: Io, paths: readonly string[], options: Lin
   const { fixAll } = await import('../lint/lint-fix.ts');
   const { checked, output, why } = await fixAll(io, paths, settings, options.diff === true);
   if (why !== undefined) return misused(io, why, 'check its permissions and its folder');
-  (options.format === 'human' || options.output !== undefined ? io.out : io.err).write(visibleText(output));
+  (options.format === 'human' || options.output !== undefined ? io.out : io.err).write(withEscapes(output));
   return show(io, options, checked, maxWarnings);
 }
 
@@ -93,24 +97,40 @@ async function show(io: Io, options: LintCommandOptions, checked: Checked, maxWa
   const { format, output } = options;
   const { judged } = checked;
   const counts = countsOf(judged);
-  if (format !== 'human') {
-    const formatted = (await formatter(format))({ ...checked, version: await packageVersion(io) });
-    if (output === undefined) io.out.write(formatted, format === 'github' ? 'workflow-commands' : undefined);
-    else {
-      const { replaceFile } = await import('../replace-file.ts');
-      const why = await replaceFile(io, output, formatted);
-      if (why !== undefined)
-        return misused(io, `${output} cannot be written: ${why}`, 'name another file with --output');
-    }
-  }
   if (format === 'human' || output !== undefined) {
     const open = judged.flatMap(({ finding, suppressed }) => (suppressed ? [] : [finding]));
     await printDiagnostics(io, open);
     io.out.write(`${summaryText(checked.files.length, checked.passedOver.length, counts)}\n`);
   }
-  const tooMany = maxWarnings !== undefined && counts.warnings > maxWarnings;
-  if (tooMany) io.err.write(`quorate: there may be ${maxWarnings} warnings, and there are ${counts.warnings}\n`);
-  return counts.errors > 0 || tooMany ? exit.invalid : exit.done;
+  if (format !== 'human') {
+    const report = (await formatter(format))({
+      ...checked,
+      judged: judged.filter(({ suppressed }) => options.suppressed || !suppressed),
+      maxWarnings,
+      version: await packageVersion(io),
+      repositoryPath: name => repositoryPath(io, name),
+    });
+    if (output === undefined) io.out.write(report, format === 'github' ? 'workflow-commands' : undefined);
+    else {
+      const why = await writeReport(io, output, report);
+      if (why !== undefined)
+        return misused(io, `${output} cannot be written: ${why}`, 'name another file with --output');
+    }
+  }
+  const excess = excessWarningsText(counts, maxWarnings);
+  if (excess !== undefined) io.err.write(`quorate: ${excess}\n`);
+  return counts.errors > 0 || excess !== undefined ? exit.invalid : exit.done;
+}
+
+/** Creates the folder of the file, too. Returns the reason if it could not be written. */
+async function writeReport(io: Io, path: string, report: string): Promise<string | undefined> {
+  try {
+    await mkdir(dirname(resolve(io.cwd, path)), { recursive: true });
+  } catch {
+    return `the folder ${dirname(path)} cannot be created`;
+  }
+  const { replaceFile } = await import('../replace-file.ts');
+  return replaceFile(io, path, report);
 }
 
 async function formatter(

@@ -8,7 +8,7 @@ import { matchesAny } from '../../lint/globs.ts';
 import { applyIgnores } from '../../lint/ignores.ts';
 import { isPlaybookFile } from '../../lint/is-playbook.ts';
 import { type LintOptions, lint } from '../../lint/lint.ts';
-import { withoutForeignLines } from '../../lint/other-files.ts';
+import { isQuotable, withoutForeignLines } from '../../lint/other-files.ts';
 import { type JudgedFinding, type LintReport, sortFindings } from '../../lint/report.ts';
 import type { Io } from '../io.ts';
 import { missingFolders } from '../load/own-modules.ts';
@@ -41,8 +41,8 @@ export interface Settings {
   readonly input?: string;
 }
 
-export interface Checked extends Omit<LintReport, 'version'> {
-  /** The absolute paths of all files that were read. */
+export interface Checked extends Pick<LintReport, 'files' | 'passedOver' | 'judged'> {
+  /** The absolute paths of all files that were read and are not excluded. */
   readonly read: ReadonlySet<string>;
   /** A digest of the plan of each playbook without errors, by path. */
   readonly plans?: ReadonlyMap<string, string>;
@@ -56,9 +56,12 @@ export type Watch = Pick<LintOptions, 'limited' | 'hasTime' | 'begin'>;
  */
 export async function checkAll(io: Io, paths: readonly string[], settings: Settings, watch: Watch): Promise<Checked> {
   const { config, folder, modules, texts } = settings;
-  const fromConfig = (name: string): string => pathFrom(io, folder, name);
   const given = paths.filter(path => path !== '-');
-  const there = await filesToLint(io, given, path => isConfig(path) || matchesAny(fromConfig(path), config.exclude));
+  const named = new Set([...settings.named, settings.givenInventory ?? []].flat().map(path => resolve(io.cwd, path)));
+  const isNamed = (file: string): boolean => named.has(resolve(io.cwd, file));
+  const isExcluded = (file: string): boolean =>
+    matchesAny(pathFrom(io, folder, file), config.exclude) && !isNamed(file);
+  const there = await filesToLint(io, given, path => isConfig(path) || isExcluded(path));
   const files = [...new Set([...(settings.input === undefined ? [] : [settings.input]), ...there.files])];
   const found = new Findings();
   const folders = [...modules.trusted, ...modules.named];
@@ -91,9 +94,17 @@ export async function checkAll(io: Io, paths: readonly string[], settings: Setti
   found.report(...linted);
   const checked = files.filter(file => !passedOver.has(file));
   if (checked.length === 0 && there.missing.length === 0) found.report(nothingIn(paths, passedOver.size));
-  const read = new Set([...sources.keys()].map(name => resolve(io.cwd, name)));
-  const isNamed = (file: string) => settings.named.includes(file) || file === settings.givenInventory;
-  const judged = judge(io, settings, withoutForeignLines(found.diagnostics, isNamed), sources);
+  const read = new Set([...sources.keys()].filter(name => !isExcluded(name)).map(name => resolve(io.cwd, name)));
+  const mayQuote = (file: string): boolean => isQuotable(file) || isNamed(file);
+  const shown = onceEach(io, withoutForeignLines(found.diagnostics, mayQuote));
+  // The files of an inventory were read before.
+  for (const { span } of shown) if (span && !sources.has(span.source.name)) sources.set(span.source.name, span.source);
+  const commented = [...sources.values()].filter(({ name }) => mayQuote(name) && !name.endsWith('.j2'));
+  // An error in an excluded file still counts: the playbook that includes it would not run.
+  const counted = applyIgnores(shown, commented).filter(
+    ({ finding: { severity, span } }) => severity === 'error' || !span || !isExcluded(span.source.name),
+  );
+  const judged = withSeverities(io, settings, counted);
   if (settings.baseline === undefined)
     return { files: checked, passedOver: [...passedOver], judged: sortFindings(judged), read, plans };
   const { knownIn } = await import('./lint-baseline.ts');
@@ -110,16 +121,22 @@ function nothingIn(paths: readonly string[], passedOver: number): Diagnostic {
   return { code: 'file-not-found', severity: 'warning', message, hint };
 }
 
-/** Applies ignore comments, and then the severities of the configuration. */
-function judge(
+/** A file can be reached by several paths, such as `a.yml` and `./a.yml`. */
+function onceEach(io: Io, findings: readonly Diagnostic[]): readonly Diagnostic[] {
+  const keyOf = ({ code, message, span }: Diagnostic): string =>
+    JSON.stringify([code, message, span && resolve(io.cwd, span.source.name), span?.start]);
+  return [...Map.groupBy(findings, keyOf).values()].flatMap(
+    alike => alike.find(({ severity }) => severity === 'error') ?? alike.slice(0, 1),
+  );
+}
+
+/** Applies the severities of the configuration. */
+function withSeverities(
   io: Io,
   { config, folder }: Settings,
-  found: readonly Diagnostic[],
-  read: ReadonlyMap<string, Source>,
+  judged: readonly JudgedFinding[],
 ): readonly JudgedFinding[] {
-  const sources = new Map([...read].filter(([name]) => !name.endsWith('.j2')));
-  for (const { span } of found) if (span && !read.has(span.source.name)) sources.set(span.source.name, span.source);
-  return applyIgnores(found, sources.values()).flatMap(one => {
+  return judged.flatMap(one => {
     const { span } = one.finding;
     const finding = applyConfig(config, one.finding, span ? pathFrom(io, folder, span.source.name) : '');
     return finding ? [{ ...one, finding }] : [];

@@ -2,8 +2,9 @@ import { glob, readdir, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import type { Io } from '../io.ts';
+import { ignoredByGit } from './repository.ts';
 
-/** The files to lint. Each path is as given, or starts with the given folder. */
+/** The files to lint. Each occurs once, with its path as first given, or a path that starts with the given folder. */
 export interface Found {
   readonly files: readonly string[];
   /** The files that were found in a folder or by a glob, and not named. */
@@ -13,7 +14,7 @@ export interface Found {
 }
 
 /**
- * Expands files, folders (their YAML files at any depth) and globs that the shell has not expanded. `excluded` applies
+ * Expands files, folders (their YAML files at any depth, except what git ignores) and globs that the shell has not expanded. `excluded` applies
  * only to files that are not named.
  */
 export async function filesToLint(
@@ -21,24 +22,25 @@ export async function filesToLint(
   paths: readonly string[],
   excluded: (path: string) => boolean,
 ): Promise<Found> {
-  const files = new Set<string>();
-  const unnamed = new Set<string>();
+  const files = new Map<string, { readonly name: string; readonly isNamed: boolean }>();
   const missing: Diagnostic[] = [];
   for (const path of paths) {
-    const there = await stat(resolve(io.cwd, path)).catch(() => undefined);
-    const found = there?.isDirectory() ? await below(io, path) : there ? undefined : await matching(io, path);
-    if (there && !found) {
-      files.add(path);
-      unnamed.delete(path);
+    const whole = resolve(io.cwd, path);
+    const there = await stat(whole).catch(() => undefined);
+    if (there && !there.isDirectory()) {
+      files.set(whole, { name: files.get(whole)?.name ?? path, isNamed: true });
+      continue;
     }
-    for (const file of found ?? []) {
-      if (excluded(file) || files.has(file)) continue;
-      files.add(file);
-      unnamed.add(file);
+    const found = there ? await below(io, path, ignoredByGit(io, whole)) : await matching(io, path);
+    for (const name of found) {
+      if (!excluded(name) && !files.has(resolve(io.cwd, name)))
+        files.set(resolve(io.cwd, name), { name, isNamed: false });
     }
-    if (!there && found?.length === 0) missing.push(nothing(path));
+    if (!there && found.length === 0) missing.push(nothing(path));
   }
-  return { files: [...files], unnamed, missing };
+  const all = [...files.values()];
+  const unnamed = new Set(all.filter(({ isNamed }) => !isNamed).map(({ name }) => name));
+  return { files: all.map(({ name }) => name), unnamed, missing };
 }
 
 function nothing(path: string): Diagnostic {
@@ -52,12 +54,13 @@ const isGlob = (path: string): boolean => /[*?[{]/.test(path);
 const isSkipped = (name: string): boolean => name === 'node_modules' || name.startsWith('.');
 
 /** Does not follow links to folders. */
-async function below(io: Io, folder: string): Promise<readonly string[]> {
+async function below(io: Io, folder: string, ignored: ReadonlySet<string>): Promise<readonly string[]> {
   const entries = await readdir(resolve(io.cwd, folder), { withFileTypes: true }).catch(() => []);
   const kept = entries.filter(entry => !isSkipped(entry.name)).toSorted((a, b) => (a.name < b.name ? -1 : 1));
   const found = kept.map(async entry => {
     const path = join(folder, entry.name);
-    if (entry.isDirectory()) return below(io, path);
+    if (ignored.has(resolve(io.cwd, path))) return [];
+    if (entry.isDirectory()) return below(io, path, ignored);
     return /\.ya?ml$/.test(entry.name) ? [path] : [];
   });
   return (await Promise.all(found)).flat();

@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { createTwoFilesPatch, FILE_HEADERS_ONLY } from 'diff';
 import { positionOf } from '../../core/source.ts';
@@ -56,7 +57,7 @@ export async function fixAll(io: Io, paths: readonly string[], given: Settings, 
     const after = settings.texts.get(resolve(io.cwd, file)) ?? text;
     if (dry) patches.push(patch(file, text, after));
     else {
-      const why = await replaceFile(io, file, after);
+      const why = await replaceFile(io, file, (await byteOrderMarkOf(io, file)) + after);
       if (why !== undefined) return { checked, output: '', why: `${file} cannot be written: ${why}` };
     }
   }
@@ -66,6 +67,12 @@ export async function fixAll(io: Io, paths: readonly string[], given: Settings, 
     checked = await check(io, paths, settings);
   }
   return { checked, output: dry ? patches.join('') : lines.map(line => `${line}\n`).join('') };
+}
+
+/** Texts are read without it. */
+async function byteOrderMarkOf(io: Io, file: string): Promise<string> {
+  const text = await readFile(resolve(io.cwd, file), 'utf8').catch(() => '');
+  return text.startsWith('\ufeff') ? '\ufeff' : '';
 }
 
 /**

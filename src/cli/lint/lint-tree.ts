@@ -1,5 +1,6 @@
-import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { entryAt, repositoryOf } from './repository.ts';
 
 /** Files here are not text, can be endless, or reveal information about this process. */
 const NO_FILES = ['/proc', '/sys', '/dev'];
@@ -66,7 +67,7 @@ export class LintTree {
 
   /** Most files are not links, so only their folders must be resolved, once each. */
   #realFile(path: string): string | undefined {
-    const there = lstatSync(path, { throwIfNoEntry: false });
+    const there = entryAt(path);
     // Writing to a link without a target would create the target.
     if (there?.isSymbolicLink()) return realOf(path);
     const folder = this.#real(dirname(path)) ?? (there ? undefined : this.#realFile(dirname(path)));
@@ -104,12 +105,6 @@ function isDirectory(path: string): boolean {
 /** `tasks/` and similar folders belong to the folder above, which also has `templates/`. */
 const roleAround = (folder: string): string =>
   ['tasks', 'handlers', 'defaults', 'vars', 'meta'].includes(basename(folder)) ? dirname(folder) : folder;
-
-function repositoryOf(from: string): string | undefined {
-  for (let folder = from; folder !== dirname(folder); folder = dirname(folder))
-    if (lstatSync(join(folder, '.git'), { throwIfNoEntry: false })) return folder;
-  return undefined;
-}
 
 /** Returns true if a real path is in a real folder and not hidden there. */
 function isOpen(path: string, folder: string): boolean {

@@ -121,7 +121,7 @@ export function findText(
   for (const path of paths) {
     const text = analysis.files.text(path);
     if (text === undefined) continue;
-    const source = { name: path, text };
+    const source = { name: path, text, namedAt: span };
     const fault = whyUnreadable(source);
     if (!fault) return source;
     analysis.report(fault);

@@ -6,16 +6,19 @@ import { summaryText } from './words.ts';
  * Formats findings as workflow commands of GitHub Actions, one per line, followed by a summary. The runner decodes `%25`, `%0D` and `%0A`, and in
  * properties also `%3A` and `%2C`.
  */
-export function asGithub({ files, passedOver, judged }: LintReport): string {
-  const lines = judged.filter(({ suppressed }) => !suppressed).map(command);
+export function asGithub({ files, passedOver, judged, repositoryPath }: LintReport): string {
+  const lines = judged.filter(({ suppressed }) => !suppressed).map(one => command(one, repositoryPath));
   return [...lines, summaryText(files.length, passedOver.length, countsOf(judged)), ''].join('\n');
 }
 
-function command({ finding: { code, severity, message, hint, span } }: JudgedFinding): string {
+function command(
+  { finding: { code, severity, message, hint, span } }: JudgedFinding,
+  pathOf: LintReport['repositoryPath'],
+): string {
   const properties: [string, string | number][] = [];
   if (span) {
     const { line, column, endLine, endColumn } = regionOf(span);
-    properties.push(['file', span.source.name], ['line', line], ['col', column], ['endLine', endLine]);
+    properties.push(['file', pathOf(span.source.name)], ['line', line], ['col', column], ['endLine', endLine]);
     // GitHub accepts columns only if the finding is on one line.
     if (endLine === line) properties.push(['endColumn', endColumn]);
   }

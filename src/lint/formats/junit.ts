@@ -1,61 +1,86 @@
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import { positionOf } from '../../core/source.ts';
-import type { JudgedFinding, LintReport } from '../report.ts';
+import { countsOf, type JudgedFinding, type LintReport } from '../report.ts';
+import { uniqueNames } from './identity.ts';
+import { excessWarningsText } from './words.ts';
+
+/** The suite for what belongs to no file. */
+const GENERAL = 'quorate';
+
+interface TestCase {
+  readonly suite: string;
+  readonly name: string;
+  readonly outcome: 'failure' | 'skipped' | 'passed';
+  /** XML. */
+  readonly content: string;
+}
 
 /**
  * JUnit XML for Jenkins and GitLab, with one suite per file and one test case per finding. An error is a failure, a warning passes with its text as
- * output, and a suppressed finding is skipped. A file without findings has one passing case.
+ * output, and a suppressed finding is skipped. A file without findings has one passing case; too many warnings are one failing case.
  */
-export function asJunit({ files, judged }: LintReport): string {
-  const found = judged.map(({ finding }) => finding.span?.source.name ?? 'quorate');
-  const suites = [...new Set([...files, ...found])].map(name =>
-    suite(
-      name,
-      judged.filter((_, i) => found[i] === name),
-    ),
+export function asJunit({ files, judged, maxWarnings, repositoryPath }: LintReport): string {
+  const found = judged.map(one =>
+    caseOf(one, one.finding.span ? repositoryPath(one.finding.span.source.name) : GENERAL),
   );
-  const all = judged.map(kindOf);
-  const tests = suites.reduce((sum, { tests }) => sum + tests, 0);
-  const counted = `tests="${tests}" failures="${countIn(all, 'failure')}" errors="0"`;
-  const body = suites.map(({ text }) => text).join('');
+  const excess = excessWarningsText(countsOf(judged), maxWarnings);
+  if (excess !== undefined)
+    found.push({
+      suite: GENERAL,
+      name: 'max-warnings',
+      outcome: 'failure',
+      content: failure('max-warnings', excess, excess),
+    });
+  const bySuite = Map.groupBy(found, ({ suite }) => suite);
+  const suites = [...new Set([...files.map(repositoryPath), ...bySuite.keys()])].map(suite => {
+    const passed: TestCase = { suite, name: 'lint', outcome: 'passed', content: '' };
+    return { suite, cases: bySuite.get(suite) ?? [passed] };
+  });
+  const body = suites.map(({ suite, cases }) => suiteText(suite, cases)).join('');
+  const counted = countsText(suites.flatMap(({ cases }) => cases));
   return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites name="quorate lint" ${counted}>\n${body}</testsuites>\n`;
 }
 
-type Kind = 'failure' | 'skipped' | 'warning';
+const countOf = (cases: readonly TestCase[], outcome: TestCase['outcome']): number =>
+  cases.filter(one => one.outcome === outcome).length;
 
-const kindOf = ({ finding, suppressed }: JudgedFinding): Kind =>
-  suppressed ? 'skipped' : finding.severity === 'error' ? 'failure' : 'warning';
+const countsText = (cases: readonly TestCase[]): string =>
+  `tests="${cases.length}" failures="${countOf(cases, 'failure')}" errors="0"`;
 
-const countIn = (kinds: readonly Kind[], kind: Kind): number => kinds.filter(one => one === kind).length;
-
-function suite(name: string, judged: readonly JudgedFinding[]): { readonly text: string; readonly tests: number } {
-  const kinds = judged.map(kindOf);
-  const tests = Math.max(1, judged.length);
-  const cases =
-    judged.length === 0 ? [`    <testcase name="lint" classname=${quoted(name)}/>\n`] : judged.map(testCase);
-  const counted = `tests="${tests}" failures="${countIn(kinds, 'failure')}" errors="0" skipped="${countIn(kinds, 'skipped')}"`;
-  return { tests, text: `  <testsuite name=${quoted(name)} ${counted}>\n${cases.join('')}  </testsuite>\n` };
+function suiteText(suite: string, cases: readonly TestCase[]): string {
+  const unique = uniqueNames();
+  const texts = cases.map(({ name, content }) => {
+    const open = `    <testcase name=${quoted(unique(name))} classname=${quoted(suite)}`;
+    return content === '' ? `${open}/>\n` : `${open}>\n      ${content}\n    </testcase>\n`;
+  });
+  const counted = `${countsText(cases)} skipped="${countOf(cases, 'skipped')}"`;
+  return `  <testsuite name=${quoted(suite)} ${counted}>\n${texts.join('')}  </testsuite>\n`;
 }
 
-function testCase(one: JudgedFinding): string {
-  const { finding, suppressed } = one;
+function caseOf({ finding, suppressed }: JudgedFinding, suite: string): TestCase {
   const { code, severity, message, span } = finding;
-  const at = span ? positionOf(span.source, span.start) : undefined;
-  const name = quoted(at ? `${code} at ${at.line}:${at.column}` : code);
-  const open = `    <testcase name=${name} classname=${quoted(span?.source.name ?? 'quorate')}>\n`;
-  const description = `${severity}: ${escaped(inFull(finding, at))}`;
-  const reason = suppressed?.kind === 'ignored' ? `ignored: ${suppressed.reason}` : 'in the baseline';
-  const inside = {
-    failure: `<failure type=${quoted(code)} message=${quoted(message)}>${description}</failure>`,
-    skipped: `<skipped message=${quoted(reason)}/>`,
-    warning: `<system-out>${description}</system-out>`,
-  }[kindOf(one)];
-  return `${open}      ${inside}\n    </testcase>\n`;
+  const position = span && positionOf(span.source, span.start);
+  const at = position && `${position.line}:${position.column}`;
+  const name = at ? `${code} at ${at}` : code;
+  if (suppressed) {
+    const reason = suppressed.kind === 'ignored' ? `ignored: ${suppressed.reason}` : 'in the baseline';
+    return {
+      suite,
+      name,
+      outcome: 'skipped',
+      content: `<skipped message=${quoted(reason)}>${escaped(reason)}</skipped>`,
+    };
+  }
+  const description = inFull(finding, at && `${suite}:${at}`);
+  if (severity === 'error') return { suite, name, outcome: 'failure', content: failure(code, message, description) };
+  return { suite, name, outcome: 'passed', content: `<system-out>${escaped(description)}</system-out>` };
 }
 
-function inFull({ code, message, hint, span }: Diagnostic, at: { line: number; column: number } | undefined): string {
-  const place = span && at ? `\n${span.source.name}:${at.line}:${at.column}` : '';
-  return `${message} [${code}]${place}${hint === undefined ? '' : `\nhint: ${hint}`}`;
+const failure = (type: string, message: string, description: string): string =>
+  `<failure type=${quoted(type)} message=${quoted(message)}>${escaped(description)}</failure>`;
+
+function inFull({ severity, code, message, hint }: Diagnostic, place: string | undefined): string {
+  return [`${severity}: ${message} [${code}]`, place, hint && `hint: ${hint}`].filter(Boolean).join('\n');
 }
 
 /** Characters that XML 1.0 does not allow, not even escaped: most control characters, and halves of surrogate pairs. */

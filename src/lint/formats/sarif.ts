@@ -1,75 +1,93 @@
-import { codes } from '../../core/codes.ts';
+import { type Code, codes } from '../../core/codes.ts';
+import type { Diagnostic, Fix } from '../../core/diagnostic.ts';
 import type { Span } from '../../core/source.ts';
 import { fingerprint } from '../fingerprint.ts';
-import type { JudgedFinding, LintReport } from '../report.ts';
+import type { JudgedFinding, LintReport, Suppression } from '../report.ts';
+import { fingerprintAt } from './identity.ts';
 import { regionOf } from './region.ts';
 
-/** SARIF 2.1.0 (OASIS). Ignored findings are suppressed `inSource`, those in the baseline are suppressed `external`. */
-export function asSarif({ version, judged }: LintReport): string {
+type PathOf = LintReport['repositoryPath'];
+
+/** SARIF 2.1.0 (OASIS). GitHub rejects a file with a result that has no location, so such findings are notifications. */
+export function asSarif({ version, judged, repositoryPath }: LintReport): string {
   const used = [...new Set(judged.map(({ finding }) => finding.code))].toSorted();
-  const rules = used.map(code => ({
-    id: code,
-    shortDescription: { text: codes[code] },
-    help: { text: `${codes[code]} An example: quorate doc ${code}` },
-  }));
-  const log = {
-    $schema: 'https://json.schemastore.org/sarif-2.1.0.json',
-    version: '2.1.0',
-    runs: [
-      {
-        tool: { driver: { name: 'quorate', semanticVersion: version, rules } },
-        columnKind: 'utf16CodeUnits',
-        results: judged.map(one => result(one, used.indexOf(one.finding.code))),
-      },
-    ],
+  const results = judged.flatMap(one => {
+    const { code, span } = one.finding;
+    return span ? { ruleId: code, ruleIndex: used.indexOf(code), ...result(one, span, repositoryPath) } : [];
+  });
+  const unplaced = judged.map(({ finding }) => finding).filter(({ span }) => !span);
+  const invocation = {
+    executionSuccessful: unplaced.every(({ severity }) => severity !== 'error'),
+    toolExecutionNotifications: unplaced.map(finding => ({
+      associatedRule: { id: finding.code, index: used.indexOf(finding.code) },
+      level: finding.severity,
+      message: messageWithHint(finding),
+    })),
   };
+  const run = {
+    tool: { driver: { name: 'quorate', semanticVersion: version, rules: used.map(rule) } },
+    invocations: [invocation],
+    columnKind: 'utf16CodeUnits',
+    results,
+  };
+  const log = { $schema: 'https://json.schemastore.org/sarif-2.1.0.json', version: '2.1.0', runs: [run] };
   return `${JSON.stringify(log, undefined, 2)}\n`;
 }
 
-function result({ finding, suppressed }: JudgedFinding, ruleIndex: number) {
-  const { code, severity, message, hint, span, related, fix } = finding;
+/** In a message, single braces mark a placeholder (SARIF 3.11.5). */
+const message = (text: string) => ({ text: text.replaceAll(/[{}]/g, '$&$&') });
+
+const messageWithHint = (finding: Diagnostic) =>
+  message(finding.hint === undefined ? finding.message : `${finding.message}\n${finding.hint}`);
+
+function rule(code: Code) {
+  const meaning = codes[code];
   return {
-    ruleId: code,
-    ruleIndex,
-    level: severity,
-    message: { text: hint === undefined ? message : `${message}\n${hint}` },
-    locations: span ? [{ physicalLocation: place(span) }] : [],
-    partialFingerprints: { 'quorate/v1': fingerprint(finding) },
-    ...(related
-      ? { relatedLocations: related.map(r => ({ physicalLocation: place(r.span), message: { text: r.message } })) }
-      : {}),
-    ...(fix
-      ? {
-          fixes: [
-            {
-              description: { text: `write ${fix.replacement}` },
-              artifactChanges: [
-                {
-                  artifactLocation: { uri: uriOf(fix.span.source.name) },
-                  replacements: [{ deletedRegion: region(fix.span), insertedContent: { text: fix.replacement } }],
-                },
-              ],
-            },
-          ],
-        }
-      : {}),
-    // Without this property, SARIF leaves open whether a result is suppressed.
-    suppressions:
-      suppressed?.kind === 'ignored'
-        ? [{ kind: 'inSource', justification: suppressed.reason }]
-        : suppressed
-          ? [{ kind: 'external', justification: 'in the baseline' }]
-          : [],
+    id: code,
+    shortDescription: message(meaning.replace(/(?<=\.) .*/s, '')),
+    fullDescription: message(meaning),
+    help: message(`${meaning} An example: quorate doc ${code}`),
   };
 }
 
-function place(span: Span) {
-  return { artifactLocation: { uri: uriOf(span.source.name) }, region: region(span) };
+/** `JSON.stringify` leaves out what is undefined. */
+function result({ finding, suppressed }: JudgedFinding, span: Span, pathOf: PathOf) {
+  return {
+    level: finding.severity,
+    message: messageWithHint(finding),
+    locations: [{ physicalLocation: place(span, pathOf) }],
+    partialFingerprints: {
+      'quorate/v1': fingerprint(finding),
+      'quorate/v2': fingerprintAt(pathOf(span.source.name), finding),
+    },
+    relatedLocations: finding.related?.map((related, id) => ({
+      id,
+      physicalLocation: place(related.span, pathOf),
+      message: message(related.message),
+    })),
+    fixes: finding.fix && [fixOf(finding.fix, pathOf)],
+    // Without this property, SARIF leaves open whether a result is suppressed.
+    suppressions: suppressed ? [suppression(suppressed)] : [],
+  };
 }
 
-function region(span: Span) {
+function suppression(suppressed: Suppression) {
+  if (suppressed.kind === 'ignored') return { kind: 'inSource', justification: suppressed.reason };
+  return { kind: 'external', justification: 'in the baseline' };
+}
+
+function fixOf({ span, replacement }: Fix, pathOf: PathOf) {
+  const { artifactLocation, region } = place(span, pathOf);
+  const replacements = [{ deletedRegion: region, insertedContent: { text: replacement } }];
+  return { description: message(`write ${replacement}`), artifactChanges: [{ artifactLocation, replacements }] };
+}
+
+function place(span: Span, pathOf: PathOf) {
   const { line, column, endLine, endColumn } = regionOf(span);
-  return { startLine: line, startColumn: column, endLine, endColumn };
+  return {
+    artifactLocation: { uri: uriOf(pathOf(span.source.name)) },
+    region: { startLine: line, startColumn: column, endLine, endColumn },
+  };
 }
 
 /** A relative URI reference for a relative path, otherwise a `file:` URI. */

@@ -13,4 +13,10 @@ export function summaryText(files: number, passedOver: number, counts: Counts): 
   return `${counted(files, 'file')} checked: ${[counted(errors, 'error'), counted(warnings, 'warning'), ...suppressed].join(', ')}${skipped}`;
 }
 
+/** Says that there are more warnings than allowed; undefined if there are not. */
+export function excessWarningsText({ warnings }: Counts, maxWarnings: number | undefined): string | undefined {
+  if (maxWarnings === undefined || warnings <= maxWarnings) return undefined;
+  return `there may be ${maxWarnings} warnings, and there are ${warnings}`;
+}
+
 const counted = (count: number, what: string): string => `${count} ${what}${count === 1 ? '' : 's'}`;

@@ -291,5 +291,4 @@ test('--output takes the format, and the terminal stays for people', async () =>
   expect(stderr).toContain('a.yml:3:7');
   expect(stdout).toBe('1 file checked: 1 error, 0 warnings\n');
   expect(exitCode).toBe(3);
-  expect(await lint(['a.yml', '--format', 'junit', '--output', 'no/such/file.xml'])).toMatchObject({ exitCode: 2 });
 });

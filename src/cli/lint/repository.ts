@@ -1,0 +1,56 @@
+import { lstatSync, realpathSync, type Stats } from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
+import type { Io } from '../io.ts';
+
+/** Undefined if there is nothing at the path, also if it leads through a file. */
+export function entryAt(path: string): Stats | undefined {
+  try {
+    return lstatSync(path, { throwIfNoEntry: false });
+  } catch {
+    return undefined;
+  }
+}
+
+/** The top of the git repository that contains a folder. */
+export function repositoryOf(from: string): string | undefined {
+  for (let folder = from; folder !== dirname(folder); folder = dirname(folder))
+    if (entryAt(join(folder, '.git'))) return folder;
+  return undefined;
+}
+
+/**
+ * The path by which a CI system knows a file: from the top of the repository, or without one from the working directory, and with links
+ * resolved. A file elsewhere has its absolute path.
+ */
+export function repositoryPath({ cwd }: Pick<Io, 'cwd'>, name: string): string {
+  const path = resolve(cwd, name);
+  const top = repositoryOf(cwd) ?? repositoryOf(dirname(path)) ?? cwd;
+  const candidates = [relative(realPath(top), realPath(path)), relative(top, path)];
+  return candidates.find(candidate => !candidate.startsWith('../')) ?? path;
+}
+
+function realPath(path: string): string {
+  try {
+    return realpathSync(path);
+  } catch {
+    return path;
+  }
+}
+
+/**
+ * The absolute paths of the files and folders below a folder that git ignores and does not track. There are none without git or a
+ * repository, so that nothing is passed over by mistake.
+ */
+export function ignoredByGit({ env }: Pick<Io, 'env'>, folder: string): ReadonlySet<string> {
+  if (repositoryOf(folder) === undefined) return new Set();
+  const { spawnSync } = process.getBuiltinModule('node:child_process');
+  const list = ['ls-files', '-z', '--others', '--ignored', '--exclude-standard', '--directory'];
+  // A repository can name a program in core.fsmonitor. The variables that git sets for a hook only fit its own folder.
+  const { status, stdout } = spawnSync('git', ['-C', folder, '-c', 'core.fsmonitor=false', ...list], {
+    env: { PATH: env.PATH },
+    encoding: 'utf8',
+    timeout: 10_000,
+    maxBuffer: 2 ** 26,
+  });
+  return new Set(status === 0 ? stdout.split('\0').map(path => resolve(folder, path)) : []);
+}
