@@ -119,6 +119,15 @@ export interface QuorumStatus {
   readonly spareVoters: number;
 }
 
+/** One reason to refuse a change. */
+export interface Refusal {
+  /** The name by which `--allow` accepts this risk, and no other. */
+  readonly name: string;
+  readonly reason: string;
+  /** What to type or do instead. */
+  readonly next: string;
+}
+
 export interface Verdict {
   readonly kind: VerdictKind;
   readonly risk: Risk;
@@ -129,8 +138,25 @@ export interface Verdict {
   readonly after?: QuorumStatus;
   /** What to type or do next; always present if refused. */
   readonly next?: string;
-  /** The name by which `--allow` accepts the risk; always present if refused. */
+  /** The name of the first refusal; always present if refused. */
   readonly allowName?: string;
+  /** All risks for which it is refused, the gravest first. Each needs its own `--allow`. Read it with `refusalsOf`. */
+  readonly refusals?: readonly Refusal[];
+}
+
+/** The verdict on a change that is refused for these risks. */
+export function refusedVerdict(
+  about: Pick<Verdict, 'risk' | 'before' | 'after'>,
+  refusals: readonly [Refusal, ...Refusal[]],
+): Verdict {
+  const [{ name, next }] = refusals;
+  const reason = refusals.map(refusal => refusal.reason).join('; ');
+  return { ...about, kind: 'refused', reason, next, allowName: name, refusals };
+}
+
+/** Empty unless the change is refused. A verdict in a journal of format 2 has only one refusal, and no list. */
+export function refusalsOf({ refusals, allowName, reason, next = '' }: Verdict): readonly Refusal[] {
+  return refusals ?? (allowName === undefined ? [] : [{ name: allowName, reason, next }]);
 }
 
 /** Something a task has proved and guards rely on later: a verified snapshot. */

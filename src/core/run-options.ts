@@ -117,9 +117,9 @@ export const playbookOptions = {
     suggested: 'long',
   },
   allow: {
-    flags: '--allow <risk>',
-    help: 'permit a change that a guard refuses for this risk; the refusal names the risk',
-    type: 'texts',
+    flags: '--allow <risks>',
+    help: 'permit a change that a guard refuses for these risks; the refusal names them',
+    type: 'names',
     recorded: true,
     suggested: 'long',
   },

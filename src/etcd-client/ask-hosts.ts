@@ -91,6 +91,8 @@ async function mostDeny(attempts: Attempts, lively: readonly string[]): Promise<
     if (denying > attempts.size / 2) enough.resolve();
     return host;
   });
+  // A host that is not waited for may still be cancelled.
+  Promise.all(ends).catch(() => undefined);
   const awaited = ends.filter((_, i) => lively.includes([...attempts.keys()][i] ?? ''));
   // Where none answered the last time, one that does now tells enough.
   const first = awaited.length > 0 ? Promise.all(awaited) : firstOf('no-read', attempts);

@@ -17,14 +17,9 @@ export type MemberChange =
       readonly together: boolean;
     };
 
-/** Why a step has this impact. */
-export type Reason =
-  | 'no-vote' // it touches no voter
-  | 'no-loss' // the margin does not fall to zero
-  | 'lost-already' // no quorum before and none after, and none the worse
-  | 'falls-to-zero' // one more failure would cost the quorum
-  | 'heals-by-itself' // no quorum for the time of a restart
-  | 'no-snapshot' // the same, without a fresh snapshot
+/** Why a step is refused; also the name of the risk for `--allow`. */
+export type RefusalReason =
+  | 'no-snapshot' // no quorum for the time of a restart, without a fresh snapshot
   | 'voters-down' // it needs every voter healthy, and one is not
   | 'learner-down' // the learner to be promoted is not alive
   | 'quorum-lost'
@@ -32,9 +27,20 @@ export type Reason =
   | 'has-quorum' // takes back what a cluster with quorum acknowledged
   | 'only-copy'; // wipes the data of a voter while there is no quorum
 
+/** Why a step has this impact. */
+export type Reason =
+  | 'no-vote' // it touches no voter
+  | 'no-loss' // the spare voters do not fall to zero
+  | 'lost-already' // no quorum before and none after, and none the worse
+  | 'falls-to-zero' // one more failure would cost the quorum
+  | 'heals-by-itself' // no quorum for the time of a restart
+  | RefusalReason;
+
 export interface Assessment {
   readonly kind: 'safe' | 'fragile' | 'interrupts' | 'refused';
+  /** If it is refused, the first of `refusals`. */
   readonly reason: Reason;
+  readonly refusals: readonly RefusalReason[];
   readonly before: QuorumStatus;
   /** At the worst moment of the step: while members restart, not after it. */
   readonly after: QuorumStatus;
@@ -65,57 +71,53 @@ export function worstStateAfter(members: readonly MemberState[], step: MemberCha
 export function assessChange(
   members: readonly MemberState[],
   step: MemberChange,
-  o: { readonly snapshotFresh: boolean },
+  { snapshotFresh }: { readonly snapshotFresh: boolean },
 ): Assessment {
   const before = quorumStatusOf(members);
   const after = quorumStatusOf(worstStateAfter(members, step));
-  const verdict = (kind: Assessment['kind'], grounds: Reason): Assessment => ({ kind, reason: grounds, before, after });
-  const refused = (grounds: Reason) => verdict('refused', grounds);
-
   const touched = members.filter(m => touches(step, m.id));
-  const touchedVoters = touched.filter(m => m.role === 'voter');
-  const touchedHealthy = touchedVoters.filter(m => m.health === 'healthy');
-  const allHealthy = before.healthy === before.voters;
-  const losesQuorum = after.spareVoters < 0 && after.spareVoters < before.spareVoters;
-  // Who accepts that a voter is down accepts a restart meanwhile, which heals by itself, but no lasting loss.
-  const lacksVoters = () => refused(losesQuorum && step.kind !== 'restart' ? 'quorum-lost' : 'voters-down');
-
-  switch (step.kind) {
-    case 'add-learner':
-      return allHealthy ? verdict('safe', 'no-vote') : refused('voters-down');
-    case 'add-voter':
-      if (!allHealthy) return lacksVoters();
-      break;
-    case 'promote': {
-      const [learner] = touched.filter(m => m.role === 'learner');
-      if (!learner) return verdict('safe', 'no-vote');
-      if (!allHealthy) return lacksVoters();
-      if (learner.health !== 'healthy') return refused('learner-down');
-      break;
-    }
-    case 'remove':
-      if (touchedVoters.length === 0) return verdict('safe', 'no-vote');
-      if (after.voters === 0) return refused('last-voter');
-      if (touchedHealthy.length > 0 && !allHealthy) return lacksVoters();
-      break;
-    case 'stop':
-    case 'restart':
-    case 'wipe':
-    case 'restore':
-      if (touchedVoters.length === 0) return verdict('safe', 'no-vote');
-      // A snapshot is older than what a quorum still holds, and a member can have its data from there.
-      if (step.kind === 'restore' && before.spareVoters >= 0) return refused('has-quorum');
-      // The data of a dead voter may be the only way back to a quorum.
-      if (step.kind === 'wipe' && before.spareVoters < 0) return refused('only-copy');
-      if (touchedHealthy.length > 0 && !allHealthy) return lacksVoters();
-      if (step.kind === 'restart' && after.spareVoters < 0 && touchedHealthy.length > 0)
-        return o.snapshotFresh ? verdict('interrupts', 'heals-by-itself') : refused('no-snapshot');
-      break;
+  const accepted = (kind: Assessment['kind'], reason: Reason) => ({ kind, reason, refusals: [], before, after });
+  if (!affectsVotes(step, touched)) {
+    if (step.kind !== 'add-learner' || before.healthy === before.voters) return accepted('safe', 'no-vote');
+    return { kind: 'refused', reason: 'voters-down', refusals: ['voters-down'], before, after };
   }
-  if (losesQuorum) return refused('quorum-lost');
-  if (after.spareVoters < 0) return verdict('safe', 'lost-already');
-  if (after.spareVoters === 0 && before.spareVoters > 0) return verdict('fragile', 'falls-to-zero');
-  return verdict('safe', 'no-loss');
+  const refusals = refusalsFor(step, touched, { before, after, snapshotFresh });
+  const [reason] = refusals;
+  if (reason) return { kind: 'refused', reason, refusals, before, after };
+  if (after.spareVoters < 0 && before.spareVoters >= 0) return accepted('interrupts', 'heals-by-itself');
+  if (after.spareVoters < 0) return accepted('safe', 'lost-already');
+  if (after.spareVoters === 0 && before.spareVoters > 0) return accepted('fragile', 'falls-to-zero');
+  return accepted('safe', 'no-loss');
+}
+
+function affectsVotes(step: MemberChange, touched: readonly MemberState[]): boolean {
+  if (step.kind === 'add-voter') return true;
+  return touched.some(m => m.role === (step.kind === 'promote' ? 'learner' : 'voter'));
+}
+
+/** Every rule that a step breaks. A graver one stands for those that it implies: a lost quorum for voters that are down. */
+function refusalsFor(
+  { kind }: MemberChange,
+  touched: readonly MemberState[],
+  { before, after, snapshotFresh }: Pick<Assessment, 'before' | 'after'> & { readonly snapshotFresh: boolean },
+): readonly RefusalReason[] {
+  if (after.voters === 0) return ['last-voter'];
+  const hasQuorum = before.spareVoters >= 0;
+  const losesQuorum = after.spareVoters < 0 && after.spareVoters < before.spareVoters;
+  const losesItForGood = losesQuorum && kind !== 'restart';
+  const needsAllVoters =
+    kind === 'add-voter' || kind === 'promote' || touched.some(m => m.role === 'voter' && m.health === 'healthy');
+  const rules: readonly (readonly [RefusalReason, boolean])[] = [
+    // A snapshot is older than what a quorum still holds, and a member can get its data from there.
+    ['has-quorum', kind === 'restore' && hasQuorum],
+    // The data of a dead voter may be the only way back to a quorum.
+    ['only-copy', kind === 'wipe' && !hasQuorum],
+    ['learner-down', kind === 'promote' && touched.some(m => m.health !== 'healthy')],
+    ['quorum-lost', losesItForGood],
+    ['voters-down', needsAllVoters && before.healthy < before.voters && !losesItForGood],
+    ['no-snapshot', kind === 'restart' && hasQuorum && losesQuorum && !snapshotFresh],
+  ];
+  return rules.filter(([, isBroken]) => isBroken).map(([reason]) => reason);
 }
 
 function touches(step: MemberChange, id: string): boolean {

@@ -1,34 +1,32 @@
 import { Failure } from '../core/failure.ts';
-import type {
-  ClusterAccess,
-  Guard,
-  GuardContext,
-  Judgement,
-  MembershipRisk,
-  MembershipView,
-  Risk,
-  ServiceRisk,
-  Verdict,
+import {
+  type ClusterAccess,
+  type Guard,
+  type GuardContext,
+  type Judgement,
+  type MembershipRisk,
+  type MembershipView,
+  type Refusal,
+  type Risk,
+  refusalsOf,
+  refusedVerdict,
+  type ServiceRisk,
+  type Verdict,
 } from '../core/guard.ts';
 import type { Probe } from '../core/host.ts';
-import type { Cluster, ObservedMember } from '../etcd/cluster.ts';
-import { displayName, fingerprint, votersOf } from '../etcd/cluster.ts';
-import type { Problem } from '../etcd/problems.ts';
-import { downVoters, problemsOf } from '../etcd/problems.ts';
-import type { Assessment, MemberChange } from '../etcd/quorum-impact.ts';
+import { type Cluster, fingerprint } from '../etcd/cluster.ts';
 import { assessChange } from '../etcd/quorum-impact.ts';
-import { quorumOf, quorumStatusOf } from '../etcd/quorum-status.ts';
+import { quorumStatusOf } from '../etcd/quorum-status.ts';
 import { startedLearner } from '../etcd-client/assumed.ts';
-import { etcdctlHosts } from '../etcd-client/client.ts';
-import { isUnnamed, targetOf } from '../etcd-client/find-member.ts';
-import type { ClusterView } from '../etcd-client/read-cluster.ts';
-import { readCluster, seesTooFew } from '../etcd-client/read-cluster.ts';
+import { type ClusterView, readCluster } from '../etcd-client/read-cluster.ts';
 import { foreignChange } from './drift.ts';
-import { explainVerdict } from './explain-verdict.ts';
-import { mayRunEtcd, membersOn, unreachableAmong } from './hosts.ts';
+import { explainReason } from './explain-verdict.ts';
+import { mayRunEtcd } from './hosts.ts';
+import { memberChangeOf } from './member-change.ts';
+import { findRefusals, quorumElsewhere } from './refusals.ts';
 import { hasVerifiedSnapshot } from './verified-snapshot.ts';
 import { viewOf } from './view.ts';
-import { connectedLongEnough, outOfSync } from './wait-for-members.ts';
+import { connectedLongEnough } from './wait-for-members.ts';
 
 /**
  * Checks membership changes and stops of members against the live cluster, so that none costs the quorum. It refuses what
@@ -54,7 +52,12 @@ async function judge(risk: Risk, context: GuardContext): Promise<Judgement> {
       if (risk.kind === 'service' && risk.ifRunning && !(await mayRunEtcd(context.probe, risk.hosts))) {
         return safe(`no etcd runs on ${risk.hosts.join(', ')}`);
       }
-      return seen(risk, context, s => judgeSeen(risk, context, s));
+      try {
+        return await judgeOnCluster(risk, context);
+      } catch (error) {
+        if (!isUnreadable(error)) throw error;
+        return { verdict: await verdictWithoutCluster(risk, context.probe, error) };
+      }
   }
 }
 
@@ -62,214 +65,60 @@ async function membership(probe: Probe, access: ClusterAccess): Promise<Membersh
   try {
     return viewOf((await readCluster(probe, access)).cluster);
   } catch (error) {
-    if (isBlindness(error)) return undefined;
+    if (isUnreadable(error)) return undefined;
     throw error;
   }
 }
 
-type WeighedRisk = MembershipRisk | ServiceRisk;
+type ClusterRisk = MembershipRisk | ServiceRisk;
 
-async function seen(
-  risk: WeighedRisk,
-  { probe }: GuardContext,
-  next: (seen: ClusterView) => Promise<Judgement>,
-): Promise<Judgement> {
-  try {
-    return await next(await readCluster(probe, risk.access));
-  } catch (error) {
-    if (!isBlindness(error)) throw error;
-    // Where nobody knows of a quorum, there is none to be lost by it.
-    if (error.code === 'no-quorum' && risk.kind === 'service' && risk.effect === 'restore') {
-      const elsewhere = await maybeElsewhere(probe, risk);
-      if (elsewhere) return { verdict: { kind: 'refused', risk, ...elsewhere } };
-      return { verdict: { kind: 'safe', risk, reason: `there is no quorum: ${error.message}` } };
-    }
-    return {
-      verdict: {
-        kind: 'refused',
-        risk,
-        reason: `the cluster cannot be seen: ${error.message}`,
-        next: error.hint ?? 'look at the cluster: quorate status',
-        allowName: 'unseen',
-      },
-    };
-  }
-}
+/** A failure to read the cluster, as opposed to a cancellation or a defect. */
+const isUnreadable = (error: unknown): error is Failure => error instanceof Failure && error.code !== 'interrupted';
 
-/** A failure to see, as opposed to a cancellation or a defect. */
-const isBlindness = (error: unknown): error is Failure => error instanceof Failure && error.code !== 'interrupted';
-
-async function judgeSeen(risk: WeighedRisk, context: GuardContext, first: ClusterView): Promise<Judgement> {
-  const last = await connectedLongEnough(risk, context, first);
-  const verdict = await verdictOn(risk, context, last);
+async function judgeOnCluster(risk: ClusterRisk, context: GuardContext): Promise<Judgement> {
+  const { probe } = context;
+  const current = await connectedLongEnough(risk, context, await readCluster(probe, risk.access));
+  const verdict = await verdictOn(risk, context, current);
   // With changes assumed, it is not the live cluster.
-  if (context.probe.check || context.probe.assumed.length > 0) return { verdict };
-  const seen = viewOf(last.cluster);
+  if (probe.check || probe.assumed.length > 0) return { verdict };
+  const seen = viewOf(current.cluster);
   const known = context.known?.(seen);
-  const foreign = known && foreignChange(known, seen);
-  return foreign === undefined ? { verdict, seen } : { verdict: { ...verdict, ...changedByOthers(foreign) }, seen };
+  const reason = known && foreignChange(known, seen);
+  if (reason === undefined) return { verdict, seen };
+  const next = 'find out who, and look at the cluster: quorate status; then run the playbook again';
+  return { verdict: withRefusals(verdict, [{ name: 'cluster-changed', reason, next }, ...refusalsOf(verdict)]), seen };
 }
 
-async function verdictOn(risk: WeighedRisk, context: GuardContext, { cluster, client }: ClusterView): Promise<Verdict> {
+async function verdictOn(risk: ClusterRisk, context: GuardContext, { cluster, client }: ClusterView): Promise<Verdict> {
+  const { probe } = context;
   if (risk.kind === 'membership' && risk.answers) return untouched(risk, cluster, 'the member answers at its new URL');
-  const step = risk.kind === 'membership' ? stepOf(risk, cluster) : await serviceStep(risk, context, cluster);
+  const step = await memberChangeOf(risk, probe, cluster);
   if (step === undefined) return untouched(risk, cluster, 'it touches no member of the cluster');
   // In check mode, a learner is taken to have been started and waited for: the real run looks at it again.
-  const members = context.probe.check ? cluster.members.map(startedLearner) : cluster.members;
-  const weighing = assessChange(members, step, {
-    snapshotFresh: hasVerifiedSnapshot(context, fingerprint(cluster.members)),
-  });
-  if (seesTooFew(cluster) && weighing.reason !== 'no-vote') {
-    const blind =
-      step.kind === 'restore'
-        ? explainVerdict({ ...weighing, reason: 'has-quorum' }, step, cluster)
-        : tooFewSeen(cluster);
-    return verdictFor(risk, weighing, { kind: 'refused', ...blind });
+  const members = probe.check ? cluster.members.map(startedLearner) : cluster.members;
+  const snapshotFresh = hasVerifiedSnapshot(context, fingerprint(cluster.members));
+  const assessment = assessChange(members, step, { snapshotFresh });
+  const change = { cluster, step, assessment };
+  const { kind, reason, before, after } = assessment;
+  const verdict = { kind, risk, reason: explainReason(reason, change), before, after };
+  return withRefusals(verdict, await findRefusals(risk, change, { probe, client }));
+}
+
+async function verdictWithoutCluster(risk: ClusterRisk, probe: Probe, error: Failure): Promise<Verdict> {
+  // Where no host knows of a quorum, a restore can't cost it.
+  if (error.code === 'no-quorum' && risk.kind === 'service' && risk.effect === 'restore') {
+    const safe = { kind: 'safe', risk, reason: `there is no quorum: ${error.message}` } as const;
+    return withRefusals(safe, await quorumElsewhere(probe, risk));
   }
-  const elsewhere = step.kind === 'restore' && !cluster.linearizable && (await maybeElsewhere(context.probe, risk));
-  if (elsewhere) return verdictFor(risk, weighing, { kind: 'refused', ...elsewhere });
-  const faults = weighing.kind === 'refused' || !needsHealth(step, cluster) ? [] : problemsFor(step, cluster);
-  const [fault] = faults;
-  if (fault) return verdictFor(risk, weighing, { kind: 'refused', ...byFault(fault) });
-  if (step.kind === 'promote' && weighing.kind !== 'refused' && !context.probe.check) {
-    const why = await outOfSync(step.id, { cluster, client });
-    if (why !== undefined) return verdictFor(risk, weighing, { kind: 'refused', ...notInSync(why) });
-  }
-  const leader = weighing.kind === 'refused' ? undefined : leaderToMove(step, cluster);
-  if (leader) return verdictFor(risk, weighing, { kind: 'refused', ...byLeading(leader) });
-  return verdictFor(risk, weighing, { kind: weighing.kind, ...explainVerdict(weighing, step, cluster) });
+  const next = error.hint ?? 'look at the cluster: quorate status';
+  return refusedVerdict({ risk }, [{ name: 'unseen', reason: `the cluster cannot be seen: ${error.message}`, next }]);
 }
 
-interface Words {
-  readonly reason: string;
-  readonly next?: string;
-  readonly allowName?: string;
+function withRefusals(verdict: Verdict, [first, ...others]: readonly Refusal[]): Verdict {
+  return first ? refusedVerdict(verdict, [first, ...others]) : verdict;
 }
 
-function verdictFor(risk: Risk, { before, after }: Assessment, o: Words & Pick<Verdict, 'kind'>): Verdict {
-  return { risk, before, after, ...o };
-}
-
-function untouched(risk: WeighedRisk, cluster: Cluster, reason: string): Verdict {
-  const standing = quorumStatusOf(cluster.members);
-  return { kind: 'safe', risk, before: standing, after: standing, reason };
-}
-
-/** A read went through a quorum, so some of the voters that seem to be down are not: nobody can tell which may be touched. */
-function tooFewSeen(cluster: Cluster): Words {
-  return {
-    reason: `there is a quorum, and too few of its voters can be seen; without an answer: ${downVoters(cluster).join(', ')}`,
-    next: 'let this machine reach the nodes of etcd, or run quorate where it can: quorate status',
-    allowName: 'unseen',
-  };
-}
-
-/** Why there may be a quorum though nobody who can be asked knows of one: the others would be enough for it. */
-async function maybeElsewhere(probe: Probe, risk: WeighedRisk): Promise<Words | undefined> {
-  const lost = risk.kind === 'service' ? (risk.lost ?? []) : [];
-  const hosts = [...new Set([...probe.group('etcd'), ...etcdctlHosts(probe, risk.access)])];
-  const silent = await unreachableAmong(
-    probe,
-    hosts.filter(host => !lost.includes(host)),
-  );
-  if (silent.length < quorumOf(hosts.length)) return undefined;
-  const names = silent.join(', ');
-  return {
-    reason: `${names} can't be asked: if only cut off, they may have a quorum and go on serving`,
-    next: `reach them first; where they are off or their data is gone, say so: lost: [${names}]`,
-    allowName: 'unseen',
-  };
-}
-
-/** Undefined where there is no such member, so that the change has no effect on the quorum. */
-function stepOf(risk: MembershipRisk, cluster: Cluster): MemberChange | undefined {
-  const { change } = risk;
-  const target = isUnnamed(risk.member) ? worstOf(change, cluster) : targetOf(cluster.members, risk);
-  switch (change) {
-    case 'add-learner':
-    case 'add-voter':
-      return target ? undefined : { kind: change };
-    case 'promote':
-    case 'remove':
-      return target && { kind: change, id: target.id };
-    case 'update':
-      return target && { kind: 'stop', ids: [target.id], together: false };
-  }
-}
-
-/** Where a command does not say which member it changes, the one whose loss costs most. */
-function worstOf(change: MembershipRisk['change'], { members }: Cluster): ObservedMember | undefined {
-  if (change === 'promote') return members.find(m => m.role === 'learner');
-  return votersOf(members).find(m => m.health === 'healthy') ?? members[0];
-}
-
-async function serviceStep(
-  { effect, hosts, anyHost, together }: ServiceRisk,
-  { probe }: GuardContext,
-  cluster: Cluster,
-): Promise<MemberChange | undefined> {
-  const members = anyHost ? cluster.members : await membersOn(probe, hosts, cluster);
-  return members.length === 0 ? undefined : { kind: effect, ids: members.map(m => m.id), together };
-}
-
-/** Adds, promotions, and what stops a healthy voter, need one leader, one cluster, and no alarm. */
-function needsHealth(step: MemberChange, cluster: Cluster): boolean {
-  switch (step.kind) {
-    case 'add-learner':
-    case 'add-voter':
-    case 'promote':
-      return true;
-    case 'remove':
-      return touchesHealthyVoter([step.id], cluster);
-    case 'stop':
-    case 'restart':
-    case 'wipe':
-    case 'restore':
-      return touchesHealthyVoter(step.ids, cluster);
-  }
-}
-
-/** Under NOSPACE etcd takes no writes; a restart makes that no worse, and a defragmentation, which is one to guards, ends it. */
-function problemsFor(step: MemberChange, cluster: Cluster): readonly Problem[] {
-  if (step.kind !== 'restart') return problemsOf(cluster);
-  return problemsOf({ ...cluster, alarms: cluster.alarms.filter(alarm => alarm.kind !== 'NOSPACE') });
-}
-
-const touchesHealthyVoter = (ids: readonly string[], cluster: Cluster): boolean =>
-  votersOf(cluster.members).some(m => ids.includes(m.id) && m.health === 'healthy');
-
-function byFault({ text, kind }: Problem): Words {
-  return { reason: text, next: 'find the cause and its remedy: quorate status', allowName: kind };
-}
-
-/** The leader, where a step stops it and leaves a healthy voter that could lead instead. */
-function leaderToMove(step: MemberChange, cluster: Cluster): ObservedMember | undefined {
-  if (!('ids' in step) || !step.ids.includes(cluster.leaderId ?? '')) return undefined;
-  const heirs = votersOf(cluster.members).filter(m => m.health === 'healthy' && !step.ids.includes(m.id));
-  return heirs.length === 0 ? undefined : cluster.members.find(m => m.id === cluster.leaderId);
-}
-
-function byLeading(leader: ObservedMember): Words {
-  return {
-    reason: `${displayName(leader)} leads: stopped like that, it can cost writes 2 s and more, and with its lead moved first 0.1 s`,
-    next: `move the lead first: etcd_move_leader with away_from: ${displayName(leader)}, or quorate run move-leader`,
-    allowName: 'leader',
-  };
-}
-
-function changedByOthers(reason: string) {
-  return {
-    kind: 'refused' as const,
-    reason,
-    next: 'find out who, and look at the cluster: quorate status; then run the playbook again',
-    allowName: 'cluster-changed',
-  };
-}
-
-function notInSync(why: string): Words {
-  return {
-    reason: `a learner is promoted only while it is alive and in sync: ${why}`,
-    next: 'wait for it with wait_for_learner, or look: quorate status',
-    allowName: 'not-in-sync',
-  };
+function untouched(risk: ClusterRisk, cluster: Cluster, reason: string): Verdict {
+  const status = quorumStatusOf(cluster.members);
+  return { kind: 'safe', risk, before: status, after: status, reason };
 }

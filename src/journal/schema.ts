@@ -107,6 +107,11 @@ const verdict = object({
   after: optional(quorumStatus),
   next: optional(Type.String()),
   allowName: optional(own()),
+  refusals: optional(
+    Type.Array(object({ name: own(), reason: Type.String(), next: Type.String() }), {
+      description: 'All risks for which the change is refused. Each needs its own `--allow`.',
+    }),
+  ),
 });
 const plannedChange = object({ task: own(), name: Type.String(), within: texts, host: Type.String(), verdict });
 const member = object({

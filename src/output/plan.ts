@@ -9,7 +9,7 @@ import {
   type View,
   type Where,
 } from '../core/event.ts';
-import type { MembershipView, Verdict } from '../core/guard.ts';
+import { type MembershipView, refusalsOf, type Verdict } from '../core/guard.ts';
 import type { ManualStep } from '../core/manual-steps.ts';
 import type { Change } from '../core/module.ts';
 import type { SimulationReport } from '../core/simulation.ts';
@@ -140,7 +140,7 @@ export function planView(): View & { report(): PlanReport } {
     },
     report() {
       const verdicts = steps.flatMap(step => step.verdicts);
-      const allow = verdicts.flatMap(({ kind, allowName }) => (kind === 'refused' && allowName ? [allowName] : []));
+      const allow = verdicts.flatMap(refusalsOf).map(({ name }) => name);
       return {
         ...start,
         outcome: end.outcome,

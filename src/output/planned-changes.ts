@@ -1,4 +1,4 @@
-import type { PlannedChange, QuorumStatus } from '../core/guard.ts';
+import { type PlannedChange, type QuorumStatus, refusalsOf } from '../core/guard.ts';
 import { table, width, wrap } from './text/columns.ts';
 import { oneLine, titleWithItem, verdictStyle } from './text/format.ts';
 import { type Paint, unpainted } from './text/paint.ts';
@@ -61,9 +61,10 @@ function numbers(quorumStatus: QuorumStatus | undefined): string[] {
 }
 
 function notes({ verdict }: PlannedChange): string[] {
+  const refusals = refusalsOf(verdict);
+  if (refusals.length === 0) return verdict.reason === '' ? [] : [oneLine(verdict.reason)];
   return [
-    oneLine(verdict.reason),
-    ...(verdict.next === undefined ? [] : [`next: ${oneLine(verdict.next)}`]),
-    ...(verdict.allowName === undefined ? [] : [`to permit it: --allow ${verdict.allowName}`]),
-  ].filter(note => note !== '');
+    ...refusals.flatMap(({ reason, next }) => [oneLine(reason), `next: ${oneLine(next)}`]),
+    `to permit it: --allow ${refusals.map(({ name }) => name).join(',')}`,
+  ];
 }

@@ -11,7 +11,7 @@ import type { RunDeps } from '../runner/run-deps.ts';
 import { RunState } from '../runner/run-state.ts';
 import { runPlays } from '../runner/steps/run-plays.ts';
 import { summarizeResult } from '../runner/summarize-result.ts';
-import { refusalFailure } from '../runner/tasks/check-guards.ts';
+import { refusalFailure } from '../runner/tasks/refusal.ts';
 import type { CachingConnections } from './caching-connections.ts';
 import type { CrashState } from './crash-state.ts';
 import { type Entry, PassLog } from './pass-log.ts';
@@ -94,7 +94,7 @@ function touchesMembers({ kind }: Risk): boolean {
 function endOf(runState: RunState): Pick<SimulatedPass, 'outcome' | 'message' | 'hint'> {
   const { outcome, error } = summarizeResult(runState);
   const [refused] = outcome === 'done' ? refusedChanges(runState.plannedChanges, runState.deps.options.allow) : [];
-  const report = refused ? reportOf(refusalFailure(refused.verdict, [])) : error;
+  const report = refused ? reportOf(refusalFailure(refused.verdict, [], runState.deps.options.allow)) : error;
   const where = refused ? `${refused.name}: ` : taskOf(runState);
   return {
     outcome: refused ? 'refused' : outcome,

@@ -345,7 +345,7 @@ describe('the leader', () => {
   test('is not stopped while another voter could lead', async () => {
     const { verdict } = await judge({ risk: service('stop', 'node001'), phases: [[1, three]] });
     expect(verdict).toMatchObject({ kind: 'refused', allowName: 'leader' });
-    expect(verdict.next).toMatch(/^move the lead first: etcd_move_leader with away_from: node001/);
+    expect(verdict.next).toMatch(/^move leadership first: etcd_move_leader with away_from: node001/);
   });
 
   test('is stopped after its lead was moved, in check mode too', async () => {
@@ -392,7 +392,7 @@ describe('a change by somebody else', () => {
       known: await known(three),
     });
     expect(verdict).toMatchObject({ kind: 'refused', allowName: 'cluster-changed' });
-    expect(verdict.reason).toBe(
+    expect(verdict.refusals[0].reason).toBe(
       'somebody else is changing this cluster: node003 became a learner since this run last looked',
     );
   });
@@ -436,6 +436,64 @@ describe('a change by somebody else', () => {
       check: true,
     });
     expect([verdict.allowName, seen]).toEqual(['quorum-lost', undefined]);
+  });
+});
+
+describe('a change with several risks', () => {
+  const names = ({ verdict }) => verdict.refusals.map(({ name }) => name);
+  const NODE4 = { id: 'aa', name: 'node004' };
+  const NODE5 = { id: 'bb', name: 'node005' };
+
+  test('a change by somebody else does not hide a lost quorum', async () => {
+    const withLearner = { members: [...oneDown.members, { ...NODE4, learner: true }] };
+    const { seen } = await judge({ risk: service('restart', 'node003'), phases: [[1, withLearner]] });
+    const known = { view: seen, since: [] };
+    expect(names(await judge({ risk: service('stop', 'node002'), phases: [[1, oneDown]], known }))).toEqual([
+      'cluster-changed',
+      'quorum-lost',
+    ]);
+  });
+
+  test.each([
+    [
+      'a promotion of a learner that is behind, under an alarm',
+      promote,
+      { ...twoAndLearner, alarms: [{ member: 'node001', kind: 1 }], progress: { node003: { match: 1 } } },
+      ['alarm', 'not-in-sync'],
+    ],
+    [
+      'a restart of two while the third is down',
+      service('restart', 'node001', 'node002'),
+      oneDown,
+      ['voters-down', 'no-snapshot'],
+    ],
+    [
+      'a promotion of a dead learner beside a single voter',
+      promote,
+      { members: [NODE1, { ...NODE3, learner: true, down: true }] },
+      ['learner-down', 'quorum-lost'],
+    ],
+    [
+      'a stop of the leader of five while one is down',
+      service('stop', 'node001'),
+      { members: [...oneDown.members, NODE4, NODE5] },
+      ['voters-down', 'leader'],
+    ],
+    [
+      'a stop of all under an alarm',
+      service('stop', 'node001', 'node002', 'node003'),
+      { ...three, alarms: [{ member: 'node001', kind: 2 }] },
+      ['quorum-lost', 'alarm'],
+    ],
+    ['a restore of a second voter', service('restore', 'node002'), oneDown, ['has-quorum', 'quorum-lost']],
+    [
+      'a stop of the last survivor, which implies the others',
+      service('stop', 'node001'),
+      { members: [NODE1, { ...NODE2, down: true }, { ...NODE3, down: true }] },
+      ['quorum-lost'],
+    ],
+  ])('%s', async (_, risk, cluster, expected) => {
+    expect(names(await judge({ risk, phases: [[9, cluster]] }))).toEqual(expected);
   });
 });
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { Failure, Unreachable } from '../../src/core/failure.ts';
 import type { MembershipView, Risk } from '../../src/core/guard.ts';
 import type { Task } from '../../src/core/plan.ts';
-import { refusalFailure } from '../../src/runner/tasks/check-guards.ts';
+import { refusalFailure } from '../../src/runner/tasks/refusal.ts';
 import {
   acts,
   args,

@@ -8,6 +8,7 @@ import { daysLeft } from '../../diagnosis/certificate.ts';
 import { findCauses } from '../../diagnosis/find-causes.ts';
 import type { Situation } from '../../diagnosis/situation.ts';
 import type { SnapshotSchedule } from '../../diagnosis/snapshot-schedule.ts';
+import { withAllRisks } from '../../diagnosis/with-risks.ts';
 import type { Cluster, ObservedMember } from '../../etcd/cluster.ts';
 import { faultTolerance } from '../../etcd/quorum-status.ts';
 import { knownFaults, mixedSeries, versionsOf } from '../../etcd/version.ts';
@@ -65,7 +66,7 @@ export function statusReport(
   const causes = findCauses(situation, nowMs).map(cause => ({
     kind: cause.kind,
     severity: WARNINGS.has(cause.kind) ? ('warning' as const) : ('error' as const),
-    ...advisable(cause, explain(cause, site), situation),
+    ...advisable(cause, withAllRisks(explain(cause, site), situation), situation),
   }));
   const view = cluster && viewOf(cluster);
   return {

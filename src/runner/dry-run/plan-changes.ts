@@ -4,7 +4,8 @@ import { type Plan, tasksOfPlay } from '../../core/plan.ts';
 import { predictLoss } from '../fault-tolerance.ts';
 import type { RunState } from '../run-state.ts';
 import { showMembership } from '../show-membership.ts';
-import { holdLocks, refusalFailure } from '../tasks/check-guards.ts';
+import { holdLocks } from '../tasks/check-guards.ts';
+import { refusalFailure } from '../tasks/refusal.ts';
 import { confirmChanges } from './confirm.ts';
 import { dryRun, needsConfirmation } from './dry-run.ts';
 import { refusedChanges } from './planned-changes.ts';
@@ -45,7 +46,10 @@ export function showPlannedChanges(plan: Plan, changes: readonly PlannedChange[]
   const tasks = plan.plays.flatMap(play => [...tasksOfPlay(play)]);
   const causes = refusedChanges(changes, runState.deps.options.allow).map(({ task, name, within, verdict }) => {
     const foreseen = tasks.find(({ id }) => id === task)?.allow ?? [];
-    return { where: [name, ...within].join(', '), cause: refusalFailure(verdict, foreseen) };
+    return {
+      where: [name, ...within].join(', '),
+      cause: refusalFailure(verdict, foreseen, runState.deps.options.allow),
+    };
   });
   const [first] = causes;
   if (!first) return;

@@ -1,5 +1,5 @@
 import type { Where } from '../../core/event.ts';
-import type { PlannedChange, Verdict } from '../../core/guard.ts';
+import { type PlannedChange, refusalsOf, type Verdict } from '../../core/guard.ts';
 
 /** Combines a verdict with the execution it belongs to. */
 export function plannedChange(where: Where, verdict: Verdict): PlannedChange {
@@ -33,6 +33,8 @@ export function refusedChanges(
   return changes.filter(({ verdict }) => verdict.kind === 'refused' && !isAllowed(verdict, allow));
 }
 
+/** True if `--allow` names every risk for which the change is refused. */
 export function isAllowed(verdict: Verdict, allow: readonly string[] = []): boolean {
-  return verdict.allowName !== undefined && allow.includes(verdict.allowName);
+  const refusals = refusalsOf(verdict);
+  return refusals.length > 0 && refusals.every(({ name }) => allow.includes(name));
 }

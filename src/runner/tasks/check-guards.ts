@@ -1,6 +1,6 @@
 import { executionKey } from '../../core/event.ts';
-import { Failure, Refused } from '../../core/failure.ts';
-import type { ClusterAccess, MembershipRisk, QuorumStatus, Risk, ServiceRisk, Verdict } from '../../core/guard.ts';
+import { Failure } from '../../core/failure.ts';
+import type { ClusterAccess, MembershipRisk, Risk, ServiceRisk, Verdict } from '../../core/guard.ts';
 import type { Host } from '../../core/host.ts';
 import { confirmNewChange } from '../dry-run/confirm.ts';
 import { confirmationKey, describeChange, isAllowed, plannedChange } from '../dry-run/planned-changes.ts';
@@ -10,6 +10,7 @@ import type { LockClient } from '../locks.ts';
 import type { RunState } from '../run-state.ts';
 import { isSingleRestart, planLeadershipTransfer, waitForHealthyMembers } from '../steps/rolling-restart.ts';
 import type { AttemptContext } from './attempt-context.ts';
+import { refusalFailure } from './refusal.ts';
 
 /** True if a guard must check the change: such changes are made one at a time. */
 export function needsGuard(risks: readonly Risk[]): boolean {
@@ -54,7 +55,7 @@ export async function checkGuards(risks: readonly Risk[], attempt: AttemptContex
         if (!runState.confirmed.has(confirmationKey(step))) await confirmNewChange(step, runState);
         break;
       case 'refused':
-        if (!isAllowed(verdict, allow)) throw refusalFailure(verdict, task.allow);
+        if (!isAllowed(verdict, allow)) throw refusalFailure(verdict, task.allow, allow);
         runState.emit({ type: 'confirmed', how: '--allow', to: [describeChange(step)] });
         break;
     }
@@ -134,27 +135,4 @@ export async function recordMembership(
     if (foreign !== undefined)
       runState.halt(faultOf(new Failure('guard-refused', foreign, { hint: 'find out who: quorate status' })));
   }
-}
-
-/**
- * Converts a refusal to a failure. `foreseen` are the risks in the task's `allow`: for these, the hint says how to
- * accept them.
- */
-export function refusalFailure(verdict: Verdict, foreseen: readonly string[]): Refused {
-  const { reason, next, allowName } = verdict;
-  const acceptedBy = foreseen.filter(name => name === allowName);
-  const hint = [next, ...acceptedBy.map(name => `--allow ${name} accepts it`)].filter(part => part !== undefined);
-  return new Refused(
-    `${reason}${describeNumbers(verdict)}`,
-    hint.length === 0 ? undefined : hint.join('; '),
-    acceptedBy,
-  );
-}
-
-/** " (quorum-lost: 2 of 3 voters are healthy, quorum 2; after it 1 of 3, quorum 2)": the rule and its numbers. */
-function describeNumbers({ allowName, before, after }: Verdict): string {
-  if (!before || !after) return allowName === undefined ? '' : ` (${allowName})`;
-  const healthy = (s: QuorumStatus) => `${s.healthy} of ${s.voters}`;
-  const current = `${healthy(before)} voters are healthy, quorum ${before.quorum}`;
-  return ` (${allowName}: ${current}; after it ${healthy(after)}, quorum ${after.quorum})`;
 }

@@ -1,4 +1,4 @@
-import { Cancelled } from '../../core/failure.ts';
+import { Cancelled, Refused } from '../../core/failure.ts';
 import type { MembershipView, Risk, ServiceRisk } from '../../core/guard.ts';
 import { saysNoChange } from '../../core/plan.ts';
 import { healthyVoters } from '../command-watch.ts';
@@ -9,7 +9,8 @@ import { ETCD_GROUP, readMembership } from '../membership.ts';
 import type { Turn } from '../parallel.ts';
 import { waitForMembers } from '../steps/rolling-restart.ts';
 import type { AttemptContext } from './attempt-context.ts';
-import { needsGuard, refusalFailure } from './check-guards.ts';
+import { needsGuard } from './check-guards.ts';
+import { refusalFailure } from './refusal.ts';
 
 /**
  * Changes on several hosts are made in parallel, but one after the other if they could harm a cluster: then this waits
@@ -68,8 +69,8 @@ async function waitForStopped(attempt: AttemptContext): Promise<void> {
     nowMs: clock.now(),
   });
   if (verdict.kind !== 'refused' || isAllowed(verdict, options.allow)) return;
-  const reason = `${stopped.cause}, and may do the same here: ${verdict.reason}`;
-  throw refusalFailure({ ...verdict, reason }, task.allow);
+  const { message, hint, acceptedBy } = refusalFailure(verdict, task.allow, options.allow);
+  throw new Refused(`${stopped.cause}, and may do the same here: ${message}`, hint, acceptedBy);
 }
 
 /** Call before a change. For a command of unknown effect, returns the function to call after it. */

@@ -1,0 +1,29 @@
+import { Refused } from '../../core/failure.ts';
+import { type QuorumStatus, type Refusal, refusalsOf, type Verdict } from '../../core/guard.ts';
+
+/**
+ * The failure for the risks of a verdict that are not `allowed`. If the task has `foreseen` them all in its `allow`, the hint
+ * says how to accept them.
+ */
+export function refusalFailure(
+  verdict: Verdict,
+  foreseen: readonly string[],
+  allowed: readonly string[] = [],
+): Refused {
+  const open = refusalsOf(verdict).filter(({ name }) => !allowed.includes(name));
+  const names = open.map(({ name }) => name);
+  const acceptedBy = names.every(name => foreseen.includes(name)) ? names : [];
+  const hints = new Set(open.map(({ next }) => next));
+  if (acceptedBy.length > 0) hints.add(`--allow ${acceptedBy.join(',')} accepts it`);
+  const reasons = open.map(({ reason }) => reason).join('; ');
+  return new Refused(`${reasons} (${describeRisks(open, verdict)})`, [...hints].join('; '), acceptedBy);
+}
+
+/** "quorum-lost: 2 of 3 voters are healthy, quorum 2; after it 1 of 3, quorum 2" */
+function describeRisks(refusals: readonly Refusal[], { before, after }: Verdict): string {
+  const names = refusals.map(({ name }) => name).join(', ');
+  if (!before || !after) return names;
+  const healthy = (status: QuorumStatus) => `${status.healthy} of ${status.voters}`;
+  const current = `${healthy(before)} voters are healthy, quorum ${before.quorum}`;
+  return `${names}: ${current}; after it ${healthy(after)}, quorum ${after.quorum}`;
+}
