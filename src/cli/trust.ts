@@ -1,6 +1,7 @@
 import { lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { geteuid } from 'node:process';
+import { isOwnGroup } from './own-group.ts';
 
 /** The owner of a file, folder or link, and who can write to it. */
 export interface Ownership {
@@ -86,17 +87,14 @@ const thisUser: Trust = {
       return undefined;
     }
   },
-  // Compare numbers, because /etc/group does not list members from a directory service. Containers that run as any user
-  // have home directories that belong to root's group.
-  isOwnGroup: gid => uid !== 0 && (gid === uid || gid === 0) && !hasMembers(gid),
+  isOwnGroup: gid =>
+    isOwnGroup(uid, gid, { passwd: readEtc('passwd'), group: readEtc('group'), nsswitch: readEtc('nsswitch.conf') }),
 };
 
-function hasMembers(gid: number): boolean {
+function readEtc(name: string): string {
   try {
-    const [, members = ''] =
-      new RegExp(`^[^:\\n]*:[^:\\n]*:${gid}:(.*)$`, 'm').exec(readFileSync('/etc/group', 'utf8')) ?? [];
-    return members !== '';
+    return readFileSync(`/etc/${name}`, 'utf8');
   } catch {
-    return true;
+    return '';
   }
 }

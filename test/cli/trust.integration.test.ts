@@ -1,6 +1,6 @@
 // Another user leaves files where root works: in a folder that everybody may write to, as /tmp is. Nothing of theirs is executed.
 import { execFileSync } from 'node:child_process';
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, chownSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
@@ -100,6 +100,17 @@ describe.skipIf(process.getuid?.() !== 0)('as root, among others', () => {
       expect(said).toMatch(/the state directory .* is not used, because .* belongs to another user/);
     }
     expect(existsSync(proof)).toBe(false);
+  });
+
+  test('a home made with umask 002 is used, unless its group has another member', async () => {
+    write('work/play.yml', '- hosts: here\n  tasks:\n    - debug: { msg: hi }\n');
+    const state = join(open, 'work/state');
+    mkdirSync(state);
+    chmodSync(state, 0o2775);
+    const run = ['run', 'play.yml', '-i', 'hosts.yml'];
+    expect(await quorate(run)).toMatchObject({ exitCode: 0 });
+    chownSync(state, 0, 65534);
+    expect((await quorate(run)).said).toContain('the group 65534 may write');
   });
 
   test('who takes the name of the directory for records does not keep its owner from working', async () => {
