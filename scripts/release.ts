@@ -1,44 +1,81 @@
-// `npm run release [FOLDER]`: everything that is published of a version, in a folder (default: release). The same commit gives the same bytes.
-import { createHash } from 'node:crypto';
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+// `npm run release -- [FOLDER [ARCH…]] [--node FOLDER]`: everything that is published of a version, in a folder (default: release).
+// The same commit gives the same bytes. docs/installing.md describes it.
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { Argument, Command } from '@commander-js/extra-typings';
 import { execa } from 'execa';
 import { makeDeb } from './release/deb.ts';
 import { makeInstaller } from './release/installer.ts';
+import { addCompat } from './release/libraries.ts';
+import { addNode, checkNodeArchives } from './release/node.ts';
 import { makeNpmPackage } from './release/npm.ts';
+import { checkFolder, publish } from './release/publish.ts';
 import { type Release, targets } from './release/release.ts';
 import { makeRpm } from './release/rpm.ts';
 import { billOfMaterials } from './release/sbom.ts';
-import { makeTree } from './release/tree.ts';
+import { step } from './release/step.ts';
+import { makeTree, sealTree } from './release/tree.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const [folder = 'release', ...wanted] = process.argv.slice(2);
-const out = resolve(folder);
-const { version } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8')) as { version: string };
-const committed = await execa('git', ['log', '-1', '--format=%ct'], { cwd: root });
-const work = join(tmpdir(), `quorate-release-${process.pid}`);
-const release: Release = { root, out, work, version, epoch: process.env.SOURCE_DATE_EPOCH ?? committed.stdout };
 
-await rm(out, { recursive: true, force: true });
-await mkdir(out, { recursive: true });
-try {
-  await makeNpmPackage(release);
-  for (const target of targets.filter(({ arch }) => wanted.length === 0 || wanted.includes(arch))) {
+/** npm changes to the top of the checkout before it runs a script. */
+const asTyped = (path: string): string => resolve(process.env.INIT_CWD ?? '.', path);
+
+async function makeFiles(release: Release, chosen: typeof targets): Promise<void> {
+  await step('the npm package', [], () => makeNpmPackage(release));
+  for (const target of chosen) {
+    const { arch } = target;
     const tree = await makeTree(release, target);
-    await makeInstaller(release, target, tree);
-    await makeDeb(release, target, tree);
-    await makeRpm(release, target, tree);
+    await step(`${arch}: Node`, [], () => addNode(release, target, tree));
+    await step(`${arch}: the C library for systems with a glibc before 2.28`, ['apt-get', 'dpkg-deb'], () =>
+      addCompat(release, target, tree),
+    );
+    await sealTree(release, tree);
+    await step(`${arch}: the .run file`, [], () => makeInstaller(release, target, tree));
+    await step(`${arch}: the Debian package`, ['dpkg-deb'], () => makeDeb(release, target, tree));
+    await step(`${arch}: the RPM package`, ['rpmbuild'], () => makeRpm(release, target, tree));
   }
-  await writeFile(join(out, `quorate-${version}.cdx.json`), await billOfMaterials(release));
+  await step('the bill of materials', [], async () =>
+    writeFile(join(release.out, `quorate-${release.version}.cdx.json`), await billOfMaterials(release, chosen)),
+  );
+}
+
+async function epochOfCommit(): Promise<string> {
+  const { failed, stdout } = await execa('git', ['log', '-1', '--format=%ct'], { cwd: root, reject: false });
+  if (failed)
+    throw new Error(
+      'git does not know the time of this commit\n  → set SOURCE_DATE_EPOCH to it, in seconds since 1970',
+    );
+  return stdout;
+}
+
+const command = new Command('npm run release --')
+  .argument('[folder]', 'where the files go (default: release in the checkout)', asTyped)
+  .addArgument(new Argument('[arch...]', 'only for these kinds of machine').choices(targets.map(({ arch }) => arch)))
+  .option('--node <folder>', "take Node from the Node project's archives and SHASUMS256.txt in this folder", asTyped)
+  .parse();
+const [folder = join(root, 'release'), wanted] = command.processedArgs;
+const chosen = targets.filter(({ arch }) => wanted.length === 0 || wanted.includes(arch));
+const work = await mkdtemp(join(tmpdir(), 'quorate-release-'));
+try {
+  const release: Release = {
+    root,
+    work,
+    out: join(work, 'out'),
+    version: JSON.parse(await readFile(join(root, 'package.json'), 'utf8')).version,
+    epoch: process.env.SOURCE_DATE_EPOCH ?? (await epochOfCommit()),
+    nodeArchives: command.opts().node,
+  };
+  await checkNodeArchives(release, chosen);
+  await checkFolder(folder);
+  await mkdir(release.out);
+  await makeFiles(release, chosen);
+  console.log((await publish(release.out, folder)).join('\n'));
+} catch (error) {
+  console.error(`release: ${error instanceof Error ? error.message : String(error)}`);
+  process.exitCode = 1;
 } finally {
   await rm(work, { recursive: true, force: true });
 }
-const names = (await readdir(out)).toSorted();
-const sums = names.map(async name => {
-  const sum = createHash('sha256').update(await readFile(join(out, name)));
-  return `${sum.digest('hex')}  ${name}\n`;
-});
-await writeFile(join(out, 'SHA256SUMS'), (await Promise.all(sums)).join(''));
-console.log([...names, 'SHA256SUMS'].map(name => join(folder, name)).join('\n'));

@@ -1,4 +1,4 @@
-import { mkdir, readdir, writeFile } from 'node:fs/promises';
+import { chmod, cp, mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import type { Release, Target } from './release.ts';
@@ -10,8 +10,18 @@ const LIBRARIES = /^(ld-linux-.*|lib(c|m|dl|pthread|stdc\+\+|gcc_s)\.so\.\d+)$/;
 /** The folder with the unpacked packages for one kind of machine. */
 export const packagesIn = ({ work }: Release, { arch }: Target): string => join(work, 'debian', arch);
 
+/** The C library for systems whose own is too old for Node, and the script that starts Node with it. */
+export async function addCompat(release: Release, target: Target, tree: string): Promise<void> {
+  const compat = join(tree, 'compat');
+  await mkdir(compat);
+  for (const [name, path] of await systemLibraries(release, target))
+    await cp(path, join(compat, name), { dereference: true });
+  await cp(join(release.root, 'scripts/release/node.sh'), join(compat, 'node'));
+  await chmod(join(compat, 'node'), 0o755);
+}
+
 /** Paths by name. Downloads Debian's packages, for machines of another kind too. */
-export async function systemLibraries(release: Release, target: Target): Promise<ReadonlyMap<string, string>> {
+async function systemLibraries(release: Release, target: Target): Promise<ReadonlyMap<string, string>> {
   const folder = packagesIn(release, target);
   const state = join(folder, 'apt');
   await mkdir(join(state, 'lists/partial'), { recursive: true });

@@ -6,11 +6,11 @@ import type { Release } from './release.ts';
 /** What the types of custom modules refer to. Everything else is bundled in dist. */
 const TYPES = 'typebox';
 
-/** An npm package that installs without the internet: it depends on nothing that it does not contain. */
+/** An npm package that installs without the internet: besides what it contains, it depends only on its Node, which is optional. */
 export async function makeNpmPackage({ root, out, work }: Release): Promise<void> {
   const folder = join(work, 'npm');
   const about = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'));
-  const { workspaces: _workspaces, scripts: _scripts, devDependencies: _development, ...kept } = about;
+  const { scripts: _scripts, devDependencies: _development, ...kept } = about;
   await mkdir(folder, { recursive: true });
   for (const name of about.files.filter((one: string) => !one.startsWith('!')))
     await cp(join(root, name), join(folder, name), { recursive: true });

@@ -1,18 +1,21 @@
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { execa } from 'execa';
 
 /** What all parts of a release have in common. */
 export interface Release {
   /** The checkout, built. */
   readonly root: string;
-  /** The folder for what is published. */
+  /** The folder in which what is published is collected. */
   readonly out: string;
   /** A folder for everything else, which is removed at the end. */
   readonly work: string;
   readonly version: string;
   /** The time of all files, in seconds since 1970, so that the same commit gives the same bytes. */
   readonly epoch: string;
+  /** The folder with the Node project's own archives, where Node is not to come from npm. */
+  readonly nodeArchives?: string | undefined;
 }
 
 /** A kind of machine, by the names that Node, the kernel and Debian have for it. */
@@ -36,4 +39,12 @@ export async function sha256Of(path: string): Promise<string> {
   return createHash('sha256')
     .update(await readFile(path))
     .digest('hex');
+}
+
+export const SUMS = 'SHA256SUMS';
+
+/** The checksums of files in a folder, as `sha256sum` writes them. */
+export async function checksumList(folder: string, files: readonly string[]): Promise<string> {
+  const lines = await Promise.all(files.map(async file => `${await sha256Of(join(folder, file))}  ${file}\n`));
+  return lines.join('');
 }

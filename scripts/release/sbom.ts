@@ -2,19 +2,38 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { packagesIn } from './libraries.ts';
-import { type Release, sha256Of, targets } from './release.ts';
+import { nodeArchive } from './node.ts';
+import { type Release, sha256Of, type Target } from './release.ts';
 
-/** The software bill of materials in the format of CycloneDX: npm's packages, Node among them, and Debian's libraries. */
-export async function billOfMaterials(release: Release): Promise<string> {
+/** The software bill of materials in the format of CycloneDX: npm's packages, Node, and Debian's libraries. */
+export async function billOfMaterials(release: Release, targets: readonly Target[]): Promise<string> {
   const { stdout } = await execa('npm', ['sbom', '--omit=dev', '--sbom-format=cyclonedx'], { cwd: release.root });
   // These differ each time.
   const { serialNumber: _serial, metadata, components, ...bill } = JSON.parse(stdout);
   const { timestamp: _time, ...about } = metadata;
-  const added = [...(await debianPackages(release))];
+  const added = [...(await nodeArchives(release, targets)), ...(await debianPackages(release, targets))];
   return `${JSON.stringify({ ...bill, metadata: about, components: [...components, ...added] }, undefined, 2)}\n`;
 }
 
-async function debianPackages(release: Release): Promise<readonly object[]> {
+/** The Node of the .run files and the Debian and RPM packages, where it is not the one that the npm package depends on. */
+async function nodeArchives(release: Release, targets: readonly Target[]): Promise<readonly object[]> {
+  const archives = await Promise.all(targets.map(target => nodeArchive(release, target)));
+  return archives
+    .filter(archive => archive !== undefined)
+    .map(({ url, version, sha256 }) => {
+      const purl = `pkg:generic/node@${version}?download_url=${encodeURIComponent(url)}`;
+      return {
+        type: 'platform',
+        'bom-ref': purl,
+        name: 'node',
+        version,
+        purl,
+        hashes: [{ alg: 'SHA-256', content: sha256 }],
+      };
+    });
+}
+
+async function debianPackages(release: Release, targets: readonly Target[]): Promise<readonly object[]> {
   const folders = targets.map(target => packagesIn(release, target));
   const paths = await Promise.all(
     folders.map(async folder => (await readdir(folder).catch(() => [])).map(name => join(folder, name))),

@@ -9,6 +9,7 @@ import { describeOnLab, projectRoot } from '../../support/lab.ts';
 
 const { stdout: machine } = await execa('uname', ['-m']);
 const target = targets.find(one => one.machine === machine);
+const { version } = JSON.parse(await readFile(join(projectRoot, 'package.json'), 'utf8'));
 const packages = ['rpm', 'busybox-static', 'mmdebstrap'];
 
 /** What a stranger types first, without any host. */
@@ -29,6 +30,8 @@ describeOnLab('a release', () => {
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'quorate-release-test-'));
     await execa('apt-get', ['install', '--yes', ...packages], { env: { DEBIAN_FRONTEND: 'noninteractive' } });
+    await mkdir(join(folder, 'first'));
+    await writeFile(released('notes.txt'), 'mine');
     await build('first');
   });
   afterAll(() => rm(folder, { recursive: true, force: true }));
@@ -52,6 +55,10 @@ describeOnLab('a release', () => {
     return root;
   }
 
+  test('other files in its folder stay', async () => {
+    expect(await readFile(released('notes.txt'), 'utf8')).toBe('mine');
+  });
+
   test('the same commit gives the same bytes', async () => {
     await build('second');
     expect(await readFile(join(folder, 'second/SHA256SUMS'), 'utf8')).toBe(
@@ -67,7 +74,7 @@ describeOnLab('a release', () => {
     await writeFile(join(root, 'usr/bin/ssh'), '#!/bin/sh\necho "OpenSSH, stood in for" >&2\n', { mode: 0o755 });
     await execa('chroot', [root, '/bin/busybox', '--install', '-s', '/bin'], { env: { PATH: '/usr/sbin:/usr/bin' } });
     await execa('ln', ['-s', '/bin/busybox', join(root, 'usr/bin/env')]);
-    await cp(released(`quorate-0.1.0-linux-${target?.arch}.run`), join(root, 'root/quorate.run'));
+    await cp(released(`quorate-${version}-linux-${target?.arch}.run`), join(root, 'root/quorate.run'));
     const said = await inRoot(root, `sh quorate.run && ls /opt/quorate/*/dist/compiled/lint-* && ${FIRST_STEPS}`);
     expect(said).toContain('type next: quorate status');
     expect(said).toContain('done after');
@@ -75,14 +82,14 @@ describeOnLab('a release', () => {
 
   test('the Debian package, on Debian 11', async () => {
     const root = await debianRoot('bullseye');
-    await cp(released(`quorate_0.1.0_${target?.debian}.deb`), join(root, 'root/quorate.deb'));
+    await cp(released(`quorate_${version}_${target?.debian}.deb`), join(root, 'root/quorate.deb'));
     expect(await inRoot(root, `dpkg -i quorate.deb && ${HAS_COMPILED_CODE} && ${FIRST_STEPS}`)).toContain('done after');
     await inRoot(root, 'dpkg --remove quorate && test ! -e /usr/lib/quorate');
   });
 
   test('the RPM package, unpacked on Debian 12', async () => {
     const root = await debianRoot('bookworm');
-    const file = released(`quorate-0.1.0-1.${target?.machine}.rpm`);
+    const file = released(`quorate-${version}-1.${target?.machine}.rpm`);
     const rpm = (...words: string[]) =>
       execa('rpm', ['--root', root, '--dbpath', '/var/lib/rpm', '--nodeps', ...words]);
     await rpm('--install', file);
@@ -94,8 +101,10 @@ describeOnLab('a release', () => {
   test('the npm package, offline, on its stated Node', async () => {
     const place = join(folder, 'npm');
     const env = { npm_config_cache: join(folder, 'empty') };
-    await execa('npm', ['install', '--global', '--offline', '--prefix', place, released('quorate-0.1.0.tgz')], { env });
+    await execa('npm', ['install', '--global', '--offline', '--prefix', place, released(`quorate-${version}.tgz`)], {
+      env,
+    });
     const { stdout } = await execa(join(place, 'bin/quorate'), ['self-check']);
-    expect(stdout).toContain('✔ quorate 0.1.0');
+    expect(stdout).toContain(`✔ quorate ${version}`);
   });
 });
