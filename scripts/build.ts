@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { copyFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type BuildOptions, build } from 'esbuild';
+import { type BuildOptions, build, type Plugin } from 'esbuild';
 import { execa } from 'execa';
 
 const options = {
@@ -20,8 +20,14 @@ const options = {
   banner: { js: "import { createRequire as _cr } from 'node:module'; const require = _cr(import.meta.url);" },
 } satisfies BuildOptions;
 
-/** Node's own loader finds it in `dist`. */
-const apart = () => ({ path: './import-file.cjs', external: true });
+/** Files of their own in `dist`: what Node's loader must run, and TypeBox, which only custom modules need. */
+const apart: Plugin = {
+  name: 'apart',
+  setup({ onResolve }) {
+    onResolve({ filter: /\/import-file\.ts$/ }, () => ({ path: './import-file.cjs', external: true }));
+    onResolve({ filter: /^typebox$/ }, () => ({ path: './typebox.cjs', external: true }));
+  },
+};
 
 // Built beside, then put in place, so that a failed build leaves the last one.
 const made = 'dist.new';
@@ -40,12 +46,16 @@ const { outputFiles } = await build({
   alias: { yaml: './node_modules/yaml/browser/index.js' },
   // `import()` becomes `require`: code with a cache of its own cannot import.
   supported: { 'dynamic-import': false },
-  plugins: [{ name: 'apart', setup: ({ onResolve }) => onResolve({ filter: /\/import-file\.ts$/ }, apart) }],
+  plugins: [apart],
   banner: { js: "const import_meta_url = require('node:url').pathToFileURL(__filename).href;" },
   define: { 'import.meta.url': 'import_meta_url' },
   write: false,
 });
-await build({ ...commonJs, entryPoints: ['src/custom/import-file.ts'], banner: {} });
+await build({
+  ...commonJs,
+  entryPoints: { 'import-file': 'src/custom/import-file.ts', typebox: 'typebox' },
+  banner: {},
+});
 const [bundle] = outputFiles;
 if (!bundle) throw new Error('esbuild made no bundle');
 await writeFile(join(made, 'bundle.cjs'), bundle.contents);

@@ -19,12 +19,13 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   inventory: ['core', ...before('analysis')],
   'language/analysis': ['core', 'inventory', ...before('analysis')],
   'language/plan': ['core', 'inventory', ...before('plan')],
-  lint: ['core', 'etcd', 'inventory', ...language],
+  compatibility: ['core'],
+  lint: ['core', 'compatibility', 'etcd', 'inventory', ...language],
   runner: ['core', 'journal'],
   simulation: ['core', 'journal', 'runner'],
   transports: ['core'],
   output: ['core'],
-  journal: ['core'],
+  journal: ['core', 'compatibility'],
   'etcd-client': ['core', 'etcd'],
   kubernetes: ['core'],
   modules: ['command-lines', 'core', 'etcd', 'etcd-client', 'bcm', 'diagnosis', 'kubernetes'],
@@ -45,10 +46,21 @@ const layers: Readonly<Record<string, readonly string[]>> = {
       'simulation',
       'etcd-client',
     ],
-    ...['modules', 'guards', 'diagnosis', 'kubernetes', 'lint', 'lab', 'generated', 'custom', 'ansible'],
+    ...[
+      'modules',
+      'guards',
+      'diagnosis',
+      'kubernetes',
+      'lint',
+      'lab',
+      'generated',
+      'custom',
+      'ansible',
+      'compatibility',
+    ],
   ],
   generated: ['core'],
-  custom: ['core'],
+  custom: ['core', 'compatibility'],
   ansible: ['core'],
   'api.ts': ['core', 'custom'],
   testing: ['core', 'custom'],
@@ -175,9 +187,9 @@ describe('layers', () => {
     expect(wrong).toEqual([]);
   });
 
-  test('only core/schema imports typebox, which takes longer to load than all modules', async () => {
+  test('only custom modules load typebox, which takes longer than all built-in modules', async () => {
     const wrong: string[] = [];
-    for (const file of files.filter(f => f !== 'core/schema.ts')) {
+    for (const file of files.filter(f => f !== 'core/schema.ts' && f !== 'api.ts')) {
       if (/from 'typebox'/.test(await readFile(join(root, file), 'utf8'))) wrong.push(file);
     }
     expect(wrong).toEqual([]);

@@ -1,3 +1,5 @@
+import { withBothNames } from '../compatibility/both-names.ts';
+import { jsonFields } from '../compatibility/former-names.ts';
 import type { View } from '../core/event.ts';
 import type { RunCommandOptions } from '../core/run-options.ts';
 import { withVisibleEvents } from '../output/text/visible-events.ts';
@@ -17,7 +19,8 @@ export async function chooseView(
   const asIs = async <T>(ask: () => Promise<T>) => ask();
   if (options.json) {
     const { jsonView } = await import('../output/json.ts');
-    return { view: jsonView(text => io.out.write(text)), quiet: asIs };
+    const json = jsonView(text => io.out.write(text));
+    return { view: { event: event => json.event(withBothNames(event, jsonFields.event)) }, quiet: asIs };
   }
   const patch = options.diff ? { patch: (await import('../output/text/patch.ts')).patchLines } : {};
   const verbose = options.verbose ?? 0;

@@ -1,4 +1,5 @@
 import { pathToFileURL } from 'node:url';
+import { currentDefinition } from '../compatibility/modules.ts';
 import type { Module } from '../core/module.ts';
 import { isModule, whyNoModule } from './check.ts';
 import { importFile } from './import-file.ts';
@@ -33,7 +34,7 @@ export async function loadModule({ name, path, shown }: ModuleFile, dist: string
   } catch (error) {
     return { why: `${shown} cannot be loaded: ${inOneLine(error)}${placeIn(error, path)}`, hint: hintFor(error) };
   }
-  const { default: found } = exported;
+  const found = currentDefinition(exported.default);
   if (!isModule(found, name)) {
     return {
       why: `${shown} ${whyNoModule(found, name)}`,
@@ -47,6 +48,18 @@ export async function loadModule({ name, path, shown }: ModuleFile, dist: string
       why: `${shown} has \`params\` that are no schema: ${inOneLine(error)}`,
       hint: 'build them with `Type` of quorate',
     };
+  }
+}
+
+/** Whether a file is meant to be a module, not a helper: it exports something of a module's shape, or cannot even be imported. */
+export async function definesModule({ path }: ModuleFile, dist: string): Promise<boolean> {
+  const looksLikeOne = (value: unknown): boolean =>
+    typeof value === 'object' && value !== null && 'kind' in value && ('name' in value || 'params' in value);
+  try {
+    resolveQuorate(dist);
+    return Object.values(await importFile(pathToFileURL(path).href)).some(looksLikeOne);
+  } catch {
+    return true;
   }
 }
 

@@ -1,8 +1,11 @@
 import type { RecordedOptions } from '../core/run-options.ts';
 import type { Json } from '../core/value.ts';
 
-/** The version of the journal's format. Runs with a journal of another version can't be resumed. */
+/** The version of the format in which journals are written. */
 export const VERSION = 2;
+
+/** The format of the first release. All from this one on are read, through `compatibility/journal.ts`. */
+export const OLDEST_VERSION = 2;
 
 /** The name of the journal in the folder of its run. */
 export const JOURNAL_FILE = 'journal.jsonl';

@@ -1,8 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isFields } from '../compatibility/both-names.ts';
+import { currentEvent } from '../compatibility/journal.ts';
 import type { StampedEvent } from '../core/event.ts';
 import { Failure } from '../core/failure.ts';
-import { type Header, JOURNAL_FILE, VERSION } from './format.ts';
+import { type Header, JOURNAL_FILE, OLDEST_VERSION, VERSION } from './format.ts';
 
 /** The contents of a journal. */
 export interface JournalContents {
@@ -42,7 +44,7 @@ export async function readJournal(state: string, run: string): Promise<JournalCo
 export function headerIn(line: string, path: string): Header {
   const header = parse(line, path, 1);
   if (!isHeader(header)) throw new Failure('invalid-journal', `${path} is not a journal`);
-  if (header.journal === VERSION) return header;
+  if (header.journal >= OLDEST_VERSION && header.journal <= VERSION) return header;
   const hint =
     header.journal > VERSION ? 'use the version of quorate that wrote it, or a newer one' : 'run the playbook again';
   throw new Failure(
@@ -53,7 +55,8 @@ export function headerIn(line: string, path: string): Header {
 }
 
 function eventOf(line: string, path: string, number: number): StampedEvent {
-  const value = parse(line, path, number);
+  const written = parse(line, path, number);
+  const value = isFields(written) ? currentEvent(written) : written;
   if (isEvent(value)) return value;
   throw damaged(path, number, 'it is not an event');
 }
@@ -77,7 +80,7 @@ function isHeader(value: unknown): value is Header {
   return typeof value === 'object' && value !== null && 'journal' in value && typeof value.journal === 'number';
 }
 
-/** Complete lines were written by this version of quorate, so the event's other fields need no check. */
+/** Complete lines were written by quorate, so the event's other fields need no check. */
 function isEvent(value: unknown): value is StampedEvent {
   return (
     typeof value === 'object' &&

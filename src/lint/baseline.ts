@@ -1,9 +1,10 @@
+import { currentCode } from '../compatibility/former-names.ts';
 import type { Diagnostic, Outcome } from '../core/diagnostic.ts';
 import type { Source } from '../core/source.ts';
 import { entry, type Node, startOf } from '../language/syntax/document.ts';
 import { Findings } from '../language/syntax/findings.ts';
 import { parseYaml } from '../language/syntax/yaml.ts';
-import { fingerprint } from './fingerprint.ts';
+import { baselineFingerprint, fingerprint } from './fingerprint.ts';
 import { isRefused, type JudgedFinding } from './report.ts';
 
 /** A finding in the baseline, with the number of times it occurs. `path` is relative to the baseline's folder; `message` is for people who read the file. */
@@ -23,6 +24,9 @@ export interface Baseline {
 /** Converts a file name, as in messages, to the path relative to the baseline's folder. */
 export type RelativePath = (name: string) => string;
 
+/** In version 1, a fingerprint also depended on the message. */
+const VERSION = 2;
+
 const REWRITE = 'write a new one with `quorate lint --write-baseline`';
 
 /** Reads a baseline: JSON, which is YAML. Diagnostics: `yaml-syntax`, `invalid-config`. */
@@ -30,11 +34,18 @@ export function readBaseline(source: Source): Outcome<Baseline> {
   const { value, diagnostics } = parseYaml(source);
   if (diagnostics.length > 0) return { diagnostics };
   const found = new Findings();
-  const list = value?.kind === 'map' && at(value, 'version') === 1 ? entry(value, 'findings')?.value : undefined;
+  const version = value && at(value, 'version');
+  const isKnown = version === 1 || version === VERSION;
+  const list = value?.kind === 'map' && isKnown ? entry(value, 'findings')?.value : undefined;
   if (list?.kind !== 'list') {
-    found.error('invalid-config', value?.span ?? startOf(source), `${source.name} is not a baseline of version 1`, {
-      hint: REWRITE,
-    });
+    found.error(
+      'invalid-config',
+      value?.span ?? startOf(source),
+      `${source.name} is not a baseline of version 1 or ${VERSION}`,
+      {
+        hint: REWRITE,
+      },
+    );
     return { diagnostics: found.diagnostics };
   }
   const entries = list.items.flatMap(node => {
@@ -78,13 +89,13 @@ export function createBaseline(
       continue;
     }
     const { code, message } = finding;
-    const place = { code, path: relative(finding.span?.source.name ?? ''), fingerprint: fingerprint(finding) };
+    const place = { code, path: relative(finding.span?.source.name ?? ''), fingerprint: baselineFingerprint(finding) };
     const key = keyOf(place);
     known.set(key, { ...place, count: (known.get(key)?.count ?? 0) + 1, message });
   }
   const count = [...known.values()].reduce((sum, one) => sum + one.count, 0);
   const findings = [...known.values(), ...others].toSorted((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
-  return { text: `${JSON.stringify({ version: 1, findings }, undefined, 2)}\n`, count, left };
+  return { text: `${JSON.stringify({ version: VERSION, findings }, undefined, 2)}\n`, count, left };
 }
 
 /** Marks the findings that are in the baseline, and reports its entries for `checked` files that no longer occur (`obsolete-baseline`). */
@@ -95,13 +106,15 @@ export function applyBaseline(
   checked: (path: string) => boolean,
 ): readonly JudgedFinding[] {
   const left = new Map(entries.map(({ known }) => [keyOf(known), known.count]));
+  const byPlace = Map.groupBy(entries, ({ known }) => JSON.stringify([known.path, currentCode(known.code)]));
   const marked = judged.map((one): JudgedFinding => {
     if (one.suppressed || !canBeInBaseline(one.finding)) return one;
     const { code, span } = one.finding;
-    const key = keyOf({ code, path: relative(span?.source.name ?? ''), fingerprint: fingerprint(one.finding) });
-    const count = left.get(key) ?? 0;
-    if (count === 0) return one;
-    left.set(key, count - 1);
+    const path = relative(span?.source.name ?? '');
+    const nearby = byPlace.get(JSON.stringify([path, code])) ?? [];
+    const key = possibleKeys(one.finding, path, nearby).find(it => (left.get(it) ?? 0) > 0);
+    if (key === undefined) return one;
+    left.set(key, (left.get(key) ?? 0) - 1);
     return { ...one, suppressed: { kind: 'baseline' } };
   });
   const obsolete = new Findings();
@@ -121,6 +134,17 @@ export function applyBaseline(
     );
   }
   return [...marked, ...obsolete.diagnostics.map(finding => ({ finding }))];
+}
+
+/**
+ * The keys under which a baseline can have a finding. An entry of version 1 has the message that went into its fingerprint, so it is
+ * recognized whatever the wording is today. Such entries stay in a new baseline as long as their files are not checked.
+ */
+function* possibleKeys(finding: Diagnostic, path: string, nearby: Baseline['entries']): Generator<string> {
+  const { code } = finding;
+  yield keyOf({ code, path, fingerprint: baselineFingerprint(finding) });
+  yield keyOf({ code, path, fingerprint: fingerprint(finding) });
+  for (const { known } of nearby) yield keyOf({ ...known, fingerprint: fingerprint({ ...finding, ...known }) });
 }
 
 function canBeInBaseline(finding: Diagnostic): boolean {

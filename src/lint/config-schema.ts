@@ -1,3 +1,4 @@
+import { formerCodes } from '../compatibility/former-names.ts';
 import { Type } from '../core/schema.ts';
 import { adjustableCodes } from './adjustable.ts';
 
@@ -24,11 +25,16 @@ const rule = (description: string) =>
     ),
   );
 
+const rules = adjustableCodes.map(([code, about]) => [code, rule(about)]);
+const formerRules = [...formerCodes]
+  .filter(([, code]) => adjustableCodes.some(([adjustable]) => adjustable === code))
+  .map(([former, code]) => [former, rule(`The former name of \`${code}\`.`)]);
+
 /** `quorate.yml`. Paths and globs in it are relative to its folder. */
 export const configSchema = Type.Object(
   {
     rules: Type.Optional(
-      Type.Object(Object.fromEntries(adjustableCodes.map(([code, about]) => [code, rule(about)])), {
+      Type.Object(Object.fromEntries([...rules, ...formerRules]), {
         additionalProperties: false,
         description: 'The severity of each code. Codes that `run` refuses are always errors and cannot be set here.',
       }),

@@ -1,3 +1,4 @@
+import { currentCode } from '../compatibility/former-names.ts';
 import type { Diagnostic } from '../core/diagnostic.ts';
 import { positionOf, type Source, type Span } from '../core/source.ts';
 import { didYouMean } from '../language/hints/did-you-mean.ts';
@@ -60,9 +61,10 @@ function ignoresIn(source: Source, own: Findings): readonly Ignore[] {
       own.error('invalid-ignore', span, `this ignores nothing: ${problem}`, { hint: SYNTAX });
       return [];
     }
-    return [...codes.matchAll(/[\w-]+/g)].flatMap(({ 0: code, index }) => {
+    return [...codes.matchAll(/[\w-]+/g)].flatMap(({ 0: written, index }) => {
+      const code = currentCode(written);
       const from = start + text.indexOf(codes, text.indexOf(WORD) + WORD.length) + index;
-      const place = { source, start: from, end: from + code.length };
+      const place = { source, start: from, end: from + written.length };
       if (isCode(code)) return [{ code, reason: reason.trim(), span: place, file: source.name, lines }];
       const hint =
         didYouMean(

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { currentCode } from '../compatibility/former-names.ts';
 import type { Diagnostic, Outcome } from '../core/diagnostic.ts';
 import type { Source } from '../core/source.ts';
 import type { Validate } from '../core/validate.ts';
@@ -57,7 +58,9 @@ function configOf(node: Node, source: Source): Config {
   const baseline = scalar(at('baseline'));
   const rules = at('rules');
   return {
-    rules: new Map(rules?.kind === 'map' ? rules.entries.map(({ key, value }) => [key, ruleOf(value)]) : []),
+    rules: new Map(
+      rules?.kind === 'map' ? rules.entries.map(({ key, value }) => [currentCode(key), ruleOf(value)]) : [],
+    ),
     exclude: textsOf(at('exclude')),
     modules: textsOf(at('modules')).map(here),
     ...(typeof inventory === 'string' ? { inventory: here(inventory) } : {}),

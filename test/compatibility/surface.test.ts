@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import { Type } from '../../src/api.ts';
+import { withFormerResults } from '../../src/compatibility/modules.ts';
 import { modules } from '../../src/modules/index.ts';
 import { site } from '../support/cli.ts';
 import { breaksOf, type Surface, surfaceOf } from './surface.ts';
@@ -11,7 +12,7 @@ afterAll(() => here.remove());
 
 const today = await surfaceOf({
   root: fileURLToPath(new URL('../..', import.meta.url)),
-  modules,
+  modules: modules.map(withFormerResults),
   builders: Object.keys(Type),
   quorate: async (...words) => (await here.quorate(...words)).stdout,
 });

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import { applyBaseline, createBaseline, readBaseline } from '../../src/lint/baseline.ts';
+import { fingerprint } from '../../src/lint/fingerprint.ts';
+import type { JudgedFinding } from '../../src/lint/report.ts';
 import { judged } from '../support/lint-world.ts';
 
 const relative = (name: string): string => name;
@@ -36,6 +38,24 @@ test.each<[string, string, string, readonly string[]]>([
   expect(await left(known, now)).toEqual(expected);
 });
 
+test.each([
+  ['version 2', async () => await written(text(NO))],
+  [
+    'version 1',
+    async () => JSON.stringify({ version: 1, findings: (await judged({ 'a.yml': text(NO) })).map(asEntry) }),
+  ],
+])('a baseline of %s knows a finding whose message was reworded', async (_version, baseline) => {
+  const { value = { entries: [] } } = readBaseline({ name: 'b.json', text: await baseline() });
+  const now = await judged({ 'a.yml': text(NO, YES) });
+  const reworded = now.map(({ finding }) => ({ finding: { ...finding, message: 'in other words' } }));
+  const marked = applyBaseline(reworded, value, relative, () => true);
+  expect(marked.map(({ suppressed }) => suppressed?.kind)).toEqual(['baseline', undefined]);
+});
+
+function asEntry({ finding }: JudgedFinding) {
+  return { code: finding.code, path: 'a.yml', fingerprint: fingerprint(finding), count: 1, message: finding.message };
+}
+
 test('a file that was not checked has nothing obsolete', async () => {
   expect(await left(text(NO), text('member: { name: a }'), false)).toEqual([]);
 });
@@ -45,7 +65,7 @@ test('it holds each finding once, in order, without what run refuses and what a 
   const all = await judged({ 'a.yml': text(YES, ignored, 'membr: {}', NO, NO) });
   const { text: json, count, left } = createBaseline(all, relative);
   expect(JSON.parse(json)).toEqual({
-    version: 1,
+    version: 2,
     findings: [
       expect.objectContaining({ code: 'boolean-string', path: 'a.yml', count: expect.any(Number) }),
       expect.objectContaining({ code: 'boolean-string', path: 'a.yml', count: expect.any(Number) }),
@@ -55,7 +75,7 @@ test('it holds each finding once, in order, without what run refuses and what a 
   expect(left.map(({ finding }) => finding.code)).toEqual(['boolean-string', 'unknown-module']);
 });
 
-test.each(['', '{', '[]', '{"version": 2, "findings": []}', '{"version": 1, "findings": [{"code": "x"}]}'])(
+test.each(['', '{', '[]', '{"version": 3, "findings": []}', '{"version": 1, "findings": [{"code": "x"}]}'])(
   '%j is not a baseline, which is one finding',
   text => {
     const { value, diagnostics } = readBaseline({ name: 'b.json', text });

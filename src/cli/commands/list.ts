@@ -9,9 +9,9 @@ import { selectSteps, unknownTags } from '../../language/plan/tags.ts';
 import { type ListedPlay, type ListedTask, renderListing } from '../../output/listing.ts';
 import { withVisibleText } from '../../output/text/visible-events.ts';
 import { stepName } from '../../runner/steps/step-name.ts';
+import { readInputsFor } from '../former-inputs.ts';
 import { exit, type Io } from '../io.ts';
 import { loadInventory } from '../load/hosts.ts';
-import { readInputs } from '../load/inputs.ts';
 import { loadPlaybook, playbookPath } from '../load/playbook.ts';
 import { withVault } from '../load/vault.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
@@ -60,7 +60,7 @@ async function ofPlan(io: Io, name: string, options: RunCommandOptions): Promise
 async function ofText(io: Io, name: string, options: RunCommandOptions): Promise<readonly Chosen[] | undefined> {
   const { inventory: file, extraVars = [], tags = [], skipTags: skip = [], modules: folders } = options;
   const hosts = file === undefined ? undefined : await loadInventory(io, file, playbookPath(io, name));
-  const inputs = await readInputs(io, extraVars);
+  const inputs = await readInputsFor(io, name, extraVars);
   const read = await loadPlaybook(io, name, { inventory: hosts, inputs: inputs.value, folders });
   const diagnostics: Diagnostic[] = [...read.diagnostics, ...inputs.diagnostics, ...(hosts?.diagnostics ?? [])];
   const plays = read.value?.plays ?? [];

@@ -1,3 +1,5 @@
+import { withBothNames } from '../../compatibility/both-names.ts';
+import { jsonFields } from '../../compatibility/former-names.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import type { Plan } from '../../core/plan.ts';
 import type { PlaybookOptions, RunCommandOptions } from '../../core/run-options.ts';
@@ -104,7 +106,7 @@ async function earlierTimes(io: Io, { hosts }: Inventory): Promise<StepTimes> {
 
 function show(io: Io, report: PlanReport, { json, commands }: PlanCommandOptions): void {
   const paint = painter(wantsColour(io.out, io.env));
-  if (json) io.out.write(`${JSON.stringify(report, undefined, 2)}\n`);
+  if (json) io.out.write(`${JSON.stringify(withBothNames(report, jsonFields.plan), undefined, 2)}\n`);
   else if (!commands)
     io.out.write(renderPlan(withVisibleText(report), { paint, columns: io.out.isTTY ? io.out.columns : 120 }));
   else if (report.outcome === 'done') {

@@ -14,7 +14,8 @@ import { run } from '../../runner/run.ts';
 import { ask } from '../ask.ts';
 import { askYesNo } from '../ask-yes-no.ts';
 import { commandLine, suggestionsFor } from '../command-line.ts';
-import { journalOf, newestUnfinished } from '../history/recorded-runs.ts';
+import { recordedPlaybook, recordedShippedFiles } from '../history/recorded-files.ts';
+import { journalOf, unfinishedRuns } from '../history/recorded-runs.ts';
 import { trustedStateDirectory, withStateDirectory } from '../history/state.ts';
 import { exit, type Io } from '../io.ts';
 import { confirmChangedFiles } from '../load/changed-files.ts';
@@ -41,7 +42,7 @@ export async function resumeCommand(
   options: ResumeCommandOptions,
 ): Promise<number> {
   const state = trustedStateDirectory(process);
-  const id = name ?? (await chosenRun(process, state));
+  const id = name ?? (await chosenRun(process, state, options));
   if (typeof id === 'number') return id;
   const before = await journalOf(process, state, id);
   if (!before) {
@@ -100,23 +101,22 @@ export async function resumeCommand(
 }
 
 /**
- * Returns the latest unfinished run if the user confirms it, or else an exit code. Throws `Cancelled` if the answer is
- * no.
+ * Returns the latest unfinished run if the user confirms it, or else an exit code. Without a terminal, `--yes` confirms it if there
+ * is no other. Throws `Cancelled` if the answer is no.
  */
-async function chosenRun(io: Io, state: string): Promise<string | number> {
-  const newest = await newestUnfinished(state);
+async function chosenRun(io: Io, state: string, options: ResumeCommandOptions): Promise<string | number> {
+  const [newest, ...others] = await unfinishedRuns(state);
   if (!newest) await tellIfPassive(io);
   if (!newest) return refuse(io, 'there is no run to resume', 'quorate runs lists all runs');
   const { run, playbook, user, host, outcome } = newest;
   const begun = new Date(newest.begunAtMs).toISOString().slice(0, 16).replace('T', ' ');
   const about = `${run}: ${playbook}, begun ${begun} UTC by ${user} on ${host}, ${outcome}`;
   const answer = await askYesNo(io, `The latest unfinished run:\n  ${oneLine(about)}\nResume it?`);
-  if (answer === undefined) {
-    const hint = `to resume the latest unfinished run: ${commandLine(io, ['resume', run])}`;
-    return refuse(io, 'without a terminal, resume needs the name of the run', hint);
-  }
-  if (!answer) throw new Cancelled('another run is meant');
-  return run;
+  if (answer === false) throw new Cancelled('another run is meant');
+  if (answer === true || (options.yes && others.length === 0)) return run;
+  const several = others.length === 0 ? '' : `${others.length + 1} runs are unfinished; `;
+  const hint = `to resume the latest unfinished run: ${commandLine(io, ['resume', run], options, resumeOptions)}`;
+  return refuse(io, `${several}without a terminal, resume needs the name of the run`, hint);
 }
 
 function refuse(io: Io, why: string, hint: string): number {
@@ -131,7 +131,7 @@ const asBegunIn = (io: Io, { cwd, seed }: About): Io => ({
   ...(seed === undefined ? {} : { seed: () => seed }),
 });
 
-/** Rebuilds the plan with the original options and inputs, from the current files. */
+/** Rebuilds the plan with the original options and inputs, from the user's current files and the run's shipped ones. */
 async function planAgain(
   io: Io,
   id: string,
@@ -144,9 +144,11 @@ async function planAgain(
     await printDiagnostics(io, inputs.diagnostics);
     return undefined;
   }
-  const beside = playbookPath(there, about.playbook);
+  const playbook = recordedPlaybook(there, about);
+  const beside = playbookPath(there, playbook);
   const hosts = asBegun(await loadInventory(there, about.options.inventory, beside), about);
-  return await planFrom(there, about.playbook, about.options, hosts, inputs);
+  const texts = await recordedShippedFiles(there, about);
+  return await planFrom(there, playbook, { ...about.options, texts }, hosts, inputs);
 }
 
 /** The groups of the active head node and the other one. */

@@ -15,6 +15,7 @@ import { createEventSink } from '../../runner/event-sink.ts';
 import { exitCode } from '../../runner/exit-code.ts';
 import { run } from '../../runner/run.ts';
 import { commandLine, suggestionsFor } from '../command-line.ts';
+import { readInputsFor } from '../former-inputs.ts';
 import { playbookSlug, tellPendingHandlers } from '../history/pending-handlers.ts';
 import { isRepeated } from '../history/repeated-run.ts';
 import { shareState } from '../history/shared-state.ts';
@@ -22,10 +23,9 @@ import { type FileLock, takeLock, trustedStateDirectory, withStateDirectory } fr
 import { exit, type Io } from '../io.ts';
 import { checkTopology } from '../load/connector.ts';
 import { loadInventory } from '../load/hosts.ts';
-import { readInputs } from '../load/inputs.ts';
 import { readLimit } from '../load/limit.ts';
 import { promptForInputs } from '../load/missing-inputs.ts';
-import { loadPlaybook, playbookPath } from '../load/playbook.ts';
+import { type LoadOptions, loadPlaybook, playbookPath } from '../load/playbook.ts';
 import { runDeps } from '../load/run-deps.ts';
 import { aboutRun, type LoadedPlan } from '../load/run-origin.ts';
 import { withVault } from '../load/vault.ts';
@@ -34,7 +34,7 @@ import { terminalPrompts } from '../terminal-prompts.ts';
 import { chooseView } from '../views.ts';
 
 /** The options that determine the plan; with `json`, nothing is asked. */
-type PlanOptions = Partial<PlaybookOptions> & Pick<RunCommandOptions, 'json'>;
+type PlanOptions = Partial<PlaybookOptions> & Pick<RunCommandOptions, 'json'> & Pick<LoadOptions, 'texts'>;
 
 /** Implements `quorate run`. */
 export async function runCommand(process: Io, name: string, options: RunCommandOptions): Promise<number> {
@@ -102,7 +102,7 @@ export async function takeRunLocks(
 export async function planOf(io: Io, name: string, options: PlanOptions): Promise<LoadedPlan | undefined> {
   const [hosts, inputs] = await Promise.all([
     loadInventory(io, options.inventory, playbookPath(io, name)),
-    readInputs(io, options.extraVars ?? []),
+    readInputsFor(io, name, options.extraVars ?? []),
   ]);
   const cluster = inputs.value?.values.etcd_cluster;
   const seen = hosts.value && inventoryForCluster(hosts.value, typeof cluster === 'string' ? cluster : undefined);
@@ -121,7 +121,7 @@ export async function planFrom(
   const hosts = inventory ? { ...loaded, value: isPath(name) ? withLocalhost(inventory) : inventory } : loaded;
   const files = new Map<string, string>();
   const read = (given: Inputs | undefined) =>
-    loadPlaybook(io, name, { inventory: hosts, inputs: given, files, folders: options.modules });
+    loadPlaybook(io, name, { inventory: hosts, inputs: given, files, folders: options.modules, texts: options.texts });
   const limit = await readLimit(io, options.limit, files);
   const others = [
     ...inputs.diagnostics,

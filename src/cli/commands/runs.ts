@@ -1,5 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { withBothNames } from '../../compatibility/both-names.ts';
+import { jsonFields } from '../../compatibility/former-names.ts';
 import { historyOf } from '../../output/history.ts';
 import { renderHistory, renderRuns } from '../../output/runs.ts';
 import { painter } from '../../output/text/paint.ts';
@@ -34,7 +36,7 @@ export async function showRun(io: Io, run: string, { json }: AsJson): Promise<nu
   const running = await isLocked(join(state, 'runs', run));
   const { version, user, host, playbook, inputs } = header.about;
   const history = { run, playbook, user, host, version, inputs, running, torn, ...historyOf(events) };
-  if (json) io.out.write(`${JSON.stringify(history, undefined, 2)}\n`);
+  if (json) io.out.write(`${JSON.stringify(withBothNames(history, jsonFields.history), undefined, 2)}\n`);
   else io.out.write(renderHistory(withVisibleText(history), painter(wantsColour(io.out, io.env))));
   return exit.done;
 }

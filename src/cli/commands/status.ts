@@ -1,3 +1,4 @@
+import { withFormerStatusFields } from '../../compatibility/status.ts';
 import { hasErrors } from '../../core/diagnostic.ts';
 import { Cancelled, Failure, Unreachable } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
@@ -120,7 +121,7 @@ interface Reported {
 /** Prints the report and returns the exit code. */
 function show(io: Io, { json, watch, details }: StatusOptions, { report, failure }: Reported): number {
   if (failure) io.err.write(`quorate: ${withVisibleText(failure.message)}\n`);
-  if (json) io.out.write(`${JSON.stringify(report, undefined, watch ? undefined : 2)}\n`);
+  if (json) io.out.write(`${JSON.stringify(withFormerStatusFields(report), undefined, watch ? undefined : 2)}\n`);
   else io.out.write(renderStatus(withVisibleText(report), painter(wantsColour(io.out, io.env)), details));
   if (failure) return failure instanceof Unreachable ? exit.unreachable : exit.failed;
   return report.causes.some(cause => cause.severity === 'error') ? exit.failed : exit.done;

@@ -2,15 +2,18 @@ import { readdir, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import process from 'node:process';
 import { execa } from 'execa';
+import { visibleLine } from '../../core/visible.ts';
+import { modulesTestedAt, whyNotLoaded } from '../check-modules.ts';
 import { exit, type Io } from '../io.ts';
 import { whyDistrusted } from '../trust.ts';
 
 /**
  * Implements `quorate test`: runs the tests of custom modules with Node's test runner, with `quorate` resolved to this
- * installation.
+ * installation. It also fails if a run would not load one of the modules.
  */
 export async function testCommand(io: Io, paths: readonly string[]): Promise<number> {
   const files: string[] = [];
+  const moduleFiles = new Set<string>();
   for (const path of paths) {
     const found = await testsAt(io, path);
     if (found === undefined || found.length === 0) {
@@ -18,7 +21,10 @@ export async function testCommand(io: Io, paths: readonly string[]): Promise<num
       io.err.write(`quorate: ${why}\n  → a test is a file NAME.test.ts; quorate new module NAME writes one\n`);
       return exit.usage;
     }
-    const distrusted = found
+    const isFolder = !found.includes(path);
+    const tested = await modulesTestedAt(io, path, isFolder);
+    // Whoever names a test trusts the module that it imports.
+    const distrusted = [...found, ...(isFolder ? tested : [])]
       .map(file => (file === path ? undefined : whyDistrusted(resolve(io.cwd, file))))
       .find(Boolean);
     if (distrusted !== undefined) {
@@ -27,6 +33,7 @@ export async function testCommand(io: Io, paths: readonly string[]): Promise<num
       return exit.usage;
     }
     files.push(...found);
+    for (const file of tested) moduleFiles.add(file);
   }
   const preload = join(io.packageRoot, 'dist/resolve-api.js');
   const { exitCode } = await execa(process.execPath, [`--import=${preload}`, '--test', ...files], {
@@ -34,7 +41,14 @@ export async function testCommand(io: Io, paths: readonly string[]): Promise<num
     stdio: 'inherit',
     reject: false,
   });
-  return exitCode === 0 ? exit.done : exit.failed;
+  let isLoadable = true;
+  for (const file of moduleFiles) {
+    const problem = await whyNotLoaded(io, file);
+    if (!problem) continue;
+    io.err.write(`quorate: ${visibleLine(problem.why)} [invalid-module]\n  → ${problem.hint}\n`);
+    isLoadable = false;
+  }
+  return exitCode === 0 && isLoadable ? exit.done : exit.failed;
 }
 
 async function testsAt(io: Io, path: string): Promise<readonly string[] | undefined> {

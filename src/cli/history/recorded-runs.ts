@@ -54,13 +54,10 @@ export async function journalOf(io: Io, state: string, run: string): Promise<Jou
   }
 }
 
-/**
- * Returns the latest run that did not succeed and has no active process; otherwise the latest active one, whose lock
- * names its process.
- */
-export async function newestUnfinished(state: string): Promise<RecordedRunSummary | undefined> {
+/** The runs that did not succeed, the latest first; then the active ones, whose lock names their process. */
+export async function unfinishedRuns(state: string): Promise<readonly RecordedRunSummary[]> {
   const runs = await listRecordedRuns(state);
-  return runs.find(isResumable) ?? runs.find(({ outcome }) => outcome === 'running');
+  return [...runs.filter(isResumable), ...runs.filter(({ outcome }) => outcome === 'running')];
 }
 
 function isResumable({ outcome }: RecordedRunSummary): boolean {

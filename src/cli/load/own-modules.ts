@@ -7,7 +7,8 @@ import type { Io } from '../io.ts';
 import { whyDistrusted } from '../trust.ts';
 import { kindOfLocal } from './local-file.ts';
 
-const ENDINGS = ['ts', 'mts', 'js', 'mjs'];
+export const MODULE_ENDINGS = ['ts', 'mts', 'js', 'mjs'];
+export const MODULE_NAME = /^[a-z][a-z0-9_]*$/;
 
 /**
  * Finds custom modules in `modules/` next to the playbook, or above it for a tasks file in another folder, and then in
@@ -36,10 +37,10 @@ export function findModules(
     return names;
   };
   return async (name, playbook) => {
-    if (!/^[a-z][a-z0-9_]*$/.test(name)) return undefined;
+    if (!MODULE_NAME.test(name)) return undefined;
     const beside = dirname(playbook);
     const places = [join(beside, 'modules'), join(beside, '..', 'modules'), ...folders];
-    for (const [folder, ending] of places.flatMap(folder => ENDINGS.map(ending => [folder, ending] as const))) {
+    for (const [folder, ending] of places.flatMap(folder => MODULE_ENDINGS.map(ending => [folder, ending] as const))) {
       const shown = join(folder, `${name}.${ending}`);
       if (!(await namesIn(folder)).has(`${name}.${ending}`) || kindOf(shown) !== 'file') continue;
       const path = resolve(io.cwd, shown);

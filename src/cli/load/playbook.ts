@@ -1,6 +1,7 @@
 import { readdir } from 'node:fs/promises';
-import { dirname, isAbsolute, join, relative } from 'node:path';
+import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { closestMatch } from 'leven';
+import { withFormerResults } from '../../compatibility/modules.ts';
 import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import { validators } from '../../generated/validators.js';
@@ -11,6 +12,7 @@ import {
   type ReadOptions,
 } from '../../language/analysis/analyze-playbook.ts';
 import type { Inputs } from '../../language/analysis/inputs.ts';
+import type { KindOf } from '../../language/analysis/local-files.ts';
 import { hidesNames } from '../../language/syntax/vault.ts';
 import { modules } from '../../modules/index.ts';
 import type { Io } from '../io.ts';
@@ -43,7 +45,7 @@ export function readOptions(
     rolesPath: rolesPathOf(io),
     gathering: gatheringOf(io),
     needsHandlers: needsHandlers(io),
-    modules: new Map(modules.map(module => [module.name, module])),
+    modules: new Map(modules.map(module => [module.name, withFormerResults(module)])),
     validators,
     findModule: withRunnableModules(io, findModules(io, folders, files)),
   };
@@ -90,6 +92,8 @@ export interface LoadOptions {
   readonly files?: Map<string, string>;
   /** Additional folders with custom modules (`--modules`). */
   readonly folders?: readonly string[] | undefined;
+  /** Texts that stand in for files, by absolute path. */
+  readonly texts?: ReadonlyMap<string, string> | undefined;
 }
 
 /** Returns the options that an inventory, if given, adds to the reading of playbooks. */
@@ -105,18 +109,19 @@ export function inventoryOptions(
 export async function loadPlaybook(
   io: Io,
   name: string,
-  { inventory, inputs, files = new Map(), folders = [] }: LoadOptions = {},
+  { inventory, inputs, files = new Map(), folders = [], texts }: LoadOptions = {},
 ): Promise<Outcome<Playbook>> {
   const wrong = [...(await missingFolders(io, folders)), ...untrustedNeighbours(io, dirname(playbookPath(io, name)))];
   if (wrong.length > 0) return { diagnostics: wrong };
   const reading = readOptions(io, folders, files);
   const readFile = (path: string) => {
-    const text = reading.readFile(path);
+    const text = texts?.get(resolve(io.cwd, path)) ?? reading.readFile(path);
     if (text !== undefined) files.set(path, text);
     return text;
   };
+  const kindOf: KindOf = path => (texts?.has(resolve(io.cwd, path)) ? 'file' : reading.kindOf(path));
   const known = { ...inventoryOptions(inventory), ...(inputs ? { inputs } : {}) };
-  const options = { ...reading, readFile, ...known };
+  const options = { ...reading, readFile, kindOf, ...known };
   if (/[/.]/.test(name)) return analyzePlaybook(name, options);
   const names = await shippedNames(io);
   if (names.includes(name)) return analyzePlaybook(playbookPath(io, name), options);

@@ -1,3 +1,5 @@
+import { schemaWithBothNames } from '../../compatibility/both-names.ts';
+import { jsonFields } from '../../compatibility/former-names.ts';
 import type { Module } from '../../core/module.ts';
 import { plainSchema } from '../../custom/params.ts';
 import { inventorySchema } from '../../inventory/inventory-schema.ts';
@@ -27,7 +29,11 @@ export const schemas = {
   'argument-specs': { about: "a role's meta/argument_specs.yml", version: 1, make: () => argumentSpecsSchema },
   config: { about: 'quorate.yml', version: 1, make: () => plainSchema(configSchema) },
   lint: { about: 'what lint gives with --format json', version: 1, make: () => plainSchema(lintSchema) },
-  journal: { about: 'a line of the journal, and of --json', version: 1, make: () => plainSchema(journalSchema) },
+  journal: {
+    about: 'a line of the journal, and of --json',
+    version: 1,
+    make: () => schemaWithBothNames(plainSchema(journalSchema), jsonFields.event),
+  },
 } as const satisfies Readonly<Record<string, Published>>;
 
 export type SchemaName = keyof typeof schemas;

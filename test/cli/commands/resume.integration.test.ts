@@ -276,7 +276,7 @@ test('without a name it needs a terminal, to ask whether the newest run that is 
   await playbook('- hosts: all\n  tasks:\n    - name: then\n      command: test -e there\n');
   await quorate('run', 'site.yml', '-i', 'hosts.yml');
   const [{ run } = { run: '' }] = await runs();
-  const refused = await quorate('resume', '--yes');
+  const refused = await quorate('resume');
   expect(refused).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(again(run)) });
 
   const question = /^Resume it\? Type yes or no: $/;

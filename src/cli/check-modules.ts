@@ -1,0 +1,41 @@
+import { readdir, readFile } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
+import { definesModule, loadModule, type NoModule } from '../custom/load.ts';
+import { modules } from '../modules/index.ts';
+import type { Io } from './io.ts';
+import { MODULE_ENDINGS, MODULE_NAME } from './load/own-modules.ts';
+
+/**
+ * The files that may be the modules of the tests at `path`: those beside the tests and in `modules/` next to their folder. For a single
+ * test, only the file with its name.
+ */
+export async function modulesTestedAt(io: Io, path: string, isFolder: boolean): Promise<readonly string[]> {
+  const folder = isFolder ? path : dirname(path);
+  const files: string[] = [];
+  for (const place of new Set([join(folder, '.'), join(folder, '..', 'modules')])) {
+    for (const entry of await readdir(resolve(io.cwd, place)).catch(() => [])) {
+      const [name, ending = '', ...more] = entry.split('.');
+      if (more.length > 0 || !MODULE_ENDINGS.includes(ending)) continue;
+      if (!isFolder && name !== basename(path).split('.')[0]) continue;
+      const text = await readFile(resolve(io.cwd, place, entry), 'utf8').catch(() => '');
+      // Other programs may lie in the same folder, and must not be started.
+      if (/["']quorate["']/.test(text)) files.push(join(place, entry));
+    }
+  }
+  return files.sort();
+}
+
+/** Why a run would not load this file as a module. Undefined if it would, or if the file is only a helper of modules. */
+export async function whyNotLoaded(io: Io, shown: string): Promise<NoModule | undefined> {
+  const [name = ''] = basename(shown).split('.');
+  const file = { name, shown, path: resolve(io.cwd, shown) };
+  const dist = join(io.packageRoot, 'dist');
+  if (!(await definesModule(file, dist))) return undefined;
+  const hint = 'rename the file and the module';
+  if (!MODULE_NAME.test(name))
+    return { why: `${shown} is never loaded: a module's name has lower-case letters, digits and _`, hint };
+  if (modules.some(module => module.name === name))
+    return { why: `${shown} is never loaded: quorate has a module \`${name}\``, hint };
+  const loaded = await loadModule(file, dist);
+  return 'why' in loaded ? loaded : undefined;
+}

@@ -1,0 +1,25 @@
+import { basename, join, resolve } from 'node:path';
+import type { About } from '../../journal/format.ts';
+import { MASK } from '../../runner/masking/mask.ts';
+import type { Io } from '../io.ts';
+import { packageVersion } from '../package.ts';
+
+const SHIPPED = 'playbooks/';
+
+/**
+ * The shipped files with which another version began a run, by their absolute path in this installation. Recorded results belong to
+ * the tasks of these texts, not to those of today's playbooks.
+ */
+export async function recordedShippedFiles(io: Io, { version, files }: About): Promise<ReadonlyMap<string, string>> {
+  if (version === (await packageVersion(io))) return new Map();
+  // A text in which a secret was masked is not what ran.
+  const shipped = Object.entries(files).filter(([path, text]) => path.startsWith(SHIPPED) && !text.includes(MASK));
+  return new Map(shipped.map(([path, text]) => [join(io.packageRoot, path), text]));
+}
+
+/** The playbook of a run. A shipped one that was named by its path is in this installation now. */
+export function recordedPlaybook(io: Io, { playbook, cwd, files }: About): string {
+  const shipped = `${SHIPPED}${basename(playbook)}`;
+  const wasShipped = Object.hasOwn(files, shipped) && !Object.hasOwn(files, resolve(cwd, playbook));
+  return wasShipped ? join(io.packageRoot, shipped) : playbook;
+}

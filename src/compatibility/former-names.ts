@@ -1,0 +1,71 @@
+// Every name that a release had and today's code does not. The other files of this folder apply the table where text enters or leaves
+// quorate, so nothing else knows these names. docs/upgrading.md lists them for users.
+import type { Code } from '../core/codes.ts';
+import type { RunEvent } from '../core/event.ts';
+
+/** Fields by today's name: what each was called, and the renamed fields inside it or inside its items. */
+export interface Renames {
+  readonly [name: string]: { readonly was?: string; readonly inside?: Renames };
+}
+
+/** Accepted in `quorate.yml`, in `quorate-ignore` comments, in baselines and in journals. */
+export const formerCodes: ReadonlyMap<string, Code> = new Map([
+  ['outside-link', 'outside-file'],
+  ['consent-missing', 'not-confirmed'],
+]);
+
+/** Accepted in journals. An event has one `type`, so `--json` prints today's. */
+export const formerEvents: ReadonlyMap<string, RunEvent['type']> = new Map([
+  ['rehearsing', 'dry-run'],
+  ['course', 'planned-changes'],
+  ['consent', 'confirmed'],
+]);
+
+const counts: Renames = { spareVoters: { was: 'margin' } };
+const membership: Renames = { quorumStatus: { was: 'standing', inside: counts } };
+const verdict: Renames = { before: { inside: counts }, after: { inside: counts } };
+
+/** `--json` prints these fields under both names. */
+export const jsonFields = {
+  event: {
+    view: { inside: membership },
+    verdict: { inside: verdict },
+    steps: { inside: { verdict: { inside: verdict } } },
+  },
+  plan: {
+    members: { inside: membership },
+    steps: { inside: { verdicts: { inside: verdict } } },
+    yes: { inside: { changes: { was: 'course' } } },
+    simulation: { inside: { undecided: { was: 'untold' }, undecidedAnew: { was: 'untoldAnew' } } },
+  },
+  history: {
+    confirmations: { was: 'consents' },
+    before: { inside: membership },
+    after: { inside: membership },
+    steps: { inside: { verdicts: { inside: verdict } } },
+  },
+  status: membership,
+} as const satisfies Readonly<Record<string, Renames>>;
+
+/** By module: its result has these fields under both names. */
+export const resultFields: ReadonlyMap<string, Renames> = new Map([
+  ['etcd_status', { quorum_status: { was: 'standing', inside: { spare_voters: { was: 'margin' } } } }],
+]);
+
+/** A custom module may use either name. */
+export const moduleFields = {
+  guarded: { was: 'weighed' },
+  expectedRisks: { was: 'foretells' },
+} as const satisfies Renames;
+
+/** Inputs of shipped playbooks that are accepted and have no effect. */
+export const formerInputs = [
+  {
+    playbooks: ['preflight', 'restore-cluster', 'verify'],
+    names: ['api_unit', 'api_url', 'api_ca'],
+    why: 'quorate finds the API servers of Kubernetes itself; `api_hosts` names their hosts',
+  },
+];
+
+/** Today's name of a code; any other text is returned as it is. */
+export const currentCode = (code: string): string => formerCodes.get(code) ?? code;

@@ -1,0 +1,18 @@
+import type { Json } from '../core/value.ts';
+import { formerInputs } from './former-names.ts';
+
+/** The inputs of a shipped playbook without those that have no effect any more, and a notice for each of these. */
+export function withoutFormerInputs(
+  playbook: string,
+  given: Readonly<Record<string, Json>>,
+): { readonly values: Readonly<Record<string, Json>>; readonly notices: readonly string[] } {
+  const values = { ...given };
+  const notices: string[] = [];
+  for (const { names, why } of formerInputs.filter(({ playbooks }) => playbooks.includes(playbook))) {
+    for (const name of names.filter(one => Object.hasOwn(values, one))) {
+      delete values[name];
+      notices.push(`the input \`${name}\` has no effect: ${why}`);
+    }
+  }
+  return { values, notices };
+}

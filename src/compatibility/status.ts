@@ -1,0 +1,20 @@
+import { withBothNames } from './both-names.ts';
+import { jsonFields } from './former-names.ts';
+
+/** The parts of the report of `quorate status` from which its former fields follow. */
+interface StatusReport {
+  readonly advice: { readonly command: string | null; readonly reason: string };
+  readonly causes: readonly { readonly severity: string; readonly text: string; readonly command?: string }[];
+  readonly notes: readonly string[];
+}
+
+/** The report for `--json`, with `standing`, `findings` and `remedy`. */
+export function withFormerStatusFields(report: StatusReport): object {
+  const { advice, causes, notes } = report;
+  const findings = [
+    ...causes.map(({ severity, text, command }) => ({ severity, text, next: command === undefined ? [] : [command] })),
+    ...notes.map(text => ({ severity: 'note', text, next: [] })),
+  ];
+  const remedy = { steps: causes.length === 0 ? [] : [advice.reason], command: advice.command ?? undefined };
+  return { ...withBothNames(report, jsonFields.status), findings, remedy };
+}
