@@ -4,21 +4,19 @@
 import { run } from '../src/runner/run.ts';
 import { CachingConnections } from '../src/simulation/caching-connections.ts';
 import { simulate } from '../src/simulation/simulate.ts';
-import { NODE1, NODE2, NODE3 } from '../test/support/etcd-answers.ts';
-import { simulatedWorld } from '../test/support/simulated-world.ts';
+import { checkOn } from '../test/support/memory-cluster/runs.ts';
+import { clusterOf } from '../test/support/memory-cluster/states.ts';
 
-const three = [NODE1, NODE2, NODE3];
 const scenes = [
-  ['extend-to-three', [NODE1], { nodes: ['node001', 'node002', 'node003'] }],
-  ['migrate-member', three, { from: 'node001', to: 'node004' }],
-  ['add-member', [NODE1, NODE2], { node: 'node003' }],
-  ['remove-member', three, { node: 'node003' }],
-  ['preflight', three, {}],
+  ['extend-to-three', 'one', { nodes: ['node001', 'node002', 'node003'] }],
+  ['migrate-member', 'three', { from: 'node001', to: 'node004' }],
+  ['add-member', 'two', { node: 'node003' }],
+  ['remove-member', 'three', { node: 'node003' }],
+  ['preflight', 'three', {}],
 ] as const;
 
-for (const [name, members, inputs] of scenes) {
-  const { deps, planOf } = simulatedWorld({ members });
-  const plan = await planOf(`${name}.yml`, inputs);
+for (const [name, state, inputs] of scenes) {
+  const { plan, deps } = await checkOn(await clusterOf(state), name, inputs);
   const remembered = new CachingConnections(deps);
   await run(plan, { ...deps, connect: (host, signal) => remembered.connect(host, signal) });
   const before = process.cpuUsage();

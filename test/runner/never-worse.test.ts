@@ -1,161 +1,201 @@
-// From every state of a small cluster, with every node as input, right or wrong: a shipped playbook ends with as many healthy voters as
-// there were, less the one that it was asked to remove, or says why it does not begin. And wherever it is stopped on its way, no more
-// are missing than it must take for its work.
+// From every state of a small cluster, with every node as input, right or wrong: a shipped playbook ends with the voters that it was
+// asked for, or says why it does not begin and changes nothing. On its way, no more voters are missing than its work takes.
 import { describe, expect, test } from 'vitest';
-import type { Json } from '../../src/core/value.ts';
-import { CLUSTER_ID, type FakeMember, NODE1, NODE2, NODE3 } from '../support/etcd-answers.ts';
-import { COPY, list, marker, SPOOL, stoppedMember, tree } from '../support/member-copy.ts';
-import { type Outcome, OutcomeModel } from '../support/outcomes.ts';
-import { type Differences, simulatedWorld } from '../support/simulated-world.ts';
-import { SNAPSHOT, snapshotOn } from '../support/stored-snapshot.ts';
+import { desiredUnits } from '../../src/lab/standin/cmdaemon/etcd-unit.ts';
+import { saveSnapshot } from '../support/memory-cluster/by-hand.ts';
+import type { MemoryCluster } from '../support/memory-cluster/cluster.ts';
+import { votersOf } from '../support/memory-cluster/etcd.ts';
+import { ETCD_UNIT } from '../support/memory-cluster/machine.ts';
+import { type Inputs, type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
+import { clusterOf, type StateName } from '../support/memory-cluster/states.ts';
 
-const THREE = [NODE1, NODE2, NODE3];
-const states: Readonly<Record<string, readonly FakeMember[]>> = {
-  one: [NODE1],
-  two: [NODE1, NODE2],
-  three: THREE,
-  'three, one down': [NODE1, NODE2, { ...NODE3, down: true }],
-  'two and a learner': [NODE1, NODE2, { ...NODE3, learner: true }],
-};
+const STATES: readonly StateName[] = ['one', 'two', 'three', 'three, one failed', 'two and a learner'];
+
+/** Nodes are written as their numbers: `13` is node001 and node003. */
+const nodesIn = (numbers: string): string[] => [...numbers].map(number => `node00${number}`);
+const numbersOf = (cluster: MemoryCluster): string =>
+  cluster.healthyVoters.map(({ host }) => host.name.at(-1)).join('');
+
 /** A member in all states, one in some, and a node that never is one. */
-const nodes = ['node001', 'node003', 'node004'];
-
-type Inputs = Readonly<Record<string, Json>>;
-const each = (name: string): readonly Inputs[] => nodes.map(node => ({ [name]: node }));
-const pairs = (one: string, other: string): readonly Inputs[] =>
-  each(one).flatMap(first => each(other).map(second => ({ ...first, ...second })));
-const listed = (...numbers: readonly number[]): Inputs => ({ nodes: numbers.map(number => `node00${number}`) });
-/** Of the model's hosts; `of` another node, it is a boot that was, or a slip. */
-const boot = (of: string): string => `00000000-0000-0000-0000-000000000${of.slice(-3)}`;
+const EACH = ['1', '3', '4'];
+const PAIRS = EACH.flatMap(one => EACH.map(other => one + other));
 
 interface Expected {
-  readonly inputs: readonly Inputs[];
-  /** How many voters fewer the cluster may have at the end: those that it is asked to remove. */
-  readonly removes: number;
-  /** How many fewer it may have on the way. */
+  readonly tried: readonly string[];
+  inputs(nodes: string[], cluster: MemoryCluster): Inputs;
+  /** How many voters fewer the cluster may have on the way. */
   readonly meanwhile: number;
-  readonly allow?: readonly string[];
+  /** The healthy voters at the end, by the nodes given. With any other nodes, the playbook must not begin. */
+  readonly ends: Partial<Record<StateName, Readonly<Record<string, string>>>>;
 }
 
 const playbooks: Readonly<Record<string, Expected>> = {
-  'add-member': { inputs: nodes.map(node => ({ node, even: true })), removes: 0, meanwhile: 0 },
-  'cancel-add': { inputs: each('node'), removes: 0, meanwhile: 0 },
-  'remove-member': { inputs: [...each('node'), { id: NODE3.id }], removes: 1, meanwhile: 1 },
-  'backup-member': { inputs: each('node'), removes: 1, meanwhile: 1 },
-  'migrate-member': { inputs: pairs('from', 'to'), removes: 0, meanwhile: 0 },
-  'replace-failed-member': { inputs: [...each('node'), ...pairs('node', 'replacement')], removes: 0, meanwhile: 0 },
-  'extend-to-three': {
-    inputs: [listed(1), listed(1, 2), listed(1, 2, 3), listed(1, 3, 4), listed(3, 4, 5), listed(1, 2, 3, 4, 5)],
-    removes: 0,
+  'add-member': {
+    tried: EACH,
+    inputs: ([node = '']) => ({ node, even: true }),
     meanwhile: 0,
-  },
-  'replace-online-member': {
-    inputs: nodes.flatMap(node => [
-      { node },
-      { node, boot: boot(node) },
-      { node, boot: boot('node005') },
-      { node, boot: boot(node), way: 'rsync' },
-    ]),
-    removes: 0,
-    meanwhile: 1,
-  },
-};
-
-const healthy = (members: readonly FakeMember[]) => members.filter(({ down, learner }) => !down && !learner).length;
-
-interface Scene extends Differences {
-  readonly members: readonly FakeMember[];
-  readonly progress?: Readonly<Record<string, { readonly match: number }>>;
-  readonly allow?: readonly string[];
-}
-
-/** By its inputs, what becomes of the voters. */
-async function outcomes(playbook: string, inputs: readonly Inputs[], scene: Scene) {
-  const { members, progress, allow = [], ...differs } = scene;
-  const { deps, planOf } = simulatedWorld({ members, ...(progress ? { progress } : {}) }, differs);
-  await using model = new OutcomeModel({ ...deps, options: { ...deps.options, allow } });
-  const all: [string, Outcome][] = [];
-  for (const given of inputs) all.push([JSON.stringify(given), await model.of(await planOf(`${playbook}.yml`, given))]);
-  return all;
-}
-
-const cases = Object.keys(playbooks).flatMap(playbook => Object.keys(states).map(state => ({ playbook, state })));
-
-test.each(cases)('$playbook, of $state', async ({ playbook, state }) => {
-  const members = states[state] ?? [];
-  const { inputs, removes, meanwhile } = playbooks[playbook] ?? { inputs: [], removes: 0, meanwhile: 0 };
-  for (const [given, { done, message, atEnd, fewest }] of await outcomes(playbook, inputs, { members })) {
-    if (done) expect(atEnd ?? healthy(members), given).toBeGreaterThanOrEqual(healthy(members) - removes);
-    else expect(message, given).not.toBe('');
-    if (done && fewest)
-      expect(fewest.voters, `${given}, ${fewest.at}`).toBeGreaterThanOrEqual(healthy(members) - meanwhile);
-  }
-});
-
-/** node003 was stopped and copied by `backup-member`. */
-const copied: Scene = {
-  members: [NODE1, NODE2, { ...NODE3, id: marker.member_id, down: true }],
-  overlay: ['node001', 'node002'],
-  progress: { node003: { match: marker.last_index } },
-  answers: {
-    node003: {
-      ...stoppedMember,
-      [list(SPOOL)]: tree(SPOOL),
-      [list(COPY)]: tree(COPY),
-      [`rsync --archive --hard-links --acls --xattrs --delete --checksum --dry-run --itemize-changes -- ${COPY}/ ${SPOOL}/`]:
-        '>f.st...... member/snap/db\n',
+    ends: {
+      one: { 1: '1', 3: '13', 4: '14' },
+      two: { 1: '12', 3: '123', 4: '124' },
+      three: { 1: '123', 3: '123', 4: '1234' },
+      'two and a learner': { 3: '123' },
     },
   },
-  files: { [`${COPY}.marker.json`]: JSON.stringify({ ...marker, cluster_id: CLUSTER_ID }) },
+  'cancel-add': {
+    tried: EACH,
+    inputs: ([node = '']) => ({ node }),
+    meanwhile: 0,
+    ends: {
+      one: { 3: '1', 4: '1' },
+      two: { 3: '12', 4: '12' },
+      three: { 4: '123' },
+      'three, one failed': { 4: '12' },
+      'two and a learner': { 3: '12', 4: '12' },
+    },
+  },
+  'remove-member': {
+    tried: EACH,
+    inputs: ([node = '']) => ({ node }),
+    meanwhile: 1,
+    ends: {
+      one: { 3: '1', 4: '1' },
+      two: { 1: '2', 3: '12', 4: '12' },
+      three: { 1: '23', 3: '12', 4: '123' },
+      'three, one failed': { 3: '12', 4: '12' },
+      'two and a learner': { 1: '2', 3: '12', 4: '12' },
+    },
+  },
+  'backup-member': {
+    tried: EACH,
+    inputs: ([node = '']) => ({ node }),
+    meanwhile: 1,
+    ends: { three: { 1: '23', 3: '12' } },
+  },
+  'migrate-member': {
+    tried: PAIRS,
+    inputs: ([from = '', to = '']) => ({ from, to }),
+    meanwhile: 0,
+    ends: {
+      one: { 13: '3', 14: '4' },
+      two: { 13: '23', 14: '24' },
+      three: { 14: '234', 34: '124' },
+      'two and a learner': { 13: '23' },
+    },
+  },
+  'replace-failed-member': {
+    tried: PAIRS,
+    inputs: ([node = '', replacement = '']) => ({ node, replacement }),
+    meanwhile: 0,
+    ends: { 'three, one failed': { 33: '123', 34: '124' }, 'two and a learner': { 33: '123', 34: '124' } },
+  },
+  'extend-to-three': {
+    tried: ['1', '12', '123', '134', '345'],
+    inputs: nodes => ({ nodes }),
+    meanwhile: 0,
+    ends: {
+      one: { 1: '1', 123: '123', 134: '134' },
+      two: { 123: '123' },
+      three: { 123: '123' },
+      'two and a learner': { 123: '123' },
+    },
+  },
+  'replace-online-member': {
+    // The second node is the one whose boot is named. A learner in another boot counts as reinstalled, and is only promoted.
+    tried: ['11', '15', '33', '35', '44'],
+    inputs: ([node = '', booted = ''], cluster) => ({ node, boot: cluster.machine(booted).bootId }),
+    meanwhile: 1,
+    ends: { two: { 11: '12' }, three: { 11: '123', 33: '123' }, 'two and a learner': { 33: '123', 35: '123' } },
+  },
 };
 
+/** The voters that would serve if the run ended now: those that BCM keeps running, although it may be restarting them. */
+function keptVoters({ machines, bcm, etcd }: MemoryCluster): number {
+  const kept = machines.flatMap(({ name, data }) => (data && desiredUnits(bcm.state).has(name) ? [data.log] : []));
+  const logs = [...kept, ...etcd.servers.values().map(({ data }) => data.log)];
+  const [newest] = logs.sort((a, b) => b.index - a.index);
+  return newest ? votersOf(newest).filter(({ id }) => kept.some(({ memberId }) => memberId === id)).length : 0;
+}
+
+function expectNotBegun({ outcome, error, events }: MemoryRun, says: string | RegExp = /\w/): void {
+  expect(['failed', 'refused']).toContain(outcome);
+  expect(error?.message).toMatch(says);
+  expect(events.filter(({ type }) => type === 'changing')).toEqual([]);
+}
+
+describe.each(Object.entries(playbooks))('%s', (playbook, { tried, inputs, meanwhile, ends }) => {
+  test.each(STATES.flatMap(state => tried.map(numbers => [state, numbers] as const)))(
+    'of %s, with %s',
+    async (state, numbers) => {
+      const cluster = await clusterOf(state);
+      const before = keptVoters(cluster);
+      let fewest = before;
+      const run = await runOn(cluster, playbook, inputs(nodesIn(numbers), cluster), {
+        at: moment => {
+          if ('event' in moment && moment.event.type === 'ended' && moment.event.status === 'changed')
+            fewest = Math.min(fewest, keptVoters(cluster));
+          return undefined;
+        },
+      });
+      const end = ends[state]?.[numbers];
+      if (end === undefined) return expectNotBegun(run);
+      expect(run.error).toBeUndefined();
+      expect([run.outcome, numbersOf(cluster)]).toEqual(['done', end]);
+      expect(fewest).toBeGreaterThanOrEqual(before - meanwhile);
+    },
+  );
+});
+
 describe('restore-member', () => {
+  const allow = ['voters-down'];
+
+  async function backedUp(): Promise<MemoryCluster> {
+    const cluster = await clusterOf('three');
+    await runOn(cluster, 'backup-member', { node: 'node003' });
+    return cluster;
+  }
+
   test('puts a member back, and stops none that runs', async () => {
-    const [right, ...wrong] = await outcomes(
-      'restore-member',
-      [{ node: 'node003' }, { node: 'node001' }, { node: 'node004' }],
-      {
-        ...copied,
-        allow: ['voters-down'],
-      },
-    );
-    expect(right?.[1]).toMatchObject({ done: true, atEnd: 3 });
-    expect(wrong.map(([, { done, fewest }]) => [done, fewest])).toEqual([
-      [false, undefined],
-      [false, undefined],
-    ]);
+    const cluster = await backedUp();
+    cluster.machine('node003').disk.remove('/var/lib/etcd/member');
+    expectNotBegun(await runOn(cluster, 'restore-member', { node: 'node004' }, { allow }));
+    expect((await runOn(cluster, 'restore-member', { node: 'node001' }, { allow })).outcome).toBe('failed');
+    expect(numbersOf(cluster)).toBe('12');
+    expect((await runOn(cluster, 'restore-member', { node: 'node003' }, { allow })).outcome).toBe('done');
+    expect(numbersOf(cluster)).toBe('123');
   });
 
   test('a copy that the member has outrun stays where it is', async () => {
-    const outrun = { ...copied, progress: { node003: { match: marker.last_index + 1 } }, allow: ['voters-down'] };
-    const [[, end] = []] = await outcomes('restore-member', [{ node: 'node003' }], outrun);
-    expect(end).toMatchObject({ done: false, message: expect.stringContaining('its member ran after it was taken') });
-    expect(end?.fewest).toBeUndefined();
+    const cluster = await backedUp();
+    cluster.machine('node003').start(ETCD_UNIT);
+    cluster.write();
+    cluster.machine('node003').stop(ETCD_UNIT);
+    expectNotBegun(
+      await runOn(cluster, 'restore-member', { node: 'node003' }, { allow }),
+      'its member ran after it was taken',
+    );
   });
 });
 
 describe('restore-cluster', () => {
-  const answers = snapshotOn(['node001', 'node002', 'node003', 'node004', 'node005']);
-  const lostMajority = [NODE1, { ...NODE2, down: true }, { ...NODE3, down: true }];
-  const given = (...numbers: readonly number[]): Inputs => ({ ...listed(...numbers), snapshot: SNAPSHOT });
+  async function restore(numbers: string, lost: string, allow: readonly string[], state: StateName = 'three') {
+    const cluster = await clusterOf(state);
+    const inputs = { nodes: nodesIn(numbers), lost: nodesIn(lost), snapshot: saveSnapshot(cluster) };
+    for (const node of inputs.lost) cluster.machine(node).powerOff();
+    return { run: await runOn(cluster, 'restore-cluster', inputs, { allow }), cluster };
+  }
 
-  test('gives a cluster that lost its majority the members that were asked for', async () => {
-    const inputs = [given(1), given(1, 2, 3), given(1, 2)];
-    const ends = await outcomes('restore-cluster', inputs, { members: lostMajority, answers, allow: ['quorum-lost'] });
-    expect(ends.map(([, { done, atEnd }]) => [done, atEnd])).toEqual([
-      [true, 1],
-      [true, 3],
-      [false, undefined],
-    ]);
+  test.each(['1', '145'])('gives a cluster that lost its majority the members %s', async numbers => {
+    const { run, cluster } = await restore(numbers, '23', ['quorum-lost', 'unseen']);
+    expect(run.error).toBeUndefined();
+    expect(numbersOf(cluster)).toBe(numbers);
   });
 
-  test.each([['three', THREE] as const, ['three, one down', states['three, one down'] ?? []] as const])(
-    'stops nothing of %s, whatever is allowed',
-    async (_, members) => {
-      const allow = ['quorum-lost', 'voters-down', 'newer-data', 'unseen'];
-      const [[, end] = []] = await outcomes('restore-cluster', [given(1, 2, 3)], { members, answers, allow });
-      expect(end).toMatchObject({ done: false, message: expect.stringContaining('so the cluster has a quorum') });
-      expect(end?.fewest).toBeUndefined();
-    },
-  );
+  test('refuses an even number of members', async () => {
+    expectNotBegun((await restore('14', '23', ['quorum-lost', 'unseen'])).run, 'odd');
+  });
+
+  test.each<StateName>(['three', 'three, one failed'])('stops nothing of %s, whatever is allowed', async state => {
+    const { run } = await restore('123', '', ['quorum-lost', 'voters-down', 'newer-data', 'unseen'], state);
+    expectNotBegun(run, 'has a quorum');
+  });
 });

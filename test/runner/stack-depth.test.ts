@@ -19,14 +19,15 @@ describe('a module is at most ten calls away from `run`', () => {
     ['converge', work => brings({ value: 'old' }, 'new', { apply: work })],
   ];
   test.each(modules)('%s', async (_kind, moduleWith) => {
-    let calls: readonly string[] = [];
+    let names: readonly string[] = [];
     const work = async () => {
       const frames = (new Error().stack ?? '').split('\n').filter(frame => frame.includes('/src/'));
-      const names = frames.map(frame => /at (?:async )?(\S+)/.exec(frame)?.[1] ?? '');
-      calls = names.slice(0, names.indexOf('run')).toReversed();
+      names = frames.map(frame => /at (?:async )?(\S+)/.exec(frame)?.[1] ?? '');
       return {};
     };
     await runSteps([task(moduleWith(work))]);
+    expect(names, 'the stack of the module').toContain('run');
+    const calls = names.slice(0, names.indexOf('run')).toReversed();
     expect([...calls, 'apply'].length, calls.join(' → ')).toBeLessThanOrEqual(MOST_CALLS);
   });
 });

@@ -7,19 +7,16 @@ import { simulationExitCode } from '../../src/runner/exit-code.ts';
 import { run } from '../../src/runner/run.ts';
 import { CachingConnections } from '../../src/simulation/caching-connections.ts';
 import { type SimulateOptions, simulate } from '../../src/simulation/simulate.ts';
-import { type FakeMember, NODE1, NODE2, NODE3 } from '../support/etcd-answers.ts';
-import { simulatedWorld } from '../support/simulated-world.ts';
-
-const THREE = [NODE1, NODE2, NODE3];
+import { checkOn } from '../support/memory-cluster/runs.ts';
+import { clusterOf, type StateName } from '../support/memory-cluster/states.ts';
 
 async function simulated(
   playbook: string,
-  members: readonly FakeMember[],
+  state: StateName,
   inputs: Readonly<Record<string, Json>> = {},
   chains?: SimulateOptions['chains'],
 ): Promise<SimulationReport & { readonly askedAgain: readonly string[] }> {
-  const { deps, asked, planOf } = simulatedWorld({ members });
-  const plan = await planOf(playbook, inputs);
+  const { plan, deps, commands: asked } = await checkOn(await clusterOf(state), playbook, inputs);
   const remembered = new CachingConnections(deps);
   const { outcome } = await run(plan, { ...deps, connect: (host, signal) => remembered.connect(host, signal) });
   expect(outcome).toBe('done');
@@ -33,9 +30,7 @@ async function simulated(
 
 /** One play on the head node, for a cluster of node001. */
 const custom = (...tasks: string[]) =>
-  simulated(['- hosts: headnode', '  tasks:', ...tasks.map(task => task.replace(/^/gm, '    ')), ''].join('\n'), [
-    NODE1,
-  ]);
+  simulated(['- hosts: headnode', '  tasks:', ...tasks.map(task => task.replace(/^/gm, '    ')), ''].join('\n'), 'one');
 
 const LEARNER = '{ name: node002, peer_url: "https://10.141.0.2:2380", state: learner }';
 const ADD = `- name: add\n  etcdctl_member: ${LEARNER}`;
@@ -51,26 +46,21 @@ const told = (findings: readonly SimulationFinding[]) =>
   ]);
 
 describe('shipped playbooks', () => {
-  test.each<[string, readonly FakeMember[], Record<string, Json>, number]>([
-    ['extend-to-three', [NODE1], { nodes: ['node001', 'node002', 'node003'] }, 60],
-    ['add-member', [NODE1, NODE2], { node: 'node003' }, 35],
-    ['remove-member', THREE, { node: 'node003' }, 20],
-    ['migrate-member', THREE, { from: 'node001', to: 'node004' }, 50],
-    ['backup-member', THREE, { node: 'node003' }, 15],
-    ['move-leader', THREE, { away_from: 'node001' }, 8],
-    ['snapshot', THREE, {}, 8],
-    ['verify', THREE, {}, 8],
-    ['preflight', THREE, {}, 20],
-    [
-      'replace-failed-member',
-      [NODE1, NODE2, { ...NODE3, down: true }],
-      { node: 'node003', replacement: 'node004' },
-      50,
-    ],
-    ['cancel-add', [NODE1, NODE2, { ...NODE3, learner: true }], { node: 'node003' }, 20],
-    ['replace-online-member', THREE, { node: 'node003', boot: '00000000-0000-0000-0000-000000000003' }, 50],
-  ])('%s comes to the same end from everywhere, and asks no host again', async (name, members, inputs, states) => {
-    const report = await simulated(`${name}.yml`, members, inputs);
+  test.each<[string, StateName, Record<string, Json>, number]>([
+    ['extend-to-three', 'one', { nodes: ['node001', 'node002', 'node003'] }, 60],
+    ['add-member', 'two', { node: 'node003' }, 35],
+    ['remove-member', 'three', { node: 'node003' }, 20],
+    ['migrate-member', 'three', { from: 'node001', to: 'node004' }, 50],
+    ['backup-member', 'three', { node: 'node003' }, 15],
+    ['move-leader', 'three', { away_from: 'node001' }, 8],
+    ['snapshot', 'three', {}, 8],
+    ['verify', 'three', {}, 8],
+    ['preflight', 'three', {}, 20],
+    ['replace-failed-member', 'three, one failed', { node: 'node003', replacement: 'node004' }, 50],
+    ['cancel-add', 'two and a learner', { node: 'node003' }, 20],
+    ['replace-online-member', 'three', { node: 'node003', boot: '00000000-0000-0000-0000-000000000003' }, 50],
+  ])('%s comes to the same end from everywhere, and asks no host again', async (name, state, inputs, states) => {
+    const report = await simulated(name, state, inputs);
     expect(told(report.findings)).toEqual([]);
     expect(told(report.anew)).toEqual([]);
     expect([report.asks, report.undecided, report.askedAgain]).toEqual([[], 0, []]);
@@ -79,7 +69,7 @@ describe('shipped playbooks', () => {
   });
 
   test('killed again and again at random, resumes included; the same seed is the same walk', async () => {
-    const walk = () => simulated('add-member.yml', [NODE1, NODE2], { node: 'node003' }, { kills: 300, seed: 7 });
+    const walk = () => simulated('add-member', 'two', { node: 'node003' }, { kills: 300, seed: 7 });
     const [one, two] = [await walk(), await walk()];
     expect(told(one.findings)).toEqual([]);
     expect(one.chains).toMatchObject({ seed: 7, kills: 300, longest: 15 });
@@ -178,10 +168,12 @@ test('handlers are done once, and hosts in batches, wherever the run is killed',
     '      command: /opt/tell --once',
     '',
   ].join('\n');
-  const { findings, asks, states } = await simulated(playbook, THREE, {}, { kills: 300, seed: 7 });
+  const { findings, asks, states } = await simulated(playbook, 'three', {}, { kills: 300, seed: 7 });
   expect(told(findings)).toEqual([]);
   expect(new Set(asks.map(({ where }) => `${where?.name} ${where?.host}`))).toEqual(
-    new Set(['change', 'tell'].flatMap(name => THREE.map(node => `${name} ${node.name}`)).concat('once node001')),
+    new Set(
+      ['change', 'tell'].flatMap(name => [1, 2, 3].map(number => `${name} node00${number}`)).concat('once node001'),
+    ),
   );
   expect(states).toBeGreaterThan(15);
 });

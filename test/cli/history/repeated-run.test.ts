@@ -7,9 +7,9 @@ import { isRepeated } from '../../../src/cli/history/repeated-run.ts';
 import type { Risk } from '../../../src/core/guard.ts';
 import type { Json } from '../../../src/core/value.ts';
 import { type About, JOURNAL_FILE, VERSION } from '../../../src/journal/format.ts';
-import { NODE1 } from '../../support/etcd-answers.ts';
+import { checkOn } from '../../support/memory-cluster/runs.ts';
+import { clusterOf } from '../../support/memory-cluster/states.ts';
 import { goodRun, stamped } from '../../support/run-events.ts';
-import { simulatedWorld } from '../../support/simulated-world.ts';
 
 const cwd = '/srv';
 let state: string;
@@ -55,13 +55,13 @@ async function remember(
 }
 
 async function repeated(inputs: Record<string, Json> = MOVE) {
-  const plan = await simulatedWorld({ members: [NODE1] }).planOf('migrate-member.yml', inputs);
+  const { plan } = await checkOn(await clusterOf('one'), 'migrate-member', inputs);
   const inventory = { origin: '', hosts: new Map(), groups: new Map() };
   return await isRepeated({ state, cwd }, { plan, inventory });
 }
 
 test('the same playbook with the same inputs, as long as no other run changed a membership', async () => {
-  const { source, plays } = await simulatedWorld({ members: [NODE1] }).planOf('migrate-member.yml', MOVE);
+  const { source, plays } = (await checkOn(await clusterOf('one'), 'migrate-member', MOVE)).plan;
   const { params = {} } = plays[0] ?? {};
   expect(await repeated()).toBe(false);
   await remember(1, source.name, { ...params, stable_for: 1 });

@@ -1,0 +1,173 @@
+// For every shipped playbook that changes something, the states of the in-memory cluster in which it has work to do.
+import { CERTIFICATE_DIR } from '../../src/lab/standin/cmdaemon/etcd-unit.ts';
+import { API_SERVER_UNIT } from '../support/memory-cluster/bcm.ts';
+import {
+  addLearner,
+  leadingServer,
+  memberOn,
+  removeNode,
+  saveSnapshot,
+  stopForGood,
+} from '../support/memory-cluster/by-hand.ts';
+import { EXPIRING } from '../support/memory-cluster/certificates.ts';
+import { type MemoryCluster, memoryCluster } from '../support/memory-cluster/cluster.ts';
+import { withKey } from '../support/memory-cluster/database.ts';
+import { updateMember } from '../support/memory-cluster/membership.ts';
+import { type Inputs, runOn } from '../support/memory-cluster/runs.ts';
+
+export interface Scenario {
+  readonly playbook: string;
+  /** Tells it from other scenarios of the playbook. */
+  readonly variant?: string;
+  /** How many voters the cluster is made with; default 3. */
+  readonly voters?: number;
+  /** Brings the healthy cluster into the state. */
+  readonly prepare?: (cluster: MemoryCluster) => unknown;
+  /** As a function, they are read before `prepare`. */
+  readonly inputs?: Inputs | ((cluster: MemoryCluster) => Inputs);
+  readonly allow?: readonly string[];
+  /** The nodes of the healthy voters at the end. */
+  readonly ends: readonly string[];
+  /** The nodes whose members the command asks to stop, remove or replace although they are healthy. */
+  readonly takes?: readonly string[];
+}
+
+/** Those that need no scenario. */
+export const ONLY_LOOKING: readonly string[] = ['preflight', 'verify'];
+
+const nodes = (...numbers: readonly number[]): string[] => numbers.map(number => `node00${number}`);
+const THREE = nodes(1, 2, 3);
+
+const powerOff =
+  (...numbers: readonly number[]) =>
+  (cluster: MemoryCluster): void => {
+    for (const node of nodes(...numbers)) cluster.machine(node).powerOff();
+  };
+
+const cutOff =
+  (...numbers: readonly number[]) =>
+  (cluster: MemoryCluster): void => {
+    for (const node of nodes(...numbers)) cluster.machine(node).setCut(true);
+  };
+
+function fillHistory(cluster: MemoryCluster): void {
+  const value = 'x'.repeat(2 ** 20);
+  for (let i = 0; i < 20; i += 1) cluster.etcd.write(leadingServer(cluster), old => withKey(old, 'filling', value));
+}
+
+export const scenarios: readonly Scenario[] = [
+  {
+    playbook: 'add-member',
+    prepare: cluster => removeNode(cluster, 'node003'),
+    inputs: { node: 'node003' },
+    ends: THREE,
+  },
+  { playbook: 'backup-member', inputs: { node: 'node003' }, ends: nodes(1, 2), takes: nodes(3) },
+  {
+    playbook: 'cancel-add',
+    prepare: cluster => addLearner(cluster, 'node004'),
+    inputs: { node: 'node004' },
+    ends: THREE,
+  },
+  { playbook: 'compact', prepare: fillHistory, ends: THREE },
+  { playbook: 'defragment', prepare: fillHistory, inputs: { full_at: 1 }, ends: THREE },
+  { playbook: 'extend-to-three', voters: 1, inputs: { nodes: THREE }, ends: THREE },
+  { playbook: 'migrate-member', inputs: { from: 'node001', to: 'node004' }, ends: nodes(2, 3, 4), takes: nodes(1) },
+  { playbook: 'move-leader', inputs: { away_from: 'node001' }, ends: THREE },
+  { playbook: 'raise-quota', inputs: { gib: 4 }, ends: THREE },
+  { playbook: 'remove-member', inputs: { node: 'node001' }, ends: nodes(2, 3), takes: nodes(1) },
+  {
+    playbook: 'renew-certificate',
+    prepare: cluster => {
+      for (const node of nodes(1, 3))
+        cluster.machine(node).disk.write(`${CERTIFICATE_DIR}/member.pem`, { kind: 'text', text: EXPIRING });
+    },
+    ends: THREE,
+  },
+  {
+    playbook: 'replace-failed-member',
+    prepare: cutOff(3),
+    inputs: { node: 'node003', replacement: 'node004' },
+    ends: nodes(1, 2, 4),
+  },
+  ...['learner', 'rsync'].map(
+    (way): Scenario => ({
+      playbook: 'replace-online-member',
+      variant: `by ${way}`,
+      inputs: cluster => ({ node: 'node003', boot: cluster.machine('node003').bootId, way }),
+      allow: way === 'rsync' ? ['voters-down'] : [],
+      ends: THREE,
+      takes: nodes(3),
+    }),
+  ),
+  {
+    playbook: 'restart-api-server',
+    prepare: cluster => {
+      cluster.hungApiServerPid = cluster.machine('headnode').pids.get(API_SERVER_UNIT);
+    },
+    ends: THREE,
+  },
+  {
+    playbook: 'restore-cluster',
+    variant: 'with two nodes cut off',
+    prepare: cutOff(2, 3),
+    inputs: cluster => ({ nodes: nodes(1), lost: nodes(2, 3), snapshot: saveSnapshot(cluster) }),
+    allow: ['quorum-lost', 'unseen'],
+    ends: nodes(1),
+  },
+  {
+    playbook: 'restore-cluster',
+    variant: 'despite a quorum',
+    inputs: cluster => ({ nodes: THREE, despite_quorum: true, snapshot: saveSnapshot(cluster) }),
+    allow: ['quorum-lost', 'unseen', 'newer-data'],
+    ends: THREE,
+    takes: THREE,
+  },
+  {
+    playbook: 'restore-member',
+    prepare: async cluster => {
+      await runOn(cluster, 'backup-member', { node: 'node003' });
+      cluster.machine('node003').disk.remove('/var/lib/etcd/member');
+    },
+    inputs: { node: 'node003' },
+    allow: ['voters-down'],
+    ends: THREE,
+  },
+  { playbook: 'schedule-snapshots', ends: THREE },
+  { playbook: 'snapshot', ends: THREE },
+  { playbook: 'snapshot-without-quorum', prepare: powerOff(2, 3), inputs: { node: 'node001' }, ends: [] },
+  {
+    playbook: 'start-member',
+    prepare: cluster => stopForGood(cluster, 'node003'),
+    inputs: { node: nodes(3) },
+    ends: THREE,
+  },
+  // With BCM 9, CMDaemon keeps the list, so this one finds nothing to change.
+  { playbook: 'update-api-servers', ends: THREE },
+  {
+    playbook: 'update-etcd',
+    prepare: cluster => {
+      for (const machine of cluster.machines) machine.installedVersion = '3.4.37';
+    },
+    ends: THREE,
+  },
+  {
+    playbook: 'update-peer-url',
+    prepare: cluster =>
+      updateMember(cluster.etcd, leadingServer(cluster), memberOn(cluster, 'node003').id, ['https://wrong:2380']),
+    inputs: { node: 'node003' },
+    ends: THREE,
+  },
+];
+
+export const titleOf = ({ playbook, variant }: Scenario): string => (variant ? `${playbook} ${variant}` : playbook);
+
+/** A cluster in the state of a scenario, with a few keys, and the inputs of its run. */
+export async function staged(scenario: Scenario): Promise<{ cluster: MemoryCluster; inputs: Inputs }> {
+  const cluster = await memoryCluster({ voters: scenario.voters ?? 3 });
+  for (let i = 0; i < 3; i += 1) cluster.write();
+  const inputs = typeof scenario.inputs === 'function' ? scenario.inputs(cluster) : (scenario.inputs ?? {});
+  await scenario.prepare?.(cluster);
+  await cluster.pass(10);
+  return { cluster, inputs };
+}

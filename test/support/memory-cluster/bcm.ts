@@ -1,0 +1,129 @@
+// BCM is the practice cluster's stand-in for CMDaemon, on machines in memory and with the delays of the vendor's article.
+import { posix } from 'node:path';
+import type { ApiServer } from '../../../src/lab/standin/cmdaemon/api-server.ts';
+import { environmentModules } from '../../../src/lab/standin/cmdaemon/environment-module.ts';
+import { CERTIFICATE_DIR, UNIT_PATH } from '../../../src/lab/standin/cmdaemon/etcd-unit.ts';
+import type { CertificateAuthority, ManagedNode, NodeFile } from '../../../src/lab/standin/cmdaemon/managed-node.ts';
+import { Reconciler } from '../../../src/lab/standin/cmdaemon/reconciler.ts';
+import { ETCD_CLUSTER } from '../../../src/lab/standin/state.ts';
+import type { Store } from '../../../src/lab/standin/store.ts';
+import { AUTHORITY, MEMBER } from './certificates.ts';
+import type { ClusterClock } from './clock.ts';
+import { ETCD_UNIT, type Machine } from './machine.ts';
+
+export const API_SERVER_UNIT = 'kube-apiserver.service';
+const MONITOR_EVERY_MS = 1000;
+const RESTART_MS = 1000;
+const REBOOT_MS = 10_000;
+
+/** Starts CMDaemon. The first machine is the head node. */
+export function startCmDaemon(store: Store, machines: readonly [Machine, ...Machine[]], clock: ClusterClock): void {
+  for (const machine of machines.slice(1)) installImage(machine);
+  const nodes = machines.map(machine => managedNode(machine, clock));
+  const reconciler = new Reconciler(store, nodes, authority, apiServerOn(machines[0]), clock);
+  store.watch(() => void reconciler.stateChanged(), new AbortController().signal);
+
+  const seenBoots = new Map<Machine, string>();
+  const monitor = (): void => {
+    for (const machine of machines) {
+      const { name, isReachable, bootId, pids } = machine;
+      if (seenBoots.has(machine) && (!isReachable || seenBoots.get(machine) !== bootId)) {
+        seenBoots.delete(machine);
+        void reconciler.heard(name, 'down');
+      } else if (isReachable) {
+        if (!seenBoots.has(machine)) void reconciler.heard(name, 'up');
+        seenBoots.set(machine, bootId);
+        void reconciler.heard(name, pids.has(ETCD_UNIT) ? 'running' : 'stopped');
+      }
+    }
+    clock.after(MONITOR_EVERY_MS, monitor);
+  };
+  monitor();
+}
+
+function managedNode(machine: Machine, clock: ClusterClock): ManagedNode {
+  const { name, disk } = machine;
+  const ifReachable = async (action: () => void): Promise<boolean> => {
+    if (!machine.isReachable) return false;
+    action();
+    return true;
+  };
+  return {
+    name,
+    inspect: async () => {
+      if (!machine.isReachable) return undefined;
+      const certificate =
+        disk.find(machine.etcdFlags.get('cert-file') ?? `${CERTIFICATE_DIR}/member.pem`) !== undefined;
+      return { unit: disk.text(UNIT_PATH), running: machine.pids.has(ETCD_UNIT), certificate, bootId: machine.bootId };
+    },
+    writeFiles: files => ifReachable(() => writeFiles(machine, files)),
+    installUnit: ({ spool, text, environmentModules }) =>
+      ifReachable(() => {
+        disk.makeDirectory(spool, 0o700);
+        writeFiles(machine, [{ path: UNIT_PATH, text, mode: 0o644 }, ...environmentModules]);
+      }),
+    restart: async () => {
+      if (!(await ifReachable(() => machine.stop(ETCD_UNIT)))) return undefined;
+      await new Promise<void>(resolve => clock.after(RESTART_MS, resolve));
+      if (machine.isOn) machine.start(ETCD_UNIT);
+      if (!machine.isReachable) return undefined;
+      return machine.pids.has(ETCD_UNIT) ? 'running' : 'died';
+    },
+    stop: () => ifReachable(() => machine.stop(ETCD_UNIT)),
+    reboot: async () => {
+      if (await ifReachable(() => machine.powerOff())) clock.after(REBOOT_MS, () => machine.powerOn());
+    },
+    wipe: () =>
+      ifReachable(() => {
+        machine.stop(ETCD_UNIT);
+        disk.wipe();
+        installImage(machine);
+      }),
+  };
+}
+
+/** The software image of the nodes has the environment module. */
+function installImage(machine: Machine): void {
+  const endpoints = [`https://${machine.address}:2379`];
+  writeFiles(machine, environmentModules({ cluster: ETCD_CLUSTER, version: machine.installedVersion, endpoints }));
+}
+
+const authority: CertificateAuthority = {
+  prepare: async () => {},
+  issue: async ({ cluster, certificate, key }) => [
+    { path: `${CERTIFICATE_DIR}/etcdca-${cluster}.pem`, text: AUTHORITY, mode: 0o644 },
+    { path: key, text: 'a key', mode: 0o600 },
+    { path: certificate, text: MEMBER, mode: 0o644 },
+  ],
+};
+
+/** The list in the unit of the API server on this machine. */
+export function etcdServersOn(machine: Machine): readonly string[] {
+  return machine.commandOf(API_SERVER_UNIT)?.at(-1)?.replace('--etcd-servers=', '').split(',') ?? [];
+}
+
+/** As with BCM 9: a unit on the head node, whose list of members CMDaemon keeps up to date. */
+function apiServerOn(head: Machine): ApiServer {
+  return {
+    followsMembers: true,
+    etcdServers: async () => etcdServersOn(head),
+    setEtcdServers: async urls => {
+      const isOther = etcdServersOn(head).join() !== urls.join();
+      const text = `[Service]\nExecStart=/usr/bin/kube-apiserver --etcd-servers=${urls.join(',')}\n`;
+      writeFiles(head, [{ path: `/etc/systemd/system/${API_SERVER_UNIT}`, text, mode: 0o644 }]);
+      return isOther;
+    },
+    restart: async () => {
+      head.enabledUnits.add(API_SERVER_UNIT);
+      head.stop(API_SERVER_UNIT);
+      head.start(API_SERVER_UNIT);
+    },
+  };
+}
+
+function writeFiles({ disk }: Machine, files: readonly NodeFile[]): void {
+  for (const { path, text, mode } of files) {
+    disk.makeDirectory(posix.dirname(path));
+    disk.write(path, { kind: 'text', text }, mode);
+  }
+}

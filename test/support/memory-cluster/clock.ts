@@ -1,0 +1,39 @@
+import type { Clock } from '../../../src/core/host.ts';
+import { VirtualClock } from '../../../src/simulation/virtual-clock.ts';
+
+/** Time passes only while a run or a test sleeps. In between the cluster stands still, whatever it has scheduled. */
+export class ClusterClock implements Clock {
+  readonly #clock: VirtualClock;
+  #sleepers = 0;
+  #resume = (): void => {};
+
+  constructor(nowMs: number) {
+    this.#clock = new VirtualClock(nowMs, async () => {
+      if (this.#sleepers > 0) return;
+      await new Promise<void>(resolve => {
+        this.#resume = resolve;
+      });
+      // Whoever has begun to sleep may have other work that comes first.
+      await new Promise(setImmediate);
+    });
+  }
+
+  now(): number {
+    return this.#clock.now();
+  }
+
+  async sleep(ms: number, signal = new AbortController().signal): Promise<void> {
+    this.#sleepers += 1;
+    this.#resume();
+    try {
+      await this.#clock.sleep(ms, signal);
+    } finally {
+      this.#sleepers -= 1;
+    }
+  }
+
+  /** For the cluster's own work, which does not make time pass. */
+  after(delayMs: number, action: () => void): void {
+    void this.#clock.sleep(delayMs, new AbortController().signal).then(action);
+  }
+}

@@ -1,0 +1,192 @@
+// etcdctl. IDs are decimals in its JSON, and fields that are zero or empty are left out.
+import { createHash } from 'node:crypto';
+import { bytesInUse, checkRevision, compacted, EtcdError, withKey, withoutKeys, withoutLease } from '../database.ts';
+import { type Etcd, idOf, isVoter, leaderOf, type Server } from '../etcd.ts';
+import type { Flags } from '../machine.ts';
+import { addMember, promoteMember, removeMember, updateMember } from '../membership.ts';
+import { serverAt } from './network.ts';
+import { type Exit, failed, optionsOf, type Program, type Shell, unknown } from './program.ts';
+import { isAtLeast, RESTORE_OPTIONS, snapshotTool } from './snapshots.ts';
+
+const OPTIONS = `endpoints= cacert= cert= key= command-timeout= write-out= rev= learner peer-urls= physical once ${RESTORE_OPTIONS}`;
+const NO_ANSWER = 'context deadline exceeded';
+
+interface Request {
+  readonly etcd: Etcd;
+  readonly server: Server;
+  readonly operands: readonly string[];
+  readonly flags: Flags;
+  readonly shell: Shell;
+}
+
+/** Returns the fields of the answer besides its header. */
+type Handler = (request: Request) => object | undefined;
+
+const decimal = (id: string): bigint => BigInt(`0x${id}`);
+const base64 = (text: string): string => Buffer.from(text).toString('base64');
+const peerUrlsIn = (flags: Flags): readonly string[] => flags.get('peer-urls')?.split(',') ?? [];
+
+/** Turns an action into a handler whose answer has only a header. */
+const done =
+  (action: (request: Request) => unknown): Handler =>
+  request =>
+    void action(request);
+
+const requests: Readonly<Record<string, Handler>> = {
+  get: ({ server, operands: [key = ''], flags }) => {
+    const { database } = leaderOf(server).server.data;
+    if (flags.has('rev')) checkRevision(database, Number(flags.get('rev')));
+    const entry = database.keys.get(key);
+    if (!entry) return undefined;
+    const { value, revision, lease = '0' } = entry;
+    return {
+      kvs: [{ key: base64(key), mod_revision: revision, value: base64(value), lease: decimal(lease) }],
+      count: 1,
+    };
+  },
+  put: done(({ etcd, server, operands: [key = '', value = ''] }) =>
+    etcd.write(server, old => withKey(old, key, value)),
+  ),
+  del: done(({ etcd, server, operands: [key] }) => etcd.update(server, old => withoutKeys(old, one => one === key))),
+  txn: ({ etcd, server, shell }) => {
+    const form = /^mod\("(.+)"\) = "(\d+)"\n\nput \1 (".*") --lease=(\w+)\n\n\n$/;
+    const [, key = '', revision, value = '', lease] = form.exec(shell.input) ?? unknown('transaction');
+    const succeeded = (server.data.database.keys.get(key)?.revision ?? 0) === Number(revision);
+    etcd.write(server, old => (succeeded ? withKey(old, key, JSON.parse(value), lease) : old));
+    return { succeeded };
+  },
+  compact: done(({ etcd, server, operands }) => etcd.update(server, old => compacted(old, Number(operands[0])))),
+  defrag: done(({ etcd, server }) => etcd.defragment(server)),
+  'move-leader': done(({ etcd, server, operands: [id = ''] }) => {
+    if (leaderOf(server).server !== server) throw new EtcdError('no leader endpoint given');
+    etcd.moveLeader(server, id);
+  }),
+  'member list': ({ server }) => {
+    if (isAtLeast(server.settings.version, '3.5')) leaderOf(server);
+    const members = server.data.log.members.map(({ id, name, peerUrls, clientUrls, isLearner }) => {
+      return { ID: decimal(id), name, peerURLs: peerUrls, clientURLs: clientUrls, isLearner };
+    });
+    return { members };
+  },
+  'member add': done(({ etcd, server, flags }) => addMember(etcd, server, peerUrlsIn(flags), flags.has('learner'))),
+  'member promote': done(({ etcd, server, operands: [id = ''] }) => promoteMember(etcd, server, id)),
+  'member remove': done(({ etcd, server, operands: [id = ''] }) => removeMember(etcd, server, id)),
+  'member update': done(({ etcd, server, operands: [id = ''], flags }) =>
+    updateMember(etcd, server, id, peerUrlsIn(flags)),
+  ),
+  'alarm list': ({ server }) => ({
+    alarms: leaderOf(server).server.data.database.fullIds.map(id => ({ memberID: decimal(id), alarm: 1 })),
+  }),
+  'alarm disarm': done(({ etcd, server }) => etcd.update(server, old => ({ ...old, fullIds: [] }))),
+  'lease grant': ({ etcd, server, operands }) => {
+    const [lease, ttlS] = [(0x1000 + server.data.log.index).toString(16), Number(operands[0])];
+    etcd.write(server, old => ({ ...old, leases: new Map(old.leases).set(lease, ttlS) }));
+    leaderOf(server).leasesRenewedAtMs.set(lease, etcd.now());
+    return { ID: decimal(lease), TTL: ttlS };
+  },
+  'lease keep-alive': done(({ etcd, server, operands: [lease = ''] }) => {
+    if (!server.data.database.leases.has(lease)) throw new EtcdError('etcdserver: requested lease not found');
+    leaderOf(server).leasesRenewedAtMs.set(lease, etcd.now());
+  }),
+  'lease revoke': done(({ etcd, server, operands: [lease = ''] }) =>
+    etcd.update(server, old => withoutLease(old, lease)),
+  ),
+  'lease timetolive': ({ etcd, server, operands: [lease = ''] }) => ({
+    ttl: server.data.database.leases.has(lease) ? etcd.leaseLeftS(leaderOf(server), lease) : -1,
+  }),
+  'role list': ({ server }) => ({ roles: leaderOf(server).server.data.database.roles }),
+  'role add': done(({ etcd, server, operands }) =>
+    etcd.update(server, old => ({ ...old, roles: [...old.roles, ...operands] })),
+  ),
+  'role delete': done(({ etcd, server, operands: [role] }) =>
+    etcd.update(server, old => ({ ...old, roles: old.roles.filter(one => one !== role) })),
+  ),
+  'snapshot save': done(({ server, operands: [path = ''], shell }) =>
+    shell.machine.disk.write(path, { kind: 'snapshot', database: server.data.database }),
+  ),
+};
+
+/** These ask each endpoint. They return undefined for one that refuses. */
+const endpointRequests: Readonly<Record<string, (server: Server, url: string, flags: Flags) => object | undefined>> = {
+  status: (server, Endpoint) => {
+    const { log, database } = server.data;
+    const Status = {
+      header: headerOf(server),
+      version: server.settings.version,
+      leader: decimal(server.leader ? idOf(server.leader.server) : '0'),
+      isLearner: !isVoter(server),
+      ...{ dbSize: database.fileBytes, dbSizeInUse: bytesInUse(database) },
+      ...{ raftIndex: log.index, raftTerm: log.term, raftAppliedIndex: log.index },
+    };
+    return { Endpoint, Status };
+  },
+  health: (server, endpoint) =>
+    server.leader && isVoter(server) ? { endpoint, health: true, took: '2ms' } : undefined,
+  hashkv: (server, Endpoint, flags) => {
+    if (!isVoter(server)) return undefined;
+    const { keys, compactedAt } = server.data.database;
+    const upTo = [...keys].filter(([, { revision }]) => revision <= Number(flags.get('rev')));
+    const hash = createHash('sha1')
+      .update(upTo.map(([key, { revision }]) => `${key} ${revision}`).join())
+      .digest();
+    return {
+      Endpoint,
+      HashKV: { header: headerOf(server), hash: hash.readUInt32BE(), compact_revision: compactedAt || -1 },
+    };
+  },
+};
+
+export const etcdctl: Program = async (words, shell) => {
+  const { flags, operands } = optionsOf(words, OPTIONS);
+  const [first = '', second = ''] = operands;
+  const { installedVersion } = shell.machine;
+  if (first === 'version')
+    return `etcdctl version: ${installedVersion}\nAPI version: ${installedVersion.slice(0, 3)}\n`;
+  if (first === 'snapshot' && second !== 'save')
+    return isAtLeast(installedVersion, '3.6')
+      ? 'NAME:\n\tsnapshot - Manages etcd node snapshots\n'
+      : snapshotTool(operands, flags, shell);
+  const urls = flags.get('endpoints')?.split(',') ?? [];
+  const exit = first === 'endpoint' ? askEach(urls, second, flags, shell) : askFirst(urls, operands, flags, shell);
+  if (exit.stderr.includes(NO_ANSWER)) await shell.wait(Number.parseFloat(flags.get('command-timeout') ?? '5'));
+  return exit;
+};
+
+function askEach(urls: readonly string[], name: string, flags: Flags, shell: Shell): Exit {
+  const ask = endpointRequests[name] ?? unknown('command');
+  const answers = urls.flatMap(url => {
+    const server = serverAt(url, shell);
+    return (server?.isReady && ask(server, url, flags)) || [];
+  });
+  const exit = answers.length === urls.length ? failed(0) : failed(1, `Error: ${NO_ANSWER}`);
+  return { ...exit, stdout: jsonOf(answers) };
+}
+
+function askFirst(urls: readonly string[], words: readonly string[], flags: Flags, shell: Shell): Exit {
+  const length = Object.hasOwn(requests, words[0] ?? '') ? 1 : 2;
+  const handle = requests[words.slice(0, length).join(' ')] ?? unknown('command');
+  const answering = urls.flatMap(url => serverAt(url, shell) ?? []).filter(({ isReady }) => isReady);
+  const server = answering.find(one => isVoter(one));
+  if (!server)
+    return failed(1, `Error: ${answering.length > 0 ? 'etcdserver: rpc not supported for learner' : NO_ANSWER}`);
+  try {
+    const answer = handle({ etcd: shell.cluster.etcd, server, operands: words.slice(length), flags, shell });
+    return { ...failed(0), stdout: flags.has('write-out') ? jsonOf({ header: headerOf(server), ...answer }) : '' };
+  } catch (error) {
+    if (error instanceof EtcdError) return failed(1, `Error: ${error.message}`);
+    throw error;
+  }
+}
+
+function headerOf({ data: { log, database } }: Server): object {
+  const ids = { cluster_id: decimal(log.clusterId), member_id: decimal(log.memberId) };
+  return { ...ids, revision: database.revision, raft_term: log.term };
+}
+
+function jsonOf(answer: object): string {
+  const text = JSON.stringify(answer, (name, value) => {
+    if (name !== '' && (!value || value.length === 0)) return undefined;
+    return typeof value === 'bigint' ? `#${value}` : value;
+  });
+  return `${text.replace(/"#(\d+)"/g, '$1')}\n`;
+}

@@ -1,0 +1,75 @@
+// Programs that reach other hosts.
+import { PORT_OPEN } from '../../../../src/core/read-command.ts';
+import { bytesInUse } from '../database.ts';
+import { type Etcd, idOf, type Server } from '../etcd.ts';
+import type { Machine } from '../machine.ts';
+import { failed, lines, optionsOf, type Program, type Shell, succeedsIf, unknown } from './program.ts';
+
+function reached(host: string, { cluster, machine }: Shell): Machine | undefined {
+  const other = host === '127.0.0.1' ? machine : cluster.findMachine(host);
+  return other === machine || (other?.isReachable && !machine.isCut) ? other : undefined;
+}
+
+/** The process of etcd that takes connections at a URL for clients or for peers. */
+export function serverAt(url: string, shell: Shell): Server | undefined {
+  const { hostname, port } = new URL(url);
+  const server = reached(hostname, shell)?.server;
+  const { clientUrls = [], peerUrls = [] } = server?.settings ?? {};
+  return [...clientUrls, ...peerUrls].some(own => own.endsWith(`:${port}`)) ? server : undefined;
+}
+
+/** Only as the test of a port. A host that is away does not even refuse. */
+export const timeout: Program = async ([seconds, , , script, , host = '', port], shell) => {
+  if (script !== PORT_OPEN) unknown('command');
+  if (reached(host, shell)) return succeedsIf(serverAt(`https://${host}:${port}`, shell) !== undefined);
+  await shell.wait(Number(seconds));
+  return failed(124);
+};
+
+export const ssh: Program = (words, shell) => {
+  const [host = '', ...command] = optionsOf(words, 'o=').operands;
+  if (command.join(' ') !== 'true') unknown('command');
+  return reached(host, shell) ? '' : failed(255, `ssh: connect to host ${host} port 22: No route to host`);
+};
+
+export const curl: Program = (words, shell) => {
+  const [url = ''] = optionsOf(words, 'disable silent show-error fail http1.1 max-time= cacert= cert= key=').operands;
+  const { pathname } = new URL(url);
+  const refused = failed(7, `curl: (7) Failed to connect to ${url}`);
+  if (pathname === '/readyz') return shell.cluster.isApiServerReady ? 'ok' : refused;
+  const page = pages[pathname] ?? unknown('page');
+  const server = serverAt(url, shell);
+  return server?.isReady ? page(server, shell.cluster.etcd) : refused;
+};
+
+const pages: Readonly<Record<string, (server: Server, etcd: Etcd) => string>> = {
+  '/version': ({ settings }) => JSON.stringify({ etcdserver: settings.version }),
+  '/metrics': (server, etcd) => {
+    const { log, database } = server.data;
+    const connected = etcd.peersOf(server).map(idOf);
+    const peers = log.members.filter(({ id }) => id !== log.memberId);
+    return lines([
+      ...peers.map(
+        ({ id }) =>
+          `etcd_network_active_peers{Local="${log.memberId}",Remote="${id}"} ${Number(connected.includes(id))}`,
+      ),
+      `etcd_mvcc_db_total_size_in_bytes ${database.fileBytes.toExponential()}`,
+      `etcd_mvcc_db_total_size_in_use_in_bytes ${bytesInUse(database).toExponential()}`,
+      `etcd_server_quota_backend_bytes ${server.settings.quotaBytes.toExponential()}`,
+    ]);
+  },
+  '/debug/vars': (server, etcd) => {
+    const { leader, data } = server;
+    const commit = data.log.index;
+    if (leader?.server !== server)
+      return JSON.stringify({ 'raft.status': { raftState: 'StateFollower', commit, progress: {} } });
+    const connected = etcd.peersOf(server).map(idOf);
+    const progress = data.log.members.map(({ id }) => {
+      const match = leader.matches.get(id) ?? 0;
+      return [id, { match, next: match + 1, state: connected.includes(id) ? 'StateReplicate' : 'StateProbe' }];
+    });
+    return JSON.stringify({
+      'raft.status': { raftState: 'StateLeader', commit, progress: Object.fromEntries(progress) },
+    });
+  },
+};

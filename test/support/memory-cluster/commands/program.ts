@@ -1,0 +1,47 @@
+import { type ParseArgsOptionsConfig, parseArgs } from 'node:util';
+import type { MemoryCluster } from '../cluster.ts';
+import type { Machine } from '../machine.ts';
+
+/** Where a program runs. */
+export interface Shell {
+  readonly cluster: MemoryCluster;
+  readonly machine: Machine;
+  readonly input: string;
+  /** Throws if the job runs out of time or is cancelled. */
+  wait(seconds: number): Promise<void>;
+  run(argv: readonly string[]): Promise<Exit>;
+}
+
+export interface Exit {
+  readonly code: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** Gets the words after its name. A text is the output of a success. */
+export type Program = (words: readonly string[], shell: Shell) => string | Exit | Promise<string | Exit>;
+
+export const failed = (code: number, message = ''): Exit => ({ code, stdout: '', stderr: message && `${message}\n` });
+export const succeedsIf = (holds: boolean): Exit => failed(holds ? 0 : 1);
+export const lines = (texts: Iterable<string>): string => [...texts].map(text => `${text}\n`).join('');
+
+/** For whatever the model has no rule for. It fails the test, so that no answer is ever made up. */
+export function unknown(what: string): never {
+  throw new Error(`unknown ${what}`);
+}
+
+export interface Options {
+  /** By name or letter. An option without a value has an empty one. */
+  readonly flags: ReadonlyMap<string, string>;
+  readonly operands: readonly string[];
+}
+
+/** Splits words by a list such as `p m= format=`, in which `=` marks an option with a value. Throws at any other option. */
+export function optionsOf(words: readonly string[], known: string): Options {
+  const options: ParseArgsOptionsConfig = {};
+  for (const option of known.split(' ').filter(Boolean))
+    options[option.replace('=', '')] = { type: option.endsWith('=') ? 'string' : 'boolean' };
+  const { values, positionals } = parseArgs({ args: [...words], options, allowPositionals: true });
+  const flags = new Map(Object.entries(values).map(([name, value]) => [name, value === true ? '' : String(value)]));
+  return { flags, operands: positionals };
+}

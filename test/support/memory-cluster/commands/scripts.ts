@@ -1,0 +1,171 @@
+// The shell scripts that quorate sends. The model has no shell: it knows each script, and does what that is meant to do.
+import { EXAMINE_NODE } from '../../../../src/core/host-scripts/examine-node.ts';
+import { FIND_API_SERVER } from '../../../../src/core/host-scripts/find-api-server.ts';
+import { READ_SETTINGS } from '../../../../src/core/host-scripts/read-settings.ts';
+import {
+  CLUSTER_LOOK,
+  COPY_STATUS,
+  FILE_DETAILS,
+  MODULE_ENVIRONMENT,
+  PATTERN_MATCHES,
+  SNAPSHOT_SUMS,
+} from '../../../../src/core/read-command.ts';
+import { COPY_DATABASE, SAVE_SNAPSHOT } from '../../../../src/etcd-client/snapshot.ts';
+import { MODULE_DIRECTORY } from '../../../../src/lab/standin/cmdaemon/environment-module.ts';
+import { UNIT_PATH } from '../../../../src/lab/standin/cmdaemon/etcd-unit.ts';
+import { API_SERVER_UNIT } from '../bcm.ts';
+import type { Entry } from '../disk.ts';
+import { dataPaths, ETCD_UNIT } from '../machine.ts';
+import { bytesOf, checksumOf, sizeOf } from './bytes.ts';
+import { failed, lines, type Program, succeedsIf, unknown } from './program.ts';
+import { showUnit } from './systemd.ts';
+
+const moduleEnvironment: Program = ([name = ''], { machine: { disk } }) => {
+  const directory = `${MODULE_DIRECTORY}/${name.split('/')[1]}`;
+  const text = disk.find(directory) && disk.text(`${directory}/${disk.names(directory).at(-1)}`);
+  if (!text) return failed(1, `ERROR: Unable to locate a modulefile for '${name}'`);
+  const variables = [...text.matchAll(/^setenv (\S+) (.*)$/gm)].map(([, variable, value]) => `${variable}=${value}\0`);
+  return `${variables.join('')}QUORATE_ETCDCTL=${/^prepend-path PATH (.*)$/m.exec(text)?.[1]}/etcdctl\0`;
+};
+
+const clusterLook: Program = async ([own, all, ...etcdctl], { run }) => {
+  const questions = [`${own} member list`, `${own} alarm list`, `${all} endpoint status`, `${all} endpoint health`];
+  const exits = await Promise.all(questions.map(words => run([...etcdctl, ...`--endpoints=${words}`.split(' ')])));
+  return exits.map(({ stdout }) => stdout).join('');
+};
+
+function sumsOf(file: Entry): string {
+  const sum = checksumOf(file);
+  return `${sizeOf(file)} ${sum} ${file.kind === 'snapshot' ? sum : '0'.repeat(sum.length)}\n`;
+}
+
+const saveSnapshot: Program = async ([directory = '', name, ...save], { machine, run, wait }) => {
+  const { disk } = machine;
+  const partial = `${directory}/.${name}.${machine.name}.partial`;
+  disk.makeDirectory(directory, 0o700);
+  await wait(1);
+  const saved = await run([...save, partial]);
+  if (saved.code !== 0) return saved;
+  let path = `${directory}/${name}`;
+  for (let n = 2; disk.find(path); n += 1) path = `${directory}/${name}-${n}`;
+  disk.move(partial, path);
+  return sumsOf(disk.get(path)) + path;
+};
+
+const copyDatabase: Program = ([from = '', to = ''], { machine: { disk } }) => {
+  const file = disk.get(from);
+  disk.write(to, file.kind === 'database' ? { kind: 'snapshot', database: file.database } : file);
+  return '';
+};
+
+const examineNode: Program = (_, { machine, cluster }) => {
+  const { disk, etcdFlags: flags } = machine;
+  const { snap, wal } = dataPaths(flags);
+  const [segment] = disk.find(wal) ? disk.below(wal).values() : [];
+  const directory = flags.get('data-dir') ?? '/var/lib/etcd';
+  const seconds = cluster.clock.now() / 1000;
+  const sections = {
+    clock: `${seconds}\n1000 1000`,
+    addresses: machine.address,
+    ports: machine.server ? '094B\n094C' : '',
+    unit: showUnit(machine, ETCD_UNIT, 'LoadState,ActiveState,SubState,Result,MainPID,FragmentPath').replace(
+      'FragmentPath',
+      'file',
+    ),
+    settings: lines([...flags].map(([name, value]) => `${name}=${value}`)),
+    data: lines([
+      `directory=${directory}`,
+      `there=${disk.find(directory) ? 'yes' : 'no'}`,
+      `wal=${segment ? bytesOf(segment).toString('hex') : ''}`,
+      `written=${(disk.find(`${snap}/db`)?.modifiedAtMs ?? 0) / 1000}`,
+      'size-kib=50000000\nfree-kib=40000000',
+    ]),
+    'cert-file': disk.text(flags.get('cert-file') ?? '') ?? '',
+    'trusted-ca-file': disk.text(flags.get('trusted-ca-file') ?? '') ?? '',
+    log:
+      machine.etcdFailure === undefined ? '' : `${seconds.toFixed(6)} ${machine.name} etcd[1]: ${machine.etcdFailure}`,
+    end: '',
+  };
+  return lines(Object.entries(sections).map(([name, text]) => `\n== ${name}\n${text}`));
+};
+
+const readSettings: Program = (_, { machine }) => {
+  const section = (title: string, text: string | undefined): string =>
+    text === undefined
+      ? ''
+      : `== ${title}\n${lines(
+          text
+            .trimEnd()
+            .split('\n')
+            .map(line => `|${line}`),
+        )}`;
+  const running = machine.server && machine.etcdCommand;
+  return [
+    section('loaded ', showUnit(machine, ETCD_UNIT, 'LoadState,ActiveState,MainPID,FragmentPath,ExecStart')),
+    section('hostname ', machine.name),
+    section(`unit ${UNIT_PATH}`, machine.disk.text(UNIT_PATH)),
+    section(`arguments ${machine.pids.get(ETCD_UNIT)}`, running?.join('\n')),
+    '== end\n',
+  ].join('');
+};
+
+const putRestoredInPlace: Program = ([directory = '', temporary, aside = ''], { machine: { disk } }) => {
+  if (aside !== '') {
+    disk.makeDirectory(aside, 0o700);
+    for (const name of disk.names(directory))
+      if (name !== temporary) disk.move(`${directory}/${name}`, `${aside}/${name}`);
+  }
+  disk.move(`${directory}/${temporary}/member`, `${directory}/member`);
+  disk.remove(`${directory}/${temporary}`);
+  return '';
+};
+
+const replaceCopy: Program = ([copy = ''], { machine: { disk } }) => {
+  for (const suffix of disk.find(copy) ? ['.marker.json', ''] : []) {
+    disk.remove(`${copy}.previous${suffix}`);
+    if (disk.find(copy + suffix)) disk.move(copy + suffix, `${copy}.previous${suffix}`);
+  }
+  disk.move(`${copy}.partial`, copy);
+  return '';
+};
+
+/** By their text, or by a telling part of it where a module keeps its script to itself. */
+const scripts: readonly (readonly [text: string, Program])[] = [
+  [MODULE_ENVIRONMENT, moduleEnvironment],
+  [CLUSTER_LOOK, clusterLook],
+  [SAVE_SNAPSHOT, saveSnapshot],
+  [SNAPSHOT_SUMS, ([path = ''], { machine }) => sumsOf(machine.disk.get(path))],
+  [COPY_DATABASE, copyDatabase],
+  [COPY_STATUS, ([path = '', tool = ''], { run }) => run([tool, 'snapshot', 'status', path, '--write-out=json'])],
+  [EXAMINE_NODE, examineNode],
+  [READ_SETTINGS, readSettings],
+  [
+    FIND_API_SERVER,
+    (_, { machine }) =>
+      `pid=${machine.pids.get(API_SERVER_UNIT) ?? ''}\n${showUnit(machine, API_SERVER_UNIT, 'LoadState,ExecStart')}`,
+  ],
+  [PATTERN_MATCHES, ([path = ''], { machine }) => succeedsIf(machine.disk.find(path) !== undefined)],
+  [
+    FILE_DETAILS,
+    ([path = '', sum], { machine }) =>
+      `rw-\n8 4096 0 0\n${sum && checksumOf(machine.disk.get(path), sum.replace('sum', ''))}\n\n\n`,
+  ],
+  ['mv -T -- "$1/$2/member" "$1/member"', putRestoredInPlace],
+  ['mv -T -- "$1.partial" "$1"', replaceCopy],
+  ['rsync "$@" >"$said"', ([, ...words], { run }) => run(['rsync', ...words])],
+];
+
+export const sh: Program = ([, text = '', , ...words], shell) => {
+  const [, script] = scripts.find(([known]) => text.includes(known)) ?? unknown('script');
+  return script(words, shell);
+};
+
+/** What `schedule-snapshots` installs. */
+export const scheduledSnapshot: Program = ([name, directory = ''], { cluster, machine: { disk } }) => {
+  const [server] = cluster.healthyVoters;
+  if (!server) return failed(1, 'no snapshot from any node');
+  const stamp = new Date(cluster.clock.now()).toISOString().replace(/\D/g, '').slice(0, 14);
+  disk.makeDirectory(directory, 0o700);
+  disk.write(`${directory}/etcd-${name}-${stamp}`, { kind: 'snapshot', database: server.data.database });
+  return '';
+};

@@ -1,0 +1,39 @@
+// What etcdctl up to 3.5, and etcdutl since 3.5, do with files.
+import { type Database, foundingLog } from '../database.ts';
+import { dataPaths, type Flags, initialClusterFrom, writeData } from '../machine.ts';
+import { sizeOf } from './bytes.ts';
+import { type Exit, failed, optionsOf, type Program, type Shell, unknown } from './program.ts';
+
+export const RESTORE_OPTIONS =
+  'name= initial-cluster= initial-cluster-token= initial-advertise-peer-urls= data-dir= wal-dir= skip-hash-check bump-revision= mark-compacted';
+
+export function isAtLeast(version: string, least: string): boolean {
+  return version.localeCompare(least, 'en', { numeric: true }) >= 0;
+}
+
+export const etcdutl: Program = (words, shell) => {
+  if (!isAtLeast(shell.machine.installedVersion, '3.5')) return failed(127, 'etcdutl: No such file or directory');
+  const { flags, operands } = optionsOf(words, `write-out= ${RESTORE_OPTIONS}`);
+  return snapshotTool(operands, flags, shell);
+};
+
+export function snapshotTool([, verb, path = '']: readonly string[], flags: Flags, { machine }: Shell): string | Exit {
+  const file = machine.disk.get(path);
+  if (!('database' in file)) return failed(1, 'Error: invalid database');
+  const { revision, keys } = file.database;
+  if (verb === 'status')
+    return `${JSON.stringify({ hash: 1, revision, totalKey: keys.size, totalSize: sizeOf(file) })}\n`;
+  if (verb !== 'restore') unknown('command');
+  if (file.kind !== 'snapshot' && !flags.has('skip-hash-check'))
+    return failed(1, 'Error: snapshot missing hash but --skip-hash-check=false');
+  const directory = flags.get('data-dir') ?? '';
+  if (machine.disk.find(directory)) return failed(1, `Error: data-dir "${directory}" exists`);
+  const log = foundingLog(flags.get('name') ?? '', initialClusterFrom(flags), flags.get('initial-cluster-token') ?? '');
+  writeData(machine.disk, dataPaths(flags), { log, database: bumped(file.database, flags) });
+  return '';
+}
+
+function bumped(database: Database, flags: Flags): Database {
+  const revision = database.revision + Number(flags.get('bump-revision') ?? 0);
+  return { ...database, revision, compactedAt: flags.has('mark-compacted') ? revision : database.compactedAt };
+}

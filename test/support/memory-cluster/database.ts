@@ -1,0 +1,137 @@
+// What a member of etcd stores. Every value is immutable, so a copy of a data directory or a snapshot is just another reference.
+import { createHash } from 'node:crypto';
+
+/** The error with which etcd answers a request, or ends its process. */
+export class EtcdError extends Error {}
+
+export interface Member {
+  /** In hex. */
+  readonly id: string;
+  /** Empty until the member has started. */
+  readonly name: string;
+  readonly peerUrls: readonly string[];
+  readonly clientUrls: readonly string[];
+  readonly isLearner: boolean;
+}
+
+/** The write-ahead log: whose it is, how far it goes, and the membership at its end. */
+export interface Log {
+  readonly memberId: string;
+  readonly clusterId: string;
+  readonly term: number;
+  readonly index: number;
+  readonly members: readonly Member[];
+  readonly removedIds: readonly string[];
+}
+
+export interface KeyValue {
+  readonly value: string;
+  readonly revision: number;
+  readonly lease?: string;
+}
+
+export interface Database {
+  readonly revision: number;
+  /** Earlier revisions cannot be read. */
+  readonly compactedAt: number;
+  readonly keys: ReadonlyMap<string, KeyValue>;
+  /** The time to live in seconds, by ID. */
+  readonly leases: ReadonlyMap<string, number>;
+  readonly roles: readonly string[];
+  /** The members that have raised the alarm NOSPACE. */
+  readonly fullIds: readonly string[];
+  /** Old values, which take space until the history is compacted. */
+  readonly historyBytes: number;
+  /** The file shrinks only when it is defragmented. */
+  readonly fileBytes: number;
+}
+
+export interface Data {
+  readonly log: Log;
+  readonly database: Database;
+}
+
+const EMPTY_BYTES = 20_480;
+
+export const EMPTY_DATABASE: Database = {
+  revision: 1,
+  compactedAt: 0,
+  keys: new Map(),
+  leases: new Map(),
+  roles: [],
+  fullIds: [],
+  historyBytes: 0,
+  fileBytes: EMPTY_BYTES,
+};
+
+export function bytesInUse({ keys, historyBytes }: Database): number {
+  return keys.values().reduce((sum, { value }) => sum + value.length, EMPTY_BYTES + historyBytes);
+}
+
+export function withKey(database: Database, key: string, value: string, lease?: string): Database {
+  const revision = database.revision + 1;
+  const entry: KeyValue = lease === undefined ? { value, revision } : { value, revision, lease };
+  const historyBytes = database.historyBytes + (database.keys.get(key)?.value.length ?? 0);
+  return { ...database, revision, historyBytes, keys: new Map(database.keys).set(key, entry) };
+}
+
+export function withoutKeys(database: Database, isDeleted: (key: string, entry: KeyValue) => boolean): Database {
+  const keys = new Map(database.keys);
+  let { historyBytes } = database;
+  for (const [key, entry] of database.keys) {
+    if (!isDeleted(key, entry)) continue;
+    keys.delete(key);
+    historyBytes += entry.value.length;
+  }
+  return keys.size === database.keys.size
+    ? database
+    : { ...database, keys, historyBytes, revision: database.revision + 1 };
+}
+
+export function withoutLease(database: Database, lease: string): Database {
+  const leases = new Map(database.leases);
+  if (!leases.delete(lease)) throw new EtcdError('etcdserver: requested lease not found');
+  return { ...withoutKeys(database, (_, entry) => entry.lease === lease), leases };
+}
+
+export function compacted(database: Database, revision: number): Database {
+  checkRevision(database, revision);
+  if (revision === database.compactedAt) throw new EtcdError(COMPACTED);
+  return { ...database, compactedAt: revision, historyBytes: 0 };
+}
+
+const COMPACTED = 'etcdserver: mvcc: required revision has been compacted';
+
+/** Throws if the revision cannot be read. */
+export function checkRevision(database: Database, revision: number): void {
+  if (revision < database.compactedAt) throw new EtcdError(COMPACTED);
+  if (revision > database.revision) throw new EtcdError('etcdserver: mvcc: required revision is a future revision');
+}
+
+/** The members of `--initial-cluster`: peer URLs by name. */
+export type InitialCluster = ReadonlyMap<string, readonly string[]>;
+
+/** The log with which the member `name` of a new cluster begins: one entry for each member. */
+export function foundingLog(name: string, initialCluster: InitialCluster, token: string): Log {
+  const founders = [...initialCluster].map(([name, peerUrls]): Member => {
+    return { id: memberId(peerUrls, token), name, peerUrls, clientUrls: [], isLearner: false };
+  });
+  const own = founders.find(member => member.name === name);
+  if (!own) throw new EtcdError(`couldn't find local name "${name}" in the initial cluster configuration`);
+  const members = sortedById(founders);
+  const clusterId = idFrom(Buffer.from(members.map(({ id }) => id.padStart(16, '0')).join(''), 'hex'));
+  return { memberId: own.id, clusterId, term: 1, index: members.length, members, removedIds: [] };
+}
+
+/** `salt` is the token of a new cluster, or the second in which a member is added. */
+export function memberId(peerUrls: readonly string[], salt: string): string {
+  return idFrom(peerUrls.toSorted().join('') + salt);
+}
+
+export function sortedById(members: readonly Member[]): readonly Member[] {
+  return members.toSorted((a, b) => (BigInt(`0x${a.id}`) < BigInt(`0x${b.id}`) ? -1 : 1));
+}
+
+function idFrom(data: string | Buffer): string {
+  return createHash('sha1').update(data).digest().readBigUInt64BE(0).toString(16);
+}

@@ -1,0 +1,252 @@
+// The running members of etcd and the rules by which they start, elect a leader and commit. Elections and replication take no time:
+// after every change, all members that reach a leader have all of its entries.
+import {
+  bytesInUse,
+  type Data,
+  type Database,
+  EMPTY_DATABASE,
+  EtcdError,
+  foundingLog,
+  type InitialCluster,
+  type Log,
+  type Member,
+  withoutLease,
+} from './database.ts';
+
+/** What a process of etcd was started with. */
+export interface Settings {
+  readonly name: string;
+  readonly version: string;
+  readonly peerUrls: readonly string[];
+  readonly clientUrls: readonly string[];
+  readonly initialCluster: InitialCluster;
+  readonly token: string;
+  /** `--initial-cluster-state=existing`. Like the two before it, it counts only without data. */
+  readonly joins: boolean;
+  readonly quotaBytes: number;
+}
+
+/** What a process of etcd needs of its host. */
+export interface EtcdHost {
+  readonly name: string;
+  /** True while it has no network. */
+  readonly isCut: boolean;
+  save(data: Data): void;
+  /** The process has ended by itself. */
+  exited(message: string): void;
+}
+
+/** A process of etcd. */
+export interface Server {
+  readonly host: EtcdHost;
+  readonly settings: Settings;
+  data: Data;
+  /** Until it has found a leader once, it answers no client, and systemd calls it `activating`. */
+  isReady: boolean;
+  /** Since when it has had a network without a break. */
+  connectedAtMs: number;
+  /** Undefined without a quorum. */
+  leader: Leader | undefined;
+}
+
+/** What only the leader knows, and a new one does not. */
+export interface Leader {
+  readonly server: Server;
+  /** The last entry that each member has acknowledged, by ID. */
+  readonly matches: Map<string, number>;
+  readonly leasesRenewedAtMs: Map<string, number>;
+  readonly sinceMs: number;
+}
+
+export const idOf = (server: Server): string => server.data.log.memberId;
+export const votersOf = (log: Log): readonly Member[] => log.members.filter(member => !member.isLearner);
+export const isVoter = (server: Server, log = server.data.log): boolean =>
+  votersOf(log).some(({ id }) => id === idOf(server));
+export const majorityOf = (voters: number): number => Math.floor(voters / 2) + 1;
+
+export class Etcd {
+  /** By host. */
+  readonly servers = new Map<string, Server>();
+  readonly now: () => number;
+
+  constructor(now: () => number) {
+    this.now = now;
+  }
+
+  start(host: EtcdHost, settings: Settings, found: Data | undefined): void {
+    try {
+      const data = found ?? { log: this.#firstLog(host, settings), database: EMPTY_DATABASE };
+      this.servers.set(host.name, {
+        host,
+        settings,
+        data,
+        isReady: false,
+        connectedAtMs: this.now(),
+        leader: undefined,
+      });
+      host.save(data);
+    } catch (error) {
+      if (!(error instanceof EtcdError)) throw error;
+      host.exited(error.message);
+    }
+    this.settle();
+  }
+
+  stop(host: string): void {
+    if (this.servers.delete(host)) this.settle();
+  }
+
+  /** The processes of the same cluster that `server` reaches, with itself. */
+  peersOf(server: Server): readonly Server[] {
+    const { clusterId } = server.data.log;
+    return this.#reachedFrom(server.host).filter(({ data }) => data.log.clusterId === clusterId);
+  }
+
+  /** Draws the consequences after a process has started or ended, or the network has changed. */
+  settle(): void {
+    const open = new Set(this.servers.values());
+    for (const server of open) {
+      const group = this.peersOf(server);
+      for (const peer of group) open.delete(peer);
+      this.#settleGroup(group);
+    }
+  }
+
+  /** Commits an entry through `server`. Throws if it has no leader, or if `change` does. */
+  commit(server: Server, change: (data: Data) => Partial<Data>): void {
+    const leader = leaderOf(server);
+    const { log, database } = { ...leader.server.data, ...change(leader.server.data) };
+    this.#replicate(leader, { log: { ...log, index: log.index + 1 }, database });
+    this.settle();
+  }
+
+  /** Commits a change of the keys, leases, roles or alarms. */
+  update(server: Server, change: (database: Database) => Database): void {
+    this.commit(server, ({ database }) => ({ database: change(database) }));
+  }
+
+  /** The same for a change that needs space. A member whose file has reached its quota raises NOSPACE instead. */
+  write(server: Server, change: (database: Database) => Database): void {
+    const { fileBytes, fullIds } = server.data.database;
+    if (fullIds.length === 0 && fileBytes >= server.settings.quotaBytes)
+      this.update(server, database => ({ ...database, fullIds: [idOf(server)] }));
+    if (server.data.database.fullIds.length > 0) throw new EtcdError('etcdserver: mvcc: database space exceeded');
+    this.update(server, change);
+  }
+
+  defragment(server: Server): void {
+    const { log, database } = server.data;
+    server.data = { log, database: { ...database, fileBytes: bytesInUse(database) } };
+    server.host.save(server.data);
+  }
+
+  moveLeader(server: Server, toId: string): void {
+    const next = this.peersOf(server).find(peer => idOf(peer) === toId);
+    if (!votersOf(server.data.log).some(({ id }) => id === toId))
+      throw new EtcdError('etcdserver: bad leader transferee');
+    if (!next) throw new EtcdError('context deadline exceeded');
+    if (next !== server) this.#elect(next);
+  }
+
+  /** A new leader gives every lease its whole time again. */
+  leaseLeftS(leader: Leader, lease: string): number {
+    const renewedAtMs = leader.leasesRenewedAtMs.get(lease) ?? leader.sinceMs;
+    return (leader.server.data.database.leases.get(lease) ?? 0) - Math.floor((this.now() - renewedAtMs) / 1000);
+  }
+
+  expireLeases(): void {
+    for (const server of this.servers.values()) {
+      const { leader } = server;
+      if (leader?.server !== server) continue;
+      for (const lease of server.data.database.leases.keys())
+        if (this.leaseLeftS(leader, lease) <= 0) this.update(server, database => withoutLease(database, lease));
+    }
+  }
+
+  #reachedFrom(host: EtcdHost): readonly Server[] {
+    return [...this.servers.values()].filter(other => other.host === host || !(host.isCut || other.host.isCut));
+  }
+
+  /** A member without data asks the others of its `--initial-cluster` who the members are. */
+  #firstLog(host: EtcdHost, { name, peerUrls, initialCluster, token, joins }: Settings): Log {
+    const urls = [...initialCluster.values()].flat();
+    const asked = this.#reachedFrom(host).find(({ settings }) => settings.peerUrls.some(url => urls.includes(url)));
+    const known = asked?.data.log;
+    if (!joins) {
+      const log = foundingLog(name, initialCluster, token);
+      if (known?.members.some(({ id, clientUrls }) => id === log.memberId && clientUrls.length > 0))
+        throw new EtcdError(`member ${log.memberId} has already been bootstrapped`);
+      return log;
+    }
+    if (!known) throw new EtcdError('cannot fetch cluster info from peer urls');
+    if (known.members.length !== initialCluster.size)
+      throw new EtcdError('error validating peerURLs: member count is unequal');
+    const own = known.members.find(member => member.peerUrls.join() === peerUrls.join());
+    if (!own || !known.members.every(member => member.peerUrls.every(url => urls.includes(url))))
+      throw new EtcdError('error validating peerURLs: unmatched member while checking PeerURLs');
+    return { ...known, memberId: own.id, term: 0, index: 0 };
+  }
+
+  #settleGroup(group: readonly Server[]): void {
+    const newestFirst = group.toSorted((a, b) => b.data.log.index - a.data.log.index);
+    const log = newestFirst[0]?.data.log;
+    if (!log) return;
+    const reigning = group.find(server => server.leader?.server === server)?.leader;
+    const living = newestFirst.filter(server => this.#survives(server, log, reigning));
+    const voters = living.filter(server => isVoter(server, log));
+    const [candidate] = voters;
+    if (!candidate || voters.length < majorityOf(votersOf(log).length)) {
+      for (const server of living) server.leader = undefined;
+      return;
+    }
+    if (reigning && voters.includes(reigning.server)) this.#replicate(reigning, reigning.server.data);
+    else this.#elect(candidate);
+  }
+
+  #survives(server: Server, { removedIds }: Log, leader: Leader | undefined): boolean {
+    const { memberId, index } = server.data.log;
+    const match = leader?.matches.get(memberId) ?? 0;
+    const isRemoved = removedIds.includes(memberId);
+    if (!isRemoved && match <= index) return true;
+    this.servers.delete(server.host.name);
+    server.host.exited(
+      isRemoved
+        ? 'the member has been permanently removed from the cluster'
+        : `panic: tocommit(${match}) is out of range [lastIndex(${index})]`,
+    );
+    return false;
+  }
+
+  #elect(server: Server): void {
+    const { log, database } = server.data;
+    const leader: Leader = { server, matches: new Map(), leasesRenewedAtMs: new Map(), sinceMs: this.now() };
+    this.#replicate(leader, { log: { ...log, term: log.term + 1, index: log.index + 1 }, database });
+  }
+
+  /** Gives the data to every member that the leader reaches. A member that has just started publishes its name and URLs. */
+  #replicate(leader: Leader, { log, database }: Data): void {
+    const group = this.peersOf(leader.server);
+    const members = log.members.map(member => {
+      const { name, clientUrls } = group.find(server => idOf(server) === member.id)?.settings ?? member;
+      return { ...member, name, clientUrls };
+    });
+    // Publishing is an entry of its own.
+    const index = log.index + group.filter(server => !server.isReady).length;
+    const inUse = bytesInUse(database);
+    for (const server of group) {
+      if (server.leader === leader && server.data.log.index === index) continue;
+      const fileBytes = Math.max(server.data.database.fileBytes, inUse);
+      server.data = { log: { ...log, index, members, memberId: idOf(server) }, database: { ...database, fileBytes } };
+      server.isReady = true;
+      server.leader = leader;
+      server.host.save(server.data);
+      leader.matches.set(idOf(server), index);
+    }
+  }
+}
+
+/** Throws what a client sees of a member without a quorum. */
+export function leaderOf({ leader }: Server): Leader {
+  if (!leader) throw new EtcdError('context deadline exceeded');
+  return leader;
+}

@@ -1,0 +1,107 @@
+// A process of quorate on the in-memory cluster. Once it is killed, nothing that it waits for happens any more, and nothing that it
+// writes reaches the journal.
+import type { StampedEvent } from '../../../src/core/event.ts';
+import { Failure } from '../../../src/core/failure.ts';
+import type { Clock, Out } from '../../../src/core/host.ts';
+import type { Connection, Job } from '../../../src/core/transport.ts';
+import type { MemoryCluster } from './cluster.ts';
+import { connect } from './connection.ts';
+
+/** A line was written to the journal, or a host has run a command whose answer has not arrived yet. */
+export type Moment = { readonly event: StampedEvent } | { readonly host: string; readonly job: Job };
+
+/** Called at every moment of a process. It may change the cluster. `stop` is the first Ctrl-C. */
+export type AtMoment = (moment: Moment) => 'kill' | 'stop' | undefined;
+
+export class RunProcess {
+  readonly events: StampedEvent[] = [];
+  readonly commands: string[] = [];
+  readonly #cluster: MemoryCluster;
+  readonly #at: AtMoment | undefined;
+  readonly #stop = new AbortController();
+  readonly #death = Promise.withResolvers<undefined>();
+  /** One for each sleep and each job that is under way. */
+  readonly #waits = new Set<AbortController>();
+  #isDead = false;
+
+  readonly interrupts = { stop: this.#stop.signal, abort: new AbortController().signal };
+  readonly clock: Clock = {
+    now: () => this.#cluster.clock.now(),
+    sleep: (ms, signal) => this.#cancellable(signal, own => this.#cluster.clock.sleep(ms, own)),
+  };
+
+  constructor(cluster: MemoryCluster, at?: AtMoment) {
+    this.#cluster = cluster;
+    this.#at = at;
+  }
+
+  /** The result of the work, or undefined if the process is killed first. Its jobs then go on for another second. */
+  async until<T>(work: Promise<T>): Promise<T | undefined> {
+    try {
+      return await Promise.race([this.#death.promise, work]);
+    } finally {
+      this.#isDead = true;
+      await this.#cluster.pass(1);
+      for (const wait of this.#waits) wait.abort();
+    }
+  }
+
+  /** As the journal. */
+  event(event: StampedEvent): void {
+    if (this.#isDead) return;
+    this.events.push(event);
+    this.#reach({ event });
+  }
+
+  async connect(host: string): Promise<Connection> {
+    const connection = await this.#whileAlive(() => connect(this.#cluster, host));
+    const execute = async (job: Job): Promise<Out> => {
+      this.commands.push(`${host}: ${job.argv.join(' ')}`);
+      const out = await connection.execute(job);
+      this.#reach({ host, job });
+      return out;
+    };
+    return {
+      execute: job => this.#cancellable(job.signal, signal => execute({ ...job, signal })),
+      readFile: (...file) => this.#whileAlive(() => connection.readFile(...file)),
+      writeFile: (...file) => this.#whileAlive(() => connection.writeFile(...file)),
+      close: connection.close,
+    };
+  }
+
+  #reach(moment: Moment): void {
+    const action = this.#isDead ? undefined : this.#at?.(moment);
+    if (action === 'stop') this.#stop.abort();
+    if (action !== 'kill') return;
+    this.#isDead = true;
+    this.#death.resolve(undefined);
+  }
+
+  async #cancellable<T>(signal: AbortSignal, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    const own = new AbortController();
+    const cancel = (): void => own.abort();
+    if (signal.aborted) cancel();
+    signal.addEventListener('abort', cancel);
+    this.#waits.add(own);
+    try {
+      return await this.#whileAlive(() => work(own.signal));
+    } finally {
+      this.#waits.delete(own);
+      signal.removeEventListener('abort', cancel);
+    }
+  }
+
+  /** An error of the model ends the process, because the engine goes on after some errors. */
+  #whileAlive<T>(work: () => Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      if (this.#isDead) return;
+      work().then(
+        result => this.#isDead || resolve(result),
+        (error: unknown) => {
+          if (!(error instanceof Failure)) this.#death.reject(error);
+          if (!this.#isDead) reject(error);
+        },
+      );
+    });
+  }
+}
