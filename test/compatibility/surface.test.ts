@@ -1,3 +1,5 @@
+import { formerInputs } from '../../src/compatibility/former-names.ts';
+import { fixture, releases } from './releases.ts';
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -17,10 +19,46 @@ const today = await surfaceOf({
   quorate: async (...words) => (await here.quorate(...words)).stdout,
 });
 
+/** Where the first two releases contradict each other, the second one counts. Each break, and the words by which the manual names it. */
+const contradictions: ReadonlyMap<string, string> = new Map([
+  ['module command returns: delta:number', '`delta`'],
+  ['module script returns: delta:number', '`delta`'],
+  ['module shell returns: delta:number', '`delta`'],
+  ['module fail: msg default "the playbook says so"', '`fail` without `msg`'],
+  ['module stat: get_checksum default false', '`get_checksum: false`'],
+  ['codes: consent-missing', '`consent-missing`'],
+  ['codes: outside-link', '`outside-link`'],
+  ['event rehearsing', '`rehearsing`'],
+  ['event course', '`course`'],
+  ['event consent', '`consent`'],
+]);
+
+/** Accepted, and not in the reference. */
+const inputsWithoutEffect = formerInputs.flatMap(({ playbooks, names }) =>
+  playbooks.flatMap(playbook => names.map(name => `playbook ${playbook}: ${name}`)),
+);
+
 describe('the public surface', () => {
-  test.each(['e6a11f46'])('has all that %s had', async release => {
-    const text = await readFile(new URL(`releases/${release}/surface.json`, import.meta.url), 'utf8');
-    expect(breaksOf(JSON.parse(text), today)).toEqual([]);
+  test.each(releases)('has all that %s had', release => {
+    const known = release === '4802f82' ? [...contradictions.keys(), ...inputsWithoutEffect] : [];
+    const breaks = breaksOf(JSON.parse(fixture(release, 'surface.json')), today);
+    expect(breaks.toSorted()).toEqual(known.toSorted());
+  });
+
+  test('differs from that of the first release only where the manual says so', async () => {
+    const manual = await readFile(new URL('../../docs/upgrading.md', import.meta.url), 'utf8');
+    expect([...contradictions.values()].filter(words => !manual.includes(words))).toEqual([]);
+  });
+
+  test.each(['preflight', 'restore-cluster', 'verify'])('includes the former inputs of %s', async playbook => {
+    const inputs = ['-e', 'api_unit=kube-apiserver api_url=https://127.0.0.1:6443 api_ca=/ca.pem'];
+    const { exitCode, stderr } = await here.quorate('run', playbook, '--syntax-check', ...inputs);
+    expect({ exitCode, notes: stderr.match(/^note: .* has no effect/gm)?.length }).toEqual({ exitCode: 0, notes: 3 });
+  });
+
+  test('does not include them for other playbooks', async () => {
+    const { exitCode, stderr } = await here.quorate('run', 'snapshot', '--syntax-check', '-e', 'api_unit=x');
+    expect({ exitCode, stderr }).toEqual({ exitCode: 3, stderr: expect.stringContaining('[unknown-input]') });
   });
 });
 

@@ -1,0 +1,134 @@
+#!/bin/bash
+# Records what a release makes and stores, on the head node of its own practice cluster:
+#
+#   test/compatibility/record-release.sh BUILT_CHECKOUT test/compatibility/releases/VERSION
+#
+# record-surface.ts writes surface.json. A folder in releases/ is never changed once it is committed.
+set -euo pipefail
+
+if [ "$1" != --on-head-node ]; then
+  lab() { "$checkout/bin/quorate" lab "$1" --name compat-record "${@:2}"; }
+  checkout=$1
+  trap 'lab down' EXIT
+  lab up --nodes 3
+  lab exec headnode -- tee /root/record.sh < "$0" > /dev/null
+  lab exec headnode -- bash /root/record.sh --on-head-node < /dev/null
+  mkdir -p "$2"
+  lab exec headnode -- tar -c -C /root/made . < /dev/null | tar -x -C "$2"
+  exit
+fi
+
+made=/root/made
+mkdir -p $made/{runs,output,stored} /root/site/plays
+cd /root/site
+
+newest() { quorate runs --json | sed -n 's/^ *"run": "\(.*\)",$/\1/p' | sed -n 1p; }
+
+# Keeps the journal of the newest run, and what `runs show` makes of it.
+keep() {
+  mkdir "$made/runs/$1"
+  cp "/root/.local/state/quorate/runs/$(newest)/journal.jsonl" "$made/runs/$1/"
+  quorate runs show "$(newest)" --json > "$made/runs/$1/show.json"
+}
+
+# Kills a run when it prints a line that matches, and waits until its lock has expired.
+kill_at() {
+  quorate run "${@:2}" --json > /tmp/events &
+  until grep -qE "$1" /tmp/events; do sleep 0.02; kill -0 $!; done
+  kill -KILL $!
+  wait $! || true
+  while quorate runs | grep running > /dev/null; do sleep 1; done
+}
+
+cat > hosts.yml <<'END'
+all:
+  hosts:
+    here: { connection: local }
+END
+cat > site.yml <<'END'
+- hosts: all
+  params:
+    folder: { type: string }
+    gate: { type: string, enum: [none, test, wait], default: none }
+  tasks:
+    - name: First
+      shell: "echo first >> {{ folder }}/log"
+      register: first
+    - name: Greet
+      greeting: { path: "{{ folder }}/motd", text: welcome }
+    - name: Test the gate
+      command: "test -e {{ folder }}/gate"
+      changed_when: false
+      when: gate == 'test'
+    - name: Wait for the gate
+      wait_for: { path: "{{ folder }}/gate", timeout: 60 }
+      when: gate == 'wait'
+    - name: Last
+      shell: "echo last {{ first.rc }} >> {{ folder }}/log"
+END
+cat > plays/members.yml <<'END'
+- hosts: all
+  vars:
+    leftover: 1
+  tasks:
+    - command: etcdctl member add node002 --peer-urls=https://node002:2380
+    - command: etcdctl member remove 4a336cbcb0bafdc0
+    - command: mkdir /var/tmp/drill # quorate-ignore command-for-module: kept as typed
+END
+link_code=$(quorate doc codes | grep -o 'outside-[a-z]*')
+cat > quorate.yml <<END
+rules:
+  $link_code: error
+  unused-name: error
+  late-snapshot: { severity: "off", exclude: ["old/**"] }
+exclude: ["charts/**"]
+max_warnings: 0
+baseline: true
+END
+quorate new module greeting
+quorate new playbook starter
+quorate new role helper
+quorate lint --write-baseline plays
+quorate lint plays
+cp -r /root/site $made/site
+cp -r /opt/quorate/playbooks $made/playbooks
+
+own=(site.yml -i hosts.yml -e folder=/root/site)
+quorate run "${own[@]}"
+keep own-finished
+quorate run "${own[@]}" -e gate=test || true
+keep own-failed
+kill_at '"task-started".*Wait for the gate' "${own[@]}" -e gate=wait
+keep own-killed
+quorate runs --json > $made/output/runs.json
+quorate inventory --json > $made/output/inventory.json
+
+cd /root
+quorate run snapshot
+keep snapshot-finished
+extend=(extend-to-three -e 'nodes=node001,node002,node003')
+quorate run "${extend[@]}" || true
+keep extend-refused
+kill_at '"type":"changing".*"name":"6\.3 Start node002' "${extend[@]}" --yes
+keep extend-killed
+quorate status --json > $made/output/status-learner.json || true
+quorate resume "$(newest)" --yes
+quorate status --json > $made/output/status-healthy.json
+quorate plan remove-member -e node=node003 --simulate --json > $made/output/plan.json
+
+quorate run backup-member -e node=node003 --yes
+cp /cm/shared/etcd-backups/node003/etcd.marker.json $made/stored/
+quorate run restore-member -e node=node003 --yes --allow voters-down
+
+snapshots=/cm/shared/backup/etcd
+if [ -e /opt/quorate/playbooks/schedule-snapshots.yml ]; then
+  quorate run schedule-snapshots -e every=12 --yes
+  cp /etc/systemd/system/etcd-snapshot-kube-default.{service,timer} /usr/local/sbin/etcd-snapshot-kube-default $made/stored/
+  cp $snapshots/etcd-kube-default.nodes $made/stored/
+fi
+
+quorate run snapshot
+snapshot=$(find $snapshots -maxdepth 1 -type f -name 'etcd-node*[0-9]' -printf '%T@ %p\n' | sort -n | sed -n '$s/.* //p')
+quorate run restore-cluster -e nodes=node001,node002,node003 -e "snapshot=$snapshot" -e despite_quorum=true --yes \
+  --allow quorum-lost --allow newer-data
+cp $snapshots/kube-default.restored.json $made/stored/

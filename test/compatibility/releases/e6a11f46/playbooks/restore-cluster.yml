@@ -1,0 +1,297 @@
+# Beyond the article: create a new etcd cluster from a snapshot, after a majority of the voters is lost for good. Everything written after the
+# snapshot is lost. First recover the members that can be recovered: quorate status.
+#
+# Every member of `nodes` is restored from the same file, with a new cluster token. etcd derives its IDs from URLs and token, so members with
+# data of the old cluster cannot join the new one. BCM still starts etcd with the old token, which etcd ignores once it has a data directory.
+# The old members are fenced: they are taken out of all overlays, etcd is confirmed to be stopped on every node that answers, and old data
+# are moved aside, never deleted. Members that do not answer must be named in `lost`: if they were only cut off, they could still have a
+# quorum and serve clients.
+#
+# All API servers of Kubernetes are stopped meanwhile, because they remember revisions that the new cluster does not have.
+#
+# If the run is interrupted, run it again. While there is no quorum, it starts over with another token. Once the cluster restored from this
+# snapshot has a quorum, it only verifies the result. It refuses to replace any other cluster that has a quorum, unless `despite_quorum` is set.
+#
+# Stopping what is left of the old cluster needs `--allow`; the plan names the risk to allow.
+#
+#   quorate run restore-cluster -e nodes=node001,node002,node003 -e snapshot=/cm/shared/backup/etcd/etcd-node001-20260401083000
+- name: Restore an etcd cluster from a snapshot
+  hosts: headnode
+  expect_hosts: 1
+  lowers_fault_tolerance: true
+  params:
+    nodes:
+      description: The nodes of the restored cluster; an odd number
+      type: array
+      minItems: 1
+      items: { type: string, pattern: "^[A-Za-z0-9_.-]+$" }
+    snapshot:
+      description: The snapshot, on storage that all nodes mount; if omitted, the newest snapshots are listed
+      type: string
+      pattern: "^(/[^\\n]*)?$"
+      default: ""
+    lost:
+      description: Nodes of old members that do not answer, and that you know to be off or lost
+      type: array
+      items: { type: string, pattern: "^[A-Za-z0-9_.-]+$" }
+      default: []
+    despite_quorum:
+      description: Restore the snapshot even if the cluster has a quorum, for example after data were deleted by mistake
+      type: boolean
+      default: false
+    overlay:
+      description: The configuration overlay whose nodes run etcd; read from BCM by default
+      type: string
+      default: ""
+    learners_overlay:
+      description: The configuration overlay that starts a node as a learner; by default, the name of `overlay` with -learners appended
+      type: string
+      default: ""
+    etcd_cluster:
+      description: The name of the etcd cluster in BCM, which is also the name of its environment module
+      type: string
+      default: kube-default
+    spool:
+      description: etcd's data directory on the nodes; read from BCM by default
+      type: string
+      default: ""
+    config_dir:
+      description: The directory of etcd's certificates on the nodes, if it is not BCM's default
+      type: string
+      default: ""
+    backup_dir:
+      description: The directory for snapshots, on storage that is not tied to a node
+      type: string
+      default: /cm/shared/backup/etcd
+    stable_for:
+      description: Seconds that every voter must be healthy at the end
+      type: number
+      minimum: 0
+      default: 6
+    start_timeout:
+      description: Timeout in seconds for BCM to issue certificates and start the members
+      type: number
+      default: 300
+    stop_timeout:
+      description: Timeout in seconds for BCM to stop the old members
+      type: number
+      default: 120
+    api_hosts:
+      description: The hosts with an API server of Kubernetes, or `none`; read from BCM by default
+      type: array
+      items: { type: string, pattern: "^[A-Za-z0-9_.-]+$" }
+      default: []
+  vars:
+    environment_module: "etcd/{{ etcd_cluster }}"
+    record: "{{ backup_dir }}/{{ etcd_cluster }}.restored.json"
+  tasks:
+    - name: "2. Is the number of members odd?"
+      assert:
+        that:
+          - nodes | length is odd
+          - nodes | unique | length == nodes | length
+        fail_msg: >-
+          {{ nodes | length }} members tolerate no more failures than {{ nodes | length - 1 }}; name an odd
+          number of different nodes
+
+    - name: "Does BCM know every node?"
+      assert:
+        that: nodes is subset(groups.all)
+        fail_msg: "{{ nodes | difference(groups.all) | join(', ') }}: unknown to BCM; to list the known hosts: quorate inventory"
+
+    - name: "5.1 Read how BCM runs etcd"
+      import_tasks: procedures/site.yml
+
+    - name: "6.1 Are the nodes free of other etcd clusters?"
+      import_tasks: procedures/check-free.yml
+      vars:
+        wanted: "{{ nodes }}"
+
+    - name: "4. Is the snapshot valid?"
+      etcd_snapshot_check:
+        path: "{{ snapshot }}"
+        directory: "{{ backup_dir }}"
+        environment_module: "{{ environment_module }}"
+      delegate_to: "{{ nodes[0] }}"
+      register: file
+
+    - name: "5.1 Look at the overlays"
+      cmsh_overlay:
+        overlays:
+          - name: "{{ site.overlay }}"
+          - name: "{{ site.learners_overlay }}"
+      register: overlay_state
+
+    - name: "4. Look for an earlier restore"
+      read_file:
+        path: "{{ record }}"
+      register: earlier
+
+    # An interrupted run has already emptied the overlays, and recorded which nodes were in them.
+    - name: "2. Look at the nodes"
+      cmsh_device:
+        node: "{{ one }}"
+      loop: >-
+        {{ (nodes + overlay_state.overlays[0].nodes + overlay_state.overlays[1].nodes + lost
+        + (earlier.text | default('{}', true) | from_json).fenced | default([])) | unique | intersect(groups.all) }}
+      loop_control: { loop_var: one }
+      register: looked
+
+    - name: "2. Note the nodes that do not answer"
+      set_fact:
+        silent: "{{ looked.results | selectattr('boot_id', 'equalto', '') | map(attribute='node') | list }}"
+
+    - name: "2. Does every node of the restored cluster answer?"
+      assert:
+        that: nodes | intersect(silent) | length == 0
+        fail_msg: >-
+          {{ nodes | intersect(silent) | join(', ') }} must answer before the cluster can be restored on them; switch them on, or name other nodes
+
+    - name: "1. Look at the cluster"
+      etcd_status:
+        environment_module: "{{ environment_module }}"
+        without_quorum: tell
+        via: "{{ looked.results | map(attribute='node') | difference(silent) }}"
+      register: before
+
+    - name: "2. Was this cluster restored from this snapshot?"
+      set_fact:
+        restored: >-
+          {{ before.quorum_status.spare_voters >= 0
+          and noted.cluster_id | default('') == before.cluster_id and noted.sha256 | default('') == file.sha256 }}
+      vars:
+        noted: "{{ earlier.text | default('{}', true) | from_json }}"
+
+    - name: "2. Has the cluster lost its quorum?"
+      assert:
+        that: before.quorum_status.spare_voters < 0 or restored or despite_quorum
+        fail_msg: >-
+          {{ before.quorum_status.healthy }} of {{ before.quorum_status.voters }} voters are healthy, so the cluster has a quorum, and its data is
+          newer than the snapshot. To see what is wrong: quorate status. To restore the snapshot anyway: -e despite_quorum=true
+
+    # A surviving node may hold writes that were acknowledged after the snapshot. Losing them needs --allow newer-data.
+    - name: "4. Look at the data on the nodes"
+      etcd_data_check:
+        data_dir: "{{ site.data_dir }}"
+        environment_module: "{{ environment_module }}"
+      delegate_to: "{{ one }}"
+      loop: "{{ looked.results | map(attribute='node') | difference(silent) }}"
+      loop_control: { loop_var: one }
+      when: not restored
+      register: held
+
+    - name: "4. Is the snapshot at least as new as the data on the nodes?"
+      assert:
+        that: newer | length == 0 or 'newer-data' in allowed_risks
+        fail_msg: >-
+          {{ newest.host }} holds newer data than the snapshot: {{ 'revision ' ~ newest.revision ~ ', ' if newest.revision > 0 else '' }}written
+          {{ newest.written_at }}; the snapshot ends at revision {{ file.revision }}, written {{ file.written_at }}. To discard the newer data:
+          --allow newer-data. To restore the data of {{ newest.host }} instead: quorate run snapshot-without-quorum -e node={{ newest.host }}
+          -e nodes={{ nodes | join(',') }}{{ site.inputs }}
+      when: not restored
+      vars:
+        newer: >-
+          {{ held.results | selectattr('revision', 'gt', file.revision) | list
+          + held.results | selectattr('revision', 'equalto', -1) | selectattr('written_at', 'gt', file.written_at) | list }}
+        newest: "{{ newer | sort(attribute='revision') | last | default({'host': '', 'revision': 0, 'written_at': ''}) }}"
+
+    - name: "6.3 Look at the API servers of Kubernetes"
+      api_server_status:
+        hosts: "{{ (site.api_hosts + looked.results | map(attribute='node') | list) | unique if site.api_hosts else [] }}"
+        other_urls: "{{ site.taken_urls }}"
+        required: true
+      register: api
+
+    - name: "Restore the cluster"
+      include_tasks: procedures/restore-cluster.yml
+      when: not restored
+      vars:
+        old: "{{ (looked.results | map(attribute='node') | list + before.member_names) | unique | intersect(groups.all) }}"
+
+    # Check mode still sees the old cluster, so it cannot verify the new one.
+    - name: "Verify the new cluster"
+      when: restored or not check_mode
+      block:
+        - name: "7.2 Is every member a healthy voter, with the same data?"
+          etcd_health:
+            environment_module: "{{ environment_module }}"
+            via: "{{ nodes }}"
+            learners: 0
+            equal_hashes: true
+            stable_for: "{{ stable_for }}"
+            timeout: "{{ start_timeout }}"
+          register: seen
+
+        - name: "4. Read the record of the restore"
+          read_file:
+            path: "{{ record }}"
+          register: written
+
+        - name: "Is this the restored cluster, with the requested members?"
+          assert:
+            that:
+              - seen.cluster_id == (written.text | from_json).cluster_id
+              - seen.voter_names | sort == nodes | sort
+            fail_msg: >-
+              the cluster {{ seen.cluster_id }} of {{ seen.voter_names | sort | join(', ') }} is not the one restored on
+              {{ nodes | sort | join(', ') }}. To see the current members: quorate status
+
+        - name: "5.1 Look at the overlays again"
+          cmsh_overlay:
+            overlays:
+              - name: "{{ site.overlay }}"
+              - name: "{{ site.learners_overlay }}"
+          register: final
+
+        - name: "6.5 Does {{ site.overlay }} have exactly the members?"
+          assert:
+            that:
+              - final.overlays[0].nodes | sort == nodes | sort
+              - final.overlays[1].nodes | length == 0
+
+        # Old members must never run with their old data again. For nodes that do not answer now, run this playbook again later.
+        - name: "5.2 Look at the nodes of the old members"
+          cmsh_device:
+            node: "{{ one }}"
+          loop: "{{ (written.text | from_json).fenced }}"
+          loop_control: { loop_var: one }
+          register: fenced
+
+        - name: "5.2 Move their data aside"
+          directory:
+            path: "{{ site.data_dir }}"
+            state: empty
+            mode: "0700"
+            unless_active: etcd
+            environment_module: "{{ environment_module }}"
+            via: "{{ nodes }}"
+          delegate_to: "{{ one }}"
+          loop: "{{ fenced.results | rejectattr('boot_id', 'equalto', '') | map(attribute='node') | list }}"
+          loop_control: { loop_var: one }
+
+        - name: "6.3 Start the API server of Kubernetes on {{ one }}"
+          api_server:
+            state: started
+            etcd_servers: "{{ nodes | map('extract', site.client_urls) | list }}"
+          delegate_to: "{{ one }}"
+          loop: "{{ api.hosts }}"
+          loop_control: { loop_var: one }
+
+        - name: "6.3 Wait until the API servers are ready"
+          api_server_status:
+            hosts: "{{ api.hosts }}"
+            timeout: "{{ start_timeout }}"
+
+        # The snapshot may hold an older list of members.
+        - name: "6.3 Update the API servers"
+          import_tasks: procedures/update-api-servers.yml
+
+        - name: "6.3 Check the API servers of Kubernetes"
+          import_tasks: procedures/check-api-servers.yml
+
+        - name: "6.3 What else to restart"
+          debug:
+            msg: >-
+              also restart what watches the API servers, such as kube-controller-manager, kube-scheduler and the kubelets: they remember revisions
+              after {{ file.revision }}, which do not exist in the new cluster
+          when: not restored
