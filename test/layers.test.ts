@@ -17,7 +17,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   bcm: [],
   ...Object.fromEntries(language.map((part, i) => [part, ['core', ...language.slice(0, i)]])),
   inventory: ['core', ...before('analysis')],
-  'language/analysis': ['core', 'inventory', ...before('analysis')],
+  'language/analysis': ['core', 'compatibility', 'inventory', ...before('analysis')],
   'language/plan': ['core', 'inventory', ...before('plan')],
   compatibility: ['core'],
   lint: ['core', 'compatibility', 'etcd', 'inventory', ...language],

@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
+import { reservedModules } from '../compatibility/former-names.ts';
 import { definesModule, loadModule, type NoModule } from '../custom/load.ts';
-import { modules } from '../modules/index.ts';
 import type { Io } from './io.ts';
 import { MODULE_ENDINGS, MODULE_NAME } from './load/own-modules.ts';
 
@@ -34,8 +34,7 @@ export async function whyNotLoaded(io: Io, shown: string): Promise<NoModule | un
   const hint = 'rename the file and the module';
   if (!MODULE_NAME.test(name))
     return { why: `${shown} is never loaded: a module's name has lower-case letters, digits and _`, hint };
-  if (modules.some(module => module.name === name))
-    return { why: `${shown} is never loaded: quorate has a module \`${name}\``, hint };
+  if (reservedModules.has(name)) return { why: `${shown} is never loaded: quorate has a module \`${name}\``, hint };
   const loaded = await loadModule(file, dist);
   return 'why' in loaded ? loaded : undefined;
 }

@@ -1,5 +1,5 @@
-// Every name that a release had and today's code does not. The other files of this folder apply the table where text enters or leaves
-// quorate, so nothing else knows these names. docs/upgrading.md lists them for users.
+// Every name that a release had and today's code does not. The table is applied where text enters or leaves quorate, so nothing
+// else knows these names. docs/upgrading.md lists them for users.
 import type { Code } from '../core/codes.ts';
 import type { RunEvent } from '../core/event.ts';
 
@@ -66,6 +66,20 @@ export const formerInputs = [
     why: 'quorate finds the API servers of Kubernetes itself; `api_hosts` names their hosts',
   },
 ];
+
+/** Plays of the first release whose goal is to take a voter away. `lowers_fault_tolerance` came later, so copies of them lack it. */
+export const loweringPlays: ReadonlySet<string> = new Set([
+  'Back up a member with rsync, which stops it',
+  'Remove a member from an etcd cluster',
+  'Restore an etcd cluster from a snapshot',
+]);
+
+/** The modules of the first release. Any other name was free then, so a custom module that has it wins over a built-in one. */
+export const reservedModules: ReadonlySet<string> = new Set(
+  `assert cmsh_device cmsh_overlay command copy debug directory etcd_health etcd_move_leader etcd_restore etcd_snapshot
+  etcd_snapshot_check etcd_status etcdctl_member fail file include_vars pause read_file rsync_dir script set_fact shell stat
+  systemd_check systemd_service template validate_argument_spec wait_for wait_for_learner`.split(/\s+/),
+);
 
 /** Today's name of a code; any other text is returned as it is. */
 export const currentCode = (code: string): string => formerCodes.get(code) ?? code;

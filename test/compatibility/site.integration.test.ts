@@ -49,7 +49,13 @@ describe.each(releases)('of %s', release => {
     expect(known).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('1 ignored, 5 in the baseline') });
     const one = '    - command: etcdctl member add node003 --peer-urls=https://node003:2380\n';
     await writeFile(join(folder, 'plays/members.yml'), `${await textOf('plays/members.yml')}${one}`);
-    expect(await quorate('lint', 'plays')).toMatchObject({ exitCode: 3, stdout: expect.stringContaining('node003') });
+    expect(await quorate('lint', 'plays')).toMatchObject({ exitCode: 3, stderr: expect.stringContaining('node003') });
+  });
+
+  test('copies of the shipped playbooks pass lint', async () => {
+    await rm(join(folder, 'quorate.yml'));
+    await cp(fixturePath(release, 'playbooks'), join(folder, 'playbooks'), { recursive: true });
+    expect(await quorate('lint', '--max-warnings', '0', 'playbooks')).toMatchObject(succeeds);
   });
 
   test('what `quorate new` wrote passes lint and its tests', async () => {
@@ -96,7 +102,7 @@ describe.each(releases)('of %s', release => {
     const latest = await recorded('own-killed');
     const { exitCode, stderr } = await quorate('resume', '--yes');
     expect(exitCode).toBe(2);
-    expect(stderr).toMatch(new RegExp(`2 runs are unfinished.*\\n.*quorate resume ${latest} --yes`));
+    expect(stderr).toMatch(new RegExp(`2 runs are unfinished.*\\n.*quorate resume ${latest}$`));
   });
 
   test("a change of the user's own playbook still has to be accepted", async () => {

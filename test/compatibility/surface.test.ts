@@ -1,12 +1,12 @@
-import { formerInputs } from '../../src/compatibility/former-names.ts';
-import { fixture, releases } from './releases.ts';
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import { Type } from '../../src/api.ts';
+import { formerInputs } from '../../src/compatibility/former-names.ts';
 import { withFormerResults } from '../../src/compatibility/modules.ts';
 import { modules } from '../../src/modules/index.ts';
 import { site } from '../support/cli.ts';
+import { fixture, releases } from './releases.ts';
 import { breaksOf, type Surface, surfaceOf } from './surface.ts';
 
 const here = await site();

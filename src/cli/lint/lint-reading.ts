@@ -6,7 +6,7 @@ import { projectPlugins } from '../../language/syntax/project-plugins.ts';
 import type { Io } from '../io.ts';
 import { withAnsibleModules } from '../load/ansible-modules.ts';
 import { findModules } from '../load/own-modules.ts';
-import { readOptions } from '../load/playbook.ts';
+import { readOptions, unlessShipped } from '../load/playbook.ts';
 import { rolesPathIn } from '../load/roles-path.ts';
 import { varsFolders } from '../load/vars-folders.ts';
 import { isInside, type LintTree } from './lint-tree.ts';
@@ -30,6 +30,9 @@ export function lintReading(
 ): ReadOptions & Required<Pick<ReadOptions, 'isOutside'>> {
   const { machine: _, ...reading } = readOptions(io);
   const folders = foldersIn(io, tree);
+  const findCustom = findModules(io, [...trusted, ...named], undefined, path =>
+    trusted.some(folder => isInside(path, resolve(io.cwd, folder))),
+  );
   return {
     ...reading,
     readFile: folders.readFile,
@@ -38,12 +41,8 @@ export function lintReading(
     rolesPath: rolesPathIn(folders.readFile),
     isOutside: path => !tree.has(path),
     kindOf: path => (tree.has(path) ? reading.kindOf(path) : 'file'),
-    findModule: withAnsibleModules(
-      io,
-      findModules(io, [...trusted, ...named], undefined, path =>
-        trusted.some(folder => isInside(path, resolve(io.cwd, folder))),
-      ),
-    ),
+    findModule: withAnsibleModules(io, findCustom),
+    findReplacement: unlessShipped(io, findCustom),
   };
 }
 

@@ -13,6 +13,7 @@ import {
 } from '../../language/analysis/analyze-playbook.ts';
 import type { Inputs } from '../../language/analysis/inputs.ts';
 import type { KindOf } from '../../language/analysis/local-files.ts';
+import type { FindModule } from '../../language/analysis/modules/own-modules.ts';
 import { hidesNames } from '../../language/syntax/vault.ts';
 import { modules } from '../../modules/index.ts';
 import type { Io } from '../io.ts';
@@ -36,6 +37,7 @@ export function readOptions(
   folders: readonly string[] = [],
   files?: Map<string, string>,
 ): ReadOptions & Required<Pick<ReadOptions, 'kindOf' | 'varsFolders'>> {
+  const findCustom = findModules(io, folders, files);
   return {
     readFile: readOpened(io),
     kindOf: kindOfLocal(io),
@@ -47,8 +49,15 @@ export function readOptions(
     needsHandlers: needsHandlers(io),
     modules: new Map(modules.map(module => [module.name, withFormerResults(module)])),
     validators,
-    findModule: withRunnableModules(io, findModules(io, folders, files)),
+    findModule: withRunnableModules(io, findCustom),
+    findReplacement: unlessShipped(io, findCustom),
   };
+}
+
+/** Shipped playbooks always use the built-in modules. */
+export function unlessShipped(io: Io, find: FindModule): FindModule {
+  const shipped = join(io.packageRoot, 'playbooks/');
+  return async (name, playbook) => (resolve(io.cwd, playbook).startsWith(shipped) ? undefined : find(name, playbook));
 }
 
 /** Ansible's setting `error_on_missing_handler`, which is true by default. */

@@ -1,3 +1,4 @@
+import { loweringPlays } from '../../compatibility/former-names.ts';
 import { type Flush, type Handler, type Step, tasksOfPlay } from '../../core/plan.ts';
 import type { Span } from '../../core/source.ts';
 import type { Json } from '../../core/value.ts';
@@ -274,7 +275,8 @@ function hostsOf(context: Context, { map, values, sections }: PlaySyntax): Pick<
 function settingsOf(context: Context, { values }: PlaySyntax) {
   const sizes = union(integerType, stringType);
   return {
-    lowersFaultTolerance: values.lowers_fault_tolerance?.value === true,
+    lowersFaultTolerance:
+      values.lowers_fault_tolerance?.value ?? loweringPlays.has((values.name && literalText(values.name)) ?? ''),
     anyErrorsFatal: values.any_errors_fatal?.value === true,
     gathersFacts: values.gather_facts && values.gather_facts.value !== false,
     ...defined({

@@ -57,6 +57,8 @@ export interface ReadOptions {
   readonly modules: ReadonlyMap<string, Module>;
   /** By default, there are no other modules. */
   readonly findModule?: FindModule;
+  /** Finds a custom module with the name of one of `modules`. By default, there is none. */
+  readonly findReplacement?: FindModule;
   readonly validators: Validators;
   /** The variables of its hosts count as defined; without `inputs`, also those in `group_vars` and `host_vars` beside the playbook. */
   readonly inventory?: Inventory;
@@ -128,9 +130,9 @@ export function startAnalysis(
   collect: (visitor: Visitor) => void,
   options: ReadOptions,
 ): Awaitable<Analysis> {
-  const { modules, validators, isOutside, findModule, inventory, isInventoryBroken } = options;
+  const { modules, validators, isOutside, inventory, isInventoryBroken } = options;
   const { limited = work => work() } = options;
-  const customModules = loadCustomModules(path, modules, findModule, visitor => limited(() => collect(visitor)));
+  const customModules = loadCustomModules(path, modules, options, visitor => limited(() => collect(visitor)));
   const hosts = isInventoryBroken ? 'broken' : inventory ? 'known' : 'unknown';
   return whenReady(
     customModules,

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { reservedModules } from '../../../compatibility/former-names.ts';
 import type { Module } from '../../../core/module.ts';
 import type { Span } from '../../../core/source.ts';
 import type { Located } from '../../syntax/document.ts';
@@ -42,20 +43,23 @@ export interface OwnModules {
 export function loadCustomModules(
   playbook: string,
   builtIn: ReadonlyMap<string, Module>,
-  findModule: FindModule | undefined,
+  { findModule, findReplacement }: { readonly findModule?: FindModule; readonly findReplacement?: FindModule },
   collect: (visitor: Visitor) => void,
 ): Awaitable<OwnModules> {
   if (!findModule) return { modules: [], broken: new Map(), unread: [], roles: [] };
   const named = namesIn(collect);
-  const others = [...new Map([...named.possible, ...named.names])].filter(([name]) => !builtIn.has(name));
+  const others = [...new Map([...named.possible, ...named.names])].filter(
+    ([name]) => !builtIn.has(name) || (findReplacement && !reservedModules.has(name)),
+  );
   if (others.length === 0) return { modules: [], broken: new Map(), unread: [], roles: named.roles };
-  return loadModules(others, named, { playbook, find: findModule });
+  const finderOf = (name: string): FindModule => (builtIn.has(name) && findReplacement) || findModule;
+  return loadModules(others, named, { playbook, finderOf });
 }
 
 async function loadModules(
   others: readonly (readonly [name: string, span: Span])[],
   { names, collections, playbooks, roles }: ReturnType<typeof namesIn>,
-  { playbook, find }: { readonly playbook: string; readonly find: FindModule },
+  { playbook, finderOf }: { readonly playbook: string; readonly finderOf: (name: string) => FindModule },
 ): Promise<OwnModules> {
   const modules: Module[] = [];
   const broken = new Map<string, ModuleProblem & { readonly span: Span }>();
@@ -64,7 +68,7 @@ async function loadModules(
     const all = [name, ...collections.map(collection => `${collection}.${name}`)];
     const found = await firstFound(
       onePerFolder([playbook, ...playbooks]).flatMap(path => all.map(one => ({ name: one, path }))),
-      one => find(one.name, one.path, roles),
+      one => finderOf(name)(one.name, one.path, roles),
     );
     if (!found || ('why' in found && !names.has(name))) continue;
     if ('why' in found) broken.set(name, { ...found, span });
