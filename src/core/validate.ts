@@ -1,5 +1,6 @@
 import type { Module } from './module.ts';
 import { convertParameters } from './parameters/convert.ts';
+import { patternFault } from './parameters/pattern-fault.ts';
 
 /**
  * A violation of a JSON Schema. `keyword` and `params` are those of JSON Schema (`required`, `{missingProperty:
@@ -38,6 +39,13 @@ export function paramsValidator(
   const validate = module.checkParams ?? builtIn.module(module.name);
   return value => {
     convertParameters(module, value);
-    return validate(value);
+    return validate(value).map(error => inWords(error, value));
   };
+}
+
+/** The validator's own message quotes the regular expression. */
+function inWords(error: SchemaError, root: unknown): SchemaError {
+  if (error.keyword !== 'pattern') return error;
+  const text = error.path.reduce((outer, key): unknown => Reflect.get(Object(outer), key), root);
+  return { ...error, message: patternFault(String(error.params.pattern), String(text)) };
 }

@@ -47,7 +47,7 @@ const values: readonly (readonly [Schema, Json, string?])[] = [
   [{ type: 'array' }, {}, 'must be an array, not {}'],
   [{ type: 'object' }, [], 'must be an object, not []'],
   [{ enum: ['a', 'b'] }, 'c', 'must be one of a, b, not "c"'],
-  [{ type: 'string', pattern: '^n' }, 'x', 'must match ^n; "x" does not'],
+  [{ type: 'string', pattern: '^n' }, 'x', 'must have another form; it is "x"'],
   [{ type: 'string', minLength: 2 }, 'x', 'must have 2 characters or more, not 1'],
   [{ type: 'string', maxLength: 2 }, 'xyz', 'must have 2 characters or fewer, not 3'],
   [{ type: 'integer', minimum: 3 }, 2, 'must be 3 or more, not 2'],

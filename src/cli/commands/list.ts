@@ -75,7 +75,9 @@ async function ofText(io: Io, name: string, options: RunCommandOptions): Promise
       ),
     );
   const chosen = plays.flatMap((play, i): readonly Chosen[] => {
-    const { values, diagnostics: wrong } = given ? inputsOf(play, given) : { values: new Map(), diagnostics: [] };
+    const { values, diagnostics: wrong } = given
+      ? inputsOf(play, given, hosts?.value)
+      : { values: new Map(), diagnostics: [] };
     diagnostics.push(...wrong.filter(({ code }) => code !== 'missing-input'));
     const secret = new Set(play.params.filter(param => param.secret).map(param => param.name));
     const shown = [...values].filter(([param]) => !secret.has(param));

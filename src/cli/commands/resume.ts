@@ -203,5 +203,8 @@ async function inputsAgain(io: Io, id: string, about: About, given: readonly str
     }
   }
   const text = typed?.source.text ?? '';
-  return { value: { source: { name: '-e', text }, values: { ...about.inputs, ...values } }, diagnostics: problems };
+  return {
+    value: { source: { name: '-e', text }, values: { ...about.inputs, ...values }, isRecorded: true },
+    diagnostics: problems,
+  };
 }

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { type Diagnostic, hasErrors, type Outcome } from '../../core/diagnostic.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import type { Plan } from '../../core/plan.ts';
@@ -7,7 +8,7 @@ import { inventoryForCluster } from '../../inventory/etcd-cluster.ts';
 import { withLocalhost } from '../../inventory/localhost.ts';
 import { reachedVia } from '../../inventory/via.ts';
 import { openJournal } from '../../journal/write.ts';
-import type { Inputs } from '../../language/analysis/inputs.ts';
+import { type Inputs, withNodeNames } from '../../language/analysis/inputs.ts';
 import { resolve } from '../../language/plan/resolve.ts';
 import { hidesNames } from '../../language/syntax/vault.ts';
 import { needsConfirmation } from '../../runner/dry-run/dry-run.ts';
@@ -132,9 +133,10 @@ export async function planFrom(
   const first = await read(inputs.value);
   const isReadable = !hasErrors([...first.diagnostics, ...others]);
   const mayAsk = isReadable && first.value && inputs.value && !options.json;
-  const asked = mayAsk ? await promptForInputs(io, first.value, inputs.value) : inputs.value;
-  // An input from the prompt can change which files of variables are read.
-  const playbook = asked && isMore(asked, inputs.value) ? await read(asked) : first;
+  const typed = mayAsk ? await promptForInputs(io, first.value, inputs.value, hosts.value) : inputs.value;
+  const asked = typed && withNodeNames(first.value?.plays ?? [], typed, hosts.value);
+  // An input from the prompt, or in another spelling, can change which files of variables are read.
+  const playbook = isDeepStrictEqual(asked?.values, inputs.value?.values) ? first : await read(asked);
   const diagnostics = [...playbook.diagnostics, ...others].map(mustBeOpen(io));
   const plan =
     playbook.value && asked && hosts.value && !hasErrors(diagnostics)
@@ -154,10 +156,6 @@ export async function planFrom(
 
 /** Shipped playbooks, which have plain names, name every host. */
 const isPath = (name: string): boolean => /[/.]/.test(name);
-
-function isMore(asked: Inputs, given: Inputs | undefined): boolean {
-  return Object.keys(asked.values).length > Object.keys(given?.values ?? {}).length;
-}
 
 /** `20261123-104215-extend-to-three-9f3c`: sorts by time, names the playbook, and is safe as a file name. */
 export function runId(io: Io, plan: Plan): string {

@@ -1,10 +1,12 @@
+import type { Inventory } from '../../core/inventory.ts';
 import type { Json } from '../../core/value.ts';
 import { visibleLine } from '../../core/visible.ts';
+import { howToWrite } from '../../inventory/node-inputs.ts';
 import type { Playbook } from '../../language/analysis/analyze-playbook.ts';
-import type { Inputs } from '../../language/analysis/inputs.ts';
+import { type Inputs, typedValue } from '../../language/analysis/inputs.ts';
 import type { Param, Prompt } from '../../language/analysis/params.ts';
 import { crypt, saltOf } from '../../language/runtime/crypt.ts';
-import { faultOf, fromText } from '../../language/schemas/param-schema.ts';
+import { namesNodes } from '../../language/schemas/param-schema.ts';
 import { ask, canAsk } from '../ask.ts';
 import type { Io } from '../io.ts';
 
@@ -12,7 +14,12 @@ import type { Io } from '../io.ts';
  * Prompts for missing inputs until each is valid. Without a terminal, returns the inputs unchanged. Throws `Cancelled`
  * at Ctrl-C and at the end of the input.
  */
-export async function promptForInputs(io: Io, { plays }: Playbook, inputs: Inputs): Promise<Inputs> {
+export async function promptForInputs(
+  io: Io,
+  { plays }: Playbook,
+  inputs: Inputs,
+  inventory?: Inventory,
+): Promise<Inputs> {
   if (!canAsk(io)) return inputs;
   const values: Record<string, Json> = { ...inputs.values };
   for (const param of plays.flatMap(play => play.params)) {
@@ -24,21 +31,25 @@ export async function promptForInputs(io: Io, { plays }: Playbook, inputs: Input
     }
     if (param.default) continue;
     const { name, description, secret, schema } = param;
-    const about = [description, secret ? 'secret, not shown' : ''].filter(Boolean).join('; ');
+    const example = namesNodes(schema) ? atPrompt(name, howToWrite(param, inventory)) : '';
+    const about = [description, example, secret ? 'secret, not shown' : ''].filter(Boolean).join('; ');
     for (;;) {
       const typed = await ask(io, `${visibleLine(`${name}${about === '' ? '' : ` (${about})`}`)}: `, { secret });
       if (typed === undefined) return inputs;
-      const value = fromText(schema, typed);
-      const fault = typed === '' ? 'is required' : faultOf(schema, value);
-      if (fault === undefined) {
-        values[name] = value;
+      const read = typed === '' ? { fault: 'is required' } : typedValue(param, typed, { inventory });
+      if ('value' in read) {
+        values[name] = read.value;
         break;
       }
-      io.out.write(`  ${name} ${secret && typed !== '' ? 'is not as its schema wants it' : fault}\n`);
+      const fault = read.hint === undefined ? read.fault : `${read.fault}; ${atPrompt(name, read.hint)}`;
+      io.out.write(`  ${name} ${secret && typed !== '' ? 'is not as its schema wants it' : visibleLine(fault)}\n`);
     }
   }
   return { ...inputs, values };
 }
+
+/** At a prompt, only the value is typed. */
+const atPrompt = (name: string, hint: string): string => hint.replace(`-e ${name}=`, '');
 
 /** What is typed for an item of `vars_prompt`; undefined if its default is used. */
 async function promptedValue(io: Io, param: Param, prompt: Prompt): Promise<string | undefined> {

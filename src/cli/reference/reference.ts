@@ -19,6 +19,7 @@ export interface SchemaSummary {
   readonly minimum?: number;
   readonly maximum?: number;
   readonly pattern?: string;
+  readonly format?: string;
   /** Other names of a parameter, and why it has no effect (`core/parameters/convert.ts`). */
   readonly 'x-quorate-aliases'?: readonly string[];
   readonly 'x-quorate-ignored'?: string;
@@ -37,7 +38,7 @@ export function describeType(schema: SchemaSummary): string {
   if (schema.type === undefined) return 'any value';
   if (typeof schema.type !== 'string') return schema.type.join(' or ');
   if (schema.type === 'array') return `list of ${schema.items ? describeType(schema.items) : 'any value'}`;
-  return schema.type;
+  return schema.format === 'node' ? 'node' : schema.type;
 }
 
 /** Returns a table row for each property; properties of nested objects follow as `overlays[].name`. */

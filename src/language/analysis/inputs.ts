@@ -1,10 +1,12 @@
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
+import type { Inventory } from '../../core/inventory.ts';
 import type { Source, Span } from '../../core/source.ts';
 import type { Scope } from '../../core/template.ts';
 import type { Json, Value } from '../../core/value.ts';
+import { howToWrite, type NodeOptions, nodesOf, type TypedValue } from '../../inventory/node-inputs.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
-import { faultOf, fromText } from '../schemas/param-schema.ts';
+import { faultOf, fromText, namesNodes } from '../schemas/param-schema.ts';
 import type { CheckedPlay } from './analyze-play.ts';
 import type { Param } from './params.ts';
 
@@ -12,6 +14,8 @@ import type { Param } from './params.ts';
 export interface Inputs {
   readonly source: Source;
   readonly values: Readonly<Record<string, Json>>;
+  /** True for those of a journal: a node that has left the inventory since must not prevent the resume. */
+  readonly isRecorded?: true;
 }
 
 /** A scope of values alone. */
@@ -58,16 +62,31 @@ export function undeclaredInputs(plays: readonly CheckedPlay[], inputs: Inputs):
     });
 }
 
-/** The params of a play with what was given and with defaults, and what is wrong. Texts are read by each param's type. */
+/** The same inputs, with valid nodes written as the inventory has them: the journal then keeps what was meant. */
+export function withNodeNames(plays: readonly CheckedPlay[], inputs: Inputs, inventory: Inventory | undefined): Inputs {
+  const params = plays.flatMap(play => play.params);
+  const values = Object.entries(inputs.values).map(([name, given]) => {
+    const param = params.find(one => one.name === name);
+    if (!param || !namesNodes(param.schema)) return [name, given];
+    const typed = typedValue(param, given, { inventory, isRecorded: inputs.isRecorded });
+    if (!('value' in typed)) return [name, given];
+    return [name, typeof given === 'string' ? [typed.value].flat().join(',') : typed.value];
+  });
+  return { ...inputs, values: Object.fromEntries(values) };
+}
+
+/** The params of a play with what was given and with defaults, and what is wrong. Texts are read by each param's type, nodes by the inventory. */
 export function inputsOf(
   play: Pick<CheckedPlay, 'params'>,
   inputs: Inputs,
+  inventory?: Inventory,
 ): { values: ReadonlyMap<string, Json>; diagnostics: readonly Diagnostic[] } {
   const values = new Map<string, Json>();
   const diagnostics: Diagnostic[] = [];
   for (const param of play.params) {
     const given = Object.hasOwn(inputs.values, param.name) ? inputs.values[param.name] : undefined;
-    const result = given === undefined ? fromDefault(param, values) : fromInput(param, given, inputs);
+    const result =
+      given === undefined ? fromDefault(param, values, inventory) : fromInput(param, given, inputs, inventory);
     if ('value' in result) values.set(param.name, result.value);
     else if (result.diagnostic) diagnostics.push(result.diagnostic);
   }
@@ -76,19 +95,34 @@ export function inputsOf(
 
 type Result = { readonly value: Json } | { readonly diagnostic?: Diagnostic };
 
-function fromInput(param: Param, given: Json, inputs: Inputs): Result {
-  const value = typeof given === 'string' && !param.prompt ? fromText(param.schema, given) : given;
-  const nothing = value === null && isNull(param);
-  const fault = nothing ? undefined : faultOf(param.schema, value);
-  if (!fault) return { value };
+/** The value that a param gets from what was given for it, or what is wrong with that. */
+export function typedValue(param: Param, given: Json, options: NodeOptions): TypedValue {
+  if (given === null && isNull(param)) return { value: null };
+  const read = readValue(param, given, options);
+  const fault = 'value' in read ? faultOf(param.schema, read.value) : undefined;
+  return fault === undefined ? read : { fault };
+}
+
+function readValue(param: Param, given: Json, options: NodeOptions): TypedValue {
+  const texts = [given].flat();
+  if (namesNodes(param.schema) && texts.every(text => typeof text === 'string')) return nodesOf(param, texts, options);
+  return { value: typeof given === 'string' && !param.prompt ? fromText(param.schema, given) : given };
+}
+
+function fromInput(param: Param, given: Json, inputs: Inputs, inventory: Inventory | undefined): Result {
+  const typed = typedValue(param, given, { inventory, isRecorded: inputs.isRecorded });
+  if ('value' in typed) return typed;
+  const about = param.description === undefined ? undefined : `${param.name}: ${param.description}`;
+  const spelling = param.secret ? undefined : typed.hint;
+  const hint = spelling ?? about;
   return {
     diagnostic: {
       code: 'invalid-input',
       severity: 'error',
-      message: `the input \`${param.name}\` ${told(param, fault)}`,
+      message: `the input \`${param.name}\` ${told(param, typed.fault)}`,
       span: spanOf(inputs, param.name),
-      ...(showsSecret(param) ? {} : { related: [{ span: param.span, message: 'declared here' }] }),
-      ...(param.description === undefined ? {} : { hint: `${param.name}: ${param.description}` }),
+      ...(showsSecret(param) || spelling ? {} : { related: [{ span: param.span, message: 'declared here' }] }),
+      ...(hint === undefined ? {} : { hint }),
     },
   };
 }
@@ -107,7 +141,7 @@ function isNull(param: Param): boolean {
   return param.default?.literal === true && param.default.render(scopeOf(new Map())) === null;
 }
 
-function fromDefault(param: Param, earlier: ReadonlyMap<string, Json>): Result {
+function fromDefault(param: Param, earlier: ReadonlyMap<string, Json>, inventory: Inventory | undefined): Result {
   if (!param.default) {
     const about = param.description === undefined ? '' : ` (${param.description})`;
     return {
@@ -116,7 +150,9 @@ function fromDefault(param: Param, earlier: ReadonlyMap<string, Json>): Result {
         severity: 'error',
         message: `the input \`${param.name}\` was not given${about}`,
         span: param.span,
-        hint: `give it with -e ${param.name}=…`,
+        hint: namesNodes(param.schema)
+          ? `give it with -e, ${howToWrite(param, inventory)}`
+          : `give it with -e ${param.name}=…`,
       },
     };
   }

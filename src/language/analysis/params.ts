@@ -4,7 +4,7 @@ import type { Json } from '../../core/value.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
 import type { PasswordHash } from '../runtime/crypt.ts';
 import { backtrackingRisk } from '../runtime/pattern.ts';
-import { faultOf, jsonType, paramKeywords, paramTypes } from '../schemas/param-schema.ts';
+import { faultOf, jsonType, nodeTypes, paramKeywords, paramTypes } from '../schemas/param-schema.ts';
 import type { Schema } from '../schemas/schema-walk.ts';
 import { describe, entry, type MapNode, type Node } from '../syntax/document.ts';
 import { checkIdentifier } from '../syntax/identifiers.ts';
@@ -165,7 +165,8 @@ function readSchema(analysis: Analysis, map: MapNode, what: string, apart: reado
     analysis.error('missing-parameter', map.span, `${what} needs a \`type\``, {
       hint: `one of ${paramTypes.join(', ')}`,
     });
-  return schema;
+  const ofNodes = nodeTypes[String(schema.type)];
+  return ofNodes ? { ...schema, ...ofNodes } : schema;
 }
 
 const likelyTypes: Readonly<Record<string, string>> = {
@@ -177,6 +178,8 @@ const likelyTypes: Readonly<Record<string, string>> = {
   list: 'write `array`',
   dict: 'write `object`',
   map: 'write `object`',
+  host: 'write `node`',
+  hosts: 'write `nodes`',
 };
 
 function isPattern(text: string): boolean {

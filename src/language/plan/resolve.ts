@@ -98,7 +98,7 @@ function resolvePlay(
   diagnostics: Diagnostic[],
 ): readonly Play[] {
   const { inventory, inputs, selection } = options;
-  const given = inputsOf(play, inputs);
+  const given = inputsOf(play, inputs, inventory);
   const params = { ...play.extraVars, ...Object.fromEntries(given.values) };
   diagnostics.push(...given.diagnostics);
   if (given.diagnostics.length > 0) return [];

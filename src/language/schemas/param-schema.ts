@@ -1,10 +1,24 @@
+import { patternFault } from '../../core/parameters/pattern-fault.ts';
 import type { Json } from '../../core/value.ts';
 import type { Schema } from './schema-walk.ts';
 
 /** The types a param can have. */
-export const paramTypes = ['string', 'integer', 'number', 'boolean', 'array', 'object'] as const;
+export const paramTypes = ['string', 'integer', 'number', 'boolean', 'array', 'object', 'node', 'nodes'] as const;
 
-/** What a param's schema may say: a part of JSON Schema, and `secret`. Each with the JSON types its value may have. */
+const NODE = { type: 'string', format: 'node' };
+
+/** The types that JSON Schema does not have, in its terms. */
+export const nodeTypes: Readonly<Record<string, Schema>> = { node: NODE, nodes: { type: 'array', items: NODE } };
+
+/** True for the schema of a node, or of a list of nodes. */
+export const namesNodes = ({ format, items }: Schema): boolean =>
+  (isSchemaObject(items) ? items.format : format) === NODE.format;
+
+/** As an inventory allows it, or a URL, by which a member is known that has no name yet. */
+export const isNodeName = (word: string): boolean =>
+  /^(?!-)(?!.*\.\.)[\p{L}\p{N}_.:%-]+$|^https?:\/\/[\w.:[\]-]+$/u.test(word);
+
+/** What a param's schema may say: a part of JSON Schema, `secret` and `unlisted`. Each with the JSON types its value may have. */
 export const paramKeywords: Readonly<Record<string, { readonly takes: readonly string[]; readonly about: string }>> = {
   type: { takes: ['string'], about: `One of ${paramTypes.join(', ')}.` },
   description: { takes: ['string'], about: 'What it is for; shown in the reference.' },
@@ -13,6 +27,7 @@ export const paramKeywords: Readonly<Record<string, { readonly takes: readonly s
     about: 'Taken where none is given; may be an expression over earlier params. `null`: it may be left out.',
   },
   secret: { takes: ['boolean'], about: 'Masked wherever it flows.' },
+  unlisted: { takes: ['boolean'], about: 'A `node`, or one of `nodes`, need not be in the inventory.' },
   enum: { takes: ['array'], about: 'The values allowed.' },
   pattern: { takes: ['string'], about: 'A regular expression that a string must match.' },
   minLength: { takes: ['number'], about: 'The fewest characters of a string.' },
@@ -50,8 +65,10 @@ export function faultOf(schema: Schema, value: Json): string | undefined {
 }
 
 function faultOfText(schema: Schema, value: string): string | undefined {
+  if (namesNodes(schema) && value !== '' && !isNodeName(value))
+    return `must be a node's name, not ${JSON.stringify(value)}`;
   if (typeof schema.pattern === 'string' && !new RegExp(schema.pattern, 'u').test(value)) {
-    return `must match ${schema.pattern}; ${JSON.stringify(value)} does not`;
+    return `${patternFault(schema.pattern, value)}; it is ${JSON.stringify(value)}`;
   }
   return outside(value.length, schema.minLength, schema.maxLength, ' characters');
 }

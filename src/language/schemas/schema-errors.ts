@@ -1,4 +1,5 @@
 import type { Fix } from '../../core/diagnostic.ts';
+import { patternFault } from '../../core/parameters/pattern-fault.ts';
 import type { Span } from '../../core/source.ts';
 import type { SchemaError } from '../../core/validate.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
@@ -146,8 +147,11 @@ function invalid(
       return { message: limit === 1 ? `${where} must not be empty` : `${where} must have ${limit} or more characters` };
     case 'minProperties':
       return { message: `${where} must have at least ${limit === 1 ? 'one entry' : `${limit} entries`}` };
-    case 'pattern':
-      return { message: `${where} must match ${pattern}; ${written} does not` };
+    case 'pattern': {
+      const fault = patternFault(String(pattern), node.kind === 'scalar' ? String(node.value) : written);
+      const hint = schemas.map(({ description }) => description).find(text => typeof text === 'string');
+      return { message: `${where} ${fault}; it is ${written}`, hint };
+    }
     default:
       return { message: `${where} ${e.message}` };
   }

@@ -1,0 +1,26 @@
+/** Longer texts are not tried in other spellings: a pattern may be slow. */
+const LONGEST = 200;
+
+const characterNames: Readonly<Record<string, string>> = {
+  ' ': 'a space',
+  '\t': 'a tab',
+  '\n': 'a line break',
+  '\r': 'a line break',
+  '\u00a0': 'a no-break space',
+};
+
+/**
+ * Says why a text does not match the `pattern` of a schema, in words that go on from its name: `must be an absolute path`. The
+ * pattern explains nothing to most readers, so this looks for the small change with which the text would match.
+ */
+export function patternFault(pattern: string, text: string): string {
+  if (text === '') return 'must not be empty';
+  const expression = new RegExp(pattern, 'u');
+  const matches = (changed: string): boolean => text.length <= LONGEST && expression.test(changed);
+  if (matches(`/${text}`) && matches('/tmp/a')) return 'must be an absolute path';
+  if (matches(`https://${text}`)) return 'must be a URL, with https:// or the like';
+  if (matches(text.toLowerCase())) return 'must be in lower case';
+  const signs = [...new Set(text.match(/[^A-Za-z0-9]/gu))];
+  const stray = signs.find(sign => matches(text.replaceAll(sign, '')) && !matches(`a${sign}a`));
+  return stray === undefined ? 'must have another form' : `must not contain ${characterNames[stray] ?? `"${stray}"`}`;
+}
