@@ -8,8 +8,7 @@
   params:
     node:
       description: The node to add as a member
-      type: string
-      pattern: "^[A-Za-z0-9_.-]+$"
+      type: node
     even:
       description: Allow an even number of voters
       type: boolean
@@ -66,11 +65,6 @@
     environment_module: "etcd/{{ etcd_cluster }}"
     node_url: "{{ site.peer_urls[node] }}"
   tasks:
-    - name: "Does BCM know the node?"
-      assert:
-        that: node in groups.all
-        fail_msg: "{{ node }}: unknown to BCM; to list the known hosts: quorate inventory"
-
     - name: "5.1 Read how BCM runs etcd"
       import_tasks: procedures/site.yml
 

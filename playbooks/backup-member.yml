@@ -9,8 +9,7 @@
   params:
     node:
       description: The node whose member to stop and copy
-      type: string
-      pattern: "^[A-Za-z0-9_.-]+$"
+      type: node
     overlay:
       description: The configuration overlay whose nodes run etcd; read from BCM by default
       type: string
@@ -53,11 +52,6 @@
     environment_module: "etcd/{{ etcd_cluster }}"
     copies: "{{ copies_dir }}/{{ node }}"
   tasks:
-    - name: "Does BCM know the node?"
-      assert:
-        that: node in groups.all
-        fail_msg: "{{ node }}: unknown to BCM; to list the known hosts: quorate inventory"
-
     - name: "5.1 Read how BCM runs etcd"
       import_tasks: procedures/site.yml
 

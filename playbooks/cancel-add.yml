@@ -8,8 +8,7 @@
   params:
     node:
       description: The node whose addition to cancel
-      type: string
-      pattern: "^[A-Za-z0-9_.-]*$"
+      type: node
       default: ""
     id:
       description: The ID of the member in hex, instead of `node`, for a member on a host that BCM does not know

@@ -8,9 +8,8 @@
   params:
     nodes:
       description: All nodes of the extended cluster, including the current members
-      type: array
+      type: nodes
       minItems: 1
-      items: { type: string, pattern: "^[A-Za-z0-9_.-]+$" }
     overlay:
       description: The configuration overlay whose nodes run etcd; read from BCM by default
       type: string
@@ -62,20 +61,6 @@
   vars:
     environment_module: "etcd/{{ etcd_cluster }}"
   tasks:
-    - name: "2. Is the requested number of members odd?"
-      assert:
-        that:
-          - nodes | length is odd
-          - nodes | unique | length == nodes | length
-        fail_msg: >-
-          {{ nodes | length }} members tolerate no more failures than {{ nodes | length - 1 }}; name an odd
-          number of different nodes
-
-    - name: "Does BCM know every node?"
-      assert:
-        that: nodes is subset(groups.all)
-        fail_msg: "{{ nodes | difference(groups.all) | join(', ') }}: unknown to BCM; to list the known hosts: quorate inventory"
-
     - name: "5.1 Read how BCM runs etcd"
       import_tasks: procedures/site.yml
 
@@ -98,6 +83,15 @@
         fail_msg: >-
           {{ before.member_names | difference(nodes) | join(', ') }} would still be members, in addition to {{ nodes | join(', ') }};
           add them to `nodes`, or remove them first
+
+    - name: "2. Is the requested number of members odd?"
+      assert:
+        that:
+          - nodes | length is odd
+          - nodes | unique | length == nodes | length
+        fail_msg: >-
+          {{ nodes | length }} members tolerate no more failures than {{ nodes | length - 1 }}; name an odd
+          number of different nodes
 
     - name: "6.2 Is the cluster free of other learners?"
       import_tasks: procedures/check-others.yml

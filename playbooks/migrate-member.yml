@@ -9,12 +9,10 @@
   params:
     from:
       description: The node of the current member
-      type: string
-      pattern: "^[A-Za-z0-9_.-]+$"
+      type: node
     to:
       description: The node that takes its place
-      type: string
-      pattern: "^[A-Za-z0-9_.-]+$"
+      type: node
     overlay:
       description: The configuration overlay whose nodes run etcd; read from BCM by default
       type: string
@@ -76,11 +74,6 @@
       assert:
         that: from != to
         fail_msg: "`from` and `to` are both {{ from }}. To reinstall that node: quorate run replace-online-member -e node={{ from }}"
-
-    - name: "Does BCM know the nodes?"
-      assert:
-        that: "[from, to] is subset(groups.all)"
-        fail_msg: "{{ [from, to] | difference(groups.all) | unique | join(', ') }}: unknown to BCM; to list the known hosts: quorate inventory"
 
     - name: "5.1 Read how BCM runs etcd"
       import_tasks: procedures/site.yml

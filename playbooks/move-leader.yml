@@ -7,11 +7,13 @@
   params:
     to:
       description: The node of the new leader; by default, any healthy voter except `away_from`
-      type: string
+      type: node
+      unlisted: true
       default: null
     away_from:
       description: The node that must not lead
-      type: string
+      type: node
+      unlisted: true
       default: null
     etcd_cluster:
       description: The name of the etcd cluster in BCM, which is also the name of its environment module

@@ -9,8 +9,7 @@
   params:
     node:
       description: The node whose member to remove
-      type: string
-      pattern: "^[A-Za-z0-9_.-]*$"
+      type: node
       default: ""
     id:
       description: The ID of the member in hex, instead of `node`, for a member on a host that BCM does not know

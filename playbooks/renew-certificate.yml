@@ -11,9 +11,8 @@
   expect_hosts: 1
   params:
     node:
-      description: The node of the member, or several, separated by commas; all members by default
-      type: array
-      items: { type: string, pattern: "^[A-Za-z0-9_.-]+$" }
+      description: The node of the member, or several; all members by default
+      type: nodes
       default: []
     days:
       description: Days that the certificate must still be valid; one that is valid for longer is not replaced
@@ -50,11 +49,6 @@
     leader_last: "{{ (chosen | difference(leader)) + (chosen | intersect(leader)) }}"
     given: "{{ '' if etcd_cluster == 'kube-default' else ' -e etcd_cluster=' ~ etcd_cluster }}"
   tasks:
-    - name: "Does BCM know {{ chosen | join(', ') }}?"
-      assert:
-        that: node is subset(groups.all)
-        fail_msg: "{{ node | difference(groups.all) | join(', ') }}: unknown to BCM; to list the known hosts: quorate inventory"
-
     - name: "Does BCM run etcd on {{ chosen | join(', ') }}?"
       assert:
         that: node is subset(groups.etcd)

@@ -11,12 +11,10 @@
   params:
     node:
       description: The node of the failed member
-      type: string
-      pattern: "^[A-Za-z0-9_.-]+$"
+      type: node
     replacement:
       description: The node that takes its place
-      type: string
-      pattern: "^[A-Za-z0-9_.-]+$"
+      type: node
       default: "{{ node }}"
     despite_data:
       description: Replace the member even if its data is intact and it may only need to be started
@@ -78,11 +76,6 @@
     environment_module: "etcd/{{ etcd_cluster }}"
     new_url: "{{ site.peer_urls[replacement] }}"
   tasks:
-    - name: "Does BCM know the nodes?"
-      assert:
-        that: "[node, replacement] is subset(groups.all)"
-        fail_msg: "{{ [node, replacement] | difference(groups.all) | unique | join(', ') }}: unknown to BCM; to list the known hosts: quorate inventory"
-
     - name: "5.1 Read how BCM runs etcd"
       import_tasks: procedures/site.yml
 

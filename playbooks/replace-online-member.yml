@@ -20,8 +20,7 @@
   params:
     node:
       description: The node to reinstall
-      type: string
-      pattern: "^[A-Za-z0-9_.-]+$"
+      type: node
     boot:
       description: The ID of the node's current boot, from /proc/sys/kernel/random/boot_id
       type: string
@@ -96,11 +95,6 @@
     peer_url: "{{ site.peer_urls[node] }}"
     copies: "{{ copies_dir }}/{{ node }}"
   tasks:
-    - name: "Does BCM know the node?"
-      assert:
-        that: node in groups.all
-        fail_msg: "{{ node }}: unknown to BCM; to list the known hosts: quorate inventory"
-
     - name: "5.1 Read how BCM runs etcd"
       import_tasks: procedures/site.yml
 

@@ -22,9 +22,8 @@
   params:
     nodes:
       description: The nodes of the restored cluster; an odd number
-      type: array
+      type: nodes
       minItems: 1
-      items: { type: string, pattern: "^[A-Za-z0-9_.-]+$" }
     snapshot:
       description: The snapshot, on storage that all nodes mount; if omitted, the newest snapshots are listed
       type: string
@@ -32,8 +31,8 @@
       default: ""
     lost:
       description: Nodes of old members that do not answer, and that you know to be off or lost
-      type: array
-      items: { type: string, pattern: "^[A-Za-z0-9_.-]+$" }
+      type: nodes
+      unlisted: true
       default: []
     despite_quorum:
       description: Restore the snapshot even if the cluster has a quorum, for example after data were deleted by mistake
@@ -78,8 +77,8 @@
       default: 120
     api_hosts:
       description: The hosts with an API server of Kubernetes, or `none`; read from BCM by default
-      type: array
-      items: { type: string, pattern: "^[A-Za-z0-9_.-]+$" }
+      type: nodes
+      unlisted: true
       default: []
   vars:
     environment_module: "etcd/{{ etcd_cluster }}"
@@ -93,11 +92,6 @@
         fail_msg: >-
           {{ nodes | length }} members tolerate no more failures than {{ nodes | length - 1 }}; name an odd
           number of different nodes
-
-    - name: "Does BCM know every node?"
-      assert:
-        that: nodes is subset(groups.all)
-        fail_msg: "{{ nodes | difference(groups.all) | join(', ') }}: unknown to BCM; to list the known hosts: quorate inventory"
 
     - name: "5.1 Read how BCM runs etcd"
       import_tasks: procedures/site.yml

@@ -8,12 +8,11 @@
   params:
     node:
       description: The node whose data to save
-      type: string
-      pattern: "^[A-Za-z0-9_.-]+$"
+      type: node
     nodes:
       description: The nodes of the restored cluster; by default, those that run etcd now
-      type: array
-      items: { type: string, pattern: "^[A-Za-z0-9_.-]+$" }
+      type: nodes
+      unlisted: true
       default: []
     overlay:
       description: The configuration overlay whose nodes run etcd; read from BCM by default
@@ -39,11 +38,6 @@
   vars:
     environment_module: "etcd/{{ etcd_cluster }}"
   tasks:
-    - name: "Does BCM know the node?"
-      assert:
-        that: node in groups.all
-        fail_msg: "{{ node }}: unknown to BCM; to list the known hosts: quorate inventory"
-
     - name: "5.1 Read how BCM runs etcd"
       import_tasks: procedures/site.yml
 

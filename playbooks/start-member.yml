@@ -8,10 +8,9 @@
   expect_hosts: 1
   params:
     node:
-      description: The node on which to start etcd, or several, separated by commas
-      type: array
+      description: The node on which to start etcd, or several
+      type: nodes
       minItems: 1
-      items: { type: string, pattern: "^[A-Za-z0-9_.-]+$" }
     etcd_cluster:
       description: The name of the etcd cluster in BCM, which is also the name of its environment module
       type: string
@@ -36,11 +35,6 @@
     # The group is empty if no overlay names a node.
     hosts_of_etcd: "{{ groups.etcd | default(node, true) }}"
   tasks:
-    - name: "Does BCM know {{ node | join(', ') }}?"
-      assert:
-        that: node is subset(groups.all)
-        fail_msg: "{{ node | difference(groups.all) | join(', ') }}: unknown to BCM; to list the known hosts: quorate inventory"
-
     - name: "Look at the members"
       etcd_status:
         environment_module: "{{ environment_module }}"

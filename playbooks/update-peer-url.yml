@@ -8,8 +8,7 @@
   params:
     node:
       description: The node of the member
-      type: string
-      pattern: "^[A-Za-z0-9_.-]+$"
+      type: node
     peer_url:
       description: The URL at which other members reach it; read from BCM by default
       type: string
@@ -34,11 +33,6 @@
   vars:
     environment_module: "etcd/{{ etcd_cluster }}"
   tasks:
-    - name: "Does BCM know the node?"
-      assert:
-        that: node in groups.all
-        fail_msg: "{{ node }}: unknown to BCM; to list the known hosts: quorate inventory"
-
     - name: "5.1 Read how BCM runs etcd"
       import_tasks: procedures/site.yml
 

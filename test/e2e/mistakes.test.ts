@@ -84,8 +84,8 @@ describeOnLab('mistakes', () => {
       ...['quorate', 'run', 'extend-to-three', '--yes'],
       ...['-e', 'nodes=node001,node002,node009'],
     ]);
-    expect(saidPlainly(unknown)).toContain('node009: unknown to BCM');
-    expect(unknown.exitCode).toBe(4);
+    expect(saidPlainly(unknown)).toContain('has node009, which is not in the inventory');
+    expect(unknown.exitCode).toBe(3);
     expect(await memberCount()).toBe(1);
   });
 
