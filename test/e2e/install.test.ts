@@ -1,5 +1,5 @@
 // quorate as npm installs it from a clean clone, with the machine's own Node and npm. One route runs in CI, all in `npm run e2e:full`.
-import { cp, mkdir, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -18,7 +18,6 @@ const LOCAL = { flags: [], program: 'node_modules/.bin/quorate' };
 const GLOBAL = { flags: ['--global'], program: 'bin/quorate' };
 const routes: readonly Route[] = [
   { title: 'from git, into a project', from: 'git', ...LOCAL },
-  { title: 'from git, globally', from: 'git', ...GLOBAL, flags: ['--global', '--install-links'] },
   { title: 'packed, into a project', from: 'pack', ...LOCAL },
   { title: 'packed, globally', from: 'pack', ...GLOBAL },
 ];
@@ -102,17 +101,12 @@ describe.each(full ? routes : routes.slice(0, 1))('installed $title', ({ from, f
   });
 });
 
-testInFull(
-  'a global installation from git that npm would leave as a dead link fails, and says what to type',
-  async () => {
-    const place = join(folder, 'refused');
-    await mkdir(place);
-    const install = inFolder(place)({ reject: false });
-    const { failed, all } = await install`npm install --global --prefix ${place} git+file://${clone}`;
-    expect(all).toContain('type the same command with --install-links');
-    expect(failed).toBe(true);
-    // Nothing is left in the way of that command.
-    await inFolder(place)`npm install --global --install-links --prefix ${place} git+file://${clone}`;
-    expect((await inFolder(place)`${join(place, 'bin/quorate')} --version`).stdout).toMatch(/^quorate \d/);
-  },
-);
+testInFull('a global installation from git, which npm cannot do, fails with a command that works', async () => {
+  const place = await mkdtemp(join(folder, 'refused-'));
+  const inPlace = inFolder(place)({ env: { npm_config_prefix: place } });
+  const { failed, all } = await inPlace({ reject: false })`npm install --global git+file://${clone}`;
+  expect(failed).toBe(true);
+  const [, advised = 'false'] = /→ pack it first: (.*)/.exec(all) ?? [];
+  await inPlace`sh -c ${advised}`;
+  expect((await inPlace`${join(place, 'bin/quorate')} --version`).stdout).toMatch(/^quorate \d/);
+});
