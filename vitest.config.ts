@@ -1,8 +1,8 @@
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-// `unit` starts no processes; `integration` starts real shells, sshd, Python and quorate itself; `e2e` needs the practice
-// cluster. ARCHITECTURE.md says what belongs where.
+// `unit` starts no processes; `types` is only compiled; `integration` starts real shells, sshd, Python and quorate itself; `e2e`
+// needs the practice cluster. ARCHITECTURE.md says what belongs where.
 const integration = 'test/**/*.integration.test.ts';
 const e2e = 'test/e2e/**';
 /** What releases made, which includes tests for `quorate test`. */
@@ -33,6 +33,17 @@ export default defineConfig({
           maxWorkers: '100%',
           // The files share their modules, most of which would otherwise be loaded 120 times. So `vi.mock` can't be used in them.
           isolate: false,
+        },
+      },
+      {
+        test: {
+          name: 'types',
+          typecheck: {
+            enabled: true,
+            only: true,
+            include: ['test/types/*.test-d.ts'],
+            tsconfig: 'test/types/tsconfig.json',
+          },
         },
       },
       {

@@ -99,6 +99,7 @@ const steps: Readonly<Record<string, () => Promise<void>>> = {
   package: () => check('the package is sound', 'publint', '--strict'),
   playbooks: () => check('the shipped playbooks lint clean', 'bin/quorate', 'lint', 'playbooks'),
   unit: () => suite('unit tests and data cases', 'unit'),
+  'type-tests': () => suite('tests of types', 'types'),
   integration: () => suite('integration: real shells, sshd, Python, and quorate itself', 'integration'),
   'main-job': () => endToEnd('the main job', 'main-job', [MAIN_JOB]),
   e2e: async () => endToEnd('the other end-to-end tests', 'e2e', await otherEndToEndFiles()),

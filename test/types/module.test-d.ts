@@ -1,0 +1,24 @@
+// What the compiler promises the author of a module.
+import { expectTypeOf, test } from 'vitest';
+import type { Host, Probe } from '../../src/core/host.ts';
+import type { ConvergeModule, ObserveModule } from '../../src/core/module.ts';
+import { type ReadCommand, readCommand } from '../../src/core/read-command.ts';
+import { type Static, Type } from '../../src/core/schema.ts';
+
+test('what runs in check mode gets a probe, which cannot write', () => {
+  expectTypeOf<ObserveModule['observe']>().parameter(0).toEqualTypeOf<Probe>();
+  expectTypeOf<ConvergeModule['observe']>().parameter(0).toEqualTypeOf<Probe>();
+  expectTypeOf<Host>().toHaveProperty('run');
+  expectTypeOf<Probe>().not.toHaveProperty('run');
+});
+
+test('a probe runs only what `readCommand` has accepted', () => {
+  expectTypeOf<Probe['read']>().parameter(0).toEqualTypeOf<ReadCommand>();
+  expectTypeOf(readCommand).returns.toEqualTypeOf<ReadCommand>();
+  expectTypeOf({ argv: ['rm', '-r', '/var/lib/etcd'] }).not.toExtend<ReadCommand>();
+});
+
+test('the type of parameters follows from their schema', () => {
+  const params = Type.Object({ name: Type.String(), tries: Type.Optional(Type.Integer()) });
+  expectTypeOf<Static<typeof params>>().toEqualTypeOf<{ name: string; tries?: number }>();
+});
