@@ -73,7 +73,7 @@
       vars:
         node: "{{ host }}"
         peer_url: "{{ site.peer_urls[host] }}"
-        learner_name: "{{ meant | map(attribute='name') | first | default('') }}"
+        member_name: "{{ meant | map(attribute='name') | first | default('') }}"
 
     - name: "5.2 Remove the member {{ id }}"
       include_tasks: procedures/remove-unknown-member.yml

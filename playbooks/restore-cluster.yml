@@ -7,10 +7,12 @@
 # are moved aside, never deleted. Members that do not answer must be named in `lost`: if they were only cut off, they could still have a
 # quorum and serve clients.
 #
-# All API servers of Kubernetes are stopped meanwhile, because they remember revisions that the new cluster does not have.
+# All API servers of Kubernetes are stopped meanwhile, because they remember revisions that the new cluster does not have. Where the
+# installed etcd can, the revision is bumped and marked compacted, so that all other watchers list their keys again.
 #
 # If the run is interrupted, run it again. While there is no quorum, it starts over with another token. Once the cluster restored from this
-# snapshot has a quorum, it only verifies the result. It refuses to replace any other cluster that has a quorum, unless `despite_quorum` is set.
+# snapshot has a quorum, it completes the remaining steps. Otherwise it refuses to replace a cluster that has a quorum, unless `despite_quorum`
+# is set. To give up an interrupted restore before any data were replaced: quorate run start-cluster.
 #
 # Stopping what is left of the old cluster needs `--allow`; the plan names the risk to allow.
 #
@@ -36,6 +38,10 @@
       default: []
     despite_quorum:
       description: Restore the snapshot even if the cluster has a quorum, for example after data were deleted by mistake
+      type: boolean
+      default: false
+    without_checksum:
+      description: Accept a bare copy of member/snap/db as the snapshot, although it has no checksum
       type: boolean
       default: false
     overlay:
@@ -83,6 +89,7 @@
   vars:
     environment_module: "etcd/{{ etcd_cluster }}"
     record: "{{ backup_dir }}/{{ etcd_cluster }}.restored.json"
+    old: "{{ (looked.results | map(attribute='node') | list + before.members | map(attribute='node') | list) | unique | intersect(groups.all) }}"
   tasks:
     - name: "2. Is the number of members odd?"
       assert:
@@ -105,6 +112,7 @@
       etcd_snapshot_check:
         path: "{{ snapshot }}"
         directory: "{{ backup_dir }}"
+        without_checksum: "{{ without_checksum }}"
         environment_module: "{{ environment_module }}"
       delegate_to: "{{ nodes[0] }}"
       register: file
@@ -117,7 +125,7 @@
       register: overlay_state
 
     - name: "4. Look for an earlier restore"
-      read_file:
+      etcd_restore_record:
         path: "{{ record }}"
       register: earlier
 
@@ -126,8 +134,8 @@
       cmsh_device:
         node: "{{ one }}"
       loop: >-
-        {{ (nodes + overlay_state.overlays[0].nodes + overlay_state.overlays[1].nodes + lost
-        + (earlier.text | default('{}', true) | from_json).fenced | default([])) | unique | intersect(groups.all) }}
+        {{ (nodes + site.nodes + overlay_state.overlays[0].nodes + overlay_state.overlays[1].nodes + lost + earlier.record.fenced)
+        | unique | intersect(groups.all) }}
       loop_control: { loop_var: one }
       register: looked
 
@@ -148,22 +156,6 @@
         via: "{{ looked.results | map(attribute='node') | difference(silent) }}"
       register: before
 
-    - name: "2. Was this cluster restored from this snapshot?"
-      set_fact:
-        restored: >-
-          {{ before.quorum_status.spare_voters >= 0
-          and noted.cluster_id | default('') == before.cluster_id and noted.sha256 | default('') == file.sha256 }}
-      vars:
-        noted: "{{ earlier.text | default('{}', true) | from_json }}"
-
-    - name: "2. Has the cluster lost its quorum?"
-      assert:
-        that: before.quorum_status.spare_voters < 0 or restored or despite_quorum
-        fail_msg: >-
-          {{ before.quorum_status.healthy }} of {{ before.quorum_status.voters }} voters are healthy, so the cluster has a quorum, and its data is
-          newer than the snapshot. To see what is wrong: quorate status. To restore the snapshot anyway: -e despite_quorum=true
-
-    # A surviving node may hold writes that were acknowledged after the snapshot. Losing them needs --allow newer-data.
     - name: "4. Look at the data on the nodes"
       etcd_data_check:
         data_dir: "{{ site.data_dir }}"
@@ -171,23 +163,7 @@
       delegate_to: "{{ one }}"
       loop: "{{ looked.results | map(attribute='node') | difference(silent) }}"
       loop_control: { loop_var: one }
-      when: not restored
       register: held
-
-    - name: "4. Is the snapshot at least as new as the data on the nodes?"
-      assert:
-        that: newer | length == 0 or 'newer-data' in allowed_risks
-        fail_msg: >-
-          {{ newest.host }} holds newer data than the snapshot: {{ 'revision ' ~ newest.revision ~ ', ' if newest.revision > 0 else '' }}written
-          {{ newest.written_at }}; the snapshot ends at revision {{ file.revision }}, written {{ file.written_at }}. To discard the newer data:
-          --allow newer-data. To restore the data of {{ newest.host }} instead: quorate run snapshot-without-quorum -e node={{ newest.host }}
-          -e nodes={{ nodes | join(',') }}{{ site.inputs }}
-      when: not restored
-      vars:
-        newer: >-
-          {{ held.results | selectattr('revision', 'gt', file.revision) | list
-          + held.results | selectattr('revision', 'equalto', -1) | selectattr('written_at', 'gt', file.written_at) | list }}
-        newest: "{{ newer | sort(attribute='revision') | last | default({'host': '', 'revision': 0, 'written_at': ''}) }}"
 
     - name: "6.3 Look at the API servers of Kubernetes"
       api_server_status:
@@ -196,15 +172,44 @@
         required: true
       register: api
 
+    - name: "2. Is the cluster to be restored, and can every node do it?"
+      etcd_restore_plan:
+        nodes: "{{ nodes }}"
+        despite_quorum: "{{ despite_quorum }}"
+        snapshot: "{{ file }}"
+        earlier: "{{ earlier }}"
+        cluster: "{{ before }}"
+        data: "{{ held.results }}"
+        site: "{{ site }}"
+        overlay: "{{ overlay_state.overlays[0] }}"
+        api_servers: "{{ api.servers }}"
+        old_nodes: "{{ old }}"
+        environment_module: "{{ environment_module }}"
+      register: plan
+
+    # A surviving node may hold writes that were acknowledged after the snapshot. Losing them needs --allow newer-data.
+    - name: "4. Is the snapshot at least as new as the data on the nodes?"
+      assert:
+        that: plan.newer_node == '' or 'newer-data' in allowed_risks
+        fail_msg: >-
+          {{ plan.newer_node }} holds newer data than the snapshot: {{ plan.newer_data }}; the snapshot ends at revision {{ file.revision }},
+          written {{ file.written_at }}. To discard the newer data: --allow newer-data. To restore the data of {{ plan.newer_node }} instead:
+          quorate run snapshot-without-quorum -e node={{ plan.newer_node }} -e nodes={{ nodes | join(',') }}{{ site.inputs }}
+
     - name: "Restore the cluster"
       include_tasks: procedures/restore-cluster.yml
-      when: not restored
-      vars:
-        old: "{{ (looked.results | map(attribute='node') | list + before.member_names) | unique | intersect(groups.all) }}"
+      when: plan.restores
+
+    - name: "Report that the data are not restored again"
+      debug:
+        msg: >-
+          this cluster is the one that an earlier run restored from {{ snapshot }}. It keeps its data, and only the remaining steps are
+          made. To go back to the snapshot once more, run the playbook again with -e despite_quorum=true
+      when: not plan.restores
 
     # Check mode still sees the old cluster, so it cannot verify the new one.
     - name: "Verify the new cluster"
-      when: restored or not check_mode
+      when: not (plan.restores and check_mode)
       block:
         - name: "7.2 Is every member a healthy voter, with the same data?"
           etcd_health:
@@ -216,38 +221,28 @@
             timeout: "{{ start_timeout }}"
           register: seen
 
-        - name: "4. Read the record of the restore"
-          read_file:
-            path: "{{ record }}"
-          register: written
-
         - name: "Is this the restored cluster, with the requested members?"
           assert:
             that:
-              - seen.cluster_id == (written.text | from_json).cluster_id
-              - seen.voter_names | sort == nodes | sort
+              - seen.cluster_id == plan.record.cluster_id
+              - seen.members | map(attribute='node') | sort == nodes | sort
             fail_msg: >-
               the cluster {{ seen.cluster_id }} of {{ seen.voter_names | sort | join(', ') }} is not the one restored on
               {{ nodes | sort | join(', ') }}. To see the current members: quorate status
 
-        - name: "5.1 Look at the overlays again"
-          cmsh_overlay:
-            overlays:
-              - name: "{{ site.overlay }}"
-              - name: "{{ site.learners_overlay }}"
-          register: final
+        - name: "5.1 Read again how BCM runs etcd"
+          import_tasks: procedures/site.yml
 
-        - name: "6.5 Does {{ site.overlay }} have exactly the members?"
+        - name: "6.5 Does BCM run etcd on exactly the members?"
           assert:
-            that:
-              - final.overlays[0].nodes | sort == nodes | sort
-              - final.overlays[1].nodes | length == 0
+            that: site.nodes | sort == nodes | sort
+            fail_msg: "BCM runs etcd on {{ site.nodes | sort | join(', ') }}, not on {{ nodes | sort | join(', ') }}: quorate status"
 
         # Old members must never run with their old data again. For nodes that do not answer now, run this playbook again later.
         - name: "5.2 Look at the nodes of the old members"
           cmsh_device:
             node: "{{ one }}"
-          loop: "{{ (written.text | from_json).fenced }}"
+          loop: "{{ plan.record.fenced }}"
           loop_control: { loop_var: one }
           register: fenced
 
@@ -263,29 +258,32 @@
           loop: "{{ fenced.results | rejectattr('boot_id', 'equalto', '') | map(attribute='node') | list }}"
           loop_control: { loop_var: one }
 
-        - name: "6.3 Start the API server of Kubernetes on {{ one }}"
-          api_server:
-            state: started
-            etcd_servers: "{{ nodes | map('extract', site.client_urls) | list }}"
-          delegate_to: "{{ one }}"
-          loop: "{{ api.hosts }}"
-          loop_control: { loop_var: one }
+        - name: "5.2 Move their write-ahead logs aside"
+          include_tasks: procedures/move-wal-aside.yml
+          loop: "{{ fenced.results | rejectattr('boot_id', 'equalto', '') | map(attribute='node') | list }}"
+          loop_control: { loop_var: stopped_node }
 
-        - name: "6.3 Wait until the API servers are ready"
-          api_server_status:
-            hosts: "{{ api.hosts }}"
-            timeout: "{{ start_timeout }}"
+        - name: "6.3 Start the API servers"
+          import_tasks: procedures/start-api-servers.yml
+          vars:
+            serving_nodes: "{{ nodes }}"
 
         # The snapshot may hold an older list of members.
         - name: "6.3 Update the API servers"
           import_tasks: procedures/update-api-servers.yml
 
+        - name: "4. Record that the restore is finished"
+          copy:
+            dest: "{{ record }}"
+            content: "{{ plan.record | combine({'finished': true, 'revision': revision}) | to_json }}\n"
+          when: not plan.record.finished
+          vars:
+            revision: "{{ seen.members | map(attribute='revision') | max }}"
+
         - name: "6.3 Check the API servers of Kubernetes"
           import_tasks: procedures/check-api-servers.yml
 
-        - name: "6.3 What else to restart"
-          debug:
-            msg: >-
-              also restart what watches the API servers, such as kube-controller-manager, kube-scheduler and the kubelets: they remember revisions
-              after {{ file.revision }}, which do not exist in the new cluster
-          when: not restored
+    - name: "6.3 What else to restart"
+      debug:
+        msg: "{{ plan.watchers }}"
+      when: plan.watchers != '' and not plan.record.finished

@@ -55,4 +55,4 @@
       etcd_peer_url:
         environment_module: "{{ environment_module }}"
         name: "{{ node }}"
-        peer_url: "{{ peer_url if peer_url != '' else site.peer_urls[node] }}"
+        peer_url: "{{ peer_url if peer_url != '' else site.all_peer_urls[node] | join(',') }}"

@@ -31,6 +31,12 @@
       delegate_to: "{{ node }}"
       when: peer_url not in seen.peer_urls
 
+    - name: "6.1 Move an old write-ahead log on {{ node }} aside"
+      include_tasks: move-wal-aside.yml
+      when: peer_url not in seen.peer_urls
+      vars:
+        stopped_node: "{{ node }}"
+
     - name: "6.1 Create the directory for certificates on {{ node }}"
       directory:
         path: "{{ site.certificate_dir }}"
@@ -47,6 +53,7 @@
     environment_module: "{{ environment_module }}"
     name: "{{ node }}"
     peer_url: "{{ peer_url }}"
+    other_peer_urls: "{{ site.all_peer_urls[node] | difference([peer_url]) }}"
     state: learner
   register: added
 
@@ -149,6 +156,7 @@
     environment_module: "{{ environment_module }}"
     name: "{{ node }}"
     peer_url: "{{ peer_url }}"
+    other_peer_urls: "{{ site.all_peer_urls[node] | difference([peer_url]) }}"
     state: voter
   register: promoted
 

@@ -41,6 +41,7 @@
     src: "{{ site.data_dir }}"
     dest: "{{ copies }}/etcd"
     marker: write
+    wal_dir: "{{ site.wal_dir }}"
     environment_module: "{{ environment_module }}"
   delegate_to: "{{ node }}"
   register: backed_up

@@ -8,13 +8,23 @@
     environment_module: "{{ environment_module }}"
   register: going
 
+# A member may have another name than its node.
+- name: "5. Note the name of the member"
+  set_fact:
+    listed_as: "{{ member_name | default(node, true) }}"
+
 - name: "5. Does {{ node }} answer?"
-  command:
-    argv: [ssh, -o, BatchMode=yes, -o, ConnectTimeout=5, "{{ node }}", "true"]
-    repeatable: true
+  ping:
+  delegate_to: "{{ node }}"
+  ignore_unreachable: true
   register: answer
-  changed_when: false
-  failed_when: false
+
+- name: "5. Report that {{ node }} does not answer"
+  debug:
+    msg: >-
+      {{ node }} does not answer, so it is not checked that etcd stops there, and its data stay in {{ site.data_dir }}. BCM no longer starts
+      etcd there, and add-member moves the data aside
+  when: answer is unreachable
 
 - name: "4. Take a snapshot before the removal"
   etcd_snapshot:
@@ -27,15 +37,15 @@
   etcd_move_leader:
     environment_module: "{{ environment_module }}"
     away_from: "{{ node }}"
-  when: node in going.voter_names
+  when: listed_as in going.voter_names
 
 - name: "5.2 Remove {{ node }}, one of two voters, before it stops"
   etcdctl_member:
     environment_module: "{{ environment_module }}"
-    name: "{{ node }}"
+    name: "{{ listed_as }}"
     peer_url: "{{ peer_url }}"
     state: absent
-  when: node in going.voter_names and going.voters == 2
+  when: listed_as in going.voter_names and going.voters == 2
 
 - name: "5.1 Take {{ node }} out of the overlays"
   cmsh_overlay:
@@ -51,13 +61,12 @@
     state: inactive
     timeout: "{{ stop_timeout }}"
   delegate_to: "{{ node }}"
-  when: answer.rc == 0
+  when: answer is reachable
 
 - name: "5.2 Remove {{ node }}"
   etcdctl_member:
     environment_module: "{{ environment_module }}"
-    # A learner that was chosen by its ID may have another name than its node.
-    name: "{{ learner_name | default(node, true) }}"
+    name: "{{ listed_as }}"
     peer_url: "{{ peer_url }}"
     state: absent
 
@@ -75,13 +84,19 @@
     unless_active: etcd
     environment_module: "{{ environment_module }}"
   delegate_to: "{{ node }}"
-  when: answer.rc == 0
+  when: answer is reachable
   ignore_errors: true
   register: old_data
+
+- name: "5.2 Move the write-ahead log of {{ node }} aside"
+  include_tasks: move-wal-aside.yml
+  when: answer is reachable and old_data is not failed
+  vars:
+    stopped_node: "{{ node }}"
 
 - name: "5.2 Report that the old data stay on {{ node }}"
   debug:
     msg: >-
       the old data stay in {{ site.data_dir }} on {{ node }}, because they cannot be moved. BCM no longer starts etcd there. Before the node
       is used again, repair or replace its disk
-  when: answer.rc == 0 and old_data is failed
+  when: answer is reachable and old_data is failed

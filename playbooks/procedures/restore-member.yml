@@ -15,6 +15,7 @@
     src: "{{ copies }}/etcd"
     dest: "{{ site.data_dir }}"
     marker: check
+    wal_dir: "{{ site.wal_dir }}"
     on_stale: "{{ on_stale }}"
     environment_module: "{{ environment_module }}"
   delegate_to: "{{ node }}"

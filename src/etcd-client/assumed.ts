@@ -1,6 +1,7 @@
 import type { MembershipRisk, Risk, ServiceRisk } from '../core/guard.ts';
 import type { ClusterCache, Probe } from '../core/host.ts';
 import type { Cluster, ObservedMember } from '../etcd/cluster.ts';
+import { quorumStatusOf } from '../etcd/quorum-status.ts';
 import { targetOf } from './find-member.ts';
 
 /** How the ID of a member begins that only check mode has added. */
@@ -23,7 +24,10 @@ export function applyAssumedChanges(
     (seen, risk, index) => started(membersAfter(seen, risk, cluster, assumed.slice(0, index))),
     started(cluster.members),
   );
-  return { ...cluster, members, ...(leadership && { leaderId: leadership.to }) };
+  // No read is linearizable once the changes have cost the quorum.
+  const losesQuorum = quorumStatusOf(cluster.members).spareVoters >= 0 && quorumStatusOf(members).spareVoters < 0;
+  const linearizable = cluster.linearizable && !losesQuorum;
+  return { ...cluster, members, linearizable, ...(leadership && { leaderId: leadership.to }) };
 }
 
 /** True for a change of another cluster: the way that it is made by has led there. */

@@ -28,12 +28,16 @@ export type Outcome = { readonly kind: 'done' } | { readonly kind: 'refused' | '
 export async function addLearner(
   host: Host,
   access: ClusterAccess,
-  { name, peerUrl }: { readonly name: string; readonly peerUrl: string },
+  {
+    name,
+    peerUrl,
+    otherPeerUrls = [],
+  }: { readonly name: string; readonly peerUrl: string; readonly otherPeerUrls?: readonly string[] },
 ): Promise<void> {
   for (let attempt = 0; ; attempt += 1) {
     const { client, cluster } = await readCluster(host, access);
     if (cluster.members.some(m => hasPeerUrl(m, peerUrl))) return;
-    const words = ['member', 'add', name, '--learner', `--peer-urls=${peerUrl}`];
+    const words = ['member', 'add', name, '--learner', `--peer-urls=${[peerUrl, ...otherPeerUrls].join(',')}`];
     const outcome = await runChange(host, client, words, leaderEndpoints(cluster));
     if (outcome.kind === 'done') return;
     const added = (await membersAfter(host, access)).some(m => hasPeerUrl(m, peerUrl));

@@ -3,6 +3,7 @@ import { Type } from '../core/schema.ts';
 import type { Cluster, Member, ObservedMember } from '../etcd/cluster.ts';
 import { isStarted, learnersOf, votersOf } from '../etcd/cluster.ts';
 import { knownFaults, versionsOf } from '../etcd/version.ts';
+import { nodeOf } from './find-member.ts';
 import type { ClusterView } from './read-cluster.ts';
 import { readEtcdctlVersion } from './reads.ts';
 import type { listedMemberSchema, memberSchema } from './schemas.ts';
@@ -30,7 +31,7 @@ export async function toClusterResult({ cluster, client }: ClusterView): Promise
     warnings: versions.flatMap(version => knownFaults(version, 'server')),
     etcdctl_version: etcdctl,
     etcdctl_warnings: [...knownFaults(etcdctl, 'etcdctl')],
-    members: cluster.members.map(m => shownMember(m, cluster)),
+    members: cluster.members.map(m => shownMember(m, cluster, nodeOf(client.probe, m))),
   };
 }
 
@@ -46,9 +47,10 @@ export function toMemberResult(m: Member): Static<typeof listedMemberSchema> {
   };
 }
 
-function shownMember(m: ObservedMember, cluster: Cluster): Static<typeof memberSchema> {
+function shownMember(m: ObservedMember, cluster: Cluster, node = ''): Static<typeof memberSchema> {
   return {
     ...toMemberResult(m),
+    node,
     health: m.health,
     leader: m.id === cluster.leaderId,
     version: m.status?.version ?? '',

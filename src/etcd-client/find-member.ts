@@ -1,5 +1,6 @@
 import { Failure } from '../core/failure.ts';
 import type { MembershipRisk } from '../core/guard.ts';
+import type { Probe } from '../core/host.ts';
 import type { Member } from '../etcd/cluster.ts';
 import { hasPeerUrl } from '../etcd/cluster.ts';
 
@@ -47,6 +48,22 @@ export function findMemberByName<M extends Member>(
   const [member, ...others] = nameOrUrl === '' ? [] : members.filter(m => m.name === nameOrUrl);
   if (member && others.length > 0) throw ambiguous(nameOrUrl, [member, ...others], parameter);
   return member;
+}
+
+/** The host of the inventory on which a member runs. Its URLs decide, because a member may have any name. */
+export function nodeOf(probe: Pick<Probe, 'hostAt'>, { name, peerUrls, clientUrls }: Member): string | undefined {
+  const addresses = [...peerUrls, ...clientUrls].map(url => URL.parse(url)?.hostname ?? '');
+  return [...addresses, name].map(candidate => probe.hostAt(candidate)).find(host => host !== undefined);
+}
+
+/** Like `findMemberByName`; if no member has this name, the member on the host of this name. */
+export function findMemberOrNode<M extends Member>(
+  probe: Pick<Probe, 'hostAt'>,
+  members: readonly M[],
+  wanted: string,
+  parameter: string,
+): M | undefined {
+  return findMemberByName(members, wanted, parameter) ?? members.find(member => nodeOf(probe, member) === wanted);
 }
 
 function ambiguous(name: string, members: readonly Member[], parameter: string): Failure {

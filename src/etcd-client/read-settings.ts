@@ -2,7 +2,14 @@ import { Failure } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
 import { READ_SETTINGS } from '../core/host-scripts/read-settings.ts';
 import { readCommand } from '../core/read-command.ts';
-import { type EtcdSettings, type HostSettings, type Launch, resolveSettings, type Sourced } from '../etcd/settings.ts';
+import {
+  type EtcdSettings,
+  type HostSettings,
+  type Launch,
+  resolveSettings,
+  type Sourced,
+  separateWalDir,
+} from '../etcd/settings.ts';
 import { assignments, launchOf, loadedService, orderDropIns, writtenService } from '../etcd/systemd-unit.ts';
 
 const TIMEOUT_MS = 10_000;
@@ -15,6 +22,12 @@ export async function readSettings(probe: Probe, unit = 'etcd'): Promise<HostSet
   throw new Failure('unknown-state', `${probe.name} does not report how etcd is started`, {
     hint: `on ${probe.name}: systemctl cat ${unit}`,
   });
+}
+
+/** The directory in which the member with `dataDir` keeps its write-ahead log: `declared`, or else what its settings say; empty for `member/wal`. */
+export async function readWalDir(probe: Probe, dataDir: string, declared: string, unit: string): Promise<string> {
+  if (declared === '') return separateWalDir((await readSettings(probe, unit)).nextStart, dataDir);
+  return declared === `${dataDir}/member/wal` ? '' : declared;
 }
 
 /** Interprets the output of `READ_SETTINGS`; undefined if it is cut off. */

@@ -1,7 +1,7 @@
 import { digest } from '../core/digest.ts';
 import { initialMemberId } from '../etcd/member-id.ts';
 
-/** A member that a cluster begins with. etcd allows it several peer URLs; here it has one. */
+/** An entry of `--initial-cluster`. A member with several peer URLs has several. */
 export interface InitialMember {
   readonly name: string;
   readonly peerUrl: string;
@@ -20,11 +20,14 @@ export interface InitialIds {
 }
 
 /**
- * The IDs, in hex, of a cluster that begins with these members and this token: that of a member is made of its URL and the token,
+ * The IDs, in hex, of a cluster that begins with these members and this token: that of a member is made of its sorted URLs and the token,
  * that of the cluster of its members' (etcd, server/etcdserver/api/membership). So another token is another cluster.
  */
 export function initialIds(members: readonly InitialMember[], token: string): InitialIds {
-  const ids = members.map(({ name, peerUrl }) => [name, initialMemberId(peerUrl, token)] as const);
+  const ids = [...Map.groupBy(members, ({ name }) => name)].map(([name, entries]) => {
+    const urls = entries.map(({ peerUrl }) => peerUrl).sort();
+    return [name, initialMemberId(urls.join(''), token)] as const;
+  });
   const sorted = ids.map(([, id]) => id).sort((a, b) => (a < b ? -1 : 1));
   const bytes = Buffer.alloc(8 * sorted.length);
   for (const [i, id] of sorted.entries()) bytes.writeBigUInt64BE(id, 8 * i);

@@ -46,6 +46,7 @@ export const listedMemberSchema = Type.Object(memberProperties);
 /** A member, and what it said of itself. */
 export const memberSchema = Type.Object({
   ...memberProperties,
+  node: Type.String({ description: 'The host of the inventory on which it runs; empty if there is none.' }),
   health: Type.Enum(['healthy', 'unhealthy', 'unknown'], {
     description:
       'Of a voter: it answers linearizable reads. Of a learner: it answers at all. Unknown: it was not asked.',

@@ -67,6 +67,18 @@ export function effectiveSettings(host: HostSettings): EtcdSettings | undefined 
   return host.running ?? host.nextStart;
 }
 
+/** The directory of the write-ahead log that belongs to `dataDir`, if it is another than `member/wal`; otherwise empty. */
+export function separateWalDir(settings: EtcdSettings | undefined, dataDir: string): string {
+  const isSeparate = settings?.dataDir === dataDir && settings.walDir !== posix.join(dataDir, 'member/wal');
+  return isSeparate ? settings.walDir : '';
+}
+
+/** The values of flags by name, from a list such as the options of a role, in which an entry may hold a flag and its value. */
+export function parseOptions(options: readonly string[]): ReadonlyMap<string, string> {
+  const words = options.flatMap(option => option.trim().split(/(?<=^[\w-]+)\s+/));
+  return new Map(flagsIn(words.map(value => ({ value, file: undefined }))).map(([name, { value }]) => [name, value]));
+}
+
 /**
  * Applies etcd's precedence: a configuration file replaces all flags and variables; otherwise the last flag of a name counts, then the
  * variable. `configFiles`: texts by path.

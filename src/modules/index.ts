@@ -21,11 +21,12 @@ import { etcdCompact } from './etcd/etcd_compact.ts';
 import { etcdDataCheck } from './etcd/etcd_data_check.ts';
 import { etcdDefragment } from './etcd/etcd_defragment.ts';
 import { etcdDisarm } from './etcd/etcd_disarm.ts';
+import { etcdDiscardCertificate } from './etcd/etcd_discard_certificate.ts';
 import { etcdHealth } from './etcd/etcd_health.ts';
 import { etcdMoveLeader } from './etcd/etcd_move_leader.ts';
 import { etcdNodeCheck } from './etcd/etcd_node_check.ts';
 import { etcdPeerUrl } from './etcd/etcd_peer_url.ts';
-import { etcdRestore } from './etcd/etcd_restore.ts';
+import { etcdSettings } from './etcd/etcd_settings.ts';
 import { etcdSite } from './etcd/etcd_site.ts';
 import { etcdSnapshot } from './etcd/etcd_snapshot.ts';
 import { etcdSnapshotCheck } from './etcd/etcd_snapshot_check.ts';
@@ -34,6 +35,9 @@ import { etcdStatus } from './etcd/etcd_status.ts';
 import { etcdUnitCheck } from './etcd/etcd_unit_check.ts';
 import { etcdVersion } from './etcd/etcd_version.ts';
 import { etcdctlMember } from './etcd/etcdctl_member.ts';
+import { etcdRestore } from './etcd/restore/etcd_restore.ts';
+import { etcdRestorePlan } from './etcd/restore/etcd_restore_plan.ts';
+import { etcdRestoreRecord } from './etcd/restore/etcd_restore_record.ts';
 import { waitForLearner } from './etcd/wait_for_learner.ts';
 import { waitForMember } from './etcd/wait_for_member.ts';
 import { copy } from './files/copy.ts';
@@ -78,12 +82,16 @@ export const modules: readonly Module[] = [
   etcdCompact,
   etcdDefragment,
   etcdDisarm,
+  etcdDiscardCertificate,
   etcdDataCheck,
   etcdHealth,
   etcdMoveLeader,
   etcdNodeCheck,
   etcdPeerUrl,
   etcdRestore,
+  etcdRestorePlan,
+  etcdRestoreRecord,
+  etcdSettings,
   etcdSite,
   etcdSnapshot,
   etcdSnapshotCheck,

@@ -123,6 +123,21 @@ describeOnLab('restore-cluster', () => {
     succeeded(await run('-e', `snapshot=${snapshot}`, '--yes'));
     expect(await sh('node003', 'ls -A /var/lib/etcd')).toBe('');
     expect(await sh('node003', 'ls /var/lib/etcd.aside/*')).toContain('member');
-    expect(said(succeeded(await run('-e', `snapshot=${snapshot}`)))).toContain('nothing was changed');
+  });
+
+  test('a second restore from the same snapshot restores, or fails and says that it did not', async () => {
+    await lab.etcdctl('node001', 'del in-the-snapshot');
+    const restoredId = await clusterId();
+    const words = ['-e', `snapshot=${snapshot}`, '-e', 'lost=node003', '-e', 'stable_for=1', '--yes'];
+    const unasked = await run(...words);
+    expect(unasked.exitCode).toBe(4);
+    expect(said(unasked)).toMatch(/nothing was restored[\s\S]*-e despite_quorum=true/);
+
+    const again = await run(...words, '-e', 'despite_quorum=true', '--allow', 'quorum-lost,newer-data');
+    // The table of planned changes has the restore, and etcd 3.4.23 cannot bump the revision.
+    expect(said(succeeded(again))).toMatch(/^ +2\. +4\. Restore the snapshot; etcd 3\.4\.23 cannot bump/m);
+    expect(said(again)).toContain('ssh headnode systemctl try-restart kube-controller-manager kube-scheduler');
+    expect(await lab.etcdctl('node002', 'get --print-value-only in-the-snapshot')).toBe('yes');
+    expect(await clusterId()).not.toBe(restoredId);
   });
 });

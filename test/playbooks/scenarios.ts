@@ -137,6 +137,26 @@ export const scenarios: readonly Scenario[] = [
   { playbook: 'snapshot', ends: THREE },
   { playbook: 'snapshot-without-quorum', prepare: powerOff(2, 3), inputs: { node: 'node001' }, ends: [] },
   {
+    playbook: 'start-api-servers',
+    prepare: cluster => cluster.machine('headnode').stop(API_SERVER_UNIT),
+    ends: THREE,
+  },
+  {
+    playbook: 'start-cluster',
+    prepare: async cluster => {
+      const overlays = '[{ name: kube-default-etcd, nodes: [] }]';
+      const tasks = `[{ api_server: { state: stopped } }, { cmsh_overlay: { overlays: ${overlays} } }]`;
+      await runOn(
+        cluster,
+        `- hosts: headnode\n  lowers_fault_tolerance: true\n  tasks: ${tasks}\n`,
+        {},
+        { allow: ['quorum-lost'] },
+      );
+    },
+    inputs: { nodes: THREE },
+    ends: THREE,
+  },
+  {
     playbook: 'start-member',
     prepare: cluster => stopForGood(cluster, 'node003'),
     inputs: { node: nodes(3) },

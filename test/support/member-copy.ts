@@ -1,5 +1,6 @@
 // The data directory of node003, a member that is stopped, and a copy of it on shared storage, as `rsync_dir` reads them.
 import { createHash } from 'node:crypto';
+import { SETTINGS_COMMAND, settingsPrinted } from './settings-printed.ts';
 
 export const SPOOL = '/var/lib/etcd';
 export const COPY = '/cm/shared/etcd-backups/node003/etcd';
@@ -31,6 +32,7 @@ export const tree = (at: string): string =>
 /** Links there are none; etcd is stopped. */
 export const stoppedMember: Readonly<Record<string, string>> = {
   'systemctl show --property=ActiveState -- etcd': 'ActiveState=inactive\n',
+  [SETTINGS_COMMAND]: settingsPrinted({ state: 'inactive', flags: [`--data-dir=${SPOOL}`] }),
   'cat /proc/locks': '1: FLOCK  ADVISORY  WRITE 111 00:54:4711 0 EOF\n',
   ...Object.fromEntries([SPOOL, COPY].map(at => [`readlink -m -- ${at}`, `${at}\n`])),
   ...Object.fromEntries([SPOOL, COPY].map(at => [`stat --format=%i -- ${at}/member/snap/db`, '1\n'])),

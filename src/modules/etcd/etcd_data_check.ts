@@ -4,7 +4,9 @@ import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { COPY_STATUS, readCommand } from '../../core/read-command.ts';
 import { Type } from '../../core/schema.ts';
-import { accessOf, openClient } from '../../etcd-client/client.ts';
+import type { MemberStatus } from '../../etcd/cluster.ts';
+import { accessOf, type Client, describeFailure, openClient } from '../../etcd-client/client.ts';
+import { readLock } from '../../etcd-client/lock-key.ts';
 import { readStatus } from '../../etcd-client/reads.ts';
 import { databaseStatus } from '../../etcd-client/snapshot-check.ts';
 import { PATH } from '../paths.ts';
@@ -63,7 +65,7 @@ async function revisionOf(probe: Probe, environment_module: string, path: string
   try {
     const client = await openClient(probe, accessOf({ environment_module }));
     const status = await readStatus(client, client.endpoints);
-    if ('value' in status) return status.value.revision;
+    if ('value' in status) return await withoutLock(client, status.value);
     const read = (argv: readonly string[]) => probe.read(readCommand(argv, { timeoutMs: READ_LIMIT_MS }));
     const readCopy = async ([tool = '']: readonly string[]) => await read(['sh', '-c', COPY_STATUS, 'sh', path, tool]);
     // Try the copy first: if etcd has locked the database, reading it directly only ends with the timeout.
@@ -72,5 +74,17 @@ async function revisionOf(probe: Probe, environment_module: string, path: string
   } catch (error) {
     if (error instanceof Failure && error.code !== 'unreachable' && error.code !== 'interrupted') return -1;
     throw error;
+  }
+}
+
+/** A run that may change members writes its lock before its first task, which makes no data newer. Without a leader there is none. */
+async function withoutLock(client: Client, { revision, leaderId }: MemberStatus): Promise<number> {
+  if (leaderId === undefined) return revision;
+  try {
+    const lock = await readLock(client);
+    return lock?.holder && lock.modRevision === revision ? revision - 1 : revision;
+  } catch (error) {
+    describeFailure(error);
+    return revision;
   }
 }

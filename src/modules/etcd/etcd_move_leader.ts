@@ -1,4 +1,5 @@
 import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
@@ -8,7 +9,7 @@ import { displayName, votersOf } from '../../etcd/cluster.ts';
 import { ASSUMED_ID } from '../../etcd-client/assumed.ts';
 import { moveLeader } from '../../etcd-client/change.ts';
 import { accessOf } from '../../etcd-client/client.ts';
-import { findMemberByName, MEMBER_PATTERN } from '../../etcd-client/find-member.ts';
+import { findMemberOrNode, MEMBER_PATTERN } from '../../etcd-client/find-member.ts';
 import { etcdctlWord } from '../../etcd-client/manual-steps.ts';
 import { readCluster } from '../../etcd-client/read-cluster.ts';
 import { accessParams } from '../../etcd-client/schemas.ts';
@@ -18,13 +19,13 @@ const params = Type.Object(
     to: Type.Optional(
       Type.String({
         pattern: MEMBER_PATTERN,
-        description: 'The name or the peer URL of the new leader. Default: any healthy voter.',
+        description: 'The name, the node or the peer URL of the new leader. Default: any healthy voter.',
       }),
     ),
     away_from: Type.Optional(
       Type.String({
         pattern: MEMBER_PATTERN,
-        description: 'The name or the peer URL of a member that must not lead; it need not exist.',
+        description: 'The name, the node or the peer URL of a member that must not lead; it need not exist.',
       }),
     ),
     ...accessParams,
@@ -77,13 +78,13 @@ export const etcdMoveLeader = converge<typeof params, typeof returns, Move>({
     const { cluster } = await readCluster(probe, accessOf(p));
     const leader = cluster.members.find(m => m.id === cluster.leaderId);
     if (!leader) return { kind: 'unknown', why: 'the members do not agree on a leader' };
-    if (isWanted(leader, cluster, p))
+    if (isWanted(probe, leader, cluster, p))
       return {
         kind: 'same',
         state: { from: leader, to: leader },
         result: { leader: leader.name, leader_id: leader.id },
       };
-    const next = successor(cluster, p);
+    const next = successor(probe, cluster, p);
     return {
       kind: 'differs',
       state: { from: leader, to: next },
@@ -123,15 +124,15 @@ export const etcdMoveLeader = converge<typeof params, typeof returns, Move>({
 });
 
 /** Throws Failure `ambiguous-member` if several members have the name. */
-function isWanted(leader: ObservedMember, { members }: Cluster, { to, away_from }: Params): boolean {
-  if (to !== undefined) return findMemberByName(members, to, 'to')?.id === leader.id;
-  return away_from === undefined || findMemberByName(members, away_from, 'away_from')?.id !== leader.id;
+function isWanted(probe: Probe, leader: ObservedMember, { members }: Cluster, { to, away_from }: Params): boolean {
+  if (to !== undefined) return findMemberOrNode(probe, members, to, 'to')?.id === leader.id;
+  return away_from === undefined || findMemberOrNode(probe, members, away_from, 'away_from')?.id !== leader.id;
 }
 
 /** Throws Failure `task-failed` if no voter can take over. */
-function successor({ members }: Cluster, { to, away_from = '' }: Params): ObservedMember {
-  const wanted = to === undefined ? undefined : findMemberByName(members, to, 'to');
-  const avoided = to === undefined ? findMemberByName(members, away_from, 'away_from') : undefined;
+function successor(probe: Probe, { members }: Cluster, { to, away_from = '' }: Params): ObservedMember {
+  const wanted = to === undefined ? undefined : findMemberOrNode(probe, members, to, 'to');
+  const avoided = to === undefined ? findMemberOrNode(probe, members, away_from, 'away_from') : undefined;
   const healthy = votersOf(members).filter(m => m.health === 'healthy');
   const next = healthy.find(m => (to === undefined ? m.id !== avoided?.id : m.id === wanted?.id));
   if (next) return next;

@@ -7,7 +7,7 @@ import { observe } from '../../core/module.ts';
 import { readCommand } from '../../core/read-command.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { certificateFault, readCertificate } from '../../diagnosis/certificate.ts';
-import type { CertificateFiles } from '../../etcd/settings.ts';
+import { type CertificateFiles, separateWalDir } from '../../etcd/settings.ts';
 import { clusterInput } from '../../etcd-client/manual-steps.ts';
 import { readSettings } from '../../etcd-client/read-settings.ts';
 import { PATH } from '../paths.ts';
@@ -93,7 +93,8 @@ export const etcdNodeCheck = observe<typeof params, typeof returns>({
         hint: renewed ? renew : moveAside(probe.name, files?.cert ?? ''),
       });
     }
-    return { state: unit.state, free_mb, startable: await isStartable(probe, given, unit.state) };
+    const walDir = separateWalDir(nextStart, given.data_dir) || posix.join(given.data_dir, 'member/wal');
+    return { state: unit.state, free_mb, startable: await isStartable(probe, given, unit.state, walDir) };
   },
 });
 
@@ -145,10 +146,10 @@ const DAMAGED = new RegExp(
 const OTHER_FAILURE =
   /no space left|permission denied|x509|tls: |address already in use|cannot assign requested address/i;
 
-async function isStartable(probe: Probe, { data_dir, unit }: Params, state: string): Promise<boolean> {
+async function isStartable(probe: Probe, { data_dir, unit }: Params, state: string, walDir: string): Promise<boolean> {
   if (state !== 'inactive' && state !== 'failed') return false;
-  for (const part of ['member/wal', 'member/snap/db']) {
-    const there = await probe.read(readCommand(['test', '-s', posix.join(data_dir, part)]));
+  for (const part of [walDir, posix.join(data_dir, 'member/snap/db')]) {
+    const there = await probe.read(readCommand(['test', '-s', part]));
     if (there.code !== 0) return false;
   }
   const log = await probe.read(

@@ -9,7 +9,7 @@ import type { Member } from '../../etcd/cluster.ts';
 import { displayName, hasPeerUrl } from '../../etcd/cluster.ts';
 import { leaderEndpoints, runChange } from '../../etcd-client/change.ts';
 import { accessOf, type Client, lastLine } from '../../etcd-client/client.ts';
-import { findMemberByName } from '../../etcd-client/find-member.ts';
+import { findMemberOrNode } from '../../etcd-client/find-member.ts';
 import { etcdctlLine } from '../../etcd-client/manual-steps.ts';
 import { curlArgv } from '../../etcd-client/progress.ts';
 import { readCluster } from '../../etcd-client/read-cluster.ts';
@@ -17,8 +17,11 @@ import { accessParams } from '../../etcd-client/schemas.ts';
 
 const params = Type.Object(
   {
-    name: Type.String({ pattern: '^[A-Za-z0-9._-]+$', description: 'The name of the member.' }),
-    peer_url: Type.String({ pattern: '^https?://[^,\\s]+$', description: 'The URL at which other members reach it.' }),
+    name: Type.String({ pattern: '^[A-Za-z0-9._-]+$', description: 'The name or the node of the member.' }),
+    peer_url: Type.String({
+      pattern: '^https?://[^,\\s]+(,https?://[^,\\s]+)*$',
+      description: 'The URL at which other members reach it, or several with commas.',
+    }),
     ...accessParams,
   },
   { additionalProperties: false },
@@ -51,20 +54,21 @@ export const etcdPeerUrl = converge<typeof params, typeof returns, Member>({
   ],
   async observe(probe, p) {
     const { cluster, client } = await readCluster(probe, accessOf(p));
-    const member = findMemberByName(cluster.members, p.name, 'name');
+    const member = findMemberOrNode(probe, cluster.members, p.name, 'name');
     if (!member)
       throw new Failure('task-failed', `${p.name} is not a member`, { hint: 'to see the members: quorate status' });
     const { id, peerUrls } = member;
-    if (peerUrls.length === 1 && hasPeerUrl(member, p.peer_url))
+    const urls = p.peer_url.split(',');
+    if (peerUrls.length === urls.length && urls.every(url => hasPeerUrl(member, url)))
       return { kind: 'same', state: member, result: { member_id: id, peer_url: p.peer_url } };
     // Before 3.5.31, a learner would count as a voter after this change (etcd-io/etcd #21694).
     if (member.role === 'learner')
       throw new Failure('task-failed', `${p.name} is a learner, and etcd may treat it as a voter after such a change`, {
         hint: `cancel its addition, then add it again: quorate run cancel-add -e node=${p.name}`,
       });
-    const other = cluster.members.find(one => one !== member && hasPeerUrl(one, p.peer_url));
+    const other = cluster.members.find(one => one !== member && urls.some(url => hasPeerUrl(one, url)));
     if (other) throw new Failure('task-failed', `${p.peer_url} is the peer URL of ${displayName(other)}`);
-    await mustAnswer(client, p.peer_url);
+    for (const url of urls) await mustAnswer(client, url);
     const wanted: Change = { what: `peer URL of ${p.name}`, before: peerUrls.join(', '), after: p.peer_url };
     return { kind: 'differs', state: member, changes: [wanted], foreseen: { member_id: id, peer_url: p.peer_url } };
   },

@@ -1,11 +1,13 @@
 import { posix } from 'node:path';
 import { type Device, type EffectiveRole, winningRole } from '../../bcm/devices.ts';
 import { type EtcdRole, type RoleSource, urlOn } from '../../bcm/etcd-role.ts';
+import { sameName } from '../../bcm/overlay.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
+import { parseOptions } from '../../etcd/settings.ts';
 import {
   readDevices,
   readEffectiveRoles,
@@ -49,6 +51,7 @@ const returns = Type.Object({
   overlay: Type.String(),
   learners_overlay: Type.String(),
   data_dir: Type.String(),
+  wal_dir: Type.String({ description: 'The `--wal-dir` among the options of the role; empty if there is none.' }),
   certificate_dir: Type.String(),
   options: Type.Array(Type.String(), { description: 'The options that the role passes to etcd.' }),
   inputs: Type.String({
@@ -58,8 +61,11 @@ const returns = Type.Object({
   peer_urls: Type.Record(Type.String(), Type.String(), {
     description: 'For every node, member or not: the peer URL that BCM configures for its etcd.',
   }),
+  all_peer_urls: Type.Record(Type.String(), Type.Array(Type.String()), {
+    description: 'Likewise, all peer URLs; `peer_urls` has the first.',
+  }),
   client_urls: Type.Record(Type.String(), Type.String(), {
-    description: 'Likewise, the URL at which clients reach its etcd.',
+    description: 'For every node: the URL at which clients reach its etcd.',
   }),
   api_hosts: Type.Array(Type.String(), {
     description:
@@ -77,6 +83,10 @@ const returns = Type.Object({
   bound_nodes: Type.Array(Type.String(), {
     description:
       'Those of `nodes` that no overlay names directly: their role comes from a category, from being a head node, or from the node itself.',
+  }),
+  other_role_nodes: Type.Array(Type.String(), {
+    description:
+      'Those of `nodes` that would still run etcd if the two overlays were empty: the role also has another source.',
   }),
 });
 
@@ -133,13 +143,16 @@ async function look(probe: Probe, given: Params): Promise<Static<typeof returns>
   const learners = given.learners_overlay || `${overlay}-learners`;
   refuseOtherSettings(learners, await reader.read({ from: 'overlay', name: learners }), { name: overlay, role });
   const named = await Promise.all([overlay, learners].map(async name => await reader.nodesNamedBy(name)));
-  const urlsOf = (urls: (of: EtcdRole) => readonly string[]): Record<string, string> =>
+  const urlsOf = (urls: (of: EtcdRole) => readonly string[]): Record<string, string[]> =>
     Object.fromEntries(
       nodeRoles.map(({ device, role: own }) => {
         const from = own?.etcdCluster === given.etcd_cluster ? own : role;
-        return [device.name, urlOn(urls(from)[0] ?? '', device)];
+        return [device.name, urls(from).map(url => urlOn(url, device))];
       }),
     );
+  const peerUrls = urlsOf(({ advertisePeerUrls }) => advertisePeerUrls);
+  const isOtherSource = ({ role: name, from, source }: EffectiveRole): boolean =>
+    sameName(name, 'Etcd::Host') && !(from === 'overlay' && [overlay, learners].includes(source));
   const nodes = members.map(({ device }) => device.name);
   const taken = nodeRoles.filter(({ role: own }) => own && own.etcdCluster !== given.etcd_cluster);
   return {
@@ -147,11 +160,13 @@ async function look(probe: Probe, given: Params): Promise<Static<typeof returns>
     overlay,
     learners_overlay: learners,
     data_dir: given.data_dir || role.dataDir,
+    wal_dir: parseOptions(role.options).get('wal-dir') ?? '',
     certificate_dir: given.certificate_dir || (role.certificate ? posix.dirname(role.certificate) : CERTIFICATE_DIR),
     options: [...role.options],
     inputs: inputsOf(given),
-    peer_urls: urlsOf(({ advertisePeerUrls }) => advertisePeerUrls),
-    client_urls: urlsOf(({ advertiseClientUrls }) => advertiseClientUrls),
+    peer_urls: firstOfEach(peerUrls),
+    all_peer_urls: peerUrls,
+    client_urls: firstOfEach(urlsOf(({ advertiseClientUrls }) => advertiseClientUrls)),
     api_hosts: await apiHosts(probe, given, roles, nodes),
     nodes,
     free_nodes: nodeRoles.flatMap(({ device, source }) => (source || device.kind === 'head' ? [] : [device.name])),
@@ -160,8 +175,12 @@ async function look(probe: Probe, given: Params): Promise<Static<typeof returns>
       (own?.advertisePeerUrls ?? []).map(url => urlOn(url, device).replace(/(?<!\d)\d+$/, '')),
     ),
     bound_nodes: nodes.filter(node => !named.flat().includes(node)),
+    other_role_nodes: nodes.filter(node => roles.get(node)?.some(isOtherSource)),
   };
 }
+
+const firstOfEach = (urls: Readonly<Record<string, readonly string[]>>): Record<string, string> =>
+  Object.fromEntries(Object.entries(urls).map(([node, [first = '']]) => [node, first]));
 
 async function apiHosts(
   probe: Probe,

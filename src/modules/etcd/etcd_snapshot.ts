@@ -10,7 +10,7 @@ import type { Cluster, ObservedMember } from '../../etcd/cluster.ts';
 import { displayName, fingerprint, votersOf } from '../../etcd/cluster.ts';
 import type { Client } from '../../etcd-client/client.ts';
 import { accessOf, etcdctlHosts, openClient, otherHost } from '../../etcd-client/client.ts';
-import { findMemberByName, MEMBER_PATTERN } from '../../etcd-client/find-member.ts';
+import { findMemberOrNode, MEMBER_PATTERN, nodeOf } from '../../etcd-client/find-member.ts';
 import { etcdctlLine } from '../../etcd-client/manual-steps.ts';
 import { readCluster } from '../../etcd-client/read-cluster.ts';
 import { readStatus } from '../../etcd-client/reads.ts';
@@ -31,7 +31,7 @@ const params = Type.Object(
       Type.String({
         pattern: MEMBER_PATTERN,
         description:
-          'The name or the peer URL of the voter to take the snapshot from. Default: a healthy voter, preferably a follower.',
+          'The name, the node or the peer URL of the voter to take the snapshot from. Default: a healthy voter, preferably a follower.',
       }),
     ),
     without_quorum: Type.Boolean({
@@ -117,7 +117,7 @@ type Taken = Omit<Static<typeof returns>, 'deleted'>;
 /** Tries another voter if one fails, because it can be the one with the problem. `failed` are the IDs of those that did. */
 async function take(host: Host, p: Static<typeof params>, failed: readonly string[]): Promise<Taken> {
   const { cluster, client } = await readCluster(host, accessOf(p));
-  const member = selectMember(cluster, p, failed);
+  const member = selectMember(host, cluster, p, failed);
   const asked = await clientFor(host, p, { member, client });
   const takenAtMs = host.clock.now();
   const name = `etcd-${member.name}-${stampOf(takenAtMs)}`;
@@ -170,9 +170,9 @@ const healthyVoters = (cluster: Cluster, except: readonly string[]): readonly Ob
   votersOf(cluster.members).filter(m => m.health === 'healthy' && !except.includes(m.id));
 
 /** The requested voter, or any healthy one, preferably a follower, which has less load. */
-function selectMember(cluster: Cluster, p: Static<typeof params>, lost: readonly string[]): ObservedMember {
+function selectMember(host: Host, cluster: Cluster, p: Static<typeof params>, lost: readonly string[]): ObservedMember {
   const healthy = healthyVoters(cluster, lost);
-  const named = p.member === undefined ? undefined : findMemberByName(cluster.members, p.member, 'member');
+  const named = p.member === undefined ? undefined : findMemberOrNode(host, cluster.members, p.member, 'member');
   const wanted = p.member === undefined ? healthy : healthy.filter(m => m.id === named?.id);
   const member = wanted.find(m => m.id !== cluster.leaderId) ?? wanted[0];
   if (member) return member;
@@ -193,9 +193,10 @@ async function clientFor(
   { member, client }: { readonly member: ObservedMember; readonly client: Client },
 ): Promise<Client> {
   const access = accessOf(p);
-  if (client.probe.name === member.name || !etcdctlHosts(host, access).includes(member.name)) return client;
+  const node = nodeOf(host, member) ?? member.name;
+  if (client.probe.name === node || !etcdctlHosts(host, access).includes(node)) return client;
   try {
-    return await openClient(otherHost(host, member.name), access);
+    return await openClient(otherHost(host, node), access);
   } catch (error) {
     if (error instanceof Failure && error.code !== 'interrupted') return client;
     throw error;

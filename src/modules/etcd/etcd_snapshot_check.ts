@@ -19,6 +19,10 @@ const params = Type.Object(
       pattern: '^/',
       description: 'The directory of snapshots, to list some in an error message.',
     }),
+    without_checksum: Type.Boolean({
+      default: false,
+      description: 'Also accept a bare copy of `member/snap/db`, if etcdctl can read it.',
+    }),
     environment_module: Type.String({
       default: 'etcd/kube-default',
       description: 'The environment module that provides etcdctl, which reads the revision of the snapshot.',
@@ -31,6 +35,7 @@ const returns = Type.Object({
   path: Type.String(),
   size: Type.Integer({ description: 'Bytes.' }),
   sha256: Type.String({ description: 'The checksum of the database, in hex, as at the end of the file.' }),
+  has_checksum: Type.Boolean({ description: 'False for a bare copy of a database.' }),
   revision: Type.Integer({ description: '0 if no tool on the host can read it.' }),
   written_at: Type.String({ description: 'When the file was last written, such as 2026-04-01 08:30:00 UTC.' }),
   checked_at: Type.String({
@@ -62,7 +67,7 @@ export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
       ].join('\n'),
     },
   ],
-  async observe(probe, { path, directory, environment_module }) {
+  async observe(probe, { path, directory, without_checksum, environment_module }) {
     if (path === '')
       throw new Failure('invalid-value', 'no snapshot is given', { hint: await newestSnapshots(probe, directory) });
     const there = await probe.read(readCommand(['test', '-f', path]));
@@ -70,13 +75,25 @@ export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
       throw new Failure('task-failed', `there is no snapshot ${path} on ${probe.name}`, {
         hint: await newestSnapshots(probe, directory),
       });
-    const sums = await checkSnapshot(probe, path);
+    const { size, sha256, hasChecksum } = await checkSnapshot(probe, path, without_checksum);
     const client = await openClient(probe, { module: environment_module });
-    const contents = await snapshotContents(client, path, argv =>
+    const { size: needed, ...contents } = await snapshotContents(client, path, argv =>
       probe.read(readCommand(argv, { timeoutMs: SAVE_TIMEOUT_MS })),
     );
+    if (!hasChecksum && (needed === 0 || needed > size))
+      throw new Failure('task-failed', `${path} is cut off, damaged, or no database of etcd`, {
+        hint: 'take the copy of another member, or a snapshot',
+      });
     const written_at = await modifiedAt(probe, path);
-    return { path, ...sums, ...contents, written_at, checked_at: timeName(probe.clock.now()) };
+    return {
+      path,
+      size,
+      sha256,
+      has_checksum: hasChecksum,
+      ...contents,
+      written_at,
+      checked_at: timeName(probe.clock.now()),
+    };
   },
 });
 

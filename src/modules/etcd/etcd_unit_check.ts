@@ -1,6 +1,6 @@
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { Type } from '../../core/schema.ts';
 import { explain } from '../../diagnosis/advice.ts';
 import { examineNode } from '../../diagnosis/examine.ts';
 import { whatHidesData } from '../../diagnosis/unit-causes.ts';
@@ -12,6 +12,10 @@ const params = Type.Object(
       pattern: '^[0-9a-f]{0,16}$',
       description: 'The ID of the cluster whose data etcd must find, in hex. Default: any cluster.',
     }),
+    unit_required: Type.Boolean({
+      default: true,
+      description: 'Set to false before BCM gives the host the role of etcd, and so writes the unit.',
+    }),
   },
   { additionalProperties: false },
 );
@@ -22,6 +26,7 @@ const returns = Type.Object({
     description:
       'The path of the unit file, for a masked unit that of the file behind the mask; empty if there is none.',
   }),
+  cluster_id: Type.String({ description: 'The cluster to which the data belong, in hex; empty without data.' }),
   data_dir: Type.String({ description: 'The data directory for which etcd is configured.' }),
 });
 
@@ -49,17 +54,16 @@ export const etcdUnitCheck = observe<typeof params, typeof returns>({
     },
   ],
   answer: () => true,
-  async observe(probe, { cluster_id }) {
+  async observe(probe, { cluster_id, unit_required }) {
     const examined = await examineNode(probe);
     if (!examined) throw new Failure('unknown-state', `${probe.name} does not report how etcd is started`);
     const { report } = examined;
     const { unit, data } = report;
     const cause = whatHidesData({ name: probe.name }, report, cluster_id === '' ? {} : { clusterId: cluster_id });
-    if (cause) {
+    if (cause && (unit_required || unit.masked || cause.kind !== 'unit-missing')) {
       const { text, command, hint } = explain(cause, {});
       throw new Failure('task-failed', text, { hint: [command, hint].filter(step => step !== undefined).join('. ') });
     }
-    const result: Static<typeof returns> = { masked: unit.masked, file: unit.file ?? '', data_dir: data.directory };
     if (unit.masked && !data.owner)
       throw new Failure(
         'task-failed',
@@ -68,6 +72,7 @@ export const etcdUnitCheck = observe<typeof params, typeof returns>({
           hint: 'to see what is wrong: quorate status',
         },
       );
-    return result;
+    const [owner] = data.owner ? [data.owner] : data.elsewhere.values();
+    return { masked: unit.masked, file: unit.file ?? '', cluster_id: owner?.clusterId ?? '', data_dir: data.directory };
   },
 });

@@ -26,6 +26,11 @@ const params = Type.Object(
         description: 'The peer URL of the member. A member that never started can be identified only by this.',
       }),
     ),
+    other_peer_urls: Type.Array(Type.String({ pattern: '^https?://' }), {
+      default: [],
+      description:
+        'Further peer URLs of a member that is added. etcd joins only if it is listed with all that it advertises.',
+    }),
     state: Type.Enum(['learner', 'voter', 'absent'], {
       description:
         '`learner`: a member, with or without a vote. `voter`: a member with a vote. `absent`: not a member.',
@@ -124,7 +129,7 @@ export const etcdctlMember = converge<typeof params, typeof returns, Action>({
       case 'none':
         break;
       case 'add':
-        await addLearner(host, accessOf(p), action);
+        await addLearner(host, accessOf(p), { ...action, otherPeerUrls: p.other_peer_urls });
         break;
       case 'promote':
         await promote(host, accessOf(p), action.id);
@@ -149,9 +154,15 @@ export const etcdctlMember = converge<typeof params, typeof returns, Action>({
 /** If the member does not exist yet, the command looks up its ID later. */
 function manualCommand(p: Params, action: Exclude<Action, { readonly do: 'none' }>): string {
   if (action.do === 'add')
-    return shellCommand(['member', 'add', action.name, '--learner', `--peer-urls=${action.peerUrl}`]);
+    return shellCommand([
+      'member',
+      'add',
+      action.name,
+      '--learner',
+      `--peer-urls=${[action.peerUrl, ...p.other_peer_urls].join(',')}`,
+    ]);
   if (!action.id.startsWith(ASSUMED_ID)) return `member ${action.do} ${action.id}`;
-  return `member ${action.do} "$(${etcdctlWord(accessOf(p))} member list | awk -F', ' '$4 == "${action.peerUrl}" {print $1}')"`;
+  return `member ${action.do} "$(${etcdctlWord(accessOf(p))} member list | awk -F', ' '$4 == "${[action.peerUrl, ...p.other_peer_urls].sort().join(',')}" {print $1}')"`;
 }
 
 const waitByHand: Readonly<Record<Exclude<Action['do'], 'none'>, string | undefined>> = {

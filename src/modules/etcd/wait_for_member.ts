@@ -7,7 +7,7 @@ import { Type } from '../../core/schema.ts';
 import { examineNode } from '../../diagnosis/examine.ts';
 import type { ObservedMember } from '../../etcd/cluster.ts';
 import { accessOf, describeFailure, otherHost } from '../../etcd-client/client.ts';
-import { findMemberByName } from '../../etcd-client/find-member.ts';
+import { findMemberOrNode, nodeOf } from '../../etcd-client/find-member.ts';
 import { clusterInput, etcdctlLine } from '../../etcd-client/manual-steps.ts';
 import { readCluster } from '../../etcd-client/read-cluster.ts';
 import { accessParams } from '../../etcd-client/schemas.ts';
@@ -16,7 +16,7 @@ const params = Type.Object(
   {
     name: Type.String({
       pattern: '^[A-Za-z0-9._-]+$',
-      description: 'The name of the member, which is also the name of its node.',
+      description: 'The node of the member.',
     }),
     stable_for: Type.Number({ default: 6, minimum: 0, description: 'Seconds that the member must stay healthy.' }),
     timeout: Type.Number({ default: 60, minimum: 0, description: 'Timeout in seconds for the member to be healthy.' }),
@@ -94,8 +94,9 @@ export const waitForMember = observe<typeof params, typeof returns>({
 async function readMember(probe: Probe, p: Params): Promise<ObservedMember | undefined> {
   try {
     const { cluster } = await readCluster(probe, accessOf(p));
-    const onHost = cluster.members.filter(m => m.name === p.name && isOn(probe, m, p.name));
-    const member = onHost.length === 1 ? onHost[0] : findMemberByName(cluster.members, p.name, 'peer_url');
+    // Of several members with one name, the one on the host with that name is meant.
+    const onHost = cluster.members.filter(m => m.name === p.name && nodeOf(probe, m) === p.name);
+    const member = onHost.length === 1 ? onHost[0] : findMemberOrNode(probe, cluster.members, p.name, 'peer_url');
     if (member === undefined && cluster.linearizable)
       throw new Failure('task-failed', `${p.name} is not a member`, {
         hint: `to add it: quorate run add-member -e node=${p.name}${clusterInput(p.environment_module.replace(/^etcd\//, ''))}`,
@@ -105,11 +106,6 @@ async function readMember(probe: Probe, p: Params): Promise<ObservedMember | und
     if (error instanceof Failure && ['no-quorum', 'unreachable'].includes(error.code)) return undefined;
     throw error;
   }
-}
-
-/** If several members have the same name, the one on the host with that name is used. */
-function isOn(probe: Probe, { peerUrls }: ObservedMember, host: string): boolean {
-  return peerUrls.some(url => probe.hostAt(URL.parse(url)?.hostname ?? '') === host);
 }
 
 /** Also true while etcd starts and waits for a quorum, and while a restart stops it. */

@@ -72,12 +72,33 @@ export async function whyInUse(
   return held ? `a process on ${probe.name} has ${database} open` : undefined;
 }
 
-/** Compares two directories with rsync and checksums. Returns one line per difference. */
-export async function differences(probe: Probe, from: string, to: string, exact: boolean): Promise<readonly string[]> {
+/** One run of rsync. */
+export interface Transfer {
+  readonly from: string;
+  readonly to: string;
+  /** A directory below both that another transfer covers. */
+  readonly except?: string;
+}
+
+export const exceptFlags = ({ except }: Transfer): readonly string[] =>
+  except === undefined ? [] : [`--exclude=/${except}/`];
+
+/** Compares directories with rsync and checksums. Returns one line per difference. */
+export async function differences(
+  probe: Probe,
+  transfers: readonly Transfer[],
+  exact: boolean,
+): Promise<readonly string[]> {
+  return (await Promise.all(transfers.map(transfer => compare(probe, transfer, exact)))).flat();
+}
+
+async function compare(probe: Probe, transfer: Transfer, exact: boolean): Promise<readonly string[]> {
+  const { from, to } = transfer;
   const argv = [
     'rsync',
     ...COPY_FLAGS,
     ...(exact ? ['--delete'] : []),
+    ...exceptFlags(transfer),
     ...['--checksum', '--dry-run', '--itemize-changes', '--', `${from}/`, `${to}/`],
   ];
   const out = await probe.read(readCommand(argv, { timeoutMs: READ_TIMEOUT_MS }));

@@ -2,7 +2,7 @@
 import { Failure } from '../../core/failure.ts';
 import type { Host } from '../../core/host.ts';
 import { readCommand } from '../../core/read-command.ts';
-import { COPY_FLAGS } from './rsync_dir-compare.ts';
+import { COPY_FLAGS, exceptFlags, type Transfer } from './rsync_dir-compare.ts';
 
 const POLL_MS = 1000;
 
@@ -15,15 +15,16 @@ const PROGRESS = /(?<![\d,])([\d,]+)\s+(\d+)%\s+(\S+\/s)/g;
  */
 export async function copy(
   host: Host,
-  from: string,
-  to: string,
+  transfer: Transfer,
   o: { readonly exact: boolean; readonly sparse: boolean },
 ): Promise<void> {
+  const { from, to } = transfer;
   const progressFile = `${to}.progress`;
   const words = [
     ...COPY_FLAGS,
     ...(o.exact ? ['--delete'] : []),
     ...(o.sparse ? ['--sparse'] : []),
+    ...exceptFlags(transfer),
     ...['--info=progress2', '--no-inc-recursive', '--', `${from}/`, `${to}/`],
   ];
   let ended = false;

@@ -6,10 +6,22 @@ import type { Change } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd-client/client.ts';
+import { readWalDir } from '../../etcd-client/read-settings.ts';
 import { accessParams } from '../../etcd-client/schemas.ts';
+import { walDirParam } from '../etcd/wal-dir-param.ts';
 import { PATH, pathRefusal, plainPath } from '../paths.ts';
 import { runChecked } from '../run-checked.ts';
-import { differences, digestOf, isMemberData, type Listing, list, realPath, whyInUse } from './rsync_dir-compare.ts';
+import {
+  differences,
+  digestOf,
+  exceptFlags,
+  isMemberData,
+  type Listing,
+  list,
+  realPath,
+  type Transfer,
+  whyInUse,
+} from './rsync_dir-compare.ts';
 import { copy } from './rsync_dir-copy.ts';
 import { createMarker, type Marker, markerPath, readMarker, whyStale } from './rsync_dir-marker.ts';
 
@@ -28,6 +40,7 @@ const params = Type.Object(
       description:
         'With `check`: whether a stale copy fails the task, or is left unused. With `leave`, `stale` in the result says why.',
     }),
+    wal_dir: walDirParam,
     unless_active: Type.String({
       default: 'etcd',
       pattern: '^[A-Za-z0-9@:._\\\\-]+$',
@@ -61,6 +74,8 @@ interface State {
   readonly host: string;
   readonly src: string;
   readonly dest: string;
+  /** Empty unless the member keeps its write-ahead log outside `member/wal`. */
+  readonly walDir: string;
   /** True if the copy is complete, so that at most the marker is missing. */
   readonly copied: boolean;
   readonly stale: string;
@@ -76,6 +91,7 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
     '',
     "A member's data is first copied to `dest.partial`, verified, and then renamed. The previous copy is kept as `dest.previous`. The marker",
     '`dest.marker.json` next to the copy records the member, its cluster, its last log entry and term, and a checksum of the files.',
+    'A write-ahead log in a directory of its own (`wal_dir`) is copied too, as `member/wal` of the copy, and put back from there.',
     'With `marker: check`, the copy is restored only if its files match the marker, the member is still listed and is stopped, **the leader has not',
     'changed since**, and the copy contains everything that the leader knows the member to have acknowledged. A stale copy would undo acknowledged',
     'writes, and etcd would not notice. A new leader does not know what the member had acknowledged. Then the copy cannot be verified: add',
@@ -122,20 +138,25 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
   async observe(probe, given) {
     const [src, dest] = await resolvePaths(probe, given);
     const [source, target] = await Promise.all([list(probe, src), list(probe, dest)]);
-    refuseSource(probe, src, source, given);
+    const walDir = await walDirOf(probe, given);
+    const log = walDir === '' ? undefined : await list(probe, walDir);
+    refuseSource(probe, src, log && given.marker === 'write' ? withLog(source, log) : source, given);
+    if (log && given.marker === 'check') refuseLogDirectory(probe, walDir, log);
     if (given.marker !== 'none') await refuseInUse(probe, { src, source, dest, target }, given);
     await refuseTarget(probe, { dest, source, target }, given);
     const stale = given.marker === 'check' ? await whyStale(probe, src, source, accessOf(given)) : undefined;
     if (stale !== undefined && given.on_stale === 'fail') throw staleCopy(probe, src, stale);
-    const lines = target.exists && stale === undefined ? await differences(probe, src, dest, given.delete) : [];
-    const copied = target.exists && lines.length === 0;
-    const state: State = { host: probe.name, src, dest, copied, stale: stale ?? '' };
+    const hasLog = !log || (given.marker === 'write' ? isMemberData(target) : log.exists);
+    const isComparable = target.exists && hasLog && stale === undefined;
+    const lines = isComparable ? await differences(probe, transfersOf(given, { src, dest, walDir }), given.delete) : [];
+    const copied = isComparable && lines.length === 0;
+    const state: State = { host: probe.name, src, dest, walDir, copied, stale: stale ?? '' };
     const marker = given.marker === 'write' ? await validMarker(probe, dest, target, copied) : undefined;
     const known = given.marker === 'check' ? await readMarker(probe, src) : marker;
     const result = resultOf(given, state, known);
     if (stale !== undefined) return { kind: 'same', state, result };
     const changes: readonly Change[] = [
-      ...(copied ? [] : [changeOf(dest, src, target, lines)]),
+      ...(copied ? [] : [changeOf(dest, src, isComparable, lines)]),
       ...(given.marker === 'write' && !marker ? [{ what: markerPath(dest), after: 'written' }] : []),
     ];
     if (changes.length === 0) return { kind: 'same', state, result };
@@ -145,27 +166,69 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
     given.marker === 'check'
       ? [{ kind: 'service', effect: 'wipe', hosts: [host], replaced: true, together: false, access: accessOf(given) }]
       : [],
-  byHand: (given, { host }, { src, dest }) => [
-    { host, command: `mkdir -p${given.marker === 'write' ? ' -m 0700' : ''} ${shellCommand([dest])}` },
-    { host, command: `rsync -aHAXP ${given.delete ? '--delete ' : ''}${shellCommand([`${src}/`, `${dest}/`])}` },
-    {
-      host,
-      command: `rsync -aHAXnci ${given.delete ? '--delete ' : ''}${shellCommand([`${src}/`, `${dest}/`])}`,
-      until: 'it prints nothing, which means that both are equal',
-    },
-  ],
+  byHand: (given, { host }, state) =>
+    transfersOf(given, state).flatMap(transfer => {
+      const words = shellCommand([
+        ...(given.delete ? ['--delete'] : []),
+        ...exceptFlags(transfer),
+        ...[`${transfer.from}/`, `${transfer.to}/`],
+      ]);
+      return [
+        { host, command: `mkdir -p${given.marker === 'write' ? ' -m 0700' : ''} ${shellCommand([transfer.to])}` },
+        { host, command: `rsync -aHAXP ${words}` },
+        { host, command: `rsync -aHAXnci ${words}`, until: 'it prints nothing, which means that both are equal' },
+      ];
+    }),
   async apply(host, given, state) {
-    const { src, dest } = state;
+    const { dest } = state;
     if (given.marker === 'write') {
       await backUp(host, given, state);
       return { copies: [dest, `${dest}.previous`] };
     }
-    await runChecked(host, ['mkdir', '-p', '--', dest]);
-    await copy(host, src, dest, { exact: given.delete, sparse: false });
+    const transfers = transfersOf(given, state);
+    await runChecked(host, ['mkdir', '-p', '--', ...transfers.map(({ to }) => to)]);
+    for (const transfer of transfers) await copy(host, transfer, { exact: given.delete, sparse: false });
     return undefined;
   },
   settleMs: () => 0,
 });
+
+const LOG = 'member/wal';
+
+async function walDirOf(probe: Probe, { marker, src, dest, wal_dir, unless_active }: Params): Promise<string> {
+  if (marker === 'none') return '';
+  const walDir = await readWalDir(probe, plainPath(marker === 'write' ? src : dest), plainPath(wal_dir), unless_active);
+  const wrong = walDir === '' ? undefined : pathRefusal(walDir, true);
+  if (wrong !== undefined) throw new Failure('invalid-value', wrong);
+  return walDir;
+}
+
+/** A data directory as its copy will be: with the separate log in the usual place. */
+function withLog(data: Listing, log: Listing): Listing {
+  const others = data.entries.filter(entry => !entry.startsWith(`${LOG}/`));
+  return { ...data, entries: [...others, ...log.entries.map(entry => `${LOG}/${entry}`)] };
+}
+
+/** The log comes first, because writing it changes the time of the directory around it. */
+function transfersOf({ marker }: Params, paths: Pick<State, 'src' | 'dest' | 'walDir'>): readonly Transfer[] {
+  const { src: from, dest: to, walDir } = paths;
+  if (walDir === '') return [{ from, to }];
+  const log = marker === 'write' ? { from: walDir, to: `${to}/${LOG}` } : { from: `${from}/${LOG}`, to: walDir };
+  return [log, { from, to, except: LOG }];
+}
+
+/** Restoring deletes what the copy does not have. */
+function refuseLogDirectory(probe: Probe, walDir: string, { entries }: Listing): void {
+  const others = entries.filter(entry => !/\.(wal|tmp|broken)$|^lost\+found\//.test(entry));
+  if (others.length === 0) return;
+  throw new Failure(
+    'task-failed',
+    `${walDir} on ${probe.name} contains something else: ${others.slice(0, 3).join(', ')}`,
+    {
+      hint: 'choose another wal_dir, or move its contents away',
+    },
+  );
+}
 
 /** Checks both paths, before and after resolving links. Returns the resolved paths. */
 async function resolvePaths(probe: Probe, given: Params): Promise<readonly [string, string]> {
@@ -259,9 +322,9 @@ async function validMarker(probe: Probe, dest: string, target: Listing, copied: 
   return marker && marker.files_sha256 === (await digestOf(probe, dest, target)) ? marker : undefined;
 }
 
-function changeOf(dest: string, src: string, target: Listing, lines: readonly string[]): Change {
+function changeOf(dest: string, src: string, exists: boolean, lines: readonly string[]): Change {
   const after = `as ${src}`;
-  if (!target.exists) return { what: dest, before: 'absent', after };
+  if (!exists) return { what: dest, before: 'absent', after };
   const deleted = lines.filter(line => line.startsWith('*deleting')).length;
   return { what: dest, before: `${lines.length - deleted} entries differ, ${deleted} to delete`, after };
 }
@@ -283,13 +346,15 @@ const REPLACE = [
   'mv -T -- "$1.partial" "$1"',
 ].join('\n');
 
-async function backUp(host: Host, given: Params, { src, dest, copied }: State): Promise<void> {
+async function backUp(host: Host, given: Params, { src, dest, walDir, copied }: State): Promise<void> {
   if (!copied) {
     const partial = `${dest}.partial`;
     // The data contains Kubernetes secrets.
     await runChecked(host, ['mkdir', '-p', '-m', '0700', '--', posix.dirname(dest), partial]);
-    await copy(host, src, partial, { exact: true, sparse: true });
-    const [first] = await differences(host, src, partial, true);
+    if (walDir !== '') await runChecked(host, ['mkdir', '-p', '--', `${partial}/${LOG}`]);
+    const transfers = transfersOf(given, { src, dest: partial, walDir });
+    for (const transfer of transfers) await copy(host, transfer, { exact: true, sparse: true });
+    const [first] = await differences(host, transfers, true);
     if (first !== undefined) {
       throw new Failure('task-failed', `${src} on ${host.name} changed while it was copied: ${first}`, {
         hint: `something is writing to it; check ssh ${host.name} systemctl status ${given.unless_active}`,

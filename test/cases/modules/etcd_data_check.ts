@@ -1,6 +1,6 @@
 import { COPY_STATUS } from '../../../src/core/read-command.ts';
 import type { Answer, ModuleCase } from '../../../src/testing/module-case.ts';
-import { answersOn, environment, NODE1, NODE2 } from '../../support/etcd-answers.ts';
+import { answersOn, environment, type FakeCluster, NODE1, NODE2 } from '../../support/etcd-answers.ts';
 
 const DB = '/var/lib/etcd/member/snap/db';
 const written = { [`stat --format=%Y -- ${DB}`]: '1775032200\n' };
@@ -19,14 +19,33 @@ const stopped = (answers: Readonly<Record<string, string | Answer>>) => ({
   node001: { answers: { ...written, ...environment('node001'), ...silent, ...answers } },
 });
 
+const HOLDER = { run: 'r1', who: 'root', process: '7', cluster: '22', sinceMs: Date.UTC(2026, 3, 1) };
+const LOCK =
+  '/cm/etcdctl --endpoints=https://10.141.0.1:2379 --cacert=/etc/ca.pem --cert=/etc/client.pem --key=/etc/client.key --command-timeout=5s get quorate/lock --write-out=json';
+const lockWrittenAt = (revision: number): string =>
+  JSON.stringify({ kvs: [{ lease: 7, mod_revision: revision, value: btoa(JSON.stringify(HOLDER)) }] });
+const running = (members: FakeCluster['members'], lock: string | Answer) => ({
+  node001: { answers: { ...written, ...answersOn('node001', { members }), [LOCK]: lock } },
+});
+
 export const cases: readonly ModuleCase[] = [
   {
     name: 'a member that runs, without quorum',
     params: {},
-    hosts: {
-      node001: { answers: { ...written, ...answersOn('node001', { members: [NODE1, { ...NODE2, down: true }] }) } },
-    },
+    hosts: running([NODE1, { ...NODE2, down: true }], { code: 1 }),
     expect: { result: { host: 'node001', revision: 42, written_at: at } },
+  },
+  {
+    name: 'the lock of a run is no data',
+    params: {},
+    hosts: running([NODE1], lockWrittenAt(42)),
+    expect: { result: { revision: 41 } },
+  },
+  {
+    name: 'a write after the lock is',
+    params: {},
+    hosts: running([NODE1], lockWrittenAt(41)),
+    expect: { result: { revision: 42 } },
   },
   {
     name: 'one that is stopped',

@@ -1,10 +1,12 @@
 import { SNAPSHOT_SUMS } from '../../../src/core/read-command.ts';
+import { PUT_IN_PLACE } from '../../../src/modules/etcd/restore/restore-target.ts';
 import type { Answer, ModuleCase, ScriptedHost } from '../../../src/testing/module-case.ts';
 import { environment } from '../../support/etcd-answers.ts';
+import { SETTINGS_COMMAND, settingsPrinted } from '../../support/settings-printed.ts';
 
 const SPOOL = '/var/lib/etcd';
 const FRESH = `${SPOOL}/.quorate-restore`;
-const ASIDE = `${SPOOL}.aside/20260401T083000Z`;
+const WAL_DIR = '/var/lib/etcd-wal';
 const SEGMENT = '0000000000000000-0000000000000000.wal';
 const snapshot = '/cm/shared/backup/etcd/etcd-node001-20260401083000';
 const SHA = 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';
@@ -44,14 +46,7 @@ const make = `mkdir -p -m 0700 -- ${SPOOL}`;
 const clean = `rm -rf -- ${FRESH}`;
 const restore = (tool: string): string =>
   `${tool} snapshot restore ${snapshot} --name=node001 --initial-cluster=${members.join(',')} --initial-cluster-token=kube-default-restored-1 --initial-advertise-peer-urls=https://10.141.0.1:2380 --data-dir=${FRESH}`;
-const place = (aside: string): string =>
-  [
-    ...['sh -c set -e', 'chown -R --reference="$1" -- "$1/$2"', 'sync -f "$1/$2"', 'if [ -n "$3" ]; then'],
-    '  mkdir -p -m 0700 -- "$3"',
-    '  find -H "$1" -mindepth 1 -maxdepth 1 ! -name "$2" ! -name lost+found -exec mv -t "$3" -- {} +',
-    ...['fi', 'mv -T -- "$1/$2/member" "$1/member"', 'rm -rf -- "$1/$2"', 'chmod 0700 -- "$1"'],
-    `sync -f "$1" sh ${SPOOL} .quorate-restore ${aside}`,
-  ].join('\n');
+const place = (walDir = ''): string => `sh -c ${PUT_IN_PLACE} sh ${SPOOL} .quorate-restore 20260401T083000Z ${walDir}`;
 
 const quiet: Record<string, string | Answer> = {
   ...environment('node001'),
@@ -63,8 +58,8 @@ const quiet: Record<string, string | Answer> = {
   [clean]: '',
   [restore('/cm/etcdctl')]: '',
   [list(FRESH)]: tree(FRESH),
-  [place('')]: '',
-  [place(ASIDE)]: '',
+  [place()]: '',
+  [SETTINGS_COMMAND]: settingsPrinted({}),
 };
 
 function on(answers: Record<string, string | Answer>, files: ScriptedHost['files'] = {}): Partial<ModuleCase> {
@@ -87,8 +82,15 @@ const risk = {
   together: false,
   access: { module: 'etcd/kube-default' },
 };
-const runs = (tool: string, aside: string) =>
-  [make, clean, restore(tool), place(aside)].map(line => `node001: ${line}`);
+const runs = (tool: string, flags = '', walDir = '') =>
+  [make, clean, restore(tool) + flags, place(walDir)].map(line => `node001: ${line}`);
+
+const byHand = (tool: string): string => `module load etcd/kube-default && ${restore(tool).replace(FRESH, SPOOL)}`;
+const filled = { [list(SPOOL)]: { ...absent, later: [{ stdout: tree(SPOOL), code: 0 }] } };
+const intoEmpty = [{ what: SPOOL, before: 'empty', after: toMember }];
+const BUMP = ' --bump-revision=1000000000 --mark-compacted';
+const version = (text: string) => ({ '/cm/etcdctl version': `etcdctl version: ${text}\n` });
+const bare = { [sums]: `20480 ${SHA} 00\n`, [`sha256sum -- ${snapshot}`]: `${SHA}  ${snapshot}\n` };
 
 export const cases: readonly ModuleCase[] = [
   {
@@ -98,7 +100,7 @@ export const cases: readonly ModuleCase[] = [
     expect: {
       changes: [{ what: SPOOL, before: 'empty', after: toMember }],
       risks: [risk],
-      runs: runs('/cm/etcdctl', ''),
+      runs: runs('/cm/etcdctl'),
       result: { dest: SPOOL, cluster_id: CLUSTER, member_id: MEMBER, moved_to: '' },
       progress: [/restoring .* on node001/],
     },
@@ -115,6 +117,7 @@ export const cases: readonly ModuleCase[] = [
     ...on({
       '/cm/etcdctl version': 'etcdctl version: 3.6.14\n',
       [restore('/cm/etcdutl')]: '',
+      'test -x /cm/etcdutl': '',
       [list(SPOOL)]: {
         stdout: `${SPOOL}/:\n.quorate-restore/\n\n${SPOOL}/.quorate-restore:\nmember/\n\n${SPOOL}/.quorate-restore/member:\nsnap/\n`,
         later: [{ stdout: tree(SPOOL) }],
@@ -122,7 +125,8 @@ export const cases: readonly ModuleCase[] = [
     }),
     expect: {
       changes: [{ what: SPOOL, before: 'empty', after: toMember }],
-      runs: runs('/cm/etcdutl', ''),
+      runs: runs('/cm/etcdutl'),
+      byHand: [{ host: 'node001', command: byHand('etcdutl') }],
     },
   },
   {
@@ -136,7 +140,7 @@ export const cases: readonly ModuleCase[] = [
         { what: `${SPOOL}: old contents`, after: `moved below ${SPOOL}.aside` },
       ],
       risks: [risk],
-      runs: runs('/cm/etcdctl', ASIDE),
+      runs: runs('/cm/etcdctl'),
       failure: { code: 'not-settled' },
     },
   },
@@ -149,9 +153,67 @@ export const cases: readonly ModuleCase[] = [
         { what: SPOOL, before: `of the cluster ${CLUSTER}`, after: toMember },
         { what: `${SPOOL}: old contents`, after: `moved below ${SPOOL}.aside` },
       ],
-      runs: runs('/cm/etcdctl', ASIDE),
+      runs: runs('/cm/etcdctl'),
       failure: { code: 'not-settled' },
     },
+  },
+  ...['3.4.27', '3.5.10'].map(installed => ({
+    name: `etcd ${installed} bumps the revision`,
+    params: { ...params, bump_revision: 1_000_000_000 },
+    ...on({ ...filled, ...version(installed), [restore('/cm/etcdctl') + BUMP]: '' }),
+    expect: { changes: intoEmpty, runs: runs('/cm/etcdctl', BUMP) },
+  })),
+  ...['3.4.26', '3.5.9'].map(installed => ({
+    name: `etcd ${installed} cannot`,
+    params: { ...params, bump_revision: 1_000_000_000 },
+    ...on({ ...filled, ...version(installed) }),
+    expect: { failure: { code: 'task-failed', message: /cannot bump the revision$/ } },
+  })),
+  {
+    name: 'a log in a directory of its own, which only the settings name',
+    params,
+    ...on(
+      {
+        ...filled,
+        [SETTINGS_COMMAND]: settingsPrinted({
+          state: 'inactive',
+          flags: [`--data-dir=${SPOOL}`],
+          variables: [`ETCD_WAL_DIR=${WAL_DIR}`],
+        }),
+        [list(WAL_DIR)]: `${WAL_DIR}/:\n${SEGMENT}\n`,
+        [place(WAL_DIR)]: '',
+      },
+      { [`${WAL_DIR}/${SEGMENT}`]: log(MEMBER, CLUSTER, 3) },
+    ),
+    expect: {
+      changes: [...intoEmpty, { what: `${WAL_DIR}: old contents`, after: `moved below ${WAL_DIR}.aside` }],
+      runs: runs('/cm/etcdctl', '', WAL_DIR),
+    },
+  },
+  {
+    name: 'a directory for the log that holds something else',
+    params: { ...params, wal_dir: WAL_DIR },
+    ...on({ ...filled, [list(WAL_DIR)]: `${WAL_DIR}/:\nmysql/\n` }),
+    expect: { failure: { code: 'task-failed', message: /does not contain a write-ahead log, but mysql/ } },
+  },
+  {
+    name: 'a bare copy of a database',
+    params,
+    ...on({ ...filled, ...bare }),
+    expect: { failure: { code: 'task-failed', message: /has no checksum/, hint: /without_checksum=true$/ } },
+  },
+  {
+    name: 'a bare copy of a database that is accepted',
+    params: { ...params, without_checksum: true, sha256: SHA },
+    ...on({ ...filled, ...bare, [`${restore('/cm/etcdctl')} --skip-hash-check`]: '' }),
+    expect: { changes: intoEmpty, runs: runs('/cm/etcdctl', ' --skip-hash-check') },
+  },
+  {
+    name: 'a dry run predicts it where an earlier task would have stopped etcd',
+    params,
+    assumed: [{ ...risk, effect: 'stop' }],
+    ...on({ ...filled, [active]: 'ActiveState=active\n' }),
+    expect: { changes: intoEmpty, risks: [risk], runs: runs('/cm/etcdctl') },
   },
   {
     name: 'while etcd runs',
@@ -197,7 +259,7 @@ export const cases: readonly ModuleCase[] = [
     }),
     expect: {
       changes: [{ what: SPOOL, before: 'empty', after: toMember }],
-      runs: runs('/cm/etcdctl', '').slice(0, 3),
+      runs: runs('/cm/etcdctl').slice(0, 3),
       failure: { code: 'command-failed', message: /could not be restored on node001: Error: expected sha256/ },
     },
   },
@@ -207,7 +269,7 @@ export const cases: readonly ModuleCase[] = [
     ...on({ [list(SPOOL)]: absent }, { [wal(FRESH)]: log('11', '22', 3) }),
     expect: {
       changes: [{ what: SPOOL, before: 'empty', after: toMember }],
-      runs: runs('/cm/etcdctl', '').slice(0, 3),
+      runs: runs('/cm/etcdctl').slice(0, 3),
       failure: { code: 'task-failed', message: /has an unexpected identity: it is 11 of 22/ },
     },
   },
@@ -222,7 +284,10 @@ export const cases: readonly ModuleCase[] = [
   {
     name: 'a member twice',
     params: { ...params, members: [...members, members[0] ?? ''] },
-    expect: { lint: [{ at: ['members'], message: 'node001 is named twice' }], failure: { code: 'invalid-value' } },
+    expect: {
+      lint: [{ at: ['members'], message: 'https://10.141.0.1:2380 is named twice' }],
+      failure: { code: 'invalid-value' },
+    },
   },
   {
     name: 'a system directory',

@@ -42,6 +42,21 @@ export const cases: readonly ModuleCase[] = [
     }),
     expect: { result: { revision: 42, keys: 3 } },
   },
+  ...[
+    { needs: 20480, expect: { result: { sha256: SHA, has_checksum: false, revision: 42 } } },
+    { needs: 40960, expect: { failure: { code: 'task-failed', message: /is cut off, damaged, or no database/ } } },
+  ].map(({ needs, expect }) => ({
+    name: `a bare copy of 20480 bytes, of a database of ${needs}`,
+    params: { path, without_checksum: true },
+    ...on({
+      [there]: '',
+      [sums]: '20480 11 22\n',
+      [`sha256sum -- ${path}`]: `${SHA}  ${path}\n`,
+      [`stat --format=%Y -- ${path}`]: '1775032200\n',
+      [`/cm/etcdctl ${status}`]: `{"hash":1,"revision":42,"totalKey":3,"totalSize":${needs}}`,
+    }),
+    expect,
+  })),
   {
     name: 'one that was cut off',
     params: { path },

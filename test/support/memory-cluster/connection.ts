@@ -32,6 +32,7 @@ const programs: Readonly<Record<string, Program>> = {
   etcd: (words, { machine }) =>
     words.join() === '--version' ? `etcd Version: ${machine.installedVersion}\n` : unknown('option'),
   'etcd-snapshot-kube-default': scheduledSnapshot,
+  true: () => '',
   hostname: (_, { machine }) => `${machine.address}\n`,
   pgrep: (words, { machine }) =>
     words.at(-1) === 'etcd' ? succeedsIf(machine.server !== undefined) : unknown('process'),

@@ -13,6 +13,7 @@ import {
 import { COPY_DATABASE, SAVE_SNAPSHOT } from '../../../../src/etcd-client/snapshot.ts';
 import { MODULE_DIRECTORY } from '../../../../src/lab/standin/cmdaemon/environment-module.ts';
 import { UNIT_PATH } from '../../../../src/lab/standin/cmdaemon/etcd-unit.ts';
+import { PUT_IN_PLACE } from '../../../../src/modules/etcd/restore/restore-target.ts';
 import { API_SERVER_UNIT } from '../bcm.ts';
 import type { Entry } from '../disk.ts';
 import { dataPaths, ETCD_UNIT } from '../machine.ts';
@@ -109,13 +110,15 @@ const readSettings: Program = (_, { machine }) => {
   ].join('');
 };
 
-const putRestoredInPlace: Program = ([directory = '', temporary, aside = ''], { machine: { disk } }) => {
-  if (aside !== '') {
-    disk.makeDirectory(aside, 0o700);
-    for (const name of disk.names(directory))
-      if (name !== temporary) disk.move(`${directory}/${name}`, `${aside}/${name}`);
+const putRestoredInPlace: Program = ([directory = '', temporary, time, walDir = ''], { machine: { disk } }) => {
+  for (const old of [walDir, directory].filter(path => path !== '' && disk.find(path))) {
+    for (const name of disk.names(old).filter(one => one !== temporary)) {
+      disk.makeDirectory(`${old}.aside/${time}`, 0o700);
+      disk.move(`${old}/${name}`, `${old}.aside/${time}/${name}`);
+    }
   }
   disk.move(`${directory}/${temporary}/member`, `${directory}/member`);
+  if (walDir !== '') disk.move(`${directory}/member/wal`, walDir);
   disk.remove(`${directory}/${temporary}`);
   return '';
 };
@@ -150,7 +153,7 @@ const scripts: readonly (readonly [text: string, Program])[] = [
     ([path = '', sum], { machine }) =>
       `rw-\n8 4096 0 0\n${sum && checksumOf(machine.disk.get(path), sum.replace('sum', ''))}\n\n\n`,
   ],
-  ['mv -T -- "$1/$2/member" "$1/member"', putRestoredInPlace],
+  [PUT_IN_PLACE, putRestoredInPlace],
   ['mv -T -- "$1.partial" "$1"', replaceCopy],
   ['rsync "$@" >"$said"', ([, ...words], { run }) => run(['rsync', ...words])],
 ];

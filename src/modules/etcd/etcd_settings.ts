@@ -1,0 +1,52 @@
+import { observe } from '../../core/module.ts';
+import { Type } from '../../core/schema.ts';
+import { effectiveSettings, parseOptions, separateWalDir } from '../../etcd/settings.ts';
+import { readSettings } from '../../etcd-client/read-settings.ts';
+
+const params = Type.Object(
+  {
+    options: Type.Array(Type.String(), {
+      default: [],
+      description: 'Flags that etcd should have, such as `options` of `etcd_site`, for `missing`.',
+    }),
+  },
+  { additionalProperties: false },
+);
+
+const returns = Type.Object({
+  running: Type.Boolean(),
+  name: Type.String({ description: 'The name of the member. Like the directories, empty if the host has no etcd.' }),
+  data_dir: Type.String(),
+  wal_dir: Type.String({ description: 'Empty unless the write-ahead log has a directory of its own.' }),
+  missing: Type.Array(Type.String(), { description: 'Those of `options` that etcd lacks, or has with another value.' }),
+});
+
+export const etcdSettings = observe<typeof params, typeof returns>({
+  name: 'etcd_settings',
+  foresees: true,
+  summary: 'Reports the settings with which etcd runs on a host, or would be started.',
+  description: [
+    'Reads the running process, or else the unit `etcd` with its drop-ins and environment files. As in etcd, a configuration file replaces all other',
+    'settings, and a flag wins over a variable.',
+  ].join('\n'),
+  params,
+  returns,
+  examples: [
+    {
+      title: 'Does etcd have this quota?',
+      yaml: ['- etcd_settings:', '    options: [--quota-backend-bytes=8589934592]', '  register: settings'].join('\n'),
+    },
+  ],
+  async observe(probe, { options }) {
+    const host = await readSettings(probe);
+    const settings = effectiveSettings(host);
+    const missing = [...parseOptions(options)].filter(([name, value]) => settings?.values.get(name)?.value !== value);
+    return {
+      running: host.running !== undefined,
+      name: settings?.name ?? '',
+      data_dir: settings?.dataDir ?? '',
+      wal_dir: settings ? separateWalDir(settings, settings.dataDir) : '',
+      missing: missing.map(([name, value]) => `--${name}=${value}`),
+    };
+  },
+});

@@ -1,0 +1,228 @@
+import { Failure } from '../../../core/failure.ts';
+import type { Probe } from '../../../core/host.ts';
+import { observe } from '../../../core/module.ts';
+import { separateWalDir } from '../../../etcd/settings.ts';
+import { otherHost } from '../../../etcd-client/client.ts';
+import { readSettings } from '../../../etcd-client/read-settings.ts';
+import { initialIds, initialMember } from '../../../etcd-client/restored-ids.ts';
+import { checkSameSnapshot } from '../../../etcd-client/snapshot-check.ts';
+import { plainPath } from '../../paths.ts';
+import { BUMP_VERSIONS, findRestoreTool, type RestoreTool } from './restore-command.ts';
+import { type Params, params, type Result, returns } from './restore-plan-schema.ts';
+import { RECORD_FORMAT, type RestoreRecord, refillOverlay } from './restore-record.ts';
+import { readTarget } from './restore-target.ts';
+
+/** etcd's recovery guide recommends this distance: about a week of 1,500 writes a second. */
+const REVISION_MARGIN = 1_000_000_000;
+
+/** A restore that was left unfinished for longer has been completed by hand. */
+const UNFINISHED_MS = 24 * 60 * 60 * 1000;
+
+export const etcdRestorePlan = observe<typeof params, typeof returns>({
+  name: 'etcd_restore_plan',
+  foresees: true,
+  summary:
+    'Decides whether and how `restore-cluster` restores a snapshot, and checks the nodes before anything is stopped.',
+  description: [
+    'Fails if the cluster has a quorum, unless `despite_quorum` is set or an earlier restore from the same snapshot is to be completed. Fails if',
+    'a node sees another snapshot, has no program to restore it, has a masked unit or another data directory, or keeps the role Etcd::Host when',
+    'the overlays are emptied.',
+    '',
+    `The new cluster begins ${REVISION_MARGIN.toLocaleString('en')} revisions above the highest one known, if all nodes have ${BUMP_VERSIONS}.`,
+  ].join('\n'),
+  params,
+  returns,
+  examples: [
+    {
+      title: 'With the results of earlier tasks',
+      yaml: [
+        ...['- etcd_site:', '  register: site', '- etcd_status:', '    without_quorum: tell', '  register: before'],
+        ...['- etcd_snapshot_check:', '    path: /cm/shared/etcd.db', '  delegate_to: node001', '  register: file'],
+        ...['- etcd_restore_record:', '    path: /cm/shared/restored.json', '  register: earlier'],
+        '- etcd_restore_plan:',
+        '    nodes: [node001]',
+        '    old_nodes: "{{ site.nodes }}"',
+        '    snapshot: "{{ file }}"',
+        '    earlier: "{{ earlier }}"',
+        '    cluster: "{{ before }}"',
+        '    site: "{{ site }}"',
+        '    overlay: { categories: [], all_head_nodes: false }',
+        '    data: []',
+        '    api_servers: []',
+      ].join('\n'),
+    },
+  ],
+  async observe(probe, given) {
+    const { nodes, site, snapshot, earlier, cluster } = given;
+    const members = nodes.flatMap(node => (site.all_peer_urls[node] ?? []).map(url => `${node}=${url}`));
+    const token = `${site.etcd_cluster}-${snapshot.checked_at}`;
+    const resultWith = (record: RestoreRecord) => ({
+      ...{ members, token, record, refill: refillOverlay(record, nodes) },
+      watchers: record.bumped ? '' : watcherRestarts(given),
+    });
+    if (isOnlyToBeCompleted(given, probe.clock.now()))
+      return { ...resultWith(earlier.record), ...NO_NEWER_DATA, restores: false, bump_revision: 0, revision_note: '' };
+    if (cluster.quorum_status.spare_voters >= 0 && !given.despite_quorum) throw hasQuorum(given);
+    refuseOtherRoles(given);
+
+    const tools = await Promise.all(nodes.map(node => checkNode(otherHost(probe, node), given)));
+    // Members whose revisions differ would answer differently, so all bump or none.
+    const tooOld = tools.find(({ canBump }) => !canBump);
+    const revision = tooOld ? snapshot.revision : bumpedRevision(given);
+    const record: RestoreRecord = {
+      format: RECORD_FORMAT,
+      cluster_id: initialIds(members.map(initialMember), token).clusterId,
+      snapshot: snapshot.path,
+      sha256: snapshot.sha256,
+      nodes,
+      fenced: given.old_nodes.filter(node => !nodes.includes(node)),
+      started_at: new Date(probe.clock.now()).toISOString(),
+      finished: false,
+      revision,
+      bumped: !tooOld,
+      ...overlayBefore(given),
+    };
+    const revision_note = tooOld
+      ? `etcd ${tooOld.version} cannot bump the revision, so watchers must be restarted`
+      : `the revision is bumped to ${revision}`;
+    const bump_revision = revision - snapshot.revision;
+    return { ...resultWith(record), ...newerData(given), restores: true, bump_revision, revision_note };
+  },
+});
+
+function isRestoredCluster({ cluster, snapshot, earlier: { record } }: Params): boolean {
+  const hasQuorum = cluster.quorum_status.spare_voters >= 0;
+  return hasQuorum && record.cluster_id === cluster.cluster_id && record.sha256 === snapshot.sha256;
+}
+
+/** True after an interruption, if nothing was written since the restore, and if a fenced node is back with its old data. */
+function isOnlyToBeCompleted(given: Params, nowMs: number): boolean {
+  const { nodes, snapshot, data, despite_quorum } = given;
+  const { record } = given.earlier;
+  if (!isRestoredCluster(given)) return false;
+  if (!record.finished && (!despite_quorum || nowMs - Date.parse(record.started_at) < UNFINISHED_MS)) return true;
+  if (despite_quorum) return false;
+  const restoredRevision = Math.max(record.revision, snapshot.revision, EMPTY_REVISION);
+  const isUnwritten = data.every(({ host, revision }) => !nodes.includes(host) || revision <= restoredRevision);
+  return isUnwritten || data.some(({ host, written_at }) => record.fenced.includes(host) && written_at !== '');
+}
+
+function hasQuorum(given: Params): Failure {
+  const { healthy, voters } = given.cluster.quorum_status;
+  const state = `${healthy} of ${voters} voters are healthy, so the cluster has a quorum, and its data is newer than the snapshot`;
+  if (isRestoredCluster(given))
+    return new Failure('task-failed', `nothing was restored: ${state}, from which it was restored before`, {
+      hint: `${undoHint(given)}To go back to the snapshot once more: -e despite_quorum=true`,
+    });
+  return new Failure('task-failed', state, {
+    hint: `${undoHint(given)}To see what is wrong: quorate status. To restore the snapshot anyway: -e despite_quorum=true`,
+  });
+}
+
+/** What an interrupted restore leaves behind in a cluster that has recovered by itself. */
+function undoHint({ cluster, site, api_servers }: Params): string {
+  const nodes = cluster.members.flatMap(({ node }) => node || []).sort();
+  const outside = nodes.filter(node => !site.nodes.includes(node));
+  if (outside.length > 0)
+    return `BCM does not run etcd on ${outside.join(', ')}, as after an interrupted restore. To undo that: quorate run start-cluster -e nodes=${nodes.join(',')}${site.inputs} --allow voters-down. `;
+  const stopped = api_servers.filter(({ running }) => !running).map(({ host }) => host);
+  if (stopped.length === 0) return '';
+  return `The API server on ${stopped.join(', ')} is stopped, as after an interrupted restore. To undo that: quorate run start-api-servers${site.inputs}. `;
+}
+
+function refuseOtherRoles({ site: { other_role_nodes: nodes, overlay } }: Params): void {
+  const [first] = nodes;
+  if (first === undefined) return;
+  throw new Failure(
+    'bcm-refused',
+    `BCM would not stop etcd on ${nodes.join(', ')}: the role Etcd::Host also comes from elsewhere than ${overlay}`,
+    { hint: `unassign it there. To see where it comes from: cmsh -c "device; use ${first}; roles; list -p"` },
+  );
+}
+
+/** Finds what would keep the restore, or the start after it, from working on this node. */
+async function checkNode(node: Probe, { snapshot, site, environment_module }: Params): Promise<RestoreTool> {
+  const dataDir = plainPath(site.data_dir);
+  const { unit, nextStart } = await readSettings(node);
+  if (unit.load === 'masked')
+    throw new Failure('task-failed', `etcd on ${node.name} is masked, so BCM could not start it`, {
+      hint: `ssh ${node.name} systemctl unmask etcd`,
+    });
+  // BCM writes the unit anew for a node that gets the role, but not its drop-ins.
+  const file = nextStart?.values.get('data-dir')?.file ?? '';
+  if (nextStart && nextStart.dataDir !== dataDir && (site.nodes.includes(node.name) || file.includes('.service.d/')))
+    throw new Failure(
+      'task-failed',
+      `etcd on ${node.name} would start with ${nextStart.dataDir}, not with ${dataDir}`,
+      {
+        hint: `correct ${file || 'its unit'}; if all nodes use that directory: -e spool=${nextStart.dataDir}`,
+      },
+    );
+  await checkSameSnapshot(node, snapshot.path, { sha256: snapshot.sha256, withoutChecksum: !snapshot.has_checksum });
+  await readTarget(node, dataDir, plainPath(site.wal_dir) || separateWalDir(nextStart, dataDir));
+  return await findRestoreTool(node, { module: environment_module });
+}
+
+/** A cluster in which no key was ever written is at this revision, while its database says 0. */
+const EMPTY_REVISION = 1;
+
+/** True if an earlier run began to restore the same snapshot. */
+const isSecondAttempt = ({ earlier: { record }, snapshot }: Params): boolean =>
+  !record.finished && record.sha256 === snapshot.sha256;
+
+/** The data on the nodes, without those that an interrupted run has restored: they only look newer. */
+function oldData(given: Params): Params['data'] {
+  return given.data.filter(({ revision }) => !isSecondAttempt(given) || revision !== given.earlier.record.revision);
+}
+
+/** Above every revision that a client may have seen, also in a cluster that was restored before and has lost its data. */
+function bumpedRevision(given: Params): number {
+  const recorded = given.earlier.record.revision;
+  const seen = Math.max(given.snapshot.revision, ...oldData(given).map(({ revision }) => revision));
+  return isSecondAttempt(given)
+    ? Math.max(recorded, seen + REVISION_MARGIN)
+    : Math.max(recorded, seen) + REVISION_MARGIN;
+}
+
+const NO_NEWER_DATA = { newer_node: '', newer_data: '' };
+
+function newerData(given: Params): Pick<Result, 'newer_node' | 'newer_data'> {
+  const { snapshot } = given;
+  const newest = oldData(given)
+    .filter(({ revision, written_at }) =>
+      revision < 0 ? written_at > snapshot.written_at : revision > Math.max(snapshot.revision, EMPTY_REVISION),
+    )
+    .toSorted((a, b) => a.revision - b.revision)
+    .at(-1);
+  if (!newest) return NO_NEWER_DATA;
+  const revision = newest.revision > 0 ? `revision ${newest.revision}, ` : '';
+  return { newer_node: newest.host, newer_data: `${revision}written ${newest.written_at}` };
+}
+
+/** If an interrupted run has emptied the overlay, only its record still has this. */
+function overlayBefore({ overlay, site, earlier: { record } }: Params) {
+  const isEmptied = site.nodes.length === 0 && !record.finished;
+  const { categories, all_head_nodes } = isEmptied ? record : overlay;
+  if (isEmptied) return { categories, all_head_nodes, old_nodes: record.old_nodes, bound_nodes: record.bound_nodes };
+  return { categories, all_head_nodes, old_nodes: site.nodes, bound_nodes: site.bound_nodes };
+}
+
+/** A watch from a revision that the new cluster has not reached stays open, and misses the writes up to there. */
+function watcherRestarts({ api_servers }: Params): string {
+  const why = `the revision went back, because only ${BUMP_VERSIONS} can bump it. Clients that watch etcd miss writes until they are restarted`;
+  if (api_servers.length === 0) return why;
+  const controllers = api_servers.map(({ host, runs_as }) =>
+    runs_as === 'static pod'
+      ? `ssh ${host} "crictl ps -q --name 'kube-(controller-manager|scheduler)' | xargs -r crictl stop"`
+      : `ssh ${host} systemctl try-restart kube-controller-manager kube-scheduler`,
+  );
+  const proxies = api_servers.some(({ runs_as }) => runs_as === 'static pod')
+    ? 'kubectl -n kube-system rollout restart daemonset kube-proxy'
+    : 'pdsh -a systemctl try-restart kube-proxy';
+  return [
+    `${why}. Run these, and restart operators of your own:`,
+    ...controllers,
+    'pdsh -a systemctl try-restart kubelet',
+    proxies,
+  ].join('\n');
+}

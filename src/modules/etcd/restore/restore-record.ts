@@ -1,0 +1,83 @@
+// What a restore leaves beside the snapshots, so that a later run can finish or undo it. Format 1 had no `format`, and only
+// `cluster_id`, `snapshot`, `sha256`, `nodes` and `fenced`; before the data were restored, only `fenced`.
+import { Failure } from '../../../core/failure.ts';
+import { type Static, Type } from '../../../core/schema.ts';
+
+export const RECORD_FORMAT = 2;
+
+const names = (description: string) => Type.Array(Type.String(), { description });
+
+export const recordSchema = Type.Object({
+  format: Type.Integer(),
+  cluster_id: Type.String({ description: 'The ID of the restored cluster, in hex; empty if there was no restore.' }),
+  snapshot: Type.String(),
+  sha256: Type.String(),
+  nodes: names('The nodes of the restored cluster.'),
+  fenced: names('Nodes of old members that must not run with their old data again.'),
+  started_at: Type.String({ description: 'In ISO 8601; empty if unknown.' }),
+  finished: Type.Boolean({ description: 'False from the first change until the API servers run again.' }),
+  revision: Type.Integer({ description: 'The last known revision of the restored cluster; 0 if unknown.' }),
+  bumped: Type.Boolean({ description: 'Whether the revision was raised above that of the old cluster.' }),
+  categories: names('The categories of the overlay before it was emptied.'),
+  all_head_nodes: Type.Boolean({ description: 'Whether the overlay applied to all head nodes before.' }),
+  old_nodes: names('The nodes on which BCM ran etcd before.'),
+  bound_nodes: names('Those of `old_nodes` that the overlay did not name.'),
+});
+
+export type RestoreRecord = Static<typeof recordSchema>;
+
+/** Reads a record of any format; no text is no restore. Throws Failure `task-failed` for one that is damaged or from a later version. */
+export function parseRecord(text: string, path: string): RestoreRecord {
+  const fields = fieldsOf(text.trim() || '{}');
+  const unusable = (why: string, hint: string) => new Failure('task-failed', `${path} ${why}`, { hint });
+  if (!fields) throw unusable('is not the record of a restore', `move it away: mv ${path} ${path}.damaged`);
+  const format = fields.get('format') ?? 1;
+  if (format !== 1 && format !== RECORD_FORMAT)
+    throw unusable(`has format ${format}, which a later quorate wrote`, 'use that version of quorate');
+  const string = (name: string): string => String(fields.get(name) ?? '');
+  const list = (name: string): string[] => [fields.get(name) ?? []].flat().map(String);
+  return {
+    format: RECORD_FORMAT,
+    cluster_id: string('cluster_id'),
+    snapshot: string('snapshot'),
+    sha256: string('sha256'),
+    nodes: list('nodes'),
+    fenced: list('fenced'),
+    started_at: string('started_at'),
+    finished: fields.get('finished') !== false,
+    revision: Number(fields.get('revision')) || 0,
+    bumped: fields.get('bumped') === true,
+    categories: list('categories'),
+    all_head_nodes: fields.get('all_head_nodes') === true,
+    old_nodes: list('old_nodes'),
+    bound_nodes: list('bound_nodes'),
+  };
+}
+
+function fieldsOf(text: string): ReadonlyMap<string, unknown> | undefined {
+  try {
+    const read: unknown = JSON.parse(text);
+    return typeof read === 'object' && read !== null && !Array.isArray(read)
+      ? new Map(Object.entries(read))
+      : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export const refillSchema = Type.Object(
+  {
+    nodes_present: Type.Array(Type.String()),
+    categories: Type.Optional(Type.Array(Type.String())),
+    all_head_nodes: Type.Optional(Type.Boolean()),
+  },
+  { description: 'The settings of `cmsh_overlay` with which the emptied overlay starts etcd on `nodes`.' },
+);
+
+/** Categories and head nodes come back only if that starts no old member that is left out. Otherwise the overlay names its nodes. */
+export function refillOverlay(record: RestoreRecord, nodes: readonly string[]): Static<typeof refillSchema> {
+  const { finished, categories, all_head_nodes, old_nodes, bound_nodes } = record;
+  const wasBound = !finished && (categories.length > 0 || all_head_nodes);
+  if (!wasBound || old_nodes.some(node => !nodes.includes(node))) return { nodes_present: [...nodes] };
+  return { categories, all_head_nodes, nodes_present: nodes.filter(node => !bound_nodes.includes(node)) };
+}

@@ -1,0 +1,9 @@
+import { Type } from '../../core/schema.ts';
+
+/** For `readWalDir`. */
+export const walDirParam = Type.String({
+  default: '',
+  pattern: '^(/[^\\n\\r]*)?$',
+  description:
+    "The directory of the member's write-ahead log (`--wal-dir`). Default: as in the settings of etcd on the host.",
+});
