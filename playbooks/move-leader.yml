@@ -42,6 +42,12 @@
         that: before.quorum_status.spare_voters >= 0
         fail_msg: "without quorum there is no leader: quorate status"
 
+    - name: "Is {{ away_from }} a member, or the node of one?"
+      assert:
+        that: away_from in before.member_names + before.peer_urls + before.members | map(attribute='node') | list
+        fail_msg: "{{ away_from }} is not a member, so leadership was not moved; members are {{ before.member_names | sort | join(', ') }}"
+      when: away_from is not none
+
     - name: "Move leadership"
       etcd_move_leader:
         environment_module: "{{ environment_module }}"

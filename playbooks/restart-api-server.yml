@@ -52,13 +52,14 @@
       api_server_status:
         hosts: "{{ site.api_hosts }}"
         other_urls: "{{ site.taken_urls }}"
+        required: true
       register: api
 
     - name: "Restart the API server on {{ item }}"
       api_server:
         state: restarted
         # Its own list may have only members that are gone.
-        etcd_servers: "{{ seen.voter_names | map('extract', site.client_urls) | list }}"
+        etcd_servers: "{{ seen.members | selectattr('role', 'equalto', 'voter') | map(attribute='node') | select | map('extract', site.client_urls) | list }}"
       delegate_to: "{{ item }}"
       loop: "{{ api.not_ready }}"
 

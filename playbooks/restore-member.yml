@@ -79,6 +79,11 @@
       vars:
         on_stale: fail
 
+    - name: "7.2 Report that {{ node }} keeps its data"
+      debug:
+        msg: "BCM already runs etcd on {{ node }}, so the copy is not put back; the member is only verified"
+      when: node in overlay_state.overlays[0].nodes
+
     - name: "7.2 Does etcd run on {{ node }}?"
       systemd_check:
         unit: etcd

@@ -32,6 +32,7 @@
   vars:
     environment_module: "etcd/{{ etcd_cluster }}"
     given: "{{ '' if etcd_cluster == 'kube-default' else ' -e etcd_cluster=' ~ etcd_cluster }}"
+    member_nodes: "{{ before.member_names + before.members | map(attribute='node') | list }}"
     # The group is empty if no overlay names a node.
     hosts_of_etcd: "{{ groups.etcd | default(node, true) }}"
   tasks:
@@ -45,10 +46,10 @@
     # Without quorum, the member list may be unavailable.
     - name: "Is {{ node | join(', ') }} a member?"
       assert:
-        that: before.quorum_status.spare_voters < 0 or node is subset(before.member_names)
+        that: before.quorum_status.spare_voters < 0 or node is subset(member_nodes)
         fail_msg: >-
-          {{ node | difference(before.member_names) | join(', ') }} is not a member. To add it: quorate run add-member -e
-          node={{ node | difference(before.member_names) | first | default('') }}{{ given }}
+          {{ node | difference(member_nodes) | join(', ') }} is not a member. To add it: quorate run add-member -e
+          node={{ node | difference(member_nodes) | first | default('') }}{{ given }}
 
     # With quorum, add-member does this, one node after the other.
     - name: "Put the nodes back into their overlay"
@@ -92,7 +93,7 @@
       loop_control: { label: "{{ item.item }}" }
       when: >-
         item is not changed and item.status.ActiveState == 'active' and
-        item.item in before.members | selectattr('health', 'equalto', 'unhealthy') | map(attribute='name')
+        item.item in before.members | selectattr('health', 'equalto', 'unhealthy') | map(attribute='node')
 
     - name: "Wait until {{ item }} is healthy"
       wait_for_member:
@@ -103,6 +104,24 @@
         via: "{{ hosts_of_etcd }}"
       loop: "{{ node }}"
       register: waited
+
+    # A member that founds a cluster of its own is healthy too, and can keep the ID of the old one.
+    - name: "Which members does {{ item }} know?"
+      etcd_status:
+        environment_module: "{{ environment_module }}"
+        via: ["{{ item }}"]
+      loop: "{{ node }}"
+      when: not check_mode and waited.results[0].healthy and before.members | length > 0 and 'new-cluster' not in allowed_risks
+      register: after
+
+    - name: "Is {{ item.item }} in the cluster that the run began with?"
+      assert:
+        that: item.cluster_id == before.cluster_id and before.peer_urls is subset(item.peer_urls)
+        fail_msg: >-
+          etcd on {{ item.item }} runs, but in a cluster of {{ item.member_names | sort | join(', ') }}, not with
+          {{ before.member_names | sort | join(', ') }}: quorate status
+      loop: "{{ after.results | reject('skipped') | list }}"
+      loop_control: { label: "{{ item.item }}" }
 
     - name: "Report other members that must be started"
       debug:

@@ -33,5 +33,16 @@
     - name: "5.1 Read how BCM runs etcd"
       import_tasks: procedures/site.yml
 
+    - name: "6.3 Is there an API server?"
+      api_server_status:
+        hosts: "{{ site.api_hosts }}"
+        other_urls: "{{ site.taken_urls }}"
+        required: true
+
     - name: "6.3 Update the API servers"
       import_tasks: procedures/update-api-servers.yml
+
+    - name: "6.3 Did every host with an API server answer?"
+      assert:
+        that: told.unreachable | length == 0
+        fail_msg: "{{ told.unreachable | join(', ') }} do not answer, so an API server there was not updated. Run this again when they are back"

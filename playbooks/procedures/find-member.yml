@@ -29,8 +29,9 @@
   set_fact:
     meant: >-
       {{ before.members | selectattr('id', 'equalto', id | lower) | list if id != ''
-      else before.members | selectattr('name', 'equalto', node) | list
-      + before.members | rejectattr('started') | selectattr('peer_url', 'equalto', site.peer_urls[node]) | list }}
+      else (before.members | selectattr('name', 'equalto', node) | list
+      + before.members | rejectattr('started') | selectattr('peer_url', 'equalto', site.peer_urls[node]) | list)
+      or before.members | selectattr('node', 'equalto', node) | list }}
 
 - name: "5. Does the name match only one member?"
   assert:
