@@ -1,5 +1,5 @@
-# Frees space in the databases of an etcd cluster: compacts the history of the keys, defragments one member after the other, the leader last,
-# and clears the NOSPACE alarm, during which etcd accepts no writes. Changes nothing when little space would be gained.
+# Frees space in the databases of an etcd cluster: takes a snapshot, compacts the history of the keys, defragments one member after the other,
+# the leader last, and clears the NOSPACE alarm, during which etcd accepts no writes. Changes nothing when little space would be gained.
 #
 #   quorate run defragment
 - name: Free space in the databases of an etcd cluster
@@ -38,6 +38,7 @@
   vars:
     environment_module: "etcd/{{ etcd_cluster }}"
     given: "{{ '' if etcd_cluster == 'kube-default' else ' -e etcd_cluster=' ~ etcd_cluster }}"
+    compacts: "{{ before.nospace or before.fragmented or before.percent >= full_at }}"
     more_room: "delete data that are not needed, or raise the quota: quorate run raise-quota{{ given }}"
   tasks:
     - name: "How full are the databases?"
@@ -49,27 +50,26 @@
       debug:
         msg: "{{ before.summary }}{{ '; etcd accepts no writes (NOSPACE)' if before.nospace else '' }}"
 
-    # A snapshot contains no history, so it is taken after the compaction, and only if there is more to do.
+    # The compaction cannot be undone; the snapshot still has the history.
+    - name: "Take a snapshot before the change"
+      etcd_snapshot:
+        environment_module: "{{ environment_module }}"
+        directory: "{{ backup_dir }}"
+        keep: "{{ keep }}"
+      when: compacts
+
     - name: "Compact the history of the keys"
       etcd_compact:
         environment_module: "{{ environment_module }}"
         history: "{{ 0 if before.nospace else 10 }}"
-      when: before.nospace or before.fragmented or before.percent >= full_at
+      when: compacts
       register: compacted
 
-    - name: "Free space"
+    - name: "Defragment the members, the leader last"
+      include_tasks: procedures/defragment-member.yml
+      loop: "{{ before.members | map(attribute='name') | list }}"
+      loop_control: { loop_var: member }
       when: before.nospace or before.fragmented or compacted is changed
-      block:
-        - name: "Take a snapshot before the change"
-          etcd_snapshot:
-            environment_module: "{{ environment_module }}"
-            directory: "{{ backup_dir }}"
-            keep: "{{ keep }}"
-
-        - name: "Defragment the members, the leader last"
-          include_tasks: procedures/defragment-member.yml
-          loop: "{{ before.members | map(attribute='name') | list }}"
-          loop_control: { loop_var: member }
 
     - name: "Is there nothing to free?"
       debug:

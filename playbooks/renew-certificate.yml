@@ -45,10 +45,15 @@
   vars:
     environment_module: "etcd/{{ etcd_cluster }}"
     chosen: "{{ node or groups.etcd }}"
-    leader: "{{ before.members | selectattr('leader') | map(attribute='name') | list }}"
+    leader: "{{ before.members | selectattr('leader') | map(attribute='node') | list }}"
     leader_last: "{{ (chosen | difference(leader)) + (chosen | intersect(leader)) }}"
     given: "{{ '' if etcd_cluster == 'kube-default' else ' -e etcd_cluster=' ~ etcd_cluster }}"
   tasks:
+    - name: "Is there a member to look at?"
+      assert:
+        that: chosen | length > 0
+        fail_msg: "BCM runs no member of an etcd cluster {{ etcd_cluster }}, so no certificate was checked: quorate status"
+
     - name: "Does BCM run etcd on {{ chosen | join(', ') }}?"
       assert:
         that: node is subset(groups.etcd)
@@ -77,6 +82,14 @@
         environment_module: "{{ environment_module }}"
         without_quorum: tell
       register: before
+
+    - name: "Announce that writes may pause"
+      debug:
+        msg: >-
+          etcd 3.4 has no pre-vote, so a member that comes back can force elections: writes may pause for up to 10 s each time
+      when: >-
+        before.voters > 1 and before.versions | select('version', '3.5', '<') | list | length > 0
+        and found.results | rejectattr('good') | list | length > 0
 
     - name: "Take a snapshot before the change"
       etcd_snapshot:

@@ -15,23 +15,14 @@
         away_from: "{{ wrong | first }}"
       when: before.quorum_status.spare_voters >= 0 and before.quorum_status.healthy > 1
 
-    # Before the stop, because BCM issues certificates to a member that has none when it starts it again.
-    - name: "Move the old certificate and its key aside"
-      command:
-        argv: [mv, --backup=numbered, --, "{{ item[1] }}", "{{ item[1] }}.old"]
-        removes: "{{ item[1] }}"
-        repeatable: true
-      delegate_to: "{{ item[0] }}"
-      loop: "{{ old_files }}"
-      loop_control: { label: "{{ item | join(': ') }}" }
-
-    - name: "Stop etcd on {{ item }}"
-      systemd_service:
-        name: etcd
-        state: stopped
+    - name: "Stop etcd on {{ item.item }}, and move its old certificate aside"
+      etcd_discard_certificate:
+        certificate: "{{ item.certificate }}"
+        key: "{{ item.key }}"
         environment_module: "{{ environment_module }}"
-      delegate_to: "{{ item }}"
-      loop: "{{ wrong }}"
+      delegate_to: "{{ item.item }}"
+      loop: "{{ replaced }}"
+      loop_control: { label: "{{ item.item }}" }
       allow: [quorum-lost]
 
     - name: "Wait until BCM has issued a new certificate"
@@ -61,11 +52,12 @@
       delegate_to: "{{ item }}"
       loop: "{{ wrong }}"
 
-    - name: "Report that BCM issued no certificate"
+    - name: "Report why no certificate was renewed"
       fail:
         msg: >-
-          {{ wrong | join(', ') }}: the old certificate is back, because BCM issued no new one within {{ start_timeout }} s. For the cause, see
-          BCM's events: cmsh -c 'events 50'
+          {{ wrong | join(', ') }}: the old certificate is back, because
+          {{ "BCM issued no new one within " ~ start_timeout ~ " s. For the cause, see BCM's events: cmsh -c 'events 50'"
+          if ansible_failed_task.name.startswith('Wait until BCM') else 'this failed: ' ~ ansible_failed_task.name ~ ': ' ~ ansible_failed_result.msg }}
 
 - name: "Start etcd on {{ item }}"
   systemd_service: *started

@@ -91,7 +91,7 @@ function labsFor(combinations: readonly Combination<typeof FACTORS>[]): readonly
   return [...kinds.values()].flatMap(ofOneKind => {
     const labs: LabPlan[] = [];
     for (const { playbook, members, profile, etcd, bcm } of ofOneKind) {
-      const scenario = scenarios[playbook]?.(members);
+      const scenario = scenarios[playbook]?.(members, etcd);
       if (scenario === undefined) continue;
       const step = { playbook, scenario };
       const last = labs.at(-1);

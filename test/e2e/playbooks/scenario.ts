@@ -40,6 +40,8 @@ export const LONGEST_GAP_MS = {
    * too, and afterwards they elect one: 1.4 to 8 s were seen, more on a busy machine.
    */
   'all voters restart': 15_000,
+  /** etcd 3.4 has no pre-vote: a member that was cut off comes back with a high term, and forces elections among five. */
+  'elections are forced': 10_000,
 } as const;
 
 /** Makes the state, runs the playbook twice while a client writes, and looks at what is then. */

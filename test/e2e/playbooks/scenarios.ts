@@ -88,7 +88,7 @@ function updatePeerUrl(members: MemberCount): Scenario {
 }
 
 /** Not with a single member, as above. */
-function renewCertificate(members: MemberCount): Scenario | undefined {
+function renewCertificate(members: MemberCount, etcd?: string): Scenario | undefined {
   if (members === 1) return undefined;
   const spoilt = node(members);
   return {
@@ -97,7 +97,7 @@ function renewCertificate(members: MemberCount): Scenario | undefined {
     inputs: [`node=${spoilt}`],
     voters: nodes(members),
     end: 'changes',
-    gap: 'calm',
+    gap: members === 5 && etcd === '3.4' ? 'elections are forced' : 'calm',
     // What was there is kept.
     after: async lab => void (await lab.must(spoilt, ['test', '-s', '/cm/local/apps/etcd/var/etc/member.pem.old'])),
   };
@@ -319,7 +319,7 @@ function restore(members: MemberCount): Scenario {
 }
 
 /** Each playbook, for each number of members that a cluster has at first, if it makes sense there. One node more than that is there, or two. */
-export const scenarios: Readonly<Record<string, (members: MemberCount) => Scenario | undefined>> = {
+export const scenarios: Readonly<Record<string, (members: MemberCount, etcd?: string) => Scenario | undefined>> = {
   preflight: members => ({ seconds: 20, voters: nodes(members), end: 'nothing to do', gap: 'calm' }),
   verify: members => ({ seconds: 25, voters: nodes(members), end: 'nothing to do', gap: 'calm' }),
   snapshot,
