@@ -24,8 +24,8 @@
       default: ""
     api_hosts:
       description: The hosts with an API server of Kubernetes, or `none`; read from BCM by default
-      type: array
-      items: { type: string, pattern: "^[A-Za-z0-9_.-]+$" }
+      type: nodes
+      unlisted: true
       default: []
     start_timeout:
       description: Timeout in seconds for an API server to be ready

@@ -10,9 +10,8 @@
   params:
     nodes:
       description: The nodes of the members
-      type: array
+      type: nodes
       minItems: 1
-      items: { type: string, pattern: "^[A-Za-z0-9_.-]+$" }
     overlay:
       description: The configuration overlay whose nodes run etcd; read from BCM by default
       type: string
@@ -31,8 +30,8 @@
       default: ""
     api_hosts:
       description: The hosts with an API server of Kubernetes, or `none`; read from BCM by default
-      type: array
-      items: { type: string, pattern: "^[A-Za-z0-9_.-]+$" }
+      type: nodes
+      unlisted: true
       default: []
     backup_dir:
       description: The directory for snapshots, on storage that is not tied to a node
@@ -51,11 +50,6 @@
     environment_module: "etcd/{{ etcd_cluster }}"
     clusters: "{{ held.results | map(attribute='cluster_id') | unique | list }}"
   tasks:
-    - name: "Does BCM know every node?"
-      assert:
-        that: nodes is subset(groups.all)
-        fail_msg: "{{ nodes | difference(groups.all) | join(', ') }}: unknown to BCM; to list the known hosts: quorate inventory"
-
     - name: "5.1 Read how BCM runs etcd"
       import_tasks: procedures/site.yml
 
