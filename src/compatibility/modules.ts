@@ -1,3 +1,5 @@
+import type { Risk } from '../core/guard.ts';
+import type { Json } from '../core/value.ts';
 import type { Module, ObserveModule } from '../core/module.ts';
 import { isFields, schemaWithBothNames, withBothNames } from './both-names.ts';
 import { moduleFields, resultFields } from './former-names.ts';
@@ -17,14 +19,18 @@ export function withFormerResults(module: Module): Module {
   return extended;
 }
 
-/** The switch of a custom module under either name. */
-export type Guarded<M extends { readonly guarded: boolean }> = Omit<M, 'guarded'> &
-  (
-    | { readonly guarded: boolean }
+/** The definition of a custom module that changes something, with today's names or the former ones. */
+export type WithFormerNames<M extends { readonly guarded: boolean }, Params> = Omit<M, 'guarded'> & {
+  /** @deprecated Now `expectedRisks`. */
+  foretells?(params: Readonly<Record<string, Json>>): readonly Risk[];
+  /** @deprecated Now `changes`. */
+  onlyLooks?(params: Params): boolean;
+} & (
     | {
         /** @deprecated Now `guarded`. */
         readonly weighed: boolean;
       }
+    | { readonly guarded: boolean }
   );
 
 /** What the file of a custom module exports, with today's names. */

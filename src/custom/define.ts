@@ -1,12 +1,12 @@
-import type { Guarded } from '../compatibility/modules.ts';
+import type { WithFormerNames } from '../compatibility/modules.ts';
 import type { ActModule, ControlModule, ConvergeModule, Module, ObserveModule } from '../core/module.ts';
-import type { TObject, TSchema } from '../core/schema.ts';
+import type { Static, TObject, TSchema } from '../core/schema.ts';
 
 /** A module as it is written, of one of the four kinds. `S` is the state that a converging one finds. */
 export type Definition<P extends TObject, R extends TSchema, S> =
   | ObserveModule<P, R>
-  | Guarded<ConvergeModule<P, R, S>>
-  | Guarded<ActModule<P, R>>
+  | WithFormerNames<ConvergeModule<P, R, S>, Static<P>>
+  | WithFormerNames<ActModule<P, R>, Static<P>>
   | ControlModule<P, R>;
 
 /**

@@ -6,6 +6,11 @@ import type { Validate } from '../core/validate.ts';
 /** The schema as plain JSON; properties that have a default need not be given. */
 export function plainSchema(schema: unknown): Record<string, unknown> {
   return JSON.parse(JSON.stringify(schema), (_key, value) => {
+    if (value?.type === 'array' && Array.isArray(value.items)) {
+      // TypeBox writes a tuple as draft 7 does.
+      const { items, additionalItems = false, ...rest } = value;
+      return { ...rest, prefixItems: items, items: additionalItems };
+    }
     if (!Array.isArray(value?.required) || typeof value.properties !== 'object') return value;
     const required = value.required.filter((name: string) => value.properties[name]?.default === undefined);
     const { required: _, ...rest } = value;
