@@ -1,6 +1,6 @@
 import type { Risk } from '../core/guard.ts';
-import type { Json } from '../core/value.ts';
 import type { Module, ObserveModule } from '../core/module.ts';
+import type { Json } from '../core/value.ts';
 import { isFields, schemaWithBothNames, withBothNames } from './both-names.ts';
 import { moduleFields, resultFields } from './former-names.ts';
 

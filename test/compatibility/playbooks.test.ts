@@ -1,32 +1,25 @@
 // Users' copies of the playbooks that a release shipped, with their own procedures/, on the in-memory cluster.
 
 import { readdirSync } from 'node:fs';
-import { relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { ONLY_LOOKING, type Scenario, scenarios, staged, titleOf } from '../playbooks/scenarios.ts';
 import { type MemoryCluster, memoryCluster } from '../support/memory-cluster/cluster.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
-import { fixturePath, releases } from './releases.ts';
+import { copyOfPlaybook, fixturePath, releases } from './releases.ts';
 
-const shipped = fileURLToPath(new URL('../../playbooks', import.meta.url));
 const looking = ONLY_LOOKING.map((playbook): Scenario => ({ playbook, ends: ['node001', 'node002', 'node003'] }));
 
 /** Other variants are for what playbooks have learned since. */
 const variants = [undefined, 'by learner', 'by rsync', 'with two nodes cut off', 'despite a quorum'];
 
 describe.each(releases)('the playbooks of %s', release => {
-  const folder = fixturePath(release, 'playbooks');
-  const names = readdirSync(folder).flatMap(file => /^(.*)\.yml$/.exec(file)?.[1] ?? []);
+  const names = readdirSync(fixturePath(release, 'playbooks')).flatMap(file => /^(.*)\.yml$/.exec(file)?.[1] ?? []);
   const tried = [...looking, ...scenarios].filter(
     ({ playbook, variant }) => names.includes(playbook) && variants.includes(variant),
   );
 
-  /** `runOn` takes a name below the shipped playbooks. */
-  const copyOf = (playbook: string): string => relative(shipped, `${folder}/${playbook}`);
-
   async function backUp(cluster: MemoryCluster): Promise<void> {
-    await runOn(cluster, copyOf('backup-member'), { node: 'node003' });
+    await runOn(cluster, copyOfPlaybook(release, 'backup-member'), { node: 'node003' });
     cluster.machine('node003').disk.remove('/var/lib/etcd/member');
   }
 
@@ -37,7 +30,7 @@ describe.each(releases)('the playbooks of %s', release => {
   test.each(tried.map(scenario => [titleOf(scenario), scenario] as const))('%s', async (_title, scenario) => {
     const isRestore = scenario.playbook === 'restore-member';
     const { cluster, inputs } = await staged(isRestore ? { ...scenario, prepare: backUp } : scenario);
-    const { outcome, error } = await runOn(cluster, copyOf(scenario.playbook), inputs, {
+    const { outcome, error } = await runOn(cluster, copyOfPlaybook(release, scenario.playbook), inputs, {
       allow: scenario.allow ?? [],
       // As released, this playbook asks a second time if the member still runs, so it needs a terminal.
       ...(scenario.playbook === 'renew-certificate' && { prompts: { ask: async () => true } }),

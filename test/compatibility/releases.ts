@@ -11,6 +11,10 @@ export const fixturePath = (release: string, path: string): string => `${folder}
 
 export const fixture = (release: string, path: string): string => readFileSync(fixturePath(release, path), 'utf8');
 
+/** A release's playbook as `runOn` takes it: relative to the shipped ones. */
+export const copyOfPlaybook = (release: string, name: string): string =>
+  `../test/compatibility/releases/${release}/playbooks/${name}`;
+
 /** The fields of a release's JSON output that today's output lacks, or has with another type. */
 export function missingFields(release: string, output: string, today: unknown): readonly string[] {
   const present = new Set(fieldsIn(today, ''));

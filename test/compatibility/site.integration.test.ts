@@ -36,8 +36,8 @@ describe.each(releases)('of %s', release => {
   });
 
   /** Puts a journal into the state directory, as if its run had begun in the folder. Returns the name of the run. */
-  async function recorded(name: string): Promise<string> {
-    const text = fixture(release, `runs/${name}/journal.jsonl`).replaceAll(MADE_IN, folder);
+  async function recorded(name: string, edit = (text: string) => text): Promise<string> {
+    const text = edit(fixture(release, `runs/${name}/journal.jsonl`)).replaceAll(MADE_IN, folder);
     const { run } = JSON.parse(text.slice(0, text.indexOf('\n')));
     await mkdir(join(folder, 'state/runs', run), { recursive: true, mode: 0o700 });
     await writeFile(join(folder, 'state/runs', run, 'journal.jsonl'), text, { mode: 0o600 });
@@ -104,6 +104,22 @@ describe.each(releases)('of %s', release => {
     expect(exitCode).toBe(2);
     expect(stderr).toMatch(new RegExp(`2 runs are unfinished.*\\n.*quorate resume ${latest}$`));
   });
+
+  test.each(['snapshot', '/opt/gone/playbooks/snapshot.yml'])(
+    'a run of the shipped playbook %s continues with the text in its journal',
+    async playbook => {
+      const asShipped = (text: string): string =>
+        text
+          .replace('"playbook":"site.yml","options":{', `"playbook":"${playbook}","options":{"modules":["modules"],`)
+          .replace(`"${MADE_IN}/site.yml":`, '"playbooks/snapshot.yml":')
+          .replaceAll(/,\{"name":"[^"]+","address":"127\.0\.0\.1".*?\}\}/g, '');
+      const run = await recorded('own-failed', asShipped);
+      await rm(join(folder, 'site.yml'));
+      await writeFile(join(folder, 'gate'), '');
+      expect(await quorate('resume', run)).toMatchObject(succeeds);
+      expect(await textOf('log')).toBe('last 0\n');
+    },
+  );
 
   test("a change of the user's own playbook still has to be accepted", async () => {
     const run = await recorded('own-failed');

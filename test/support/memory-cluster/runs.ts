@@ -28,6 +28,8 @@ export interface ProcessOptions {
   /** Without them there is no terminal, and `--yes` is given. */
   readonly prompts?: Prompts;
   readonly at?: AtMoment;
+  /** For a resume: the events of the earlier processes, instead of those that they wrote. */
+  readonly journal?: readonly StampedEvent[];
 }
 
 /** How a process of a run has ended. */
@@ -94,7 +96,7 @@ async function runProcess(cluster: MemoryCluster, begun: Begun, options: Process
     error: events.findLast(event => event.type === 'run-ended')?.error,
     events,
     commands,
-    resume: (again = {}) => runProcess(cluster, { ...begun, journal }, again),
+    resume: (again = {}) => runProcess(cluster, { ...begun, journal: again.journal ?? journal }, again),
   };
 }
 

@@ -1,0 +1,22 @@
+// The schedule of snapshots that a release installed on a head node, read by today's script in a real shell.
+import { existsSync } from 'node:fs';
+import { execa } from 'execa';
+import { expect, test } from 'vitest';
+import { SNAPSHOT_SCHEDULE } from '../../src/core/host-scripts/snapshot-schedule.ts';
+import { parseSchedule } from '../../src/diagnosis/snapshot-schedule.ts';
+import { fixturePath, releases } from './releases.ts';
+
+const scheduling = releases.filter(release => existsSync(fixturePath(release, 'playbooks/schedule-snapshots.yml')));
+
+test.each(scheduling)('the schedule of %s is found with its settings', async release => {
+  const systemd = "systemctl() { printf 'ActiveState=active\\nResult=success\\n'; }; journalctl() { :; }";
+  const script = `${systemd}\n${SNAPSHOT_SCHEDULE.replaceAll('/etc/systemd/system', '$UNITS')}`;
+  const env = { UNITS: fixturePath(release, 'stored') };
+  const { stdout } = await execa('sh', ['-c', script, 'sh', 'kube-default'], { env });
+  expect(parseSchedule(stdout, 'kube-default')).toMatchObject({
+    everyHours: 12,
+    keep: 28,
+    directory: '/cm/shared/backup/etcd',
+    isActive: true,
+  });
+});
