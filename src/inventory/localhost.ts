@@ -44,7 +44,10 @@ export function withLocalhost(inventory: Inventory): Inventory {
 /** True for a playbook whose plays, with those that it imports, all run on this machine, or on hosts that they add themselves. */
 export function runsOnlyHere(path: string, readFile: ReadFile): boolean {
   const playbook = withImports(path, readFile, new Set());
-  const hosts = [...playbook.matchAll(/^[- ] hosts:[ \t]*["']?([^\s"']*)/gm)].map(([, name]) => name);
+  // Also with a tab or a no-break space, so that the error about these is the only one.
+  const hosts = [...playbook.matchAll(/^(?:[- \u00a0][ \u00a0]|-?\t)hosts:[ \t\u00a0]*["']?([^\s"']*)/gm)].map(
+    ([, name]) => name,
+  );
   const isHere = (name: string | undefined) => NAMES.some(one => one === name);
   return hosts.length > 0 && (hosts.every(isHere) || (hosts.some(isHere) && /\b(?:add_host|group_by):/.test(playbook)));
 }

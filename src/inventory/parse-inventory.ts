@@ -2,6 +2,7 @@ import { hasErrors } from '../core/diagnostic.ts';
 import { whyUnreadable } from '../core/limits/unreadable.ts';
 import type { Source } from '../core/source.ts';
 import type { Validate } from '../core/validate.ts';
+import { carriageReturns, falseSpaceAt, falseSpaces, markdownFence } from '../language/hints/pasted-text.ts';
 import { type Node, startOf } from '../language/syntax/document.ts';
 import type { Findings } from '../language/syntax/findings.ts';
 import { parseYaml } from '../language/syntax/yaml.ts';
@@ -23,12 +24,24 @@ export function parseInventory(source: Source, validate: Validate, found: Findin
     found.report(fault);
     return undefined;
   }
-  const written = isIni(source) ? readIni(source, found) : readYaml(source, validate, found);
+  const written = isIni(source) ? readPastedIni(source, found) : readYaml(source, validate, found);
   if (!written) return undefined;
   for (const { vars } of [...written.groups.values(), ...written.hosts.values()]) {
     for (const entry of vars.values()) checkAnsibleName(entry, found);
   }
   return written;
+}
+
+function readPastedIni(source: Source, found: Findings): ParsedInventory | undefined {
+  const cause = carriageReturns(source) ?? markdownFence(source);
+  if (cause) {
+    found.report({ code: 'invalid-inventory', severity: 'error', ...cause });
+    return undefined;
+  }
+  const [space] = falseSpaces(source, 'ini');
+  if (space !== undefined)
+    found.report({ code: 'invalid-inventory', severity: 'warning', ...falseSpaceAt(source, space) });
+  return readIni(source, found);
 }
 
 function readYaml(source: Source, validate: Validate, found: Findings): ParsedInventory | undefined {

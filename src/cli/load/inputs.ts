@@ -4,6 +4,7 @@ import { parse } from 'yaml';
 import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
 import type { Json } from '../../core/value.ts';
 import type { Inputs } from '../../language/analysis/inputs.ts';
+import { carriageReturns, falseSpaceAt, falseSpaces, markdownFence } from '../../language/hints/pasted-text.ts';
 import { parsePairs } from '../../language/syntax/free-form.ts';
 import { isEncrypted } from '../../language/syntax/vault.ts';
 import type { Io } from '../io.ts';
@@ -71,10 +72,23 @@ function objectIn(
     // It would warn of the tag `!vault`.
     const values: unknown = parse(text, opened, { version: '1.2', logLevel: 'error' });
     if (isObject(values)) return { values, text };
-    return `${name} does not contain names and values`;
+    return pastedFault(name, text) ?? `${name} does not contain names and values`;
   } catch (error) {
-    return `${name} cannot be read: ${error instanceof Error ? (error.message.split('\n')[0] ?? '') : ''}`;
+    const [why = ''] = error instanceof Error ? error.message.split('\n') : [];
+    return pastedFault(name, text) ?? `${name} cannot be read: ${why}`;
   }
+}
+
+/** Without the line itself, which may hold a secret. */
+function pastedFault(name: string, text: string): string | undefined {
+  const source = { name, text };
+  const cause =
+    carriageReturns(source) ??
+    markdownFence(source) ??
+    falseSpaces(source, 'yaml').map(at => falseSpaceAt(source, at))[0];
+  return (
+    cause && `${name}, line ${text.slice(0, cause.span.start).split('\n').length}: ${cause.message}; ${cause.hint}`
+  );
 }
 
 /** YAML's core schema has only the values of JSON. */

@@ -13,12 +13,13 @@ import {
 import { type Diagnostic, hasErrors, type Outcome } from '../../core/diagnostic.ts';
 import { whyUnreadable } from '../../core/limits/unreadable.ts';
 import type { Source, Span } from '../../core/source.ts';
+import { carriageReturns } from '../hints/pasted-text.ts';
 import { booleanWord, plainNumber } from '../runtime/python/plain-scalars.ts';
 import { type Entry, type MapNode, type Node, shortened, startOf } from './document.ts';
 import { locator, type ScalarStyle } from './locate.ts';
 import { parseWithLooseQuotes } from './loose-quotes.ts';
 import { isEncrypted, vaultDiagnostic } from './vault.ts';
-import { duplicateKey, syntaxError, tooDeep, unquoted } from './yaml-errors.ts';
+import { duplicateKey, misreadSpace, syntaxError, tooDeep, unquoted } from './yaml-errors.ts';
 
 /** Most nodes a file may stand for once its aliases are followed and its maps merged; more is a trap, not a playbook. */
 const MOST_NODES = 100_000;
@@ -39,6 +40,8 @@ export function parseYaml(source: Source, { hasWords = true } = {}): Outcome<Nod
   }
   const nothing = whyUnreadable(source);
   if (nothing) return { diagnostics: [nothing] };
+  const lineEnds = carriageReturns(source);
+  if (lineEnds) return { diagnostics: [{ code: 'yaml-syntax', severity: 'error', ...lineEnds }] };
   // The parser compares each key of a map with all others: they are looked at here instead. Nothing is logged; where it were to be
   // silent, it would not tell of a second document.
   const parse = (text: string) =>
@@ -51,7 +54,7 @@ export function parseYaml(source: Source, { hasWords = true } = {}): Outcome<Nod
   if (!document.contents || source.text.trim() === '') return { diagnostics: [] };
   const reading = new Reading(source, document, { hasWords, original });
   const value = reading.node(document.contents);
-  const { diagnostics } = reading;
+  const diagnostics = [...misreadSpace(source, strict), ...reading.diagnostics];
   return hasErrors(diagnostics) ? { diagnostics } : { value, diagnostics };
 }
 

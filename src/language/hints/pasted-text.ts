@@ -1,0 +1,52 @@
+// What a text brings along from a web page, a chat or an old editor. A parser reports only what follows from it.
+import type { Diagnostic } from '../../core/diagnostic.ts';
+import type { Source } from '../../core/source.ts';
+
+type Cause = Required<Pick<Diagnostic, 'message' | 'hint' | 'span'>>;
+
+/** The characters that look like a space, and that neither YAML nor INI takes for one. */
+const FALSE_SPACE = '[\\u00a0\\u2000-\\u200b\\u202f\\u3000]';
+
+/** Where YAML wants a space: in the indentation, after the dash of an item, and after a key. */
+const IN_YAML = new RegExp(`^[ -]{0,200}(?:[\\w.-]{1,200}:)?(?=${FALSE_SPACE})`, 'gm');
+
+/** After a word of INI, before any quote or comment. */
+const IN_INI = new RegExp(`^ {0,200}[^\\s#;"'][^\\n#;"'=]{0,200}?(?=${FALSE_SPACE}+[\\w.-]*=)`, 'gm');
+
+/** A file whose lines end in CR alone is one line, and all of it a comment if it begins with one. */
+export function carriageReturns(source: Source): Cause | undefined {
+  const text = source.text.trimEnd();
+  const start = text.indexOf('\r');
+  if (start < 0 || text.includes('\n')) return undefined;
+  return {
+    message: 'the lines of this file end in a carriage return (CR) alone',
+    span: { source, start, end: start + 1 },
+    hint: "save it with LF line ends, or convert it: sed -i 's/\\r/\\n/g' FILE",
+  };
+}
+
+export function markdownFence(source: Source): Cause | undefined {
+  const start = source.text.search(/^(?:```|~~~)/m);
+  if (start < 0) return undefined;
+  return {
+    message: 'this line is the fence of a code block in Markdown',
+    span: { source, start, end: start + 3 },
+    hint: 'remove it, and the fence at the other end',
+  };
+}
+
+/** The offsets of false spaces at which the format wants a real one. */
+export function falseSpaces({ text }: Source, format: 'yaml' | 'ini'): readonly number[] {
+  if (!new RegExp(FALSE_SPACE).test(text)) return [];
+  return [...text.matchAll(format === 'yaml' ? IN_YAML : IN_INI)].map(({ 0: before, index }) => index + before.length);
+}
+
+export function falseSpaceAt(source: Source, start: number): Cause {
+  const code = source.text.charCodeAt(start).toString(16).toUpperCase().padStart(4, '0');
+  const what = code === '00A0' ? 'a no-break space' : 'an invisible character';
+  return {
+    message: `this is ${what} (U+${code}), which does not count as a space`,
+    span: { source, start, end: start + 1 },
+    hint: 'replace it, and all others like it, with an ordinary space',
+  };
+}
