@@ -1,6 +1,6 @@
 // What a release left on a cluster, and the JSON that it printed about one.
 import { describe, expect, test } from 'vitest';
-import { statusReport } from '../../src/cli/status/status-report.ts';
+import { type StatusReport, statusReport } from '../../src/cli/status/status-report.ts';
 import { withBothNames } from '../../src/compatibility/both-names.ts';
 import { jsonFields } from '../../src/compatibility/former-names.ts';
 import { currentEvent } from '../../src/compatibility/journal.ts';
@@ -9,7 +9,7 @@ import type { StampedEvent } from '../../src/core/event.ts';
 import { readMarker } from '../../src/modules/files/rsync_dir-marker.ts';
 import { planView } from '../../src/output/plan.ts';
 import { scriptedHost } from '../../src/testing/scripted-host.ts';
-import { healthySite, NOW_MS, situationOf } from '../diagnosis/world.ts';
+import { type FakeSite, healthySite, NOW_MS, situationOf } from '../diagnosis/world.ts';
 import { saveSnapshot } from '../support/memory-cluster/by-hand.ts';
 import { memoryCluster } from '../support/memory-cluster/cluster.ts';
 import type { Moment } from '../support/memory-cluster/process.ts';
@@ -73,14 +73,14 @@ describe.each(releases)('of %s', release => {
   });
 
   test('status --json has all fields', () => {
-    const [healthy, single] = [healthySite(3), healthySite(1, 3)].map(site =>
-      withFormerStatusFields({
-        ...statusReport(situationOf(site), {}, NOW_MS, { bcmVersion: '9.1' }),
-        notes: ['a bug'],
-      }),
-    );
-    expect(missingFields(release, 'output/status-healthy.json', healthy)).toEqual([]);
-    expect(missingFields(release, 'output/status-learner.json', single)).toEqual([]);
+    const lock = { run: 'r', who: 'root', sinceMs: 0, process: 'p', cluster: 'c' };
+    const printed = (site: FakeSite): object => {
+      const found = statusReport(situationOf(site), {}, NOW_MS, { bcmVersion: '9.1' });
+      const report: StatusReport = { ...found, lock, notes: ['a known bug'] };
+      return withFormerStatusFields(report);
+    };
+    expect(missingFields(release, 'output/status-healthy.json', printed(healthySite(3)))).toEqual([]);
+    expect(missingFields(release, 'output/status-learner.json', printed(healthySite(1, 3)))).toEqual([]);
   });
 
   test('plan --json has all fields', async () => {
