@@ -92,7 +92,7 @@ const missing = await labRequirements({
   path: process.env.PATH ?? '',
 });
 
-/** Whether all end-to-end tests were asked for (`npm run e2e:full`), or those that keep `npm test` short. */
+/** Whether all end-to-end tests were asked for (`npm run e2e:full`), or those of `.ci/run`. */
 export const full = process.env.QUORATE_E2E !== undefined;
 
 /** A suite of `npm run e2e:full` alone. */

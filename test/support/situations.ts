@@ -13,7 +13,7 @@ export interface Situation {
   outside?(lab: TestLab, all: readonly string[]): Promise<unknown>;
   /** What is written to one that is apart is only there. */
   readonly loses?: true;
-  /** Also in `npm test`. */
+  /** Also in `.ci/run`. */
   readonly always?: true;
 }
 

@@ -1,4 +1,4 @@
-// Which playbooks run on which practice clusters. `npm test` runs each playbook once, so that every profile of cmsh, version of
+// Which playbooks run on which practice clusters. `.ci/run` runs each playbook once, so that every profile of cmsh, version of
 // etcd and release of BCM occurs. `npm run e2e:full` has every two values of all five meet, `npm run e2e:every` all
 // combinations there are. Playbooks of one combination share a lab.
 import process from 'node:process';
