@@ -60,11 +60,11 @@ export const etcdUnitCheck = observe<typeof params, typeof returns>({
     const { report } = examined;
     const { unit, data } = report;
     const cause = whatHidesData({ name: probe.name }, report, cluster_id === '' ? {} : { clusterId: cluster_id });
-    if (cause && (unit_required || unit.masked || cause.kind !== 'unit-missing')) {
+    if (cause && (unit_required || cause.kind !== 'unit-missing')) {
       const { text, command, hint } = explain(cause, {});
       throw new Failure('task-failed', text, { hint: [command, hint].filter(step => step !== undefined).join('. ') });
     }
-    if (unit.masked && !data.owner)
+    if (unit_required && unit.masked && !data.owner)
       throw new Failure(
         'task-failed',
         `etcd on ${probe.name} is masked, and ${data.directory} does not contain the data of a member`,

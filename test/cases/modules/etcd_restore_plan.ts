@@ -144,5 +144,16 @@ export const cases: readonly ModuleCase[] = [
   planning('a drop-in with another data directory', {}, fails(/would start with \/data/, /recovery\.conf/), {
     [SETTINGS_COMMAND]: settingsPrinted({ flags: [], variables: ['ETCD_DATA_DIR=/data'] }),
   }),
+  planning(
+    "a new node, on which the unit of the distribution's etcd is masked",
+    {},
+    { result: { restores: true } },
+    {
+      [SETTINGS_COMMAND]: settingsPrinted({ state: 'inactive', flags: ['--data-dir=/other'] }).replace(
+        '=loaded',
+        '=masked',
+      ),
+    },
+  ),
   planning('something else in the data directory', {}, fails(/but mysql/), { [list(SPOOL)]: `${SPOOL}/:\nmysql/\n` }),
 ];

@@ -15,7 +15,7 @@ describeOnLab('restore-cluster on other sites', () => {
   const wordsFor = (snapshot: string) => ['restore-cluster', '-e', `nodes=${NODES}`, '-e', `snapshot=${snapshot}`];
   const run = async (...words: readonly string[]) => {
     const { exitCode, said, changes } = await runPlaybook(lab, words);
-    expect({ exitCode, said }).toMatchObject({ exitCode: 0 });
+    expect(exitCode, said).toBe(0);
     return changes;
   };
   const restore = (snapshot: string, ...more: readonly string[]) => run(...wordsFor(snapshot), ...FORCED, ...more);

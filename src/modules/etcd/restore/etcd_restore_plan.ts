@@ -25,7 +25,7 @@ export const etcdRestorePlan = observe<typeof params, typeof returns>({
     'Decides whether and how `restore-cluster` restores a snapshot, and checks the nodes before anything is stopped.',
   description: [
     'Fails if the cluster has a quorum, unless `despite_quorum` is set or an earlier restore from the same snapshot is to be completed. Fails if',
-    'a node sees another snapshot, has no program to restore it, has a masked unit or another data directory, or keeps the role Etcd::Host when',
+    'a node sees another snapshot, has no program to restore it, has another data directory, or keeps the role Etcd::Host when',
     'the overlays are emptied.',
     '',
     `The new cluster begins ${REVISION_MARGIN.toLocaleString('en')} revisions above the highest one known, if all nodes have ${BUMP_VERSIONS}.`,
@@ -144,13 +144,10 @@ function refuseOtherRoles({ site: { other_role_nodes: nodes, overlay } }: Params
 async function checkNode(node: Probe, { snapshot, site, environment_module }: Params): Promise<RestoreTool> {
   const dataDir = plainPath(site.data_dir);
   const { unit, nextStart } = await readSettings(node);
-  if (unit.load === 'masked')
-    throw new Failure('task-failed', `etcd on ${node.name} is masked, so BCM could not start it`, {
-      hint: `ssh ${node.name} systemctl unmask etcd`,
-    });
-  // BCM writes the unit anew for a node that gets the role, but not its drop-ins.
+  // BCM writes the unit anew for a node that gets the role, also in place of a mask, but not its drop-ins.
   const file = nextStart?.values.get('data-dir')?.file ?? '';
-  if (nextStart && nextStart.dataDir !== dataDir && (site.nodes.includes(node.name) || file.includes('.service.d/')))
+  const counts = file.includes('.service.d/') || (unit.load === 'loaded' && site.nodes.includes(node.name));
+  if (nextStart && counts && nextStart.dataDir !== dataDir)
     throw new Failure(
       'task-failed',
       `etcd on ${node.name} would start with ${nextStart.dataDir}, not with ${dataDir}`,
