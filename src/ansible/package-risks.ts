@@ -11,8 +11,7 @@ export function packageRisks(module: string, params: Readonly<Record<string, Jso
   const { name, pkg, package: other, deb } = params;
   const packages = [name, pkg, other, deb].flat().flatMap(one => (typeof one === 'string' ? one.split(',') : []));
   if (!MANAGERS.test(module) || !packages.some(restarts)) return [];
-  const access = { module: 'etcd/kube-default' };
-  return [{ kind: 'service', effect: 'restart', hosts: [host], ifRunning: true, together: false, access }];
+  return [{ kind: 'service', effect: 'restart', hosts: [host], ifRunning: true, together: false, access: {} }];
 }
 
 /** For a name, the path or the URL of a package, or a pattern. `*` is on too many hosts to ask each time. */

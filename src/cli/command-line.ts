@@ -7,8 +7,9 @@ import {
   type RunOptionTable,
   runOptions,
 } from '../core/run-options.ts';
+import { findHalfDone } from '../diagnosis/half-done.ts';
 import type { About } from '../journal/format.ts';
-import type { Suggestions } from '../runner/run-deps.ts';
+import type { RunDeps, Suggestions } from '../runner/run-deps.ts';
 import type { Io } from './io.ts';
 import { readInputs } from './load/inputs.ts';
 
@@ -58,6 +59,20 @@ export async function suggestionsFor(
     status: commandLine(io, ['status', ...site]),
     details: commandLine(io, ['runs', 'show', id]),
   };
+}
+
+/** Returns the commands that undo what a run has left half done, for the same inventory and cluster. */
+export function undoCommands(
+  io: Pick<Io, 'env' | 'cwd'>,
+  { inventory, cluster }: { readonly inventory: string | undefined; readonly cluster: string | undefined },
+): NonNullable<RunDeps['undo']> {
+  const hosts = inventory === undefined ? [] : ['-i', inventory];
+  return (changes, now) =>
+    findHalfDone(changes, now).map(({ what, playbook, inputs }) => {
+      const given = Object.entries(cluster === undefined ? inputs : { ...inputs, etcd_cluster: cluster });
+      const words = given.flatMap(([name, value]) => ['-e', `${name}=${value}`]);
+      return { what, command: commandLine(io, ['run', playbook, ...hosts, ...words]) };
+    });
 }
 
 /**

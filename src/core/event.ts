@@ -1,5 +1,5 @@
 import type { Code } from './codes.ts';
-import type { MembershipView, PlannedChange, Verdict } from './guard.ts';
+import type { ClusterAccess, MembershipView, PlannedChange, Verdict } from './guard.ts';
 import type { Progress } from './host.ts';
 import type { Login } from './inventory.ts';
 import type { ManualStep } from './manual-steps.ts';
@@ -129,6 +129,24 @@ export type RunEvent =
   | { readonly type: 'dry-run'; readonly at?: string }
   /** `between`: the membership before a change, if it differs from the last one reported. */
   | { readonly type: 'membership'; readonly moment: 'before' | 'between' | 'after'; readonly view: MembershipView }
+  /** The state of a cluster, whenever it differs from the last one read. A resume compares the present with it. */
+  | {
+      readonly type: 'seen';
+      readonly access: ClusterAccess;
+      /** Absent if the cluster could not be read. */
+      readonly view?: MembershipView;
+      /** A command of the run has changed the members in a way that its text did not tell. */
+      readonly isOwnDoing?: true;
+    }
+  /** A resume has found differences that the run did not cause. The `--allow` that the run began with no longer counts. */
+  | { readonly type: 'cluster-changed'; readonly differences: readonly string[] }
+  /** After such differences the resume goes on: its checks hold again, or else `--allow cluster-changed` was given. */
+  | {
+      readonly type: 'rechecked';
+      readonly holds: boolean;
+      /** If a restore is still to come: the highest revision that was found. */
+      readonly revision?: number;
+    }
   | { readonly type: 'planned-changes'; readonly steps: readonly PlannedChange[] }
   | { readonly type: 'confirmed'; readonly how: '--yes' | 'typed' | '--allow'; readonly to: readonly string[] }
   | { readonly type: 'play-started'; readonly play: string; readonly name: string; readonly hosts: readonly string[] }
@@ -170,6 +188,10 @@ export type RunEvent =
       readonly job?: JobRecord;
       /** The state before the change, if the module needs it to detect whether the change was made. */
       readonly state?: Json;
+      /** The hosts on which it may start etcd. */
+      readonly starts?: readonly string[];
+      /** Its effect is unknown, so it may stop the member on its host. */
+      readonly mayStop?: true;
     }
   /** The voters that a resume has to check before its next command on an etcd host. Replaces the last such event. */
   | { readonly type: 'watching'; readonly voters: readonly WatchedVoter[] }

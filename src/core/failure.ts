@@ -72,10 +72,13 @@ export class AnswerLost extends Failure {
 export class Refused extends Failure {
   /** The names for `--allow` that accept the change; empty if the playbook does not permit that. */
   readonly acceptedBy: readonly string[];
-  constructor(why: string, hint: string | undefined, acceptedBy: readonly string[]) {
+  /** The commands to type next, if neither a resume nor the same run again would help. */
+  readonly next: readonly string[] | undefined;
+  constructor(why: string, hint: string | undefined, acceptedBy: readonly string[], next?: readonly string[]) {
     super('guard-refused', why, hint === undefined ? {} : { hint });
     this.name = 'Refused';
     this.acceptedBy = acceptedBy;
+    this.next = next;
   }
 }
 

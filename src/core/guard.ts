@@ -1,4 +1,5 @@
 import type { Probe } from './host.ts';
+import type { Change } from './module.ts';
 
 /** How to reach etcdctl on a host: through its environment module, as the article does, or with explicit flags. */
 export interface ClusterAccess {
@@ -12,6 +13,12 @@ export interface ClusterAccess {
   readonly etcdctl?: string;
   /** Hosts on which etcdctl may be run. Default: the hosts of the group `etcd`, else the host of the task. */
   readonly via?: readonly string[];
+}
+
+/** An etcd cluster as the inventory has it. */
+export interface EtcdCluster {
+  readonly access: ClusterAccess;
+  readonly hosts: readonly string[];
 }
 
 /**
@@ -45,6 +52,8 @@ export interface ServiceRisk {
   readonly lost?: readonly string[];
   /** Only for a wipe: the data is replaced by data of the same member, so that it can be started again. */
   readonly replaced?: true;
+  /** Only for a wipe on one host: the path that looks like the data of a member. It may be a mere copy. */
+  readonly path?: string;
   /** True if they stop at the same moment, as when BCM restarts the peers because an overlay gained a node. */
   readonly together: boolean;
   readonly access: ClusterAccess;
@@ -102,7 +111,32 @@ export interface StartRisk {
   readonly hosts: readonly string[];
 }
 
-export type Risk = MembershipRisk | ServiceRisk | OpaqueRisk | ConfigurationRisk | LeadershipRisk | StartRisk;
+/** Old values of keys are deleted. That costs no member, so it is always safe. It is recorded for the planned changes. */
+export interface CompactionRisk {
+  readonly kind: 'compaction';
+  /** The oldest one that remains. */
+  readonly revision: number;
+}
+
+export type Risk =
+  | MembershipRisk
+  | ServiceRisk
+  | OpaqueRisk
+  | ConfigurationRisk
+  | LeadershipRisk
+  | StartRisk
+  | CompactionRisk;
+
+/** A change that a run has begun, as its journal has it. */
+export interface OwnChange {
+  readonly module: string;
+  readonly on: string;
+  readonly changes: readonly Change[];
+  /** Those that a guard has judged. */
+  readonly risks: readonly Risk[];
+  /** The hosts on which it may start etcd. */
+  readonly starts: readonly string[];
+}
 
 /** For changes that affect no etcd member. */
 export const noRisks = (): readonly Risk[] => [];
@@ -205,8 +239,17 @@ export interface Guard {
   judge(risk: Risk, context: GuardContext): Promise<Judgement>;
   /** The current members, for the summary; undefined if no cluster can be read from here. */
   membership(probe: Probe, access: ClusterAccess): Promise<MembershipView | undefined>;
-  /** Describes in a sentence what somebody else has changed about the members; undefined if nothing. Pure. */
-  foreignChange(known: KnownMembership, now: MembershipView): string | undefined;
+  /** What somebody else has changed about the identity or the members of a cluster, a clause each. Pure. */
+  drift(known: KnownMembership, now: MembershipView): readonly string[];
+  /**
+   * Directs a risk at the cluster of each host that it affects; none is left if it affects no member's data. `clusters` are
+   * those of the inventory, the run's own first.
+   */
+  locate(risk: Risk, probe: Probe, clusters: readonly EtcdCluster[]): Promise<readonly Risk[]>;
+}
+
+export function describeDrift(drift: readonly string[]): string {
+  return `somebody else is changing this cluster: ${drift.join('; ')} since this run last looked`;
 }
 
 /** The membership as shown to people and kept in the journal. IDs are hex. */
@@ -222,6 +265,8 @@ export interface MembershipView {
     readonly peerUrl: string;
   }[];
   readonly quorumStatus: QuorumStatus;
+  /** The highest one that a member reports. */
+  readonly revision?: number;
 }
 
 /** A planned change, with its verdict. */

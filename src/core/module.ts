@@ -121,6 +121,8 @@ export interface ObserveModule<P extends TObject = TObject, R extends TSchema = 
    * reports their state (`told`).
    */
   readonly members?: 'judged' | 'told';
+  /** True if `revision` in its result says how new etcd's data on the host are. A resume compares that before a restore. */
+  readonly readsData?: true;
   observe(probe: Probe, params: Static<P>): Promise<Static<R>>;
   /** The same check as commands. Pure; parameters that are unknown before the run are left out. */
   byHand?(params: Static<P>, place: ManualStepContext): readonly ManualStep[];

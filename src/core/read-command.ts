@@ -55,9 +55,12 @@ const ruled: Readonly<Record<string, (argv: readonly string[], options: RunOptio
 
 /**
  * Prints, NUL-separated, the environment after `module load $1`, with the path of etcdctl as QUORATE_ETCDCTL. It needs
- * a login shell, because `module` does not exist elsewhere.
+ * a login shell, because `module` does not exist elsewhere. On a host without the default module, that name stands for the
+ * module of the host's own cluster.
  */
-export const MODULE_ENVIRONMENT = 'module load "$1" >&2 && exec env -0 "QUORATE_ETCDCTL=$(command -v etcdctl || true)"';
+export const MODULE_ENVIRONMENT =
+  '{ module load "$1" || { [ "$1" = etcd/kube-default ] && module load etcd 2>/dev/null; }; } >&2 && ' +
+  'exec env -0 "QUORATE_ETCDCTL=$(command -v etcdctl || true)"';
 
 /**
  * Prints the size of `$1`, the SHA-256 of all but its last 32 bytes, and these 32 bytes in hex. `snapshot status` does

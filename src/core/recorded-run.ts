@@ -1,4 +1,4 @@
-import { type ErrorReport, executionKey, type Status, type WatchedVoter, type Where } from './event.ts';
+import { type ErrorReport, executionKey, type RunEvent, type Status, type WatchedVoter, type Where } from './event.ts';
 import type { Evidence } from './guard.ts';
 import type { Change } from './module.ts';
 import type { JobRecord } from './transport.ts';
@@ -44,6 +44,10 @@ export interface RecordedRun {
   /** In the order in which they ended. Failed ones are included to keep that order. */
   readonly ended: readonly RecordedResult[];
   readonly interrupted: readonly InterruptedChange[];
+  /** The events from which `ClusterHistory` learns what the run has seen of its clusters, and done to them. */
+  readonly history?: readonly RunEvent[];
+  /** The `--allow` that the run began with, unless a resume has found the cluster changed since. */
+  readonly allowed?: readonly string[];
   readonly watchedVoters?: readonly WatchedVoter[];
   /** Head nodes that were active when the run worked on them, and no longer are. */
   readonly otherHeads?: readonly string[];
@@ -52,6 +56,10 @@ export interface RecordedRun {
 /** True if a resume does not run the task again. */
 export function isFinal(status: Status): boolean {
   return status !== 'failed' && status !== 'unreachable' && status !== 'stopped' && status !== 'unknown';
+}
+
+export function isCompleted({ status }: RecordedResult): boolean {
+  return status === 'ok' || status === 'changed';
 }
 
 /**

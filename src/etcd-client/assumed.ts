@@ -61,6 +61,7 @@ function membersAfter(
     case 'start':
       return withStarted(members, risk.hosts, before);
     case 'leadership':
+    case 'compaction':
     case 'opaque':
       return members;
   }

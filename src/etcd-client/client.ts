@@ -136,9 +136,14 @@ export function readEtcdctl(
 export function etcdctlHosts(probe: Probe, access: ClusterAccess): readonly string[] {
   if (access.via) return access.via;
   if (access.endpoints) return [probe.name];
-  const group = probe.group('etcd');
-  const seen = probe.clusterCache.members.get(moduleOf(access)) ?? [];
-  return [...new Set([...(group.length > 0 ? group : [probe.name]), ...seen])];
+  const [, cluster] = moduleOf(access).split('/');
+  const group = [probe.group(`etcd_${cluster}`), probe.group('etcd')].find(hosts => hosts.length > 0);
+  return [...new Set([...(group ?? [probe.name]), ...seenHosts(probe, access)])];
+}
+
+/** The hosts of the members when the cluster was last read. */
+export function seenHosts({ clusterCache }: Probe, access: ClusterAccess): readonly string[] {
+  return clusterCache.members.get(cacheKey(access)) ?? [];
 }
 
 /** Where a cluster was seen, for `candidates`. A member that is on no host of the inventory is left out. */
@@ -147,8 +152,10 @@ export function rememberMembers(probe: Probe, access: ClusterAccess, members: re
     const names = [m.name, ...[...m.clientUrls, ...m.peerUrls].map(url => URL.parse(url)?.hostname ?? '')];
     return names.map(name => probe.hostAt(name)).find(host => host !== undefined) ?? [];
   });
-  probe.clusterCache.members.set(moduleOf(access), hosts);
+  probe.clusterCache.members.set(cacheKey(access), hosts);
 }
+
+const cacheKey = (access: ClusterAccess): string => access.endpoints?.join() ?? moduleOf(access);
 
 const moduleOf = ({ module = 'etcd/kube-default' }: ClusterAccess): string => module;
 

@@ -5,13 +5,11 @@ import { ASSUMED_ID, membershipAfter } from '../etcd-client/assumed.ts';
 import { isUnnamed } from '../etcd-client/find-member.ts';
 
 /**
- * Describes in a sentence what others have changed since the run last read the members; undefined if nothing. The outcome of
- * the run's own last changes may be unknown: the members are as expected if they match any prefix of these changes.
+ * What others have changed since the run last read the members, a clause each. The outcome of the run's own last changes may
+ * be unknown: the members are as expected if they match any prefix of these changes.
  */
-export function foreignChange({ view, since }: KnownMembership, now: MembershipView): string | undefined {
-  const drift = view.clusterId === now.clusterId ? driftSince(view, since, now) : [otherCluster(view, now)];
-  if (drift.length === 0) return undefined;
-  return `somebody else is changing this cluster: ${drift.join('; ')} since this run last looked`;
+export function drift({ view, since }: KnownMembership, now: MembershipView): readonly string[] {
+  return view.clusterId === now.clusterId ? driftSince(view, since, now) : [otherCluster(view, now)];
 }
 
 function driftSince(view: MembershipView, since: KnownMembership['since'], now: MembershipView): readonly string[] {
@@ -19,13 +17,13 @@ function driftSince(view: MembershipView, since: KnownMembership['since'], now: 
   if (since.some(({ member }) => isUnnamed(member))) return [];
   const members = now.members.map(asObserved);
   let expected: readonly ObservedMember[] = view.members.map(asObserved);
-  let drift = driftOf(expected.map(asExpected), members);
+  let clauses = driftOf(expected.map(asExpected), members);
   for (const change of since) {
-    if (drift.length === 0) return [];
+    if (clauses.length === 0) return [];
     expected = membershipAfter(expected, change, { id: view.clusterId });
-    drift = driftOf(expected.map(asExpected), members);
+    clauses = driftOf(expected.map(asExpected), members);
   }
-  return drift;
+  return clauses;
 }
 
 const otherCluster = (was: MembershipView, now: MembershipView): string =>

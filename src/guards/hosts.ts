@@ -6,20 +6,11 @@ import { isStarted } from '../etcd/cluster.ts';
 import { describeFailure, otherHost } from '../etcd-client/client.ts';
 
 /**
- * The members that run on these hosts. BCM names a member after its node; a host that no member is named after is asked
+ * The member that runs on this host. BCM names a member after its node; a host that no member is named after is asked
  * for its addresses, because a member may be called otherwise.
  * Throws Failure `unknown-state` where that can't be told, so that a voter is never taken for none.
  */
-export async function membersOn(
-  probe: Probe,
-  hosts: readonly string[],
-  cluster: Cluster,
-): Promise<readonly ObservedMember[]> {
-  const found = await Promise.all(hosts.map(host => memberOn(probe, host, cluster)));
-  return found.filter(m => m !== undefined);
-}
-
-async function memberOn(probe: Probe, host: string, { members }: Cluster): Promise<ObservedMember | undefined> {
+export async function memberOn(probe: Probe, host: string, { members }: Cluster): Promise<ObservedMember | undefined> {
   const [named, ...others] = members.filter(m => sameHost(m.name, host) || hostsOf(m).includes(host));
   if (named && others.length === 0) return named;
   if (!isHost(probe, host)) return await memberAt(probe, host, members);

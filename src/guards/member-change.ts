@@ -3,18 +3,28 @@ import type { Probe } from '../core/host.ts';
 import { type Cluster, type ObservedMember, votersOf } from '../etcd/cluster.ts';
 import type { MemberChange } from '../etcd/quorum-impact.ts';
 import { isUnnamed, targetOf } from '../etcd-client/find-member.ts';
-import { membersOn } from './hosts.ts';
+import { memberOn } from './hosts.ts';
 
-/** What a risk means for the members of a cluster. Undefined if it touches none. Throws as `membersOn` does. */
+/** What a risk means for a cluster. */
+interface Affected {
+  /** Undefined if it touches no member. */
+  readonly step: MemberChange | undefined;
+  /** The hosts that it affects and that run no member of this cluster. */
+  readonly otherHosts: readonly string[];
+}
+
+/** Throws as `memberOn` does. */
 export async function memberChangeOf(
   risk: MembershipRisk | ServiceRisk,
   probe: Probe,
   cluster: Cluster,
-): Promise<MemberChange | undefined> {
-  if (risk.kind === 'membership') return membershipChangeOf(risk, cluster);
-  const members = risk.anyHost ? cluster.members : await membersOn(probe, risk.hosts, cluster);
-  if (members.length === 0) return undefined;
-  return { kind: risk.effect, ids: members.map(m => m.id), together: risk.together };
+): Promise<Affected> {
+  if (risk.kind === 'membership') return { step: membershipChangeOf(risk, cluster), otherHosts: [] };
+  const { effect: kind, hosts, together } = risk;
+  const found = risk.anyHost ? cluster.members : await Promise.all(hosts.map(host => memberOn(probe, host, cluster)));
+  const ids = found.flatMap(member => member?.id ?? []);
+  const otherHosts = risk.anyHost ? [] : hosts.filter((_, i) => found[i] === undefined);
+  return { step: ids.length === 0 ? undefined : { kind, ids, together }, otherHosts };
 }
 
 function membershipChangeOf(risk: MembershipRisk, cluster: Cluster): MemberChange | undefined {

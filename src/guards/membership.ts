@@ -1,6 +1,7 @@
 import { Failure } from '../core/failure.ts';
 import {
   type ClusterAccess,
+  describeDrift,
   type Guard,
   type GuardContext,
   type Judgement,
@@ -19,9 +20,10 @@ import { assessChange } from '../etcd/quorum-impact.ts';
 import { quorumStatusOf } from '../etcd/quorum-status.ts';
 import { startedLearner } from '../etcd-client/assumed.ts';
 import { type ClusterView, readCluster } from '../etcd-client/read-cluster.ts';
-import { foreignChange } from './drift.ts';
+import { drift } from './drift.ts';
 import { explainReason } from './explain-verdict.ts';
 import { mayRunEtcd } from './hosts.ts';
+import { locate, strangerRefusals } from './locate.ts';
 import { memberChangeOf } from './member-change.ts';
 import { findRefusals, quorumElsewhere } from './refusals.ts';
 import { hasVerifiedSnapshot } from './verified-snapshot.ts';
@@ -33,7 +35,7 @@ import { connectedLongEnough } from './wait-for-members.ts';
  * it cannot check.
  */
 export function membershipGuard(): Guard {
-  return { judge, membership, foreignChange };
+  return { judge, membership, drift, locate };
 }
 
 async function judge(risk: Risk, context: GuardContext): Promise<Judgement> {
@@ -45,6 +47,8 @@ async function judge(risk: Risk, context: GuardContext): Promise<Judgement> {
       return safe('no vote is gained or lost by it');
     case 'start':
       return safe('a start costs no member');
+    case 'compaction':
+      return safe(`the old values of keys before revision ${risk.revision} are deleted`);
     case 'opaque':
       return safe('what it does is not known; the members are compared before and after it');
     case 'membership':
@@ -83,8 +87,9 @@ async function judgeOnCluster(risk: ClusterRisk, context: GuardContext): Promise
   if (probe.check || probe.assumed.length > 0) return { verdict };
   const seen = viewOf(current.cluster);
   const known = context.known?.(seen);
-  const reason = known && foreignChange(known, seen);
-  if (reason === undefined) return { verdict, seen };
+  const foreign = known ? drift(known, seen) : [];
+  if (foreign.length === 0) return { verdict, seen };
+  const reason = describeDrift(foreign);
   const next = 'find out who, and look at the cluster: quorate status; then run the playbook again';
   return { verdict: withRefusals(verdict, [{ name: 'cluster-changed', reason, next }, ...refusalsOf(verdict)]), seen };
 }
@@ -92,8 +97,10 @@ async function judgeOnCluster(risk: ClusterRisk, context: GuardContext): Promise
 async function verdictOn(risk: ClusterRisk, context: GuardContext, { cluster, client }: ClusterView): Promise<Verdict> {
   const { probe } = context;
   if (risk.kind === 'membership' && risk.answers) return untouched(risk, cluster, 'the member answers at its new URL');
-  const step = await memberChangeOf(risk, probe, cluster);
-  if (step === undefined) return untouched(risk, cluster, 'it touches no member of the cluster');
+  const { step, otherHosts } = await memberChangeOf(risk, probe, cluster);
+  const strangers = await strangerRefusals(otherHosts, probe, { cluster, access: risk.access });
+  if (step === undefined)
+    return withRefusals(untouched(risk, cluster, 'it touches no member of the cluster'), strangers);
   // In check mode, a learner is taken to have been started and waited for: the real run looks at it again.
   const members = probe.check ? cluster.members.map(startedLearner) : cluster.members;
   const snapshotFresh = hasVerifiedSnapshot(context, fingerprint(cluster.members));
@@ -101,7 +108,7 @@ async function verdictOn(risk: ClusterRisk, context: GuardContext, { cluster, cl
   const change = { cluster, step, assessment };
   const { kind, reason, before, after } = assessment;
   const verdict = { kind, risk, reason: explainReason(reason, change), before, after };
-  return withRefusals(verdict, await findRefusals(risk, change, { probe, client }));
+  return withRefusals(verdict, [...strangers, ...(await findRefusals(risk, change, { probe, client }))]);
 }
 
 async function verdictWithoutCluster(risk: ClusterRisk, probe: Probe, error: Failure): Promise<Verdict> {

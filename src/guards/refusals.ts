@@ -49,7 +49,8 @@ function tooFewSeen(cluster: Cluster): Refusal {
 
 /** Hosts that can't be asked may have a quorum among themselves, although no other host knows of one. */
 export async function quorumElsewhere(probe: Probe, { access, lost = [] }: ServiceRisk): Promise<readonly Refusal[]> {
-  const hosts = [...new Set([...probe.group('etcd'), ...etcdctlHosts(probe, access)])];
+  const { via = [], ...anyHost } = access;
+  const hosts = [...new Set([...etcdctlHosts(probe, anyHost), ...via])];
   const silent = await unreachableAmong(
     probe,
     hosts.filter(host => !lost.includes(host)),

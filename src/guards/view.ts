@@ -4,6 +4,7 @@ import { observedQuorumStatus } from '../etcd/quorum-status.ts';
 
 /** A cluster as people and the journal see it. */
 export function viewOf(cluster: Cluster): MembershipView {
+  const revisions = cluster.members.flatMap(({ status }) => (status?.clusterId === cluster.id ? status.revision : []));
   return {
     clusterId: cluster.id,
     members: cluster.members.map(m => ({
@@ -15,5 +16,6 @@ export function viewOf(cluster: Cluster): MembershipView {
       peerUrl: m.peerUrls[0] ?? '',
     })),
     quorumStatus: observedQuorumStatus(cluster),
+    ...(revisions.length > 0 && { revision: Math.max(...revisions) }),
   };
 }

@@ -18,9 +18,14 @@ export interface HeadNodes {
 
 /**
  * Collects the results of a run's earlier processes from its events, for a resume. Results of a head node that is no
- * longer active count for the active one, on which plays for the group `headnode` continue.
+ * longer active count for the active one, on which plays for the group `headnode` continue. `allow` is the `--allow` that the
+ * run began with.
  */
-export function recordedRunOf(events: readonly StampedEvent[], heads?: HeadNodes): RecordedRun {
+export function recordedRunOf(
+  events: readonly StampedEvent[],
+  heads?: HeadNodes,
+  allow: readonly string[] = [],
+): RecordedRun {
   const results = new RecordedResults();
   for (const event of events) results.add(heads ? onActiveHead(event, heads) : event);
   const begun = events.find(({ type }) => type === 'run-started');
@@ -29,6 +34,8 @@ export function recordedRunOf(events: readonly StampedEvent[], heads?: HeadNodes
     begunAtMs: begun?.atMs ?? 0,
     ended: results.ended,
     interrupted: results.interrupted,
+    history: events.filter(({ type }) => type !== 'ended' && type !== 'progress'),
+    allowed: events.some(({ type }) => type === 'cluster-changed') ? [] : allow,
     ...(watching ? { watchedVoters: watching.voters } : {}),
     ...(heads ? { otherHeads: heads.others } : {}),
   };

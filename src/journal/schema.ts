@@ -2,7 +2,7 @@ import { codes } from '../core/codes.ts';
 import type { RunEvent } from '../core/event.ts';
 import { type RunOption, runOptions } from '../core/run-options.ts';
 import { type TSchema, Type } from '../core/schema.ts';
-import { VERSION } from './format.ts';
+import { OLDEST_VERSION, VERSION } from './format.ts';
 
 // The schema of journals, on which other programs may rely. It also says which texts are quorate's own, so that the masking of secrets
 // leaves them alone. The compiler checks that each event has all its fields here (`Fields`); tests check nested ones with journals of real runs.
@@ -81,7 +81,7 @@ const access = Type.Object({
 });
 /** The fields of all kinds of risks. Other programs may rely only on `kind`. */
 const risk = Type.Object({
-  kind: words('membership', 'service', 'opaque', 'configuration', 'leadership', 'start'),
+  kind: words('membership', 'service', 'opaque', 'configuration', 'leadership', 'start', 'compaction'),
   change: optional(words('add-learner', 'add-voter', 'promote', 'remove', 'update')),
   member: optional(
     Type.Object({ name: optional(Type.String()), id: optional(Type.String()), peerUrl: optional(Type.String()) }),
@@ -98,6 +98,8 @@ const risk = Type.Object({
   becomes: optional(anything),
   starts: optional(texts),
   to: optional(Type.String()),
+  path: optional(Type.String()),
+  revision: optional(Type.Integer()),
 });
 const verdict = object({
   kind: words('safe', 'fragile', 'interrupts', 'refused'),
@@ -121,6 +123,12 @@ const member = object({
   health: words('healthy', 'unhealthy', 'unknown'),
   leader: Type.Boolean(),
   peerUrl: Type.String(),
+});
+const view = object({
+  clusterId: Type.String(),
+  members: Type.Array(member),
+  quorumStatus,
+  revision: optional(Type.Integer()),
 });
 const handSteps = Type.Array(object({ host: Type.String(), command: Type.String(), until: optional(Type.String()) }));
 const totals = object(
@@ -155,8 +163,15 @@ export const events = {
   'dry-run': { at: optional(Type.String()) },
   membership: {
     moment: words('before', 'between', 'after'),
-    view: object({ clusterId: Type.String(), members: Type.Array(member), quorumStatus }),
+    view,
   },
+  seen: {
+    access,
+    view: optional(view),
+    isOwnDoing: optional(Type.Literal(true, { description: 'A command of the run has changed the members.' })),
+  },
+  'cluster-changed': { differences: texts },
+  rechecked: { holds: Type.Boolean(), revision: optional(Type.Integer()) },
   'planned-changes': { steps: Type.Array(plannedChange) },
   confirmed: { how: words('--yes', 'typed', '--allow'), to: texts },
   'play-started': { play: own(), name: Type.String(), hosts },
@@ -182,6 +197,8 @@ export const events = {
     where,
     changes,
     state: optional(anything),
+    starts: optional(Type.Array(Type.String(), { description: 'The hosts on which the change may start etcd.' })),
+    mayStop: optional(Type.Literal(true, { description: 'The change may stop the member on its host.' })),
     job: optional(object({ id: own(), directory: Type.String() }, 'The record of a command on its host.')),
   },
   watching: {
@@ -268,7 +285,7 @@ const recordedOptions = Object.fromEntries(
 
 const header = object(
   {
-    journal: Type.Literal(VERSION, { description: 'The version of the format.' }),
+    journal: Type.Enum([OLDEST_VERSION, VERSION], { description: 'The version of the format.' }),
     run: Type.String(),
     about: object({
       version: Type.String(),

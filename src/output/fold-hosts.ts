@@ -42,7 +42,7 @@ export class HostFolding {
       else this.#held.set(key, [event]);
       return;
     }
-    if (event.type !== 'progress' && event.type !== 'watching') this.#flush();
+    if (event.type !== 'progress' && event.type !== 'watching' && event.type !== 'seen') this.#flush();
     this.#emit(event);
   }
 

@@ -4,7 +4,7 @@ import { HostFolding } from './fold-hosts.ts';
 import { memberNames, quorumLine } from './membership.ts';
 import { outputOf } from './output.ts';
 import { renderPlannedChanges } from './planned-changes.ts';
-import { decisionText, resumedLines } from './resume.ts';
+import { decisionText, recheckText, resumedLines } from './resume.ts';
 import { RunProgress } from './run-progress.ts';
 import { renderSummary } from './summary.ts';
 import {
@@ -120,6 +120,10 @@ export function plainView(write: (text: string) => void, { patch, verbose = 0 }:
           hostOf(event.where),
           event.changes.flatMap(changeLines),
         );
+      case 'cluster-changed':
+      case 'rechecked':
+        return line(event, 'cluster', recheckText(event));
+      case 'seen':
       case 'watching':
         return '';
       case 'settling':

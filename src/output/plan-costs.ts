@@ -36,6 +36,8 @@ export function whyIrreversible({ risk }: Verdict): string | undefined {
       }
     case 'opaque':
       return 'the effect of the command is unknown';
+    case 'compaction':
+      return `the values of keys before revision ${risk.revision} can no longer be read`;
     case 'configuration':
     case 'leadership':
     case 'start':
@@ -59,6 +61,7 @@ export function expectedInterruption({ kind, risk, before, after }: Verdict): st
         ? `${risk.hosts.join(', ')} restart at the same moment: 1.4 to 6.6 s were measured`
         : `${risk.hosts.join(', ')} restarts: 1.4 to 2.9 s were measured`;
     case 'opaque':
+    case 'compaction':
     case 'configuration':
     case 'leadership':
     case 'start':

@@ -131,6 +131,9 @@ export function planView(): View & { report(): PlanReport } {
         case 'progress':
         case 'retry':
         case 'changing':
+        case 'seen':
+        case 'cluster-changed':
+        case 'rechecked':
         case 'watching':
         case 'settling':
           break;

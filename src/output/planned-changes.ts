@@ -25,16 +25,13 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: P
   const rows: string[][] = [head.map(title => paint('dim', title))];
   const below = new Map<number, string[]>();
   if (now) rows.push(['', 'as it is now', ...host(''), ...numbers(now), '']);
+  let after = now;
   for (const [i, step] of steps.entries()) {
     const { kind } = step.verdict;
+    // A safe change without numbers leaves the members as they are.
+    after = step.verdict.after ?? (kind === 'safe' ? after : undefined);
     const [title = '', ...rest] = wrap(titleWithItem(step.name, step.within), room);
-    rows.push([
-      `${i + 1}.`,
-      title,
-      ...host(step.host),
-      ...numbers(step.verdict.after),
-      paint(verdictStyle[kind], kind),
-    ]);
+    rows.push([`${i + 1}.`, title, ...host(step.host), ...numbers(after), paint(verdictStyle[kind], kind)]);
     for (const more of rest) rows.push(['', more]);
     below.set(rows.length - 1, notes(step));
   }

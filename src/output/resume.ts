@@ -1,5 +1,5 @@
 import type { RunEvent, Where } from '../core/event.ts';
-import { countOf, titleOf, titleWithItem } from './text/format.ts';
+import { countOf, oneLine, titleOf, titleWithItem } from './text/format.ts';
 import { hostRanges, MOST_LINES } from './text/host-ranges.ts';
 
 /** Summarizes the run that is resumed: completed, interrupted and failed tasks. */
@@ -25,4 +25,12 @@ export function decisionText({ where, decision, how }: RunEvent & { readonly typ
   if (how === 'record')
     return `${title} ${decision === 'done' ? 'has already run; its result is read from the host' : 'was never started, and runs now'}`;
   return `${title} ${decision === 'done' ? 'was completed and will not run again' : 'will run again'} (${how})`;
+}
+
+/** What a resume has found out about the cluster, in a line. */
+export function recheckText(event: Extract<RunEvent, { type: 'cluster-changed' | 'rechecked' }>): string {
+  if (event.type === 'cluster-changed') return `the cluster has changed: ${oneLine(event.differences.join('; '))}`;
+  return event.holds
+    ? 'the checks of the run were made again, and hold'
+    : 'going on, because of --allow cluster-changed';
 }

@@ -63,6 +63,9 @@ export class RunProgress {
       case 'progress':
       case 'retry':
       case 'judged':
+      case 'seen':
+      case 'cluster-changed':
+      case 'rechecked':
       case 'watching':
       case 'settling':
       case 'run-ended':

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { WatchedVoter, Where } from '../core/event.ts';
-import type { MembershipView } from '../core/guard.ts';
-import { ETCD_GROUP, readMembership } from './membership.ts';
+import type { ClusterAccess, EtcdCluster, MembershipView } from '../core/guard.ts';
+import { clusterOn, ownCluster, readMembership, watchMembership } from './membership.ts';
 import { membersText } from './membership-tracker.ts';
 import { Semaphore } from './parallel.ts';
 import type { RunState } from './run-state.ts';
@@ -31,8 +31,10 @@ export class CommandWatch {
   readonly stoppedVoters = new Map<string, StoppedVoter>();
   readonly #runState: RunState;
   readonly #turns = new Semaphore(1);
-  /** The members before the commands, if the run has not read them yet. Resolves to undefined if they cannot be read. */
-  #firstView: Promise<MembershipView | undefined> | undefined;
+  /** Readings in progress, which commands on several hosts share. */
+  readonly #readings = new Map<ClusterAccess, Promise<MembershipView | undefined>>();
+  /** The members before the commands, if the run had not read them yet. Undefined if they cannot be read. */
+  readonly #firstViews = new Map<ClusterAccess, MembershipView | undefined>();
   #series: Series | undefined;
   #runningCommands = 0;
   /** The voters that were healthy before commands after which the members have not been read yet. */
@@ -50,9 +52,11 @@ export class CommandWatch {
   /** Call before a command. Returns the function to call after it, whether it has succeeded or not. */
   async begin({ name, on }: Where): Promise<() => Promise<void>> {
     const { clock, persisted } = this.#runState.deps;
-    const before = await this.#baseline();
+    const cluster = this.#clusterOf(on);
+    const before = await this.#baseline(cluster);
     this.#runningCommands += 1;
-    if (before) this.#uncompared = this.#withHosts(before);
+    const elsewhere = this.#uncompared.filter(voter => !before?.members.some(({ id }) => id === voter.id));
+    if (before) this.#uncompared = [...elsewhere, ...this.#withHosts(before, cluster)];
     if (this.#record()) await persisted?.();
     const startMs = clock.now();
     return async () => {
@@ -75,30 +79,60 @@ export class CommandWatch {
       const series = this.#series;
       if (!series || series.hosts.values().every(host => host === continuesOn)) return;
       this.#series = undefined;
-      const before = await this.#baseline();
-      if (before) this.#report(series, before, await readMembership(this.#runState));
-      this.#firstView = undefined;
+      for (const cluster of this.#clustersOf(series.hosts)) {
+        const before = await this.#baseline(cluster);
+        if (before) this.#report(series, cluster, before, await readMembership(this.#runState, undefined, cluster));
+      }
+      this.#firstViews.clear();
+      if (this.#runningCommands === 0 && !this.#series) this.#uncompared = [];
+      this.#record();
     } finally {
       turn.release();
     }
   }
 
   /** Forgets the stops of voters that are healthy again, so that their next stop is noticed. */
-  release(view: MembershipView): void {
-    const { membership, deps } = this.#runState;
+  release(view: MembershipView, { access }: EtcdCluster): void {
+    const { membership } = this.#runState;
     const recovered = healthyVoters(view).intersection(this.stoppedVoters);
     for (const id of recovered) this.stoppedVoters.delete(id);
-    membership.recordRecovery(deps.access, recovered);
+    membership.recordRecovery(access, recovered);
+    membership.report(access, view);
     this.#record();
+  }
+
+  /** The members as they are, or were a moment ago. Undefined if they cannot be read. */
+  async recentView(cluster: EtcdCluster): Promise<MembershipView | undefined> {
+    const { membership, deps } = this.#runState;
+    const { access } = cluster;
+    const last = membership.lastReading(access);
+    if (last && deps.clock.now() - last.atMs < SERIES_MS) return last.view;
+    const reading = this.#readings.get(access) ?? watchMembership(this.#runState, cluster);
+    this.#readings.set(access, reading);
+    return await reading.finally(() => this.#readings.delete(access));
+  }
+
+  /** A command on a host without etcd can still reach the run's own cluster. */
+  #clusterOf(host: string): EtcdCluster {
+    return clusterOn(host, this.#runState) ?? ownCluster(this.#runState);
+  }
+
+  #clustersOf(hosts: Iterable<string>): readonly EtcdCluster[] {
+    const clusters = [...hosts].map(host => this.#clusterOf(host));
+    return [...new Map(clusters.map(cluster => [cluster.access, cluster])).values()];
   }
 
   async #checkInherited(): Promise<void> {
     if (this.#inherited.length === 0) return;
-    const view = await readMembership(this.#runState);
+    const clusters = this.#clustersOf(this.#inherited.map(({ on }) => on));
+    const views = await Promise.all(clusters.map(cluster => readMembership(this.#runState, undefined, cluster)));
     for (const { id, on } of this.#inherited)
       this.stoppedVoters.set(id, { id, on, cause: `a command of this run may have stopped a voter on ${on}` });
     this.#inherited = [];
-    if (view) this.release(view);
+    for (const [i, cluster] of clusters.entries()) {
+      const view = views[i];
+      if (view) this.release(view, cluster);
+    }
   }
 
   /** Tells the journal which voters are stopped, or not compared yet. Returns false if it knows that already. */
@@ -112,25 +146,26 @@ export class CommandWatch {
   }
 
   /** The healthy voters, each with its own host. */
-  #withHosts(view: MembershipView): readonly WatchedVoter[] {
-    const hosts = this.#runState.inventory.groups.get(ETCD_GROUP) ?? [];
+  #withHosts(view: MembershipView, { hosts }: EtcdCluster): readonly WatchedVoter[] {
     const hostOf = new Map(hosts.map(host => [memberOn(host, view, this.#runState)?.id, host]));
     return [...healthyVoters(view)].map(id => ({ id, on: hostOf.get(id) ?? 'another host' }));
   }
 
-  async #baseline(): Promise<MembershipView | undefined> {
-    const { membership, deps } = this.#runState;
-    const known = membership.get(deps.access)?.view;
+  async #baseline(cluster: EtcdCluster): Promise<MembershipView | undefined> {
+    const { access } = cluster;
+    const known = this.#runState.membership.get(access)?.view;
     if (known) return known;
-    this.#firstView ??= readMembership(this.#runState);
-    return await this.#firstView;
+    if (!this.#firstViews.has(access)) this.#firstViews.set(access, await this.recentView(cluster));
+    return this.#firstViews.get(access);
   }
 
-  #report({ names, hosts }: Series, before: MembershipView, after: MembershipView | undefined): void {
+  #report({ names, hosts }: Series, { access }: EtcdCluster, before: MembershipView, after?: MembershipView): void {
     const runState = this.#runState;
     const [name, on] = [anyOf(names), anyOf(hosts)];
-    if (after) runState.membership.record(runState.deps.access, after, 'between');
-    if (after && membersText(before) !== membersText(after)) {
+    const hasChanged = after !== undefined && membersText(before) !== membersText(after);
+    runState.membership.report(access, after, hasChanged);
+    if (after) runState.membership.record(access, after, 'between');
+    if (hasChanged) {
       const message = `${name} on ${on} changed the membership: ${membersText(before)} → ${membersText(after)}`;
       runState.emit({ type: 'warning', message });
     }
@@ -138,8 +173,6 @@ export class CommandWatch {
       const place = hosts.values().find(host => memberOn(host, before, runState)?.id === id) ?? on;
       this.stoppedVoters.set(id, { id, on: place, cause: `${name} stopped a voter on ${place}` });
     }
-    if (this.#runningCommands === 0 && !this.#series) this.#uncompared = [];
-    this.#record();
   }
 }
 

@@ -1,7 +1,9 @@
-import { Failure } from '../core/failure.ts';
+import { Failure, Refused } from '../core/failure.ts';
 import type { MembershipView } from '../core/guard.ts';
 import type { Plan } from '../core/plan.ts';
-import { readMembership } from './membership.ts';
+import { CLUSTER_CHANGED } from './dry-run/confirm.ts';
+import { needsConfirmation } from './dry-run/dry-run.ts';
+import { ownCluster, readMembership, watchMembership } from './membership.ts';
 import type { RunState } from './run-state.ts';
 
 /** How long voters that BCM has restarted may take to answer again after the last task. */
@@ -25,26 +27,37 @@ export async function predictLoss(plan: Plan, pass: RunState, before?: Membershi
 }
 
 /**
- * After all tasks: throws Failure `fault-tolerance-lost` if the run has lowered the fault tolerance although no play declares this. Waits for voters
- * that are only restarting.
+ * After all tasks, compares the cluster with the one that the run began with. Throws `Refused` if it is another one, or has
+ * other members than the run has made. Throws Failure `fault-tolerance-lost` if it tolerates fewer failures although no play
+ * declares this. Waits for voters that are only restarting.
  */
-export async function detectLoss(
+export async function judgeResult(
   plan: Plan,
   pass: RunState,
   before?: MembershipView,
   lastView?: MembershipView,
 ): Promise<void> {
-  if (!before || mayLower(plan) || pass.halted(false) || pass.failedHosts.size > 0) return;
-  const { clock, abort } = pass.deps;
+  if (!before || !needsConfirmation(plan) || pass.halted(false) || pass.failedHosts.size > 0) return;
+  const { clock, abort, access } = pass.deps;
+  const isWorse = (view?: MembershipView) =>
+    !mayLower(plan) && (view ? isLower(view, before) : before.quorumStatus.spareVoters >= 0);
   const deadlineMs = clock.now() + SETTLE_MS;
   let after = lastView;
-  while (after && isLower(after, before) && clock.now() < deadlineMs && !abort.aborted) {
+  while (isWorse(after) && clock.now() < deadlineMs && !abort.aborted) {
     await clock.sleep(POLL_MS, abort).catch(() => undefined);
-    after = await readMembership(pass);
+    after = await watchMembership(pass, ownCluster(pass));
   }
-  if (!after || !isLower(after, before)) return;
-  const message = `all tasks are done, but the run has lowered ${describeLoss(before, after)}`;
-  throw new Failure('fault-tolerance-lost', message, { hint: 'quorate status names the cause and the next command' });
+  const hint = 'quorate status names the cause and the next command';
+  if (isWorse(after)) {
+    const loss = after
+      ? `the run has lowered ${describeLoss(before, after)}`
+      : 'the cluster has no quorum, or cannot be read';
+    throw new Failure('fault-tolerance-lost', `all tasks are done, but ${loss}`, { hint });
+  }
+  const drift = pass.history.at(access)?.memberDifferences ?? [];
+  if (drift.length === 0 || pass.allowed.includes(CLUSTER_CHANGED)) return;
+  const message = `all tasks are done, but the cluster is not as the run has left it: ${drift.join('; ')}`;
+  throw new Refused(message, hint, [], [pass.deps.suggestions.status]);
 }
 
 const mayLower = ({ plays }: Plan): boolean => plays.some(play => play.lowersFaultTolerance === true);

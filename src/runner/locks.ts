@@ -5,7 +5,7 @@ import type { HeldLock } from '../core/lock.ts';
 import type { Connections } from './connections.ts';
 import { hostOf, withoutGateways } from './host.ts';
 import { loginOfGuards } from './login.ts';
-import { ETCD_GROUP } from './membership.ts';
+import { ownCluster } from './membership.ts';
 import type { RunDeps } from './run-deps.ts';
 
 /** Errors after which the run may continue without a lock. The guards decide what may be changed then. */
@@ -60,10 +60,16 @@ export class Locks {
   /** Releases all locks; with `earlier`, also locks left behind by earlier processes of the run. Never throws. */
   async release(earlier: boolean): Promise<void> {
     await Promise.all([...this.#held.values()].map(async held => await held.release()));
-    const [etcdHost] = this.#deps.inventory.groups.get(ETCD_GROUP) ?? [];
-    if (earlier && this.#held.size === 0 && etcdHost !== undefined) {
-      await this.#deps.lock.free(this.#hostFor({ host: etcdHost }), this.#deps.access);
-    }
+    if (earlier && this.#held.size === 0) await this.freeEarlier();
+  }
+
+  /** Releases the lock that an earlier process of the run has left behind. Never throws. */
+  async freeEarlier(): Promise<void> {
+    const {
+      access,
+      hosts: [host],
+    } = ownCluster({ deps: this.#deps, inventory: this.#deps.inventory });
+    if (host !== undefined) await this.#deps.lock.free(this.#hostFor({ host }), access);
   }
 
   /** These commands are independent of the task and of the run's abort signal, because the lock is released last. */

@@ -1,5 +1,12 @@
 import type { RunEvent } from '../core/event.ts';
 import type { ClusterAccess, KnownMembership, MembershipRisk, MembershipView, Risk } from '../core/guard.ts';
+import type { Clock } from '../core/host.ts';
+
+interface Reading {
+  /** Undefined if the cluster could not be read. */
+  readonly view: MembershipView | undefined;
+  readonly atMs: number;
+}
 
 /** The memberships that a run works on: the last view of each, and the run's own changes since. */
 export class MembershipTracker {
@@ -9,8 +16,34 @@ export class MembershipTracker {
   /** The cluster ID that each access last led to: a playbook may reach one cluster in several ways. */
   readonly #reached = new Map<string, string>();
 
-  constructor(emit: (event: RunEvent) => void) {
+  /** What this process has last read, by access, even if that is nothing. */
+  readonly #readings = new Map<string, Reading>();
+  readonly #clock: Clock;
+  readonly #isReal: boolean;
+  #reported = '';
+
+  /** Only a real run emits `seen`: check mode sees what it assumes. */
+  constructor(emit: (event: RunEvent) => void, clock: Clock, isReal: boolean) {
     this.#emit = emit;
+    this.#clock = clock;
+    this.#isReal = isReal;
+  }
+
+  lastReading(access: ClusterAccess): Reading | undefined {
+    return this.#readings.get(JSON.stringify(access));
+  }
+
+  /** Tells the run's history what was read, if that is news. Unlike `record`, it hides no change by others from the guard. */
+  report(access: ClusterAccess, view: MembershipView | undefined, isOwnDoing = false): void {
+    this.#readings.set(JSON.stringify(access), { view, atMs: this.#clock.now() });
+    const state = JSON.stringify([
+      access,
+      view?.clusterId,
+      view?.members.map(member => ({ ...member, leader: false })),
+    ]);
+    if (!this.#isReal || (state === this.#reported && !isOwnDoing)) return;
+    this.#reported = state;
+    this.#emit({ type: 'seen', access, ...(view && { view }), ...(isOwnDoing && { isOwnDoing }) });
   }
 
   /** The known membership of the cluster that `access` leads to. If `access` is new, `now` identifies the cluster. */
@@ -20,6 +53,7 @@ export class MembershipTracker {
 
   /** Records a view and emits it. `between`: only if it differs from the last one. */
   record(access: ClusterAccess, view: MembershipView, moment: 'before' | 'between' | 'after'): void {
+    this.report(access, view);
     const before = this.get(access, view);
     this.#reached.set(JSON.stringify(access), view.clusterId);
     this.#clusters.set(view.clusterId, { view, since: [] });

@@ -1,6 +1,6 @@
 import type { RunEvent, RunResult, Where } from '../core/event.ts';
 import type { Trouble } from '../core/failure.ts';
-import type { ClusterAccess, Guard, PlannedChange } from '../core/guard.ts';
+import type { ClusterAccess, EtcdCluster, Guard, MembershipView, OwnChange, PlannedChange } from '../core/guard.ts';
 import type { Clock, Host, LocalFile } from '../core/host.ts';
 import type { Inventory, InventoryHost } from '../core/inventory.ts';
 import type { MembershipLock } from '../core/lock.ts';
@@ -54,6 +54,9 @@ export interface RunDeps {
   transferLeadership(host: Host, access: ClusterAccess, to: string): Promise<void>;
   /** How to reach etcdctl, for the members shown before and after the run. */
   readonly access: ClusterAccess;
+  /** The inventory group with the hosts of that cluster. Absent: `etcd`. */
+  readonly group?: string;
+  readonly otherClusters?: readonly EtcdCluster[];
   /** Reads a local file from the first folder that has it, and `decrypts` it if Ansible Vault encrypted it. Throws Failure `file-not-found`. */
   localFile(name: string, folders: readonly string[], decrypts: boolean): Promise<LocalFile>;
   /** As `Probe.localPath`, for a task with these folders. */
@@ -85,6 +88,11 @@ export interface RunDeps {
   /** A problem of this machine that may have caused a failure, such as a full disk. Never throws. */
   readonly ownTrouble?: () => Promise<Trouble | undefined>;
   readonly suggestions: Suggestions;
+  /** What a run with these changes has left half done, each with the command that undoes it. */
+  undo?(
+    changes: readonly OwnChange[],
+    now: MembershipView | undefined,
+  ): readonly { readonly what: string; readonly command: string }[];
   /** The command that resumes this run; absent if there is no journal. */
   readonly resume?: string;
   /** The recorded part of the run; absent in its first process. */

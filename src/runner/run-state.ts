@@ -9,9 +9,11 @@ import type { Template } from '../core/template.ts';
 import { isMap, type Json, type Value } from '../core/value.ts';
 import { CommandWatch } from './command-watch.ts';
 import type { Connections } from './connections.ts';
+import { Confirmations } from './dry-run/confirm.ts';
 import { type DryRunRecorder, type SkippedChange, withStartedLearners } from './dry-run/dry-run-recorder.ts';
 import { ExpectedOverlays } from './dry-run/expected-overlays.ts';
 import { type Fault, faultOf, haltsRun } from './fault.ts';
+import { ClusterHistory } from './history/cluster-history.ts';
 import { Locks } from './locks.ts';
 import { maskWhere } from './masking/mask-event.ts';
 import { secretsOfRole } from './masking/role-secrets.ts';
@@ -71,8 +73,14 @@ export class RunState {
   readonly rollingRestarts = new Set<string>();
   /** All assessed risks with their verdicts, in order. */
   readonly plannedChanges: PlannedChange[] = [];
-  /** The `confirmationKey`s of confirmed changes. */
-  readonly confirmed = new Set<string>();
+  readonly confirmations = new Confirmations();
+  /** The risks that `--allow` accepts for the cluster as it is. */
+  allowed: readonly string[];
+  readonly history: ClusterHistory;
+  /** Only while a resume makes its checks again: the results of earlier processes, by execution. */
+  readonly completed: ReadonlyMap<string, RecordedResult> | undefined;
+  /** Check mode: the executions whose changes were skipped. */
+  readonly assumedAt: Where[] = [];
   /** The last known membership, to detect changes by others. */
   readonly membership: MembershipTracker;
   readonly expectedOverlays = new ExpectedOverlays();
@@ -121,6 +129,8 @@ export class RunState {
       connections: Connections;
       emit: (event: RunEvent) => void;
       recorder?: DryRunRecorder;
+      completed?: readonly RecordedResult[];
+      allowed?: readonly string[];
     },
   ) {
     this.deps = deps;
@@ -130,7 +140,14 @@ export class RunState {
     this.totals = new Totals(pass.hosts);
     this.#emit = pass.emit;
     this.#recorder = pass.recorder;
-    this.membership = new MembershipTracker(event => this.emit(event));
+    this.allowed = pass.allowed ?? [...(deps.options.allow ?? []), ...(deps.recordedRun?.allowed ?? [])];
+    this.completed = pass.completed && new Map(pass.completed.map(record => [executionKey(record.where), record]));
+    this.history = new ClusterHistory(deps.access, {
+      drift: (known, now) => deps.guard.drift(known, now),
+      hostAt: name => pass.connections.hostAt(name),
+    });
+    for (const event of pass.check ? [] : (deps.recordedRun?.history ?? [])) this.history.add(event);
+    this.membership = new MembershipTracker(event => this.emit(event), deps.clock, !pass.check);
     this.commandWatch = new CommandWatch(this, pass.check ? [] : deps.recordedRun?.watchedVoters);
     this.locks = new Locks(deps, pass.connections);
     this.resumeState = new ResumeState(deps.recordedRun, where => maskWhere(where, deps.mask));
@@ -143,6 +160,7 @@ export class RunState {
 
   /** Emits an event. Throws only if the journal cannot record a `changing` event; other failures halt the run. */
   emit(event: RunEvent): void {
+    if (!this.check) this.history.add(event);
     const withoutSecrets = 'where' in event && this.noLogTasks.has(event.where.task) ? withoutDetails(event) : event;
     const visible =
       withoutSecrets && 'where' in withoutSecrets && this.noDiffTasks.has(withoutSecrets.where.task)
@@ -192,6 +210,7 @@ export class RunState {
     if (change.starts) this.#markStarted();
     this.assumed.push(...this.pendingEffects.splice(0), ...change.risks);
     this.skippedChanges += 1;
+    this.assumedAt.push(change.where);
     this.#recorder?.changeSkipped(change);
   }
 

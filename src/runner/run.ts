@@ -6,9 +6,10 @@ import { needsConfirmation } from './dry-run/dry-run.ts';
 import { planChanges, showPlannedChanges } from './dry-run/plan-changes.ts';
 import { endRun } from './end-run.ts';
 import { type Fault, faultOf } from './fault.ts';
-import { detectLoss, predictLoss } from './fault-tolerance.ts';
+import { judgeResult, predictLoss } from './fault-tolerance.ts';
 import { loginOfRun } from './login.ts';
 import { secretsOfPlan } from './masking/role-secrets.ts';
+import { findDifferences } from './resume/recheck.ts';
 import { resumedEvent, settleInterruptedChanges } from './resume/resume.ts';
 import type { RunDeps, RunOutcome } from './run-deps.ts';
 import { RunState } from './run-state.ts';
@@ -26,8 +27,10 @@ export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
   let fault: Fault | undefined;
   try {
     await settleInterruptedChanges(runState);
+    const wasSeen = runState.history.clusters.length > 0;
     const before = await showMembership(plan, runState, 'before');
-    const unchanged = await planChanges(plan, runState, before);
+    const differences = await findDifferences(plan, runState, wasSeen);
+    const unchanged = await planChanges(plan, runState, { before, differences });
     if (unchanged) pass = unchanged;
     else {
       await runPlays(plan, runState);
@@ -77,6 +80,6 @@ async function checkResult(plan: Plan, runState: RunState, before: MembershipVie
     await predictLoss(plan, runState, before);
   } else if (!runState.deps.abort.aborted) {
     const after = await showMembership(plan, runState, 'after');
-    await detectLoss(plan, runState, before, after);
+    await judgeResult(plan, runState, runState.history.at(runState.deps.access)?.first ?? before, after);
   }
 }

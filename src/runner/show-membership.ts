@@ -1,7 +1,7 @@
 import type { MembershipView } from '../core/guard.ts';
-import type { Plan } from '../core/plan.ts';
+import { type Plan, tasksOfPlay } from '../core/plan.ts';
 import { needsConfirmation } from './dry-run/dry-run.ts';
-import { readMembership } from './membership.ts';
+import { ownCluster, watchMembership } from './membership.ts';
 import type { RunState } from './run-state.ts';
 
 /** Reads the members and emits them, unless the plan can't affect them. Returns undefined if no host can read them. */
@@ -10,8 +10,20 @@ export async function showMembership(
   runState: RunState,
   moment: 'before' | 'after',
 ): Promise<MembershipView | undefined> {
-  if (!needsConfirmation(plan)) return undefined;
-  const view = await readMembership(runState);
-  if (view) runState.membership.record(runState.deps.access, view, moment);
+  const cluster = ownCluster(runState);
+  if (!needsConfirmation(plan)) {
+    // Nothing is shown, but a resume has to know what the checks have seen.
+    if (moment === 'before' && !runState.check && checksAndChanges(plan)) await watchMembership(runState, cluster);
+    return undefined;
+  }
+  const view = await watchMembership(runState, cluster);
+  if (view) runState.membership.record(cluster.access, view, moment);
   return view;
+}
+
+/** True if the plan looks at the members and changes something, perhaps because of what it sees. */
+function checksAndChanges({ plays }: Plan): boolean {
+  const modules = plays.flatMap(play => [...tasksOfPlay(play)].map(({ module }) => module));
+  const checks = modules.some(module => module.kind === 'observe' && module.members !== undefined);
+  return checks && modules.some(({ kind }) => kind === 'act' || kind === 'converge');
 }

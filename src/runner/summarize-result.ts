@@ -97,6 +97,7 @@ function nextCommands({ kind, failure }: Fault, { deps, changed, unfinishedChang
   const hasStarted = deps.recordedRun !== undefined || changed.size > 0 || unfinishedChanges.length > 0;
   const run = (hasStarted ? deps.resume : undefined) ?? again;
   if (kind === 'interrupted') return hasStarted ? [run] : [];
+  if (failure instanceof Refused && failure.next) return failure.next;
   if (failure.code === 'not-confirmed') return [`${run} --yes`];
   // The same command would be refused again.
   if (failure instanceof Refused && failure.acceptedBy.length > 0)

@@ -87,6 +87,8 @@ function riskText(risk: Risk): string {
       return `leadership to ${risk.to}`;
     case 'start':
       return `start etcd on ${risk.hosts.join(', ')}`;
+    case 'compaction':
+      return `compact up to revision ${risk.revision}`;
     case 'opaque':
       return risk.command;
   }

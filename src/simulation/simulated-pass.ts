@@ -93,8 +93,8 @@ function touchesMembers({ kind }: Risk): boolean {
 
 function endOf(runState: RunState): Pick<SimulatedPass, 'outcome' | 'message' | 'hint'> {
   const { outcome, error } = summarizeResult(runState);
-  const [refused] = outcome === 'done' ? refusedChanges(runState.plannedChanges, runState.deps.options.allow) : [];
-  const report = refused ? reportOf(refusalFailure(refused.verdict, [], runState.deps.options.allow)) : error;
+  const [refused] = outcome === 'done' ? refusedChanges(runState.plannedChanges, runState.allowed) : [];
+  const report = refused ? reportOf(refusalFailure(refused.verdict, [], runState.allowed)) : error;
   const where = refused ? `${refused.name}: ` : taskOf(runState);
   return {
     outcome: refused ? 'refused' : outcome,

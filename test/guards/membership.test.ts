@@ -7,6 +7,7 @@ import type { ScriptedHost } from '../../src/testing/module-case.ts';
 import { scriptedHost } from '../../src/testing/scripted-host.ts';
 import type { FakeCluster } from '../support/etcd-answers.ts';
 import { answersOn, etcdctl, inTurn, NODE1, NODE2, NODE3, peerUrlOf } from '../support/etcd-answers.ts';
+import { SETTINGS_COMMAND, settingsPrinted } from '../support/settings-printed.ts';
 
 const access = { module: 'etcd/kube-default' };
 const add: MembershipRisk = {
@@ -47,6 +48,7 @@ const silent: Readonly<Record<string, ScriptedHost>> = {
     },
   },
 };
+const withoutEtcd: ScriptedHost = { answers: { [SETTINGS_COMMAND]: settingsPrinted({}) } };
 const NOW_MS = Date.UTC(2026, 0, 1);
 
 interface Scene {
@@ -67,7 +69,13 @@ async function judge({ risk, phases, others, evidence = [], assumed = [], check 
   const { host, recording } = scriptedHost({
     name: '',
     params: {},
-    hosts: { headnode: { answers: NAMES }, node001: { answers }, node002: {}, node003: {}, ...others },
+    hosts: {
+      headnode: { answers: NAMES },
+      node001: { answers },
+      node002: withoutEtcd,
+      node003: withoutEtcd,
+      ...others,
+    },
     groups: { etcd: more.etcd ?? ['node001'] },
     assumed,
     check,
@@ -315,6 +323,20 @@ describe('a stop', () => {
       phases: [[1, { members: [NODE1, NODE2] }]],
     });
     expect(verdict).toMatchObject({ kind: 'safe', reason: 'it touches no member of the cluster' });
+  });
+
+  test.each([
+    ['of another cluster is unseen', 'other=https://10.141.0.9:2380', { kind: 'refused', allowName: 'unseen' }],
+    ['that was removed from this cluster is safe', `node001=${peerUrlOf('node001')}`, { kind: 'safe' }],
+  ])('of an etcd %s', async (_, peers, expected) => {
+    const { verdict } = await judge({
+      risk: service('stop', 'node003'),
+      phases: [[1, { members: [NODE1, NODE2] }]],
+      others: {
+        node003: { answers: { [SETTINGS_COMMAND]: settingsPrinted({ flags: [`--initial-cluster=${peers}`] }) } },
+      },
+    });
+    expect(verdict).toMatchObject(expected);
   });
 
   test('of a voter that is called otherwise than its host is found by its address', async () => {

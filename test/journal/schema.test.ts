@@ -8,7 +8,7 @@ test('runs as views are shown them are as the schema says', () => {
 });
 
 test('each type of event is known; a field too many, one too few and a wrong one are faults', () => {
-  expect(knownTypes).toHaveLength(20);
+  expect(knownTypes).toHaveLength(23);
   const [good] = stamped([{ type: 'decided', where: where('t'), decision: 'done', how: 'typed' }]);
   expect(faultsIn([good])).toEqual([]);
   for (const wrong of [
@@ -17,7 +17,7 @@ test('each type of event is known; a field too many, one too few and a wrong one
     { ...good, where: { ...where('t'), item: 3 } },
     { ...good, sequence: undefined },
     { ...good, type: 'rumour' },
-    { journal: 2, run: 'r1' },
+    { journal: 3, run: 'r1' },
   ]) {
     expect(faultsIn([wrong]), JSON.stringify(wrong)).toHaveLength(1);
   }

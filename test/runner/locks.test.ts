@@ -155,7 +155,7 @@ describe('what was seen', () => {
         return context.probe.check ? judgement : { ...judgement, seen: members };
       },
       membership: async () => (blind ? undefined : members),
-      foreignChange: (_, now) => (now.members.length === 3 ? o.foreign : undefined),
+      drift: (_, now) => (now.members.length === 3 && o.foreign ? [o.foreign] : []),
     };
     const old = state();
     const one = task(

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { MembershipView, Risk } from '../../src/core/guard.ts';
 import { MembershipTracker } from '../../src/runner/membership-tracker.ts';
+import { fakeClock } from '../support/world.ts';
 
 const view = (clusterId: string, ...names: readonly string[]): MembershipView => ({
   clusterId,
@@ -17,7 +18,7 @@ const remove = (access: typeof module | typeof endpoints): Risk => ({
 
 describe('what a run knows of a cluster', () => {
   test('it knows by every way that leads there, its own changes too', () => {
-    const known = new MembershipTracker(() => undefined);
+    const known = new MembershipTracker(() => undefined, fakeClock(), false);
     known.record(module, view('x', 'a', 'b', 'c'), 'before');
     expect(known.get(endpoints)).toBeUndefined();
     expect(known.get(endpoints, view('x', 'a'))?.view.members).toHaveLength(3);
@@ -27,20 +28,20 @@ describe('what a run knows of a cluster', () => {
   });
 
   test('of another cluster it knows nothing of this', () => {
-    const known = new MembershipTracker(() => undefined);
+    const known = new MembershipTracker(() => undefined, fakeClock(), false);
     known.record(module, view('x', 'a'), 'before');
     expect(known.get(endpoints, view('y', 'a'))).toBeUndefined();
   });
 
   test('a way that leads to another cluster than before is told from one that does not', () => {
-    const known = new MembershipTracker(() => undefined);
+    const known = new MembershipTracker(() => undefined, fakeClock(), false);
     known.record(module, view('x', 'a'), 'before');
     known.record(endpoints, view('y', 'a'), 'before');
     expect(known.get(module, view('y', 'a'))?.view.clusterId).toBe('x');
   });
 
   test('after a restore it is another cluster, by every way', () => {
-    const known = new MembershipTracker(() => undefined);
+    const known = new MembershipTracker(() => undefined, fakeClock(), false);
     known.record(module, view('x', 'a'), 'before');
     known.record(endpoints, view('x', 'a'), 'before');
     known.recordChanges([{ kind: 'service', effect: 'restore', hosts: ['a'], together: false, access: module }]);

@@ -207,7 +207,8 @@ export function guardOf(
       return { verdict: { kind, risk, reason: `it is ${kind}`, ...refused } };
     },
     membership: async () => view?.(),
-    foreignChange: () => undefined,
+    drift: () => [],
+    locate: async risk => [risk],
   };
 }
 

@@ -85,11 +85,11 @@ export async function resumeCommand(
       options: {
         ...about.options,
         ...options,
-        allow: [...(about.options.allow ?? []), ...(options.allow ?? [])],
+        allow: options.allow ?? [],
       },
       suggestions: await suggestionsFor(io, id, about, about.options),
       resume: commandLine(io, ['resume', id], options, resumeOptions),
-      recordedRun: recordedRunOf(events, headNodes(inventory, about)),
+      recordedRun: recordedRunOf(events, headNodes(inventory, about), about.options.allow),
     });
     const there = asBegunIn(io, about);
     const asThere = { machine: machineOf(there), readInventory: inventoryReader(there, plan, about.options) };

@@ -1,7 +1,7 @@
 import { executionKey, type StampedEvent } from '../../core/event.ts';
 import type { MembershipRisk, MembershipView } from '../../core/guard.ts';
 import type { UnfinishedRun } from '../../diagnosis/situation.ts';
-import { foreignChange } from '../../guards/drift.ts';
+import { drift } from '../../guards/drift.ts';
 import { listRecordedRuns, readableJournal } from './recorded-runs.ts';
 
 /** The number of earlier runs to search for one that changed members. */
@@ -49,7 +49,7 @@ function isOutdated(events: readonly StampedEvent[], now: MembershipView | undef
   const since = events.slice(at).flatMap((event): MembershipRisk[] => {
     return event.type === 'judged' && event.verdict.risk.kind === 'membership' ? [event.verdict.risk] : [];
   });
-  return foreignChange({ view: seen.view, since }, now) !== undefined;
+  return drift({ view: seen.view, since }, now).length > 0;
 }
 
 /** Inputs can name nodes individually, in lists, or separated by commas. */

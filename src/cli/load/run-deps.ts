@@ -9,12 +9,13 @@ import { transferLeadership } from '../../etcd-client/change.ts';
 import { etcdLock } from '../../etcd-client/lock.ts';
 import { validators } from '../../generated/validators.js';
 import { membershipGuard } from '../../guards/membership.ts';
-import { inventoryForCluster } from '../../inventory/etcd-cluster.ts';
+import { clustersOfRun, DEFAULT_CLUSTER, inventoryForCluster } from '../../inventory/etcd-cluster.ts';
 import { withLocalhost } from '../../inventory/localhost.ts';
 import { reachedVia } from '../../inventory/via.ts';
 import type { EventSink } from '../../runner/event-sink.ts';
 import type { RunDeps } from '../../runner/run-deps.ts';
 import { EarlierJobs } from '../../transports/earlier-jobs.ts';
+import { undoCommands } from '../command-line.ts';
 import { fullDisk } from '../full-disk.ts';
 import { lockOwner } from '../history/lock-owner.ts';
 import { finishedRuns, stateDirectory } from '../history/state.ts';
@@ -46,6 +47,12 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
     warn: tell,
     ...(shared.recordedRun ? { earlier: new EarlierJobs({ clock: io.clock, signal: interrupts.stop, tell }) } : {}),
   };
+  const isFromBcm = shared.options.inventory === undefined;
+  const { name: cluster, ...reached } = clustersOfRun(shared.inventory, {
+    named: clusterIn(plan),
+    hosts: hostsOf(plan),
+    isFromBcm,
+  });
   return {
     ...shared,
     ...interrupts,
@@ -56,7 +63,11 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
     transferLeadership,
     lock: etcdLock(lockOwner(io, id)),
     ownTrouble: async () => await fullDisk(stateDirectory(io), io.clock),
-    access: { module: `etcd/${clusterName(plan)}` },
+    ...reached,
+    undo: undoCommands(io, {
+      inventory: shared.options.inventory,
+      cluster: cluster === DEFAULT_CLUSTER ? undefined : cluster,
+    }),
     localFile: (name, folders, decrypts) => readLocalFile(io, name, folders, decrypts),
     localPath: (path, folders) => localPath(io, path, folders),
     validate,
@@ -86,13 +97,7 @@ export function inventoryReader(
   };
 }
 
-/**
- * All shipped playbooks have the cluster's name in BCM as an input; without one, use the name in the vendor's article.
- */
-function clusterName(plan: Plan): string {
-  return clusterIn(plan) ?? 'kube-default';
-}
-
+/** All shipped playbooks have the cluster's name in BCM as an input. */
 function clusterIn({ plays }: Plan): string | undefined {
   return plays.map(play => play.params.etcd_cluster).find(value => typeof value === 'string');
 }

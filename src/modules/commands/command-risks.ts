@@ -2,8 +2,8 @@ import type { Effect, MembershipEffect, ServiceEffect } from '../../command-line
 import type { CommandLine } from '../../command-lines/read-command-line.ts';
 import type { ClusterAccess, Risk } from '../../core/guard.ts';
 
-/** How to reach etcd if the command does not say. */
-const DEFAULT_ACCESS: ClusterAccess = { module: 'etcd/kube-default' };
+/** If the command does not say how it reaches etcd, the guard takes the cluster of the affected host. */
+const OF_THE_HOST: ClusterAccess = {};
 
 /** The risks of a command line on `host`, including `opaque` if parts of the command are unknown. */
 export function commandRisks({ effects, opaque }: CommandLine, text: string, host: string): readonly Risk[] {
@@ -29,10 +29,10 @@ function serviceRisk({ effect, hosts, together }: ServiceEffect, host: string): 
     hosts: hosts?.names ?? [host],
     ...(hosts?.known === false ? { anyHost: true } : {}),
     together: together === true,
-    access: DEFAULT_ACCESS,
+    access: OF_THE_HOST,
   };
 }
 
 function accessOf({ access: { endpoints, ...files } }: MembershipEffect): ClusterAccess {
-  return endpoints === undefined ? DEFAULT_ACCESS : { endpoints: endpoints.split(','), ...files };
+  return endpoints === undefined ? OF_THE_HOST : { endpoints: endpoints.split(','), ...files };
 }

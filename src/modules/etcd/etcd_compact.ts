@@ -1,5 +1,4 @@
 import { AnswerLost, Failure } from '../../core/failure.ts';
-import { noRisks } from '../../core/guard.ts';
 import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { votersOf } from '../../etcd/cluster.ts';
@@ -68,7 +67,7 @@ export const etcdCompact = converge<typeof params, typeof returns, History>({
     const changes = [{ what: 'history of the keys', after: `none before revision ${revision}` }];
     return { kind: 'differs', state: { revision }, changes, foreseen: result };
   },
-  risks: noRisks,
+  risks: (_given, { revision }) => [{ kind: 'compaction', revision }],
   async apply(host, p, { revision }) {
     const { client } = await readCluster(host, accessOf(p));
     const argv = etcdctlArgv(client, ['compact', String(revision), '--physical'], { timeoutS: TIMEOUT_S });

@@ -39,6 +39,7 @@ const READ_LIMIT_MS = 10_000;
 export const etcdDataCheck = observe<typeof params, typeof returns>({
   name: 'etcd_data_check',
   foresees: true,
+  readsData: true,
   summary: "Finds out how recent etcd's data on a host is, whether etcd runs there or not.",
   description: [
     'A running member is asked for its revision, which needs no quorum. Otherwise its database is read. A member that waits for a quorum answers no requests',

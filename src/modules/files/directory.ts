@@ -109,7 +109,7 @@ export const directory = converge<typeof params, typeof returns, DirectoryState>
   risks(given, found): readonly Risk[] {
     if (!movesContents(found, given) || !found.contents.includes('member')) return [];
     const access = accessOf(given);
-    return [{ kind: 'service', effect: 'wipe', hosts: [found.host], together: false, access }];
+    return [{ kind: 'service', effect: 'wipe', hosts: [found.host], path: given.path, together: false, access }];
   },
   async apply(host, given, found) {
     const { path } = given;

@@ -111,7 +111,7 @@ export const file = converge<typeof params, typeof returns, PathState>({
   risks(given, found): readonly Risk[] {
     if (given.state !== 'absent' || !found.holdsMember) return [];
     const access = { module: given.environment_module };
-    return [{ kind: 'service', effect: 'wipe', hosts: [found.host], together: false, access }];
+    return [{ kind: 'service', effect: 'wipe', hosts: [found.host], path: given.path, together: false, access }];
   },
   expectedRisks: ({ path, state, environment_module: module }) => {
     if (state !== 'absent' || typeof path !== 'string' || !touchesDataDirectory(path)) return [];

@@ -144,7 +144,9 @@ export function risksOfWriting(
   { host, path, same }: FileState,
 ): readonly Risk[] {
   if (same || !(touchesDataDirectory(path) || /\/member\/(wal|snap)\//.test(path))) return [];
-  return [{ kind: 'service', effect: 'wipe', hosts: [host], together: false, access: { module: environment_module } }];
+  return [
+    { kind: 'service', effect: 'wipe', hosts: [host], path, together: false, access: { module: environment_module } },
+  ];
 }
 
 /** Checks the content, keeps the old file if that is wanted, and replaces it atomically. */

@@ -3,7 +3,7 @@ import type { Clock } from '../../core/host.ts';
 import type { Change } from '../../core/module.ts';
 import { renderMembership } from '../membership.ts';
 import { renderPlannedChanges } from '../planned-changes.ts';
-import { decisionText, resumedLines } from '../resume.ts';
+import { decisionText, recheckText, resumedLines } from '../resume.ts';
 import { RunProgress } from '../run-progress.ts';
 import { renderSummary } from '../summary.ts';
 import { changeLine, countOf, formatDuration, isQuestion, oneLine, titleWithItem } from '../text/format.ts';
@@ -152,6 +152,11 @@ export function terminalView(
         boardOf(event.where).waits(event.where.host, text, {});
         break;
       }
+      case 'cluster-changed':
+      case 'rechecked':
+        screen.say(`${paint('yellow', recheckText(event))}\n`);
+        break;
+      case 'seen':
       case 'watching':
         break;
       case 'settling': {

@@ -1,39 +1,96 @@
-import { Cancelled, Failure } from '../../core/failure.ts';
-import type { PlannedChange } from '../../core/guard.ts';
+// A confirmation and an `--allow` cover the state of the cluster for which they were given, and no other.
+import { Cancelled, Failure, Refused } from '../../core/failure.ts';
+import type { PlannedChange, Verdict } from '../../core/guard.ts';
 import type { RunState } from '../run-state.ts';
-import { confirmationKey, describeChange } from './planned-changes.ts';
+import { describeChange } from './planned-changes.ts';
+
+/** The risk that a run goes on although others have changed the cluster. */
+export const CLUSTER_CHANGED = 'cluster-changed';
+
+/** The verdicts that the user has confirmed, by change. */
+export class Confirmations {
+  readonly #verdicts = new Map<string, Verdict[]>();
+
+  add(change: PlannedChange): void {
+    this.#verdicts.set(keyOf(change), [...this.of(change), change.verdict]);
+  }
+
+  /** Empty if the change was not planned. */
+  of(change: PlannedChange): readonly Verdict[] {
+    return this.#verdicts.get(keyOf(change)) ?? [];
+  }
+}
+
+const keyOf = ({ task, within, host }: PlannedChange): string => JSON.stringify([task, within, host]);
 
 /**
  * Asks once for confirmation of all planned changes, unless `--yes` is set. Throws Failure `not-confirmed` if there is
  * no terminal, and `Cancelled` if the answer is no.
  */
 export async function confirmChanges(changes: readonly PlannedChange[], runState: RunState): Promise<void> {
-  const { options } = runState.deps;
-  if (!options.yes) await requireConfirmation(changes, runState);
-  for (const change of changes) runState.confirmed.add(confirmationKey(change));
-  runState.emit({ type: 'confirmed', how: options.yes ? '--yes' : 'typed', to: changes.map(describeChange) });
+  const how = runState.deps.options.yes ? '--yes' : 'typed';
+  if (how === 'typed') await ask(changes, runState);
+  for (const change of changes) runState.confirmations.add(change);
+  runState.emit({ type: 'confirmed', how, to: changes.map(describeChange) });
 }
 
 /**
- * Asks for confirmation of a change that was not planned, or has another verdict than planned. `--yes` does not cover
- * it.
+ * Makes sure that a change is confirmed as the guard has just judged it. Returns true if the user had to be asked: the verdict is
+ * then outdated. Throws as `confirmChanges` does, and `Refused` if the cluster is not the one that `--allow` or `--yes` was for.
  */
-export async function confirmNewChange(change: PlannedChange, runState: RunState): Promise<void> {
-  await requireConfirmation([change], runState);
-  runState.confirmed.add(confirmationKey(change));
+export async function confirmVerdict(change: PlannedChange, runState: RunState): Promise<boolean> {
+  const { verdict } = change;
+  const { options, prompts } = runState.deps;
+  const confirmed = runState.confirmations.of(change);
+  if (confirmed.some(other => isSameSituation(other, verdict))) return false;
+  const differences = runState.allowed.includes(CLUSTER_CHANGED) ? [] : differencesFor(verdict, runState);
+  if (differences.length === 0) {
+    if (verdict.kind === 'safe' || verdict.kind === 'refused') return false;
+    if (confirmed.some(({ kind }) => kind === verdict.kind)) return false;
+    if (confirmed.length === 0 && options.yes) return await confirmChanges([change], runState).then(() => false);
+  }
+  if (verdict.kind === 'safe' && !costsHealthyVoter(verdict)) return false;
+  if (verdict.kind === 'refused' || (options.yes && !prompts.ask)) throw notCovered(change, differences);
+  if (differences.length > 0) runState.emit({ type: 'warning', message: describeDifferences(differences) });
+  await ask([change], runState);
+  runState.confirmations.add(change);
   runState.emit({ type: 'confirmed', how: 'typed', to: [describeChange(change)] });
+  return true;
 }
 
-async function requireConfirmation(changes: readonly PlannedChange[], runState: RunState): Promise<void> {
-  const { prompts } = runState.deps;
-  const description =
-    changes.length === 1 && changes[0]
-      ? `${describeChange(changes[0])}: ${changes[0].verdict.reason}`
-      : 'the planned changes above';
+function isSameSituation(a: Verdict, b: Verdict): boolean {
+  const situation = ({ kind, before, after }: Verdict) =>
+    [kind, before?.voters, before?.healthy, after?.healthy].join();
+  return situation(a) === situation(b);
+}
+
+function differencesFor({ risk }: Verdict, { history }: RunState): readonly string[] {
+  return 'access' in risk ? (history.at(risk.access)?.differences ?? []) : [];
+}
+
+function costsHealthyVoter({ before, after }: Verdict): boolean {
+  return before !== undefined && after !== undefined && after.healthy < before.healthy;
+}
+
+export function describeDifferences(differences: readonly string[]): string {
+  return `the cluster has changed since the changes were planned: ${differences.join('; ')}`;
+}
+
+function notCovered({ name, verdict }: PlannedChange, differences: readonly string[]): Failure {
+  const now = `“${name}” is ${verdict.kind} now: ${verdict.reason}`;
+  const hint = '--yes and --allow cover the planned changes only; a resume plans the rest again';
+  if (differences.length === 0) return new Failure('not-confirmed', `other than planned, ${now}`, { hint });
+  return new Refused(`${describeDifferences(differences)}. ${now}`, hint, []);
+}
+
+async function ask(changes: readonly PlannedChange[], { deps: { prompts } }: RunState): Promise<void> {
+  const only = changes.length === 1 ? changes[0] : undefined;
+  const subject = only ? describeChange(only) : 'the planned changes above';
+  const reason = only ? `: ${only.verdict.reason}` : '';
   if (!prompts.ask) {
-    throw new Failure('not-confirmed', `${description} must be confirmed, and there is no terminal to ask at`, {
+    throw new Failure('not-confirmed', `${subject} must be confirmed, and there is no terminal to ask at${reason}`, {
       hint: 'run it at a terminal, or add --yes to accept the planned changes',
     });
   }
-  if (!(await prompts.ask(changes))) throw new Cancelled(`stopped: the user did not confirm ${description}`);
+  if (!(await prompts.ask(changes))) throw new Cancelled(`stopped: the user did not confirm ${subject}${reason}`);
 }

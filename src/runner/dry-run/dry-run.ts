@@ -60,14 +60,14 @@ export interface DryRunResult {
  * a warning says so. Throws Failure `unreachable` if a host of the plan is unreachable.
  */
 export async function dryRun(plan: Plan, realRun: RunState): Promise<DryRunResult> {
-  const { deps, connections } = realRun;
+  const { deps, connections, allowed } = realRun;
   deps.emit({ type: 'dry-run' });
   const events: RunEvent[] = [];
   const emit = (event: RunEvent) => {
     if (event.type === 'task-started') deps.emit({ type: 'dry-run', at: [event.name, ...event.within].join(', ') });
     if (event.type !== 'progress') events.push(event);
   };
-  const runState = new RunState(deps, { check: true, hosts: hostsOf(plan), connections, emit });
+  const runState = new RunState(deps, { check: true, hosts: hostsOf(plan), connections, emit, allowed });
   const known = realRun.membership.get(deps.access);
   if (known) runState.membership.record(deps.access, known.view, 'before');
   await runPlays(plan, runState);

@@ -2,30 +2,35 @@ import { Refused } from '../../core/failure.ts';
 import type { MembershipView, PlannedChange } from '../../core/guard.ts';
 import { type Plan, tasksOfPlay } from '../../core/plan.ts';
 import { predictLoss } from '../fault-tolerance.ts';
+import { clusterAt, watchMembership } from '../membership.ts';
+import { recheck } from '../resume/recheck.ts';
 import type { RunState } from '../run-state.ts';
 import { showMembership } from '../show-membership.ts';
-import { holdLocks } from '../tasks/check-guards.ts';
+import { holdLocks, needsGuard } from '../tasks/check-guards.ts';
 import { refusalFailure } from '../tasks/refusal.ts';
-import { confirmChanges } from './confirm.ts';
+import { CLUSTER_CHANGED, confirmChanges, describeDifferences } from './confirm.ts';
 import { dryRun, needsConfirmation } from './dry-run.ts';
 import { refusedChanges } from './planned-changes.ts';
 
 /**
  * Finds the planned changes with a dry run, and asks for confirmation. If there is nothing to change, the dry run stands
- * for the run: its events are emitted, and it is returned. Throws Failure if the run must not start.
+ * for the run: its events are emitted, and it is returned. `differences`: what a resume has found changed. Throws Failure if
+ * the run must not start.
  */
 export async function planChanges(
   plan: Plan,
   realRun: RunState,
-  before: MembershipView | undefined,
+  { before, differences }: { readonly before: MembershipView | undefined; readonly differences: readonly string[] },
 ): Promise<RunState | undefined> {
-  if (realRun.check || !needsConfirmation(plan) || realRun.halted(false)) return undefined;
+  const needsDryRun = needsConfirmation(plan) || differences.length > 0;
+  if (realRun.check || !needsDryRun || realRun.halted(false)) return undefined;
   const { runState: dryRunState, events } = await dryRun(plan, realRun);
   if (events) {
     for (const event of events) realRun.emit(event);
     await showMembership(plan, realRun, 'after');
     return dryRunState;
   }
+  if (!realRun.halted(false)) await recheck(plan, realRun, { remaining: dryRunState, differences });
   await predictLoss(plan, dryRunState, before);
   if (!realRun.halted(false)) await confirmPlannedChanges(plan, dryRunState.plannedChanges, realRun);
   realRun.adoptDryRun(dryRunState);
@@ -37,18 +42,31 @@ async function confirmPlannedChanges(plan: Plan, changes: readonly PlannedChange
   // Take the locks first, so that nobody else changes the cluster while the user reads the planned changes.
   for (const { host, verdict } of changes) await holdLocks({ host }, [verdict.risk], runState);
   showPlannedChanges(plan, changes, runState);
+  if (!needsGuard(changes.map(({ verdict }) => verdict.risk))) return;
   await confirmChanges(changes, runState);
+  if (!runState.deps.options.yes) await refuseIfChangedMeanwhile(runState);
+}
+
+/** A prompt can wait for hours, and tasks that no guard checks may come first, such as the stop of an API server. */
+async function refuseIfChangedMeanwhile(runState: RunState): Promise<void> {
+  const { history } = runState;
+  const atPrompt = history.differences;
+  for (const { access } of history.clusters) await watchMembership(runState, clusterAt(access, runState));
+  const differences = history.differences.filter(difference => !atPrompt.includes(difference));
+  if (differences.length === 0 || runState.allowed.includes(CLUSTER_CHANGED)) return;
+  const hint = 'the same command plans the changes again, for the cluster as it is now';
+  throw new Refused(`${describeDifferences(differences)}; nothing was changed`, hint, []);
 }
 
 /** Throws `Refused` if a guard refuses one of the changes. */
 export function showPlannedChanges(plan: Plan, changes: readonly PlannedChange[], runState: RunState): void {
   if (changes.length > 0) runState.emit({ type: 'planned-changes', steps: changes });
   const tasks = plan.plays.flatMap(play => [...tasksOfPlay(play)]);
-  const causes = refusedChanges(changes, runState.deps.options.allow).map(({ task, name, within, verdict }) => {
+  const causes = refusedChanges(changes, runState.allowed).map(({ task, name, within, verdict }) => {
     const foreseen = tasks.find(({ id }) => id === task)?.allow ?? [];
     return {
       where: [name, ...within].join(', '),
-      cause: refusalFailure(verdict, foreseen, runState.deps.options.allow),
+      cause: refusalFailure(verdict, foreseen, runState.allowed),
     };
   });
   const [first] = causes;

@@ -12,14 +12,6 @@ export function plannedChange(where: Where, verdict: Verdict): PlannedChange {
   };
 }
 
-/**
- * Identifies what was confirmed: a task with its items, on a host, with this verdict. Another verdict needs a new
- * confirmation.
- */
-export function confirmationKey(step: PlannedChange): string {
-  return JSON.stringify([step.task, step.within, step.host, step.verdict.kind]);
-}
-
 /** For messages: "6.4 Promote node002 (fragile)". */
 export function describeChange(step: PlannedChange): string {
   return `${step.name} (${step.verdict.kind})`;

@@ -1,7 +1,7 @@
 import type { Where } from '../../core/event.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Task } from '../../core/plan.ts';
-import type { RecordedResult } from '../../core/recorded-run.ts';
+import { isCompleted, type RecordedResult } from '../../core/recorded-run.ts';
 import { isMap, type Value } from '../../core/value.ts';
 import type { Fault } from '../fault.ts';
 import type { RunState } from '../run-state.ts';
@@ -76,10 +76,6 @@ function isInsufficient(record: RecordedResult, task: Task, runState: RunState):
     runState.resumeState.isLatest(record) &&
     runState.deps.clock.now() - record.endedAtMs > EVIDENCE_MAX_AGE_MS
   );
-}
-
-function isCompleted({ status }: RecordedResult): boolean {
-  return status === 'ok' || status === 'changed';
 }
 
 /** The recorded failure, if it was ignored or rescued. */

@@ -79,7 +79,7 @@ function namesOf(play: Play, host: string, hostvars: Record<string, Value>, runS
         return runState.check;
       },
     ],
-    ['allowed_risks', () => runState.deps.options.allow ?? []],
+    ['allowed_risks', () => runState.allowed],
     ['repeated_run', () => runState.deps.repeated === true || runState.deps.recordedRun !== undefined],
     ['omit', () => OMIT],
     [CURRENT_FACTS, () => runState.hasCurrentFacts(host)],

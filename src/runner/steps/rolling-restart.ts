@@ -2,7 +2,7 @@ import type { ClusterAccess, LeadershipRisk, MembershipView, Risk, ServiceRisk, 
 import type { Task } from '../../core/plan.ts';
 import { Unknown, unknownIn } from '../../core/value.ts';
 import { type ConnectionOptions, probeOf, withoutTaskOptions } from '../host.ts';
-import { ETCD_GROUP, readMembership } from '../membership.ts';
+import { clusterOn, readMembership } from '../membership.ts';
 import type { RunState } from '../run-state.ts';
 import type { Names } from '../scope.ts';
 import type { AttemptContext } from '../tasks/attempt-context.ts';
@@ -25,18 +25,18 @@ export async function restartOrder(
   contexts: readonly HostContext[],
   { play, runState }: StepContext,
 ): Promise<HostOrder> {
-  const etcdHosts = runState.inventory.groups.get(ETCD_GROUP) ?? [];
   const restartingContexts = contexts.filter(
-    ({ host, names }) => etcdHosts.includes(host) && restartsEtcd(task, host, names, runState),
+    ({ host, names }) => clusterOn(host, runState) && restartsEtcd(task, host, names, runState),
   );
-  const view =
-    restartingContexts.length > 0
-      ? await readMembership(runState, runState.check ? runState.assumed : undefined)
-      : undefined;
-  if (!view || play.hosts.filter(host => memberOn(host, view, runState)).length < 2)
-    return { atOnce: contexts, oneByOne: [] };
+  const clusters = new Map(
+    restartingContexts.map(({ host }) => clusterOn(host, runState)).map(one => [one?.access, one]),
+  );
+  const assumed = runState.check ? runState.assumed : undefined;
+  const views = await Promise.all(clusters.values().map(cluster => readMembership(runState, assumed, cluster)));
+  const memberOf = (host: string) => views.map(view => view && memberOn(host, view, runState)).find(Boolean);
+  if (play.hosts.filter(memberOf).length < 2) return { atOnce: contexts, oneByOne: [] };
   runState.rollingRestarts.add(task.id);
-  const isLeader = ({ host }: HostContext) => Number(memberOn(host, view, runState)?.leader === true);
+  const isLeader = ({ host }: HostContext) => Number(memberOf(host)?.leader === true);
   return {
     atOnce: contexts.filter(context => !restartingContexts.includes(context)),
     oneByOne: restartingContexts.toSorted((a, b) => isLeader(a) - isLeader(b)),
@@ -81,6 +81,8 @@ function restartsEtcd(
 
 /** The voter that takes over leadership, and how to reach the cluster. */
 interface LeadershipTransfer {
+  /** For the planned changes. */
+  readonly name: string;
   readonly verdict: Verdict;
   readonly risk: LeadershipRisk;
   readonly access: ClusterAccess;
@@ -104,7 +106,8 @@ export async function planLeadershipTransfer(
   if (!leader || !successor) return undefined;
   const risk = { kind: 'leadership', to: successor.id } as const;
   const reason = `${leader.name} is the leader: leadership moves to ${successor.name} before it restarts`;
-  return { verdict: { kind: 'safe', risk, reason, before: view.quorumStatus, after: view.quorumStatus }, risk, access };
+  const verdict = { kind: 'safe', risk, reason, before: view.quorumStatus, after: view.quorumStatus } as const;
+  return { name: `Move leadership to ${successor.name}`, verdict, risk, access };
 }
 
 const isRestart = (risk: Risk): risk is ServiceRisk => risk.kind === 'service' && risk.effect === 'restart';

@@ -1,12 +1,20 @@
 import { executionKey } from '../../core/event.ts';
 import { Failure } from '../../core/failure.ts';
-import type { ClusterAccess, MembershipRisk, Risk, ServiceRisk, Verdict } from '../../core/guard.ts';
+import {
+  type ClusterAccess,
+  describeDrift,
+  type MembershipRisk,
+  type Risk,
+  type ServiceRisk,
+  type Verdict,
+} from '../../core/guard.ts';
 import type { Host } from '../../core/host.ts';
-import { confirmNewChange } from '../dry-run/confirm.ts';
-import { confirmationKey, describeChange, isAllowed, plannedChange } from '../dry-run/planned-changes.ts';
+import { confirmVerdict } from '../dry-run/confirm.ts';
+import { describeChange, isAllowed, plannedChange } from '../dry-run/planned-changes.ts';
 import { faultOf } from '../fault.ts';
 import { hostOf, probeOf, withoutGateways, withoutTaskOptions } from '../host.ts';
 import type { LockClient } from '../locks.ts';
+import { clustersOf } from '../membership.ts';
 import type { RunState } from '../run-state.ts';
 import { isSingleRestart, planLeadershipTransfer, waitForHealthyMembers } from '../steps/rolling-restart.ts';
 import type { AttemptContext } from './attempt-context.ts';
@@ -32,10 +40,10 @@ function affectsCluster(risk: Risk): risk is MembershipRisk | ServiceRisk {
  * `guard-refused` or `not-confirmed`, which playbooks cannot catch.
  */
 export async function checkGuards(risks: readonly Risk[], attempt: AttemptContext): Promise<void> {
-  const { runState, where, task } = attempt;
-  const { allow } = runState.deps.options;
+  const { runState, where } = attempt;
+  const lockClient = { host: where.on, ...(where.as ? { login: where.as } : {}) };
   runState.expectedOverlays.verify(executionKey(where), risks);
-  await holdLocks({ host: where.on, ...(where.as ? { login: where.as } : {}) }, risks, runState);
+  await holdLocks(lockClient, risks, runState);
   const transfer = await planLeadershipTransfer(risks, attempt);
   if (transfer) {
     runState.emit({ type: 'judged', where, verdict: transfer.verdict });
@@ -45,22 +53,31 @@ export async function checkGuards(risks: readonly Risk[], attempt: AttemptContex
       transfer.risk.to,
     );
   }
-  for (const verdict of await assessRisks(risks, attempt)) {
-    const step = plannedChange(where, verdict);
-    switch (verdict.kind) {
-      case 'safe':
-        break;
-      case 'fragile':
-      case 'interrupts':
-        if (!runState.confirmed.has(confirmationKey(step))) await confirmNewChange(step, runState);
-        break;
-      case 'refused':
-        if (!isAllowed(verdict, allow)) throw refusalFailure(verdict, task.allow, allow);
-        runState.emit({ type: 'confirmed', how: '--allow', to: [describeChange(step)] });
-        break;
-    }
-  }
+  // A prompt can wait for hours, so the guard judges again after each.
+  while (!(await isPermitted(await assessRisks(risks, attempt), attempt))) await holdLocks(lockClient, risks, runState);
   runState.membership.recordChanges(risks);
+}
+
+/** Returns false if the user had to be asked first. Throws as `checkGuards` does. */
+async function isPermitted(verdicts: readonly Verdict[], { runState, where, task }: AttemptContext): Promise<boolean> {
+  const refused = verdicts.filter(({ kind }) => kind === 'refused');
+  const forbidden = refused.find(verdict => !isAllowed(verdict, runState.allowed));
+  if (forbidden) throw refusalFailure(forbidden, task.allow, runState.allowed);
+  for (const verdict of verdicts) if (await confirmVerdict(plannedChange(where, verdict), runState)) return false;
+  for (const verdict of refused)
+    runState.emit({ type: 'confirmed', how: '--allow', to: [describeChange(plannedChange(where, verdict))] });
+  return true;
+}
+
+/** The risks of a change, each directed at the cluster of the host that it affects. */
+export async function locateRisks(
+  risks: readonly Risk[],
+  { runState, where, connectionOptions }: AttemptContext,
+): Promise<readonly Risk[]> {
+  if (!needsGuard(risks)) return risks;
+  const probe = probeOf(where.on, withoutTaskOptions(connectionOptions));
+  const located = risks.map(risk => runState.deps.guard.locate(risk, probe, clustersOf(runState)));
+  return (await Promise.all(located)).flat();
 }
 
 /** How to reach the clusters that the risks affect, without duplicates. */
@@ -79,10 +96,15 @@ export async function predictVerdicts(risks: readonly Risk[], attempt: AttemptCo
   const transfer = await planLeadershipTransfer(risks, attempt);
   if (transfer) {
     runState.assumed.push(transfer.risk);
-    runState.plannedChanges.push(plannedChange(where, transfer.verdict));
+    runState.plannedChanges.push({ ...plannedChange(where, transfer.verdict), name: transfer.name });
     runState.emit({ type: 'judged', where, verdict: transfer.verdict });
   }
   await assessRisks(risks, attempt);
+  // These need no guard, but whoever confirms the planned changes has to see them.
+  for (const risk of risks.filter(({ kind }) => kind === 'leadership' || kind === 'compaction')) {
+    const context = { probe: attempt.probe, evidence: [], nowMs: runState.deps.clock.now() };
+    runState.plannedChanges.push(plannedChange(where, (await runState.deps.guard.judge(risk, context)).verdict));
+  }
   runState.expectedOverlays.record(executionKey(where), risks);
 }
 
@@ -105,6 +127,7 @@ async function assessRisks(risks: readonly Risk[], attempt: AttemptContext): Pro
       known: current => runState.membership.get(risk.access, current),
     });
     if (view) runState.membership.record(risk.access, view, 'between');
+    else if (verdict.kind === 'refused' && !verdict.before) runState.membership.report(risk.access, undefined);
     assessed.push(risk);
     verdicts.push(verdict);
     runState.plannedChanges.push(plannedChange(where, verdict));
@@ -130,9 +153,11 @@ export async function recordMembership(
       ? await waitForHealthyMembers(readMembers, known?.view, connectionOptions)
       : await readMembers();
     if (!view) continue;
-    const foreign = known && guard.foreignChange(known, view);
+    const drift = known ? guard.drift(known, view) : [];
     runState.membership.record(access, view, 'between');
-    if (foreign !== undefined)
-      runState.halt(faultOf(new Failure('guard-refused', foreign, { hint: 'find out who: quorate status' })));
+    if (drift.length > 0)
+      runState.halt(
+        faultOf(new Failure('guard-refused', describeDrift(drift), { hint: 'find out who: quorate status' })),
+      );
   }
 }

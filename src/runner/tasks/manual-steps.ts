@@ -3,7 +3,7 @@ import { Failure } from '../../core/failure.ts';
 import { type ManualStep, type ManualStepContext, shellCommand } from '../../core/manual-steps.ts';
 import { isMap, unknownIn, type Value } from '../../core/value.ts';
 import type { ConnectionOptions } from '../host.ts';
-import { ETCD_GROUP } from '../membership.ts';
+import { ownCluster } from '../membership.ts';
 import type { RunState } from '../run-state.ts';
 import { jsonOf } from '../values.ts';
 import type { Execution } from './execution.ts';
@@ -18,7 +18,7 @@ export function manualStepContext({
 }): ManualStepContext {
   const { inventory } = runState.deps;
   const voters = healthyVoters(runState);
-  const known = new Set([...(inventory.groups.get(ETCD_GROUP) ?? []), ...voters]);
+  const known = new Set([...ownCluster(runState).hosts, ...voters]);
   const hosts = [...known].filter(host => inventory.hosts.has(host));
   const isHealthy = (host: string) => voters.has(host);
   const etcdHosts = [...hosts.filter(isHealthy), ...hosts.filter(host => !isHealthy(host))];

@@ -15,7 +15,9 @@ type Params = Readonly<Record<string, Json>>;
 export function modeOf({ task, names, runState }: Execution, params: Params): Mode {
   const ownMode = task.checkMode && valueIfKnown(allHold([task.checkMode], names));
   if (ownMode === true) return 'alone';
-  return runState.check && !(ownMode === false && isReadOnly(task, params)) ? 'check' : 'real';
+  // When a resume makes its checks again, commands that only read are among them.
+  const mayRun = ownMode === false || (runState.completed !== undefined && runState.skippedChanges === 0);
+  return runState.check && !(mayRun && isReadOnly(task, params)) ? 'check' : 'real';
 }
 
 /** True if the task changes nothing: according to the module, or if that does not know, according to the playbook. */

@@ -11,13 +11,10 @@ export function withoutDetails(event: RunEvent): RunEvent | undefined {
       return undefined;
     case 'retry':
       return { ...event, because: HIDDEN };
-    case 'changing':
-      return {
-        type: event.type,
-        where: event.where,
-        changes: [{ what: HIDDEN }],
-        ...(event.job && { job: event.job }),
-      };
+    case 'changing': {
+      const { state: _state, ...rest } = event;
+      return { ...rest, changes: [{ what: HIDDEN }] };
+    }
     case 'ended': {
       const { text: _text, facts: _facts, answer: _answer, condition, ...rest } = event;
       const why = condition ? { condition: { ...condition, values: {} } } : {};

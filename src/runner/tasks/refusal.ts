@@ -1,6 +1,9 @@
 import { Refused } from '../../core/failure.ts';
 import { type QuorumStatus, type Refusal, refusalsOf, type Verdict } from '../../core/guard.ts';
 
+/** The risk of a command whose effect is unknown, while no voter is spare. Any such task may meet it, so none has to foresee it. */
+export const UNKNOWN_EFFECT = 'unknown-effect';
+
 /**
  * The failure for the risks of a verdict that are not `allowed`. If the task has `foreseen` them all in its `allow`, the hint
  * says how to accept them.
@@ -12,7 +15,7 @@ export function refusalFailure(
 ): Refused {
   const open = refusalsOf(verdict).filter(({ name }) => !allowed.includes(name));
   const names = open.map(({ name }) => name);
-  const acceptedBy = names.every(name => foreseen.includes(name)) ? names : [];
+  const acceptedBy = names.every(name => name === UNKNOWN_EFFECT || foreseen.includes(name)) ? names : [];
   const hints = new Set(open.map(({ next }) => next));
   if (acceptedBy.length > 0) hints.add(`--allow ${acceptedBy.join(',')} accepts it`);
   const reasons = open.map(({ reason }) => reason).join('; ');

@@ -1,16 +1,25 @@
+import type { RunEvent } from '../../core/event.ts';
 import { Cancelled, Refused } from '../../core/failure.ts';
-import type { MembershipView, Risk, ServiceRisk } from '../../core/guard.ts';
+import {
+  type EtcdCluster,
+  type MembershipView,
+  type Risk,
+  refusedVerdict,
+  type ServiceRisk,
+  type Verdict,
+} from '../../core/guard.ts';
 import { saysNoChange } from '../../core/plan.ts';
 import { healthyVoters } from '../command-watch.ts';
-import { isAllowed } from '../dry-run/planned-changes.ts';
+import { CLUSTER_CHANGED, describeDifferences } from '../dry-run/confirm.ts';
+import { describeChange, isAllowed, plannedChange } from '../dry-run/planned-changes.ts';
 import { faultOf } from '../fault.ts';
 import { probeOf, withoutTaskOptions } from '../host.ts';
-import { ETCD_GROUP, readMembership } from '../membership.ts';
+import { clusterOn, readMembership } from '../membership.ts';
 import type { Turn } from '../parallel.ts';
-import { waitForMembers } from '../steps/rolling-restart.ts';
+import { memberOn, waitForMembers } from '../steps/rolling-restart.ts';
 import type { AttemptContext } from './attempt-context.ts';
 import { needsGuard } from './check-guards.ts';
-import { refusalFailure } from './refusal.ts';
+import { refusalFailure, UNKNOWN_EFFECT } from './refusal.ts';
 
 /**
  * Changes on several hosts are made in parallel, but one after the other if they could harm a cluster: then this waits
@@ -24,7 +33,8 @@ export async function turnIfRisky(risks: readonly Risk[], attempt: AttemptContex
     await runState.commandWatch.compare(needsGuard(risks) ? undefined : where.on);
     const halted = runState.halted(cleaning);
     if (halted) throw new Cancelled(`not started, because the run is being stopped: ${halted.failure.message}`);
-    if (mayStopMember(risks, attempt)) await waitForStopped(attempt);
+    const cluster = endangeredCluster(risks, attempt);
+    if (cluster) await guardCommand(risks, cluster, attempt);
     return turn;
   } catch (error) {
     runState.halt(faultOf(error));
@@ -35,42 +45,97 @@ export async function turnIfRisky(risks: readonly Risk[], attempt: AttemptContex
 
 /** True if the change could harm a cluster. */
 export function isRisky(risks: readonly Risk[], attempt: AttemptContext): boolean {
-  return needsGuard(risks) || mayStopMember(risks, attempt);
+  return needsGuard(risks) || endangeredCluster(risks, attempt) !== undefined;
 }
 
-/**
- * True for a command of unknown effect on an etcd host: it may stop the member there, and on several hosts all members.
- */
-function mayStopMember(risks: readonly Risk[], { runState, task, where }: AttemptContext): boolean {
-  const hosts = runState.inventory.groups.get(ETCD_GROUP) ?? [];
-  return risks.some(({ kind }) => kind === 'opaque') && !saysNoChange(task) && hosts.includes(where.on);
+/** For a command of unknown effect on an etcd host, its cluster: it may stop the member there, and on several hosts all. */
+function endangeredCluster(risks: readonly Risk[], { runState, task, where }: AttemptContext): EtcdCluster | undefined {
+  return risks.some(({ kind }) => kind === 'opaque') && !saysNoChange(task) ? clusterOn(where.on, runState) : undefined;
 }
 
-/**
- * Waits for voters that such a command has stopped on other hosts. If they stay down and the cluster could not lose
- * this host's member too, throws Failure `guard-refused`.
- */
-async function waitForStopped(attempt: AttemptContext): Promise<void> {
-  const { runState, task, where, connectionOptions } = attempt;
-  const { access, guard, clock, options } = runState.deps;
+/** What the journal has to know of a change besides its verdicts: where it may start etcd, or stop it unforeseen. */
+export function unjudgedEffects(risks: readonly Risk[], attempt: AttemptContext): Pick<Changing, 'starts' | 'mayStop'> {
+  const starts = risks.flatMap(risk => {
+    if (risk.kind === 'start') return risk.hosts;
+    return risk.kind === 'configuration' ? (risk.starts ?? []) : [];
+  });
+  if (endangeredCluster(risks, attempt)) return { starts: [...starts, attempt.where.on], mayStop: true };
+  return starts.length === 0 ? {} : { starts };
+}
+
+type Changing = Extract<RunEvent, { type: 'changing' }>;
+
+/** Throws Failure `guard-refused` if the cluster could not lose the member on the host of a command of unknown effect. */
+async function guardCommand(risks: readonly Risk[], cluster: EtcdCluster, attempt: AttemptContext): Promise<void> {
+  const { runState, task, where } = attempt;
+  const stopped = await waitForStopped(cluster, attempt);
+  if (stopped) return await guardNextStop(stopped, cluster, attempt);
+  const verdict = verdictOnCommand(risks, await runState.commandWatch.recentView(cluster), attempt);
+  if (!verdict) return;
+  runState.emit({ type: 'judged', where, verdict });
+  if (!isAllowed(verdict, runState.allowed)) throw refusalFailure(verdict, task.allow, runState.allowed);
+  const differences = runState.history.at(cluster.access)?.differences ?? [];
+  if (differences.length > 0 && !runState.allowed.includes(CLUSTER_CHANGED))
+    throw new Refused(`${describeDifferences(differences)}. ${verdict.reason}`, verdict.next, []);
+  runState.emit({ type: 'confirmed', how: '--allow', to: [describeChange(plannedChange(where, verdict))] });
+}
+
+/** Check mode: plans the refusal of such a command, unless an earlier one may have repaired the cluster. */
+export async function predictCommand(risks: readonly Risk[], attempt: AttemptContext): Promise<void> {
+  const { runState, where } = attempt;
+  const cluster = endangeredCluster(risks, attempt);
+  if (!cluster || runState.assumed.some(({ kind }) => kind === 'opaque')) return;
+  const verdict = verdictOnCommand(risks, await readMembership(runState, runState.assumed, cluster), attempt);
+  if (!verdict) return;
+  runState.plannedChanges.push(plannedChange(where, verdict));
+  runState.emit({ type: 'judged', where, verdict });
+}
+
+/** The refusal of a command on a healthy voter's host while another voter is down and none is spare; otherwise undefined. */
+function verdictOnCommand(
+  risks: readonly Risk[],
+  view: MembershipView | undefined,
+  { runState, where }: AttemptContext,
+): Verdict | undefined {
+  const risk = risks.find(({ kind }) => kind === 'opaque');
+  if (!risk || !view || !healthyVoters(view).has(memberOn(where.on, view, runState)?.id ?? '')) return undefined;
+  const down = view.members.filter(({ role, health }) => role === 'voter' && health !== 'healthy');
+  const before = view.quorumStatus;
+  if (down.length === 0 || before.spareVoters > 0) return undefined;
+  const after = { ...before, healthy: before.healthy - 1, spareVoters: before.spareVoters - 1 };
+  const names = down.map(({ name, peerUrl }) => name || peerUrl).join(', ');
+  const reason = `the effect of this task is unknown, and with ${names} down the cluster cannot lose the voter on ${where.on}`;
+  const next = `bring ${names} back first: quorate status; a task that only reads can say so with \`changed_when: false\``;
+  return refusedVerdict({ risk, before, after }, [{ name: UNKNOWN_EFFECT, reason, next }]);
+}
+
+/** Waits for voters that such a command has stopped on other hosts. If one stays down, returns what has stopped it. */
+async function waitForStopped(cluster: EtcdCluster, attempt: AttemptContext): Promise<string | undefined> {
+  const { runState, where, connectionOptions } = attempt;
   const { commandWatch } = runState;
+  const isOfCluster = (host: string) => (clusterOn(host, runState) ?? cluster).access === cluster.access;
   // On the same host, this command may be the one that starts the member again.
-  const elsewhere = () => [...commandWatch.stoppedVoters.values()].filter(({ on }) => on !== where.on);
-  if (elsewhere().length === 0) return;
+  const elsewhere = () =>
+    [...commandWatch.stoppedVoters.values()].filter(({ on }) => on !== where.on && isOfCluster(on));
+  if (elsewhere().length === 0) return undefined;
   const isBack = (now: MembershipView) => elsewhere().every(({ id }) => healthyVoters(now).has(id));
-  const view = await waitForMembers(isBack, () => readMembership(runState), connectionOptions);
-  if (view) commandWatch.release(view);
-  const [stopped] = elsewhere();
-  if (!stopped) return;
+  const view = await waitForMembers(isBack, () => readMembership(runState, undefined, cluster), connectionOptions);
+  if (view) commandWatch.release(view, cluster);
+  return elsewhere()[0]?.cause;
+}
+
+/** After a command has stopped a voter, the next one counts as a stop of the member on its host. */
+async function guardNextStop(cause: string, { access }: EtcdCluster, attempt: AttemptContext): Promise<void> {
+  const { runState, task, where, connectionOptions } = attempt;
   const risk: ServiceRisk = { kind: 'service', effect: 'stop', hosts: [where.on], together: false, access };
-  const { verdict } = await guard.judge(risk, {
+  const { verdict } = await runState.deps.guard.judge(risk, {
     probe: probeOf(where.on, withoutTaskOptions(connectionOptions)),
     evidence: runState.evidence,
-    nowMs: clock.now(),
+    nowMs: runState.deps.clock.now(),
   });
-  if (verdict.kind !== 'refused' || isAllowed(verdict, options.allow)) return;
-  const { message, hint, acceptedBy } = refusalFailure(verdict, task.allow, options.allow);
-  throw new Refused(`${stopped.cause}, and may do the same here: ${message}`, hint, acceptedBy);
+  if (verdict.kind !== 'refused' || isAllowed(verdict, runState.allowed)) return;
+  const { message, hint, acceptedBy } = refusalFailure(verdict, task.allow, runState.allowed);
+  throw new Refused(`${cause}, and may do the same here: ${message}`, hint, acceptedBy);
 }
 
 /** Call before a change. For a command of unknown effect, returns the function to call after it. */

@@ -2,7 +2,7 @@ import type { Risk } from '../../../src/core/guard.ts';
 import { PATTERN_MATCHES } from '../../../src/core/read-command.ts';
 import type { ModuleCase } from '../../../src/testing/module-case.ts';
 
-const access = { module: 'etcd/kube-default' };
+const access = {};
 const onNode003 = (effect: 'stop' | 'restart' | 'wipe'): Risk => ({
   kind: 'service',
   effect,

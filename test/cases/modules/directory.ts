@@ -98,6 +98,7 @@ export const cases: readonly ModuleCase[] = [
         {
           kind: 'service',
           effect: 'wipe',
+          path: '/var/lib/etcd/',
           hosts: ['node003'],
           together: false,
           access: { module: 'etcd/kube-default' },

@@ -20,7 +20,7 @@ export const cases: readonly ModuleCase[] = [
     hosts: host({ [get(31)]: '{}', [compact]: '', [get(41)]: compacted }),
     expect: {
       changes,
-      risks: [],
+      risks: [{ kind: 'compaction', revision: 42 }],
       byHand: [{ host: 'node001', command: 'module load etcd/kube-default; etcdctl compact 42 --physical' }],
       runs: [`node001: ${compact}`],
       result: { revision: 42 },

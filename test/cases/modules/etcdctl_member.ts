@@ -426,7 +426,7 @@ export const cases: readonly ModuleCase[] = [
           Object.keys(answersOn('node001', two))
             .filter(words => words.startsWith('bash'))
             .map(words => [
-              words.replace('etcd/kube-default', 'etcd/nonesuch'),
+              words.replace(/etcd\/kube-default$/, 'etcd/nonesuch'),
               { code: 1, stderr: "ERROR: Unable to locate a modulefile for 'etcd/nonesuch'\n" },
             ]),
         ),

@@ -10,7 +10,14 @@ const link = `a1ff 777 root root ${numbers}`;
 const gone = (path: string) => ({ code: 1, stderr: `stat: cannot statx '${path}': No such file or directory\n` });
 const on = (answers: Record<string, string | Answer>): NonNullable<ModuleCase['hosts']> => ({ node001: { answers } });
 const access = { module: 'etcd/kube-default' };
-const wipe: Risk = { kind: 'service', effect: 'wipe', hosts: ['node001'], together: false, access };
+const wipe = (path: string): Risk => ({
+  kind: 'service',
+  effect: 'wipe',
+  hosts: ['node001'],
+  path,
+  together: false,
+  access,
+});
 
 /** A directory that is to be deleted, with its names. */
 function deleted(path: string, names: string, risks: readonly Risk[]): Omit<ModuleCase, 'name'> {
@@ -132,9 +139,9 @@ export const cases: readonly ModuleCase[] = [
     expect: { changes: 'same', result: { state: 'absent', owner: '' } },
   },
   { name: 'a directory is deleted', ...deleted('/srv/x', 'a\nb\n', []) },
-  { name: 'deleting what holds a member wipes it', ...deleted('/data/etcd', 'member\n', [wipe]) },
-  { name: 'so does deleting the data themselves', ...deleted('/data/etcd/m', 'snap\nwal\n', [wipe]) },
-  { name: 'and anything in the spool', ...deleted('/var/lib/etcd', '', [wipe]) },
+  { name: 'deleting what holds a member wipes it', ...deleted('/data/etcd', 'member\n', [wipe('/data/etcd')]) },
+  { name: 'so does deleting the data themselves', ...deleted('/data/etcd/m', 'snap\nwal\n', [wipe('/data/etcd/m')]) },
+  { name: 'and anything in the spool', ...deleted('/var/lib/etcd', '', [wipe('/var/lib/etcd')]) },
   {
     name: 'also through a link on the way to it',
     params: { path: '/spool/member', state: 'absent' },
@@ -145,7 +152,7 @@ export const cases: readonly ModuleCase[] = [
     }),
     expect: {
       changes: [{ what: '/spool/member', before: 'directory', after: 'absent' }],
-      risks: [wipe],
+      risks: [wipe('/spool/member')],
       runs: ['node001: rm -rf --one-file-system -- /spool/member'],
     },
   },

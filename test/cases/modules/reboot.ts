@@ -2,7 +2,7 @@ import type { ModuleCase } from '../../../src/testing/module-case.ts';
 
 const BOOT = 'cat /proc/sys/kernel/random/boot_id /proc/1/stat';
 const boot = (id: string, start: number) => `${id}\n1 (systemd (x)) S ${'0 '.repeat(18)}${start} 0\n`;
-const access = { module: 'etcd/kube-default' };
+const access = {};
 
 export const cases: readonly ModuleCase[] = [
   {

@@ -1,6 +1,6 @@
 import type { ModuleCase } from '../../../src/testing/module-case.ts';
 
-const access = { module: 'etcd/kube-default' };
+const access = {};
 const text = '#!/bin/bash -eu\nsystemctl status etcd\n';
 
 export const cases: readonly ModuleCase[] = [

@@ -1,6 +1,6 @@
 import type { ModuleCase } from '../../../src/testing/module-case.ts';
 
-const access = { module: 'etcd/kube-default' };
+const access = {};
 
 export const cases: readonly ModuleCase[] = [
   {

@@ -69,6 +69,7 @@ export const cases: readonly ModuleCase[] = [
         {
           kind: 'service',
           effect: 'wipe',
+          path: '/var/lib/etcd/x',
           hosts: ['node001'],
           together: false,
           access: { module: 'etcd/kube-default' },

@@ -178,7 +178,10 @@ describe('after a resume', () => {
   test('a voter that was down before is not blamed on a command, and none is watched after the comparison', async () => {
     const seen = cluster();
     seen.away.set('node003', Number.POSITIVE_INFINITY);
-    const { events } = await runSteps([task(seen.command([]))], { ...world(seen), hosts: ['node001'] });
+    const { events } = await runSteps([task(seen.command([]))], {
+      ...world(seen, ['unknown-effect']),
+      hosts: ['node001'],
+    });
     const watched = eventsOf(events, 'watching').map(({ voters }) => voters.map(({ on }) => on));
     expect(watched).toEqual([['node001', 'node002'], []]);
   });
@@ -211,4 +214,43 @@ test('a voter that came back and is stopped again holds back the next host', asy
   const tasks = [commandOn('head', 3), commandOn('node001', Number.POSITIVE_INFINITY), commandOn('node002')];
   const { outcome } = await runSteps(tasks, { ...world(seen), hosts: [...HOSTS, 'head'] });
   expect([outcome, seen.log]).toEqual(['refused', ['head', 'node001']]);
+});
+
+describe('while a voter is down and none is spare', () => {
+  async function runOn(host: string, more = {}, options = {}) {
+    const seen = cluster();
+    seen.away.set('node003', Number.POSITIVE_INFINITY);
+    const base = world(seen);
+    const outside = { ...base, options: { ...base.options, ...options }, play: { hosts: [host] } };
+    const { outcome, events } = await runSteps([task(seen.command([]), more)], outside);
+    return { outcome, ran: seen.log, end: events.at(-1) };
+  }
+
+  test.each([[{ yes: true }], [{ check: true }]])("is refused on a healthy voter's host: %j", async options => {
+    const { outcome, ran, end } = await runOn('node001', {}, options);
+    expect([outcome, ran]).toEqual(['refused', []]);
+    expect(end.error.message).toMatch(
+      /with node003 down the cluster cannot lose the voter on node001 \(unknown-effect: /,
+    );
+    expect(end.next.at(-1)).toBe('quorate run site.yml --allow unknown-effect');
+  });
+
+  test.each([
+    ['with its --allow', 'node001', {}, { allow: ['unknown-effect'] }],
+    ['on the broken host', 'node003', {}, {}],
+    ['with changed_when: false', 'node001', { changedWhen: [lit(false)] }, {}],
+  ])('runs %s', async (_, host, more, options) => {
+    expect(await runOn(host, more, options)).toMatchObject({ outcome: 'done', ran: [host] });
+  });
+});
+
+test('runs on the healthy member of a cluster of one', async () => {
+  const seen = cluster();
+  const view = () => {
+    const [member] = seen.view().members;
+    const quorumStatus = { voters: 1, healthy: 1, learners: 0, quorum: 1, spareVoters: 0 };
+    return { clusterId: 'c', members: [member], quorumStatus };
+  };
+  const alone = { ...world({ ...seen, view }), play: { hosts: ['node001'] } };
+  expect((await runSteps([task(seen.command([]))], alone)).outcome).toBe('done');
 });

@@ -109,11 +109,11 @@ function depsOf(process: RunProcess, { id, plan, inventory, allow, journal }: Be
       forks: 10,
       check: given.check === true,
       yes: given.prompts === undefined,
-      allow: isResumed ? [...allow, ...(given.allow ?? [])] : [...allow],
+      allow: isResumed ? (given.allow ?? []) : allow,
     },
     suggestions: { again: 'quorate run', status: 'quorate status', details: `quorate runs show ${id}` },
     resume: `quorate resume ${id}`,
-    ...(isResumed && { recordedRun: recordedRunOf(journal) }),
+    ...(isResumed && { recordedRun: recordedRunOf(journal, undefined, allow) }),
   });
   return { ...deps, connect: ({ name }) => process.connect(name), ownTrouble: async () => undefined };
 }

@@ -12,11 +12,11 @@ import { recoverJob, reserveJob } from '../../resume/recorded-job.ts';
 import { resultMap } from '../../values.ts';
 import { changesInDiff } from '../ansible-diff.ts';
 import { type AttemptContext, describeResult, type Retry } from '../attempt-context.ts';
-import { checkGuards, hostForChange, predictVerdicts, recordMembership } from '../check-guards.ts';
+import { checkGuards, hostForChange, locateRisks, predictVerdicts, recordMembership } from '../check-guards.ts';
 import { addFacts } from '../facts.ts';
 import { manualStepContext, withTaskUser } from '../manual-steps.ts';
 import type { Done, ModuleOutcome } from '../result.ts';
-import { isRisky, turnIfRisky, watchCommand } from '../unknown-effects.ts';
+import { isRisky, predictCommand, turnIfRisky, unjudgedEffects, watchCommand } from '../unknown-effects.ts';
 
 /** Runs an action whose effect is not visible as a state, unless the module can tell that it was already done. */
 export async function applyAct(module: ActModule, attempt: AttemptContext): Promise<ModuleOutcome> {
@@ -38,7 +38,7 @@ export async function applyAct(module: ActModule, attempt: AttemptContext): Prom
   }
   const foreseen = attempt.mode === 'real' ? undefined : await foreseeAct(module, attempt);
   if (foreseen) return foreseen;
-  const risks = module.risks(params, where.on, attempt.probe.files);
+  const risks = await locateRisks(module.risks(params, where.on, attempt.probe.files), attempt);
   const completed =
     interrupted && mustRunOnce(module, risks, attempt) && (await completedEarlier(module, risks, interrupted, attempt));
   if (completed) return completed;
@@ -110,7 +110,7 @@ async function foreseeAct(module: ActModule, attempt: AttemptContext): Promise<D
   const facts = addFacts(module, result, attempt);
   const outcome = { kind: 'done', result, ...(facts ? { facts } : {}) } as const;
   if (result.changed === false) return { ...outcome, changed: false, changes: [] };
-  const risks = module.risks(params, where.on, attempt.probe.files);
+  const risks = await locateRisks(module.risks(params, where.on, attempt.probe.files), attempt);
   const shown = changesInDiff(result.diff);
   const changes = shown.length > 0 ? shown : describeAction(module, risks, attempt);
   if (mode === 'alone') return { ...outcome, changed: true, changes, notMade: true };
@@ -140,6 +140,7 @@ async function assumeAction(
 ): Promise<void> {
   const { runState, where, task, params } = attempt;
   const context = manualStepContext(attempt);
+  await predictCommand(risks, attempt);
   await predictVerdicts(risks, attempt);
   runState.noteManualSteps(where, withTaskUser(module.byHand?.(params, context) ?? [], attempt.connectionOptions));
   if (module.proves) {
@@ -191,7 +192,7 @@ async function beginAction(
   // If it may have harmed a member, its exit status does not say enough: the user checks the cluster.
   const job = isOnce && module.isOneJob && !isRisky(risks, attempt) ? await reserveJob(attempt) : undefined;
   const onlyReads = module.changes?.(params) === 'no';
-  const intent = { type: 'changing', where, changes, ...(job && { job }) } as const;
+  const intent = { type: 'changing', where, changes, ...unjudgedEffects(risks, attempt), ...(job && { job }) } as const;
   // If a power failure loses the record of a read, the resume just reads again.
   if (onlyReads && !isOnce) runState.emit(intent);
   else await runState.recordChange(intent);

@@ -1,4 +1,5 @@
 import { unreachable } from '../../../core/event.ts';
+import { completedAction } from '../../resume/completed-action.ts';
 import type { AttemptContext } from '../attempt-context.ts';
 import type { ModuleOutcome } from '../result.ts';
 import { applyAct } from './act.ts';
@@ -9,6 +10,8 @@ import { applyObserve } from './observe.ts';
 /** Runs a module once, according to its kind. Throws on failure. */
 export function applyModule(attempt: AttemptContext): Promise<ModuleOutcome> {
   const { module } = attempt.task;
+  const earlier = completedAction(attempt);
+  if (earlier) return Promise.resolve(earlier);
   switch (module.kind) {
     case 'observe':
       return applyObserve(module, attempt);

@@ -5,10 +5,10 @@ import { Unknown } from '../../../core/value.ts';
 import { faultOf } from '../../fault.ts';
 import { jsonOf, resultMap } from '../../values.ts';
 import { type AttemptContext, describeResult } from '../attempt-context.ts';
-import { checkGuards, hostForChange, predictVerdicts, recordMembership } from '../check-guards.ts';
+import { checkGuards, hostForChange, locateRisks, predictVerdicts, recordMembership } from '../check-guards.ts';
 import { manualStepContext } from '../manual-steps.ts';
 import { type Done, type ModuleOutcome, unknownRegister } from '../result.ts';
-import { turnIfRisky, watchCommand } from '../unknown-effects.ts';
+import { predictCommand, turnIfRisky, unjudgedEffects, watchCommand } from '../unknown-effects.ts';
 
 const SETTLE_POLL_MS = 1000;
 
@@ -22,11 +22,13 @@ export async function applyConverge(module: ConvergeModule, attempt: AttemptCont
   const { runState, params } = attempt;
   let observation = await observeState(module, attempt);
   if (observation.kind === 'same') return unchangedOutcome(observation, attempt);
-  const turn = await turnIfRisky(module.risks(params, observation.state), attempt);
+  const risksOf = ({ state }: Differs<unknown>) => locateRisks(module.risks(params, state), attempt);
+  let risks = await risksOf(observation);
+  const turn = await turnIfRisky(risks, attempt);
   try {
     if (turn?.waited) observation = await observeState(module, attempt);
     if (observation.kind === 'same') return unchangedOutcome(observation, attempt);
-    const risks = module.risks(params, observation.state);
+    if (turn?.waited) risks = await risksOf(observation);
     await beginChange(module, risks, observation, attempt);
     const endWatch = await watchCommand(risks, attempt);
     let returnValue: unknown;
@@ -75,7 +77,8 @@ async function predictConverge(module: ConvergeModule, attempt: AttemptContext):
     return { kind: 'done', changed: true, changes: observation.changes, result, text, notMade: true };
   }
   const context = manualStepContext(attempt);
-  const risks = module.risks(attempt.params, observation.state);
+  const risks = await locateRisks(module.risks(attempt.params, observation.state), attempt);
+  await predictCommand(risks, attempt);
   await predictVerdicts(risks, attempt);
   runState.noteManualSteps(where, module.byHand?.(attempt.params, context, observation.state) ?? []);
   runState.assumeChange({
@@ -112,7 +115,7 @@ async function beginChange(
   const { runState, where, params } = attempt;
   await checkGuards(risks, attempt);
   const recorded = module.remembersState?.(params) ? { state: jsonOf(resultMap(state)) } : {};
-  await runState.recordChange({ type: 'changing', where, changes, ...recorded });
+  await runState.recordChange({ type: 'changing', where, changes, ...unjudgedEffects(risks, attempt), ...recorded });
   runState.beginChange(where);
 }
 

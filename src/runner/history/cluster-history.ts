@@ -1,0 +1,128 @@
+import { executionKey, type RunEvent } from '../../core/event.ts';
+import type { ClusterAccess, MembershipView, OwnChange, Risk } from '../../core/guard.ts';
+import { type Comparison, ExpectedCluster } from './expected-cluster.ts';
+
+/**
+ * What a run has seen of its clusters and done to them, in all its processes. It is built from events alone, so the journal
+ * and the running process tell the same story.
+ */
+export class ClusterHistory {
+  readonly #own: ClusterAccess;
+  readonly #comparison: Comparison;
+  /** Several ways may lead to one cluster. */
+  readonly #clusters = new Map<string, ExpectedCluster>();
+  /** The risks that the guard has judged for an execution, until its change begins. */
+  readonly #judged = new Map<string, Risk[]>();
+  readonly #changes: OwnChange[] = [];
+  #locksTaken = 0;
+  #recheckedRevision = 0;
+  /** A journal of format 2 has no `seen`; its `membership` events stand for them. */
+  #hasSeen = false;
+
+  constructor(own: ClusterAccess, comparison: Comparison) {
+    this.#own = own;
+    this.#comparison = comparison;
+  }
+
+  get clusters(): readonly ExpectedCluster[] {
+    return [...new Set(this.#clusters.values())];
+  }
+
+  /** Undefined if the run has not looked at it. */
+  at(access: ClusterAccess): ExpectedCluster | undefined {
+    return this.#clusters.get(keyOf(access));
+  }
+
+  /** What has happened to any of the clusters that the run did not cause. */
+  get differences(): readonly string[] {
+    return this.clusters.flatMap(({ differences }) => differences);
+  }
+
+  /** All changes that the run has begun, in order. */
+  get changes(): readonly OwnChange[] {
+    return this.#changes;
+  }
+
+  /**
+   * The revision of the run's own cluster if nobody else has written to it. `checked`: the highest one that tasks have read.
+   * Taking the lock is a write, and so is its removal; tasks run between the two.
+   */
+  expectedRevision(checked: number): number {
+    const first = this.at(this.#own)?.first;
+    const lockWrites = first && first.quorumStatus.spareVoters >= 0 ? 2 * this.#locksTaken : 0;
+    const confirmed = Math.max(first?.revision ?? 0, this.#recheckedRevision);
+    return Math.max(confirmed + lockWrites, checked + Math.max(0, lockWrites - 1));
+  }
+
+  add(event: RunEvent): void {
+    switch (event.type) {
+      case 'seen':
+        this.#hasSeen = true;
+        this.#see(event.access, event.view, event.isOwnDoing);
+        break;
+      case 'membership':
+        if (!this.#hasSeen) this.#see(this.#own, event.view);
+        break;
+      case 'dry-run':
+        // The members are shown before it, if they can be read.
+        if (!this.#hasSeen && this.#clusters.size === 0) this.#see(this.#own, undefined);
+        break;
+      case 'planned-changes':
+        this.#locksTaken += 1;
+        break;
+      case 'resumed':
+        this.#judged.clear();
+        break;
+      case 'rechecked':
+        for (const cluster of this.clusters) cluster.startOver();
+        this.#locksTaken = 0;
+        this.#recheckedRevision = event.revision ?? 0;
+        break;
+      case 'judged':
+        this.#addVerdict(event);
+        break;
+      case 'changing':
+        this.#addChange(event);
+        break;
+      default:
+        break;
+    }
+  }
+
+  #see(access: ClusterAccess, view: MembershipView | undefined, isOwnDoing?: boolean): void {
+    const known = this.at(access) ?? this.clusters.find(({ latest }) => view && latest?.clusterId === view.clusterId);
+    known?.see(view, isOwnDoing);
+    this.#clusters.set(keyOf(access), known ?? new ExpectedCluster(access, view, this.#comparison));
+  }
+
+  #addVerdict({ where, verdict: { risk, before } }: Extract<RunEvent, { type: 'judged' }>): void {
+    if (!('access' in risk)) return;
+    if (before && before.healthy === before.voters) this.at(risk.access)?.endRestarts();
+    const key = executionKey(where);
+    // After a prompt or a retry, the guard judges the same risk again.
+    const others = this.#judged.get(key)?.filter(other => JSON.stringify(other) !== JSON.stringify(risk)) ?? [];
+    this.#judged.set(key, [...others, risk]);
+  }
+
+  #addChange({ where, changes, starts = [], mayStop }: Extract<RunEvent, { type: 'changing' }>): void {
+    const risks = this.#judged.get(executionKey(where)) ?? [];
+    this.#judged.delete(executionKey(where));
+    for (const risk of risks) if ('access' in risk) (this.at(risk.access) ?? this.at(this.#own))?.change(risk);
+    for (const cluster of this.clusters) {
+      cluster.mayStart(starts);
+      if (mayStop) cluster.mayStop([where.on]);
+    }
+    // A run may have millions of other changes.
+    if (
+      risks.length > 0 ||
+      starts.length > 0 ||
+      changes.some(({ after }) => after === 'stopped' || after === 'started')
+    )
+      this.#changes.push({ module: where.module, on: where.on, changes, risks, starts });
+  }
+}
+
+/** The same for all versions of an environment module, and for all hosts through which a cluster is read. */
+function keyOf({ endpoints, module = '' }: ClusterAccess): string {
+  return endpoints?.join() ?? module.split('/').slice(0, 2).join('/');
+}

@@ -1,0 +1,162 @@
+import type { ClusterAccess, Guard, MembershipRisk, MembershipView, Risk } from '../../core/guard.ts';
+
+type Member = MembershipView['members'][number];
+
+/** What is needed to compare two views. */
+export interface Comparison extends Pick<Guard, 'drift'> {
+  /** The inventory host that has this name or address. */
+  hostAt(nameOrAddress: string): string | undefined;
+}
+
+/** Stands for all hosts, if a command does not say which it affects. */
+const ANY_HOST = '*';
+
+/**
+ * The states that a cluster can be in if only the run has changed it: the last view that the run can account for, and its own
+ * changes since. Those may or may not have taken effect, because BCM acts later and a kill can come at any moment.
+ */
+export class ExpectedCluster {
+  readonly access: ClusterAccess;
+  readonly #comparison: Comparison;
+  /** The view on which the run's checks rest. Like the others, undefined if the cluster could not be read. */
+  #first: MembershipView | undefined;
+  #expected: MembershipView | undefined;
+  #latest: MembershipView | undefined;
+  #memberChanges: MembershipRisk[] = [];
+  /** Hosts on which the run may have stopped or started etcd. A restart is both. */
+  readonly #stopped = new Set<string>();
+  readonly #started = new Set<string>();
+  #isRestored = false;
+
+  constructor(access: ClusterAccess, view: MembershipView | undefined, comparison: Comparison) {
+    this.access = access;
+    this.#comparison = comparison;
+    this.#first = view;
+    this.#expected = view;
+    this.#latest = view;
+  }
+
+  get first(): MembershipView | undefined {
+    return this.#first;
+  }
+
+  get latest(): MembershipView | undefined {
+    return this.#latest;
+  }
+
+  /** How the latest view differs from what the run can have caused, a clause each. */
+  get differences(): readonly string[] {
+    return [...this.memberDifferences, ...this.#healthDifferences()];
+  }
+
+  /** The same for the identity and the list of members alone. */
+  get memberDifferences(): readonly string[] {
+    const [view, now] = [this.#expected, this.#latest];
+    if (!view || !now || this.#isRestoredCluster(now)) return [];
+    return this.#comparison.drift({ view, since: this.#memberChanges }, now);
+  }
+
+  /** Takes in a view. It becomes the expected one only if the run has caused it, so that a difference is not forgotten. */
+  see(view: MembershipView | undefined, isOwnDoing = false): void {
+    this.#latest = view;
+    if (isOwnDoing || this.differences.length === 0) this.#accept();
+  }
+
+  /** The run's checks were made again on the latest view. */
+  startOver(): void {
+    this.#accept();
+    this.#first = this.#latest;
+    this.#expected = this.#latest;
+  }
+
+  /** Takes in a change that the run is about to make. */
+  change(risk: Risk): void {
+    if (risk.kind === 'membership') this.#memberChanges.push(risk);
+    if (risk.kind !== 'service') return;
+    const hosts = risk.anyHost ? [ANY_HOST] : risk.hosts;
+    this.mayStop(hosts);
+    if (risk.effect === 'restart') this.mayStart(hosts);
+    if (risk.effect === 'restore') this.#isRestored = true;
+  }
+
+  mayStop(hosts: readonly string[]): void {
+    for (const host of hosts) this.#stopped.add(host);
+  }
+
+  mayStart(hosts: readonly string[]): void {
+    for (const host of hosts) this.#started.add(host);
+  }
+
+  /** A guard has found all voters healthy before a further change, so earlier restarts are over. */
+  endRestarts(): void {
+    if (this.differences.length > 0) return;
+    for (const host of this.#stopped.intersection(this.#started)) {
+      this.#stopped.delete(host);
+      this.#started.delete(host);
+    }
+  }
+
+  #accept(): void {
+    const now = this.#latest ?? this.#withoutStopped();
+    if (this.#latest) this.#memberChanges = [];
+    if (this.#latest && this.#isRestoredCluster(this.#latest)) {
+      this.#isRestored = false;
+      this.#stopped.clear();
+    }
+    this.#expected = now;
+    for (const member of now?.members ?? []) {
+      if (this.#isAmong(member, this.#stopped) && this.#isAmong(member, this.#started)) continue;
+      const reached = isHealthy(member) ? this.#started : this.#stopped;
+      for (const name of this.#namesOf(member)) reached.delete(name);
+    }
+  }
+
+  /** The expected view after the run's own stops have made the cluster unreadable. */
+  #withoutStopped(): MembershipView | undefined {
+    const view = this.#expected;
+    const after = (member: Member): Member =>
+      this.#isAmong(member, this.#stopped) ? { ...member, health: 'unhealthy' } : member;
+    return view && { ...view, members: view.members.map(after) };
+  }
+
+  #isRestoredCluster(now: MembershipView): boolean {
+    return this.#isRestored && now.clusterId !== this.#expected?.clusterId && this.#started.size > 0;
+  }
+
+  #healthDifferences(): readonly string[] {
+    const [view, now] = [this.#expected, this.#latest];
+    if (!now)
+      return view && this.#isQuorum(view, this.#stopped) ? ['the cluster has no quorum, or cannot be read'] : [];
+    if (!view) return this.#isQuorum(now, this.#started) ? [describeQuorum(now)] : [];
+    const clauses = votersOf(now).flatMap(member => {
+      const before = votersOf(view).find(({ id }) => id === member.id);
+      if (!before || isHealthy(before) === isHealthy(member)) return [];
+      if (this.#isAmong(member, isHealthy(member) ? this.#started : this.#stopped)) return [];
+      return [`${member.name || member.peerUrl} ${isHealthy(member) ? 'is healthy again' : 'no longer answers'}`];
+    });
+    const regainsQuorum = clauses.length > 0 && !this.#isQuorum(view) && this.#isQuorum(now);
+    return regainsQuorum ? [...clauses, describeQuorum(now)] : clauses;
+  }
+
+  /** True if the healthy voters are a quorum even without those on the hosts `except`. */
+  #isQuorum(view: MembershipView, except: ReadonlySet<string> = new Set()): boolean {
+    const healthy = votersOf(view).filter(member => isHealthy(member) && !this.#isAmong(member, except));
+    return healthy.length >= view.quorumStatus.quorum;
+  }
+
+  #isAmong(member: Member, hosts: ReadonlySet<string>): boolean {
+    return hosts.has(ANY_HOST) || this.#namesOf(member).some(name => hosts.has(name));
+  }
+
+  #namesOf({ name, peerUrl }: Member): readonly string[] {
+    return [name, this.#comparison.hostAt(URL.parse(peerUrl)?.hostname ?? '') ?? name];
+  }
+}
+
+const isHealthy = ({ health }: Member): boolean => health === 'healthy';
+
+const votersOf = ({ members }: MembershipView): readonly Member[] => members.filter(({ role }) => role === 'voter');
+
+function describeQuorum({ quorumStatus: { healthy, voters } }: MembershipView): string {
+  return `the cluster has a quorum again (${healthy} of ${voters} voters are healthy)`;
+}

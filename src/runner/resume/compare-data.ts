@@ -1,0 +1,57 @@
+import type { Where } from '../../core/event.ts';
+import type { Risk, ServiceRisk } from '../../core/guard.ts';
+import { type Plan, tasksOfPlay } from '../../core/plan.ts';
+import { isMap, type Value } from '../../core/value.ts';
+import type { RunState } from '../run-state.ts';
+
+interface Result {
+  readonly where: Where;
+  readonly result: Value;
+}
+
+/** True if the run restores a snapshot, or checks the data as if it would, and has not started the new cluster yet. */
+export function isRestorePending(plan: Plan, remaining: RunState, { history: { changes } }: RunState): boolean {
+  if (remaining.assumed.some(isRestore)) return true;
+  const last = changes.findLastIndex(({ risks }) => risks.some(isRestore));
+  return last < 0 ? dataReaders(plan).length > 0 : changes.slice(last).every(({ starts }) => starts.length === 0);
+}
+
+const isRestore = (risk: Risk): risk is ServiceRisk => risk.kind === 'service' && risk.effect === 'restore';
+
+/**
+ * Before a restore is resumed: compares etcd's data with what the run knew of them. `results` are those of its tasks on the hosts
+ * as they are now. Returns the highest revision, and a clause for each sign of writes that the run does not know of.
+ */
+export function compareData(
+  plan: Plan,
+  results: readonly Result[],
+  liveRevision: number,
+  { deps, history }: RunState,
+): { readonly revision: number; readonly differences: readonly string[] } {
+  const restored = history.changes.flatMap(({ risks }) => risks.filter(isRestore)).flatMap(({ hosts }) => hosts);
+  const found = [...revisionsByHost(plan, results)].filter(([host]) => !restored.includes(host));
+  const recorded = revisionsByHost(plan, deps.recordedRun?.ended ?? []);
+  const revision = Math.max(liveRevision, ...found.map(([, ofHost]) => ofHost));
+  const expected = history.expectedRevision(Math.max(0, ...recorded.values()));
+  if (expected > 0 && revision > expected)
+    return { revision, differences: [`there are newer data (revision ${revision} instead of ${expected})`] };
+  // Hosts that were cut off may have returned, and their data may be of unknown age.
+  const unread = found.filter(([host, ofHost]) => ofHost < 0 && !recorded.has(host) && history.changes.length > 0);
+  return { revision, differences: unread.map(([host]) => `${host} has data that the run has not checked`) };
+}
+
+/** Negative if it is unknown. */
+function revisionsByHost(plan: Plan, results: readonly Result[]): ReadonlyMap<string, number> {
+  const readers = dataReaders(plan);
+  const revisions = new Map<string, number>();
+  for (const { where, result } of results) {
+    const revision = readers.includes(where.module) && isMap(result) ? result.revision : undefined;
+    if (typeof revision === 'number') revisions.set(where.on, revision);
+  }
+  return revisions;
+}
+
+function dataReaders({ plays }: Plan): readonly string[] {
+  const modules = plays.flatMap(play => [...tasksOfPlay(play)].map(({ module }) => module));
+  return modules.filter(module => module.kind === 'observe' && module.readsData).map(({ name }) => name);
+}
