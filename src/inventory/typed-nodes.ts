@@ -17,7 +17,15 @@ export function nodeWords(text: string): readonly string[] {
     .trim();
   const list = /^\[((?:[^[\]]|\[[^[\]]*\])*)\]$/.exec(plain)?.[1] ?? plain;
   const words = list.match(/(?:\[[^[\]]*\]|[^ ,;])+/g) ?? [];
-  return words.flatMap(word => expandRange(word.replace(/(?<=\[[\d ,]+)\.\.(?=\d)/g, '-')) ?? [word]);
+  return words.flatMap(word => expand(word) ?? expand(word.toLowerCase()) ?? [word]);
+}
+
+/** Besides the ranges of an inventory: `node[1..3]`, and `node001.cm.cluster..node003.cm.cluster`. */
+function expand(word: string): readonly string[] | undefined {
+  const domain = /^[\w-]+(\.[a-z][\w.-]*?)\.\./i.exec(word)?.[1];
+  if (domain !== undefined && word.endsWith(domain))
+    return expandRange(word.replaceAll(domain, ''))?.map(name => name + domain);
+  return expandRange(word.replace(/(?<=\[[\d ,]+)\.\.(?=\d)/g, '-'));
 }
 
 /** The hosts of an inventory, by all that they may be called. */
@@ -67,7 +75,10 @@ export class NodeFinder {
     if (found !== undefined) return others.length === 0 ? found : undefined;
     const numbered = [...this.#names].filter(name => numbersOf(name) === numbersOf(word));
     const meant = surelyMeant(lettersOf(word), numbered.map(lettersOf)) ?? lettersOf(word);
-    const near = numbered.filter(name => lettersOf(name) === meant);
+    // With its number, the beginning of a name is enough: `n1`.
+    const near = numbered.filter(name =>
+      /\d/.test(word) ? lettersOf(name).startsWith(meant) : lettersOf(name) === meant,
+    );
     return near.length === 1 ? near[0] : undefined;
   }
 
