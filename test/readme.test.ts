@@ -1,29 +1,67 @@
-// The README's commands that need no practice cluster; those for a head node run in test/e2e/extend-to-three.test.ts.
+// The README and the pages that it hands its tables to. Its commands for a head node run in test/e2e/extend-to-three.test.ts, those
+// that install in test/e2e/install.test.ts and test/e2e/full/release.test.ts.
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
-import { fileURLToPath } from 'node:url';
+import { readdir, readFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
+import { site } from './support/cli.ts';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
-const readme = await readFile(`${root}/README.md`, 'utf8');
-const { scripts, version } = JSON.parse(await readFile(`${root}/package.json`, 'utf8'));
+const read = (path: string): Promise<string> => readFile(path, 'utf8');
+const readme = await read('README.md');
+const reference = await read('docs/reference.md');
+const { scripts, version } = JSON.parse(await read('package.json'));
+const found = (text: string, pattern: RegExp): readonly string[] =>
+  [...text.matchAll(pattern)].map(([, part = '']) => part);
 
 test('its shell blocks name scripts that there are', () => {
-  const blocks = [...readme.matchAll(/^```sh\n([^`]*)^```$/gm)].map(([, block]) => block ?? '');
-  const commands = blocks.flatMap(block => block.trim().split('\n'));
-  expect(commands.length).toBeGreaterThan(1);
-  const ofCheckout = commands.filter(command => !/^(scp|ssh) /.test(command));
-  for (const command of ofCheckout) expect(scripts).toHaveProperty(/^npm (?:run )?(\S+)/.exec(command)?.[1] ?? command);
+  const blocks = found(readme, /^```sh\n([^`]*)^```$/gm).join('');
+  const named = found(blocks, /^npm (?!install )(?:run )?(\S+)/gm);
+  expect(named).toEqual(expect.arrayContaining(['start', 'test']));
+  expect(Object.keys(scripts)).toEqual(expect.arrayContaining([...named]));
 });
 
 test('the files of a release have the present version, there and on the page about installing', async () => {
-  const page = await readFile(`${root}/docs/installing.md`, 'utf8');
-  const versions = [...`${readme}${page}`.matchAll(/quorate[-_](\d+\.\d+\.\d+)/g)].map(([, found]) => found);
+  const versions = found(`${readme}${await read('docs/installing.md')}`, /quorate[-_](\d+\.\d+\.\d+)/g);
   expect(new Set(versions)).toEqual(new Set([version]));
 });
 
-test('its links lead somewhere', () => {
-  const links = [...readme.matchAll(/\]\(([^)#:]+)\)/g)].map(([, link]) => link ?? '');
-  expect(links.length).toBeGreaterThan(5);
-  expect(links.filter(link => !existsSync(`${root}/${link}`))).toEqual([]);
+test.each(['README.md', 'docs/reference.md', 'docs/installing.md'])('the links of %s lead somewhere', async page => {
+  const links = found(await read(page), /\]\(([^):]+)\)/g);
+  expect(links).not.toEqual([]);
+  const broken: string[] = [];
+  for (const link of links) {
+    const [file = '', anchor] = link.split('#');
+    const path = file === '' ? page : join(dirname(page), file);
+    const titles = existsSync(path) ? found(await read(path), /^#+ (.*)$/gm) : undefined;
+    const anchors = titles?.map(title =>
+      title
+        .toLowerCase()
+        .replace(/[^\w -]/g, '')
+        .replaceAll(' ', '-'),
+    );
+    if (!anchors || (anchor !== undefined && !anchors.includes(anchor))) broken.push(link);
+  }
+  expect(broken).toEqual([]);
+});
+
+test('it links to every page', async () => {
+  const pages = (await readdir('docs')).filter(name => name.endsWith('.md'));
+  expect(pages.filter(name => !readme.includes(`(docs/${name})`))).toEqual([]);
+});
+
+test('its figures of speed are those that were measured', async () => {
+  const measured = found(await read('docs/performance.md'), /(?<=\| )(\d+\.\d)(?= \|)/g);
+  const quoted = found(found(readme, /^(\|.*docs\/performance\.md#.*)$/gm).join(), /(\d+\.\d)/g);
+  expect(quoted).not.toEqual([]);
+  expect(measured).toEqual(expect.arrayContaining([...quoted]));
+});
+
+test('the reference has every playbook and every command', async () => {
+  const playbooks = (await readdir('playbooks')).filter(name => name.endsWith('.yml'));
+  expect(playbooks.filter(name => !reference.includes(`(../playbooks/${name})`))).toEqual([]);
+  const here = await site();
+  const { stdout } = await here.quorate('--help').finally(() => here.remove());
+  const commands = found(stdout, /^ {2}(?!help)([a-z][a-z-]*) /gm);
+  expect(commands).toContain('run');
+  expect(commands.filter(name => !new RegExp(`^\\| \`quorate ${name}[ \`]`, 'm').test(reference))).toEqual([]);
 });

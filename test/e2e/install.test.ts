@@ -8,18 +8,26 @@ import { describeOnLab, full, projectRoot, testInFull } from '../support/lab.ts'
 
 interface Route {
   readonly title: string;
-  readonly from: 'git' | 'pack';
-  readonly flags: readonly string[];
-  /** From the folder of the installation. */
+  /** Typed in a clean clone. `$PLACE` is a project, and also npm's global folder. */
+  readonly command: string;
+  /** From `$PLACE`. */
   readonly program: string;
 }
 
-const LOCAL = { flags: [], program: 'node_modules/.bin/quorate' };
-const GLOBAL = { flags: ['--global'], program: 'bin/quorate' };
+const [ofReadme = 'false'] = /^npm install .*/m.exec(await readFile(join(projectRoot, 'README.md'), 'utf8')) ?? [];
+const IN_PROJECT = 'node_modules/.bin/quorate';
 const routes: readonly Route[] = [
-  { title: 'from git, into a project', from: 'git', ...LOCAL },
-  { title: 'packed, into a project', from: 'pack', ...LOCAL },
-  { title: 'packed, globally', from: 'pack', ...GLOBAL },
+  {
+    title: 'from git, into a project',
+    command: 'url=git+file://$PWD; cd "$PLACE"; npm install "$url"',
+    program: IN_PROJECT,
+  },
+  {
+    title: 'packed, into a project',
+    command: 'file=$PWD/$(npm pack --silent); cd "$PLACE"; npm install "$file"',
+    program: IN_PROJECT,
+  },
+  { title: 'packed, globally, as the README says', command: ofReadme, program: 'bin/quorate' },
 ];
 
 /** What the shell had before `npm test`: neither the checkout's Node, nor the settings that npm passes to scripts. */
@@ -27,6 +35,8 @@ const env = {
   ...Object.fromEntries(
     Object.entries(process.env).filter(([name]) => !/^(npm_(?!config_)|npm_config_local_prefix|NODE$)/.test(name)),
   ),
+  npm_config_prefer_offline: 'true',
+  npm_config_audit: 'false',
   PATH: (process.env.PATH ?? '')
     .split(':')
     .filter(entry => !entry.includes('node_modules'))
@@ -50,23 +60,17 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-/** Packs a clone of its own, which is gone by the time that the package is installed. */
-async function packed(): Promise<string> {
-  const own = await mkdtemp(join(folder, 'pack-'));
-  await inFolder(own)`git clone --quiet ${clone} .`;
-  const { stdout: name } = await inFolder(own)`npm pack --silent --pack-destination ${folder}`;
-  await rm(own, { recursive: true });
-  return join(folder, name);
-}
-
-describe.each(full ? routes : routes.slice(0, 1))('installed $title', ({ from, flags, program }) => {
+describe.each(full ? routes : routes.slice(0, 1))('installed $title', ({ command, program }) => {
   let place = '';
   const quorate = (...words: string[]) =>
     inFolder(place)({ env: { QUORATE_STATE_DIR: join(place, 'state') } })`${join(place, program)} ${words}`;
   beforeAll(async () => {
     place = await realpath(await mkdtemp(join(folder, 'a place ')));
-    const source = from === 'git' ? `git+file://${clone}` : await packed();
-    await inFolder(place)`npm install --prefer-offline --no-audit --prefix ${place} ${flags} ${source}`;
+    await writeFile(join(place, 'package.json'), '{ "type": "module" }');
+    const own = await mkdtemp(join(folder, 'clone-'));
+    await inFolder(own)`git clone --quiet ${clone} .`;
+    await inFolder(own)({ env: { PLACE: place, npm_config_prefix: place } })`sh -ec ${command}`;
+    await rm(own, { recursive: true });
   }, 600_000);
 
   test('it runs on the Node that it brought', async () => {
@@ -95,7 +99,7 @@ describe.each(full ? routes : routes.slice(0, 1))('installed $title', ({ from, f
       await lab('down');
       await lab('up', '--nodes', '3', '--members', '1');
       const onHeadNode = (...words: string[]) => lab('exec', 'headnode', '--', 'quorate', ...words);
-      await onHeadNode('run', 'extend-to-three', '-e', 'nodes=node001,node002,node003', '-e', 'stable_for=1', '--yes');
+      await onHeadNode('run', 'extend-to-three', '-e', 'nodes=node00[1-3]', '-e', 'stable_for=1', '--yes');
       expect((await onHeadNode('status')).stdout).toContain('3 voters, 0 learners; quorum 2; fault tolerance 1');
     });
   });
