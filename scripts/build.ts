@@ -1,9 +1,12 @@
 // Bundles the program into `dist`: one file for all commands (src/load-bundle.ts says why), and the practice cluster's stand-ins.
 import { createHash } from 'node:crypto';
-import { copyFile, rename, rm, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type BuildOptions, build, type Plugin } from 'esbuild';
 import { execa } from 'execa';
+import { schemaText } from '../src/cli/reference/schema-text.ts';
+import { isSchemaName, publishedSchema, schemas } from '../src/cli/reference/schemas.ts';
+import { modules } from '../src/modules/index.ts';
 
 const options = {
   bundle: true,
@@ -107,6 +110,10 @@ await build({
 // Read at run time, from beside the code that sends it to hosts.
 await copyFile('src/transports/driver.sh', `${made}/driver.sh`);
 await copyFile('src/transports/clustershell/relay.sh', `${made}/relay.sh`);
+// The copies of schemas/ for editors, with keywords that strict validators refuse.
+await mkdir(`${made}/schemas`);
+for (const name of Object.keys(schemas).filter(isSchemaName))
+  await writeFile(`${made}/schemas/${name}.schema.json`, schemaText(publishedSchema(name, modules, { editor: true })));
 // The types of what modules of the user's own import, for editors.
 await execa('tsc', ['-p', 'scripts/tsconfig.types.json'], { preferLocal: true, stdio: 'inherit' });
 await rm('dist', { recursive: true, force: true });

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { moduleSchema } from '../src/cli/reference/module-schema.ts';
 import { moduleReference } from '../src/cli/reference/reference.ts';
+import { schemaText } from '../src/cli/reference/schema-text.ts';
 import { isSchemaName, publishedSchema, schemas, schemaWithId } from '../src/cli/reference/schemas.ts';
 import { codes } from '../src/core/codes.ts';
 import type { Module } from '../src/core/module.ts';
@@ -36,14 +37,13 @@ export function committedFiles(
   modules: readonly Module[],
   { language, examples, lintCases, lintRules }: Written,
 ): ReadonlyMap<string, string> {
-  const json = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`;
   return new Map([
     ...Object.keys(schemas)
       .filter(isSchemaName)
-      .map(name => [`schemas/${name}.schema.json`, json(publishedSchema(name, modules))] as const),
+      .map(name => [`schemas/${name}.schema.json`, schemaText(publishedSchema(name, modules))] as const),
     ...modules.map(m => {
       const schema = schemaWithId(`module:${m.name}:1`, moduleSchema(m));
-      return [`schemas/modules/${m.name}.schema.json`, json(schema)] as const;
+      return [`schemas/modules/${m.name}.schema.json`, schemaText(schema)] as const;
     }),
     ['docs/modules.md', modulesPage(modules)],
     ['docs/facts.md', factsPage(modules)],

@@ -195,9 +195,10 @@ export async function program(argv: readonly string[], io: Io): Promise<number> 
     });
 
   withOptions(top.command('schema'), { modules })
-    .description('print a JSON Schema for editors that includes your custom modules')
+    .description('print a JSON Schema that includes your custom modules')
     .argument('[name]', 'name of the schema; --list shows all names', 'playbook')
     .option('--list', 'list the available schemas')
+    .option('--editor', 'add the keywords that editors read, such as markdownDescription')
     .action(async (name, options) => {
       const { schemaCommand } = await import('./commands/schema.ts');
       code = await schemaCommand(io, name, options);

@@ -11,7 +11,7 @@ import { modules } from '../../src/modules/index.ts';
 import { renderDiagnostics } from '../../src/output/text/diagnostics.ts';
 import { validatorsOf } from '../support/playbook-world.ts';
 
-const ajv = new Ajv2020({ strict: false, allErrors: true });
+const ajv = new Ajv2020({ allErrors: true });
 const accepts = ajv.compile(publishedSchema('playbook', modules));
 const acceptsTasks = ajv.compile(publishedSchema('tasks', modules));
 const acceptsSpecs = ajv.compile(publishedSchema('argument-specs', modules));
@@ -65,7 +65,13 @@ test.each(run.filter(([name]) => /(playbook|tasks\/\w+|look)\.yml$/.test(name)))
 describe('the schema of playbooks', () => {
   const wrong = [
     '- hosts: a\n  taks: []',
-    '- hosts: a',
+    '- hosts: a\n  tasks:\n    - ping:\n      debug: { msg: x }',
+    '- hosts: a\n  tasks:\n    - name: nothing',
+    '- hosts: a\n  tasks: []\n- ping:',
+    '- ping:\n  ansible.builtin.debug:',
+    '- etcdctl_member: { name: a, state: votr }',
+    '- systemd_check: { unit: etcd, timeout: soon }',
+    '- file: /etc',
     '- comand: x',
     '- command: x\n  retries: many',
     '- command: { cmd: x, chdr: y }',
@@ -130,13 +136,6 @@ describe('the schemas that others rely on', () => {
     ['{ list: { options: { a: { type: text } } } }', false],
   ])('argument specs: %s', (options, isRight) => {
     expect(acceptsSpecs(parse(`argument_specs:\n  main:\n    options: ${options}`))).toBe(isRight);
-  });
-
-  test('have each text for hovering once as Markdown and once without', () => {
-    const { description, markdownDescription } = Object(publishedSchema('playbook', modules).$defs).meta.properties
-      .meta;
-    expect(description).toMatch(/^flush_handlers, (\w+, )+noop\.$/);
-    expect(markdownDescription.replaceAll('`', '')).toBe(description);
   });
 });
 

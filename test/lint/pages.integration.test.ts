@@ -1,5 +1,5 @@
 // What docs/linting.md and docs/ci.md show is what is printed; the files for CI are run as their makers run them.
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { execa } from 'execa';
@@ -121,7 +121,16 @@ describe.each(['docs/linting.md', 'docs/ci.md'])('%s', async page => {
         expect(`${printed}\n`).toBe(text);
         expect(exitCode).toBe(/[1-9]\d* errors?/.test(printed) ? 3 : 0);
       } else if (kind === 'cat') expect(await readFile(join(folder, said), 'utf8')).toBe(text);
-      else {
+      else if (kind === 'validate') {
+        await copyFile('schemas/playbook.schema.json', join(folder, 'playbook.schema.json'));
+        const validate = () => step(['sh', '-c'], text, folder, { NODE_PATH: join(packageRoot, 'node_modules') });
+        expect(await validate()).toEqual({ exitCode: 0, printed: '' });
+        await writeFile(join(folder, 'plays/wrong.yml'), '- hosts: all\n  taks: []\n');
+        expect(await validate()).toEqual({
+          exitCode: 1,
+          printed: 'plays/wrong.yml /0 must NOT have additional properties',
+        });
+      } else {
         expect(kind).toBe('config');
         const validate = checker(schemaCompiler().compile(plainSchema(configSchema)));
         expect(readConfig({ name: 'quorate.yml', text }, validate).diagnostics).toEqual([]);

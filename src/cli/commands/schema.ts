@@ -6,6 +6,7 @@ import { modules } from '../../modules/index.ts';
 import { exit, type Io } from '../io.ts';
 import { findModules, missingFolders } from '../load/own-modules.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
+import { schemaText } from '../reference/schema-text.ts';
 import { isSchemaName, publishedSchema, schemas } from '../reference/schemas.ts';
 
 /**
@@ -15,7 +16,7 @@ import { isSchemaName, publishedSchema, schemas } from '../reference/schemas.ts'
 export async function schemaCommand(
   io: Io,
   name: string,
-  options: { modules?: readonly string[]; list?: true },
+  options: { modules?: readonly string[]; list?: true; editor?: true },
 ): Promise<number> {
   if (options.list) {
     const rows = Object.entries(schemas).map(([key, { about }]) => `${key.padEnd(16)}${about}\n`);
@@ -29,7 +30,7 @@ export async function schemaCommand(
   }
   const own = await ownModules(io, options.modules ?? []);
   if (!own) return exit.invalid;
-  io.out.write(`${JSON.stringify(publishedSchema(name, [...modules, ...own]), undefined, 2)}\n`);
+  io.out.write(schemaText(publishedSchema(name, [...modules, ...own], options)));
   return exit.done;
 }
 

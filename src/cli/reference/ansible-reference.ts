@@ -4,6 +4,7 @@ import type { ModuleTraits, Parameter } from '../../ansible/bridge.ts';
 import { knownModules } from '../../ansible/known-modules.ts';
 import type { Module } from '../../core/module.ts';
 import type { Schema } from '../../language/schemas/schema-walk.ts';
+import { ref } from './module-schema.ts';
 
 /** They are steps of a playbook. */
 const NO_MODULE = /\.(?:meta|(?:import|include)_\w+)$/;
@@ -26,9 +27,9 @@ export function ansibleModules(native: readonly Module[]): readonly AnsibleModul
 
 /** Accepts what Ansible converts: it reads booleans and numbers from texts. */
 function parameterSchema({ type = 'str', choices }: Parameter): Schema {
-  if (type === 'bool') return { type: ['boolean', 'string'] };
+  if (type === 'bool') return ref('boolean');
   if (type !== 'str' || !choices) return {};
-  return { anyOf: [{ enum: choices }, { type: ['boolean', 'number'] }, { $ref: '#/$defs/expression' }] };
+  return { anyOf: [{ enum: choices }, ref('convertible')] };
 }
 
 /** The schema for the value of the module's key in a task. Another version of the module can have more parameters. */
@@ -38,7 +39,6 @@ export function ansibleArgs({ name, parameters }: ModuleTraits): Schema {
   );
   return {
     description: `Runs Ansible's module ${name}.`,
-    type: ['object', 'string', 'null'],
-    properties: Object.fromEntries(properties),
+    anyOf: [{ type: 'object', properties: Object.fromEntries(properties) }, ref('scalar')],
   };
 }

@@ -1,5 +1,6 @@
 import type { Module } from '../../core/module.ts';
 import type { Json } from '../../core/value.ts';
+import { ansibleModulePattern } from '../../language/analysis/modules/ansible-modules.ts';
 import { paramKeywords, paramTypes } from '../../language/schemas/param-schema.ts';
 import type { Schema } from '../../language/schemas/schema-walk.ts';
 import {
@@ -7,6 +8,7 @@ import {
   blockKeywords,
   handlerKeywords,
   importedFileKeywords,
+  importedRoleKeywords,
   importKeywords,
   importPlaybookKeywords,
   importRoleKeywords,
@@ -20,14 +22,13 @@ import {
   metaKeywords,
   playKeywords,
   roleEntryKeywords,
-  roleFileKeywords,
   type Shape,
-  taskKeywords,
   varsPromptKeywords,
   withoutEffect,
 } from '../../language/syntax/keywords.ts';
 import { ansibleArgs, ansibleModules } from './ansible-reference.ts';
-import { argsOf, orExpression } from './module-schema.ts';
+import { argsOf, orExpression, ref, valueDefs } from './module-schema.ts';
+import { withSharedDefinitions } from './shared-definitions.ts';
 
 /** The schema that an editor uses for each shape of value. */
 export const shapes: Readonly<Record<Shape, Schema>> = {
@@ -55,7 +56,7 @@ export const shapes: Readonly<Record<Shape, Schema>> = {
   topics: { type: ['string', 'array'], items: { type: 'string' } },
   notify: { type: ['string', 'array'], items: { type: 'string' } },
   meta: { enum: metaActions },
-  handlers: { type: 'array', items: { $ref: '#/$defs/handler' } },
+  handlers: { type: 'array', items: { $ref: '#/$defs/step' } },
   steps: { type: 'array', items: { $ref: '#/$defs/step' } },
   loop: orExpression({ type: 'array' }),
   'loop-control': { $ref: '#/$defs/loopControl' },
@@ -73,6 +74,29 @@ export const shapes: Readonly<Record<Shape, Schema>> = {
   included: { anyOf: [{ type: 'string' }, { $ref: '#/$defs/includedFile' }] },
 };
 
+const text: Schema = { type: 'string' };
+const scalars: Schema = { type: 'array', items: ref('scalar') };
+
+/** What the language accepts besides, mostly for Ansible. The reference does not list it. */
+const alsoAccepted: Partial<Readonly<Record<Shape, readonly Schema[]>>> = {
+  boolean: [ref('booleanText')],
+  'boolean-or-expression': [ref('booleanText')],
+  'cautious-boolean': [ref('booleanText')],
+  count: [ref('numberText')],
+  seconds: [ref('numberText')],
+  conditions: [{ type: 'array' }],
+  names: [ref('scalar'), scalars],
+  tags: [ref('scalar'), { type: 'array' }],
+  hosts: [ref('scalar'), scalars],
+  vars: [{ type: 'array', items: { type: 'object' } }],
+  order: [ref('expression'), { type: 'string', pattern: '^shuffle$' }],
+  strategy: [{ type: 'string', pattern: '^(ansible\\.\\w+\\.\\w+|debug)$' }],
+  connection: [{ type: 'string', pattern: '^(ansible\\.\\w+\\.\\w+|smart|paramiko(_ssh)?)$' }],
+  'become-method': [{}],
+  role: [ref('pairs')],
+  'included-role': [ref('pairs')],
+};
+
 /** Examples that an editor offers if the shape alone is not enough. */
 export const shapeExamples: Partial<Readonly<Record<Shape, readonly Json[]>>> = {
   conditions: ['result.changed', ['first is succeeded', 'nodes | length > 1']],
@@ -88,150 +112,173 @@ export const shapeExamples: Partial<Readonly<Record<Shape, readonly Json[]>>> = 
   roles: [['common', { role: 'etcd', tags: ['etcd'] }]],
 };
 
-function ofKeywords(keywords: Keywords, more: Schema = {}, required: readonly string[] = []): Schema {
-  const properties = Object.entries(keywords).map(([name, { shape, about }]) => [
-    name,
-    { ...shapes[shape], description: about, ...(shapeExamples[shape] ? { examples: shapeExamples[shape] } : {}) },
-  ]);
+/** A keyword without a value counts as not written. */
+function keywordSchema({ shape, about }: Keywords[string]): Schema {
+  const anyOf = [shapes[shape], ...(alsoAccepted[shape] ?? []), ref('unset')];
+  return { description: about, ...(shapeExamples[shape] ? { examples: shapeExamples[shape] } : {}), anyOf };
+}
+
+/** A map with these keywords. `others` are patterns of keys that are accepted, but that editors do not offer. */
+function ofKeywords(keywords: Keywords, others: Schema = {}) {
+  const properties = Object.entries(keywords).map(([name, keyword]) => [name, keywordSchema(keyword)] as const);
   return {
     type: 'object',
-    properties: { ...Object.fromEntries(properties), ...more },
-    ...(required.length > 0 ? { required } : {}),
+    properties: Object.fromEntries(properties),
+    patternProperties: { ...withoutEffectSchema, ...others },
     additionalProperties: false,
   };
 }
 
 const jsonTypes: Readonly<Record<string, Schema>> = { type: { enum: paramTypes }, items: { $ref: '#/$defs/param' } };
 
-const ref = (name: string): Schema => ({ $ref: `#/$defs/${name}` });
-
-/** Chooses a schema by whether a key exists, so that an editor reports errors only for the schema that applies. */
-function choose(key: string, there: Schema, otherwise: Schema): Schema {
+/** Chooses a schema by a condition, so that an editor reports errors only for the schema that applies. */
+function choose(condition: Schema, met: Schema, otherwise: Schema): Schema {
   return Object.fromEntries([
-    ['if', { type: 'object', required: [key] }],
-    ['then', there],
+    ['if', condition],
+    ['then', met],
     ['else', otherwise],
   ]);
 }
 
+const PREFIX = 'ansible\\.(builtin|legacy)\\.';
+const prefixed = (name: string): string => `^${PREFIX}${name}$`;
+const having = (key: string): Schema => ({ type: 'object', required: [key] });
+const havingAnyForm = (key: string): Schema => ({
+  anyOf: [key, `ansible.builtin.${key}`, `ansible.legacy.${key}`].map(having),
+});
+
 /** Keywords of Ansible that change nothing here: accepted, and marked as such. */
-const ignored: Schema = Object.fromEntries(
+const withoutEffectSchema: Schema = Object.fromEntries(
   Object.entries(withoutEffect).map(([name, why]) => [
-    name,
-    { description: `Has no effect: ${why}.`, deprecated: true, doNotSuggest: true },
+    `^${name}$`,
+    { description: `Has no effect: ${why}.`, deprecated: true },
   ]),
 );
 
-/** The kinds of steps that a key identifies; without any of these keys, the step is a task. */
-const kinds = {
-  block: 'block',
-  include_tasks: 'include',
-  import_tasks: 'import',
-  include_role: 'includeRole',
-  import_role: 'importRole',
-  meta: 'meta',
-} as const;
+const loops: Schema = { '^with_[\\w.]+$': {} };
 
-/** Keys to offer while a step has no key that identifies its kind. */
-function starters(): Schema {
-  const all: Keywords = {
-    ...blockKeywords,
-    ...includeKeywords,
-    ...importKeywords,
-    ...includeRoleKeywords,
-    ...importRoleKeywords,
-    ...metaKeywords,
+/** The steps that a key other than `block` identifies, with their keywords and the other keys that they accept. */
+const kinds: Readonly<Record<string, readonly [Keywords, Schema]>> = {
+  include_tasks: [includeKeywords, loops],
+  import_tasks: [importKeywords, {}],
+  include_role: [includeRoleKeywords, loops],
+  import_role: [importRoleKeywords, {}],
+  // Ansible accepts all keywords of tasks here.
+  meta: [{ ...handlerKeywords, ...metaKeywords }, {}],
+};
+
+/** Ansible's older forms, which have a module or a file in their value. */
+const OLDER_FORMS = `^(action|local_action|(${PREFIX})?include)$`;
+
+/** What a schema knows of. */
+export interface Vocabulary {
+  readonly modules: readonly Module[];
+  /** Editors complete the parameters of Ansible's collections too, and do not count modules in a task that is being typed. */
+  readonly isForEditors: boolean;
+}
+
+function taskDefs({ modules, isForEditors }: Vocabulary): Schema {
+  const others = ansibleModules(modules).filter(({ name }) => isForEditors || !name.includes('.'));
+  const names = [...modules, ...others].map(({ name }) => name);
+  const short = names.filter(name => !name.includes('.'));
+  const refs = (all: readonly string[]) => Object.fromEntries(all.map(name => [name, ref(`module.${name}`)]));
+  const task = ofKeywords(handlerKeywords, {
+    ...loops,
+    [OLDER_FORMS]: {},
+    ...Object.fromEntries(short.map(name => [prefixed(name), ref(`module.${name}`)])),
+  });
+  // Offered while a step has no key that identifies its kind.
+  const starters = Object.entries(kinds).map(([key, [keywords]]) => [key, { description: keywords[key]?.about }]);
+  const block = { description: blockKeywords.block.about };
+  const properties = { ...task.properties, block, ...Object.fromEntries(starters), ...refs(short) };
+  // Ajv refuses a pattern that matches one of the properties.
+  const otherModules = `^(?!(${Object.keys(properties).join('|')})$)((${PREFIX})?(${ansibleModulePattern()})|(?!${PREFIX})\\w+(\\.\\w+){2,})$`;
+  const alone = (name: string): Schema => ({ propertyNames: { anyOf: [ref('taskKeyword'), { const: name }] } });
+  return {
+    task: {
+      ...task,
+      properties,
+      patternProperties: { ...task.patternProperties, [otherModules]: {} },
+      allOf: [isForEditors ? { properties: refs(names.filter(name => name.includes('.'))) } : ref('oneModule')],
+    },
+    taskKeyword: {
+      type: 'string',
+      pattern: `^(${Object.keys({ ...handlerKeywords, ...withoutEffect }).join('|')}|with_.*)$`,
+    },
+    oneModule: {
+      description: 'A task has exactly one module.',
+      type: 'object',
+      not: { propertyNames: ref('taskKeyword') },
+      dependentSchemas: Object.fromEntries(short.map(name => [name, alone(name)])),
+    },
+    ...Object.fromEntries(others.map(({ name, traits }) => [`module.${name}`, ansibleArgs(traits)])),
+    ...Object.fromEntries(modules.map(module => [`module.${module.name}`, argsOf(module)])),
   };
-  return Object.fromEntries(Object.keys(kinds).map(key => [key, { description: all[key]?.about }]));
 }
 
 /** Definitions that files of plays and files of tasks share. */
-function stepDefs(modules: readonly Module[]): Schema {
-  const byModule = Object.fromEntries(modules.map(({ name }) => [name, ref(`module.${name}`)]));
-  // Accepts the names with Ansible's prefix, but does not offer them.
-  const prefixed = modules.map(({ name }) => [`^ansible\\.builtin\\.${name}$`, ref(`module.${name}`)]);
-  const others = ansibleModules(modules);
-  const byAnsible = Object.fromEntries(others.map(({ name }) => [name, ref(`module.${name}`)]));
-  const patternProperties = {
-    ...Object.fromEntries(prefixed),
-    '^with_[a-z_]+$': {},
-    // Modules of any collection.
-    '^(?!ansible\\.builtin\\.)\\w+(\\.\\w+){2,}$': {},
-    // The other names by which Ansible finds them: `ansible.builtin.apt` and `mount`.
-    ...Object.fromEntries(
-      others.map(({ name }) => [
-        name.includes('.') ? `^${name.replace(/^.*\./, '')}$` : `^ansible\\.builtin\\.${name}$`,
-        ref(`module.${name}`),
-      ]),
-    ),
-  };
-  const ofTask = { ...ignored, ...byAnsible, ...byModule };
-  const step = Object.entries(kinds).reduceRight<Schema>(
-    (other, [key, def]) => choose(key, ref(def), other),
+function stepDefs(vocabulary: Vocabulary): Schema {
+  const notBlock = Object.keys(kinds).reduceRight(
+    (other, key) => choose(havingAnyForm(key), ref(key), other),
     ref('task'),
   );
+  const ofKinds = Object.entries(kinds).map(([key, [keywords, others]]) => {
+    const schema = ofKeywords(keywords);
+    return [key, ofKeywords(keywords, { ...others, [prefixed(key)]: schema.properties[key] })];
+  });
   return {
-    expression: { type: 'string', pattern: '\\{\\{', description: 'An expression in {{ }}.' },
-    step: { type: 'object', ...step },
-    block: ofKeywords(blockKeywords, ignored),
-    include: ofKeywords(includeKeywords),
-    import: ofKeywords(importKeywords),
-    roleEntry: { ...ofKeywords(roleEntryKeywords), additionalProperties: true },
-    includeRole: ofKeywords(includeRoleKeywords),
-    importRole: ofKeywords(importRoleKeywords),
-    roleFile: ofKeywords(roleFileKeywords),
+    ...valueDefs,
+    step: { type: 'object', ...choose(having('block'), ref('block'), notBlock) },
+    block: ofKeywords(blockKeywords),
+    ...Object.fromEntries(ofKinds),
+    roleFile: ofKeywords(importedRoleKeywords),
     includedRole: ofKeywords(includedRoleKeywords),
-    importedFile: ofKeywords(importedFileKeywords, {}, ['file']),
-    includedFile: ofKeywords(includedFileKeywords, {}, ['file']),
+    importedFile: { ...ofKeywords(importedFileKeywords), required: ['file'] },
+    includedFile: { ...ofKeywords(includedFileKeywords), required: ['file'] },
     apply: ofKeywords(applyKeywords),
-    meta: ofKeywords(metaKeywords),
     loopControl: ofKeywords(loopControlKeywords),
-    varsPrompt: ofKeywords(varsPromptKeywords, {}, ['name']),
-    task: { ...ofKeywords(taskKeywords, { ...ofTask, ...starters() }), patternProperties },
-    handler: { ...ofKeywords(handlerKeywords, ofTask), patternProperties },
-    ...Object.fromEntries(others.map(({ name, traits }) => [`module.${name}`, ansibleArgs(traits)])),
-    ...Object.fromEntries(modules.map(m => [`module.${m.name}`, argsOf(m)])),
+    ...taskDefs(vocabulary),
   };
 }
 
 /** The schema of a list of plays. It also accepts a list of tasks, for editors that treat every file as a playbook. */
-export function playbookSchema(modules: readonly Module[]): Schema {
+export function playbookSchema(vocabulary: Vocabulary): Schema {
   const param = Object.entries(paramKeywords).map(([name, { takes, about }]) => [
     name,
     { ...(jsonTypes[name] ?? { type: takes }), description: about },
   ]);
-  const begun = {
+  const starters = {
     hosts: { description: playKeywords.hosts.about },
     import_playbook: { description: importPlaybookKeywords.import_playbook.about },
   };
-  return {
+  const isImport = havingAnyForm('import_playbook');
+  return withSharedDefinitions({
     title: 'Playbook of quorate',
     description: 'A list of plays, or a file of tasks.',
     type: 'array',
-    items: choose(
-      'hosts',
-      ref('play'),
-      choose('import_playbook', ref('importPlaybook'), { ...ref('step'), properties: begun }),
+    ...choose(
+      { contains: { anyOf: [having('hosts'), isImport] } },
+      { items: choose(isImport, ref('importPlaybook'), ref('play')) },
+      { items: { type: 'object', ...ref('step'), properties: starters } },
     ),
     $defs: {
-      ...stepDefs(modules),
-      play: {
-        ...ofKeywords(playKeywords, ignored, ['hosts']),
-        anyOf: ['tasks', 'roles', 'pre_tasks', 'post_tasks'].map(section => ({ required: [section] })),
-      },
-      importPlaybook: ofKeywords(importPlaybookKeywords),
+      play: { ...ofKeywords(playKeywords, { '^user$': ref('scalar') }), required: ['hosts'] },
+      importPlaybook: ofKeywords(importPlaybookKeywords, { [prefixed('import_playbook')]: text }),
       param: { type: 'object', properties: Object.fromEntries(param), additionalProperties: false },
+      varsPrompt: { ...ofKeywords(varsPromptKeywords), required: ['name'] },
+      roleEntry: { ...ofKeywords(roleEntryKeywords), additionalProperties: true },
+      ...stepDefs(vocabulary),
     },
-  };
+  });
 }
 
-/** The schema of a tasks file: for `include_tasks`, for a role's `tasks/`, and, with `listen`, for its `handlers/`. */
-export function tasksSchema(modules: readonly Module[]): Schema {
-  return {
+/** The schema of a tasks file: for `include_tasks`, and for a role's `tasks/` and `handlers/`. */
+export function tasksSchema(vocabulary: Vocabulary): Schema {
+  return withSharedDefinitions({
     title: 'Tasks of quorate',
     description: 'A list of tasks, as a playbook or a role enters it.',
-    type: 'array',
-    items: choose('listen', ref('handler'), ref('step')),
-    $defs: stepDefs(modules),
-  };
+    type: ['array', 'null'],
+    items: ref('step'),
+    $defs: stepDefs(vocabulary),
+  });
 }

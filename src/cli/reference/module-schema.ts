@@ -1,42 +1,65 @@
 import type { Module } from '../../core/module.ts';
 import { writtenSchema } from '../../custom/params.ts';
 import { isSchema, type Schema } from '../../language/schemas/schema-walk.ts';
+import { isOwnKeyword, mapSubschemas } from './schema-dialects.ts';
 
-const expression = { $ref: '#/$defs/expression' };
+export const ref = (name: string): Schema => ({ $ref: `#/$defs/${name}` });
 
 /** Allows an expression instead of the value. */
-export const orExpression = (schema: Schema): Schema => ({ anyOf: [schema, expression] });
+export const orExpression = (schema: Schema): Schema => ({ anyOf: [schema, ref('expression')] });
 
-/**
- * Returns a module's schema for authors of playbooks: expressions are allowed instead of numbers, booleans and
- * enumeration values.
- */
+/** What a playbook may write for a value, since parameters are converted as in Ansible (`core/parameters/convert.ts`). */
+export const valueDefs: Schema = {
+  expression: { type: 'string', pattern: '\\{[{%#]', description: 'An expression in {{ }}, or statements in {% %}.' },
+  // Not `type: null`, which editors would offer as a value.
+  unset: { not: { type: ['string', 'number', 'boolean', 'array', 'object'] } },
+  open: { description: 'An expression, or no value.', anyOf: [ref('expression'), ref('unset')] },
+  scalar: { not: { type: ['array', 'object'] } },
+  pairs: { description: 'Parameters as name=value.', anyOf: [{ type: 'string', pattern: '=' }, ref('open')] },
+  convertible: { anyOf: [{ type: ['number', 'boolean'] }, ref('open')] },
+  numberText: { type: 'string', pattern: '^\\s*[-+]?(0[xob][\\da-fA-F_]+|[\\d_.:]+([eE][-+]?\\d+)?)\\s*$' },
+  booleanText: {
+    type: 'string',
+    pattern: '^([Yy]([Ee][Ss])?|[Nn][Oo]?|[Oo]([Nn]|[Ff]{2})|[Tt]([Rr][Uu][Ee])?|[Ff]([Aa][Ll][Ss][Ee])?|[01](\\.0)?)$',
+  },
+  boolean: {
+    anyOf: [{ type: 'boolean' }, ref('booleanText'), { type: 'integer', minimum: 0, maximum: 1 }, ref('open')],
+  },
+};
+
+/** The schema of a parameter as playbooks write it. Keeps what editors show outside of the alternatives. */
 function writable(schema: Schema): Schema {
-  const { description } = schema;
-  if (schema['x-quorate-expression'] === true) {
-    return { ...(description ? { description } : {}), type: ['string', 'boolean', 'number', 'array', 'object'] };
-  }
-  const inner = Object.fromEntries(
-    Object.entries(schema).map(([key, value]) => {
-      if (['properties', 'patternProperties'].includes(key) && isSchema(value)) {
-        return [key, Object.fromEntries(Object.entries(value).map(([k, v]) => [k, isSchema(v) ? writable(v) : v]))];
-      }
-      if (['items', 'additionalProperties'].includes(key) && isSchema(value)) return [key, writable(value)];
-      return [key, ['anyOf', 'oneOf', 'allOf'].includes(key) && Array.isArray(value) ? value.map(writable) : value];
-    }),
-  );
-  const plainText = schema.type === 'string' && !['enum', 'pattern', 'minLength', 'format'].some(key => key in schema);
-  const anything = schema.type === undefined && !('enum' in schema) && !('anyOf' in schema) && !('const' in schema);
-  if (plainText || anything) return inner;
-  const { description: _, default: fallback, ...typed } = inner;
-  // `mode: 0644` is a number for YAML.
-  const rest = schema['x-quorate-mode'] === true ? { anyOf: [typed, { type: 'integer' }] } : typed;
-  return {
-    ...(description ? { description } : {}),
-    ...(fallback === undefined ? {} : { default: fallback }),
-    ...orExpression(rest),
-  };
+  const { description, default: fallback, ...constraints } = schema;
+  const about = Object.entries({ description, default: fallback }).filter(([, value]) => value !== undefined);
+  if (schema['x-quorate-expression'] === true) return Object.fromEntries(about);
+  const standard = Object.fromEntries(Object.entries(constraints).filter(([key]) => !isOwnKeyword(key)));
+  return { ...Object.fromEntries(about), ...withConversions(standard) };
 }
+
+function withConversions(schema: Schema): Schema {
+  const typed = mapSubschemas(schema, writable);
+  const or = (...others: readonly Schema[]): Schema => ({ anyOf: [typed, ...others, ref('open')] });
+  if (Array.isArray(schema.enum)) return schema.enum.every(isWord) ? or() : or(ref('scalar'));
+  switch (schema.type) {
+    case undefined:
+      return schema.const === undefined ? typed : or();
+    case 'boolean':
+      return ref('boolean');
+    case 'string':
+      return Object.keys(schema).length === 1 ? ref('scalar') : { anyOf: [typed, ref('convertible')] };
+    case 'integer':
+    case 'number':
+      return or(ref('numberText'));
+    case 'array':
+      return isSchema(schema.items) && schema.items.type === 'object' ? or() : or(ref('scalar'));
+    default:
+      return or();
+  }
+}
+
+/** False for values that YAML can also write as a number or a boolean. */
+const isWord = (value: unknown): boolean =>
+  typeof value === 'string' && !/^(?:[\d.]+|[ynft]|yes|no|on|off|true|false)$/i.test(value);
 
 function aliasesOf(schema: unknown): readonly string[] {
   const aliases = isSchema(schema) ? schema['x-quorate-aliases'] : undefined;
@@ -44,29 +67,26 @@ function aliasesOf(schema: unknown): readonly string[] {
 }
 
 /**
- * Returns the schema for the value of the module's key in a task. Its description ends with the module's first example.
+ * Returns the schema for the value of the module's key in a task. No parameter is required there, because `args` or the `module_defaults`
+ * of another file can give it. Its description ends with the module's first example.
  */
 export function argsOf(module: Module): Schema {
-  const { required: needed, properties = {}, ...rest } = writtenSchema(module.params);
+  const { required: _, properties = {}, ...rest } = writtenSchema(module.params);
   const written = isSchema(properties) ? Object.entries(properties) : [];
-  const params = Object.fromEntries(
-    written.flatMap(([name, v]) => [name, ...aliasesOf(v)].map(each => [each, isSchema(v) ? writable(v) : v] as const)),
-  );
-  // A schema cannot say that one of several names is needed without listing all of them in its message.
-  const isNeeded = (name: unknown): boolean => !written.some(([key, v]) => key === name && aliasesOf(v).length > 0);
-  const always = Array.isArray(needed) ? needed.filter(isNeeded) : [];
-  const required = always.length > 0 ? always : undefined;
-  const object = { title: module.name, ...rest, properties: params, ...(required ? { required } : {}) };
-  const forms: Schema[] = [object];
-  if (module.freeForm) forms.push({ type: 'string' });
-  if (!needed) forms.push({ type: 'null' });
+  const named = written.flatMap(([name, schema]) => [name, ...aliasesOf(schema)].map(each => [each, schema] as const));
+  const map = mapSubschemas({ ...rest, properties: Object.fromEntries(named) }, writable);
   const example = module.examples[0];
   const shown = example ? `\n\n\`\`\`yaml\n${example.yaml.trim()}\n\`\`\`` : '';
-  const about = {
+  return {
+    title: module.name,
     description: module.summary,
     markdownDescription: `${module.summary}\n\n${module.description}${shown}`,
+    ...map,
+    // A text has the free form, or `name=value` pairs, or an expression for all parameters.
+    ...(module.freeForm
+      ? { type: ['object', 'string', 'number', 'boolean', 'null'] }
+      : { type: ['object', 'string', 'null'], pattern: '=|\\{[{%]' }),
   };
-  return { ...about, ...(forms.length > 1 ? { title: module.name, anyOf: forms } : object) };
 }
 
 /** Returns the schema of a module's parameters, as the module receives them. */

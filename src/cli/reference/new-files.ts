@@ -43,7 +43,7 @@ export function schemaLine(
   file: string,
   name: SchemaName,
 ): string {
-  const schema = join(packageRoot, 'schemas', `${name}.schema.json`);
+  const schema = join(packageRoot, 'dist/schemas', `${name}.schema.json`);
   const isBelow = !relative(cwd, schema).startsWith('..');
   const address = isBelow ? relative(dirname(resolve(cwd, file)), schema) : pathToFileURL(schema).href;
   return `# yaml-language-server: $schema=${address}\n`;

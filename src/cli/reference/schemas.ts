@@ -8,17 +8,17 @@ import { argumentSpecsSchema } from '../../language/schemas/argument-specs-schem
 import { isSchema, type Schema } from '../../language/schemas/schema-walk.ts';
 import { configSchema } from '../../lint/config-schema.ts';
 import { lintSchema } from '../../lint/formats/json-schema.ts';
-import { playbookSchema, tasksSchema } from './editor-schema.ts';
-import { withHoverTexts } from './hover-texts.ts';
+import { playbookSchema, tasksSchema, type Vocabulary } from './editor-schema.ts';
+import { forEditors, standard } from './schema-dialects.ts';
 
 const DRAFT = 'https://json-schema.org/draft/2020-12/schema';
 
 interface Published {
   /** A short description of what the schema is for. */
   readonly about: string;
-  /** Part of the `$id`; increased when something that was valid becomes invalid. */
+  /** Part of the `$id`; increased when a file that quorate accepted becomes invalid. */
   readonly version: number;
-  readonly make: (modules: readonly Module[]) => Schema;
+  readonly make: (vocabulary: Vocabulary) => Schema;
 }
 
 /** All published schemas by their stable name: `schemas/NAME.schema.json`, `quorate schema NAME`. */
@@ -51,12 +51,14 @@ function groupsInGroups(): Schema {
 }
 
 /** Returns a published schema with these modules. Its `$id` is a name, not an address that could be fetched. */
-export function publishedSchema(name: SchemaName, modules: readonly Module[]): Schema {
+export function publishedSchema(name: SchemaName, modules: readonly Module[], { editor = false } = {}): Schema {
   const { version, make }: Published = schemas[name];
-  return schemaWithId(`${name}:${version}`, make(modules));
+  const schema = make({ modules, isForEditors: editor });
+  if (!editor) return schemaWithId(`${name}:${version}`, schema);
+  return { $schema: DRAFT, $id: `urn:quorate:schema:editor:${name}:${version}`, ...forEditors(schema) };
 }
 
 /** Does the same for the parameters of a single module. */
 export function schemaWithId(id: string, schema: Schema): Schema {
-  return { $schema: DRAFT, $id: `urn:quorate:schema:${id}`, ...withHoverTexts(schema) };
+  return { $schema: DRAFT, $id: `urn:quorate:schema:${id}`, ...standard(schema) };
 }

@@ -141,3 +141,8 @@ export function isAnsibleModule(name: string): boolean {
     (family !== undefined && families.has(family))
   );
 }
+
+/** The same names, except those with dots, as alternatives of a regular expression. */
+export function ansibleModulePattern(): string {
+  return [...modules, ...newer, `(${[...families].join('|')})_\\w+`].join('|');
+}

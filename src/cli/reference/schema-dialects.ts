@@ -1,0 +1,58 @@
+// A published schema exists in two forms: with standard keywords only, and with the additional ones that editors read.
+import { isSchema, type Schema } from '../../language/schemas/schema-walk.ts';
+
+/** Keywords whose values are schemas by name, and those with a schema or a list of schemas. All others hold data. */
+const BY_NAME = ['properties', 'patternProperties', 'dependentSchemas', '$defs'];
+const NESTED = 'items prefixItems contains additionalProperties propertyNames anyOf oneOf allOf not if then else'.split(' ');
+
+/** Replaces the schemas directly inside a schema. `name` is that of the property, or else the keyword. */
+export function mapSubschemas(schema: Schema, change: (inner: Schema, name: string) => Schema): Schema {
+  const changed = (value: unknown, name: string): unknown => (isSchema(value) ? change(value, name) : value);
+  const entries = Object.entries(schema).map(([key, value]) => {
+    if (BY_NAME.includes(key) && isSchema(value))
+      return [key, Object.fromEntries(Object.entries(value).map(([name, one]) => [name, changed(one, name)]))];
+    if (!NESTED.includes(key)) return [key, value];
+    return [key, Array.isArray(value) ? value.map(one => changed(one, key)) : changed(value, key)];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** Adds `markdownDescription` to each description with Markdown: some editors show that, and others the plain text. */
+export function forEditors(schema: Schema): Schema {
+  const inner = mapSubschemas(schema, forEditors);
+  const { description } = schema;
+  if (typeof description !== 'string' || !description.includes('`')) return inner;
+  return { markdownDescription: description, ...inner, description: description.replaceAll('`', '') };
+}
+
+/** What a strict validator loads without an error or a warning. Annotations of quorate's own move into `$comment`. */
+export function standard(schema: Schema): Schema {
+  const { markdownDescription: _, doNotSuggest: __, deprecationMessage, ...rest } = mapSubschemas(schema, standard);
+  const own = Object.entries(rest).filter(([key]) => isOwnKeyword(key));
+  const result = Object.fromEntries(Object.entries(rest).filter(([key]) => !isOwnKeyword(key)));
+  if (own.length > 0) result.$comment = own.map(([key, value]) => `${key}: ${JSON.stringify(value)}`).join('; ');
+  if (deprecationMessage !== undefined) result.deprecated = true;
+  return withoutUnionType(result);
+}
+
+/** `secret` marks parameters and results of custom modules. */
+export const isOwnKeyword = (key: string): boolean => key.startsWith('x-quorate-') || key === 'secret';
+
+/** The keywords that apply to one type only. */
+const TYPE_OF_KEYWORD: Readonly<Record<string, string>> = {
+  items: 'array',
+  pattern: 'string',
+  properties: 'object',
+  additionalProperties: 'object',
+  propertyNames: 'object',
+  minProperties: 'object',
+};
+
+/** Ajv warns about a list of types, except for one type and null. */
+function withoutUnionType(schema: Schema): Schema {
+  const { type: types, ...rest } = schema;
+  if (!Array.isArray(types) || types.filter(type => type !== 'null').length < 2) return schema;
+  const keywordsOf = (type: unknown): Schema =>
+    Object.fromEntries(Object.entries(rest).filter(([key]) => TYPE_OF_KEYWORD[key] === type));
+  return { ...keywordsOf(undefined), anyOf: types.map(type => ({ type, ...keywordsOf(type) })) };
+}

@@ -1,0 +1,36 @@
+import { isSchema, type Schema } from '../../language/schemas/schema-walk.ts';
+import { mapSubschemas } from './schema-dialects.ts';
+
+/** A reference to a shorter schema saves nothing. */
+const MIN_LENGTH = 60;
+
+/** Moves each schema that occurs several times into `$defs`, under the name of the first property that has it. */
+export function withSharedDefinitions(root: Schema): Schema {
+  const counts = new Map<string, number>();
+  const count = (schema: Schema): Schema => {
+    const text = JSON.stringify(schema);
+    counts.set(text, (counts.get(text) ?? 0) + 1);
+    return counts.get(text) === 1 ? mapSubschemas(schema, count) : schema;
+  };
+  count(root);
+
+  const names = new Map<string, string>();
+  const shared: Record<string, Schema> = {};
+  const share = (schema: Schema, property: string): Schema => {
+    const text = JSON.stringify(schema);
+    if (text.length < MIN_LENGTH || counts.get(text) === 1) return mapSubschemas(schema, share);
+    const known = names.get(text);
+    if (known !== undefined) return { $ref: `#/$defs/${known}` };
+    const word = property.replaceAll(/\W/g, '');
+    let number = 1;
+    while (Object.hasOwn(shared, `${word}.${number}`)) number += 1;
+    const name = `${word}.${number}`;
+    names.set(text, name);
+    // Takes the name before the schemas inside choose theirs.
+    shared[name] = schema;
+    shared[name] = mapSubschemas(schema, share);
+    return { $ref: `#/$defs/${name}` };
+  };
+  const result = mapSubschemas(root, share);
+  return { ...result, $defs: { ...(isSchema(result.$defs) ? result.$defs : {}), ...shared } };
+}

@@ -1,0 +1,148 @@
+// The published schemas follow the language: whatever lint finds no error in, they accept.
+import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
+import { Ajv2020 } from 'ajv/dist/2020.js';
+import { describe, expect, test } from 'vitest';
+import { parse, parseDocument } from 'yaml';
+import { hasErrors } from '../../src/core/diagnostic.ts';
+import { writtenSchema } from '../../src/custom/params.ts';
+import { validators } from '../../src/generated/validators.js';
+import {
+  blockKeywords,
+  handlerKeywords,
+  importKeywords,
+  importPlaybookKeywords,
+  includeKeywords,
+  includeRoleKeywords,
+  type Keywords,
+  loopControlKeywords,
+  playKeywords,
+  roleEntryKeywords,
+  taskKeywords,
+} from '../../src/language/syntax/keywords.ts';
+import { lint } from '../../src/lint/lint.ts';
+import { modules } from '../../src/modules/index.ts';
+
+const world = { modules: new Map(modules.map(module => [module.name, module])), validators };
+const read = (path: string): string | undefined =>
+  existsSync(path) && statSync(path).isFile() ? readFileSync(path, 'utf8') : undefined;
+
+/** With Ajv's default options; a warning counts as a failure. */
+function load(path: string) {
+  const fail = (message: unknown): never => expect.fail(`${path}: ${message}`);
+  return new Ajv2020({ logger: { log: fail, warn: fail, error: fail } }).compile(JSON.parse(read(path) ?? ''));
+}
+
+const accepts = load('schemas/playbook.schema.json');
+
+test.each(globSync('schemas/**/*.json'))(
+  '%s loads in a strict validator',
+  path => {
+    expect(load(path)).toBeTypeOf('function');
+  },
+  60_000,
+);
+
+test('the schema of playbooks stays small', () => {
+  expect(statSync('schemas/playbook.schema.json').size).toBeLessThan(232_000);
+});
+
+test('every sound playbook and file of tasks in the repository is valid', async () => {
+  const lists = globSync('{playbooks,docs,test,bench}/**/*.yml').flatMap(path => {
+    const document = parseDocument(read(path) ?? '', { merge: true, logLevel: 'silent' });
+    const value: unknown = document.errors.length === 0 && document.toJS();
+    return Array.isArray(value) ? [{ path, value }] : [];
+  });
+  const rejected: string[] = [];
+  for (const { path } of lists.filter(({ value }) => !accepts(value))) {
+    const findings = await lint([path], { ...world, readFile: read });
+    // In a task whose failure is handled, a wrong module or parameter is only a warning.
+    const isWrong = findings.some(({ code }) => /^(?:unknown-(?:module|parameter)|invalid-value)$/.test(code));
+    if (!hasErrors(findings) && !isWrong) rejected.push(path);
+  }
+  expect(lists.length).toBeGreaterThan(200);
+  expect(rejected).toEqual([]);
+});
+
+const others = new Map([
+  ['a', '- ping:\n'],
+  ['tasks.yml', '- ping:\n'],
+  ['other.yml', '- hosts: all\n  tasks: [ping: ]\n'],
+  ['roles/a/tasks/main.yml', '- ping:\n'],
+]);
+
+async function isSound(text: string): Promise<boolean> {
+  return !hasErrors(
+    await lint(['play.yml'], { ...world, readFile: path => (path === 'play.yml' ? text : others.get(path)) }),
+  );
+}
+
+/** The playbooks that the schema rejects although lint accepts them. */
+async function wronglyRejected(playbooks: readonly unknown[]): Promise<readonly string[]> {
+  const rejected: string[] = [];
+  for (const playbook of playbooks.filter(one => !accepts(one))) {
+    const text = JSON.stringify(playbook);
+    if (await isSound(text)) rejected.push(text);
+  }
+  return rejected;
+}
+
+const scalars = [null, true, 1, 1.5, '', 'a', '30', 'yes', '{{ omit }}', '{% if 1 %}1{% endif %}'];
+const values = [...scalars, [], ['a'], [2], [['a']], [{ a: 1 }], {}, { a: 1 }];
+const play = (task: object) => [{ hosts: 'all', tasks: [task] }];
+
+describe('with a value of each kind, the schema accepts what lint accepts', () => {
+  test.each<[string, Keywords, (given: object) => unknown]>([
+    ['a play', playKeywords, given => [{ hosts: 'all', tasks: [{ ping: null }], ...given }]],
+    ['an imported playbook', importPlaybookKeywords, given => [{ import_playbook: 'other.yml', ...given }]],
+    ['a role', roleEntryKeywords, given => [{ hosts: 'all', roles: [{ role: 'a', ...given }] }]],
+    ['a task', taskKeywords, given => play({ ping: null, ...given })],
+    [
+      'a handler',
+      { listen: handlerKeywords.listen },
+      given => [{ hosts: 'all', handlers: [{ ping: null, ...given }] }],
+    ],
+    ['a block', blockKeywords, given => play({ block: [{ ping: null }], ...given })],
+    ['an include', includeKeywords, given => play({ include_tasks: 'tasks.yml', ...given })],
+    ['an import', importKeywords, given => play({ import_tasks: 'tasks.yml', ...given })],
+    ['an included role', includeRoleKeywords, given => play({ include_role: { name: 'a' }, ...given })],
+    ['a loop', loopControlKeywords, given => play({ ping: null, loop: [1], loop_control: given })],
+  ])('keywords of %s', async (_, keywords, around) => {
+    const playbooks = Object.keys(keywords).flatMap(key => values.map(value => around({ [key]: value })));
+    expect(await wronglyRejected(playbooks)).toEqual([]);
+  });
+
+  test.each(modules)('parameters of $name', async ({ name, params, examples }) => {
+    const tasks: readonly Record<string, unknown>[] = examples.flatMap(({ yaml }) => parse(yaml));
+    const example = tasks.map(task => task[name]).find(given => typeof given === 'object');
+    const maps = Object.keys(writtenSchema(params).properties ?? {}).flatMap(key =>
+      values.map(value => ({ ...example, [key]: value })),
+    );
+    expect(await wronglyRejected([...values, ...maps].map(given => play({ [name]: given })))).toEqual([]);
+  });
+});
+
+test('forms that are rarely written are sound and valid', async () => {
+  const text = `
+- hosts: localhost
+  user: root
+  vars:
+  module_defaults:
+    systemd_check: { unit: etcd }
+  tasks:
+    - systemd_check: { state: active }
+    - file: path=/srv/x state=directory
+    - etcdctl_member:
+      args: { name: node003, state: absent }
+    - local_action: command uptime
+    - systemd_check: { unit: etcd, timeout: '30' }
+    - systemd_check: { unit: etcd, state: '{% if check_mode %}active{% else %}inactive{% endif %}' }
+    - ansible.builtin.include_tasks: tasks.yml
+      with_items: [1]
+    - ansible.legacy.ping:
+- ansible.builtin.import_playbook: other.yml
+`;
+  expect(await isSound(text)).toBe(true);
+  accepts(parse(text));
+  expect(accepts.errors).toBeNull();
+  expect(accepts(play({ docker_image: { name: 'a' } }))).toBe(true);
+});
