@@ -1,4 +1,5 @@
 import { type Code, codes } from '../core/codes.ts';
+import { procedureCodes } from './procedure/findings.ts';
 import { rules } from './rules.ts';
 
 /**
@@ -14,6 +15,7 @@ const adjustable: readonly Code[] = [
   'outside-file',
   'unread-module',
   'encrypted-value',
+  ...procedureCodes,
   ...rules.map(rule => rule.code),
   'unused-ignore',
   'obsolete-baseline',

@@ -28,7 +28,7 @@ function whySerialIsParallel(serial: Json): string | undefined {
 }
 
 /** True if a pattern most likely matches several hosts: `all`, `etcd`, a wildcard, a range, or several parts. */
-function isPlural(pattern: string): boolean {
+export function isPlural(pattern: string): boolean {
   const parts = pattern.replace(/\[[^[\]]*\]|\.\./g, '*').split(/[,:]/);
   const wanted = parts.map(part => part.trim()).filter(part => part !== '' && !part.startsWith('!'));
   // An intersection may be a single host.

@@ -28,7 +28,7 @@ export interface Finding {
   /** The first line of the task by default. */
   readonly span?: Span;
   /** Another task that explains the finding. */
-  readonly related?: { readonly occurrence: TaskOccurrence; readonly message: string };
+  readonly related?: { readonly occurrence: TaskOccurrence; readonly message: string } | undefined;
 }
 
 /** The occurrences of all tasks, from every sequence. */
@@ -38,7 +38,7 @@ export function* occurrencesOf({ sequences }: LintedTasks): Generator<TaskOccurr
 
 /** A finding as it is shown: at the user's own line, with the way that leads there. */
 export function diagnosticOf(
-  { code, severity }: Rule,
+  { code, severity }: Pick<Rule, 'code' | 'severity'>,
   { occurrence, message, hint, span, related }: Finding,
 ): Diagnostic {
   const at = span ?? firstLine(occurrence.task.span);

@@ -2,31 +2,18 @@
 import type { Rule } from './rule.ts';
 import { blindRetry } from './rules/blind-retry.ts';
 import { commandForModule } from './rules/command-for-module.ts';
-import { ignoredFailure } from './rules/ignored-failure.ts';
-import { overlayLeft } from './rules/overlay-left.ts';
 import { parallelChange } from './rules/parallel-change.ts';
 import { readableSecret } from './rules/readable-secret.ts';
-import { removedBeforeAdded } from './rules/removed-before-added.ts';
 import { secretInCommand } from './rules/secret-in-command.ts';
-import { lateSnapshot, learnerSnapshot } from './rules/snapshots.ts';
 import { uncheckedDelete } from './rules/unchecked-delete.ts';
 import { unguardedStop } from './rules/unguarded-stop.ts';
-import { unverifiedChange } from './rules/unverified-change.ts';
-import { unwatchedPromotion } from './rules/unwatched-promotion.ts';
 import { voterAdded } from './rules/voter-added.ts';
 
 export const rules: readonly Rule[] = [
   voterAdded,
-  unwatchedPromotion,
-  unverifiedChange,
   parallelChange,
-  removedBeforeAdded,
-  ignoredFailure,
   blindRetry,
   unguardedStop,
-  lateSnapshot,
-  learnerSnapshot,
-  overlayLeft,
   uncheckedDelete,
   secretInCommand,
   readableSecret,

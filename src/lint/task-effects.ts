@@ -1,6 +1,13 @@
 import type { MembershipRisk } from '../core/guard.ts';
+import type { Template } from '../core/template.ts';
 import type { Json } from '../core/value.ts';
-import { fillHoles, hasHole, textIfKnown } from '../language/analysis/occurrences/static-values.ts';
+import {
+  fillHoles,
+  hasHole,
+  noStaticNames,
+  staticValue,
+  textIfKnown,
+} from '../language/analysis/occurrences/static-values.ts';
 import type { TaskOccurrence } from '../language/analysis/occurrences/task-occurrence.ts';
 
 /** The membership changes that the task makes. */
@@ -21,15 +28,15 @@ export function checksMembers({ task }: TaskOccurrence): boolean {
   return task.module.members === 'told' && isJudged;
 }
 
-/** True if the task waits for a learner that may be `member`. */
-export function waitsFor({ task: { module }, params }: TaskOccurrence, member: MembershipRisk['member']): boolean {
-  if (module.kind !== 'observe' || !module.awaitsStart) return false;
-  const [name, peerUrl] = [params.name, params.peer_url];
-  const waited = {
-    ...(typeof name === 'string' ? { name } : {}),
-    ...(typeof peerUrl === 'string' ? { peerUrl } : {}),
-  };
-  return sameness(waited, member) !== 'different';
+/** The `ignore_errors` or `failed_when` by which the task never fails. */
+export function ignoringFailure({ task: { ignoreErrors, failedWhen = [] } }: TaskOccurrence): Template | undefined {
+  if (ignoreErrors && staticValue(ignoreErrors, noStaticNames) === true) return ignoreErrors;
+  return failedWhen.find(condition => staticValue(condition, noStaticNames) === false);
+}
+
+/** True if the run may go on although the task fails. */
+export function isIgnored({ task: { ignoreErrors, failedWhen = [] } }: TaskOccurrence): boolean {
+  return failedWhen.length > 0 || (ignoreErrors !== undefined && staticValue(ignoreErrors, noStaticNames) !== false);
 }
 
 export function takesSnapshot(occurrence: TaskOccurrence): boolean {
@@ -54,7 +61,11 @@ export function hasWords(words: readonly string[], ...wanted: readonly string[])
 
 export type Sameness = 'same' | 'different' | 'unknown';
 
-type Member = MembershipRisk['member'];
+export interface Member {
+  readonly name?: string | undefined;
+  readonly peerUrl?: string | undefined;
+  readonly id?: string | undefined;
+}
 
 /** Compares two members by the names, URLs and IDs in the playbook. */
 export function sameness(one: Member, other: Member): Sameness {

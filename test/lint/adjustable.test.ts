@@ -1,6 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import { adjustableCodes } from '../../src/lint/adjustable.ts';
+import { procedureCodes } from '../../src/lint/procedure/findings.ts';
 import { rules } from '../../src/lint/rules.ts';
 import { parseCase } from '../support/diagnostic-case.ts';
 
@@ -15,6 +16,6 @@ test('what only ever warns and what rules find is for a team to judge, and what 
   const warnings = [...found('warning')].filter(code => !errors.has(code));
   expect(warnings.length).toBeGreaterThan(3);
   const own = ['unused-ignore', 'obsolete-baseline'];
-  const expected = new Set([...warnings, ...rules.map(rule => rule.code), ...own]);
+  const expected = new Set([...warnings, ...procedureCodes, ...rules.map(rule => rule.code), ...own]);
   expect(adjustableCodes.map(([code]) => code).toSorted()).toEqual([...expected].toSorted());
 });

@@ -1,9 +1,11 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
 import { readLintCases } from '../../scripts/lint-page.ts';
+import { procedureCodes } from '../../src/lint/procedure/findings.ts';
 import { rules } from '../../src/lint/rules.ts';
 import { modules } from '../../src/modules/index.ts';
-import { parseCase, printed } from '../support/diagnostic-case.ts';
+import { renderDiagnostics } from '../../src/output/text/diagnostics.ts';
+import { found, parseCase } from '../support/diagnostic-case.ts';
 import { validatorsOf } from '../support/playbook-world.ts';
 
 const folder = 'test/lint/cases';
@@ -12,8 +14,14 @@ const texts = await Promise.all(names.map(name => readFile(`${folder}/${name}`, 
 const cases = names.map((name, i) => [name, parseCase(texts[i] ?? '')] as const);
 const world = { modules: new Map(modules.map(module => [module.name, module])), validators: validatorsOf(modules) };
 
+/** The cases are fragments about one code each. `procedure.test.ts` has whole procedures. */
+const ofWholeProcedures: readonly string[] = procedureCodes.filter(code => !names.includes(`${code}.txt`));
+
 describe('what rules find, with the modules there are', () => {
-  test.each(cases)('%s', async (_name, given) => expect(await printed(given, world)).toBe(given.expected));
+  test.each(cases)('%s', async (_name, given) => {
+    const findings = (await found(given.parts, world)).filter(({ code }) => !ofWholeProcedures.includes(code));
+    expect(renderDiagnostics(findings, { colour: false })).toBe(given.expected);
+  });
 
   test('every rule has an example in docs/lint.md, which runs as a test too', async () => {
     const examples = (await readLintCases()).map(({ name }) => name);

@@ -18,6 +18,7 @@ import type { RunDeps } from '../../runner/run-deps.ts';
 import { CachingConnections } from '../../simulation/caching-connections.ts';
 import { maskSimulation } from '../../simulation/mask-simulation.ts';
 import { simulate } from '../../simulation/simulate.ts';
+import { checkProcedure } from '../check-procedure.ts';
 import { suggestionsFor } from '../command-line.ts';
 import { listRecordedRuns } from '../history/recorded-runs.ts';
 import { isRepeated } from '../history/repeated-run.ts';
@@ -45,7 +46,7 @@ export interface PlanCommandOptions extends PlaybookOptions, Pick<RunCommandOpti
 export async function planCommand(process: Io, name: string, options: PlanCommandOptions): Promise<number> {
   const io = await withVault(process, options);
   const loaded = await planOf(io, name, options);
-  if (!loaded) return exit.invalid;
+  if (!loaded || !(await checkProcedure(io, loaded, options))) return exit.invalid;
   const { plan, inventory } = loaded;
   const id = runId(io, plan);
   const view = planView();

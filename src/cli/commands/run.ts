@@ -15,6 +15,7 @@ import { needsConfirmation } from '../../runner/dry-run/dry-run.ts';
 import { createEventSink } from '../../runner/event-sink.ts';
 import { exitCode } from '../../runner/exit-code.ts';
 import { run } from '../../runner/run.ts';
+import { checkProcedure } from '../check-procedure.ts';
 import { commandLine, suggestionsFor } from '../command-line.ts';
 import { readInputsFor } from '../former-inputs.ts';
 import { playbookSlug, tellPendingHandlers } from '../history/pending-handlers.ts';
@@ -41,7 +42,7 @@ type PlanOptions = Partial<PlaybookOptions> & Pick<RunCommandOptions, 'json'> & 
 export async function runCommand(process: Io, name: string, options: RunCommandOptions): Promise<number> {
   const io = await withVault(process, options);
   const loaded = await planOf(io, name, options);
-  if (!loaded) return exit.invalid;
+  if (!loaded || !(await checkProcedure(io, loaded, options))) return exit.invalid;
   const { plan, inventory } = loaded;
   if (!options.check) await shareState(io, inventory);
   const state = trustedStateDirectory(io);

@@ -3,7 +3,9 @@ import { isSchema, type Schema } from '../../language/schemas/schema-walk.ts';
 
 /** Keywords whose values are schemas by name, and those with a schema or a list of schemas. All others hold data. */
 const BY_NAME = ['properties', 'patternProperties', 'dependentSchemas', '$defs'];
-const NESTED = 'items prefixItems contains additionalProperties propertyNames anyOf oneOf allOf not if then else'.split(' ');
+const NESTED = 'items prefixItems contains additionalProperties propertyNames anyOf oneOf allOf not if then else'.split(
+  ' ',
+);
 
 /** Replaces the schemas directly inside a schema. `name` is that of the property, or else the keyword. */
 export function mapSubschemas(schema: Schema, change: (inner: Schema, name: string) => Schema): Schema {

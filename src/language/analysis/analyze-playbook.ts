@@ -33,6 +33,8 @@ import type { TaskSequences } from './occurrences/task-order.ts';
 export interface Playbook {
   readonly source: Source;
   readonly plays: readonly CheckedPlay[];
+  /** Its tasks in the order in which they run. */
+  sequences(): TaskSequences;
 }
 
 /** In every play, once for each host, or only where a play asks for it. */
@@ -120,7 +122,10 @@ function analyzeAll(
   if (kindOf) checkLocalFiles(analysis, kindOf);
   const { diagnostics, order } = analysis;
   if (hasErrors(diagnostics)) return { diagnostics };
-  return { value: { source, plays }, diagnostics: [...diagnostics, ...(checkTasks?.(order.sequences) ?? [])] };
+  return {
+    value: { source, plays, sequences: () => order.sequences },
+    diagnostics: [...diagnostics, ...(checkTasks?.(order.sequences) ?? [])],
+  };
 }
 
 /** Loads the custom modules that are used: the only thing that is asynchronous. `collect` visits all steps. */

@@ -148,6 +148,13 @@ function invalid(
     case 'minProperties':
       return { message: `${where} must have at least ${limit === 1 ? 'one entry' : `${limit} entries`}` };
     case 'pattern': {
+      const names = node.kind === 'scalar' ? String(node.value).split(/[\s,]+/) : [];
+      const isItem = /^\d+$/.test(e.path.at(-1) ?? '');
+      if (isItem && names.length > 1 && names.every(name => /^[\w.:-]+$/.test(name)))
+        return {
+          message: `${where} must be one name, not ${written}`,
+          hint: `write one name per item: [${names.join(', ')}]`,
+        };
       const fault = patternFault(String(pattern), node.kind === 'scalar' ? String(node.value) : written);
       const hint = schemas.map(({ description }) => description).find(text => typeof text === 'string');
       return { message: `${where} ${fault}; it is ${written}`, hint };

@@ -36,15 +36,22 @@ function* markerFindings(occurrence: TaskOccurrence): Generator<Finding> {
   const { src, dest, delete: deletes, marker } = occurrence.params;
   if (deletes !== true || typeof marker !== 'string') return;
   const [from, to] = [src, dest].map(path => touchesDataDirectory(textIfKnown(path) ?? ''));
-  const wanted = to ? 'check' : from ? 'write' : marker;
-  if (marker === wanted || textIfKnown(marker) === undefined) return;
+  const wanted = to ? 'check' : 'write';
+  if (!(from || to) || marker === wanted || textIfKnown(marker) === undefined) return;
   yield {
     occurrence,
     message: `rsync_dir deletes everything in ${withExpressions(String(dest))} that is not in ${withExpressions(String(src))}, and \`marker: ${marker}\` does not protect a member's data`,
-    hint: to
-      ? 'set `marker: check`, which restores a copy only if it is complete and not stale'
-      : 'set `marker: write`, so that the copy can be identified when it is restored',
+    hint: markerHint(marker, wanted),
   };
+}
+
+function markerHint(given: string, wanted: string): string {
+  if (given === 'write')
+    return 'are `src` and `dest` swapped? `marker: write` means a backup, from the data directory to the copy';
+  if (given === 'check')
+    return 'are `src` and `dest` swapped? `marker: check` means a restore, from the copy to the data directory';
+  if (wanted === 'check') return 'set `marker: check`, which restores a copy only if it is complete and not stale';
+  return 'set `marker: write`, so that the copy can be identified when it is restored';
 }
 
 /** The source of an rsync with `--delete`; undefined for any other command. */

@@ -1,0 +1,31 @@
+import { type Diagnostic, hasErrors } from '../core/diagnostic.ts';
+import type { PlaybookOptions } from '../core/run-options.ts';
+import { needsConfirmation } from '../runner/dry-run/dry-run.ts';
+import type { Io } from './io.ts';
+import type { LoadedPlan } from './load/run-origin.ts';
+import { printDiagnostics } from './print-diagnostics.ts';
+
+/**
+ * Before a dry run, prints what lint finds when it follows the procedure. A dry run alone would miss much of it, because it assumes that
+ * every wait ends. Returns false if the playbook must not run.
+ */
+export async function checkProcedure(
+  io: Io,
+  { plan, playbook, files }: LoadedPlan,
+  { tags = [], skipTags = [], startAtTask }: Partial<PlaybookOptions>,
+): Promise<boolean> {
+  if (!needsConfirmation(plan)) return true;
+  const { checkProcedures } = await import('../lint/procedure/follow.ts');
+  const found = checkProcedures(playbook.sequences()).map(({ diagnostic }) => diagnostic);
+  if (found.length === 0) return true;
+  const { applyIgnores } = await import('../lint/ignores.ts');
+  const sources = [...files].map(([name, text]) => ({ name, text }));
+  const open = applyIgnores(found, sources).filter(({ finding, suppressed }) => !suppressed && found.includes(finding));
+  // What a selection leaves out may be the mistake. About a refusal, the guard decides on the live cluster.
+  const isWhole = tags.length === 0 && skipTags.length === 0 && startAtTask === undefined;
+  const shown = open.map(({ finding }): Diagnostic => {
+    return isWhole && finding.code === 'impossible-step' ? finding : { ...finding, severity: 'warning' };
+  });
+  await printDiagnostics(io, shown);
+  return !hasErrors(shown);
+}

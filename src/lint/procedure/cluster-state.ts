@@ -1,0 +1,144 @@
+import type { Role } from '../../etcd/cluster.ts';
+import type { TaskOccurrence } from '../../language/analysis/occurrences/task-occurrence.ts';
+import { mayBeSame, type Node } from './nodes.ts';
+import { isChange, nodesOf, type Procedure, type Step } from './steps.ts';
+
+/** What is followed for each node. */
+export interface NodeState {
+  readonly membership: Role | 'none';
+  /** `starting` and `stopping`: it was asked for, and no task has waited for it. */
+  readonly service: 'running' | 'starting' | 'stopping' | 'stopped';
+  /** True once the playbook itself has stopped it. */
+  readonly isTakenDown: boolean;
+  /** Whether it is in the overlay for them. */
+  readonly voters: boolean;
+  readonly learners: boolean;
+  /** `obsolete`: of a removed member. `lost`: wiped while it is a member. */
+  readonly data: 'own' | 'empty' | 'obsolete' | 'lost';
+  readonly isSynced: boolean;
+  readonly isCopyCurrent: boolean;
+}
+
+/** What is followed for the cluster. */
+interface SharedState {
+  readonly snapshot: 'none' | 'fresh' | 'stale';
+  readonly voterCount: number;
+  readonly leader: Node;
+}
+
+/** A value, and the task that brought it about; without one, the playbook presumes it. */
+export interface Fact<T> {
+  readonly value: T;
+  readonly by?: TaskOccurrence;
+}
+
+/** Facts by name. One that is missing is unknown, and nothing is reported about what is unknown. */
+class Facts<State> {
+  #facts: { [Name in keyof State]?: Fact<State[Name]> | undefined } = {};
+
+  /** The latest value, although a condition may have skipped its task. */
+  last<Name extends keyof State>(name: Name): Fact<State[Name]> | undefined {
+    return this.#facts[name];
+  }
+
+  /** The value whenever the task `at` runs, going by the text of the conditions. */
+  at<Name extends keyof State>(name: Name, at: TaskOccurrence): Fact<State[Name]> | undefined {
+    const fact = this.#facts[name];
+    return !fact?.by || fact.by.conditions.isSubsetOf(at.conditions) ? fact : undefined;
+  }
+
+  set<Name extends keyof State>(name: Name, value: State[Name] | undefined, by?: TaskOccurrence): void {
+    const known = by && this.at(name, by);
+    if (known?.by && known.value === value) return;
+    this.#facts[name] = value === undefined ? undefined : { value, ...(by && { by }) };
+  }
+}
+
+/** True if the steps of one task are about other nodes in another iteration. */
+function isRepeatedForOthers([first, ...others]: readonly Step[]): boolean {
+  const named = first ? nodesOf(first) : [];
+  return others.some(step => step.at !== first?.at && nodesOf(step).some(node => !named.includes(node)));
+}
+
+/** What is known about the cluster between two steps. */
+export class ClusterState {
+  readonly steps: readonly Step[];
+  readonly nodes: readonly Node[];
+  /** False if other tasks may run before and after these. */
+  readonly isComplete: boolean;
+  readonly shared = new Facts<SharedState>();
+  /** False once a task with unknown effects has run, or if failures are handled: nothing is certain then. */
+  isCertain: boolean;
+  readonly #facts = new Map<Node, Facts<NodeState>>();
+  /** Only two iterations of a loop are followed, so its tasks may be about any node that they do not name too. */
+  readonly #looped: ReadonlySet<string>;
+  readonly #namedInLoops: ReadonlySet<Node>;
+
+  constructor({ steps, nodes }: Procedure, { isComplete, isCertain }: { isComplete: boolean; isCertain: boolean }) {
+    this.steps = steps;
+    this.nodes = nodes;
+    this.isComplete = isComplete;
+    this.isCertain = isCertain;
+    const byTask = Map.groupBy(steps, ({ at }) => at.task.id);
+    const loops = [...byTask].filter(([, same]) => isRepeatedForOthers(same));
+    this.#looped = new Set(loops.map(([id]) => id));
+    this.#namedInLoops = new Set(loops.flatMap(([, same]) => same.flatMap(nodesOf)));
+    if (isComplete) this.shared.set('snapshot', 'none');
+  }
+
+  of(node: Node): Facts<NodeState> {
+    const facts = this.#facts.get(node) ?? new Facts<NodeState>();
+    this.#facts.set(node, facts);
+    return facts;
+  }
+
+  /** The value whenever the step runs; undefined if it is unknown. */
+  get<Name extends keyof NodeState>(node: Node, name: Name, { at }: Step): NodeState[Name] | undefined {
+    return this.of(node).at(name, at)?.value;
+  }
+
+  /** Records what a step does. Nodes that it may also mean lose what was known to differ. */
+  set<Name extends keyof NodeState>(node: Node, name: Name, value: NodeState[Name] | undefined, { at }: Step): void {
+    for (const other of this.nodes) {
+      const mayBeMeant = mayBeSame(node, other) || (this.isLooped(at) && !this.#namedInLoops.has(other));
+      if (other === node) this.of(node).set(name, value, at);
+      else if (mayBeMeant && this.of(other).last(name)?.value !== value) this.of(other).set(name, undefined);
+    }
+  }
+
+  forget(...names: readonly (keyof NodeState)[]): void {
+    for (const facts of this.#facts.values()) for (const name of names) facts.set(name, undefined);
+  }
+
+  isLooped({ task }: TaskOccurrence): boolean {
+    return this.#looped.has(task.id);
+  }
+
+  /** True if further iterations of a loop may add members that no step names. */
+  mayBeAddedInLoop(node: Node): boolean {
+    return (
+      !this.#namedInLoops.has(node) && this.steps.some(step => isChange(step, 'add-learner') && this.isLooped(step.at))
+    );
+  }
+
+  isDown(node: Node, step: Step): boolean {
+    const service = this.get(node, 'service', step);
+    return service === 'stopped' || service === 'stopping';
+  }
+
+  /** Whether an overlay gives the node the etcd role. */
+  hasRole(node: Node, step: Step): boolean | undefined {
+    const overlays = [this.get(node, 'voters', step), this.get(node, 'learners', step)];
+    if (overlays.includes(true)) return true;
+    return overlays.includes(undefined) ? undefined : false;
+  }
+
+  /** The steps after this one. */
+  after(step: Step): readonly Step[] {
+    return this.steps.slice(this.steps.indexOf(step) + 1);
+  }
+
+  before(step: Step): readonly Step[] {
+    return this.steps.slice(0, this.steps.indexOf(step));
+  }
+}

@@ -1,0 +1,62 @@
+import type { Code } from '../../core/codes.ts';
+import { shellCommand } from '../../core/manual-steps.ts';
+import type { Finding } from '../rule.ts';
+import type { Fact } from './cluster-state.ts';
+import { commandName, type Node } from './nodes.ts';
+
+/** Findings about the task itself, beside which it does not matter that there is a module for its command. */
+export const taskCodes = [
+  'unwatched-promotion',
+  'unverified-change',
+  'removed-before-added',
+  'ignored-failure',
+  'late-snapshot',
+  'learner-snapshot',
+  'overlay-left',
+] as const satisfies readonly Code[];
+
+/** What following a procedure can find. */
+export const procedureCodes = [
+  ...taskCodes,
+  'impossible-step',
+  'refused-change',
+  'missing-snapshot',
+  'unprepared-start',
+  'unsafe-overlay',
+  'live-data',
+  'unusable-copy',
+  'wrong-peer-url',
+  'wrong-node',
+  'unfinished-procedure',
+] as const satisfies readonly Code[];
+
+export interface ProcedureFinding extends Finding {
+  readonly code: (typeof procedureCodes)[number];
+  /** True if it holds on any cluster on which the playbook has something to do. */
+  readonly isError?: boolean;
+  /** The node whose state is wrong. Its consequences are not reported again. */
+  readonly node?: Node;
+}
+
+export type Findings = Iterable<ProcedureFinding>;
+
+type Shipped = `${'add' | 'remove' | 'backup' | 'restore' | 'replace-online' | 'replace-failed'}-member` | 'cancel-add';
+
+/** A hint: the missing step, and the shipped playbook that has it. */
+export function advice(step: string, playbook: Shipped, node: Node | undefined): string {
+  const allow = playbook === 'restore-member' ? ['--allow', 'voters-down'] : [];
+  const command = shellCommand([
+    'quorate',
+    'run',
+    playbook,
+    '-e',
+    `node=${node ? commandName(node) : 'NODE'}`,
+    ...allow,
+  ]);
+  return `${step}; or use the shipped playbook: ${command}`;
+}
+
+/** Points at the task that brought about a fact. */
+export function because(fact: Fact<unknown> | undefined, message: string): Finding['related'] {
+  return fact?.by && { occurrence: fact.by, message };
+}

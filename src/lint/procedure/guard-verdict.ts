@@ -1,0 +1,109 @@
+import { assessChange, type MemberChange, type RefusalReason } from '../../etcd/quorum-impact.ts';
+import type { MemberState } from '../../etcd/quorum-status.ts';
+import type { ClusterState } from './cluster-state.ts';
+import { advice, because, type Findings } from './findings.ts';
+import type { Node } from './nodes.ts';
+import type { Step } from './steps.ts';
+
+/** etcd recommends no more voters. */
+const SIZES = [7, 6, 5, 4, 3, 2, 1];
+
+/** The change for the guard's rules, given the ID of the step's node and those of the other members. */
+type Change = (id: string, others: readonly string[]) => MemberChange;
+
+/** Asks the guard's own rules about clusters of every size that fits the playbook, with all other voters healthy. Risks in the task's `allow` do not count. */
+function reasonToRefuse(state: ClusterState, step: Step, subject: Node, change: Change): RefusalReason | undefined {
+  const named = state.nodes.flatMap((node, index): MemberState | [] => {
+    const role = state.get(node, 'membership', step);
+    if (role === undefined || role === 'none') return [];
+    const isUnchecked = role === 'voter' && state.get(node, 'service', step) === 'starting';
+    return { id: String(index), role, health: state.isDown(node, step) || isUnchecked ? 'unhealthy' : 'healthy' };
+  });
+  const voters = named.filter(({ role }) => role === 'voter').length;
+  const count = state.shared.at('voterCount', step.at)?.value;
+  const snapshotFresh = (state.shared.at('snapshot', step.at)?.value ?? 'fresh') === 'fresh';
+  const id = String(state.nodes.indexOf(subject));
+  const reasons = SIZES.filter(size => (count === undefined ? size > voters : size === Math.max(count, voters))).map(
+    size => {
+      const others = Array.from(
+        { length: size - voters },
+        (_, i): MemberState => ({ id: `#${i}`, role: 'voter', health: 'healthy' }),
+      );
+      const members = [...named, ...others];
+      const ids = members.map(member => member.id).filter(other => other !== id);
+      const { refusals } = assessChange(members, change(id, ids), { snapshotFresh });
+      return refusals.find(reason => !step.at.task.allow.includes(reason));
+    },
+  );
+  return reasons.includes(undefined) ? undefined : reasons[0];
+}
+
+/** Reports a change that the guard would refuse. `what` says what the step does. */
+export function* checkWithGuard(state: ClusterState, step: Step, node: Node, what: string, change: Change): Findings {
+  const reason = reasonToRefuse(state, step, node, change);
+  if (reason === undefined) return;
+  const occurrence = step.at;
+  if (reason === 'no-snapshot') {
+    const snapshot = state.shared.last('snapshot');
+    const lacking =
+      snapshot?.value === 'stale'
+        ? 'the last snapshot is older than the last membership change'
+        : 'no task has taken a snapshot';
+    yield {
+      code: 'missing-snapshot',
+      occurrence,
+      message: `${what}, and ${lacking}, so the guard refuses it`,
+      hint: advice('add `etcd_snapshot` right before this task', 'add-member', node),
+      related: because(snapshot, 'the membership changes here'),
+    };
+    return;
+  }
+  const isVoter = (other: Node): boolean => state.get(other, 'membership', step) === 'voter';
+  const down = state.nodes.find(other => isVoter(other) && state.isDown(other, step));
+  const unchecked = state.nodes.find(other => isVoter(other) && state.get(other, 'service', step) === 'starting');
+  const cause = down ?? unchecked;
+  const service = cause && state.of(cause).last('service');
+  const [condition, remedy] = explanation(reason, { node, down, unchecked });
+  yield {
+    code: 'refused-change',
+    occurrence,
+    node,
+    isError: state.isCertain && (cause === undefined || (down !== undefined && down !== node)),
+    message: `${what} ${condition}, so the guard refuses it (${reason})`,
+    hint: remedy,
+    related: because(service, down ? 'it is stopped here' : 'it is started here'),
+  };
+}
+
+interface Involved {
+  readonly node: Node;
+  readonly down: Node | undefined;
+  readonly unchecked: Node | undefined;
+}
+
+function explanation(
+  reason: RefusalReason,
+  { node, down, unchecked }: Involved,
+): readonly [condition: string, hint: string] {
+  if (down === node)
+    return [
+      `while ${node.label} is still down`,
+      advice('accept this with `allow: [voters-down]` on the task', 'restore-member', node),
+    ];
+  if (down)
+    return [
+      `while the voter ${down.label} is stopped`,
+      advice(`first start ${down.label} again and add \`etcd_health\`, or remove its member`, 'remove-member', down),
+    ];
+  if (unchecked)
+    return [
+      `before ${unchecked.label} is known to be healthy again`,
+      'add `etcd_health` before this task; `quorate run update-etcd` restarts members one at a time',
+    ];
+  if (reason === 'last-voter')
+    return ['although it is the last voter', advice('add another member first', 'add-member', undefined)];
+  return [
+    'although the other voters have no quorum',
+    advice('remove the member before it is stopped', 'remove-member', node),
+  ];
+}

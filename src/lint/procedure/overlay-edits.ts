@@ -1,0 +1,95 @@
+import type { Json } from '../../core/value.ts';
+import { hasHole, mapOrEmpty } from '../../language/analysis/occurrences/static-values.ts';
+import type { TaskOccurrence } from '../../language/analysis/occurrences/task-occurrence.ts';
+import { withExpressions } from '../task-effects.ts';
+import type { Node, Nodes } from './nodes.ts';
+import type { Action } from './steps.ts';
+
+type Entry = Readonly<Record<string, Json>>;
+
+/** Without it, a new member tries to start a cluster of its own. */
+export const JOIN_OPTION = '--initial-cluster-state=existing';
+
+/** What one entry of `cmsh_overlay` asks of an overlay that runs etcd. */
+export interface OverlayEdit {
+  /** For messages. */
+  readonly label: string;
+  readonly purpose: 'voters' | 'learners';
+  readonly present: readonly Node[];
+  readonly absent: readonly Node[];
+  /** True if all other nodes leave the overlay. */
+  readonly isExact: boolean;
+  /** True if this entry or an earlier one sets `JOIN_OPTION`; undefined if the overlay is not created here, so that it may have it. */
+  readonly joins: boolean | undefined;
+  readonly entry: Entry;
+}
+
+const entriesOf = ({ task, params }: TaskOccurrence): readonly Entry[] =>
+  task.module.name === 'cmsh_overlay' && Array.isArray(params.overlays) ? params.overlays.map(mapOrEmpty) : [];
+
+/** The options that an entry gives its roles, as one text. */
+export function optionsOf({ roles }: Entry): string {
+  if (!Array.isArray(roles)) return String(roles ?? '');
+  return roles
+    .map(mapOrEmpty)
+    .flatMap(role => [role.options ?? [], role.options_present ?? []].flat())
+    .join(' ');
+}
+
+/** Tells the overlays of a playbook apart, by their names and by how it uses them. */
+export class OverlayReader {
+  readonly #entries: readonly Entry[];
+  readonly #nodes: Nodes;
+  readonly #usesEtcd: boolean;
+  readonly #joins = new Map<string, boolean>();
+
+  constructor(occurrences: readonly TaskOccurrence[], nodes: Nodes) {
+    this.#entries = occurrences.flatMap(entriesOf);
+    this.#nodes = nodes;
+    this.#usesEtcd = occurrences.some(({ task }) => task.module.name.startsWith('etcd'));
+  }
+
+  /** Must be called in the order of the tasks. */
+  actionsOf(at: TaskOccurrence): readonly Action[] {
+    const entries = entriesOf(at);
+    if (entries.length === 0 || entries.some(({ name }) => name === undefined))
+      return [{ kind: 'unknown', aboutEtcd: true }];
+    const changing = entries.filter(entry => Object.keys(entry).length > 1);
+    const edits = changing.flatMap(entry => this.#editOf(entry, at) ?? []);
+    if (edits.length > 0) return [{ kind: 'commit', edits }];
+    // An overlay with another name may have the etcd role too.
+    return changing.length > 0 ? [{ kind: 'unknown', aboutEtcd: true }] : [];
+  }
+
+  #editOf(entry: Entry, at: TaskOccurrence): OverlayEdit | undefined {
+    const name = String(entry.name);
+    const purpose = this.#purposeOf(name);
+    if (purpose === undefined) return undefined;
+    const options = optionsOf(entry);
+    if (options.includes(JOIN_OPTION) || hasHole(options)) this.#joins.set(name, true);
+    else if (entry.clone_from !== undefined && !this.#joins.has(name)) this.#joins.set(name, false);
+    const nodesIn = (list: Json | undefined) => [list ?? []].flat().map(node => this.#nodes.named(String(node), at));
+    return {
+      label: withExpressions(name),
+      purpose,
+      present: nodesIn(entry.nodes ?? entry.nodes_present),
+      absent: nodesIn(entry.nodes_absent),
+      isExact: entry.nodes !== undefined || entry.state === 'absent' || entry.priority === -1,
+      joins: this.#joins.get(name),
+      entry,
+    };
+  }
+
+  #purposeOf(name: string): OverlayEdit['purpose'] | undefined {
+    const own = this.#entries.filter(entry => entry.name === name);
+    if (/learner/i.test(name)) return 'learners';
+    const isClone = own.some(({ clone_from: source }) => typeof source === 'string' && this.#mayRunEtcd(source));
+    if (isClone) return 'learners';
+    if (!/etcd$/i.test(name) && own.some(entry => optionsOf(entry).includes(JOIN_OPTION))) return 'learners';
+    return this.#mayRunEtcd(name) ? 'voters' : undefined;
+  }
+
+  #mayRunEtcd(name: string): boolean {
+    return /etcd/i.test(name) || (hasHole(name) && this.#usesEtcd);
+  }
+}

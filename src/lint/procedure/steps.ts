@@ -1,0 +1,141 @@
+// What the tasks of a playbook do to the nodes of etcd, as far as their text tells.
+import type { MembershipRisk, Risk } from '../../core/guard.ts';
+import type { Json } from '../../core/value.ts';
+import { touchesDataDirectory } from '../../etcd/data-directory.ts';
+import { expressionsIn, staticValue, textIfKnown } from '../../language/analysis/occurrences/static-values.ts';
+import type { TaskOccurrence } from '../../language/analysis/occurrences/task-occurrence.ts';
+import { checksMembers, hasWords, programOf, savesSnapshot, takesSnapshot } from '../task-effects.ts';
+import { hostOf, type Node, Nodes } from './nodes.ts';
+import { type OverlayEdit, OverlayReader } from './overlay-edits.ts';
+
+export type Action =
+  | { readonly kind: 'membership'; readonly node: Node; readonly risk: MembershipRisk }
+  | { readonly kind: 'stop' | 'start' | 'restart' | 'wipe'; readonly node: Node }
+  /** Of the data directory; `path` is where the copy is. */
+  | { readonly kind: 'copy' | 'restore'; readonly node: Node; readonly path: string }
+  | { readonly kind: 'await-active' | 'await-inactive' | 'await-learner' | 'await-member'; readonly node: Node }
+  /** `look` is any other task that decides something by the state of the members. */
+  | { readonly kind: 'await-health' | 'look' }
+  /** `node` is the source of the snapshot, or the new leader, if the task names one. */
+  | { readonly kind: 'snapshot' | 'move-leader'; readonly node: Node | undefined }
+  | { readonly kind: 'commit'; readonly edits: readonly OverlayEdit[] }
+  /** `aboutEtcd`: it may start or stop members. Any other one may still reinstall a node. */
+  | { readonly kind: 'unknown'; readonly aboutEtcd: boolean };
+
+/** One member of the union for each kind, so that a `switch` narrows it. */
+type ByKind<A extends Action> = A extends Action
+  ? { [Kind in A['kind']]: A & { readonly kind: Kind } }[A['kind']]
+  : never;
+
+export type Step<Kind = Action['kind']> = Extract<ByKind<Action>, { readonly kind: Kind }> & {
+  readonly at: TaskOccurrence;
+};
+
+/** The steps of a sequence of tasks, and the nodes that they name. */
+export interface Procedure {
+  readonly steps: readonly Step[];
+  readonly nodes: readonly Node[];
+}
+
+export function procedureOf(occurrences: readonly TaskOccurrence[]): Procedure {
+  const done = occurrences.filter(isDone);
+  const nodes = new Nodes(done);
+  const overlays = new OverlayReader(done, nodes);
+  const steps = done.flatMap((at): readonly Step[] => {
+    const actions = [...actionsOf(at, nodes, overlays)];
+    if (at.task.notify.length > 0) actions.push({ kind: 'unknown', aboutEtcd: true });
+    return actions.map(action => ({ ...action, at }));
+  });
+  return { steps, nodes: nodes.all };
+}
+
+/** False for a task that is switched off, or that only says what it would change. */
+function isDone({ task, conditions, names }: TaskOccurrence): boolean {
+  const isDry = task.checkMode !== undefined && staticValue(task.checkMode, names) === true;
+  return !conditions.has('false') && (!isDry || task.module.kind === 'observe');
+}
+
+/** The nodes that a step names. */
+export function nodesOf(step: Step): readonly Node[] {
+  if (step.kind === 'commit') return step.edits.flatMap(({ present, absent }) => [...present, ...absent]);
+  return 'node' in step && step.node ? [step.node] : [];
+}
+
+export const isChange = (step: Step, ...changes: readonly MembershipRisk['change'][]): boolean =>
+  step.kind === 'membership' && changes.includes(step.risk.change);
+
+const text = (value: Json | undefined): string | undefined => (typeof value === 'string' ? value : undefined);
+
+const isEtcdUnit = (unit: Json | undefined): boolean => /^etcd(?:\.service)?$/.test(String(unit));
+
+function isDataDirectory(path: Json | undefined): boolean {
+  const known = textIfKnown(path);
+  if (known !== undefined) return touchesDataDirectory(known);
+  return expressionsIn(String(path)).some(expression => /data_dir|spool/.test(expression));
+}
+
+function actionsOf(at: TaskOccurrence, nodes: Nodes, overlays: OverlayReader): readonly Action[] {
+  const { params, task } = at;
+  const here = (): Node => nodes.named(hostOf(at), at);
+  const member = (nameOrUrl: Json | undefined): Node | undefined =>
+    typeof nameOrUrl === 'string' ? nodes.named(nameOrUrl, at) : undefined;
+  const named = (): Node => nodes.member({ name: text(params.name), peerUrl: text(params.peer_url) }, at);
+  switch (task.module.name) {
+    case 'cmsh_overlay':
+      return overlays.actionsOf(at);
+    case 'wait_for_learner':
+      return [{ kind: 'await-learner', node: named() }];
+    case 'wait_for_member':
+      return [{ kind: 'await-member', node: named() }];
+    case 'etcd_health':
+      return [{ kind: 'await-health' }];
+    case 'etcd_snapshot':
+      return [{ kind: 'snapshot', node: params.without_quorum === false ? member(params.member) : undefined }];
+    case 'etcd_move_leader':
+      return [{ kind: 'move-leader', node: member(params.to) }];
+    case 'systemd_check':
+      if (!isEtcdUnit(params.unit) || textIfKnown(params.state) === undefined) return [];
+      return [{ kind: params.state === 'active' ? 'await-active' : 'await-inactive', node: here() }];
+    case 'directory':
+      return params.state === 'empty' && isDataDirectory(params.path) ? [{ kind: 'wipe', node: here() }] : [];
+    case 'rsync_dir':
+      if (isDataDirectory(params.dest)) return [{ kind: 'restore', node: here(), path: String(params.src) }];
+      if (isDataDirectory(params.src) || params.marker === 'write')
+        return [{ kind: 'copy', node: here(), path: String(params.dest) }];
+      return params.marker === 'none' ? [] : [{ kind: 'unknown', aboutEtcd: false }];
+  }
+  if (startsEtcd(at)) return [{ kind: 'start', node: here() }];
+  if (takesSnapshot(at)) return [{ kind: 'snapshot', node: savesSnapshot(at) && task.delegateTo ? here() : undefined }];
+  if (checksMembers(at)) return [{ kind: 'look' }];
+  const declared = at.risks.flatMap(risk => actionsOfRisk(risk, at, nodes));
+  return declared.length > 0 ? declared : unknownEffects(at);
+}
+
+function startsEtcd({ task, params, commands }: TaskOccurrence): boolean {
+  const isService = ['systemd_service', 'systemd', 'service'].includes(task.module.name);
+  if (isService) return isEtcdUnit(params.name) && params.state === 'started';
+  const [words = [], second] = commands;
+  return !second && programOf(words) === 'systemctl' && hasWords(words, 'start') && words.some(isEtcdUnit);
+}
+
+function actionsOfRisk(risk: Risk, at: TaskOccurrence, nodes: Nodes): readonly Action[] {
+  if (risk.kind === 'membership') return [{ kind: 'membership', node: nodes.member(risk.member, at), risk }];
+  if (risk.kind !== 'service' || risk.ifRunning) return [];
+  const { effect, hosts, anyHost } = risk;
+  // A script may start again what it has stopped, and `reboot` does so too.
+  const isPlain =
+    at.commands.length === 0 || (at.commands.length === 1 && at.commands.flat().some(word => /etcd/.test(word)));
+  if (anyHost || effect === 'restore' || !isPlain) return [{ kind: 'unknown', aboutEtcd: true }];
+  // The task's own host has an empty name.
+  return (hosts.length > 0 ? hosts : ['']).map(host => ({ kind: effect, node: nodes.named(host || hostOf(at), at) }));
+}
+
+/** Modules that change something, but neither which members run nor their data. */
+const HARMLESS = /^(?:copy|template|file|fetch|lineinfile|api_server|etcd_(?:compact|defragment|disarm|certificate))$/;
+
+function unknownEffects({ task, params }: TaskOccurrence): readonly Action[] {
+  const { name, kind } = task.module;
+  if (name === 'pause') return params.prompt === undefined ? [] : [{ kind: 'unknown', aboutEtcd: false }];
+  if (kind === 'observe' || kind === 'control' || HARMLESS.test(name)) return [];
+  return [{ kind: 'unknown', aboutEtcd: /etcd|cmsh|script|reboot/i.test(`${name} ${JSON.stringify(params)}`) }];
+}
