@@ -2,7 +2,7 @@ import { hasErrors } from '../core/diagnostic.ts';
 import { whyUnreadable } from '../core/limits/unreadable.ts';
 import type { Source } from '../core/source.ts';
 import type { Validate } from '../core/validate.ts';
-import { carriageReturns, falseSpaceAt, falseSpaces, markdownFence } from '../language/hints/pasted-text.ts';
+import { carriageReturns, falseSpaceInIni, markdownFence } from '../language/hints/pasted-text.ts';
 import { type Node, startOf } from '../language/syntax/document.ts';
 import type { Findings } from '../language/syntax/findings.ts';
 import { parseYaml } from '../language/syntax/yaml.ts';
@@ -38,9 +38,8 @@ function readPastedIni(source: Source, found: Findings): ParsedInventory | undef
     found.report({ code: 'invalid-inventory', severity: 'error', ...cause });
     return undefined;
   }
-  const [space] = falseSpaces(source, 'ini');
-  if (space !== undefined)
-    found.report({ code: 'invalid-inventory', severity: 'warning', ...falseSpaceAt(source, space) });
+  const space = falseSpaceInIni(source);
+  if (space) found.report({ code: 'invalid-inventory', severity: 'warning', ...space });
   return readIni(source, found);
 }
 

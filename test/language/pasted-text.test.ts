@@ -1,9 +1,11 @@
 // Files as they come from a web page, a chat or an old editor.
 import { expect, test } from 'vitest';
+import { readInputs } from '../../src/cli/load/inputs.ts';
 import type { Diagnostic } from '../../src/core/diagnostic.ts';
 import { validators } from '../../src/generated/validators.js';
 import { readInventories } from '../../src/inventory/inventory.ts';
 import { parseYaml } from '../../src/language/syntax/yaml.ts';
+import { site } from '../support/cli.ts';
 
 const findings = (name: string, text: string): readonly Diagnostic[] =>
   name.endsWith('.ini')
@@ -40,4 +42,14 @@ test.each([
   ['a.ini', '# a\u00a0b=c\nnode001 room="Hall\u00a0B=2"\n'],
 ])('%s with %j is as it was meant', (name, text) => {
   expect(findings(name, text)).toEqual([]);
+});
+
+test.each([
+  ['token: hunter2\nnodes:\n  -\u00a0node001\n', 'warning', 'line 3: this is a no-break space'],
+  ['```\ntoken: hunter2\n```\n', 'error', 'line 1: this line is the fence'],
+])('a file of inputs with %j: %s, without its lines', async (text, severity, says) => {
+  const here = await site({ 'inputs.yml': text });
+  const { diagnostics } = await readInputs({ cwd: here.folder }, ['@inputs.yml']).finally(() => here.remove());
+  expect(diagnostics).toMatchObject([{ severity, message: expect.stringContaining(`inputs.yml, ${says}`) }]);
+  expect(JSON.stringify(diagnostics)).not.toContain('hunter2');
 });

@@ -4,7 +4,7 @@ import { parse } from 'yaml';
 import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
 import type { Json } from '../../core/value.ts';
 import type { Inputs } from '../../language/analysis/inputs.ts';
-import { carriageReturns, falseSpaceAt, falseSpaces, markdownFence } from '../../language/hints/pasted-text.ts';
+import { type Cause, carriageReturns, falseSpaceInYaml, markdownFence } from '../../language/hints/pasted-text.ts';
 import { parsePairs } from '../../language/syntax/free-form.ts';
 import { isEncrypted } from '../../language/syntax/vault.ts';
 import type { Io } from '../io.ts';
@@ -29,6 +29,7 @@ export async function readInputs(io: Pick<Io, 'cwd' | 'vault'>, given: readonly 
     } else {
       Object.assign(values, read.values);
       texts.push(read.text);
+      if (text.startsWith('@')) diagnostics.push(...misreadSpaces(text.slice(1), read.text));
     }
   }
   return { value: { source: { name: '-e', text: texts.join('\n') }, values }, diagnostics };
@@ -80,15 +81,18 @@ function objectIn(
 }
 
 /** Without the line itself, which may hold a secret. */
+const inWords = ({ span: { source, start }, message, hint }: Cause): string =>
+  `${source.name}, line ${source.text.slice(0, start).split('\n').length}: ${message}; ${hint}`;
+
 function pastedFault(name: string, text: string): string | undefined {
   const source = { name, text };
-  const cause =
-    carriageReturns(source) ??
-    markdownFence(source) ??
-    falseSpaces(source, 'yaml').map(at => falseSpaceAt(source, at))[0];
-  return (
-    cause && `${name}, line ${text.slice(0, cause.span.start).split('\n').length}: ${cause.message}; ${cause.hint}`
-  );
+  const cause = carriageReturns(source) ?? markdownFence(source) ?? falseSpaceInYaml(source);
+  return cause && inWords(cause);
+}
+
+function misreadSpaces(name: string, text: string): readonly Diagnostic[] {
+  const cause = falseSpaceInYaml({ name, text });
+  return cause ? [{ code: 'invalid-input', severity: 'warning', message: inWords(cause) }] : [];
 }
 
 /** YAML's core schema has only the values of JSON. */

@@ -1,8 +1,9 @@
 // What a text brings along from a web page, a chat or an old editor. A parser reports only what follows from it.
+import { parseDocument, visit } from 'yaml';
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import type { Source } from '../../core/source.ts';
 
-type Cause = Required<Pick<Diagnostic, 'message' | 'hint' | 'span'>>;
+export type Cause = Required<Pick<Diagnostic, 'message' | 'hint' | 'span'>>;
 
 /** The characters that look like a space, and that neither YAML nor INI takes for one. */
 const FALSE_SPACE = '[\\u00a0\\u2000-\\u200b\\u202f\\u3000]';
@@ -35,13 +36,30 @@ export function markdownFence(source: Source): Cause | undefined {
   };
 }
 
-/** The offsets of false spaces at which the format wants a real one. */
-export function falseSpaces({ text }: Source, format: 'yaml' | 'ini'): readonly number[] {
-  if (!new RegExp(FALSE_SPACE).test(text)) return [];
-  return [...text.matchAll(format === 'yaml' ? IN_YAML : IN_INI)].map(({ 0: before, index }) => index + before.length);
+/** The first false space where YAML wants a real one. In quotes and in block scalars, any character may be meant. */
+export function falseSpaceInYaml(source: Source): Cause | undefined {
+  const spaces = new Set(offsetsAfter(IN_YAML, source));
+  if (spaces.size === 0) return undefined;
+  visit(parseDocument(source.text, { uniqueKeys: false, logLevel: 'silent' }), {
+    Scalar: (_key, { type, range }) => {
+      if (type === 'PLAIN' || !range) return;
+      for (let at = range[0]; at < range[1]; at += 1) spaces.delete(at);
+    },
+  });
+  const [first] = spaces;
+  return falseSpaceAt(source, first);
 }
 
-export function falseSpaceAt(source: Source, start: number): Cause {
+export const falseSpaceInIni = (source: Source): Cause | undefined =>
+  falseSpaceAt(source, offsetsAfter(IN_INI, source)[0]);
+
+function offsetsAfter(pattern: RegExp, { text }: Source): readonly number[] {
+  if (!new RegExp(FALSE_SPACE).test(text)) return [];
+  return [...text.matchAll(pattern)].map(({ 0: before, index }) => index + before.length);
+}
+
+function falseSpaceAt(source: Source, start: number | undefined): Cause | undefined {
+  if (start === undefined) return undefined;
   const code = source.text.charCodeAt(start).toString(16).toUpperCase().padStart(4, '0');
   const what = code === '00A0' ? 'a no-break space' : 'an invisible character';
   return {

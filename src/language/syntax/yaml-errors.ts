@@ -2,7 +2,7 @@ import { type Document, type ErrorCode, isScalar, visit, type YAMLError } from '
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import type { Source, Span } from '../../core/source.ts';
 import { quotingFix, sourceText } from '../hints/fixes.ts';
-import { falseSpaceAt, falseSpaces, markdownFence } from '../hints/pasted-text.ts';
+import { falseSpaceInYaml, markdownFence } from '../hints/pasted-text.ts';
 import { shortened, startOf } from './document.ts';
 
 /** What people most often did where the parser reports a code, in the words of who reads a playbook. */
@@ -33,8 +33,7 @@ export function syntaxError(source: Source, document: Document, error: YAMLError
   const [start, end] = error.pos;
   // What the parser says where its stack ends.
   if (document.errors.some(({ code }) => code === 'RESOURCE_EXHAUSTION')) return tooDeep(source);
-  const [space] = spacesOutsideTexts(source, document);
-  const pasted = markdownFence(source) ?? (space === undefined ? undefined : falseSpaceAt(source, space));
+  const pasted = markdownFence(source) ?? falseSpaceInYaml(source);
   if (pasted) return { code: 'yaml-syntax', severity: 'error', ...pasted };
   const quote = /^Missing closing .quote/.test(error.message) ? lastQuote(document) : undefined;
   if (quote !== undefined) {
@@ -57,22 +56,9 @@ export function syntaxError(source: Source, document: Document, error: YAMLError
 }
 
 /** In valid YAML, a false space makes a key part of a text, or moves it to the top. */
-export function misreadSpace(source: Source, document: Document): readonly Diagnostic[] {
-  const [space] = spacesOutsideTexts(source, document);
-  return space === undefined ? [] : [{ code: 'yaml-syntax', severity: 'warning', ...falseSpaceAt(source, space) }];
-}
-
-/** In quotes and in block scalars, any character may be meant. */
-function spacesOutsideTexts(source: Source, document: Document): readonly number[] {
-  const spaces = new Set(falseSpaces(source, 'yaml'));
-  if (spaces.size === 0) return [];
-  visit(document, {
-    Scalar: (_key, { type, range }) => {
-      if (type === 'PLAIN' || !range) return;
-      for (let at = range[0]; at < range[1]; at += 1) spaces.delete(at);
-    },
-  });
-  return [...spaces];
+export function misreadSpace(source: Source): readonly Diagnostic[] {
+  const cause = falseSpaceInYaml(source);
+  return cause ? [{ code: 'yaml-syntax', severity: 'warning', ...cause }] : [];
 }
 
 /** A tab indents the error's line or the next one: the parser has several names for what follows from it. */

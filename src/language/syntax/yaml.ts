@@ -54,8 +54,8 @@ export function parseYaml(source: Source, { hasWords = true } = {}): Outcome<Nod
   if (!document.contents || source.text.trim() === '') return { diagnostics: [] };
   const reading = new Reading(source, document, { hasWords, original });
   const value = reading.node(document.contents);
-  const diagnostics = [...misreadSpace(source, strict), ...reading.diagnostics];
-  return hasErrors(diagnostics) ? { diagnostics } : { value, diagnostics };
+  if (hasErrors(reading.diagnostics)) return { diagnostics: reading.diagnostics };
+  return { value, diagnostics: [...misreadSpace(source), ...reading.diagnostics] };
 }
 
 /** Ansible's tag for values whose braces are text. */
