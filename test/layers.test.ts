@@ -30,7 +30,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   kubernetes: ['core'],
   modules: ['command-lines', 'core', 'etcd', 'etcd-client', 'bcm', 'diagnosis', 'kubernetes'],
   guards: ['core', 'etcd', 'etcd-client'],
-  diagnosis: ['core', 'etcd', 'bcm', 'kubernetes'],
+  diagnosis: ['core', 'etcd', 'etcd-client', 'bcm', 'kubernetes'],
   lab: ['core', 'bcm'],
   cli: [
     ...[

@@ -23,13 +23,20 @@ export interface ServiceEffect {
   readonly together?: true;
 }
 
+/** A stopped etcd is started. */
+export interface StartEffect {
+  readonly kind: 'start';
+  /** Absent: where the command runs. */
+  readonly hosts?: Hosts;
+}
+
 export interface LeadershipEffect {
   readonly kind: 'leadership';
   readonly to: string;
 }
 
 /** What a command does to an etcd cluster. */
-export type Effect = MembershipEffect | ServiceEffect | LeadershipEffect;
+export type Effect = MembershipEffect | ServiceEffect | StartEffect | LeadershipEffect;
 
 /**
  * What running a program comes to: it `looks` and changes nothing at all; it changes something, but neither members nor services, and may
@@ -52,5 +59,6 @@ export interface Call {
 export type Judge = (call: Call) => Meaning;
 
 export const stops: readonly Effect[] = [{ kind: 'service', effect: 'stop' }];
+export const starts: readonly Effect[] = [{ kind: 'start' }];
 export const restarts: readonly Effect[] = [{ kind: 'service', effect: 'restart' }];
 export const wipes: readonly Effect[] = [{ kind: 'service', effect: 'wipe' }];

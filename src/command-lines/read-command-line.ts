@@ -155,7 +155,9 @@ function known(words: readonly string[], meaning: NonNullable<Meaning>, { hosts 
   const commands = [words];
   if (typeof meaning !== 'string') {
     const effects = meaning.map(effect =>
-      effect.kind === 'service' && hosts && !effect.hosts ? { ...effect, ...at(hosts) } : effect,
+      (effect.kind === 'service' || effect.kind === 'start') && hosts && !effect.hosts
+        ? { ...effect, ...at(hosts) }
+        : effect,
     );
     return { commands, effects, looks: false, changes: true, opaque: false };
   }

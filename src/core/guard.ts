@@ -54,10 +54,16 @@ export interface ServiceRisk {
   readonly replaced?: true;
   /** Only for a wipe on one host: the path that looks like the data of a member. It may be a mere copy. */
   readonly path?: string;
+  /** Only for a restart: the process only stops answering for a while, as in a defragmentation. */
+  readonly keepsProcess?: true;
+  readonly roleOptions?: RoleOptions;
   /** True if they stop at the same moment, as when BCM restarts the peers because an overlay gained a node. */
   readonly together: boolean;
   readonly access: ClusterAccess;
 }
+
+/** For hosts whose unit BCM writes anew before it starts etcd: the options of their role. */
+type RoleOptions = Readonly<Record<string, readonly string[]>>;
 
 /** A command whose effect is unknown: the membership is compared before and after it. */
 export interface OpaqueRisk {
@@ -80,7 +86,7 @@ export interface OverlayState {
 }
 
 /**
- * A change of BCM's configuration. It costs no member by itself, so it is always safe; its consequences are risks of
+ * A change of BCM's configuration. It costs no member by itself, so only its `starts` are checked; its consequences are risks of
  * their own. It is recorded so that later tasks of a check mode run see the new configuration.
  */
 export interface ConfigurationRisk {
@@ -90,6 +96,7 @@ export interface ConfigurationRisk {
   readonly becomes?: OverlayState;
   /** Nodes on which BCM then starts etcd; absent if there are none. */
   readonly starts?: readonly string[];
+  readonly roleOptions?: RoleOptions;
 }
 
 /**
@@ -103,12 +110,14 @@ export interface LeadershipRisk {
 }
 
 /**
- * A stopped etcd is started, which costs nothing. It is recorded so that later tasks of a check mode run see the member
- * healthy again.
+ * A stopped etcd is started, which costs nothing unless it would found a new cluster. It is recorded so that later tasks of a
+ * check mode run see the member healthy again.
  */
 export interface StartRisk {
   readonly kind: 'start';
   readonly hosts: readonly string[];
+  /** As for a `ServiceRisk`. */
+  readonly anyHost?: true;
 }
 
 /** Old values of keys are deleted. That costs no member, so it is always safe. It is recorded for the planned changes. */

@@ -1,4 +1,5 @@
 import { shellCommand } from '../core/manual-steps.ts';
+import { describeForcing, removeForcing } from '../etcd/new-cluster.ts';
 import type {
   Cause,
   CertificateWrong,
@@ -234,6 +235,11 @@ export function explain(cause: Cause, site: SiteInputs): Explanation {
         hint: `To disable that file: ${shellCommand(['ssh', node, aside.join('; ')])}`,
       };
     }
+    case 'new-cluster-forced':
+      return {
+        text: `at its next start, etcd on ${cause.node} would found a new cluster, because of ${describeForcing(cause.setting)}`,
+        hint: `Before anything starts it, ${removeForcing(cause.node, cause.setting)}`,
+      };
     case 'etcd-hangs':
       return {
         text: `etcd on ${cause.node} runs, but does not answer`,

@@ -1,3 +1,4 @@
+import type { Setting } from '../etcd/settings.ts';
 import type { KeptLock, LoginProblem, StoppedForBackup, UnfinishedRun } from './situation.ts';
 import type { SnapshotSchedule } from './snapshot-schedule.ts';
 
@@ -102,6 +103,10 @@ export interface DataElsewhere extends OnNode<'data-elsewhere'> {
   readonly found: string;
   /** Files that change BCM's unit in this. */
   readonly dropIns: readonly string[];
+}
+/** The next start of etcd would found a new cluster of this one member. */
+export interface NewClusterForced extends OnNode<'new-cluster-forced'> {
+  readonly setting: Setting;
 }
 /** etcd runs and answers nothing. */
 export type EtcdHangs = OnNode<'etcd-hangs'>;
@@ -310,6 +315,7 @@ export type Cause =
   | NeedFailed
   | NotMounted
   | DataElsewhere
+  | NewClusterForced
   | EtcdHangs
   | PeerUrlWrong
   | CertificateWrong

@@ -2,7 +2,8 @@ import { Cancelled, Failure, Unreachable } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
 import { EXAMINE_NODE } from '../core/host-scripts/examine-node.ts';
 import { readCommand } from '../core/read-command.ts';
-import { type NodeReport, readNodeReport } from './node-report.ts';
+import { readSettings } from '../etcd-client/read-settings.ts';
+import { examinedPaths, type NodeReport, readNodeReport } from './node-report.ts';
 import type { LoginProblem } from './situation.ts';
 
 /** What was found on a node, and how far its clock surely is from this machine's. */
@@ -74,10 +75,12 @@ export async function examineNode(probe: Probe): Promise<Examined | undefined> {
 }
 
 async function tryToExamine(probe: Probe): Promise<Examined | Failure> {
-  const askedMs = probe.clock.now();
   try {
-    const { stdout } = await probe.read(readCommand(['sh', '-c', EXAMINE_NODE], { timeoutMs: SCRIPT_LIMIT_MS }));
-    const report = readNodeReport(stdout);
+    const settings = await readSettings(probe);
+    const argv = ['sh', '-c', EXAMINE_NODE, 'examine', ...examinedPaths(settings)];
+    const askedMs = probe.clock.now();
+    const { stdout } = await probe.read(readCommand(argv, { timeoutMs: SCRIPT_LIMIT_MS }));
+    const report = readNodeReport(stdout, settings);
     if (!report) return new Failure('command-failed', 'what the examination printed is cut off');
     // It read its clock at some moment between the question and the answer: only what lies outside is surely wrong.
     const { clockMs } = report;

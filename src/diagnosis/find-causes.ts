@@ -19,7 +19,7 @@ const NEAR = 0.8;
  */
 const ORDER = [
   ...(['run-active', 'cluster-apart', 'lock-broken', 'node-starting', 'etcd-starting'] as const),
-  ...(['api-server-hangs', 'overlay-emptied', 'etcd-stopped', 'unit-masked'] as const),
+  ...(['new-cluster-forced', 'api-server-hangs', 'overlay-emptied', 'etcd-stopped', 'unit-masked'] as const),
   ...(['peer-url-wrong', 'etcd-hangs', 'certificate-wrong'] as const),
   ...(['not-mounted', 'need-failed', 'unit-missing', 'data-elsewhere'] as const),
   ...(['node-slow', 'login-fails', 'port-blocked'] as const),
@@ -240,6 +240,7 @@ function aboutHashes(hashes: readonly MemberHash[], members: readonly ObservedMe
 
 /** What can keep a learner that is wanted from being promoted, and is worth putting right. */
 const CURABLE: ReadonlySet<Cause['kind']> = new Set([
+  'new-cluster-forced',
   ...(['etcd-starting', 'etcd-stopped', 'etcd-hangs', 'disk-full', 'certificate-wrong', 'clock-wrong'] as const),
 ]);
 

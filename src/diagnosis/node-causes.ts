@@ -73,6 +73,7 @@ function whatKeepsItFromRunning(
   const { name, clockOffsetMs } = node;
   const { data, disk, signs, certificate, lastWords = '' } = report;
   const { directory } = data;
+  if (report.forcesNewCluster) return { kind: 'new-cluster-forced', node: name, setting: report.forcesNewCluster };
   if (signs.has('storage-fault') || !data.writable)
     return { kind: 'storage-fault', node: name, directory, ...(replacement === undefined ? {} : { replacement }) };
   const { freeBytes, sizeBytes, freeInodes } = disk;

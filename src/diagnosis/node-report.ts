@@ -1,4 +1,7 @@
 import { LOG_SIGNS, type LogSign } from '../core/host-scripts/examine-node.ts';
+import { DEFAULT_DATA_DIRECTORY } from '../etcd/data-directory.ts';
+import { forcingSettings } from '../etcd/new-cluster.ts';
+import type { HostSettings, Setting } from '../etcd/settings.ts';
 import { type DataOwner, ownerOfWal } from '../etcd/wal.ts';
 import { type Certificate, readCertificate } from './certificate.ts';
 
@@ -41,6 +44,8 @@ export interface NodeReport {
   readonly removed: { readonly sinceStart: ReadonlySet<string>; readonly ever: ReadonlySet<string> };
   /** `--name`, `--data-dir` and others, without their dashes. */
   readonly settings: ReadonlyMap<string, string>;
+  /** The setting that would make its next start found a new cluster. */
+  readonly forcesNewCluster?: Setting | undefined;
   readonly data: {
     readonly directory: string;
     readonly exists: boolean;
@@ -67,14 +72,32 @@ export interface NodeReport {
 
 const RECENT_MS = 10 * 60_000;
 
+/** Those that explain something; others may be long or secret. */
+const REPORTED_SETTINGS = [
+  ...['name', 'data-dir', 'wal-dir', 'quota-backend-bytes', 'cert-file', 'key-file', 'trusted-ca-file'],
+  ...['listen-peer-urls', 'initial-advertise-peer-urls', 'initial-cluster-token'],
+];
+
+/** The arguments of `EXAMINE_NODE`. Where no setting names a data directory, BCM's usual one is examined. */
+export function examinedPaths({ nextStart, unit }: HostSettings): readonly string[] {
+  const dataDir = nextStart?.values.has('data-dir') ? nextStart.dataDir : DEFAULT_DATA_DIRECTORY;
+  const walDir = nextStart?.values.has('wal-dir') ? nextStart.walDir : `${dataDir}/member/wal`;
+  const { cert, authority, key } = nextStart?.serverCertificate ?? {};
+  return [dataDir, walDir, cert, authority, key, unit.file].map(path => path ?? '');
+}
+
 /** Reads what `EXAMINE_NODE` printed; undefined where that was not it, or cut off before the end. */
-export function readNodeReport(output: string): NodeReport | undefined {
+export function readNodeReport(output: string, host: HostSettings): NodeReport | undefined {
   const sections = sectionsOf(output);
   const [epoch = '', uptime = ''] = (sections.get('clock') ?? '').split('\n');
   const clockMs = Math.round(Number(epoch) * 1000);
   if (!(clockMs > 0) || !sections.has('end')) return undefined;
   const unit = fieldsOf(sections.get('unit'));
-  const settings = fieldsOf(sections.get('settings'));
+  const settings = new Map(
+    [...(host.nextStart?.values ?? [])].flatMap(([name, { value }]) =>
+      REPORTED_SETTINGS.includes(name) ? [[name, value]] : [],
+    ),
+  );
   const data = fieldsOf(sections.get('data'));
   const owner = ownerOfWal(Buffer.from(data.get('wal') ?? '', 'hex'));
   const pem = (name: string): string => sections.get(name) ?? '';
@@ -98,6 +121,7 @@ export function readNodeReport(output: string): NodeReport | undefined {
     },
     ...readLog(sections.get('log') ?? '', sections.get('errors') ?? '', clockMs),
     settings,
+    forcesNewCluster: forcingSettings(host)[0],
     addresses: (sections.get('addresses') ?? '').split(' '),
     ports: new Set((sections.get('ports') ?? '').split('\n').map(port => Number.parseInt(port, 16))),
     data: {

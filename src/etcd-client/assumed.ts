@@ -2,7 +2,7 @@ import type { MembershipRisk, Risk, ServiceRisk } from '../core/guard.ts';
 import type { ClusterCache, Probe } from '../core/host.ts';
 import type { Cluster, ObservedMember } from '../etcd/cluster.ts';
 import { quorumStatusOf } from '../etcd/quorum-status.ts';
-import { targetOf } from './find-member.ts';
+import { nodeOf, targetOf } from './find-member.ts';
 
 /** How the ID of a member begins that only check mode has added. */
 export const ASSUMED_ID = 'assumed';
@@ -14,9 +14,12 @@ export const ASSUMED_ID = 'assumed';
  */
 export function applyAssumedChanges(
   cluster: Cluster,
-  { assumed: all, check, clusterCache }: Pick<Probe, 'assumed' | 'check' | 'clusterCache'>,
+  probe: Pick<Probe, 'assumed' | 'check' | 'clusterCache' | 'hostAt'>,
 ): Cluster {
-  const assumed = all.filter(risk => !isElsewhere(risk, cluster, clusterCache));
+  const { check, clusterCache } = probe;
+  const assumed = probe.assumed
+    .filter(risk => !isElsewhere(risk, cluster, clusterCache))
+    .map(risk => withMemberNames(risk, cluster, probe));
   if (assumed.length === 0) return cluster;
   const leadership = assumed.findLast(risk => risk.kind === 'leadership');
   const started = (members: readonly ObservedMember[]) => (check ? members.map(startedLearner) : members);
@@ -28,6 +31,14 @@ export function applyAssumedChanges(
   const losesQuorum = quorumStatusOf(cluster.members).spareVoters >= 0 && quorumStatusOf(members).spareVoters < 0;
   const linearizable = cluster.linearizable && !losesQuorum;
   return { ...cluster, members, linearizable, ...(leadership && { leaderId: leadership.to }) };
+}
+
+/** Risks name hosts; the member on a host may have another name. */
+function withMemberNames(risk: Risk, { members }: Cluster, probe: Pick<Probe, 'hostAt'>): Risk {
+  const names = (hosts: readonly string[]): readonly string[] =>
+    hosts.map(host => members.find(member => nodeOf(probe, member) === host)?.name || host);
+  if (risk.kind === 'service' || risk.kind === 'start') return { ...risk, hosts: names(risk.hosts) };
+  return risk.kind === 'configuration' && risk.starts ? { ...risk, starts: names(risk.starts) } : risk;
 }
 
 /** True for a change of another cluster: the way that it is made by has led there. */

@@ -26,6 +26,7 @@ import { mayRunEtcd } from './hosts.ts';
 import { locate, strangerRefusals } from './locate.ts';
 import { memberChangeOf } from './member-change.ts';
 import { findRefusals, quorumElsewhere } from './refusals.ts';
+import { startRefusals } from './start.ts';
 import { hasVerifiedSnapshot } from './verified-snapshot.ts';
 import { viewOf } from './view.ts';
 import { connectedLongEnough } from './wait-for-members.ts';
@@ -42,11 +43,11 @@ async function judge(risk: Risk, context: GuardContext): Promise<Judgement> {
   const safe = (reason: string): Judgement => ({ verdict: { kind: 'safe', risk, reason } });
   switch (risk.kind) {
     case 'configuration':
-      return safe('by itself it touches no member');
+      return await withStartRefusals(safe('by itself it touches no member'), context);
     case 'leadership':
       return safe('no vote is gained or lost by it');
     case 'start':
-      return safe('a start costs no member');
+      return await withStartRefusals(safe('a start costs no member'), context);
     case 'compaction':
       return safe(`the old values of keys before revision ${risk.revision} are deleted`);
     case 'opaque':
@@ -56,12 +57,24 @@ async function judge(risk: Risk, context: GuardContext): Promise<Judgement> {
       if (risk.kind === 'service' && risk.ifRunning && !(await mayRunEtcd(context.probe, risk.hosts))) {
         return safe(`no etcd runs on ${risk.hosts.join(', ')}`);
       }
-      try {
-        return await judgeOnCluster(risk, context);
-      } catch (error) {
-        if (!isUnreadable(error)) throw error;
-        return { verdict: await verdictWithoutCluster(risk, context.probe, error) };
-      }
+      return await withStartRefusals(await judgeEvenUnseen(risk, context), context);
+  }
+}
+
+async function withStartRefusals({ verdict, ...rest }: Judgement, { probe }: GuardContext): Promise<Judgement> {
+  const refusals = await startRefusals(verdict.risk, probe);
+  return {
+    ...rest,
+    verdict: refusals.length > 0 ? withRefusals(verdict, [...refusals, ...refusalsOf(verdict)]) : verdict,
+  };
+}
+
+async function judgeEvenUnseen(risk: ClusterRisk, context: GuardContext): Promise<Judgement> {
+  try {
+    return await judgeOnCluster(risk, context);
+  } catch (error) {
+    if (!isUnreadable(error)) throw error;
+    return { verdict: await verdictWithoutCluster(risk, context.probe, error) };
   }
 }
 

@@ -22,9 +22,10 @@ function wordsOf(command: string): readonly string[] {
 function effectText(effect: Effect): string {
   if (effect.kind === 'leadership') return `lead(${effect.to})`;
   if (effect.kind === 'membership') return `${effect.change}(${Object.values(effect.member).join()})`;
-  const { hosts, together } = effect;
+  const { hosts } = effect;
   const where = hosts ? `@${hosts.known ? '' : '?'}${hosts.names.filter(name => !name.includes(' ')).join()}` : '';
-  return `${effect.effect}${where}${together ? '!' : ''}`;
+  if (effect.kind === 'start') return `start${where}`;
+  return `${effect.effect}${where}${effect.together ? '!' : ''}`;
 }
 
 function meaning({ effects, looks, changes, opaque }: CommandLine): string {

@@ -88,6 +88,12 @@ export const causeCases: readonly CauseCase[] = [
     command: null,
   },
   {
+    title: 'A leftover setting would make etcd found a new cluster',
+    breaks: (site, node) => Object.assign(nodeIn(site, node), { etcd: 'stopped', unit: 'forces' }),
+    cause: 'new-cluster-forced',
+    command: null,
+  },
+  {
     title: 'etcd lists a member at a wrong peer URL',
     breaks: (site, node) => {
       const member = site.members.find(one => one.node === node);

@@ -5,8 +5,10 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { EXAMINE_NODE } from '../../src/core/host-scripts/examine-node.ts';
+import { READ_SETTINGS } from '../../src/core/host-scripts/read-settings.ts';
 import { certificateFault } from '../../src/diagnosis/certificate.ts';
-import { type NodeReport, readNodeReport } from '../../src/diagnosis/node-report.ts';
+import { examinedPaths, type NodeReport, readNodeReport } from '../../src/diagnosis/node-report.ts';
+import { parseSettings } from '../../src/etcd-client/read-settings.ts';
 
 const ADDRESS = '10.141.0.3';
 /** The beginning of a log that etcd 3.4.23 wrote: a member bd786940e5446229 of the cluster eef6e88516650e5b. */
@@ -48,8 +50,11 @@ async function examineUnit(unit: string): Promise<NodeReport | undefined> {
   *Id,ActiveState*) printf 'Id=a.mount\\nActiveState=failed\\n\\nId=b.target\\nActiveState=active\\n' ;;
   *) cat <<'END'\n${unit}\nEND\n;;\nesac`;
   await writeFile(at('bin/systemctl'), `#!/bin/sh\n${answers}\n`, { mode: 0o755 });
-  const { stdout } = await execa('sh', ['-c', EXAMINE_NODE], { env: { PATH: `${at('bin')}:${process.env.PATH}` } });
-  return readNodeReport(stdout);
+  const options = { env: { PATH: `${at('bin')}:${process.env.PATH}` }, stripFinalNewline: false };
+  const settings = parseSettings((await execa('sh', ['-c', READ_SETTINGS, 'settings', 'etcd'], options)).stdout);
+  if (!settings) return undefined;
+  const { stdout } = await execa('sh', ['-c', EXAMINE_NODE, 'examine', ...examinedPaths(settings)], options);
+  return readNodeReport(stdout, settings);
 }
 
 const certificateOptions = (certificate: string, key = certificate): readonly string[] => [

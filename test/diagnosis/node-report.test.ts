@@ -1,5 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { readNodeReport } from '../../src/diagnosis/node-report.ts';
+import type { HostSettings } from '../../src/etcd/settings.ts';
+
+const NO_SETTINGS: HostSettings = {
+  unit: { load: 'loaded', state: 'failed', file: undefined },
+  ...{ running: undefined, nextStart: undefined, afterReload: undefined, unreadable: [] },
+};
+const read = (text: string) => readNodeReport(text, NO_SETTINGS);
 
 const START = '1797534900.000000 node003 systemd[1]: Starting etcd of kube-default...';
 const line = (text: string, second = 1): string => `179753490${second}.5 node003 etcd[12]: ${text}`;
@@ -21,10 +28,6 @@ ExecMainCode=2
 ExecMainStatus=9
 StateChangeTimestampMonotonic=990000000
 
-== settings
-name=node003
-data-dir=/data/etcd
-
 == data
 directory=/data/etcd
 there=yes
@@ -43,7 +46,7 @@ ${errors}
 `;
 
 test('unit, disk and data of a node', () => {
-  expect(readNodeReport(output([START, START]))).toMatchObject({
+  expect(read(output([START, START]))).toMatchObject({
     clockMs: 1797534913500,
     unit: { exists: true, state: 'failed', lastExit: 'signal 9', sinceMs: 1797534903500 },
     ports: new Set([22, 2379]),
@@ -55,11 +58,11 @@ test('unit, disk and data of a node', () => {
 
 test.each(['', 'sh: systemctl: not found', output([]).replace('== end', ''), '== clock\nnever\n\n== end\n'])(
   'what is no report is none: %j',
-  text => expect(readNodeReport(text)).toBeUndefined(),
+  text => expect(read(text)).toBeUndefined(),
 );
 
 describe('the log', () => {
-  const reportOf = (...log: string[]) => readNodeReport(output(log));
+  const reportOf = (...log: string[]) => read(output(log));
 
   test.each([
     ['2026-12-17 19:15:01.0 C | etcdmain: write /var/lib/etcd/member/wal/0.tmp: no space left on device', 'no-space'],
@@ -98,9 +101,7 @@ describe('the log', () => {
   });
 
   test('where no pattern fits, the last grave line tells most', () => {
-    expect(readNodeReport(output([START], line('listen tcp: no such address')))?.lastWords).toBe(
-      'listen tcp: no such address',
-    );
+    expect(read(output([START], line('listen tcp: no such address')))?.lastWords).toBe('listen tcp: no such address');
   });
 
   test('the members that it heard of', () => {

@@ -21,7 +21,7 @@ export interface FakeNode {
   power: 'on' | 'off' | 'installing' | 'cut' | 'busy' | 'locked';
   etcd: 'runs' | 'stopped' | 'hangs' | 'starts';
   /** What keeps its unit from being started, or from finding the data. */
-  unit: 'good' | 'masked' | 'missing' | 'needs' | 'drop-in' | 'unmounted';
+  unit: 'good' | 'masked' | 'missing' | 'needs' | 'drop-in' | 'forces' | 'unmounted';
   /** How the last start ended, and how often it was tried. */
   lastExit?: string;
   starts: number;
@@ -47,6 +47,8 @@ export interface FakeNode {
   isBlocked?: true;
   inOverlay: boolean;
 }
+
+const FORCING = { value: 'true', form: 'variable', file: '/etc/systemd/system/etcd.service.d/recovery.conf' } as const;
 
 export interface FakeMember {
   readonly id: string;
@@ -267,6 +269,7 @@ function reportOf(site: FakeSite, node: FakeNode): NodeReport {
       sinceMs: clockMs - (node.etcd === 'starts' ? 2000 : node.upMs),
       ...(node.lastExit === undefined ? {} : { lastExit: node.lastExit }),
     },
+    forcesNewCluster: node.unit === 'forces' ? FORCING : undefined,
     recentStarts: node.starts,
     recentFailures: node.failures,
     signs: node.signs,

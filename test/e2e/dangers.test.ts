@@ -14,6 +14,7 @@ import {
   serve,
   startLearnerByHand,
 } from '../support/runs.ts';
+import { stopForGood } from '../support/situations.ts';
 
 const VOTERS = ['node001', 'node002', 'node003'];
 const UNTOUCHED = { changes: [] };
@@ -58,6 +59,41 @@ describeOnLab('dangers', () => {
 
   beforeAll(async () => {
     succeeded(await lab.lab('checkpoint', 'base'));
+  });
+
+  test('a leftover ETCD_FORCE_NEW_CLUSTER: status names the file, and nothing starts the member', async () => {
+    const dropIn = '/etc/systemd/system/etcd.service.d/recovery.conf';
+    await stopForGood(lab, ['node003']);
+    const write = `mkdir -p $(dirname ${dropIn}); cat > ${dropIn}; systemctl daemon-reload`;
+    await lab.must('node003', ['sh', '-c', write], '[Service]\nEnvironment=ETCD_FORCE_NEW_CLUSTER=true\n');
+    const { stdout: status } = await lab.exec('headnode', ['quorate', 'status']);
+    expect(status).toContain(dropIn);
+    expect(status).not.toContain('start-member');
+
+    const refused = { ...UNTOUCHED, exitCode: 6, said: expect.stringContaining(`ETCD_FORCE_NEW_CLUSTER in ${dropIn}`) };
+    expect(await runPlaybook(lab, ['start-member', '-e', 'node=node003'])).toMatchObject(refused);
+    expect(await runTasks(lab, ['command: ssh node003 systemctl start etcd'])).toMatchObject(refused);
+    // systemd keeps a stopped unit loaded, with the setting, only if another refers to it.
+    await lab.must('node003', ['sh', '-c', `systemctl enable --runtime etcd; rm ${dropIn}`]);
+    const stale = await runTasks(lab, ['{ service: { name: etcd, state: restarted }, delegate_to: node003 }']);
+    expect(stale).toMatchObject({ ...UNTOUCHED, exitCode: 6, said: expect.stringContaining('daemon-reload') });
+    expect(await isActive(lab, 'node003')).toBe(false);
+
+    await lab.must('node003', ['sh', '-c', 'systemctl disable --runtime etcd; systemctl daemon-reload']);
+    expect(await runPlaybook(lab, ['start-member', '-e', 'node=node003'])).toMatchObject({ exitCode: 0 });
+    expect(await memberList(lab, 'node003')).toEqual(VOTERS);
+  });
+
+  testInFull('--allow new-cluster recovers a cluster from its last member', async () => {
+    await stopForGood(lab, ['node001']);
+    for (const node of ['node002', 'node003']) await fault('power-off', node);
+    const write = 'mkdir -p /etc/systemd/system/etcd.service.d; cat > $_/recovery.conf; systemctl daemon-reload';
+    await lab.must('node001', ['bash', '-c', write], '[Service]\nEnvironment=ETCD_FORCE_NEW_CLUSTER=true\n');
+    const run = await runPlaybook(lab, ['start-member', '-e', 'node=node001', '--allow', 'new-cluster']);
+    expect(run.exitCode, run.said).toBe(0);
+    await serve(lab, ['node001']);
+    expect(await members()).toEqual(['node001']);
+    succeeded(await lab.lab('restore', 'base'));
   });
 
   describeInFull('with a learner that has caught up', () => {

@@ -133,7 +133,7 @@ describe('what a command says only in part', () => {
 
 describe('a package that restarts etcd', () => {
   const risk = { ...service('restart', 'node002'), ifRunning: true as const };
-  const on = (code: number) => ({ node002: { answers: { 'pgrep -x etcd': { code } } } });
+  const on = (code: number) => ({ node002: { answers: { ...withoutEtcd.answers, 'pgrep -x etcd': { code } } } });
 
   test('is safe on a host without etcd, also if no cluster can be seen', async () => {
     const { verdict } = await judge({ risk, phases: [], others: { ...silent, ...on(1) } });

@@ -1,4 +1,9 @@
-/** What the examination of a node prints (`src/core/examine-node.ts`), as far as it matters. PEM texts. */
+import { EXAMINE_NODE } from '../../src/core/host-scripts/examine-node.ts';
+import { examinedPaths } from '../../src/diagnosis/node-report.ts';
+import { parseSettings } from '../../src/etcd-client/read-settings.ts';
+import { SETTINGS_COMMAND, settingsPrinted } from './settings-printed.ts';
+
+/** What a node answers to its examination, by command, as far as it matters. PEM texts. */
 export function nodeExamined(o: {
   readonly atMs?: number;
   /** `NAME=VALUE` lines of its unit, in place of one that is loaded and has failed. */
@@ -14,12 +19,11 @@ export function nodeExamined(o: {
   readonly publicKey?: string;
   /** The text of the last error in etcd's log. */
   readonly errors?: string;
-}): string {
+}): Readonly<Record<string, string>> {
   const seconds = (o.atMs ?? 0) / 1000 + 1;
   const sections = {
     clock: `${seconds}.0\n1000.00 900.00`,
     unit: (o.unit ?? ['LoadState=loaded', 'ActiveState=failed', 'file=/etc/systemd/system/etcd.service']).join('\n'),
-    settings: (o.settings ?? []).join('\n'),
     data: ['directory=/var/lib/etcd', 'there=yes', ...(o.data ?? [])].join('\n'),
     elsewhere: o.elsewhere ?? '',
     ...(o.certificate === undefined ? {} : { 'cert-file': o.certificate }),
@@ -28,7 +32,11 @@ export function nodeExamined(o: {
     errors: o.errors === undefined ? '' : `${seconds}.0 node002 etcd[12]: ${o.errors}`,
     end: '',
   };
-  return Object.entries(sections)
+  const printed = Object.entries(sections)
     .map(([name, text]) => `\n== ${name}\n${text}\n`)
     .join('');
+  const settings = settingsPrinted({ state: 'failed', flags: (o.settings ?? []).map(setting => `--${setting}`) });
+  const parsed = parseSettings(settings);
+  const paths = parsed ? examinedPaths(parsed) : [];
+  return { [SETTINGS_COMMAND]: settings, [['sh -c', EXAMINE_NODE, 'examine', ...paths].join(' ')]: printed };
 }

@@ -1,4 +1,4 @@
-import { type Effect, type Judge, type Meaning, restarts, stops } from '../effects.ts';
+import { type Effect, type Judge, type Meaning, restarts, starts, stops } from '../effects.ts';
 import { readHosts } from '../hosts.ts';
 import { readOptions } from '../options.ts';
 import { heldBy } from '../paths.ts';
@@ -36,6 +36,7 @@ const TARGETS =
 
 /** What they do to etcd where it is named. What is disabled or masked is lost with the next restart. */
 const UNIT_VERBS: Readonly<Record<string, readonly Effect[]>> = {
+  start: starts,
   ...Object.fromEntries('stop kill freeze clean disable mask'.split(' ').map(verb => [verb, stops])),
   ...Object.fromEntries(
     `restart try-restart condrestart force-reload reload reload-or-restart try-reload-or-restart reload-or-try-restart`
@@ -54,6 +55,7 @@ export const systemctl: Judge = ({ args }) => {
     const effects = HOST_VERBS[one] ?? (units.some(isEtcd) ? UNIT_VERBS[one] : undefined);
     if (effects) return on(effects);
   }
+  if (verb === 'enable' && given.has('--now') && units.some(isEtcd)) return on(starts);
   if (given.has('--help') || given.has('--version')) return understood ? 'looks' : undefined;
   const target = /^(start|restart|isolate|enable)$/.test(verb) ? units.find(unit => TARGETS.test(unit)) : undefined;
   if (target !== undefined && verb !== 'enable') return on(/^(reboot|kexec|soft-)/.test(target) ? restarts : stops);
@@ -67,7 +69,7 @@ export const service: Judge = ({ args: [unit = '', verb = ''] }) => unitVerb(uni
 
 function unitVerb(unit: string, verb: string): Meaning {
   if (verb === 'status') return 'looks';
-  if (verb === 'start') return 'harmless';
+  if (verb === 'start') return isEtcd(unit) ? starts : 'harmless';
   const effects = UNIT_VERBS[verb];
   return effects && isEtcd(unit) ? effects : effects && 'changes';
 }

@@ -22,30 +22,23 @@ export const LOG_SIGNS = [
 export type LogSign = (typeof LOG_SIGNS)[number]['sign'];
 
 /**
- * Prints, on the host where it runs, everything that may explain why etcd does not run: unit, settings, data directory,
- * disk, certificates, clock, and the telling lines of the log. If the unit is masked, it reads the unit file that
- * unmasking would restore. It changes nothing, uses the private key only to derive its public key, and prints some tens
+ * Prints, on the host where it runs, everything that may explain why etcd does not run: unit, data directory, disk,
+ * certificates, clock, and the telling lines of the log. Its arguments come from the settings of etcd: the data directory, that of the
+ * write-ahead log, certificate, authority and key, and the unit file, which for a masked unit is the one behind the mask. It changes nothing, uses the private key only to derive its public key, and prints some tens
  * of kilobytes at most. `src/diagnosis/node-report.ts` parses the output: sections that begin with `== NAME`.
  */
 export const EXAMINE_NODE = String.raw`
 LC_ALL=C; export LC_ALL
+data=$1 wal=$2 certificate=$3 authority=$4 key=$5 file=$6
 section() { printf '\n== %s\n' "$1"; }
 section clock; date +%s.%N; cat /proc/uptime
 section addresses; hostname -I 2>/dev/null
 # TCP ports that listen (state 0A), in hexadecimal.
 section ports; cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '$4 == "0A" { print substr($2, length($2) - 3) }' | sort -u | head -n 500
-unit=$(systemctl show etcd --property=LoadState,ActiveState,SubState,Result,ExecMainCode,ExecMainStatus,MainPID,NRestarts,StateChangeTimestampMonotonic,FragmentPath,DropInPaths,Requires,BindsTo,Requisite,ExecStart,Environment,EnvironmentFiles)
+unit=$(systemctl show etcd --property=LoadState,ActiveState,SubState,Result,ExecMainCode,ExecMainStatus,MainPID,NRestarts,StateChangeTimestampMonotonic,DropInPaths,Requires,BindsTo,Requisite)
 property() { printf '%s\n' "$unit" | sed -n "s/^$1=//p"; }
-# Of a unit that is masked, systemd tells nothing but that: this is the file that comes to light when it is unmasked.
 load=$(property LoadState) state=$(property ActiveState) changed=$(property DropInPaths)
-file=$(property FragmentPath)
-if [ "$load" = masked ]; then
-  file=
-  for folder in $(systemctl show --property=UnitPath | sed 's/^UnitPath=//'); do
-    [ -z "$file" ] && [ -s "$folder/etcd.service" ] && file=$folder/etcd.service
-  done
-fi
-section unit; printf '%s\n' "$unit" | grep -v -E '^(ExecStart|Environment|FragmentPath|DropInPaths|Requires|BindsTo|Requisite)'
+section unit; printf '%s\n' "$unit" | grep -v -E '^(DropInPaths|Requires|BindsTo|Requisite)'
 echo "file=$file"
 [ -n "$changed" ] && grep -lE 'data-dir|DATA_DIR|config-file' -- $changed | sed 's/^/drop-in=/'
 if [ "$state" != active ]; then
@@ -55,32 +48,8 @@ if [ "$state" != active ]; then
     END { if (state == "failed") print "failed-need=" id }'
 fi
 
-# What etcd is started with, a NAME=VALUE a line; the last of a name counts: variables, then flags, then a file, which wins.
-written=$([ -n "$file" ] && [ "$load$changed" != loaded ] && sed -e :a -e '/\\$/{N;s/\\\n/ /;ta' -e '}' "$file" 2>/dev/null)
-in_file() { printf '%s\n' "$written" | sed -n "s/^$1=//p" | tr -d "\"'"; }
-words=$(property ExecStart | sed -n 's/.*argv\[\]=\(.*\) ; ignore_errors=.*/\1/p' | tr ' ' '\n')
-environment=$(property Environment)
-files=$(property EnvironmentFiles | sed -e 's/ (ignore_errors=.*//' -e 's/^-//')
-if [ "$load" = masked ]; then
-  words=$(in_file ExecStart | tr -s ' ' '\n')
-  environment=$(in_file Environment)
-  files=$(in_file EnvironmentFile | sed -e 's/^-//' -e 's/%[pN]/etcd/')
-fi
-config=$(printf '%s\n' "$words" | sed -n -e 's/^--*config-file=//p' -e '/^--*config-file$/{n;p;}')
-settings=$({
-  { printf '%s\n' "$environment" | tr ' ' '\n'; [ -n "$files" ] && cat $files; } | awk '/^ETCD_/ {
-    at = index($0, "="); name = tolower(substr($0, 6, at - 6)); gsub(/_/, "-", name); print name "=" substr($0, at + 1) }'
-  printf '%s\n' "$words" | awk '/^--?[a-z-]+=/ { sub(/^--?/, ""); print; next }
-    /^--?[a-z-]+$/ { sub(/^--?/, ""); name = $0; next } name != "" { print name "=" $0; name = "" }'
-  [ -n "$config" ] && sed -n 's/^\([a-z-]*\): */\1=/p' "$config"
-} 2>/dev/null | tr -d "\"'" | grep -E '^(name|data-dir|wal-dir|quota-backend-bytes|cert-file|key-file|trusted-ca-file|listen-peer-urls|initial-advertise-peer-urls|initial-cluster-token)=')
-section settings; printf '%s\n' "$settings" | cut -c 1-500 | head -n 40
-setting() { printf '%s\n' "$settings" | sed -n "s/^$1=//p" | tail -n 1; }
-
 section data
-data=$(setting data-dir); [ -n "$data" ] || data=/var/lib/etcd
 echo "directory=$data"
-wal=$(setting wal-dir); [ -n "$wal" ] || wal=$data/member/wal
 [ -d "$data" ] && echo there=yes && { [ -w "$data" ] || echo writable=no; }
 # The beginning of the newest file of a write-ahead log tells whose it is.
 beginning() {
@@ -115,7 +84,7 @@ journal() { timeout 1 journalctl --unit=etcd --no-pager --output=short-unix "$@"
 lines=$(journal --lines=1500)
 section elsewhere
 [ -n "$begun" ] && [ "$load$state" = loadedactive ] || {
-  in_file ExecStart | tr ' ' '\n' | sed -n 's/^--*data-dir=//p'
+  [ -n "$file" ] && [ "$load$changed" != loaded ] && grep -v '^ *[#;]' -- "$file" | tr -d "\"'" | tr ' ' '\n' | sed -n 's/^--*data-dir=//p'
   {
     printf '%s\n' "$lines"
     # Without a unit, the last start is all that tells, however long ago it was.
@@ -127,12 +96,10 @@ section elsewhere
   [ -n "$there" ] && printf '%s=%s\n' "$other" "$there"
 done
 
-for file in cert-file trusted-ca-file; do
-  path=$(setting $file)
-  # Only certificates: a key may stand in the same file.
-  [ -n "$path" ] && section "$file" && sed -n '/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/p' "$path" 2>/dev/null | head -c 20000
-done
-key=$(setting key-file)
+# Only certificates: a key may stand in the same file.
+certificates() { [ -n "$2" ] && section "$1" && sed -n '/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/p' "$2" 2>/dev/null | head -c 20000; }
+certificates cert-file "$certificate"
+certificates trusted-ca-file "$authority"
 [ -n "$key" ] && command -v openssl >/dev/null && section key && openssl pkey -in "$key" -pubout 2>/dev/null </dev/null
 
 section log

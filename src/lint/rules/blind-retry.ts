@@ -34,7 +34,7 @@ function mustRunOnce({ task, params, risks }: TaskOccurrence): boolean {
   // Other commands are repeated, because `until` and `retries` say that they may be.
   if ((module.freeForm !== undefined || module.isOfAnsible) && risks.every(({ kind }) => kind !== 'membership'))
     return false;
-  if (saysNoChange(task) && risks.every(({ kind }) => kind === 'opaque')) return false;
+  if (saysNoChange(task) && risks.every(({ kind }) => kind === 'opaque' || kind === 'start')) return false;
   if (typeof params.repeatable === 'string') return false;
   const [program] = typeof params.cmd === 'string' ? params.cmd.trim().split(/\s+/) : listOrEmpty(params.argv);
   if (typeof program === 'string' && isHole(program)) return false;

@@ -62,6 +62,8 @@ export interface Effects {
   readonly stop: readonly string[];
   readonly restart: readonly string[];
   readonly shadowed: readonly Shadowed[];
+  /** The options of the role on the nodes that get it, or get it with other options: BCM writes their units anew. */
+  readonly roleOptions: Readonly<Record<string, readonly string[]>>;
 }
 
 export function effectsOf(before: KnownOverlays, after: KnownOverlays, seen: NodeRoles, role: string): Effects {
@@ -96,21 +98,28 @@ export function effectsOf(before: KnownOverlays, after: KnownOverlays, seen: Nod
     }
   }
   const restart = start.length > 0 ? [...new Set([...remaining, ...changed])] : changed;
-  return { start, stop, restart, shadowed };
+  const rewritten = assignments.filter(({ device }) => start.includes(device.name) || changed.includes(device.name));
+  const roleOptions = Object.fromEntries(
+    rewritten.map(({ device, is }) => [device.name, is?.options.match(/.+/g) ?? []]),
+  );
+  return { start, stop, restart, shadowed, roleOptions };
 }
 
 /** Converts the effects to risks. `becomes` is the overlay after the change. */
 export function effectRisks(effects: Effects, after: KnownOverlays, access: ClusterAccess): readonly Risk[] {
-  const { start, restart, stop } = effects;
-  const service = (effect: 'stop' | 'restart', hosts: readonly string[]): Risk[] =>
-    hosts.length === 0 ? [] : [{ kind: 'service', effect, hosts, together: hosts.length > 1, access }];
+  const { start, restart, stop, roleOptions } = effects;
+  const service = (effect: 'stop' | 'restart', hosts: readonly string[]): Risk[] => {
+    if (hosts.length === 0) return [];
+    const risk = { kind: 'service', effect, hosts, together: hosts.length > 1, access } as const;
+    return [hosts.some(host => host in roleOptions) ? { ...risk, roleOptions } : risk];
+  };
   const configuration = [...after].map(
     ([overlay, becomes], index): Risk => ({
       kind: 'configuration',
       overlay,
       ...(becomes === undefined ? {} : { becomes }),
       // Only once, because all changes are in one commit.
-      ...(index === after.size - 1 && start.length > 0 ? { starts: start } : {}),
+      ...(index === after.size - 1 && start.length > 0 ? { starts: start, roleOptions } : {}),
     }),
   );
   return [...service('stop', stop), ...service('restart', restart), ...configuration];

@@ -264,7 +264,7 @@ function refuseUnknownNodes(steps: readonly OverlayStep[], { devices }: NodeRole
   }
 }
 
-const NO_EFFECTS: Effects = { start: [], stop: [], restart: [], shadowed: [] };
+const NO_EFFECTS: Effects = { start: [], stop: [], restart: [], shadowed: [], roleOptions: {} };
 
 function knownOf(found: KnownOverlays): Map<string, Overlay> {
   return new Map([...found].flatMap(([name, overlay]) => (overlay === undefined ? [] : [[name, overlay] as const])));

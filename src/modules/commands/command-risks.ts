@@ -1,4 +1,4 @@
-import type { Effect, MembershipEffect, ServiceEffect } from '../../command-lines/effects.ts';
+import type { Effect, MembershipEffect, ServiceEffect, StartEffect } from '../../command-lines/effects.ts';
 import type { CommandLine } from '../../command-lines/read-command-line.ts';
 import type { ClusterAccess, Risk } from '../../core/guard.ts';
 
@@ -17,9 +17,16 @@ function riskOf(effect: Effect, host: string): Risk {
       return { kind: 'membership', change: effect.change, member: effect.member, access: accessOf(effect) };
     case 'leadership':
       return effect;
+    case 'start':
+      return startRisk(effect, host);
     case 'service':
       return serviceRisk(effect, host);
   }
+}
+
+function startRisk({ hosts }: StartEffect, host: string): Risk {
+  const risk = { kind: 'start', hosts: hosts?.names ?? [host] } as const;
+  return hosts?.known === false ? { ...risk, anyHost: true } : risk;
 }
 
 function serviceRisk({ effect, hosts, together }: ServiceEffect, host: string): Risk {

@@ -65,7 +65,7 @@ export const etcdDefragment = converge<typeof params, typeof returns, MemberData
     return { kind: 'differs', state, changes: [changeOf(p.member, space.value)], foreseen: result };
   },
   risks: (p, { member }) => [
-    { kind: 'service', effect: 'restart', hosts: [member], together: false, access: accessOf(p) },
+    { kind: 'service', effect: 'restart', hosts: [member], together: false, keepsProcess: true, access: accessOf(p) },
   ],
   async apply(host, p, { urls, size }) {
     const { client } = await readCluster(host, accessOf(p));

@@ -113,7 +113,8 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
     'Makes only the necessary changes, in this order: unmask, reload unit files, enable or disable, start or stop, mask. After a restart it checks',
     'that the unit has a new invocation ID. After a reload it can only check that the unit still runs.',
     '',
-    'Before a unit that runs etcd is stopped or restarted, the guards check the quorum. This applies to the unit `etcd` and to units whose program',
+    'Before a unit that runs etcd is stopped or restarted, the guards check the quorum; before it is started or restarted, that it would not found a new',
+    'cluster. This applies to the unit `etcd` and to units whose program',
     'has that name. The task fails if the unit does not exist. BCM restarts the units that it manages: to remove etcd from a node permanently, use',
     '`cmsh_overlay`. To wait until a unit runs steadily, use `systemd_check`.',
   ].join('\n'),
@@ -147,7 +148,7 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
   },
   risks(given, unit): readonly Risk[] {
     const effect = effectOf(given, unit);
-    if (unit.etcd && isStopped(unit) && verbFor(unit, given) === 'start')
+    if (unit.etcd && isStopped(unit) && verbFor(unit, given) !== undefined)
       return [{ kind: 'start', hosts: [unit.host] }];
     if (!unit.etcd || effect === undefined) return [];
     const access = { module: given.environment_module };

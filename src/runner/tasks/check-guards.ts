@@ -3,6 +3,7 @@ import { Failure } from '../../core/failure.ts';
 import {
   type ClusterAccess,
   describeDrift,
+  type GuardContext,
   type MembershipRisk,
   type Risk,
   type ServiceRisk,
@@ -33,6 +34,11 @@ export function hostForChange(risks: readonly Risk[], { where, connectionOptions
 
 function affectsCluster(risk: Risk): risk is MembershipRisk | ServiceRisk {
   return risk.kind === 'membership' || risk.kind === 'service';
+}
+
+/** Such a change needs neither the lock nor a quorum, but the guard checks the settings with which etcd starts. */
+function startsEtcd(risk: Risk): boolean {
+  return risk.kind === 'start' || (risk.kind === 'configuration' && risk.starts !== undefined);
 }
 
 /**
@@ -115,25 +121,38 @@ async function assessRisks(risks: readonly Risk[], attempt: AttemptContext): Pro
   const assessed: Risk[] = [];
   const verdicts: Verdict[] = [];
   for (const risk of risks) {
-    if (!affectsCluster(risk)) continue;
+    if (!affectsCluster(risk) && !startsEtcd(risk)) continue;
     const probe = probeOf(where.on, {
       ...withoutTaskOptions(connectionOptions),
       assumed: [...connectionOptions.assumed, ...assessed],
     });
-    const { verdict, seen: view } = await guard.judge(risk, {
-      probe,
-      evidence: runState.evidence,
-      nowMs: clock.now(),
-      known: current => runState.membership.get(risk.access, current),
-    });
-    if (view) runState.membership.record(risk.access, view, 'between');
-    else if (verdict.kind === 'refused' && !verdict.before) runState.membership.report(risk.access, undefined);
+    const context = { probe, evidence: runState.evidence, nowMs: clock.now() };
+    const verdict = affectsCluster(risk)
+      ? await judgeAndRecord(risk, context, runState)
+      : (await guard.judge(risk, context)).verdict;
+    // A start is worth a row in the planned changes only if it is refused.
+    if (startsEtcd(risk) && verdict.kind !== 'refused') continue;
     assessed.push(risk);
     verdicts.push(verdict);
     runState.plannedChanges.push(plannedChange(where, verdict));
     runState.emit({ type: 'judged', where, verdict });
   }
   return verdicts;
+}
+
+/** Also notes the members as the guard saw them, or that it could not see them. */
+async function judgeAndRecord(
+  risk: MembershipRisk | ServiceRisk,
+  context: GuardContext,
+  { deps, membership }: RunState,
+): Promise<Verdict> {
+  const { verdict, seen } = await deps.guard.judge(risk, {
+    ...context,
+    known: now => membership.get(risk.access, now),
+  });
+  if (seen) membership.record(risk.access, seen, 'between');
+  else if (verdict.kind === 'refused' && !verdict.before) membership.report(risk.access, undefined);
+  return verdict;
 }
 
 /**

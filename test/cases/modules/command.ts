@@ -18,7 +18,11 @@ function risking(name: string, argv: readonly string[], risks: readonly Risk[]):
     name: `risk: ${name}`,
     params: { argv: [...argv] },
     hosts: { node003: { answers: { [text]: '' } } },
-    expect: { risks, repeat: risks.length === 0 ? 'safe' : 'never', runs: [`node003: ${text}`] },
+    expect: {
+      risks,
+      repeat: risks.every(({ kind }) => kind === 'start') ? 'safe' : 'never',
+      runs: [`node003: ${text}`],
+    },
   };
 }
 
@@ -303,7 +307,7 @@ export const cases: readonly ModuleCase[] = [
   risking('etcd is stopped by a pattern', ['systemctl', 'stop', 'etcd*'], [onNode003('stop')]),
   risking('etcd is disabled now', ['systemctl', 'disable', '--now', 'etcd.service'], [onNode003('stop')]),
   risking('etcd is restarted', ['systemctl', 'restart', 'etcd.service'], [onNode003('restart')]),
-  risking('etcd is started', ['systemctl', 'start', 'etcd'], []),
+  risking('etcd is started', ['systemctl', 'start', 'etcd'], [{ kind: 'start', hosts: ['node003'] }]),
   risking('another unit is restarted', ['systemctl', 'restart', 'kubelet'], [opaque('systemctl restart kubelet')]),
   risking('a name is set where one could only be asked for', ['hostname', 'node004'], [opaque('hostname node004')]),
   risking('the time is set', ['date', '-s', '12:00'], [opaque('date -s 12:00')]),

@@ -1,6 +1,5 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { EXAMINE_NODE } from '../../../src/core/host-scripts/examine-node.ts';
 import type { ModuleCase } from '../../../src/testing/module-case.ts';
 import { nodeExamined } from '../../support/node-examined.ts';
 
@@ -13,7 +12,7 @@ const [own, other] = [text('member.pem'), text('other.pem')];
 const settings = ['cert-file=/e/member.pem', 'key-file=/e/member.key'];
 const good = { settings, certificate: own, authority: text('authority.pem'), publicKey: keyOf(own) };
 const node = (found: Parameters<typeof nodeExamined>[0], atMs = in2030) => ({
-  node002: { answers: { [`sh -c ${EXAMINE_NODE}`]: nodeExamined({ atMs, ...found }) } },
+  node002: { answers: nodeExamined({ atMs, ...found }) },
 });
 const params = { address: '10.141.0.2' };
 /** The clock of a node is read a second later than that of this machine. */

@@ -45,6 +45,7 @@ export const cases: readonly ModuleCase[] = [
         {
           kind: 'service',
           effect: 'restart',
+          keepsProcess: true,
           hosts: ['node002'],
           together: false,
           access: { module: 'etcd/kube-default' },

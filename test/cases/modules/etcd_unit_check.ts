@@ -1,4 +1,3 @@
-import { EXAMINE_NODE } from '../../../src/core/host-scripts/examine-node.ts';
 import type { ModuleCase } from '../../../src/testing/module-case.ts';
 import { nodeExamined } from '../../support/node-examined.ts';
 
@@ -11,7 +10,7 @@ const DISTRIBUTION = '/lib/systemd/system/etcd.service';
 const MASKED = ['LoadState=masked', 'ActiveState=inactive'];
 
 const node = (found: Parameters<typeof nodeExamined>[0]) => ({
-  node003: { answers: { [`sh -c ${EXAMINE_NODE}`]: nodeExamined(found) } },
+  node003: { answers: nodeExamined(found) },
 });
 
 const refused = (

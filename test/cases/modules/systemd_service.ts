@@ -223,12 +223,12 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'an etcd that stands is restarted without a risk',
+    name: 'an etcd that stands is restarted, which is a start',
     params: { name: 'etcd', state: 'restarted' },
     hosts: on('etcd', { 'systemctl restart -- etcd': '' }, shown('failed'), shown('active', { invocation: 'b2' })),
     expect: {
       changes: [{ what: 'etcd', before: 'failed', after: 'restarted' }],
-      risks: [],
+      risks: [{ kind: 'start', hosts: ['node001'] }],
       runs: ['node001: systemctl restart -- etcd'],
     },
   },

@@ -1,4 +1,3 @@
-import { EXAMINE_NODE } from '../../../src/core/host-scripts/examine-node.ts';
 import type { Answer, ModuleCase } from '../../../src/testing/module-case.ts';
 import type { FakeCluster } from '../../support/etcd-answers.ts';
 import { answersOn, inTurn, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
@@ -40,7 +39,7 @@ export const cases: readonly ModuleCase[] = [
       node002: {
         answers: {
           ...unit('failed'),
-          [`sh -c ${EXAMINE_NODE}`]: nodeExamined({ errors: 'open /etc/member.pem: no such file or directory' }),
+          ...nodeExamined({ errors: 'open /etc/member.pem: no such file or directory' }),
         },
       },
     },

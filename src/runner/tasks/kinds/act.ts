@@ -167,7 +167,10 @@ function skippedByOwnMode(where: Where, changes: readonly Change[]): ModuleOutco
  * known.
  */
 function mustRunOnce(module: ActModule, risks: readonly Risk[], { task, params }: AttemptContext): boolean {
-  return module.repeat(params) === 'never' && !(saysNoChange(task) && risks.every(({ kind }) => kind === 'opaque'));
+  return (
+    module.repeat(params) === 'never' &&
+    !(saysNoChange(task) && risks.every(({ kind }) => kind === 'opaque' || kind === 'start'))
+  );
 }
 
 /**

@@ -73,7 +73,6 @@ const examineNode: Program = (_, { machine, cluster }) => {
       'FragmentPath',
       'file',
     ),
-    settings: lines([...flags].map(([name, value]) => `${name}=${value}`)),
     data: lines([
       `directory=${directory}`,
       `there=${disk.find(directory) ? 'yes' : 'no'}`,

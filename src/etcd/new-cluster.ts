@@ -1,0 +1,29 @@
+import type { HostSettings, Setting } from './settings.ts';
+
+/** The values that Go's flags take for true. */
+export const isTrue = (value: string | undefined): boolean => /^(1|t|T|true|TRUE|True)$/.test(value ?? '');
+
+/**
+ * Each place that sets `--force-new-cluster` for the next start, with or without a reload of systemd. etcd then removes all other members
+ * from its own data, keeps the cluster's ID, and serves clients beside the real cluster.
+ */
+export function forcingSettings({ nextStart, afterReload }: HostSettings): readonly Setting[] {
+  return [afterReload, nextStart].flatMap(settings => {
+    const setting = settings?.values.get('force-new-cluster');
+    return setting && isTrue(setting.value) ? [setting] : [];
+  });
+}
+
+/** Such as `ETCD_FORCE_NEW_CLUSTER in /etc/etcd.env`. */
+export function describeForcing({ form, file }: Setting): string {
+  const name = { flag: '--force-new-cluster', variable: 'ETCD_FORCE_NEW_CLUSTER', 'config-file': 'force-new-cluster' };
+  return `${name[form]} in ${file ?? 'the unit as systemd has loaded it'}`;
+}
+
+/** How to get rid of it. */
+export function removeForcing(host: string, { file }: Setting): string {
+  const reload = `ssh ${host} systemctl daemon-reload`;
+  return file === undefined
+    ? `have systemd read the files, which no longer have it: ${reload}`
+    : `remove it from that file, then: ${reload}`;
+}
