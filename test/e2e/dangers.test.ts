@@ -23,6 +23,9 @@ const UNTOUCHED = { changes: [] };
 const member = (node: string, state: string, more = ''): string =>
   `etcdctl_member: { name: ${node}, peer_url: "https://${addressOf(node)}:2380", state: ${state}${more} }`;
 
+/** One step of a procedure by itself, without the warning that the others are missing. */
+const alone = (task: string): string => `${task} # quorate-ignore unwatched-promotion, unfinished-procedure: a test`;
+
 describeOnLab('dangers', () => {
   const lab = withLab('e2e-dangers', '--nodes', '5', '--members', '3');
   const members = () => memberList(lab, 'node001');
@@ -117,7 +120,7 @@ describeOnLab('dangers', () => {
 
     test('etcdctl crashes after a promotion: the list of members decides, and nothing is done twice', async () => {
       const crashing = await etcdctlThat('member promote', 'kill -SEGV $$');
-      const run = await runTasks(lab, [member('node004', 'voter', crashing)]);
+      const run = await runTasks(lab, [alone(member('node004', 'voter', crashing))]);
       expect(run).toMatchObject({ exitCode: 0, said: '' });
       expect(await timesAsked()).toBe(1);
       expect(await members()).toEqual([...VOTERS, 'node004']);
@@ -221,14 +224,20 @@ describeOnLab('dangers', () => {
 
     test('the answer to an add is lost: it is added once', async () => {
       const silent = await etcdctlThat('member add', 'echo "Error: context deadline exceeded" >&2; exit 1');
-      expect(await runTasks(lab, [member('node004', 'learner', silent)])).toMatchObject({ exitCode: 0, said: '' });
+      expect(await runTasks(lab, [alone(member('node004', 'learner', silent))])).toMatchObject({
+        exitCode: 0,
+        said: '',
+      });
       expect(await timesAsked()).toBe(1);
       expect(await members()).toEqual([...VOTERS, 'unstarted learner']);
 
       await lab.etcdctl('node001', `member remove ${await memberId(lab, 'node001', 'node004')}`);
       // All connections of ssh to the node that was asked are killed, and the answer comes when there is none any more.
       const cutOff = await etcdctlThat('member add', 'pkill -KILL -f "^sshd: root"; sleep 2; exit 0');
-      expect(await runTasks(lab, [member('node004', 'learner', cutOff)])).toMatchObject({ exitCode: 0, said: '' });
+      expect(await runTasks(lab, [alone(member('node004', 'learner', cutOff))])).toMatchObject({
+        exitCode: 0,
+        said: '',
+      });
       expect(await timesAsked()).toBe(1);
       expect(await members()).toEqual([...VOTERS, 'unstarted learner']);
     });

@@ -1,4 +1,5 @@
 // Tasks that are aimed at the wrong node, or at the wrong address of one.
+import type { Json } from '../../core/value.ts';
 import { sameUrl } from '../../etcd/cluster.ts';
 import { textIfKnown } from '../../language/analysis/occurrences/static-values.ts';
 import { sameText, withExpressions } from '../task-effects.ts';
@@ -27,10 +28,12 @@ export function lacksDelegation(step: Step, steps: readonly Step[]): boolean {
 }
 
 export function* checkAddresses(steps: readonly Step[]): Findings {
+  const reported = new Set<Json | undefined>();
   for (const step of steps) {
     yield* checkHost(step, steps);
     const problem = peerUrlProblem(step, steps);
-    if (problem === undefined) continue;
+    if (problem === undefined || reported.has(urlOf(step))) continue;
+    reported.add(urlOf(step));
     const hint = advice(
       'take the URL from `etcd_site`, whose `peer_urls` has that of each node',
       'add-member',
@@ -74,9 +77,11 @@ function* checkHost(step: Step, steps: readonly Step[]): Findings {
   };
 }
 
+function urlOf(step: Step): Json | undefined {
+  return (step.kind === 'membership' ? step.risk.member.peerUrl : undefined) ?? step.at.params.peer_url;
+}
+
 function peerUrlProblem(step: Step, steps: readonly Step[]): string | undefined {
-  const urlOf = (one: Step) =>
-    one.kind === 'membership' ? (one.risk.member.peerUrl ?? one.at.params.peer_url) : one.at.params.peer_url;
   const url = urlOf(step);
   const [node] = nodesOf(step);
   if (typeof url !== 'string' || !node) return undefined;

@@ -55,7 +55,7 @@ function* checkFinished(state: ClusterState, node: Node): Findings {
     yield {
       ...found,
       occurrence: stoppedBy,
-      message: `etcd on ${node.label} is stopped and stays a member, and no task starts it again`,
+      message: `etcd on ${node.label} is stopped and never started again, which lowers the fault tolerance`,
       hint: advice(
         'start it again or remove its member; if it is to stay down, give the play `lowers_fault_tolerance: true`',
         role === 'voter' ? 'remove-member' : 'cancel-add',

@@ -2,7 +2,7 @@ import { assessChange, type MemberChange, type RefusalReason } from '../../etcd/
 import type { MemberState } from '../../etcd/quorum-status.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { advice, because, type Findings } from './findings.ts';
-import type { Node } from './nodes.ts';
+import { isItem, type Node } from './nodes.ts';
 import type { Step } from './steps.ts';
 
 /** etcd recommends no more voters. */
@@ -68,7 +68,8 @@ export function* checkWithGuard(state: ClusterState, step: Step, node: Node, wha
     code: 'refused-change',
     occurrence,
     node,
-    isError: state.isCertain && (cause === undefined || (down !== undefined && down !== node)),
+    // A list that is not known may have only one item.
+    isError: state.isCertain && !isItem(node) && (cause === undefined || (down !== undefined && down !== node)),
     message: `${what} ${condition}, so the guard refuses it (${reason})`,
     hint: remedy,
     related: because(service, down ? 'it is stopped here' : 'it is started here'),
@@ -89,6 +90,11 @@ function explanation(
     return [
       `while ${node.label} is still down`,
       advice('accept this with `allow: [voters-down]` on the task', 'restore-member', node),
+    ];
+  if (down && isItem(down) && isItem(node))
+    return [
+      'while that of an earlier item is still stopped',
+      'move the stop, the start and an `etcd_health` task into a file, and loop over its `include_tasks`',
     ];
   if (down)
     return [

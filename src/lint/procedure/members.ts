@@ -4,7 +4,7 @@ import { alwaysTogether, describeMember, isIgnored, sameness, sameText } from '.
 import type { ClusterState } from './cluster-state.ts';
 import { advice, because, type Findings } from './findings.ts';
 import { checkWithGuard } from './guard-verdict.ts';
-import { commandName, type Node } from './nodes.ts';
+import { commandName, isItem, type Node } from './nodes.ts';
 import { isChange, nodesOf, type Step } from './steps.ts';
 import { checkLearner } from './waits.ts';
 
@@ -33,7 +33,7 @@ function* add(state: ClusterState, step: Change): Findings {
     yield {
       code: 'impossible-step',
       occurrence,
-      isError: state.isCertain && added?.by !== undefined && !state.isLooped(occurrence),
+      isError: state.isCertain && added?.by !== undefined && !isItem(node),
       node: learner,
       message: `${node.label} is added while ${learner.label} is still a learner, and etcd allows only one at a time`,
       hint: advice(`start and promote ${learner.label} first`, 'add-member', learner),

@@ -55,7 +55,7 @@ export class Nodes {
     const written = given.name ?? pair?.name;
     const name = written === EACH_HOST ? playHostOf(at) : written;
     // The items of two loops have the same name, whatever their lists are.
-    const list = name?.includes('#') && at.task.loop ? JSON.stringify(staticValue(at.task.loop.list, at.names)) : '';
+    const list = isItem({ name }) && at.task.loop ? JSON.stringify(staticValue(at.task.loop.list, at.names)) : '';
     const key = (name ?? given.peerUrl ?? given.id ?? at.task.id) + list;
     const member = { name, peerUrl: pair?.peerUrl ?? given.peerUrl, id: given.id };
     const node = this.#nodes.get(key) ?? { ...member, label: describeMember(member), isInput: namesInput(name, at) };
@@ -73,6 +73,9 @@ function namesInput(name: string | undefined, { play }: TaskOccurrence): boolean
   if (name === undefined || !isHole(name)) return false;
   return play?.params.some(param => expressionsIn(name).includes(param.name)) ?? false;
 }
+
+/** True for an item of a list that is known only in a run. */
+export const isItem = ({ name = '' }: Member): boolean => name.includes('#');
 
 /** The name for a command line that the user completes. */
 export function commandName({ name, isInput }: Node): string {

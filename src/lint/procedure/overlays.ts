@@ -3,7 +3,7 @@ import { textIfKnown } from '../../language/analysis/occurrences/static-values.t
 import type { ClusterState } from './cluster-state.ts';
 import { advice, because, type Findings } from './findings.ts';
 import { checkWithGuard } from './guard-verdict.ts';
-import type { Node } from './nodes.ts';
+import { mayBeSame, type Node } from './nodes.ts';
 import { JOIN_OPTION, type OverlayEdit, optionsOf } from './overlay-edits.ts';
 import { restart, start, stop } from './services.ts';
 import { isChange, nodesOf, type Step } from './steps.ts';
@@ -117,9 +117,10 @@ function* move(state: ClusterState, step: Commit, node: Node): Findings {
 }
 
 function* checkEdit(state: ClusterState, step: Commit, edit: OverlayEdit): Findings {
-  const problem = edit.purpose === 'voters' ? problemForVoters(state, step, edit) : problemForLearners(edit);
+  const problem =
+    edit.purpose === 'voters' ? problemForVoters(state, step, edit) : problemForLearners(state, step, edit);
   if (!problem || step.at.task.allow.length > 0) return;
-  const [node] = edit.present;
+  const node = edit.present.at(-1);
   const isLeaving = state.steps.some(other => isChange(other, 'remove') && (!node || nodesOf(other).includes(node)));
   const [message, remedy] = problem;
   yield {
@@ -156,8 +157,21 @@ function problemForVoters(state: ClusterState, step: Commit, edit: OverlayEdit):
   return undefined;
 }
 
-function problemForLearners({ label, entry, present }: OverlayEdit): Problem | undefined {
+function problemForLearners(
+  state: ClusterState,
+  step: Commit,
+  { label, entry, present }: OverlayEdit,
+): Problem | undefined {
   const { priority, categories, all_head_nodes: allHeadNodes } = entry;
+  const [learner] = present.filter(node => state.get(node, 'membership', step) === 'learner');
+  const others = present.filter(
+    node => learner && !mayBeSame(node, learner) && state.get(node, 'membership', step) !== 'learner',
+  );
+  if (learner && others.length > 0)
+    return [
+      `${label} is for the new member, but also takes over ${others.map(other => other.label).join(', ')}`,
+      `list only ${learner.label}`,
+    ];
   if (present.length > 0 && typeof priority === 'number' && priority <= DEFAULT_PRIORITY)
     return [
       `with priority ${priority}, ${label} does not override the overlay of the voters, which usually has ${DEFAULT_PRIORITY}`,

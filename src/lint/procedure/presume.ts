@@ -43,11 +43,16 @@ function presumedState(node: Node, own: readonly Step[], state: ClusterState): P
   if (starts) {
     // A task with a condition completes an addition, whatever state it is in.
     const mayBeAdded = state.steps.some(step => isAdd(step) && nodesOf(step).some(other => mayBeSame(node, other)));
-    return mayBeAdded || starts.at.conditions.size > 0 ? {} : OUTSIDE;
+    // Beside a node that is added, it is more likely a voter.
+    const isBeside = state.steps.some(
+      step => isAdd(step) && nodesOf(step).some(other => nodesOf(starts).includes(other)),
+    );
+    return mayBeAdded || isBeside || starts.at.conditions.size > 0 ? {} : OUTSIDE;
   }
   if (earlier.some(awaitsLearner)) return {};
   const leavesOnlyLearners =
-    own.some(step => edits(step, 'learners', 'absent')) && !own.some(step => edits(step, 'voters', 'absent'));
+    own.some(step => edits(step, 'learners', 'absent')) &&
+    !own.some(step => edits(step, 'voters', 'absent') || edits(step, 'voters', 'present'));
   if (leavesOnlyLearners) return { membership: 'learner', voters: false, learners: true };
   const restores = own.findIndex(step => step.kind === 'restore');
   const stops = own.findIndex(step => leaves(step) || step.kind === 'stop' || step.kind === 'restart');

@@ -1,0 +1,76 @@
+# A loop stops both leaving voters before either is removed; two of four are no quorum, so writes stop and neither can be removed.
+- name: Shrink four voters to two
+  hosts: headnode
+  tasks:
+    - name: Check the cluster before the removal
+      etcd_health:
+        voters: 4
+        learners: 0
+    - name: Move leadership away from node004
+      etcd_move_leader:
+        away_from: node004
+    - name: Take a snapshot before the removal
+      etcd_snapshot:
+        directory: /cm/shared/backup/etcd
+    - name: Stop etcd on the leaving nodes
+      cmsh_overlay:
+        overlays:
+          - name: kube-default-etcd
+            nodes_absent: ["{{ item }}"]
+          - name: kube-default-etcd-learners
+            nodes_absent: ["{{ item }}"]
+      loop: [node003, node004]
+    - name: Wait until etcd has stopped on node004
+      systemd_check:
+        unit: etcd
+        state: inactive
+        timeout: 120
+      delegate_to: node004
+    - name: Remove node004
+      etcdctl_member:
+        name: node004
+        peer_url: https://10.141.0.4:2380
+        state: absent
+    - name: Move old data on node004 aside
+      directory:
+        path: /var/lib/etcd
+        state: empty
+        mode: "0700"
+        unless_active: etcd
+      delegate_to: node004
+    - name: Check the cluster after the removal
+      etcd_health:
+        voters: 3
+        learners: 0
+    - name: Check the cluster before the removal
+      etcd_health:
+        voters: 3
+        learners: 0
+    - name: Move leadership away from node003
+      etcd_move_leader:
+        away_from: node003
+    - name: Take a snapshot before the removal
+      etcd_snapshot:
+        directory: /cm/shared/backup/etcd
+    - name: Wait until etcd has stopped on node003
+      systemd_check:
+        unit: etcd
+        state: inactive
+        timeout: 120
+      delegate_to: node003
+    - name: Remove node003
+      etcdctl_member:
+        name: node003
+        peer_url: https://10.141.0.3:2380
+        state: absent
+    - name: Move old data on node003 aside
+      directory:
+        path: /var/lib/etcd
+        state: empty
+        mode: "0700"
+        unless_active: etcd
+      delegate_to: node003
+    - name: Check the cluster after the removal
+      etcd_health:
+        voters: 2
+        learners: 0

@@ -1,0 +1,116 @@
+# The removed node is added again with its old data directory; etcd starts under the removed identity and exits, and the new learner never starts.
+- name: Rebuild a member on the same node
+  hosts: headnode
+  vars:
+    node: node003
+    peer_url: https://10.141.0.3:2380
+  tasks:
+    - name: Remove the member
+      block:
+        - name: Check the cluster before the removal
+          etcd_health:
+            voters: 3
+            learners: 0
+        - name: "Move leadership away from {{ node }}"
+          etcd_move_leader:
+            away_from: "{{ node }}"
+        - name: Take a snapshot before the removal
+          etcd_snapshot:
+            directory: /cm/shared/backup/etcd
+        - name: "Stop etcd on {{ node }}"
+          cmsh_overlay:
+            overlays:
+              - name: kube-default-etcd
+                nodes_absent: ["{{ node }}"]
+              - name: kube-default-etcd-learners
+                nodes_absent: ["{{ node }}"]
+        - name: "Wait until etcd has stopped on {{ node }}"
+          systemd_check:
+            unit: etcd
+            state: inactive
+            timeout: 120
+          delegate_to: "{{ node }}"
+        - name: "Remove {{ node }}"
+          etcdctl_member:
+            name: "{{ node }}"
+            peer_url: "{{ peer_url }}"
+            state: absent
+        - name: Check the cluster after the removal
+          etcd_health:
+            voters: 2
+            learners: 0
+    - name: Add it again
+      block:
+        - name: Check the cluster before the addition
+          etcd_health:
+            voters: 2
+            learners: 0
+        - name: "Check that etcd is stopped on {{ node }}"
+          systemd_check:
+            unit: etcd
+            state: inactive
+            timeout: 0
+          delegate_to: "{{ node }}"
+        - name: Take a snapshot before the addition
+          etcd_snapshot:
+            directory: /cm/shared/backup/etcd
+        - name: "Add {{ node }} as a learner"
+          etcdctl_member:
+            name: "{{ node }}"
+            peer_url: "{{ peer_url }}"
+            state: learner
+        - name: Take a snapshot before BCM restarts the voters
+          etcd_snapshot:
+            directory: /cm/shared/backup/etcd
+        - name: "Start etcd on {{ node }}"
+          cmsh_overlay:
+            overlays:
+              - name: kube-default-etcd-learners
+                clone_from: kube-default-etcd
+                priority: 510
+                all_head_nodes: false
+                categories: []
+                nodes: ["{{ node }}"]
+                roles:
+                  - name: Etcd::Host
+                    options_present: [--initial-cluster-state=existing]
+        - name: "Wait for etcd on {{ node }}"
+          systemd_check:
+            unit: etcd
+            state: active
+            stable_for: 10
+          delegate_to: "{{ node }}"
+          register: running
+        - name: Wait for the voters
+          etcd_health:
+            timeout: 300
+        - name: Wait for the learner
+          wait_for_learner:
+            peer_url: "{{ peer_url }}"
+        - name: "Move {{ node }} to the default overlay"
+          cmsh_overlay:
+            overlays:
+              - name: kube-default-etcd-learners
+                nodes_absent: ["{{ node }}"]
+              - name: kube-default-etcd
+                nodes_present: ["{{ node }}"]
+        - name: "Wait for the restart on {{ node }}"
+          systemd_check:
+            unit: etcd
+            state: active
+            other_than_pid: "{{ running.main_pid }}"
+            stable_for: 10
+          delegate_to: "{{ node }}"
+        - name: Wait for the learner again
+          wait_for_learner:
+            peer_url: "{{ peer_url }}"
+        - name: "Promote {{ node }}"
+          etcdctl_member:
+            name: "{{ node }}"
+            peer_url: "{{ peer_url }}"
+            state: voter
+        - name: Check the cluster after the addition
+          etcd_health:
+            voters: 3
+            learners: 0
+            equal_hashes: true
