@@ -6,8 +6,8 @@
 #
 # One request and one answer a line, each a JSON object. An answer with `error` says why there is no other.
 #
-#   {"do": "hello", "folders": [...]}     {"version": "2.14.18"}
-#       `folders` have modules of their own in `library/`, and collections in `collections/`.
+#   {"do": "hello", "folders": [...], "libraries": [...]}     {"version": "2.14.18"}
+#       `folders` have modules of their own in `library/`, and collections in `collections/`. `libraries` have modules.
 #   {"do": "describe", "module": NAME}    {"name", "check_mode", "no_log", "action", "parameters"}, and rules of AnsibleModule
 #   {"do": "pack", "module": NAME}        {"id", "program", "options"}
 #       `program` is Python source. It reads the parameters, as JSON, from the global name `ansible_params`, among which
@@ -53,7 +53,7 @@ class Bridge:
         self.found = {}
         self.folders = []
 
-    def hello(self, folders):
+    def hello(self, folders, libraries=()):
         import ansible.plugins.loader as loader
         from ansible.release import __version__
 
@@ -61,6 +61,8 @@ class Bridge:
         if hasattr(loader, 'init_plugin_loader'):
             loader.init_plugin_loader()
         self.use(folders)
+        for library in libraries:
+            loader.module_loader.add_directory(library)
         return {'version': __version__}
 
     def use(self, folders):
@@ -74,9 +76,10 @@ class Bridge:
         self.folders += new
         AnsibleCollectionConfig.playbook_paths = self.folders
         for kind, names in OWN.items():
-            for folder in new:
-                for name in names:
-                    for path in glob.glob(os.path.join(folder, name)) + glob.glob(os.path.join(folder, 'roles/*', name)):
+            # The roles that the playbook uses are among the folders, and come before the others.
+            for below in ('', 'roles/*'):
+                for folder in new:
+                    for path in (path for name in names for path in glob.glob(os.path.join(folder, below, name))):
                         getattr(loader, kind + '_loader').add_directory(path)
 
     def describe(self, module):

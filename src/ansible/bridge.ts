@@ -98,9 +98,14 @@ export class Bridge {
   }
 
   /** Throws BridgeError if this Python has no ansible-core. `folders` may have modules and collections of their own. */
-  static async start(python: string, script: string, folders: readonly string[]): Promise<Bridge> {
+  static async start(
+    python: string,
+    script: string,
+    folders: readonly string[],
+    libraries: readonly string[] = [],
+  ): Promise<Bridge> {
     const channel = new BridgeProcess(python, script);
-    const { version } = await channel.request<{ readonly version: string }>({ do: 'hello', folders });
+    const { version } = await channel.request<{ readonly version: string }>({ do: 'hello', folders, libraries });
     return new Bridge(channel, version);
   }
 

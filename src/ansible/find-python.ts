@@ -10,10 +10,11 @@ export async function startBridge(
   env: Readonly<Record<string, string | undefined>>,
   script: string,
   folders: readonly string[],
+  libraries: readonly string[] = [],
 ): Promise<Bridge | undefined> {
   for (const python of await pythons(env)) {
     try {
-      return await Bridge.start(python, script, folders);
+      return await Bridge.start(python, script, folders, libraries);
     } catch (error) {
       if (!(error instanceof BridgeError)) throw error;
     }

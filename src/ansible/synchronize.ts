@@ -1,4 +1,6 @@
+import { switchOf } from '../core/ansible/connection-vars.ts';
 import type { Probe, TaskHost } from '../core/host.ts';
+import { shellCommand } from '../core/manual-steps.ts';
 import type { Json } from '../core/value.ts';
 import type { Work } from './actions.ts';
 
@@ -11,7 +13,7 @@ const MODULE = 'ansible.posix.synchronize';
  * task's host by ssh, and `become` applies only there.
  */
 export async function synchronize(
-  { mode = 'push', use_ssh_args: _, ...given }: Params,
+  { mode = 'push', use_ssh_args: usesSshArgs = false, ...given }: Params,
   { name, taskHost, localPath, setting }: Probe,
 ): Promise<Work> {
   const [here, there] = mode === 'pull' ? ['dest', 'src'] : ['src', 'dest'];
@@ -35,6 +37,7 @@ export async function synchronize(
     on: taskHost.isDelegated ? name : 'localhost',
     params: {
       ...connectionParams(taskHost),
+      ...(switchOf(usesSshArgs) && sshArgsOf(taskHost) !== '' ? { _ssh_args: sshArgsOf(taskHost) } : {}),
       ...params,
       [there]: path.includes('://') ? path : `${targetOf(taskHost, given.set_remote_user)}:${path}`,
     },
@@ -42,10 +45,10 @@ export async function synchronize(
 }
 
 /** Parameters that the task itself can override. */
-function connectionParams({ connection, port, identityFile, become, isDelegated }: TaskHost): Params {
+function connectionParams({ connection, port, identityFile, become, isDelegated, checksHostKey }: TaskHost): Params {
   return {
     // This machine is connected to the host, so it knows its key.
-    ...(isDelegated ? {} : { verify_host: true }),
+    ...(isDelegated || checksHostKey === false ? {} : { verify_host: true }),
     // The module replaces `localhost` by the address from which it is connected.
     ...(connection === 'local' ? { _substitute_controller: true } : {}),
     ...(port === undefined ? {} : { dest_port: port }),
@@ -53,6 +56,9 @@ function connectionParams({ connection, port, identityFile, become, isDelegated 
     ...(become ? { rsync_path: `sudo -n -u ${become.user} rsync` } : {}),
   };
 }
+
+const sshArgsOf = ({ sshArgs = [], sshCommonArgs = [], sshExtraArgs = [] }: TaskHost): string =>
+  shellCommand([...sshArgs, ...sshCommonArgs, ...sshExtraArgs]);
 
 function targetOf({ connection, address, user }: TaskHost, setsUser: Json = true): string {
   if (connection === 'local') return 'localhost';

@@ -1,4 +1,5 @@
 import type { Clock } from '../core/host.ts';
+import type { Conventions } from './load/conventions.ts';
 import type { Vault } from './load/vault.ts';
 
 /** A stream that a command writes to. */
@@ -25,6 +26,8 @@ export interface Io {
   random(bytes: number): string;
   /** Opens what Ansible Vault encrypted; absent without a password. */
   readonly vault?: Vault;
+  /** Absent outside of runs. */
+  readonly conventions?: Conventions;
   /** What random values of expressions are made from; a resume gives that of its run. */
   seed?(): string;
   /** From this call on, Ctrl-C and SIGTERM don't end the process: the first fires `stop`, the second `abort`. */

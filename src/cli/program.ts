@@ -42,7 +42,9 @@ export async function program(argv: readonly string[], io: Io): Promise<number> 
   withOptions(top.command('run'), runOptions)
     .description('run a playbook, given by its path or by the name of a shipped one')
     .argument('<playbook>')
-    .action(async (playbook, options) => {
+    .argument('[more...]', 'playbooks to run after it')
+    .action(async (playbook, more, given) => {
+      const options = more.length === 0 ? given : { ...given, thenRun: [...more, ...(given.thenRun ?? [])] };
       if (options.listHosts || options.listTasks || options.listTags || options.syntaxCheck) {
         const { listCommand } = await import('./commands/list.ts');
         code = await listCommand(io, playbook, options);

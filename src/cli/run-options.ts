@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { unreachable } from '../core/event.ts';
-import type { OptionValues, RunOption, RunOptionTable } from '../core/run-options.ts';
+import { type OptionValues, type RunOption, type RunOptionTable, refusedFlags } from '../core/run-options.ts';
 
 /** Parses a whole number of at least 1, as in `--forks 5`. */
 export function positiveInteger(text: string): number {
@@ -37,12 +37,22 @@ function commanderOption(row: RunOption): Option {
   return option;
 }
 
+/** A command that takes flags of ansible-playbook says what to do instead of the others. */
+function refuseOtherFlags(command: Command): void {
+  for (const [flags, instead] of Object.entries(refusedFlags)) {
+    const option = new Option(flags).hideHelp();
+    command.addOption(option);
+    command.on(`option:${option.name()}`, () => command.error(`error: quorate has no ${option.long}; ${instead}`));
+  }
+}
+
 /** Adds the options of a table to a command. */
 export function withOptions<Table extends RunOptionTable>(
   command: Command,
   table: Table,
 ): Command<[], OptionValues<Table>> {
   for (const row of Object.values(table)) command.addOption(commanderOption(row));
+  if ('user' in table) refuseOtherFlags(command);
   // `parserOf` returns the types that `OptionValues` states.
   return command as unknown as Command<[], OptionValues<Table>>;
 }

@@ -110,6 +110,11 @@ export const codes = {
   'untrusted-file':
     'A file or folder that quorate found by itself belongs to another user, or other users can write to it, so it is not used.',
   defect: 'There is a bug in quorate.',
+  // Configuring a run
+  'invalid-setting':
+    'A setting in ansible.cfg, the environment or an option is not valid, or asks for what quorate does not do.',
+  'other-meaning':
+    'A notice: with `semantics: ansible`, the playbook could do something else. It changes no exit code.',
   // Configuring lint
   'invalid-config': 'The lint configuration `quorate.yml` or a baseline is not valid.',
   'invalid-ignore':

@@ -12,8 +12,22 @@ export interface Become {
 export const carriers = ['clustershell'] as const;
 export type Carrier = (typeof carriers)[number];
 
+/** What Ansible's settings and variables say of ssh, besides the target. */
+export interface SshSettings {
+  /** Options that win over user, port and key. */
+  readonly sshArgs?: readonly string[];
+  readonly sshCommonArgs?: readonly string[];
+  readonly sshExtraArgs?: readonly string[];
+  readonly checksHostKey?: boolean;
+  readonly connectTimeoutS?: number;
+}
+
 /** Connection and user, where they differ from the inventory. */
-export interface Login {
+export interface Login extends SshSettings {
+  /** The host whose connection settings apply, if a task for it was sent to the address of another one. */
+  readonly settingsOf?: string;
+  readonly address?: string;
+  readonly identityFile?: string;
   readonly connection?: 'ssh' | 'local';
   readonly user?: string;
   readonly port?: number;
@@ -23,7 +37,7 @@ export interface Login {
 }
 
 /** A host a playbook can name. */
-export interface InventoryHost {
+export interface InventoryHost extends SshSettings {
   readonly name: string;
   readonly connection: 'ssh' | 'local';
   /** The address that ssh connects to; the name if no other is known. */
@@ -36,6 +50,8 @@ export interface InventoryHost {
   readonly via?: Carrier;
   /** Set by tasks only, never by an inventory. */
   readonly become?: Become;
+  /** For sudo. A secret: it is sent only on the stdin of a shell. */
+  readonly becomePassword?: string;
   /** As written, with expressions as text. */
   readonly vars: Readonly<Record<string, Json>>;
   /** The vars that contain expressions: rendered at each use. */
@@ -72,19 +88,14 @@ export interface HostGrowth {
 
 /** What an inventory may say of how a host is reached. */
 export type ConnectionVars = Partial<
-  Pick<InventoryHost, 'address' | 'user' | 'port' | 'connection' | 'identityFile' | 'via' | 'unsupportedConnection'>
->;
+  Pick<
+    InventoryHost,
+    'address' | 'user' | 'port' | 'connection' | 'identityFile' | 'via' | 'unsupportedConnection' | 'becomePassword'
+  >
+> &
+  SshSettings;
 
-/** The vars that say how a host is reached, all but one of them Ansible's, and what that is called here. The later one counts. */
-export const connectionVarNames: Readonly<Record<string, keyof ConnectionVars>> = {
-  ansible_ssh_host: 'address',
-  ansible_host: 'address',
-  ansible_ssh_port: 'port',
-  ansible_port: 'port',
-  ansible_ssh_user: 'user',
-  ansible_user: 'user',
-  ansible_connection: 'connection',
-  ansible_private_key_file: 'identityFile',
-  ansible_ssh_private_key_file: 'identityFile',
-  quorate_via: 'via',
-};
+/** The value of the variable `groups`. As in Ansible, `ungrouped` is there even if it is empty. */
+export function groupsVariable({ groups }: Pick<Inventory, 'groups'>): Readonly<Record<string, readonly string[]>> {
+  return { all: [], ungrouped: [], ...Object.fromEntries(groups) };
+}

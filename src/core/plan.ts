@@ -1,9 +1,10 @@
+import type { Semantics } from './ansible/semantics.ts';
 import type { Inventory } from './inventory.ts';
 import type { Module } from './module.ts';
 import type { ArgumentSpecs } from './secret-arguments.ts';
 import type { Source, Span } from './source.ts';
 import type { Scope, Template } from './template.ts';
-import type { Json, Value } from './value.ts';
+import type { Json, Unknown, Value } from './value.ts';
 
 /** Among a host's names: whether its facts were gathered, and nothing has changed on it since. Called as in Ansible's cache. */
 export const CURRENT_FACTS = '_ansible_facts_gathered';
@@ -21,17 +22,32 @@ export interface Play {
   readonly span: Span;
   /** Inventory hosts, in its order, after `--limit`. Empty only with `begin`. */
   readonly hosts: readonly string[];
+  /** The place of its pattern, if Ansible would take the hosts in another order. */
+  readonly reorderedPattern?: Span;
   /**
-   * If the playbook adds hosts to the inventory: the play with the hosts that there are when it begins. Undefined if there
-   * are none.
+   * If the playbook adds hosts to the inventory, or the play's keywords use `hostvars`: the play with the hosts that there are when it
+   * begins. Undefined if there are none. Throws Failure.
    */
-  readonly begin?: (inventory: Inventory) => Play | undefined;
+  readonly begin?: (inventory: Inventory, hostvars: Value) => Play | undefined | Unknown;
+  /** The first play of another playbook of the command line, which does not begin after a failure. */
+  readonly beginsPlaybook?: true;
+  /** Absent: quorate's. */
+  readonly semantics?: Semantics;
+  /** Ansible's `hash_behaviour = merge`: a map is merged with those of the same name at lower levels. */
+  readonly mergesMaps?: true;
+  /**
+   * The values of `-e` in a playbook that declares no params, whose variables behave as in Ansible: these win over all others, and those of
+   * an include are evaluated where they are used. Absent if it declares params.
+   */
+  readonly extraVars?: Readonly<Record<string, Json>>;
   /** The typed inputs, from `-e` and defaults; defaults may be expressions over earlier params. */
   readonly params: Readonly<Record<string, Json>>;
   readonly secretParams: readonly string[];
   readonly vars: ReadonlyMap<string, Template>;
   /** From the files in `vars_files`; absent if there are none. */
   readonly fileVars?: ReadonlyMap<string, Template>;
+  /** The files in `vars_files` whose names depend on a host, in order. */
+  readonly lateFiles?: readonly LateVarsFile[];
   /**
    * `vars` and `defaults` of the roles that the play lists. A role's own variables take precedence in its tasks
    * (`RoleScope`).
@@ -58,6 +74,9 @@ export interface Play {
   /** The play is meant to lower the fault tolerance. */
   readonly lowersFaultTolerance?: boolean;
 }
+
+/** Returns the variables of the file that these names select; none while its name is undefined. Throws Failure. */
+export type LateVarsFile = (scope: Scope) => ReadonlyMap<string, Template>;
 
 /** A number of hosts, or a percentage of the play's hosts; at least one host in any case. */
 export type BatchSize = { readonly hosts: number } | { readonly percent: number };
@@ -90,7 +109,7 @@ export const inheritedSettings = [
   { name: 'checkMode', keyword: 'check_mode', type: 'boolean' },
   { name: 'ignoreErrors', keyword: 'ignore_errors', type: 'boolean' },
   { name: 'ignoreUnreachable', keyword: 'ignore_unreachable', type: 'boolean' },
-  /** Runs on one host of the play, the first whose conditions are true; all hosts get its result. */
+  /** Runs on one host; all hosts get its result. */
   { name: 'runOnce', keyword: 'run_once', type: 'boolean' },
   /** Seconds for one attempt. */
   { name: 'timeout', keyword: 'timeout', type: 'number' },
@@ -255,8 +274,7 @@ export interface Flush extends StepBase {
 }
 
 /**
- * Ends the play for a host, for its batch or for all hosts, or the role for a host, without a failure. Notified handlers
- * still run.
+ * Ends the play for a host, for its batch or for all hosts, or the role for a host, without a failure.
  */
 export interface End extends StepBase {
   readonly kind: 'end';
@@ -312,6 +330,19 @@ export function* tasksOf(steps: readonly Step[]): Generator<Task> {
       case 'clear':
         break;
     }
+  }
+}
+
+/** All steps, including nested ones, in written order, and whether a condition holds for each. */
+export function* stepsOf(
+  steps: readonly Step[],
+  isAroundConditional = false,
+): Generator<{ readonly step: Step; readonly isConditional: boolean }> {
+  for (const step of steps) {
+    const isConditional = isAroundConditional || step.when.length > 0;
+    yield { step, isConditional };
+    if (step.kind === 'block') yield* stepsOf([...step.body, ...step.rescue, ...step.always], isConditional);
+    if (step.kind === 'include') yield* stepsOf(step.body, isConditional);
   }
 }
 

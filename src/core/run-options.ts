@@ -130,6 +130,97 @@ export const playbookOptions = {
     recorded: true,
     suggested: 'long',
   },
+  user: {
+    flags: '-u, --user <name>',
+    help: 'log in as this user, unless the inventory or the playbook names one',
+    type: 'text',
+    recorded: true,
+    suggested: 'long',
+  },
+  privateKey: {
+    flags: '--key-file, --private-key <file>',
+    help: 'log in with this key',
+    type: 'text',
+    recorded: true,
+    suggested: 'long',
+  },
+  connection: {
+    flags: '-c, --connection <kind>',
+    help: 'reach hosts by ssh or as local, unless the inventory or the playbook says how',
+    type: 'text',
+    recorded: true,
+    suggested: 'long',
+  },
+  timeout: {
+    flags: '-T, --timeout <seconds>',
+    help: 'how long ssh waits for a connection (default: 10)',
+    type: 'count',
+    recorded: true,
+    suggested: 'long',
+  },
+  sshCommonArgs: {
+    flags: '--ssh-common-args <options>',
+    help: 'give ssh these options',
+    type: 'text',
+    recorded: true,
+    suggested: 'long',
+  },
+  sshExtraArgs: {
+    flags: '--ssh-extra-args <options>',
+    help: 'give ssh these options too',
+    type: 'text',
+    recorded: true,
+    suggested: 'long',
+  },
+  become: {
+    flags: '-b, --become',
+    help: 'run tasks through sudo, unless the playbook says otherwise',
+    type: 'flag',
+    recorded: true,
+    suggested: 'long',
+  },
+  becomeUser: {
+    flags: '--become-user <name>',
+    help: 'the user that sudo becomes (default: root)',
+    type: 'text',
+    recorded: true,
+    suggested: 'long',
+  },
+  askBecomePass: {
+    flags: '-K, --ask-become-pass',
+    help: 'ask for the password of sudo',
+    type: 'flag',
+    recorded: true,
+    suggested: 'long',
+  },
+  becomePasswordFile: {
+    flags: '--become-pass-file, --become-password-file <file>',
+    help: 'read the password of sudo from this file; an executable file prints it',
+    type: 'text',
+    recorded: true,
+    suggested: 'long',
+  },
+  modulePath: {
+    flags: '-M, --module-path <folder>',
+    help: 'look for modules of Ansible in this folder too',
+    type: 'texts',
+    recorded: true,
+    suggested: 'long',
+  },
+  forceHandlers: {
+    flags: '--force-handlers',
+    help: 'run notified handlers also on hosts that failed',
+    type: 'flag',
+    recorded: true,
+    suggested: 'long',
+  },
+  thenRun: {
+    flags: '--then-run <file>',
+    help: 'run this playbook afterwards; the same as naming it after the first',
+    type: 'texts',
+    recorded: true,
+    suggested: 'long',
+  },
   via: {
     flags: '--via <carrier>',
     help: 'connect through the gateways of this program, for hundreds of hosts',
@@ -229,6 +320,19 @@ export const resumeOptions = {
   },
   json: runOptions.json,
 } as const satisfies RunOptionTable;
+
+/** The flags of ansible-playbook that quorate does not have, and what to do instead. */
+export const refusedFlags: Readonly<Record<string, string>> = {
+  '-k, --ask-pass': 'log in with a key or a ticket: --private-key FILE',
+  '--conn-pass-file, --connection-password-file <file>': 'log in with a key or a ticket: --private-key FILE',
+  '--become-method <method>': 'leave it out: users are always changed with sudo',
+  '--scp-extra-args <options>': 'leave it out: files travel over the connection of ssh',
+  '--sftp-extra-args <options>': 'leave it out: files travel over the connection of ssh',
+  '--flush-cache': 'leave it out: facts are not cached',
+  '--step': 'see the tasks with `quorate plan`, and begin at one with --start-at-task',
+  '--inventory-file <file>': 'write -i FILE',
+  '--ask-vault-password': 'write -J',
+};
 
 export type PlaybookOptions = OptionValues<typeof playbookOptions>;
 export type RunCommandOptions = OptionValues<typeof runOptions>;

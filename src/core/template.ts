@@ -1,5 +1,6 @@
+import type { Semantics } from './ansible/semantics.ts';
 import type { Span } from './source.ts';
-import type { Value, ValueMap } from './value.ts';
+import { mergedMaps, type Value, type ValueMap } from './value.ts';
 
 /**
  * Resolves the names in an expression. `undefined` means that the name is undefined, which is an error unless tested
@@ -25,6 +26,12 @@ export type Derived = (from: Value, to: Value) => void;
  * directory. Lint has none: it reads nothing for an expression and runs no command.
  */
 export interface Machine {
+  /** Absent: quorate's. */
+  readonly semantics?: Semantics | undefined;
+  /** Ansible's setting `ansible_managed`. */
+  readonly managedText?: string | undefined;
+  /** Ansible's setting `hash_behaviour = merge`. */
+  readonly mergesMaps?: boolean;
   /** An environment variable; undefined if it is not set. */
   env(name: string): string | undefined;
   /** The text of the first path that is a file; undefined if none is. Throws Failure `invalid-value`. */
@@ -100,4 +107,9 @@ export interface Template {
   readonly entries?: readonly (readonly [string, Template])[];
   /** Renders the value with `part` in place of each expression. Absent if the whole value is a single expression. */
   outline?(part: (expression: Template) => Value): Value;
+}
+
+/** The value of a variable that is set twice at one level, with Ansible's `hash_behaviour = merge`. */
+export function mergedTemplate<T extends Template>(lower: Template, higher: T): T {
+  return { ...higher, literal: false, render: (scope: Scope) => mergedMaps(lower.render(scope), higher.render(scope)) };
 }

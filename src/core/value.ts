@@ -47,3 +47,13 @@ export function unknownIn(value: Value): Unknown | undefined {
   }
   return undefined;
 }
+
+/** Merges two maps at every depth; of any other two values, the higher one counts. */
+export function mergedMaps(lower: Value | undefined, higher: Value): Value {
+  if (lower === undefined || !isMap(lower) || !isMap(higher)) return higher;
+  const merged = Object.entries(higher).map(([key, value]) => [
+    key,
+    mergedMaps(Object.hasOwn(lower, key) ? lower[key] : undefined, value),
+  ]);
+  return { ...lower, ...Object.fromEntries(merged) };
+}

@@ -1,4 +1,4 @@
-import { connectionVarNames } from '../core/inventory.ts';
+import { connectionVarNames } from '../core/ansible/connection-vars.ts';
 import type { Entry } from '../language/syntax/document.ts';
 import type { Findings } from '../language/syntax/findings.ts';
 
@@ -9,7 +9,6 @@ const MEANT = new Set([
   'ansible_become',
   'ansible_become_user',
   'ansible_become_flags',
-  'ansible_become_method',
 ]);
 
 const PASSWORD = /^ansible_(?:\w+_)?pass(?:word)?$/;
@@ -22,14 +21,11 @@ const NO_SHELL = 'remove it: hosts need a POSIX sh, and no other shell is used';
 /** Ansible's other vars of this kind: what to do instead. Without the `harmless` ones a host would be reached otherwise than meant. */
 const replacements: readonly (readonly [pattern: RegExp, hint: string, harmless?: 'harmless'])[] = [
   [PASSWORD, KEYS],
+  [/^ansible_become_method$/, 'users are always changed with `sudo`', 'harmless'],
   [/^ansible_(become\w*|sudo\w*|su|su_\w+)$/, ROOT],
-  [/^ansible_(ssh|sftp|scp)_(common_|extra_)?args$/, CONFIG],
-  [
-    /^ansible_ssh_(executable|retries|timeout|pipelining|transfer_method|use_tty|host_key_checking)$/,
-    CONFIG,
-    'harmless',
-  ],
-  [/^ansible_(pipelining|timeout|host_key_checking)$/, CONFIG, 'harmless'],
+  [/^ansible_(sftp|scp)_extra_args$/, 'remove it: files travel over the connection of ssh', 'harmless'],
+  [/^ansible_ssh_(executable|retries|pipelining|transfer_method|use_tty)$/, CONFIG, 'harmless'],
+  [/^ansible_(pipelining|timeout)$/, CONFIG, 'harmless'],
   [/^ansible_(?=\w*python)\w+$/, NO_PYTHON, 'harmless'],
   [/^ansible_\w+_interpreter$/, NO_PYTHON, 'harmless'],
   [/^ansible_(shell_type|shell_executable|shell_allow_world_readable_temp|remote_tmp)$/, NO_SHELL, 'harmless'],
@@ -41,9 +37,10 @@ const replacements: readonly (readonly [pattern: RegExp, hint: string, harmless?
 
 /** Reports a var of Ansible's that has no meaning here. */
 export function checkAnsibleName({ key, keySpan, value }: Entry, found: Findings): void {
-  if (!key.startsWith('ansible_') || Object.hasOwn(connectionVarNames, key) || MEANT.has(key)) return;
   // In INI a value has the place of its whole assignment.
   if (PASSWORD.test(key)) found.hide({ ...value.span, start: Math.max(value.span.start, keySpan.end + 1) });
+  if (!key.startsWith('ansible_') || Object.hasOwn(connectionVarNames, key) || MEANT.has(key)) return;
+  if (key === 'ansible_become_method' && value.kind === 'scalar' && value.value === 'sudo') return;
   const [, hint, harmless] = replacements.find(([pattern]) => pattern.test(key)) ?? [];
   const report = hint !== undefined && !harmless ? found.error.bind(found) : found.warning.bind(found);
   report('invalid-inventory', keySpan, `\`${key}\` has no meaning of its own here`, {

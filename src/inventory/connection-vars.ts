@@ -1,5 +1,6 @@
+import { connectionVarNames, readConnectionVar } from '../core/ansible/connection-vars.ts';
 import { Failure } from '../core/failure.ts';
-import { type ConnectionVars, carriers, connectionVarNames } from '../core/inventory.ts';
+import type { ConnectionVars } from '../core/inventory.ts';
 import type { Machine, Scope, Template } from '../core/template.ts';
 import { type Json, Unknown, type Value } from '../core/value.ts';
 import type { Findings } from '../language/syntax/findings.ts';
@@ -18,8 +19,8 @@ export function connectionVarsOf(
   found: Findings,
   machine?: Machine,
 ): ConnectionVars {
-  const reached: { -readonly [K in keyof ConnectionVars]: ConnectionVars[K] } = {};
-  for (const [name, property] of Object.entries(connectionVarNames)) {
+  let reached: ConnectionVars = {};
+  for (const name of Object.keys(connectionVarNames)) {
     const entry = vars.get(name);
     if (!entry) continue;
     const wrong = (message: string, hint: string) =>
@@ -27,26 +28,17 @@ export function connectionVarsOf(
     const value = rendered(name, host, hostVars, machine, wrong);
     // What a lookup finds is not known to lint.
     if (value === undefined || value instanceof Unknown) continue;
-    if (property === 'port') {
-      const port = typeof value === 'string' ? Number(value) : value;
-      if (typeof port === 'number' && Number.isInteger(port) && port > 0 && port < 65_536) reached.port = port;
-      else wrong(`\`${name}\` must be a port, a number from 1 to 65535`, 'ssh uses 22 where none is given');
-    } else if (property === 'connection') {
-      const connection = value === 'smart' ? 'ssh' : value;
-      if (connection === 'ssh' || connection === 'local') reached.connection = connection;
-      else {
-        reached.unsupportedConnection = String(value);
-        const message = `${host} cannot be reached: quorate has no connection \`${value}\``;
-        found.warning('invalid-inventory', entry.value.span, message, {
-          hint: 'hosts are reached by ssh, or are this machine',
-        });
-      }
-    } else if (property === 'via') {
-      const via = carriers.find(name => name === value);
-      if (via) reached.via = via;
-      else wrong(`\`${name}\` must be ${carriers.join(' or ')}`, 'leave it out for plain ssh');
-    } else if (typeof value === 'string' && value !== '') reached[property] = value;
-    else wrong(`\`${name}\` must be a text`, 'quote it');
+    const read = readConnectionVar(name, value);
+    if ('wanted' in read) {
+      wrong(`\`${name}\` must be ${read.wanted}`, read.hint);
+      continue;
+    }
+    reached = { ...reached, ...read };
+    if (read.unsupportedConnection === undefined) continue;
+    const message = `${host} cannot be reached: quorate has no connection \`${value}\``;
+    found.warning('invalid-inventory', entry.value.span, message, {
+      hint: 'hosts are reached by ssh, or are this machine',
+    });
   }
   return reached;
 }
@@ -78,6 +70,8 @@ function rendered(
     return scope.get(name);
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
+    // A play or `-e` may define it: each task evaluates the variable again. Only the address must be known to guards, too.
+    if (error.code === 'undefined-name' && connectionVarNames[name] !== 'address') return undefined;
     wrong(
       `\`${name}\` of ${host}: ${error.message}`,
       'how a host is reached is worked out from the vars of the inventory',

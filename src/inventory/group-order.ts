@@ -3,6 +3,7 @@ import type { ParsedInventory } from './parsed-inventory.ts';
 /** The groups, each with the hosts in it and in the groups below it, those whose vars give way first. */
 export interface Group {
   readonly name: string;
+  /** In Ansible's order: its own, then those of its children, level by level. */
   readonly hosts: ReadonlySet<string>;
   /** The number of groups that it is in, one inside the other. */
   readonly depth: number;
@@ -19,18 +20,26 @@ export function groupsInOrder(written: ParsedInventory): readonly Group[] {
   const depths = depthsOf(written);
   const grouped = new Set([...groups].flatMap(([name, group]) => (isApart(name) ? [] : [...group.hosts])));
   const ungrouped = [...hosts.keys()].filter(host => !grouped.has(host));
-  const known = new Map<string, ReadonlySet<string>>();
   const all: Group[] = [...groups.keys()]
     .filter(name => !isApart(name))
     .map(name => ({
       name,
-      hosts: below(name, written, known),
+      hosts: hostsBelow([name], written),
       depth: depths.get(name) ?? 1,
       priority: priorityOf(written, name),
     }));
   if (ungrouped.length > 0 || groups.has('ungrouped'))
     all.push({ name: 'ungrouped', hosts: new Set(ungrouped), depth: 1, priority: 1 });
-  return [{ name: 'all', hosts: new Set(hosts.keys()), depth: 0, priority: 1 }, ...all.toSorted(byRank)];
+  const { hosts: direct = [], children = [] } = groups.get('all') ?? {};
+  const outermost = [...depths].flatMap(([name, depth]) => (depth === 1 ? name : []));
+  const inner = hostsBelow(
+    [...children, ...outermost.toSorted(byPlace(written))].filter(name => !isApart(name)),
+    written,
+  );
+  return [
+    { name: 'all', hosts: new Set([...direct, ...ungrouped, ...inner]), depth: 0, priority: 1 },
+    ...all.toSorted(byRank),
+  ];
 }
 
 /** Negative if the variables of `b` take precedence. */
@@ -42,13 +51,20 @@ function isApart(name: string): boolean {
   return name === 'all' || name === 'ungrouped';
 }
 
-function below(name: string, written: ParsedInventory, known: Map<string, ReadonlySet<string>>): ReadonlySet<string> {
-  const there = known.get(name);
-  if (there) return there;
-  const group = written.groups.get(name);
-  const hosts = new Set(group?.hosts);
-  for (const child of group?.children ?? []) for (const host of below(child, written, known)) hosts.add(host);
-  known.set(name, hosts);
+function byPlace({ groups }: ParsedInventory): (a: string, b: string) => number {
+  const places = new Map([...groups.keys()].map((name, place) => [name, place]));
+  return (a, b) => (places.get(a) ?? 0) - (places.get(b) ?? 0);
+}
+
+function hostsBelow(names: readonly string[], { groups }: ParsedInventory): ReadonlySet<string> {
+  const hosts = new Set<string>();
+  // The loop also visits the groups that it adds.
+  const reached = new Set(names);
+  for (const name of reached) {
+    const group = groups.get(name);
+    for (const host of group?.hosts ?? []) hosts.add(host);
+    for (const child of group?.children ?? []) reached.add(child);
+  }
   return hosts;
 }
 

@@ -7,7 +7,15 @@ import { expandRange } from './ranges.ts';
 /** What a pattern selects: hosts in the inventory's order, and the parts of it that match nothing, with a hint each. */
 export interface Selected {
   readonly hosts: readonly string[];
-  readonly unmatched: readonly { readonly part: string; readonly hint?: string }[];
+  /** The same hosts in Ansible's order: that of the parts, and within each that of its groups. */
+  readonly inPatternOrder: readonly string[];
+  readonly unmatched: readonly Unmatched[];
+}
+
+interface Unmatched {
+  readonly part: string;
+  /** Present if it is nearly a known name, or is no valid pattern. */
+  readonly hint?: string;
 }
 
 /**
@@ -17,11 +25,11 @@ export interface Selected {
  */
 export function selectHosts(patterns: readonly string[], inventory: Inventory): Selected {
   const parts = patterns.flatMap(text => (inventory.hosts.has(text.trim()) ? [text.trim()] : splitPattern(text)));
-  const unmatched: { part: string; hint?: string }[] = [];
+  const unmatched: Unmatched[] = [];
   const matching = (part: string): ReadonlySet<string> => {
     try {
       const hosts = matchOne(part, inventory);
-      if (hosts.length === 0 && !inventory.groups.has(part)) {
+      if (hosts.length === 0 && !inventory.groups.has(part) && part !== 'ungrouped') {
         const hint = didYouMean(part, [...inventory.hosts.keys(), ...inventory.groups.keys()]);
         unmatched.push(hint === undefined ? { part } : { part, hint });
       }
@@ -37,10 +45,10 @@ export function selectHosts(patterns: readonly string[], inventory: Inventory): 
   const sets = (plain.length > 0 ? plain : parts.length > 0 ? ['all'] : []).map(matching);
   const kept = parts.filter(p => p.startsWith('&')).map(p => matching(p.slice(1)));
   const away = parts.filter(p => p.startsWith('!')).map(p => matching(p.slice(1)));
-  const hosts = [...inventory.hosts.keys()].filter(
-    host => sets.some(s => s.has(host)) && kept.every(s => s.has(host)) && !away.some(s => s.has(host)),
-  );
-  return { hosts, unmatched };
+  const isKept = (host: string) =>
+    inventory.hosts.has(host) && kept.every(s => s.has(host)) && !away.some(s => s.has(host));
+  const found = new Set(sets.flatMap(set => [...set]).filter(isKept));
+  return { hosts: [...inventory.hosts.keys()].filter(host => found.has(host)), inPatternOrder: [...found], unmatched };
 }
 
 /** At `,`, `:` and blanks, but not in brackets, where they belong to a range, and in a `~` part in no parentheses either. */
@@ -89,8 +97,8 @@ function matchOne(part: string, inventory: Inventory): readonly string[] {
 /** Hosts whose names match, and those of groups whose names do. */
 function matchedBy(matches: (name: string) => boolean, { hosts, groups }: Inventory): readonly string[] {
   const some = [...groups].filter(([name]) => name !== 'all' && matches(name));
-  const found = new Set([...some.flatMap(([, inside]) => inside), ...[...hosts.keys()].filter(matches)]);
-  return [...hosts.keys()].filter(host => found.has(host));
+  const named = [...hosts.values()].flatMap(({ name, isImplicit }) => (!isImplicit && matches(name) ? name : []));
+  return [...new Set([...some.flatMap(([, inside]) => inside), ...named])];
 }
 
 /** As Python's `match`: from the beginning of a name, not up to its end. Throws `Fault` for what cannot be a bounded pattern. */

@@ -1,3 +1,4 @@
+import { shellWords } from '../core/ansible/shell-words.ts';
 import type { Source, Span } from '../core/source.ts';
 import { isList, isMap, type Json } from '../core/value.ts';
 import type { Entry, Node } from '../language/syntax/document.ts';
@@ -6,7 +7,6 @@ import { isEncrypted, vaultDiagnostic } from '../language/syntax/vault.ts';
 import { portEntry } from './host-names.ts';
 import { InventoryBuilder, type ParsedInventory } from './parsed-inventory.ts';
 import { pythonLiteral } from './python-literal.ts';
-import { shellWords } from './shell-words.ts';
 
 /** A line, less its indentation, and where it stands. */
 interface Line {

@@ -65,7 +65,7 @@ export function mergeVars(
       { level: 'inventory-hosts' as const, vars: new Map([...(host?.vars ?? []), ...added]) },
       ...(ofHost.get(name) ?? []),
     ].toSorted((a, b) => byLevel(a.level, b.level));
-    const vars = new Map<string, Entry>(layers.flatMap(layer => [...layer.vars]));
+    const vars = overlaid(layers, machine?.mergesMaps === true);
     vars.delete('ansible_group_priority');
     const { vars: values, templates } = valuesOf(vars);
     const reachedBy = (some: Vars) => connectionVarsOf(name, some, { values, templates }, findings, machine);
@@ -78,15 +78,13 @@ export function mergeVars(
     hostOf(name, layersOfHost.get(name) ?? [], found),
   ]);
   for (const { of, vars } of given) if ('group' in of) warnOfNoGroup(of.group, vars, groups, found);
-  const names = [...written.hosts.keys()];
-  const inOrder = (inside: ReadonlySet<string>) => names.filter(host => inside.has(host));
   const byName = new Map(groups.map(group => [group.name, group.hosts]));
   const ranks = new Map(groups.map(group => [group.name, group]));
   const order = new Set(['all', ...written.groups.keys(), ...byName.keys()]);
   return {
     origin: written.origin,
     hosts: new Map(hosts),
-    groups: new Map([...order].map(name => [name, inOrder(byName.get(name) ?? new Set())])),
+    groups: new Map([...order].map(name => [name, [...(byName.get(name) ?? [])]])),
     varsOfGroup: group => {
       const own = layersOf.get(group) ?? ofGroup.get(group) ?? [];
       return valuesOf(new Map(own.toSorted((a, b) => byLevel(a.level, b.level)).flatMap(layer => [...layer.vars])));
@@ -103,6 +101,21 @@ export function mergeVars(
       return host;
     },
   };
+}
+
+/** The variables of layers of rising precedence. */
+function overlaid(layers: readonly Layer[], mergesMaps: boolean): Map<string, Entry> {
+  const vars = new Map<string, Entry>();
+  for (const [name, entry] of layers.flatMap(layer => [...layer.vars]))
+    vars.set(name, mergesMaps ? mergedEntry(vars.get(name), entry) : entry);
+  return vars;
+}
+
+function mergedEntry(lower: Entry | undefined, higher: Entry): Entry {
+  if (lower?.value.kind !== 'map' || higher.value.kind !== 'map') return higher;
+  const entries = new Map(lower.value.entries.map(entry => [entry.key, entry]));
+  for (const entry of higher.value.entries) entries.set(entry.key, mergedEntry(entries.get(entry.key), entry));
+  return { ...higher, value: { ...higher.value, entries: [...entries.values()] } };
 }
 
 /** A variable that a run has worked out: braces in it are text. */

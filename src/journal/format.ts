@@ -1,3 +1,4 @@
+import type { Semantics } from '../core/ansible/semantics.ts';
 import type { RecordedOptions } from '../core/run-options.ts';
 import type { Json } from '../core/value.ts';
 
@@ -24,6 +25,10 @@ export interface About {
   readonly options: RecordedOptions;
   /** The seed of random values in expressions; absent in older journals. */
   readonly seed?: string;
+  /** Whose meaning holds. Absent: quorate's, with the hosts of each group in the order of the inventory. */
+  readonly semantics?: Semantics;
+  /** The settings from Ansible's configuration and flags. */
+  readonly settings?: { readonly [name: string]: string };
   /** The inputs, except secret ones. */
   readonly inputs: { readonly [name: string]: Json };
   /** The names of the secret inputs, for which a resume asks again. */

@@ -1,3 +1,4 @@
+import { semanticsNames } from '../core/ansible/semantics.ts';
 import { codes } from '../core/codes.ts';
 import type { RunEvent } from '../core/event.ts';
 import { type RunOption, runOptions } from '../core/run-options.ts';
@@ -25,8 +26,16 @@ const own = (description?: string) =>
 const login = object(
   {
     connection: optional(words('ssh', 'local')),
+    settingsOf: optional(Type.String()),
+    address: optional(Type.String()),
     user: optional(Type.String()),
     port: optional(Type.Integer()),
+    identityFile: optional(Type.String()),
+    sshArgs: optional(texts),
+    sshCommonArgs: optional(texts),
+    sshExtraArgs: optional(texts),
+    checksHostKey: optional(Type.Boolean()),
+    connectTimeoutS: optional(Type.Integer()),
     become: optional(object({ user: Type.String(), flags: Type.Array(Type.String()) })),
   },
   'The user and the connection, where they differ from the inventory.',
@@ -295,6 +304,8 @@ const header = object(
       playbook: Type.String(),
       options: object(recordedOptions),
       seed: optional(Type.String()),
+      semantics: optional(words(...semanticsNames)),
+      settings: optional(Type.Record(Type.String(), Type.String())),
       inputs: byName,
       secrets: texts,
       files: Type.Record(Type.String(), Type.String()),

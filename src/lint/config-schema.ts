@@ -1,4 +1,5 @@
 import { formerCodes } from '../compatibility/former-names.ts';
+import { semanticsNames } from '../core/ansible/semantics.ts';
 import { Type } from '../core/schema.ts';
 import { adjustableCodes } from './adjustable.ts';
 
@@ -43,6 +44,11 @@ export const configSchema = Type.Object(
     modules: Type.Optional(paths('Folders of custom modules, as with `--modules`.')),
     inventory: Type.Optional(
       Type.String({ minLength: 1, description: 'The inventory whose variables count as defined, as with `-i`.' }),
+    ),
+    semantics: Type.Optional(
+      Type.Enum([...semanticsNames], {
+        description: 'For `run` and `plan`: whose meaning holds where quorate and Ansible differ on purpose.',
+      }),
     ),
     max_warnings: Type.Optional(
       Type.Integer({

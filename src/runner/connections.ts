@@ -11,6 +11,8 @@ export class Connections {
   readonly frozen: boolean;
   /** The login with which the run reads a cluster outside of any task. Absent: the inventory's. */
   defaultLogin: Login | undefined;
+  /** The passwords of sudo that variables of plays give, by host. */
+  readonly becomePasswords = new Map<string, string>();
   readonly #connect: (host: InventoryHost, signal: AbortSignal) => Promise<Connection>;
   readonly #process: string;
   readonly #open = new Map<string, Promise<Connection>>();
@@ -67,13 +69,18 @@ export class Connections {
 
   /** Failed connections are not cached, so an unreachable host is tried again. */
   to(name: string, login?: Login): Promise<Connection> {
-    const known = this.inventoryHost(name);
+    const { isDirect, settingsOf = name, ...as } = login ?? {};
+    const becomePassword = this.becomePasswords.get(name);
+    const known = {
+      ...this.inventoryHost(settingsOf),
+      name,
+      ...(becomePassword === undefined ? {} : { becomePassword }),
+    };
     const { unsupportedConnection } = known;
     if (unsupportedConnection !== undefined && login?.connection === undefined) {
       const message = `${name} cannot be reached: quorate has no connection \`${unsupportedConnection}\``;
       return Promise.reject(new Failure('unreachable', message));
     }
-    const { isDirect, ...as } = login ?? {};
     const { via, ...direct } = { ...known, ...as };
     const host = via && !isDirect ? { ...direct, via } : direct;
     return cacheUnlessFailed(this.#open, connectionKey(host), async () => {
@@ -116,8 +123,26 @@ export class Connections {
 }
 
 /** Equal for connections to the same host with the same user and method. */
-export function connectionKey({ name, connection, user, port, become, via }: InventoryHost): string {
-  return JSON.stringify([name, connection, user ?? null, port ?? null, become ?? null, ...(via ? [via] : [])]);
+export function connectionKey(host: InventoryHost): string {
+  const {
+    name,
+    connection,
+    address,
+    user,
+    port,
+    identityFile,
+    become,
+    via,
+    sshArgs,
+    sshCommonArgs,
+    sshExtraArgs,
+    checksHostKey,
+  } = host;
+  const ofSsh =
+    connection === 'ssh'
+      ? [address, user, port, identityFile, via, sshArgs, sshCommonArgs, sshExtraArgs, checksHostKey]
+      : [];
+  return JSON.stringify([name, connection, become, ...ofSsh]);
 }
 
 function cacheUnlessFailed<T>(cache: Map<string, Promise<T>>, key: string, create: () => Promise<T>): Promise<T> {

@@ -1,32 +1,77 @@
+import { isDeepStrictEqual } from 'node:util';
+import { connectionVarNames, readConnectionVar, switchOf } from '../core/ansible/connection-vars.ts';
 import { Failure } from '../core/failure.ts';
-import type { Become, Inventory, Login } from '../core/inventory.ts';
+import type { Become, ConnectionVars, Inventory, InventoryHost, Login } from '../core/inventory.ts';
 import type { LoginTemplates, Task } from '../core/plan.ts';
 import type { Span } from '../core/source.ts';
 import type { Scope, Template } from '../core/template.ts';
-import { Unknown, type Value } from '../core/value.ts';
+import { OMIT, Unknown, type Value } from '../core/value.ts';
 import { allHold, numberIfKnown, textOf } from './values.ts';
 
 const ROOT = 'root';
 
+/** How a task reaches its host, where that differs from the inventory. Events get the login, and never the password. */
+export interface TaskLogin {
+  readonly login: Login;
+  readonly becomePassword: string | undefined;
+}
+
 /**
- * The user and connection of a task, if they differ from the inventory. As in Ansible, the host's variables
- * `ansible_become` and the like take precedence over keywords. Throws Failure `invalid-value`.
+ * The user and connection of a task. As in Ansible, variables such as `ansible_user` take precedence over keywords: those in `ofHost`, the names
+ * of the host that does the task. Throws Failure `invalid-value`, `unreachable`.
  */
-export function loginOf({ login: ofTask, span }: Task, scope: Scope): Login | undefined | Unknown {
-  const login = { ...ofTask, ...becomeOfHost(span, scope) };
-  const isBecoming = login.become ? allHold([login.become], scope) : false;
-  const user = nameIn(login.user, scope, 'remote_user');
-  const port = numberIfKnown(login.port, scope, 'port');
+export function loginOf(
+  { login: ofTask, span }: Task,
+  scope: Scope,
+  host: InventoryHost,
+  ofHost: Scope,
+): TaskLogin | Unknown {
+  const templates = { ...ofTask, ...becomeOfHost(span, ofHost) };
+  const isBecoming = templates.become ? allHold([templates.become], scope) : false;
+  const user = nameIn(templates.user, scope, 'remote_user');
+  const port = numberIfKnown(templates.port, scope, 'port');
   for (const value of [isBecoming, user]) if (value instanceof Unknown) return value;
-  const become = isBecoming === true ? becomeOf(login, scope) : undefined;
+  const become = isBecoming === true ? becomeOf(templates, scope) : undefined;
   if (become instanceof Unknown) return become;
-  const result: Login = {
-    ...(login.connection ? { connection: login.connection } : {}),
+  const ofKeywords: ConnectionVars = {
+    ...(templates.connection ? { connection: templates.connection } : {}),
     ...(typeof user === 'string' ? { user } : {}),
     ...(port === undefined ? {} : { port }),
-    ...(become ? { become } : {}),
   };
-  return Object.keys(result).length === 0 ? undefined : result;
+  const reached = withVariables(ofKeywords, host, ofHost, become !== undefined);
+  if (reached instanceof Unknown) return reached;
+  const { becomePassword, unsupportedConnection, via: _, ...login } = reached;
+  if (unsupportedConnection !== undefined)
+    throw new Failure(
+      'unreachable',
+      `${host.name} cannot be reached: quorate has no connection \`${unsupportedConnection}\``,
+    );
+  return { login: { ...login, ...(become ? { become } : {}) }, becomePassword };
+}
+
+/** Lays the connection variables over what keywords say. What the inventory says already is left out. */
+function withVariables(
+  ofKeywords: ConnectionVars,
+  host: InventoryHost,
+  scope: Scope,
+  isBecoming: boolean,
+): ConnectionVars | Unknown {
+  const reached = { ...ofKeywords };
+  for (const [name, property] of Object.entries(connectionVarNames)) {
+    const value = property === 'becomePassword' && !isBecoming ? undefined : scope.get(name);
+    if (value instanceof Unknown) return value;
+    if (value === undefined || value === null || value === OMIT) continue;
+    const read = readConnectionVar(name, value);
+    if ('wanted' in read) throw new Failure('invalid-value', `\`${name}\` must be ${read.wanted}`, { hint: read.hint });
+    // Where nothing sets `ansible_host`, it is the name of the host.
+    const written = host.vars[name] ?? (name === 'ansible_host' ? host.name : undefined);
+    const isOfInventory = host.templates?.has(name)
+      ? isDeepStrictEqual(read[property], host[property])
+      : value === written;
+    if (isOfInventory) delete reached[property];
+    else Object.assign(reached, read);
+  }
+  return reached;
 }
 
 function becomeOfHost(span: Span, scope: Scope): LoginTemplates {
@@ -35,9 +80,7 @@ function becomeOfHost(span: Span, scope: Scope): LoginTemplates {
     return value === undefined ? undefined : { span, literal: false, uses: () => [], render: () => read(value) };
   };
   // Inventories in INI have texts only.
-  const become = variable('ansible_become', value =>
-    typeof value === 'string' ? /^(?:yes|true|on|1)$/i.test(value) : value,
-  );
+  const become = variable('ansible_become', value => (typeof value === 'string' ? switchOf(value) === true : value));
   const becomeUser = variable('ansible_become_user');
   const becomeFlags = variable('ansible_become_flags');
   return {
@@ -64,21 +107,29 @@ function nameIn(template: Template | undefined, scope: Scope, keyword: string): 
   });
 }
 
-/** The host that executes the task. With `connection: local`, it is the inventory's name for this machine. */
-export function executionHost(
-  host: string,
-  login: Login | undefined,
-  inventory: Inventory,
-): { on: string; as?: Login } {
-  if (login?.connection !== 'local') return login ? { on: host, as: login } : { on: host };
-  const here = [...inventory.hosts.values()].filter(({ connection }) => connection === 'local').map(({ name }) => name);
-  const on = here.includes(host) ? host : (here[0] ?? host);
-  return { on, as: login };
+/**
+ * The host that executes a task for `host`, by its name in the inventory, so that guards judge the host that is really reached: this machine
+ * for a local connection, and the host with that address if a variable gives another one.
+ */
+export function executionHost(host: InventoryHost, login: Login, inventory: Inventory): { on: string; as?: Login } {
+  if (Object.keys(login).length === 0) return { on: host.name };
+  const { address, ...withoutAddress } = login;
+  const { connection, port, address: target } = { ...host, ...login };
+  if (connection === 'local') {
+    const here = host.connection === 'local' ? host : inventory.hosts.values().find(one => one.connection === 'local');
+    return { on: (here ?? host).name, as: withoutAddress };
+  }
+  const isReached = (one: InventoryHost) =>
+    (one.address === target || one.name === target) && (one.port ?? 22) === (port ?? 22);
+  const isRedirected = (address !== undefined || login.port !== undefined) && !isReached(host);
+  const other = isRedirected ? inventory.hosts.values().find(isReached) : undefined;
+  return other ? { on: other.name, as: { ...login, settingsOf: host.name } } : { on: host.name, as: login };
 }
 
-/** The login for other hosts that a module contacts: the same user, with the connection of the inventory. */
-export function loginOfPeers({ user, become, isDirect }: Login): Login {
-  return { ...(user === undefined ? {} : { user }), ...(become ? { become } : {}), ...(isDirect ? { isDirect } : {}) };
+/** The login for other hosts that a module contacts: the same user and options, with the address and connection of the inventory. */
+export function loginOfPeers(login: Login): Login {
+  const { settingsOf: _settingsOf, address: _address, port: _port, connection: _connection, ...shared } = login;
+  return shared;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { isLoginVariable } from '../core/ansible/connection-vars.ts';
 import { executionKey, type LeftFile, type ManualTask, type RunEvent, type Status, type Where } from '../core/event.ts';
 import { Executions, RECENT } from '../core/executions.ts';
 import { Cancelled } from '../core/failure.ts';
@@ -349,12 +350,14 @@ export class RunState {
     this.hostVarsOf(host).delete('ansible_facts');
   }
 
-  /** Sets a fact; those in `ansible_facts` get names of their own, too. */
+  /** Sets a fact; those in `ansible_facts` get names of their own, too, except where a host could choose its own login so. */
   setFact(host: string, name: string, value: Value): void {
     this.hostVarsOf(host).set(name, value);
+    if (isLoginVariable(name)) this.#haveCurrentFacts.delete(host);
     if (name !== 'ansible_facts' || !isMap(value)) return;
     this.#haveCurrentFacts.add(host);
-    for (const [fact, of] of Object.entries(value)) this.factsOf(host).set(`ansible_${fact}`, of);
+    for (const [fact, of] of Object.entries(value))
+      if (!isLoginVariable(`ansible_${fact}`)) this.factsOf(host).set(`ansible_${fact}`, of);
   }
 
   /** The registers and facts of a host. */

@@ -1,13 +1,23 @@
-import type { RoleScope } from '../core/plan.ts';
-import { insertLayer, type Level } from '../core/precedence.ts';
+import type { Play, RoleScope } from '../core/plan.ts';
+import { byLevel, insertLayer, type Level } from '../core/precedence.ts';
 import type { Derived, Machine, Scope, Template } from '../core/template.ts';
-import type { Value } from '../core/value.ts';
+import { isMap, mergedMaps, type Value } from '../core/value.ts';
 
 /** Variables of one origin. `values` are constant; `vars` are rendered at each use, as in Ansible. */
 export type Layer = { readonly level: Level } & (
   | { readonly kind: 'values'; readonly values: ReadonlyMap<string, Value> }
   | { readonly kind: 'vars'; readonly vars: ReadonlyMap<string, Template> }
 );
+
+/** What all scopes of a play share. */
+interface ScopeOptions extends Pick<Scope, 'derived' | 'machine'> {
+  /** As in `Play`. */
+  readonly extraVars?: Play['extraVars'];
+  readonly mergesMaps?: boolean | undefined;
+}
+
+/** The levels whose variables belong to a host. */
+const OF_HOST: ReadonlySet<Level> = new Set(['hosts-beside-playbook', 'facts', 'included-vars', 'found']);
 
 /**
  * The names that a task sees, as layers by falling precedence. `fixed` names cannot be overridden. A var is rendered in
@@ -17,35 +27,41 @@ export type Layer = { readonly level: Level } & (
 export class Names implements Scope {
   readonly #fixed: ReadonlyMap<string, () => Value>;
   readonly #layers: readonly Layer[];
+  readonly #options: ScopeOptions;
   readonly #rendering = new Set<Template>();
 
   readonly derived: Derived | undefined;
   readonly machine: Machine | undefined;
 
-  constructor(
-    fixed: ReadonlyMap<string, () => Value>,
-    layers: readonly Layer[],
-    { derived, machine }: Pick<Scope, 'derived' | 'machine'> = {},
-  ) {
+  constructor(fixed: ReadonlyMap<string, () => Value>, layers: readonly Layer[], options: ScopeOptions = {}) {
     this.#fixed = fixed;
-    this.derived = derived;
-    this.machine = machine;
+    this.#options = options;
+    this.derived = options.derived;
+    this.machine = options.machine;
     this.#layers = layers.reduce<readonly Layer[]>(insertLayer, []);
   }
 
   get(name: string): Value | undefined {
     const fixed = this.#fixed.get(name);
     if (fixed) return fixed();
+    let found: Value | undefined;
     for (const layer of this.#layers) {
-      if (layer.kind === 'values') {
-        const value = layer.values.get(name);
-        if (value !== undefined) return value;
-      } else {
-        const template = layer.vars.get(name);
-        if (template !== undefined && !this.#rendering.has(template)) return this.#render(template);
-      }
+      const value = this.#valueIn(layer, name);
+      if (value === undefined) continue;
+      if (found !== undefined && !isMap(value)) break;
+      found = found === undefined ? value : mergedMaps(value, found);
+      if (!this.#options.mergesMaps || !isMap(found)) break;
     }
-    return undefined;
+    return found;
+  }
+
+  #valueIn(layer: Layer, name: string): Value | undefined {
+    if (layer.kind === 'values') return layer.values.get(name);
+    const template = layer.vars.get(name);
+    if (template === undefined || this.#rendering.has(template)) return undefined;
+    const { extraVars = {} } = this.#options;
+    const yieldsToExtraVar = Object.hasOwn(extraVars, name) && byLevel(layer.level, 'params') > 0;
+    return yieldsToExtraVar ? undefined : this.#render(template);
   }
 
   names(): Iterable<string> {
@@ -55,12 +71,19 @@ export class Names implements Scope {
 
   /** Adds layers, each with precedence over those of its own level. */
   with(...layers: readonly Layer[]): Names {
-    return new Names(this.#fixed, [...this.#layers.toReversed(), ...layers], this);
+    return new Names(this.#fixed, [...this.#layers.toReversed(), ...layers], this.#options);
+  }
+
+  /** The same names on another host: with its variables and facts. */
+  onHost(other: Names): Names {
+    const own = this.#layers.filter(({ level }) => !OF_HOST.has(level));
+    const ofHost = other.#layers.filter(({ level }) => OF_HOST.has(level));
+    return new Names(other.#fixed, [...own, ...ofHost].toReversed(), this.#options);
   }
 
   /** The same names, for expressions that must have no effect: what depends on this machine is unknown. */
   withoutMachine(): Names {
-    return new Names(this.#fixed, this.#layers.toReversed(), { derived: this.derived });
+    return new Names(this.#fixed, this.#layers.toReversed(), { ...this.#options, machine: undefined });
   }
 
   /** The names inside a role. */

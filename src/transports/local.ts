@@ -2,7 +2,7 @@ import { Unreachable } from '../core/failure.ts';
 import type { Clock } from '../core/host.ts';
 import type { InventoryHost } from '../core/inventory.ts';
 import type { Connection } from '../core/transport.ts';
-import { becomeFailure, shellAs } from './become.ts';
+import { becomeFailure, shellAs, withPassword } from './become.ts';
 import { Channel, NoDriver } from './channel.ts';
 import { type Environment, startChild } from './child.ts';
 import type { EarlierJobs } from './earlier-jobs.ts';
@@ -27,7 +27,7 @@ export interface OpenOptions {
 export const defaults = { graceMs: 5_000, reconnectMs: 30_000 };
 
 /** What of a host matters on the machine itself. */
-type LocalHost = Pick<InventoryHost, 'name' | 'become'>;
+type LocalHost = Pick<InventoryHost, 'name' | 'become' | 'becomePassword'>;
 
 /** The machine the program itself runs on; the same as ssh, without ssh. Throws `Unreachable`. */
 export function openLocal(host: LocalHost, run: string, options: OpenOptions): Promise<Connection> {
@@ -35,7 +35,7 @@ export function openLocal(host: LocalHost, run: string, options: OpenOptions): P
   const open = async () => {
     try {
       return await Channel.open(
-        command => startChild('sh', ['-c', shellAs(host.become, command)], environment),
+        command => withPassword(host, startChild('sh', ['-c', shellAs(host, command)], environment)),
         { run, host: host.name },
         graceMs,
         clock,

@@ -1,9 +1,9 @@
 import { execa } from 'execa';
 import { AnswerLost, Cancelled, Failure } from '../core/failure.ts';
 import { INPUT_FILE, type Out } from '../core/host.ts';
-import type { Become, InventoryHost } from '../core/inventory.ts';
+import type { InventoryHost } from '../core/inventory.ts';
 import type { Connection, Job } from '../core/transport.ts';
-import { sudo } from './become.ts';
+import { passwordLines, sudoCommand } from './become.ts';
 import { exportStatements } from './driver.ts';
 import { Files } from './files.ts';
 import { type ByteJob, type ByteOut, textOf } from './jobs.ts';
@@ -17,7 +17,7 @@ const SSH_FAILED = 255;
  * means that the answer is lost; ending a command ends only this side of it.
  */
 export function openPlain(
-  { name: host, become }: InventoryHost,
+  { name: host, ...login }: InventoryHost,
   sshArgs: (command: string) => readonly string[],
   closed: () => Promise<void>,
   { clock, environment }: OpenOptions,
@@ -29,8 +29,8 @@ export function openPlain(
     if (job.argv.some(a => a.includes(INPUT_FILE))) {
       throw new Failure('command-failed', `${host}: its login shell cannot keep the input of ${what} in a file`);
     }
-    const child = execa('ssh', sshArgs(startOf(become)), {
-      input: Buffer.concat([Buffer.from(`${lineOf(job)}\n`), job.input ?? Buffer.alloc(0)]),
+    const child = execa('ssh', sshArgs(startOf(login)), {
+      input: Buffer.concat([Buffer.from(`${passwordLines(login)}${lineOf(job)}\n`), job.input ?? Buffer.alloc(0)]),
       encoding: 'buffer',
       stripFinalNewline: false,
       // Not in the terminal's process group: Ctrl-C is ours to handle.
@@ -80,8 +80,9 @@ export function openPlain(
 /** Reads the command from the first line of stdin, and leaves it the rest: everybody on both machines can read command lines. */
 const READ_JOB = 'nl=$(printf "\\nx"); nl=${nl%x}; IFS= read -r job; eval "$job"';
 
-function startOf(become: Become | undefined): string {
-  return [...(become ? sudo(become) : []), 'sh', '-c', READ_JOB].map(word => quote(word)).join(' ');
+function startOf({ become, becomePassword }: Omit<InventoryHost, 'name'>): string {
+  const argv = ['sh', '-c', READ_JOB];
+  return become ? sudoCommand(become, becomePassword !== undefined, argv) : argv.map(word => quote(word)).join(' ');
 }
 
 function lineOf({ argv, cwd, environment }: ByteJob): string {

@@ -1,8 +1,9 @@
 import { Failure, Unreachable } from '../core/failure.ts';
 import type { InventoryHost } from '../core/inventory.ts';
+import { shellCommand } from '../core/manual-steps.ts';
 import type { Connection } from '../core/transport.ts';
 import { closeConnection, connectionFolder, type Opener, socketIn } from './abandoned.ts';
-import { becomeFailure, shellAs } from './become.ts';
+import { becomeFailure, shellAs, withPassword } from './become.ts';
 import { Channel, NoDriver } from './channel.ts';
 import { type Child, startChild } from './child.ts';
 import type { Fleet } from './clustershell/fleet.ts';
@@ -23,19 +24,17 @@ export interface SshOptions extends OpenOptions {
   readonly opener?: Opener;
 }
 
-/** The user's configuration, keys, agent and known_hosts stay in force; these only keep ssh quiet, bounded and on one connection. */
+/** The user's configuration, keys, agent and known_hosts stay in force; these only keep ssh from asking, and its channels clean. */
 const FIXED = [
   'BatchMode=yes',
-  'ConnectTimeout=10',
-  'ServerAliveInterval=5',
-  'ServerAliveCountMax=3',
-  'LogLevel=ERROR',
   'RequestTTY=no',
   'RemoteCommand=none',
   'ClearAllForwardings=yes',
   'ForwardX11=no',
   'PermitLocalCommand=no',
 ];
+/** These keep ssh quiet and bounded, unless options of the host say otherwise. */
+const USUAL = ['ConnectTimeout=10', 'ServerAliveInterval=5', 'ServerAliveCountMax=3', 'LogLevel=ERROR'];
 /** An unused master ends by itself, so the master of a killed run does not stay. */
 const IDLE_S = 60;
 const SSH_FAILED = 255;
@@ -51,7 +50,9 @@ export async function openSsh(host: InventoryHost, run: string, options: SshOpti
     Channel.open(start, { run, host: host.name }, graceMs, clock, options.signal);
   const openDirect = async () => {
     if (options.signal?.aborted) throw master.unreachable('it is not waited for any longer');
-    return await openOver(command => startChild('ssh', master.args(shellAs(host.become, command)), environment));
+    return await openOver(command =>
+      withPassword(host, startChild('ssh', master.args(shellAs(host, command)), environment)),
+    );
   };
   const { fleet, takeTurn = work => work() } = options;
   const openThroughGateway = async (): Promise<Channel> => {
@@ -94,6 +95,24 @@ export async function openSsh(host: InventoryHost, run: string, options: SshOpti
   }
 }
 
+const asOptions = (options: readonly string[]): readonly string[] => options.flatMap(option => ['-o', option]);
+
+/** The options of a host, in Ansible's order: of two values for one option, ssh takes the first. */
+function optionsOf(host: Omit<InventoryHost, 'name' | 'address'>): readonly string[] {
+  const { user, port, identityFile, checksHostKey, connectTimeoutS } = host;
+  const { sshArgs = [], sshCommonArgs = [], sshExtraArgs = [] } = host;
+  return [
+    ...sshArgs,
+    ...asOptions(checksHostKey === false ? ['StrictHostKeyChecking=no'] : []),
+    ...(user === undefined ? [] : ['-l', user]),
+    ...(port === undefined ? [] : ['-p', String(port)]),
+    ...(identityFile === undefined ? [] : ['-i', identityFile]),
+    ...asOptions(connectTimeoutS === undefined ? [] : [`ConnectTimeout=${connectTimeoutS}`]),
+    ...sshCommonArgs,
+    ...sshExtraArgs,
+  ].filter(word => !/^-t+$/.test(word));
+}
+
 /** Login works, but there is no POSIX shell with coreutils. */
 class NotDrivable extends Unreachable {}
 
@@ -118,23 +137,20 @@ class Master {
 
   /** The arguments of an ssh that uses the connection. */
   args(command: string): string[] {
-    const { address, user, port, identityFile } = this.#host;
     const shared = ['ControlMaster=auto', `ControlPersist=${IDLE_S}`, `ControlPath=${socketIn(this.#directory)}`];
     return [
       ...(this.#options.sshArgs ?? []),
-      ...[...shared, ...FIXED].flatMap(option => ['-o', option]),
-      ...(user === undefined ? [] : ['-l', user]),
-      ...(port === undefined ? [] : ['-p', String(port)]),
-      ...(identityFile === undefined ? [] : ['-i', identityFile]),
-      ...[address, command],
+      ...asOptions([...shared, ...FIXED]),
+      ...optionsOf(this.#host),
+      ...asOptions(USUAL),
+      ...[this.#host.address, command],
     ];
   }
 
   unreachable(stderr: string): Unreachable {
-    const { name, address, user, port, identityFile } = this.#host;
+    const { name, address, user, ...others } = this.#host;
     const target = `${user === undefined ? '' : `${user}@`}${address}`;
-    const key = identityFile === undefined ? '' : ` -i ${identityFile}`;
-    const command = `ssh${port === undefined ? '' : ` -p ${port}`}${key} ${target} true`;
+    const command = shellCommand(['ssh', ...optionsOf(others), target, 'true']);
     const { why, hint, presence } = troubleOf(stderr, { name, address, command });
     return new Unreachable(name, why, hint, presence);
   }

@@ -40,9 +40,9 @@ more:
 empty:
 `);
 
-  test('gives groups, with the hosts of the groups below them, in the order in which hosts were named', () => {
+  test('gives groups, with the hosts of the groups below them, level by level', () => {
     expect(groupsOf(inventory)).toEqual({
-      all: 'headnode node004 node001 node002 node003',
+      all: 'headnode node004 node003 node001 node002',
       members: 'node001 node002 node003',
       spare: 'node004',
       etcd: 'node001 node002 node003',

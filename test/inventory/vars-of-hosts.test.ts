@@ -28,7 +28,7 @@ site=north
   expect(hostsOf(text)).toEqual([
     { ...there, name: 'a', address: '10.0.0.1', user: 'root', port: 2222, identityFile: '~/.ssh/id' },
     { name: 'b', connection: 'local', address: 'b.north.example' },
-    { ...there, name: 'c', address: 'c.north.example', port: 2200 },
+    { ...there, name: 'c', address: '10.0.0.3', port: 2200 },
     { ...there, name: 'd', address: 'd.north.example', port: 22 },
     { ...there, name: 'e', address: 'e.north.example', user: 'admin' },
   ]);

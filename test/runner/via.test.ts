@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Risk } from '../../src/core/guard.ts';
 import type { Host } from '../../src/core/host.ts';
-import { reachedVia } from '../../src/inventory/via.ts';
+import { withHostDefaults } from '../../src/inventory/connection-defaults.ts';
 import { Mask } from '../../src/runner/masking/mask.ts';
 import { run } from '../../src/runner/run.ts';
 import { acts, plan, play, promote, task, world } from '../support/world.ts';
@@ -51,7 +51,7 @@ async function routesOf({ risks = [], noLog = false, send = host => host.run(['t
   const { outcome } = await run(plan(play([task(module, { noLog })])), {
     ...deps,
     mask: value => mask.apply(value),
-    inventory: reachedVia(deps.inventory, 'clustershell'),
+    inventory: withHostDefaults(deps.inventory, { reached: { via: 'clustershell' }, vars: {} }),
     connect: async (host, signal) => {
       routes.push(host.via ?? 'direct');
       return await deps.connect(host, signal);

@@ -13,7 +13,7 @@ import { readInputsFor } from '../former-inputs.ts';
 import { exit, type Io } from '../io.ts';
 import { loadInventory } from '../load/hosts.ts';
 import { loadPlaybook, playbookPath } from '../load/playbook.ts';
-import { withVault } from '../load/vault.ts';
+import { prepareRun } from '../load/read-conventions.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
 import { planOf } from './run.ts';
 
@@ -32,8 +32,10 @@ interface Chosen {
  * the playbook, or its contents after `--limit`, `--tags` and `--skip-tags`. Nothing runs, and no host is contacted. An
  * inventory and all inputs are required only with `--list-hosts` or `--limit`, which need the hosts.
  */
-export async function listCommand(process: Io, name: string, options: RunCommandOptions): Promise<number> {
-  const io = await withVault(process, options);
+export async function listCommand(process: Io, name: string, given: RunCommandOptions): Promise<number> {
+  const prepared = await prepareRun(process, name, given);
+  if (!prepared) return exit.invalid;
+  const { io, options } = prepared;
   const plays = options.listHosts || options.limit ? await ofPlan(io, name, options) : await ofText(io, name, options);
   if (!plays) return exit.invalid;
   const shown = isOnlyChecked(options) ? [] : withVisibleText(plays.map(p => listed(p, options)));
@@ -61,7 +63,12 @@ async function ofText(io: Io, name: string, options: RunCommandOptions): Promise
   const { inventory: file, extraVars = [], tags = [], skipTags: skip = [], modules: folders } = options;
   const hosts = file === undefined ? undefined : await loadInventory(io, file, playbookPath(io, name));
   const inputs = await readInputsFor(io, name, extraVars);
-  const read = await loadPlaybook(io, name, { inventory: hosts, inputs: inputs.value, folders });
+  const read = await loadPlaybook(io, name, {
+    inventory: hosts,
+    inputs: inputs.value,
+    folders,
+    following: options.thenRun,
+  });
   const diagnostics: Diagnostic[] = [...read.diagnostics, ...inputs.diagnostics, ...(hosts?.diagnostics ?? [])];
   const plays = read.value?.plays ?? [];
   const selection = { tags, skip };

@@ -24,9 +24,9 @@ import { listRecordedRuns } from '../history/recorded-runs.ts';
 import { isRepeated } from '../history/repeated-run.ts';
 import { stateDirectory } from '../history/state.ts';
 import { exit, type Io, wantsColour } from '../io.ts';
+import { prepareRun } from '../load/read-conventions.ts';
 import { runDeps } from '../load/run-deps.ts';
 import { aboutRun } from '../load/run-origin.ts';
-import { withVault } from '../load/vault.ts';
 import { planProgress } from '../views.ts';
 import { planOf, runId } from './run.ts';
 
@@ -43,8 +43,10 @@ export interface PlanCommandOptions extends PlaybookOptions, Pick<RunCommandOpti
  * journal. The exit code is that of the run: 6 if a guard would refuse a change. `simulate` also simulates kills at
  * every point: 6 if a guard would refuse a change of a resumed run, 4 if a resumed run would end differently.
  */
-export async function planCommand(process: Io, name: string, options: PlanCommandOptions): Promise<number> {
-  const io = await withVault(process, options);
+export async function planCommand(process: Io, name: string, given: PlanCommandOptions): Promise<number> {
+  const prepared = await prepareRun(process, name, given);
+  if (!prepared) return exit.invalid;
+  const { io, options } = prepared;
   const loaded = await planOf(io, name, options);
   if (!loaded || !(await checkProcedure(io, loaded, options))) return exit.invalid;
   const { plan, inventory } = loaded;

@@ -24,8 +24,10 @@ import { readInputs } from '../load/inputs.ts';
 import { machineOf } from '../load/machine.ts';
 import { tellIfPassive } from '../load/passive-head.ts';
 import { playbookPath } from '../load/playbook.ts';
+import { withConventionsOf } from '../load/read-conventions.ts';
 import { inventoryReader, runDeps } from '../load/run-deps.ts';
 import type { LoadedPlan } from '../load/run-origin.ts';
+import { withRecordedOrder } from '../load/semantics.ts';
 import { withVault } from '../load/vault.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
 import { terminalPrompts } from '../terminal-prompts.ts';
@@ -52,7 +54,8 @@ export async function resumeCommand(
   const { about } = before.header;
   // Relative paths of password files are those of the run.
   const { vault } = await withVault(asBegunIn(process, about), about.options);
-  const io = vault ? { ...process, vault } : process;
+  const io = await withConventionsOf(vault ? { ...process, vault } : process, about);
+  if (!io) return exit.invalid;
   const loaded = await planAgain(io, id, about, options);
   if (!loaded) return exit.invalid;
   const { plan, inventory } = loaded;
@@ -146,7 +149,7 @@ async function planAgain(
   }
   const playbook = recordedPlaybook(there, about);
   const beside = playbookPath(there, playbook);
-  const hosts = asBegun(await loadInventory(there, about.options.inventory, beside), about);
+  const hosts = asBegun(withRecordedOrder(await loadInventory(there, about.options.inventory, beside), about), about);
   const texts = await recordedShippedFiles(there, about);
   return await planFrom(there, playbook, { ...about.options, texts }, hosts, inputs);
 }

@@ -6,9 +6,9 @@ import type { Plan } from '../../core/plan.ts';
 import type { PlaybookOptions, RunCommandOptions } from '../../core/run-options.ts';
 import { inventoryForCluster } from '../../inventory/etcd-cluster.ts';
 import { withLocalhost } from '../../inventory/localhost.ts';
-import { reachedVia } from '../../inventory/via.ts';
 import { openJournal } from '../../journal/write.ts';
 import { type Inputs, withNodeNames } from '../../language/analysis/inputs.ts';
+import { noticesOf } from '../../language/plan/notices.ts';
 import { resolve } from '../../language/plan/resolve.ts';
 import { hidesNames } from '../../language/syntax/vault.ts';
 import { needsConfirmation } from '../../runner/dry-run/dry-run.ts';
@@ -24,13 +24,14 @@ import { shareState } from '../history/shared-state.ts';
 import { type FileLock, takeLock, trustedStateDirectory, withStateDirectory } from '../history/state.ts';
 import { exit, type Io } from '../io.ts';
 import { checkTopology } from '../load/connector.ts';
+import { withRunDefaults } from '../load/conventions.ts';
 import { loadInventory } from '../load/hosts.ts';
 import { readLimit } from '../load/limit.ts';
 import { promptForInputs } from '../load/missing-inputs.ts';
 import { type LoadOptions, loadPlaybook, playbookPath } from '../load/playbook.ts';
+import { prepareRun } from '../load/read-conventions.ts';
 import { runDeps } from '../load/run-deps.ts';
 import { aboutRun, type LoadedPlan } from '../load/run-origin.ts';
-import { withVault } from '../load/vault.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
 import { terminalPrompts } from '../terminal-prompts.ts';
 import { chooseView } from '../views.ts';
@@ -39,8 +40,10 @@ import { chooseView } from '../views.ts';
 type PlanOptions = Partial<PlaybookOptions> & Pick<RunCommandOptions, 'json'> & Pick<LoadOptions, 'texts'>;
 
 /** Implements `quorate run`. */
-export async function runCommand(process: Io, name: string, options: RunCommandOptions): Promise<number> {
-  const io = await withVault(process, options);
+export async function runCommand(process: Io, name: string, given: RunCommandOptions): Promise<number> {
+  const prepared = await prepareRun(process, name, given);
+  if (!prepared) return exit.invalid;
+  const { io, options } = prepared;
   const loaded = await planOf(io, name, options);
   if (!loaded || !(await checkProcedure(io, loaded, options))) return exit.invalid;
   const { plan, inventory } = loaded;
@@ -61,7 +64,7 @@ export async function runCommand(process: Io, name: string, options: RunCommandO
     const deps = runDeps(io, {
       ...{ id, plan, inventory, eventSink, interrupts, options },
       prompts: terminalPrompts(io, quiet, interrupts.stop),
-      suggestions: await suggestionsFor(io, id, about, options),
+      suggestions: await suggestionsFor(io, id, about, given),
       repeated: await isRepeated({ state, cwd: io.cwd }, loaded),
       ...(journal ? { resume: commandLine(io, ['resume', id]) } : {}),
     });
@@ -119,11 +122,20 @@ export async function planFrom(
   loaded: Outcome<Inventory>,
   inputs: Outcome<Inputs>,
 ): Promise<LoadedPlan | undefined> {
-  const inventory = loaded.value && reachedVia(loaded.value, options.via);
-  const hosts = inventory ? { ...loaded, value: isPath(name) ? withLocalhost(inventory) : inventory } : loaded;
+  const named = loaded.value && isPath(name) ? withLocalhost(loaded.value) : loaded.value;
+  const inventory = named && withRunDefaults(io, named, options.via);
+  const hosts = inventory ? { ...loaded, value: inventory } : loaded;
+  const { semantics, settings } = io.conventions ?? {};
   const files = new Map<string, string>();
   const read = (given: Inputs | undefined) =>
-    loadPlaybook(io, name, { inventory: hosts, inputs: given, files, folders: options.modules, texts: options.texts });
+    loadPlaybook(io, name, {
+      inventory: hosts,
+      inputs: given,
+      files,
+      folders: options.modules,
+      texts: options.texts,
+      following: options.thenRun,
+    });
   const limit = await readLimit(io, options.limit, files);
   const others = [
     ...inputs.diagnostics,
@@ -148,11 +160,24 @@ export async function planFrom(
           selection: { tags: options.tags ?? [], skip: options.skipTags ?? [] },
           startAt: options.startAtTask,
           folder: io.cwd,
+          semantics,
+          mergesMaps: settings?.hash_behaviour === 'merge',
         })
       : undefined;
-  await printDiagnostics(io, [...diagnostics, ...(plan?.diagnostics ?? [])]);
+  await printDiagnostics(io, [...diagnostics, ...(plan?.diagnostics ?? []), ...notices(io, plan?.value, files)]);
   if (!plan?.value || !playbook.value || !hosts.value || !asked) return undefined;
   return { plan: plan.value, playbook: playbook.value, inventory: hosts.value, inputs: asked, files };
+}
+
+/** For a user who has not chosen whose meaning holds. A playbook that declares params is not one of Ansible's. */
+function notices(
+  { conventions }: Io,
+  plan: Plan | undefined,
+  files: ReadonlyMap<string, string>,
+): readonly Diagnostic[] {
+  if (!conventions || conventions.semantics !== undefined || !plan?.plays.some(play => play.extraVars)) return [];
+  const sources = [...files].map(([name, text]) => ({ name, text }));
+  return noticesOf(plan.plays, sources, conventions.settings.ansible_managed === undefined ? [] : ['managed']);
 }
 
 /** Shipped playbooks, which have plain names, name every host. */

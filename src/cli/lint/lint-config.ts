@@ -25,7 +25,7 @@ export interface Configuration {
  * `yaml-syntax`, `invalid-config`, and the warning `untrusted-file` for a file that was found but is not used.
  */
 export async function loadConfig(io: Io, named: string | undefined, tree: LintTree): Promise<Outcome<Configuration>> {
-  const path = named === undefined ? await nearest(io) : resolve(io.cwd, named);
+  const path = named === undefined ? await nearestConfig(io) : resolve(io.cwd, named);
   if (path === undefined) return { diagnostics: [] };
   const distrusted = named === undefined ? whyDistrusted(path) : undefined;
   if (distrusted !== undefined) {
@@ -48,7 +48,7 @@ export async function loadConfig(io: Io, named: string | undefined, tree: LintTr
 }
 
 /** Searches up to the top of the repository, the home directory or the file system, whichever comes first. */
-async function nearest({ cwd, env }: Io): Promise<string | undefined> {
+export async function nearestConfig({ cwd, env }: Io): Promise<string | undefined> {
   const { dev } = await stat(cwd);
   for (let folder = cwd; ; folder = dirname(folder)) {
     for (const name of NAMES) if (await isThere(join(folder, name))) return join(folder, name);

@@ -1,27 +1,100 @@
 import { posix, resolve } from 'node:path';
+import { type ConfigEntry, parseConfigFile } from '../../ansible/config-file.ts';
+import { type HonouredSetting, readingSettings, type SettingPlaces } from '../../ansible/settings.ts';
+import type { Span } from '../../core/source.ts';
 import type { Io } from '../io.ts';
 import { readText } from '../text-file.ts';
 import { whyDistrusted } from '../trust.ts';
 
-/** The configuration of Ansible that is in force. */
-export interface AnsibleConfig {
+/** A setting as it is given. */
+export interface GivenSetting {
   readonly text: string;
+  /** The key or the variable of the environment. */
+  readonly name: string;
   /** What its relative paths are relative to. */
   readonly folder: string;
+  readonly span?: Span;
+}
+
+/** The settings of an ansible.cfg and of the environment. */
+export class AnsibleConfig {
+  readonly #entries: ReadonlyMap<string, ConfigEntry>;
+  readonly #folder: string;
+  readonly #env: Io['env'];
+
+  constructor(path: string, text: string, env: Io['env']) {
+    this.#entries = parseConfigFile({ name: path, text });
+    this.#folder = posix.dirname(path);
+    this.#env = env;
+  }
+
+  given({ keys, env }: SettingPlaces): GivenSetting | undefined {
+    const variable = env.findLast(name => this.#env[name]);
+    if (variable !== undefined) return { text: this.#env[variable] ?? '', name: variable, folder: '.' };
+    const key = keys.findLast(one => this.#entries.get(one)?.text);
+    const entry = key === undefined ? undefined : this.#entries.get(key);
+    if (key === undefined || !entry) return undefined;
+    // Only the text for templates can have a `#` of its own.
+    const text = key.endsWith('.ansible_managed') ? entry.text : entry.text.replace(/\s#.*/, '').trimEnd();
+    return { text: unquoted(text), name: key.replace(/^\w+\./, ''), folder: this.#folder, span: entry.span };
+  }
+
+  /** The value of a setting, with its paths relative to the working directory. */
+  value(setting: HonouredSetting): string | undefined {
+    const given = this.given(setting);
+    if (!given) return undefined;
+    const { text, folder } = given;
+    const path = (written: string) => this.#path(written.trim(), folder);
+    if (setting.kind === 'path') return path(text);
+    if (setting.kind === 'paths') return text.split(':').map(path).join(':');
+    if (setting.kind !== 'list' || folder === '.') return text;
+    // An identity of Ansible Vault has a label before its path.
+    return text
+      .split(',')
+      .map(item => item.trim().replace(/(?<=^|@)(?!prompt)[^@]+$/, path))
+      .join(',');
+  }
+
+  reading(name: keyof typeof readingSettings): string | undefined {
+    return this.value(readingSettings[name]);
+  }
+
+  /** The folders of a setting. Those that begin with an unknown variable or home folder are left out. */
+  folders(name: 'roles_path' | 'collections_path' | 'library', usual = ''): readonly string[] {
+    const folders = this.reading(name)?.split(':') ?? usual.split(':').map(folder => this.#path(folder, '.'));
+    return folders.filter(folder => folder !== '' && !/^[~$]/.test(folder));
+  }
+
+  #path(written: string, folder: string): string {
+    const path = written
+      .replace(/^~(?=\/|$)/, this.#env.HOME ?? '~')
+      .replaceAll(/\$\{?(\w+)\}?/g, (whole, name: string) => this.#env[name] ?? whole);
+    if (path === '' || /^[~$]/.test(path)) return path;
+    return posix.isAbsolute(path) ? posix.normalize(path) : posix.join(folder, path);
+  }
+}
+
+const unquoted = (text: string): string => /^(["'])((?:(?!\1).)*)\1$/s.exec(text)?.[2] ?? text;
+
+/** The files that Ansible looks for, in order. */
+function configPaths({ env }: Io): readonly string[] {
+  const { ANSIBLE_CONFIG: named, HOME: home = '~' } = env;
+  const usual = ['ansible.cfg', posix.join(home, '.ansible.cfg'), '/etc/ansible/ansible.cfg'];
+  return named ? [named, posix.join(named, 'ansible.cfg'), ...usual] : usual;
 }
 
 /** Reads the first file that Ansible would use, unless others can change it. */
-export function ansibleConfig(io: Io): AnsibleConfig | undefined {
-  const { ANSIBLE_CONFIG: named, HOME: home = '~' } = io.env;
-  const usual = ['ansible.cfg', posix.join(home, '.ansible.cfg'), '/etc/ansible/ansible.cfg'];
-  for (const path of named ? [named, ...usual] : usual) {
+export function ansibleConfig(io: Io): AnsibleConfig {
+  for (const path of configPaths(io)) {
     const text = whyDistrusted(resolve(io.cwd, path)) === undefined ? readText(io)(path) : undefined;
-    if (text !== undefined) return { text, folder: posix.dirname(path) };
+    if (text !== undefined) return new AnsibleConfig(path, text, io.env);
   }
-  return undefined;
+  return new AnsibleConfig('ansible.cfg', '', io.env);
 }
 
-/** Returns a setting, such as `roles_path`. As in Ansible, the case of a key does not matter. */
-export function settingIn(text: string, name: string): string | undefined {
-  return new RegExp(`^${name}[ \\t]*[=:][ \\t]*([^\\n]*?)[ \\t]*(?:[ \\t][;#].*)?$`, 'im').exec(text)?.[1];
+/** The file that Ansible would use, if quorate does not because others can change it. */
+export function distrustedConfig(io: Io): { readonly path: string; readonly why: string } | undefined {
+  const path = configPaths(io).find(one => readText(io)(one) !== undefined);
+  const why = path === undefined ? undefined : whyDistrusted(resolve(io.cwd, path));
+  return path === undefined || why === undefined ? undefined : { path, why };
 }

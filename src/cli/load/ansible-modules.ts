@@ -9,6 +9,7 @@ import type { Module } from '../../core/module.ts';
 import { isAnsibleModule } from '../../language/analysis/modules/ansible-modules.ts';
 import type { FindModule, ModuleProblem } from '../../language/analysis/modules/own-modules.ts';
 import type { Io } from '../io.ts';
+import { ansibleConfig } from './ansible-config.ts';
 import { installCommand } from './install-ansible.ts';
 
 /** They change the inventory or the order of tasks, so they cannot run on a host. */
@@ -19,7 +20,7 @@ const NO_MODULE = /^(?:README|__\w+__|\..*|.*(?:~|\.(?:py[co]|swp|bak|rpm|md|txt
 
 /** Finds what `findModule` finds, and modules of Ansible, as far as they are known without ansible-core. */
 export function withAnsibleModules(io: Io, findModule: FindModule): FindModule {
-  const isOfAnsible = ansibleNames();
+  const isOfAnsible = ansibleNames(librariesOf(io));
   return async (name, playbook, roles = []) => {
     const own = await findModule(name, playbook);
     if (own || !(await isOfAnsible(name, foldersAround(io, playbook, roles)))) return own;
@@ -35,18 +36,25 @@ async function knownTraits(name: string): Promise<ModuleTraits | undefined> {
 
 /** Finds what `findModule` finds, and modules of Ansible, which the ansible-core of this machine runs. */
 export function withRunnableModules(io: Io, findModule: FindModule): FindModule {
-  const isOfAnsible = ansibleNames();
+  const libraries = librariesOf(io);
+  const isOfAnsible = ansibleNames(libraries);
   const bridges = new Map<string, Promise<Bridge | undefined>>();
   return async (name, playbook, roles = []) => {
     const own = await findModule(name, playbook);
     if (own || !(await isOfAnsible(name, foldersAround(io, playbook, roles)))) return own;
     const script = join(io.packageRoot, 'ansible-bridge', 'bridge.py');
     const folder = dirname(playbook);
-    const bridge = bridges.get(folder) ?? startBridge(io.env, script, foldersAround(io, playbook, roles));
+    const bridge = bridges.get(folder) ?? startBridge(io.env, script, foldersAround(io, playbook, roles), libraries);
     bridges.set(folder, bridge);
     const running = await bridge;
     return running ? await runnableModule(name, running) : missingAnsible(name);
   };
+}
+
+/** The folders with modules that `-M` and Ansible's setting `library` name. */
+function librariesOf(io: Io): readonly string[] {
+  const named = io.conventions?.modulePath?.flatMap(folders => folders.split(':')) ?? [];
+  return [...named, ...ansibleConfig(io).folders('library')].map(folder => resolve(io.cwd, folder));
 }
 
 /** Where `library/` may be: beside a playbook, in its roles, and for a file of a role in the role and beside `roles/`. */
@@ -63,19 +71,22 @@ export function foldersAround(
 }
 
 /** Whether a name is that of a module of Ansible, of a collection, or in a `library/` or `action_plugins/` of these folders or the roles there. */
-function ansibleNames(): (name: string, folders: readonly string[]) => Promise<boolean> {
+function ansibleNames(configured: readonly string[]): (name: string, folders: readonly string[]) => Promise<boolean> {
   const libraries = new Map<string, Promise<ReadonlySet<string>>>();
   return async (name, folders) => {
     if (NOT_OF_HOSTS.test(name)) return false;
     if (isAnsibleModule(name)) return true;
     const key = folders.join('\n');
-    const names = libraries.get(key) ?? namesInLibraries(folders);
+    const names = libraries.get(key) ?? namesInLibraries(folders, configured);
     libraries.set(key, names);
     return (await names).has(name);
   };
 }
 
-async function namesInLibraries(folders: readonly string[]): Promise<ReadonlySet<string>> {
+async function namesInLibraries(
+  folders: readonly string[],
+  configured: readonly string[],
+): Promise<ReadonlySet<string>> {
   const list = (folder: string) => readdir(folder).catch((): string[] => []);
   const roles = folders.map(async folder =>
     (await list(join(folder, 'roles'))).map(role => join(folder, 'roles', role)),
@@ -83,7 +94,7 @@ async function namesInLibraries(folders: readonly string[]): Promise<ReadonlySet
   const libraries = [...folders, ...(await Promise.all(roles)).flat()].flatMap(folder =>
     ['library', 'action_plugins'].map(name => join(folder, name)),
   );
-  const files = (await Promise.all(libraries.map(list))).flat();
+  const files = (await Promise.all([...libraries, ...configured].map(list))).flat();
   return new Set(files.flatMap(file => (NO_MODULE.test(file) ? [] : (/^(\w+)(?:\.\w+)?$/.exec(file)?.[1] ?? []))));
 }
 

@@ -52,7 +52,7 @@ export async function checkTopology(io: Io, inventory: Inventory | undefined): P
     const topology = await readTopology(io.env);
     if (hosts.some(host => topology.gatewaysTo(host).length > 0)) return [];
     const message = 'no gateway in topology.conf leads to a host of the inventory, so all are reached directly';
-    const hint = `add a route such as GATEWAY: ${hosts[0]?.name}; hosts with a port or an identity_file never use a gateway`;
+    const hint = `add a route such as GATEWAY: ${hosts[0]?.name}; hosts with a port, an identity_file or options of ssh never use a gateway`;
     return [{ code: 'invalid-inventory', severity: 'warning', message, hint }];
   } catch (error) {
     if (!(error instanceof Failure)) throw error;

@@ -11,7 +11,7 @@ import { varsBeside } from '../../inventory/vars-beside.ts';
 import { Findings } from '../../language/syntax/findings.ts';
 import type { Io } from '../io.ts';
 import { whyDistrusted } from '../trust.ts';
-import { ansibleConfig, settingIn } from './ansible-config.ts';
+import { ansibleConfig } from './ansible-config.ts';
 import { inventorySources, listedBy } from './inventory-sources.ts';
 import { machineOf } from './machine.ts';
 import { untrustedNeighbours } from './untrusted-neighbours.ts';
@@ -57,7 +57,7 @@ export async function loadInventory(io: Io, file: string | undefined, playbook?:
     const inventory = written && mergeVars(written, given, found, machineOf(io));
     return { ...outcome(inventory, [...diagnostics, ...found.diagnostics]), ...(roles ? { roles } : {}) };
   }
-  const configured = configuredInventory(io);
+  const configured = ansibleConfig(io).reading('inventory');
   if (configured !== undefined) return await loadInventory(io, configured, playbook);
   if (playbook !== undefined && runsOnlyHere(playbook, folders.readFile)) {
     return outcome(mergeVars(emptyInventory, given, found, machineOf(io)), found.diagnostics);
@@ -65,20 +65,6 @@ export async function loadInventory(io: Io, file: string | undefined, playbook?:
   return fault('invalid-inventory', 'there is no inventory, and this is not a head node, because it has no cmsh', {
     hint: 'name one with -i FILE, or run quorate on the head node',
   });
-}
-
-/** The inventory that Ansible would use: that of `ANSIBLE_INVENTORY` or of `ansible.cfg`. */
-function configuredInventory(io: Io): string | undefined {
-  const { ANSIBLE_INVENTORY: fromEnvironment } = io.env;
-  if (fromEnvironment) return fromEnvironment;
-  const { text = '', folder = '.' } = ansibleConfig(io) ?? {};
-  const named = settingIn(text, 'inventory');
-  return named
-    ? named
-        .split(',')
-        .map(one => (/^[~/]/.test(one) ? one : join(folder, one.trim())))
-        .join(',')
-    : undefined;
 }
 
 function outcome(value: Inventory | undefined, diagnostics: readonly Diagnostic[]): Outcome<Inventory> {

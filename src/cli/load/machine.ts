@@ -16,7 +16,11 @@ const TIMEOUT_MS = 60_000;
 export function machineOf(io: Io): Machine {
   const whole = (path: string) => resolve(io.cwd, path);
   let seed: string | undefined;
+  const { semantics, settings } = io.conventions ?? {};
   return {
+    semantics,
+    managedText: settings?.ansible_managed,
+    mergesMaps: settings?.hash_behaviour === 'merge',
     env: name => (Object.hasOwn(io.env, name) ? io.env[name] : undefined),
     text(paths) {
       for (const path of paths) {

@@ -2,6 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { closestMatch } from 'leven';
 import { withFormerResults } from '../../compatibility/modules.ts';
+import { switchOf } from '../../core/ansible/connection-vars.ts';
 import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import { validators } from '../../generated/validators.js';
@@ -17,8 +18,9 @@ import type { FindModule } from '../../language/analysis/modules/own-modules.ts'
 import { hidesNames } from '../../language/syntax/vault.ts';
 import { modules } from '../../modules/index.ts';
 import type { Io } from '../io.ts';
-import { ansibleConfig, settingIn } from './ansible-config.ts';
+import { ansibleConfig } from './ansible-config.ts';
 import { withRunnableModules } from './ansible-modules.ts';
+import { playDefaultsOf } from './conventions.ts';
 import { kindOfLocal } from './local-file.ts';
 import { machineOf } from './machine.ts';
 import { findModules, missingFolders } from './own-modules.ts';
@@ -48,6 +50,7 @@ export function readOptions(
     gathering: gatheringOf(io),
     needsHandlers: needsHandlers(io),
     modules: new Map(modules.map(module => [module.name, withFormerResults(module)])),
+    playDefaults: playDefaultsOf(io),
     validators,
     findModule: withRunnableModules(io, findCustom),
     findReplacement: unlessShipped(io, findCustom),
@@ -62,14 +65,12 @@ export function unlessShipped(io: Io, find: FindModule): FindModule {
 
 /** Ansible's setting `error_on_missing_handler`, which is true by default. */
 function needsHandlers(io: Io): boolean {
-  const { ANSIBLE_ERROR_ON_MISSING_HANDLER: given } = io.env;
-  const named = given || settingIn(ansibleConfig(io)?.text ?? '', 'error_on_missing_handler');
-  return !/^(?:false|no|off|0)$/i.test(named ?? '');
+  return switchOf(ansibleConfig(io).reading('error_on_missing_handler') ?? true) !== false;
 }
 
 /** What Ansible's configuration says of when facts are gathered. */
 function gatheringOf(io: Io): Gathering {
-  const named = io.env.ANSIBLE_GATHERING || settingIn(ansibleConfig(io)?.text ?? '', 'gathering');
+  const named = ansibleConfig(io).reading('gathering');
   return named === 'smart' || named === 'explicit' ? named : 'implicit';
 }
 
@@ -103,6 +104,8 @@ export interface LoadOptions {
   readonly folders?: readonly string[] | undefined;
   /** Texts that stand in for files, by absolute path. */
   readonly texts?: ReadonlyMap<string, string> | undefined;
+  /** The paths of playbooks that run after it. */
+  readonly following?: readonly string[] | undefined;
 }
 
 /** Returns the options that an inventory, if given, adds to the reading of playbooks. */
@@ -118,7 +121,7 @@ export function inventoryOptions(
 export async function loadPlaybook(
   io: Io,
   name: string,
-  { inventory, inputs, files = new Map(), folders = [], texts }: LoadOptions = {},
+  { inventory, inputs, files = new Map(), folders = [], texts, following = [] }: LoadOptions = {},
 ): Promise<Outcome<Playbook>> {
   const wrong = [...(await missingFolders(io, folders)), ...untrustedNeighbours(io, dirname(playbookPath(io, name)))];
   if (wrong.length > 0) return { diagnostics: wrong };
@@ -130,7 +133,7 @@ export async function loadPlaybook(
   };
   const kindOf: KindOf = path => (texts?.has(resolve(io.cwd, path)) ? 'file' : reading.kindOf(path));
   const known = { ...inventoryOptions(inventory), ...(inputs ? { inputs } : {}) };
-  const options = { ...reading, readFile, kindOf, ...known };
+  const options = { ...reading, readFile, kindOf, following, ...known };
   if (/[/.]/.test(name)) return analyzePlaybook(name, options);
   const names = await shippedNames(io);
   if (names.includes(name)) return analyzePlaybook(playbookPath(io, name), options);

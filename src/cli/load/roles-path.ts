@@ -1,29 +1,26 @@
 import { posix } from 'node:path';
 import type { ReadFile } from '../../language/syntax/files.ts';
 import type { Io } from '../io.ts';
-import { ansibleConfig, settingIn } from './ansible-config.ts';
+import { AnsibleConfig, ansibleConfig } from './ansible-config.ts';
 
-/** Where Ansible looks for roles if nothing else is configured. */
-const USUAL = '~/.ansible/roles:/usr/share/ansible/roles:/etc/ansible/roles';
+/** Where Ansible looks for roles and collections if nothing else is configured. */
+const USUAL_ROLES = '~/.ansible/roles:/usr/share/ansible/roles:/etc/ansible/roles';
+const USUAL_COLLECTIONS = '~/.ansible/collections:/usr/share/ansible/collections';
 
-/** The folders of `ANSIBLE_ROLES_PATH`, or of `roles_path` in Ansible's configuration. */
+/** The folders of Ansible's `roles_path`, and those with the collections of its `collections_path`. */
 export function rolesPathOf(io: Io): readonly string[] {
-  const { ANSIBLE_ROLES_PATH: fromEnvironment, HOME: home } = io.env;
-  const { text = '', folder = '.' } = fromEnvironment ? {} : (ansibleConfig(io) ?? {});
-  return foldersIn(fromEnvironment || settingIn(text, 'roles_path') || USUAL, folder, home);
+  return foldersOf(ansibleConfig(io), USUAL_ROLES, USUAL_COLLECTIONS);
 }
 
 /** The same for lint, which reads only the files under lint. */
 export function rolesPathIn(readFile: ReadFile): readonly string[] {
-  return foldersIn(settingIn(readFile('ansible.cfg') ?? '', 'roles_path') ?? '', '.');
+  return foldersOf(new AnsibleConfig('ansible.cfg', readFile('ansible.cfg') ?? '', {}), '', '');
 }
 
-/** Paths that start with a variable of the environment are left out, and without a home folder those that start with `~`. */
-function foldersIn(setting: string, base: string, home?: string): readonly string[] {
-  return setting
-    .split(':')
-    .map(folder => folder.trim())
-    .map(folder => (home === undefined ? folder : folder.replace(/^~(?=\/|$)/, home)))
-    .filter(folder => folder !== '' && !/^[~$]/.test(folder))
-    .map(folder => (posix.isAbsolute(folder) ? posix.normalize(folder) : posix.join(base, folder)));
+function foldersOf(config: AnsibleConfig, roles: string, collections: string): readonly string[] {
+  const installed = config.folders('collections_path', collections);
+  return [
+    ...config.folders('roles_path', roles),
+    ...installed.map(folder => posix.join(folder, 'ansible_collections')),
+  ];
 }

@@ -11,7 +11,6 @@ import { validators } from '../../generated/validators.js';
 import { membershipGuard } from '../../guards/membership.ts';
 import { clustersOfRun, DEFAULT_CLUSTER, inventoryForCluster } from '../../inventory/etcd-cluster.ts';
 import { withLocalhost } from '../../inventory/localhost.ts';
-import { reachedVia } from '../../inventory/via.ts';
 import type { EventSink } from '../../runner/event-sink.ts';
 import type { RunDeps } from '../../runner/run-deps.ts';
 import { EarlierJobs } from '../../transports/earlier-jobs.ts';
@@ -21,6 +20,7 @@ import { lockOwner } from '../history/lock-owner.ts';
 import { finishedRuns, stateDirectory } from '../history/state.ts';
 import type { Io } from '../io.ts';
 import { connector } from './connector.ts';
+import { withRunDefaults } from './conventions.ts';
 import { loadInventory } from './hosts.ts';
 import { localPath, readLocalFile } from './local-file.ts';
 import { machineOf } from './machine.ts';
@@ -89,7 +89,7 @@ export function inventoryReader(
 ): () => Promise<Inventory> {
   return async () => {
     const { value, diagnostics } = await loadInventory(io, file, plan.source.name);
-    if (value) return withLocalhost(reachedVia(inventoryForCluster(value, clusterIn(plan)), via));
+    if (value) return withRunDefaults(io, withLocalhost(inventoryForCluster(value, clusterIn(plan))), via);
     const error = diagnostics.find(({ severity }) => severity === 'error');
     throw new Failure(error?.code ?? 'invalid-inventory', error?.message ?? 'the inventory cannot be read', {
       ...(error?.hint === undefined ? {} : { hint: error.hint }),

@@ -31,6 +31,7 @@ export async function aboutRun(
   { plan, inventory, inputs, files }: LoadedPlan,
 ): Promise<About> {
   const mask = maskOf({ plan, inventory }, io);
+  const { settings = {} } = io.conventions ?? {};
   const given = Object.entries(inputs.values);
   // Other inputs can contain a secret too, such as a URL with a password.
   const holding = given.filter(([, value]) => !isDeepStrictEqual(mask.apply(value), value)).map(([name]) => name);
@@ -42,6 +43,8 @@ export async function aboutRun(
     cwd: io.cwd,
     playbook,
     options: recordedOptions(options),
+    semantics: io.conventions?.semantics ?? 'quorate',
+    ...(Object.keys(settings).length > 0 ? { settings } : {}),
     ...(io.seed ? { seed: io.seed() } : {}),
     inputs: Object.fromEntries(given.filter(([name]) => !secret.has(name))),
     secrets: given.map(([name]) => name).filter(name => secret.has(name)),

@@ -1,5 +1,5 @@
 import { accessSync, constants, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { parseDocument, type Scalar, visit } from 'yaml';
 import { digest } from '../../core/digest.ts';
 import { Failure } from '../../core/failure.ts';
@@ -9,7 +9,7 @@ import { decryptVaultBytes, encryptVault, isVaulted } from '../../language/runti
 import { ask, canAsk } from '../ask.ts';
 import type { Io } from '../io.ts';
 import { readText } from '../text-file.ts';
-import { ansibleConfig, settingIn } from './ansible-config.ts';
+import { ansibleConfig } from './ansible-config.ts';
 
 /** What Ansible Vault encrypted, as far as the given passwords open it. */
 export interface Vault {
@@ -46,22 +46,15 @@ const withoutLabel = (id: string): string => id.replace(/^[^@]*@/, '');
 
 /** Those that Ansible uses besides the given ones. A file of others must not decide what is executed. */
 function usualPasswordFiles(io: Io): readonly string[] {
-  const { ANSIBLE_VAULT_PASSWORD_FILE: file, ANSIBLE_VAULT_IDENTITY_LIST: ids } = io.env;
-  const { text = '', folder = '.' } = ansibleConfig(io) ?? {};
-  const configured = (name: string): string => settingIn(text, name) ?? '';
-  const beside = (path: string): string => (path === '' || /^[~/]/.test(path) ? path : join(folder, path));
-  return [
-    ...(ids
-      ? ids.split(',').map(withoutLabel)
-      : configured('vault_identity_list').split(',').map(withoutLabel).map(beside)),
-    file || beside(configured('vault_password_file')),
-  ]
+  const config = ansibleConfig(io);
+  const identities = config.reading('vault_identity_list')?.split(',') ?? [];
+  return [...identities.map(withoutLabel), config.reading('vault_password_file') ?? '']
     .map(path => path.trim())
     .filter(path => path !== '' && !path.startsWith('prompt'));
 }
 
 /** The password in a file, or the one that it prints if it is executable, as for Ansible. */
-function passwordIn(io: Io, file: string): string {
+export function passwordIn(io: Io, file: string, option = '--vault-password-file'): string {
   const path = resolve(io.cwd, file.replace(/^~(?=\/)/, io.env.HOME ?? '~'));
   try {
     const text = isExecutable(path)
@@ -75,7 +68,7 @@ function passwordIn(io: Io, file: string): string {
     return text.trim();
   } catch (error) {
     throw new Failure('encrypted-value', `the password file ${file} can't be used`, {
-      hint: 'name a file with the password, or an executable one that prints it: --vault-password-file FILE',
+      hint: `name a file with the password, or an executable one that prints it: ${option} FILE`,
       cause: error,
     });
   }

@@ -1,9 +1,11 @@
 import { loweringPlays } from '../../compatibility/former-names.ts';
-import { type Flush, type Handler, type Step, tasksOfPlay } from '../../core/plan.ts';
+import { type Flush, type Handler, type LateVarsFile, type Step, tasksOfPlay } from '../../core/plan.ts';
 import type { Span } from '../../core/source.ts';
 import type { Json } from '../../core/value.ts';
-import { entry } from '../syntax/document.ts';
+import { type Entry, entry } from '../syntax/document.ts';
 import { parsePairs } from '../syntax/free-form.ts';
+import { playKeywords } from '../syntax/keywords.ts';
+import { parseKeywords } from '../syntax/parse-keywords.ts';
 import { parseTemplate, type Vars } from '../syntax/parse-values.ts';
 import { withoutPrefix } from '../syntax/prefix.ts';
 import { rootsOfPlay } from '../syntax/role.ts';
@@ -59,8 +61,11 @@ export interface CheckedPlay {
   readonly gathersFacts: boolean | undefined;
   readonly strategy?: TypedTemplate;
   readonly params: readonly Param[];
-  /** The values of `-e`, if the playbook declares no params. */
-  readonly extraVars: Readonly<Record<string, Json>>;
+  /** The values of `-e`; undefined if the playbook declares params. */
+  readonly extraVars: Readonly<Record<string, Json>> | undefined;
+  /** As in `Play`. */
+  readonly beginsPlaybook?: true;
+  readonly lateFiles: readonly LateVarsFile[];
   readonly vars: Vars;
   /** The variables of the files in `vars_files`. */
   readonly fileVars: Vars;
@@ -82,6 +87,8 @@ export interface Imported {
   readonly tags: readonly string[];
 }
 
+export type PlayDefaults = Readonly<Record<string, string | number | boolean>>;
+
 /** What the plays of a playbook share. */
 export interface PlaybookState {
   /** Filled with the names that are used. */
@@ -94,6 +101,8 @@ export interface PlaybookState {
   readonly hostVars: ReadonlySet<string>;
   /** True if a play has `params`. Otherwise, as in Ansible, any variable can be set with `-e`. */
   readonly declaresParams: boolean;
+  /** The keywords that hold for a play that does not have them. */
+  readonly playDefaults: PlayDefaults;
   /** The values of `-e`; undefined in lint. */
   readonly inputs: Inputs | undefined;
   /** Registers and facts of the plays so far. */
@@ -103,10 +112,11 @@ export interface PlaybookState {
 /** Analyzes a play with all files that it enters. */
 export function analyzePlay(
   analysis: Analysis,
-  play: PlaySyntax,
+  written: PlaySyntax,
   { path, id, imported }: { readonly path: string; readonly id: string; readonly imported: Imported },
   state: PlaybookState,
 ): CheckedPlay {
+  const play = withDefaults(analysis, written, state.playDefaults);
   const { map, values } = play;
   const params = [
     ...(values.params ? analyzeParams(analysis, values.params, state.used) : []),
@@ -126,17 +136,17 @@ export function analyzePlay(
   const [listed, entered] = [roleHandlers.filter(one => one.isListed), roleHandlers.filter(one => !one.isListed)];
   const others = entered.toSorted((a, b) => Number(a.isIncluded) - Number(b.isIncluded));
   const handlers = handlersOf([...listed, { steps: ownHandlers, prefix: `${id}.h` }, ...others]);
-  const extraVars = state.declaresParams ? {} : (state.inputs?.values ?? {});
+  const extraVars = state.declaresParams ? undefined : (state.inputs?.values ?? {});
   const inputs: PlacedLayer = {
     level: 'params',
     names: new Map([
-      ...Object.entries(extraVars).map(([name, value]) => [name, widen(typeOfValue(value))] as const),
+      ...Object.entries(extraVars ?? {}).map(([name, value]) => [name, widen(typeOfValue(value))] as const),
       ...params.map(param => [param.name, param.type] as const),
     ]),
   };
   const handlerFacts = factsSetBy([...roleHandlers.flatMap(({ steps }) => steps), ...ownHandlers]);
   const isStrict = state.declaresParams;
-  const start = { results: noResults, registers: new Map(), used: state.used, isOpen: false, isStrict };
+  const start = { results: noResults, registers: new Map(), used: state.used, isOpen: false, isStrict, extraVars };
   const vars = new Map([...(values.vars ?? []), ...imported.vars]);
   // The play's own keywords are evaluated before the run, so they see no variables of hosts.
   const names = new Names(analysis, { ...start, outer: [{ level: 'play', names: vars }, inputs] });
@@ -144,7 +154,14 @@ export function analyzePlay(
   const { rolesOfPlay } = before;
   for (const [name, value] of namesOfRoles(play, roles)) rolesOfPlay.defaults.set(name, value);
   const settings = { ...settingsOf(before, play), ...hostsOf(before, play) };
-  const fileVars = varsOfFiles(before, path, values.vars_files, { params, inputs: state.inputs });
+  // The names of files can use the variables of hosts, which are not visible here.
+  const naming = isStrict
+    ? before
+    : {
+        ...before,
+        names: new Names(analysis, { ...start, isOpen: true, outer: [{ level: 'play', names: vars }, inputs] }),
+      };
+  const fileVars = varsOfFiles(naming, path, values.vars_files, { params, inputs: state.inputs });
   for (const [register, span] of registers) state.registers.set(register, span);
   const outer: readonly PlacedLayer[] = [
     { level: 'role-defaults', names: new Map([...handlerFacts].map(name => [name, anything])) },
@@ -176,6 +193,7 @@ export function analyzePlay(
     extraVars,
     vars,
     fileVars: fileVars.vars,
+    lateFiles: fileVars.late,
     inherited: context.inherited,
     when: imported.when,
     tasks,
@@ -194,6 +212,15 @@ export function analyzePlay(
   analysis.order.finish(checked);
   state.results = inside.known;
   return checked;
+}
+
+function withDefaults(analysis: Analysis, play: PlaySyntax, defaults: PlayDefaults): PlaySyntax {
+  const { span } = play.map;
+  const entries = Object.entries(defaults).map(
+    ([key, value]): Entry => ({ key, keySpan: span, value: { kind: 'scalar', span, value, locate: () => span } }),
+  );
+  const { values } = parseKeywords(analysis, { kind: 'map', span, entries }, playKeywords);
+  return { ...play, values: { ...values, ...play.values } };
 }
 
 /** The facts that handlers set: tasks after a flush can use them. */

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { isLoginVariable } from '../../core/ansible/connection-vars.ts';
 import { type Diagnostic, hasErrors, type Outcome } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Inventory } from '../../core/inventory.ts';
@@ -18,7 +19,7 @@ import type { PlaybookImport, PlaybookItem } from '../syntax/tree.ts';
 import { hidesNames } from '../syntax/vault.ts';
 import { literalTemplate, type TypedTemplate } from '../templates/template.ts';
 import { Analysis, ENTRY_WEIGHT, FACTS_MODULE } from './analysis.ts';
-import { analyzePlay, type CheckedPlay, type Imported, type PlaybookState } from './analyze-play.ts';
+import { analyzePlay, type CheckedPlay, type Imported, type PlaybookState, type PlayDefaults } from './analyze-play.ts';
 import { anyNames } from './expressions/checked.ts';
 import { IncludeWalker, type Visitor } from './include-walker.ts';
 import { type Inputs, scopeOf } from './inputs.ts';
@@ -68,6 +69,10 @@ export interface ReadOptions {
   readonly isInventoryBroken?: boolean;
   /** By default, `group_vars` and `host_vars` are not read. */
   readonly varsFolders?: VarsFolders;
+  /** What options and Ansible's settings say of plays that do not say it themselves. */
+  readonly playDefaults?: PlayDefaults;
+  /** The paths of playbooks that run after this one. */
+  readonly following?: readonly string[];
   /** Ansible's setting `gathering`: when plays gather facts. */
   readonly gathering?: Gathering;
   /** Ansible's setting `error_on_missing_handler`: false if tasks may notify handlers that there are not. */
@@ -85,29 +90,38 @@ export interface ReadOptions {
  * Never throws, unless `readFile` does. The value is undefined if there are errors.
  */
 export function analyzePlaybook(path: string, options: ReadOptions): Awaitable<Outcome<Playbook>> {
-  const { kindOf, limited = work => work() } = options;
+  const { kindOf, following = [], limited = work => work() } = options;
   const files = options.files ?? new FileLoader(options);
   const file = limited(() => playbookIn(files, path));
-  if (!file) {
-    const isOther = kindOf !== undefined && kindOf(path) !== undefined;
-    const message = isOther
-      ? `${path} is no file, but a folder, a pipe or a device`
-      : `there is no file ${path} that can be read`;
-    return { diagnostics: [{ code: 'file-not-found', severity: 'error', message }] };
-  }
-  const collect = (visitor: Visitor) => new IncludeWalker(files, visitor).playbook(file.tree ?? [], path);
+  const missing = following.find(one => !playbookIn(files, one));
+  if (!file || missing !== undefined) return { diagnostics: [noPlaybook(file ? (missing ?? path) : path, kindOf)] };
+  const others = following.flatMap(one => playbookIn(files, one) ?? []);
+  const collect = (visitor: Visitor) => {
+    for (const one of [file, ...others]) new IncludeWalker(files, visitor).playbook(one.tree ?? [], one.path);
+  };
   return whenReady(startAnalysis(path, files, collect, options), analysis =>
-    limited(() => analyzeAll(analysis, file, options)),
+    limited(() => analyzeAll(analysis, file, others, options)),
   );
 }
 
+function noPlaybook(path: string, kindOf: KindOf | undefined): Diagnostic {
+  const isOther = kindOf?.(path) !== undefined;
+  const message = isOther
+    ? `${path} is no file, but a folder, a pipe or a device`
+    : `there is no file ${path} that can be read`;
+  return { code: 'file-not-found', severity: 'error', message };
+}
+
+type PlaybookFile = ParsedTree<readonly PlaybookItem[]>;
+
 function analyzeAll(
   analysis: Analysis,
-  file: ParsedTree<readonly PlaybookItem[]>,
+  file: PlaybookFile,
+  following: readonly PlaybookFile[],
   options: ReadOptions,
 ): Outcome<Playbook> {
   const { kindOf, inputs, checkTasks } = options;
-  const { path, tree = [], source } = file;
+  const { path, source } = file;
   const hostVars = namesOfHosts(path, options);
   analysis.lacksNames = hostVars.has(EVERY_NAME);
   const plays = new PlaybookAnalyzer(analysis, {
@@ -117,8 +131,9 @@ function analyzeAll(
     results: noResults,
     hostVars,
     inputs,
-    declaresParams: declaresParams(analysis.files, tree, path),
-  }).analyze(file, options.gathering);
+    playDefaults: options.playDefaults ?? {},
+    declaresParams: [file, ...following].some(one => declaresParams(analysis.files, one.tree ?? [], one.path)),
+  }).analyze(file, following, options.gathering);
   if (kindOf) checkLocalFiles(analysis, kindOf);
   const { diagnostics, order } = analysis;
   if (hasErrors(diagnostics)) return { diagnostics };
@@ -199,8 +214,17 @@ class PlaybookAnalyzer {
     this.#state = state;
   }
 
-  analyze(file: ParsedTree<readonly PlaybookItem[]>, gathering: Gathering = 'implicit'): readonly CheckedPlay[] {
-    this.#playbook(file, [file.path], { vars: new Map(), when: [], tags: [] });
+  analyze(
+    file: PlaybookFile,
+    following: readonly PlaybookFile[],
+    gathering: Gathering = 'implicit',
+  ): readonly CheckedPlay[] {
+    for (const one of [file, ...following]) {
+      const first = this.#plays.length;
+      this.#playbook(one, [one.path], { vars: new Map(), when: [], tags: [] });
+      const play = this.#plays[first];
+      if (play && first > 0) this.#plays[first] = { ...play, beginsPlaybook: true };
+    }
     // If there are errors, the use of a name may be among them.
     if (!hasErrors(this.#analysis.diagnostics)) warnOfUnused(this.#analysis, file.source, this.#plays, this.#state);
     return this.#withFacts(gathering);
@@ -301,10 +325,12 @@ function withFactsTask(play: CheckedPlay, module: Module, gathering: Gathering):
   const { runOnce: _, ...inherited } = play.inherited;
   // `ansible_env` depends on it.
   const hasEnvironment = inherited.environment !== undefined;
+  // The play may reach another machine than the one whose facts the host has.
+  const hasOwnLogin = [...play.vars.keys()].some(isLoginVariable);
   const isNeeded = (scope: Scope) =>
     gathering === 'smart'
       ? scope.get('ansible_hostname') === undefined
-      : hasEnvironment || scope.get(CURRENT_FACTS) !== true;
+      : hasEnvironment || hasOwnLogin || scope.get(CURRENT_FACTS) !== true;
   // It is shown where the task is skipped.
   const condition = 'facts are missing or outdated';
   const source = { ...span.source, text: span.source.text.slice(0, span.start) + condition };

@@ -8,11 +8,10 @@ import { type RolePart, type RoleUse, roleUseOf } from '../syntax/role-use.ts';
 import { toJson } from '../syntax/to-json.ts';
 import type { RoleEntry, RoleInclude } from '../syntax/tree.ts';
 import type { TypedTemplate } from '../templates/template.ts';
-import { anything } from '../types/types.ts';
 import { ENTRY_WEIGHT } from './analysis.ts';
 import { analyzeSteps, registerOf } from './analyze-steps.ts';
 import { withApply } from './apply.ts';
-import { type Context, lateSteps, type TypedRoleScope, tagsOf, textOf, withLoop } from './context.ts';
+import { type Context, lateSteps, type TypedRoleScope, tagsOf, textOf, withLoopOfInclude } from './context.ts';
 import { defined } from './defined.ts';
 import { handledBy, handledFailure, notHandled } from './handled-failures.ts';
 import { type Inherited, inherit, settingsOfInclude } from './inherited.ts';
@@ -102,14 +101,12 @@ export function analyzeRoleInclude(context: Context, include: RoleInclude, id: s
   }
   const { moduleDefaults } = context;
   const { own: ofInclude, inside: inherited } = settingsOfInclude(context, include.values);
-  return withLoop(context, include, loop => {
+  return withLoopOfInclude(context, include, vars, loop => {
     const register = registerOf(context, include.values.register, loop);
     return names.within('handed', vars, () => {
       if (name) names.checkTitle(name);
       context.analysis.handling(handledBy(ofInclude.ignoreErrors), () => names.checkConditions(when));
-      // Evaluated once, when the role is entered.
-      const values = new Map([...vars.keys()].map(key => [key, names.get(key) ?? anything]));
-      return names.within('handed', values, () => {
+      return names.within('handed', names.handedOn(vars), () => {
         const entrance = {
           inherited,
           moduleDefaults,
@@ -132,7 +129,7 @@ function analyzeLateRole(context: Context, include: RoleInclude, use: TypedTempl
   const { map, values } = include;
   const { names } = context;
   const { name, vars = new Map(), when = [] } = values;
-  return withLoop(context, include, loop =>
+  return withLoopOfInclude(context, include, vars, loop =>
     names.within('handed', vars, () => {
       if (name) names.checkTitle(name);
       names.checkConditions(when);

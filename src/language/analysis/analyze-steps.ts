@@ -8,7 +8,7 @@ import { anyList, anyMap, anything, recordOf } from '../types/types.ts';
 import { analyzeRoleInclude } from './analyze-role.ts';
 import { analyzeTask } from './analyze-task.ts';
 import { withApply } from './apply.ts';
-import { type Context, lateSteps, tagsOf, textOf, withLoop } from './context.ts';
+import { type Context, lateSteps, tagsOf, textOf, withLoopOfInclude } from './context.ts';
 import { defined } from './defined.ts';
 import { handledBy, isRescue } from './handled-failures.ts';
 import { literalText } from './include-walker.ts';
@@ -158,12 +158,11 @@ export function analyzeTasksInclude(context: Context, include: TasksInclude, id:
   const { mode, vars, apply, map } = include;
   const { name: label, when = [], tags: own, module_defaults, register } = include.values;
   const tags = tagsOf(context, own);
-  const what = `\`${mode}_tasks\``;
   const name = include.file && literalText(include.file);
   const isInRescue = new Set(names.names()).has('ansible_failed_task');
   const mayEnd = mode === 'include' && (isInRescue || when.length > 0 || names.conditions.length > 0);
   const isRecursive = mayEnd && name !== undefined && context.path.includes(tasksPath(context, name));
-  const file = name === undefined || isRecursive ? undefined : openTasksFile(context, name, include, what);
+  const file = name === undefined || isRecursive ? undefined : openTasksFile(context, name, include, false);
   let late: LateSteps | undefined;
   const { own: ofInclude, inside: passedOn } = settingsOfInclude(context, include.values);
   const enter = (): readonly Step[] => {
@@ -183,20 +182,18 @@ export function analyzeTasksInclude(context: Context, include: TasksInclude, id:
     // A file that includes itself under a condition or after a failure, as for another attempt, is read again when it gets there.
     if (include.file && (name === undefined || isRecursive)) {
       late = lateSteps(inside, include.file, (outer, value) => {
-        const entering = isRecursive ? { ...outer, path: outer.path.slice(0, 1) } : outer;
-        const found = openTasksFile(entering, String(value), include, what);
-        return found ? enterFile(entering, found) : [];
+        const found = openTasksFile(outer, String(value), include, isRecursive);
+        return found ? enterFile(outer, found) : [];
       });
     }
     return file ? analysis.order.inLoop(include.loop, () => enterFile(inside, file)) : [];
   };
-  return withLoop(context, include, loop => {
+  return withLoopOfInclude(context, include, vars, loop => {
     const body = names.within(mode === 'import' && !include.passesVars ? 'block' : 'handed', vars, () => {
       if (label) names.checkTitle(label);
       analysis.handling(handledBy(ofInclude.ignoreErrors), () => names.checkConditions(when));
       if (mode === 'import') return enter();
-      // The variables of an include are evaluated once, when it is entered; those of an import at each use.
-      const values = new Map([...vars.keys()].map(key => [key, names.get(key) ?? anything]));
+      const values = names.handedOn(vars);
       return names.maybeEntering(when, () => names.within('handed', values, enter));
     });
     const base = {
@@ -237,21 +234,24 @@ export function registerOf(
   return register?.value;
 }
 
+/** How often a file may include itself under a condition. */
+const DEEPEST_INCLUDE = 1000;
+
 /** The tasks file that an include names. Undefined, and reported, if it cannot be entered. */
 function openTasksFile(
   { analysis, path }: Context,
   name: string,
-  { file, map }: TasksInclude,
-  what: string,
+  { file, map, mode }: TasksInclude,
+  mayRecur: boolean,
 ): ParsedTree<readonly StepSyntax[]> | undefined {
   const span = file?.span ?? map.span;
   if (name === '') {
-    analysis.error('invalid-value', span, `${what} must be the name of a tasks file`);
+    analysis.error('invalid-value', span, `\`${mode}_tasks\` must be the name of a tasks file`);
     return undefined;
   }
   const found = tasksPath({ analysis, path }, name);
-  if (path.includes(found)) {
-    const cycle = [...path.slice(path.indexOf(found)), found].join(' → ');
+  if (path.includes(found) && (!mayRecur || path.length > DEEPEST_INCLUDE)) {
+    const cycle = [...path.slice(path.lastIndexOf(found)), found].join(' → ');
     analysis.error('include-loop', span, `${found} includes itself: ${cycle}`);
     return undefined;
   }

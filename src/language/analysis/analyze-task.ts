@@ -210,8 +210,8 @@ function includedVarsOf(
 
 function checkBecomeUser(analysis: Analysis, { login }: Inherited, user: TypedTemplate | undefined): void {
   if (!user || login?.become) return;
-  analysis.error('invalid-value', user.span, '`become_user` without `become` has no effect', {
-    hint: 'add `become: true`',
+  analysis.warning('invalid-value', user.span, '`become_user` without `become` has no effect', {
+    hint: 'add `become: true`, unless -b or `ansible_become` gives it',
   });
 }
 

@@ -138,6 +138,19 @@ export function withLoop<T>(
   return names.within('handed', variables, enter, { variable, list: loop });
 }
 
+/** The same for an include, whose loop sees its vars. */
+export function withLoopOfInclude<T>(
+  context: Context,
+  include: Looping & { readonly values: { readonly when?: readonly TypedTemplate[] } },
+  vars: Vars,
+  inside: (loop: Loop | undefined) => T,
+): T {
+  const { names } = context;
+  const unknown = include.loop ? [...vars.keys()].filter(name => ![...names.names()].includes(name)) : [];
+  const seen = new Map(unknown.map(name => [name, anything]));
+  return names.within('task', seen, () => withLoop(context, include, inside, include.values.when));
+}
+
 /** As in Ansible, a text that reads as a list is one: `"{{ names | lower }}"`. */
 function withTextRead(value: Value): Value {
   const read = typeof value === 'string' && value.trimStart().startsWith('[') ? readLiteral(value.trim()) : undefined;

@@ -21,8 +21,7 @@ interface Given {
 
 /** There in every template, unless something else is called so. */
 const ownNames: Readonly<Record<string, (source: Source, machine: Machine | undefined) => string>> = {
-  // It never changes, so that a file does not either.
-  ansible_managed: () => 'Managed by quorate: changes made here by hand will be overwritten.',
+  ansible_managed: managedText,
   template_fullpath: absolutePath,
   template_host: (_source, machine) => machine?.run('uname -n').trim() ?? '',
   template_uid: ({ name }, machine) => machine?.run(shellCommand(['stat', '-Lc', '%U', '--', name])).trim() ?? '',
@@ -30,6 +29,18 @@ const ownNames: Readonly<Record<string, (source: Source, machine: Machine | unde
     machine?.run(shellCommand(['date', '-r', name, '+%Y-%m-%d %H:%M:%S'])).trim() ?? '',
   template_run_date: (_source, machine) => new Date(machine?.now() ?? 0).toISOString().replace('T', ' ').slice(0, 19),
 };
+
+/** Ansible's setting can name the template, and the time of its last change. */
+function managedText(source: Source, machine: Machine | undefined): string {
+  if (machine?.managedText === undefined)
+    return machine?.semantics === 'ansible'
+      ? 'Ansible managed'
+      : 'Managed by quorate: changes made here by hand will be overwritten.';
+  const text = machine.managedText.replaceAll(/\{(file|host|uid)\}/g, (_, part: string) =>
+    part === 'file' ? absolutePath(source, machine) : (ownNames[`template_${part}`]?.(source, machine) ?? ''),
+  );
+  return text.includes('%') ? machine.run(shellCommand(['date', '-r', source.name, `+${text}`])).trimEnd() : text;
+}
 
 const isOwnName = (name: string): boolean =>
   Object.hasOwn(ownNames, name) || name === 'template_path' || name === 'template_destpath';

@@ -1,21 +1,23 @@
 import { posix } from 'node:path';
 import { Failure } from '../../core/failure.ts';
 import { OutOfTime, withinTime } from '../../core/limits/time-limit.ts';
-import type { Json } from '../../core/value.ts';
+import type { LateVarsFile } from '../../core/plan.ts';
+import { mergedTemplate, type NameUse, type Scope } from '../../core/template.ts';
+import { type Json, unknownIn } from '../../core/value.ts';
 import { warnOfWords } from '../../inventory/vars-file.ts';
 import type { Node } from '../syntax/document.ts';
 import { type Files, includedPath } from '../syntax/files.ts';
 import { Findings } from '../syntax/findings.ts';
-import { isMagicName } from '../syntax/identifiers.ts';
-import { parseTemplate, type Vars } from '../syntax/parse-values.ts';
+import { mayLookUp, type Parser, parseTemplate, type Vars } from '../syntax/parse-values.ts';
 import { varsIn } from '../syntax/parsed-files.ts';
 import type { TypedTemplate } from '../templates/template.ts';
 import { anything, stringType } from '../types/types.ts';
 import type { Analysis } from './analysis.ts';
-import { type Context, checkTemplate } from './context.ts';
+import { type Context, checkTemplate, textOf } from './context.ts';
 import { type Inputs, inputsOf, scopeOf } from './inputs.ts';
 import type { Layer, Named } from './names/layers.ts';
 import type { Param } from './params.ts';
+import { whenReached } from './when-reached.ts';
 
 /** What a play may need to know to name its files: its params, and what they are where that is known. */
 interface Naming {
@@ -30,6 +32,8 @@ const MOST_NAMES = 100;
 /** The vars of a play's files. */
 export interface FileVars {
   readonly vars: Vars;
+  /** The files whose names depend on a host. */
+  readonly late: readonly LateVarsFile[];
   /** The names that there are or may be. */
   readonly names: Layer;
   /** True where a file is not known before the run, so that any name may be in it. */
@@ -42,9 +46,19 @@ export function varsOfFiles(context: Context, from: string, node: Node | undefin
   const { files } = analysis;
   const vars = new Map<string, TypedTemplate>();
   const maybe = new Map<string, Named>();
+  const late: LateVarsFile[] = [];
+  /** For each of these, the names that later files set. */
+  const replaced: Set<string>[] = [];
   let isOpen = false;
   for (const item of node ? itemsOf(node, analysis) : []) {
     if (!isNamed(item, context)) {
+      isOpen = true;
+      continue;
+    }
+    if (dependsOnHost(item, naming)) {
+      const later = new Set<string>();
+      replaced.push(later);
+      late.push(lateFile(analysis, item, from, later));
       isOpen = true;
       continue;
     }
@@ -60,12 +74,51 @@ export function varsOfFiles(context: Context, from: string, node: Node | undefin
     if (!sure) reportMissing(analysis, item, from, named, files);
     for (const path of chosen) {
       for (const [name, template] of varsOfFile(analysis, path)) {
-        if (sure) vars.set(name, template);
+        const earlier = analysis.machine?.mergesMaps ? vars.get(name) : undefined;
+        if (sure) vars.set(name, earlier ? mergedTemplate(earlier, template) : template);
+        for (const names of replaced) names.add(name);
         maybe.set(name, sure ? template : anything);
       }
     }
   }
-  return { vars, names: maybe, isOpen };
+  return { vars, late, names: maybe, isOpen };
+}
+
+const templatesOf = (item: Node, parser: Parser = new Findings()): readonly TypedTemplate[] =>
+  (item.kind === 'list' ? item.items : [item]).map(text => parseTemplate(parser, text));
+
+/** True if more than params decides which file an item names. */
+function dependsOnHost(item: Node, { params }: Naming): boolean {
+  const isParam = ({ name }: NameUse) => params.some(param => param.name === name);
+  return templatesOf(item).some(template => !template.uses().every(isParam) || mayLookUp(textOf(template)));
+}
+
+/** As in Ansible, the item is skipped while its name is undefined, because the facts for it may not be gathered yet. */
+function lateFile(analysis: Analysis, item: Node, from: string, replaced: ReadonlySet<string>): LateVarsFile {
+  const templates = templatesOf(item, analysis);
+  const known = new Map<string, Vars>();
+  const read = (own: Analysis, names: readonly string[]): Vars => {
+    const [path] = existing(own.files, from, names);
+    if (path === undefined) missing(own, item, from, [{ names, isSure: true, isOpen: false }]);
+    return new Map(path === undefined ? [] : [...varsOfFile(own, path)].filter(([name]) => !replaced.has(name)));
+  };
+  return scope => {
+    const names = namesNow(templates, scope);
+    if (!names) return new Map();
+    const vars = known.get(names.join('\n')) ?? whenReached(analysis, own => read(own, names));
+    known.set(names.join('\n'), vars);
+    return vars;
+  };
+}
+
+function namesNow(templates: readonly TypedTemplate[], scope: Scope): readonly string[] | undefined {
+  try {
+    const names = templates.map(template => template.render(scope));
+    return unknownIn(names) ? undefined : names.map(String);
+  } catch (error) {
+    if (error instanceof Failure) return undefined;
+    throw error;
+  }
 }
 
 function varsOfFile(analysis: Analysis, path: string): Vars {
@@ -111,8 +164,7 @@ interface Names {
 }
 
 function namesOf(item: Node, naming: Naming): readonly Names[] {
-  const texts = item.kind === 'list' ? item.items : [item];
-  return texts.map(text => namesIn(parseTemplate(new Findings(), text), naming));
+  return templatesOf(item).map(template => namesIn(template, naming));
 }
 
 /** Far more than any name of a file needs that is not a trap. */
@@ -144,7 +196,7 @@ function rendered(template: TypedTemplate, scopes: readonly ReadonlyMap<string, 
   }
 }
 
-/** A name, or a list of names of which the first that there is counts; each a text that may hold expressions over params. */
+/** A name, or a list of names of which the first that there is counts; each a text that may hold expressions. */
 function isNamed(item: Node, context: Context): boolean {
   const { analysis } = context;
   const texts = item.kind === 'list' ? item.items : [item];
@@ -153,23 +205,9 @@ function isNamed(item: Node, context: Context): boolean {
     analysis.invalid(wrong, 'an item of `vars_files`', 'the name of a file, or a list of names');
     return false;
   }
-  return texts.every(text => {
-    const template = parseTemplate(analysis, text);
-    const use = template.uses().find(({ name }) => isMagicName(name));
-    if (!use) {
-      checkTemplate(context, template, stringType, 'the name of a file');
-      return true;
-    }
-    analysis.error(
-      'invalid-value',
-      use.span,
-      `\`${use.name}\` cannot name a file: it is read before the run, for all hosts`,
-      {
-        hint: 'put vars of a host into host_vars/, those of a group into group_vars/',
-      },
-    );
-    return false;
-  });
+  for (const template of templatesOf(item, analysis))
+    checkTemplate(context, template, stringType, 'the name of a file');
+  return true;
 }
 
 function itemsOf(node: Node, analysis: Analysis): readonly Node[] {

@@ -1,11 +1,12 @@
 import { posix } from 'node:path';
+import type { Semantics } from '../../core/ansible/semantics.ts';
 import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
 import { hasErrors } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
-import type { Inventory } from '../../core/inventory.ts';
+import { groupsVariable, type Inventory } from '../../core/inventory.ts';
 import { type BatchSize, changesInventory, type Plan, type Play, type Step, tasksOf } from '../../core/plan.ts';
 import type { Scope, Template } from '../../core/template.ts';
-import { type Json, OMIT, type Value } from '../../core/value.ts';
+import { type Json, OMIT, type Unknown, unknownIn, type Value } from '../../core/value.ts';
 import { type Selected, selectHosts } from '../../inventory/host-patterns.ts';
 import { isSecretName } from '../analysis/analysis.ts';
 import type { CheckedPlay } from '../analysis/analyze-play.ts';
@@ -29,6 +30,10 @@ export interface ResolveOptions {
   readonly startAt?: string | undefined;
   /** The working directory, to which relative paths refer. */
   readonly folder?: string;
+  readonly semantics?: Semantics | undefined;
+  readonly mergesMaps?: boolean;
+  /** Known when a play begins. */
+  readonly hostvars?: Value;
 }
 
 /** Chooses hosts and tasks and works out the inputs: what is to be run, or everything that keeps it from being run. */
@@ -43,10 +48,14 @@ export function resolve(playbook: Playbook, given: ResolveOptions): Outcome<Plan
     ...emptyIncludes(allSteps, selection),
   ];
   const limited = limit.length > 0 ? selectHosts(limit, inventory) : undefined;
-  diagnostics.push(...noHosts(limited, inventory, '--limit'));
+  diagnostics.push(
+    ...noHosts(limited, inventory, '--limit', playbook.plays.some(isStrict) || limit.join().includes('!')),
+  );
   const hasNewHosts = changesInventory(allSteps);
   const all = playbook.plays.flatMap(play =>
-    hasNewHosts ? resolveGrowingPlay(play, options, diagnostics) : resolvePlay(play, options, limited, diagnostics),
+    hasNewHosts || dependsOnHosts(play)
+      ? resolveLatePlay(play, options, diagnostics)
+      : resolvePlay(play, options, limited, diagnostics),
   );
   const { startAt } = options;
   const plays = startAt === undefined ? all : (startingAt(all, startAt) ?? []);
@@ -60,35 +69,77 @@ export function resolve(playbook: Playbook, given: ResolveOptions): Outcome<Plan
     );
   const isReduced = selection.tags.length + selection.skip.length + limit.length > 0 && hasTasks(allSteps);
   if (!hasErrors(diagnostics) && plays.length === 0 && isReduced) diagnostics.push(nothingToRun(selection, limit));
+  // A run in which no play has hosts has not done what was asked for.
+  if (plays.length === 0) return withoutPlays(playbook, diagnostics);
   if (hasErrors(diagnostics)) return { diagnostics };
   return { value: { source: playbook.source, plays }, diagnostics };
 }
 
-/**
- * A play of a playbook that adds hosts to the inventory: which hosts and groups there are is only known when it begins.
- * Before that, it has the hosts that are there already.
- */
-function resolveGrowingPlay(play: CheckedPlay, options: ResolveOptions, diagnostics: Diagnostic[]): readonly Play[] {
-  const selectedFrom = (inventory: Inventory, found: Diagnostic[]) => {
-    const { limit } = options;
-    return resolvePlay(
-      play,
-      { ...options, inventory },
-      limit.length > 0 ? selectHosts(limit, inventory) : undefined,
-      found,
-    );
-  };
-  const found: Diagnostic[] = [];
-  const known = selectedFrom(options.inventory, found);
-  diagnostics.push(...found.filter(({ code }) => code !== 'no-hosts' && code !== 'host-count'));
-  const begin = (inventory: Inventory) => selectedFrom(inventory, [])[0];
-  const [now = emptyPlay(play)] = known;
-  return [{ ...now, begin }];
+function withoutPlays({ source }: Playbook, found: readonly Diagnostic[]): Outcome<Plan> {
+  const asError = (one: Diagnostic): Diagnostic => (one.code === 'no-hosts' ? { ...one, severity: 'error' } : one);
+  const diagnostics = hasErrors(found) ? found : found.map(asError);
+  return hasErrors(diagnostics) ? { diagnostics } : { value: { source, plays: [] }, diagnostics };
 }
 
-function emptyPlay({ id, name, span, vars }: CheckedPlay): Play {
-  const title = name?.literal ? String(name.render(scopeOf(new Map()))) : 'hosts that are added during the run';
-  return { id, name: title, span, hosts: [], params: {}, secretParams: [], vars, tasks: [], handlers: [] };
+/** A play with these keywords is not one of Ansible's, and must not be skipped for a lack of hosts. */
+const isStrict = ({ extraVars, expectHosts }: CheckedPlay): boolean => !extraVars || expectHosts !== undefined;
+
+/** True if the keywords of a play use `hostvars`, directly or through its vars. */
+function dependsOnHosts({ hosts, serial, vars, fileVars }: CheckedPlay): boolean {
+  const names = new Set([hosts, serial].flatMap(template => template?.uses() ?? []).map(({ name }) => name));
+  // The loop also visits the names that it adds.
+  for (const name of names) for (const use of (fileVars.get(name) ?? vars.get(name))?.uses() ?? []) names.add(use.name);
+  return names.has('hostvars');
+}
+
+/** A play whose hosts are only known when it begins. Until then, it has those that the inventory already shows. */
+function resolveLatePlay(play: CheckedPlay, options: ResolveOptions, diagnostics: Diagnostic[]): readonly Play[] {
+  const resolveWith = (now: ResolveOptions, found: Diagnostic[]): Play | undefined =>
+    resolvePlay(play, now, now.limit.length > 0 ? selectHosts(now.limit, now.inventory) : undefined, found)[0];
+  const begin = (inventory: Inventory, hostvars: Value): Play | undefined | Unknown => {
+    const now = { ...options, inventory, hostvars };
+    const unknown = unknownIn(play.hosts.render(scopeOfPlay(play, now)));
+    if (unknown) return unknown;
+    const found: Diagnostic[] = [];
+    const begun = resolveWith(now, found);
+    const error = found.find(({ severity, code }) => severity === 'error' && code !== 'no-hosts');
+    if (error) throw new Failure(error.code, error.message, error.span ? { span: error.span } : {});
+    return begun;
+  };
+  const found = dependsOnHosts(play) ? [...inputsOf(play, options.inputs, options.inventory).diagnostics] : [];
+  const known = dependsOnHosts(play) ? undefined : resolveWith(options, found);
+  diagnostics.push(...found.filter(({ code }) => code !== 'no-hosts' && code !== 'host-count'));
+  return [{ ...(known ?? playWithoutHosts(play, options)), begin }];
+}
+
+function paramsOf(play: CheckedPlay, { inputs, inventory }: ResolveOptions): Play['params'] {
+  return { ...play.extraVars, ...Object.fromEntries(inputsOf(play, inputs, inventory).values) };
+}
+
+/** What a play is, whatever its hosts are. */
+function playWithoutHosts(play: CheckedPlay, options: ResolveOptions): Play {
+  const { id, name, span, vars, fileVars, lateFiles, extraVars, handlers } = play;
+  const { semantics, mergesMaps, selection } = options;
+  return {
+    id,
+    name: name?.literal ? String(name.render(scopeOf(new Map()))) : 'hosts that are chosen during the run',
+    span,
+    hosts: [],
+    params: paramsOf(play, options),
+    secretParams: [
+      ...play.params.filter(p => p.secret).map(p => p.name),
+      ...Object.keys(extraVars ?? {}).filter(isSecretName),
+    ],
+    vars,
+    tasks: selectSteps(play.tasks, selection),
+    handlers,
+    ...(fileVars.size > 0 ? { fileVars } : {}),
+    ...(lateFiles.length > 0 ? { lateFiles } : {}),
+    ...(extraVars ? { extraVars } : {}),
+    ...(semantics === 'ansible' ? { semantics } : {}),
+    ...(mergesMaps ? { mergesMaps } : {}),
+    ...(play.beginsPlaybook ? { beginsPlaybook: true } : {}),
+  };
 }
 
 function resolvePlay(
@@ -99,13 +150,9 @@ function resolvePlay(
 ): readonly Play[] {
   const { inventory, inputs, selection } = options;
   const given = inputsOf(play, inputs, inventory);
-  const params = { ...play.extraVars, ...Object.fromEntries(given.values) };
   diagnostics.push(...given.diagnostics);
   if (given.diagnostics.length > 0) return [];
-  const scope = scopeOfPlay(
-    play,
-    new Map([...Object.entries(params), ['groups', Object.fromEntries(inventory.groups)], ['omit', OMIT]]),
-  );
+  const scope = scopeOfPlay(play, options);
   const render = (template: Template | undefined): Value | undefined => {
     if (!template) return undefined;
     try {
@@ -123,11 +170,13 @@ function resolvePlay(
   const pattern = render(play.hosts);
   const patterns = (Array.isArray(pattern) ? pattern : [pattern]).flatMap(p => (typeof p === 'string' ? [p] : []));
   const selected = selectHosts(patterns, inventory);
-  const problems = noHosts(selected, inventory, '`hosts`').map(d => ({ ...d, span: play.hosts.span }));
+  const problems = noHosts(selected, inventory, '`hosts`', isStrict(play)).map(d => ({ ...d, span: play.hosts.span }));
   diagnostics.push(...problems);
-  const chosen = limited ? selected.hosts.filter(host => limited.hosts.includes(host)) : selected.hosts;
   const order = hostOrders.find(one => one === render(play.order));
-  const hosts = inOrder(chosen, order);
+  const chosenFrom = (all: readonly string[]) =>
+    inOrder(limited ? all.filter(host => limited.hosts.includes(host)) : all, order);
+  const asInAnsible = chosenFrom(selected.inPatternOrder);
+  const hosts = options.semantics === 'ansible' ? asInAnsible : chosenFrom(selected.hosts);
   const serial = serialOf(render(play.serial), play.serial, diagnostics);
   const maxFailPercentage = render(play.maxFailPercentage);
   const strategy = render(play.strategy) ?? 'linear';
@@ -146,7 +195,7 @@ function resolvePlay(
     const limitedAway = selected.hosts.length > 0;
     diagnostics.push({
       code: 'no-hosts',
-      severity: limitedAway ? 'warning' : 'error',
+      severity: limitedAway || !isStrict(play) ? 'warning' : 'error',
       message: limitedAway ? 'no host of the play is within --limit; it is left out' : 'the play has no hosts',
       span: play.hosts.span,
     });
@@ -154,19 +203,10 @@ function resolvePlay(
   if (hosts.length === 0 || !hasTasks(tasks)) return [];
   return [
     {
-      id: play.id,
+      ...playWithoutHosts(play, options),
       name: typeof name === 'string' ? name : patterns.join(', '),
-      span: play.span,
       hosts,
-      params,
-      secretParams: [
-        ...play.params.filter(p => p.secret).map(p => p.name),
-        ...Object.keys(play.extraVars).filter(isSecretName),
-      ],
-      vars: play.vars,
-      ...(play.fileVars.size > 0 ? { fileVars: play.fileVars } : {}),
-      tasks,
-      handlers: play.handlers,
+      ...(hosts.join() === asInAnsible.join() ? {} : { reorderedPattern: play.hosts.span }),
       ...(typeof forks === 'number' && forks > 0 ? { forks } : {}),
       ...(serial.length > 0 ? { serial } : {}),
       ...(play.roleVars.size > 0 ? { roleVars: play.roleVars } : {}),
@@ -182,7 +222,16 @@ function resolvePlay(
 }
 
 /** What the keywords of a play see: values that are known before the run, and the play's own vars. */
-function scopeOfPlay({ vars, fileVars }: CheckedPlay, values: ReadonlyMap<string, Value>): Scope {
+function scopeOfPlay(play: CheckedPlay, options: ResolveOptions): Scope {
+  const { vars, fileVars, span } = play;
+  const { inventory, hostvars, folder = '/' } = options;
+  const values = new Map<string, Value | undefined>([
+    ...Object.entries(paramsOf(play, options)),
+    ['groups', groupsVariable(inventory)],
+    ['hostvars', hostvars],
+    ['playbook_dir', posix.resolve(folder, posix.dirname(span.source.name))],
+    ['omit', OMIT],
+  ]);
   const open = new Set<Template>();
   const scope: Scope = {
     get(name) {
@@ -257,10 +306,16 @@ function serialOf(
   return [];
 }
 
-function noHosts(selected: Selected | undefined, inventory: Inventory, by: string): readonly Diagnostic[] {
+/** As in Ansible, a name that matches nothing is a warning, unless it is nearly a known one or `isError` says otherwise. */
+function noHosts(
+  selected: Selected | undefined,
+  inventory: Inventory,
+  by: string,
+  isError: boolean,
+): readonly Diagnostic[] {
   return (selected?.unmatched ?? []).map(({ part, hint }) => ({
     code: 'no-hosts',
-    severity: 'error',
+    severity: isError || hint !== undefined ? 'error' : 'warning',
     message: `${by}: nothing in the inventory (${inventory.origin}) is called \`${part}\``,
     hint: hint ?? 'see `quorate inventory` for the hosts and groups there are',
   }));

@@ -1,4 +1,5 @@
 import type { Play, Step, Task } from '../../core/plan.ts';
+import { Unknown } from '../../core/value.ts';
 
 /** Plays without what comes before the first task of that name. Undefined if there is none. */
 export function startingAt(plays: readonly Play[], name: string): readonly Play[] | undefined {
@@ -16,9 +17,9 @@ function shortened(play: Play, isWanted: Matcher): Play {
   const facts = first && isFactsTask(id, first) && kept[0] !== first ? [first] : [];
   const short = { ...play, tasks: [...facts, ...kept] };
   if (!begin) return short;
-  const beginShort: typeof begin = inventory => {
-    const begun = begin(inventory);
-    return begun && shortened(begun, isWanted);
+  const beginShort: typeof begin = (inventory, hostvars) => {
+    const begun = begin(inventory, hostvars);
+    return begun === undefined || begun instanceof Unknown ? begun : shortened(begun, isWanted);
   };
   return { ...short, begin: beginShort };
 }

@@ -31,7 +31,7 @@ export function rootsOfPlay(
 /** Where the collection `NAMESPACE.NAME` may be: in `collections/` beside one of these folders, or where one of them is in a collection. */
 function collectionPaths(collection: string, roots: readonly string[]): readonly string[] {
   const inside = posix.join('ansible_collections', ...collection.split('.').slice(0, 2));
-  const installed = roots.flatMap(root => /^(.*?)(?:^|\/)ansible_collections\//.exec(root)?.[1] ?? []);
+  const installed = roots.flatMap(root => /^(.*?)(?:^|\/)ansible_collections(?:\/|$)/.exec(root)?.[1] ?? []);
   return [...new Set([...roots.map(root => posix.join(root, 'collections')), ...installed])].map(one =>
     posix.join(one, inside),
   );
@@ -41,7 +41,9 @@ function collectionPaths(collection: string, roots: readonly string[]): readonly
 export function roleFolders(name: string, roots: readonly string[]): readonly string[] {
   const [, collection = '', role = ''] = /^(\w+\.\w+)\.(\w+)$/.exec(name) ?? [];
   const ofCollection = role === '' ? [] : collectionPaths(collection, roots).map(one => posix.join(one, 'roles', role));
-  return [...roots.map(root => posix.join(root, name)), ...ofCollection];
+  if (posix.isAbsolute(name)) return [posix.normalize(name)];
+  const ofRoles = roots.filter(root => posix.basename(root) !== 'ansible_collections');
+  return [...ofRoles.map(root => posix.join(root, name)), ...ofCollection];
 }
 
 /** Inside a role, the roles beside it come first. */

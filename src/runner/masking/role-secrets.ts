@@ -1,6 +1,7 @@
+import { connectionVarNames } from '../../core/ansible/connection-vars.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Inventory } from '../../core/inventory.ts';
-import type { Include, Plan, Play, RoleScope, Step, Task } from '../../core/plan.ts';
+import { type Include, type Plan, type Play, type RoleScope, type Step, stepsOf, type Task } from '../../core/plan.ts';
 import { secretArguments } from '../../core/secret-arguments.ts';
 import { isMap, type Json, Unknown, unknownIn } from '../../core/value.ts';
 import { Names, valuesLayer, varsLayer } from '../scope.ts';
@@ -29,10 +30,26 @@ export function secretsOfRole(
  * that depend on tasks are added when their role is entered.
  */
 export function secretsOfPlan({ plays }: Plan, inventory: Inventory): readonly Json[] {
-  return plays.flatMap(play => [
+  const ofPlays = plays.flatMap(play => [
     ...play.secretParams.map(name => play.params[name] ?? null),
+    ...writtenPasswords(play),
     ...(mayHaveSecrets(play) ? play.hosts.flatMap(host => secretsOnHost(play, host, inventory)) : []),
   ]);
+  return [...ofPlays, ...new Set([...inventory.hosts.values()].flatMap(host => host.becomePassword ?? []))];
+}
+
+const PASSWORD_NAMES = Object.keys(connectionVarNames).filter(name => connectionVarNames[name] === 'becomePassword');
+
+/** The passwords of sudo among the variables of a play and of its steps. */
+function writtenPasswords(play: Play): readonly Json[] {
+  const ofPlay = [play.roleDefaults, play.vars, play.fileVars, play.roleVars].flatMap(vars => vars ?? []);
+  const ofSteps = [...stepsOf([...play.tasks, ...play.handlers])].map(({ step }) => step.vars);
+  const templates = [...ofPlay, ...ofSteps].flatMap(vars => PASSWORD_NAMES.flatMap(name => vars.get(name) ?? []));
+  const names = new Names(new Map(), [
+    ...ofPlay.flatMap(vars => varsLayer('play', vars)),
+    valuesLayer('params', play.params),
+  ]);
+  return templates.map(template => jsonOf(whereKnown(() => template.render(names)) ?? null));
 }
 
 function mayHaveSecrets({ tasks, handlers }: Play): boolean {

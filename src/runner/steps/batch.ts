@@ -25,7 +25,7 @@ function sizeIn(size: BatchSize | undefined, total: number): number {
 
 /** Counts the failed and unreachable hosts of a batch. */
 export class Batch {
-  readonly #hosts: readonly string[];
+  readonly hosts: readonly string[];
   readonly #play: Play;
   readonly #isLast: boolean;
   readonly #lost = new Map<string, Fault>();
@@ -36,7 +36,7 @@ export class Batch {
 
   constructor(play: Play, hosts: readonly string[], isLast: boolean) {
     this.#play = play;
-    this.#hosts = hosts;
+    this.hosts = hosts;
     this.#isLast = isLast;
   }
 
@@ -47,16 +47,21 @@ export class Batch {
 
   /** Ends the whole play: later batches do not start. */
   endPlay(): void {
-    this.endHosts(this.#hosts);
+    this.endHosts(this.hosts);
     this.#endsPlay = true;
   }
 
   endBatch(): void {
-    this.endHosts(this.#hosts);
+    this.endHosts(this.hosts);
   }
 
   get isPlayOver(): boolean {
     return this.#endsPlay;
+  }
+
+  /** True for a host that has failed, or for which the play has ended. */
+  hasLeft(host: string): boolean {
+    return this.#over.has(host) || (this.#lost.has(host) && !this.#forgiven.has(host));
   }
 
   isOver(host: string): boolean {
@@ -85,7 +90,7 @@ export class Batch {
   get excessFailures(): Fault | undefined {
     const { maxFailPercentage: most, serial } = this.#play;
     const failed = this.#lost.size;
-    const total = this.#hosts.length;
+    const total = this.hosts.length;
     if (this.#isFatal) return this.#fault('no host may fail');
     if (most !== undefined && (100 * failed) / total > most)
       return this.#fault(most === 0 ? 'no host may fail' : `at most ${most} % may`);
@@ -98,7 +103,7 @@ export class Batch {
     const faults = [...this.#lost.values()];
     const { kind, failure } = worstOf(faults) ?? { kind: 'failed' as const, failure: undefined };
     const hosts = [...this.#lost.keys()].join(', ');
-    const message = `${hosts}: ${this.#lost.size} of ${this.#hosts.length} hosts failed, and ${why}: ${failure?.message ?? ''}`;
+    const message = `${hosts}: ${this.#lost.size} of ${this.hosts.length} hosts failed, and ${why}: ${failure?.message ?? ''}`;
     const hint = failure?.hint;
     return { kind, failure: new Failure('too-many-failed', message, hint === undefined ? {} : { hint }) };
   }

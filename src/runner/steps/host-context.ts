@@ -1,5 +1,5 @@
-import type { Inventory, InventoryHost } from '../../core/inventory.ts';
-import { CURRENT_FACTS, type Play, type Step } from '../../core/plan.ts';
+import { groupsVariable, type Inventory, type InventoryHost } from '../../core/inventory.ts';
+import { CURRENT_FACTS, type LateVarsFile, type Play, type Step } from '../../core/plan.ts';
 import type { Template } from '../../core/template.ts';
 import { OMIT, type Value } from '../../core/value.ts';
 import type { RunState } from '../run-state.ts';
@@ -38,40 +38,59 @@ export interface StepContext {
   readonly forks: number;
 }
 
+/** What the names of a host depend on. A play has no batch before it begins. */
+type PlayState = Pick<StepContext, 'play' | 'runState'> & Partial<Pick<StepContext, 'batch'>>;
+
 /** The contexts of a play's hosts. `hosts` are those that have not failed. */
-export function hostContexts(play: Play, hosts: readonly string[], runState: RunState): readonly HostContext[] {
-  const hostvars: Record<string, Value> = {};
-  const names = (host: string) => namesOf(play, host, hostvars, runState);
-  addHostvars(hostvars, names, runState);
-  return hosts.map(host => ({ host, names: names(host) }));
+export function hostContexts(state: PlayState, hosts: readonly string[]): readonly HostContext[] {
+  const hostvars = {};
+  return hosts.map(host => ({ host, names: namesOf(state, host, hostvars) }));
+}
+
+/** The names that any host of the inventory has in a play. */
+export function namesOfHost(state: PlayState, host: string): Names {
+  return namesOf(state, host, {});
+}
+
+/** The value of `hostvars`. */
+export function hostvarsOf(state: PlayState, hostvars: Record<string, Value> = {}): Value {
+  addHostvars(hostvars, name => namesOf(state, name, hostvars), state);
+  return hostvars;
 }
 
 /** Adds the hosts that are not there yet: tasks can add some to the inventory. */
-function addHostvars(hostvars: Record<string, Value>, names: (host: string) => Names, runState: RunState): void {
-  const { hosts } = runState.inventory;
+function addHostvars(hostvars: Record<string, Value>, names: (host: string) => Names, state: PlayState): void {
+  const { hosts } = state.runState.inventory;
   if (Object.getOwnPropertyNames(hostvars).length === hosts.size) return;
   for (const [name, { isImplicit = false }] of hosts) {
     if (Object.hasOwn(hostvars, name)) continue;
     // As in Ansible, a loop over all hosts does not include this machine if the inventory does not list it.
-    Object.defineProperty(hostvars, name, { enumerable: !isImplicit, get: () => variablesOf(name, names, runState) });
+    Object.defineProperty(hostvars, name, { enumerable: !isImplicit, get: () => variablesOf(name, names, state) });
   }
 }
 
-function namesOf(play: Play, host: string, hostvars: Record<string, Value>, runState: RunState): Names {
+function namesOf(state: PlayState, host: string, hostvars: Record<string, Value>): Names {
+  const { play, runState, batch } = state;
+  const isActive = (name: string) => !runState.failedHosts.has(name) && batch?.hasLeft(name) !== true;
+  const activeInBatch = () => (batch?.hosts ?? play.hosts).filter(isActive);
+  const changing = (value: () => Value): Template => ({
+    span: play.span,
+    literal: false,
+    uses: () => [],
+    render: value,
+  });
+  const hostLists = new Map([
+    ['ansible_play_hosts', changing(() => play.hosts.filter(isActive))],
+    ['ansible_play_batch', changing(activeInBatch)],
+  ]);
   const { inventory } = runState;
   const { isImplicit } = inventory.hosts.get(host) ?? {};
   const fixed = new Map<string, () => Value>([
     ['inventory_hostname', () => host],
-    ['groups', () => Object.fromEntries(inventory.groups)],
+    ['groups', () => groupsVariable(inventory)],
     ['group_names', () => groupsOf(host, inventory)],
-    ['play_hosts', () => play.hosts],
-    [
-      'hostvars',
-      () => {
-        addHostvars(hostvars, name => namesOf(play, name, hostvars, runState), runState);
-        return hostvars;
-      },
-    ],
+    ['play_hosts', () => (play.semantics === 'ansible' ? activeInBatch() : play.hosts)],
+    ['hostvars', () => hostvarsOf(state, hostvars)],
     [
       'check_mode',
       () => {
@@ -84,13 +103,15 @@ function namesOf(play: Play, host: string, hostvars: Record<string, Value>, runS
     ['omit', () => OMIT],
     [CURRENT_FACTS, () => runState.hasCurrentFacts(host)],
   ]);
-  const { diff = false, verbose = 0 } = runState.deps.options;
+  const { diff = false, verbose = 0, limit } = runState.deps.options;
   const layers: readonly Layer[] = [
     valuesLayer('role-defaults', {
       ansible_diff_mode: diff,
       ansible_forks: runState.forks,
       ansible_verbosity: verbose,
+      ...(limit === undefined ? {} : { ansible_limit: limit }),
     }),
+    ...varsLayer('role-defaults', hostLists),
     // There before any are gathered.
     valuesLayer('role-defaults', { ansible_facts: {} }),
     valuesLayer('role-defaults', isImplicit && hasPython(runState) ? { ansible_python_interpreter: PYTHON } : {}),
@@ -106,7 +127,25 @@ function namesOf(play: Play, host: string, hostvars: Record<string, Value>, runS
     valuesLayer('params', play.params),
   ];
   const { derived, machine } = runState.deps;
-  return new Names(fixed, layers, { derived, machine: machine && runState.readAhead.watch(machine) });
+  const { extraVars, mergesMaps, lateFiles = [] } = play;
+  const names = new Names(fixed, layers, {
+    derived,
+    machine: machine && runState.readAhead.watch(machine),
+    extraVars,
+    mergesMaps,
+  });
+  return lateFiles.reduce((before, read) => before.with(lateFileLayer(read, before)), names);
+}
+
+/** The file is chosen anew at each use, because facts can change its name. */
+function lateFileLayer(read: LateVarsFile, names: Names): Layer {
+  return {
+    level: 'vars-files',
+    kind: 'vars',
+    get vars() {
+      return read(names);
+    },
+  };
 }
 
 /** The variables of a host, which tasks can add to: `group_by`, `add_host`. */
@@ -148,7 +187,7 @@ function groupsOf(host: string, { groups }: Inventory): readonly string[] {
 }
 
 /** A host's address, variables, registers and facts, rendered when they are read. */
-function variablesOf(name: string, names: (host: string) => Names, runState: RunState): Value {
+function variablesOf(name: string, names: (host: string) => Names, { play, runState }: PlayState): Value {
   const host = runState.inventory.hosts.get(name);
   if (!host) return {};
   const { inventory } = runState;
@@ -156,7 +195,8 @@ function variablesOf(name: string, names: (host: string) => Names, runState: Run
     inventory_hostname: name,
     inventory_hostname_short: name.replace(/\..*/, ''),
     group_names: groupsOf(name, inventory),
-    groups: Object.fromEntries(inventory.groups),
+    groups: groupsVariable(inventory),
+    ...(play.semantics === 'ansible' ? {} : { address: host.address }),
     ...host.vars,
   };
   for (const [name, template] of [...(host.templates ?? []), ...runState.includedVarsOf(host.name)]) {
@@ -167,7 +207,9 @@ function variablesOf(name: string, names: (host: string) => Names, runState: Run
     });
   }
   for (const [name, value] of runState.factsOf(host.name)) all[name] ??= value;
-  for (const [name, value] of runState.hostVarsOf(host.name))
-    Object.defineProperty(all, name, { enumerable: true, value });
-  return Object.defineProperty(all, 'address', { enumerable: true, value: host.address });
+  // Playbooks with params put the address into certificates and URLs, so no variable may replace it there.
+  const highest = Object.entries(play.extraVars ?? { address: host.address });
+  for (const [name, value] of [...runState.hostVarsOf(host.name), ...highest])
+    Object.defineProperty(all, name, { enumerable: true, configurable: true, value });
+  return all;
 }

@@ -1,12 +1,15 @@
 import type { Task } from '../../core/plan.ts';
-import type { Template } from '../../core/template.ts';
+import { mergedTemplate, type Template } from '../../core/template.ts';
 import { isMap, Unknown, type Value } from '../../core/value.ts';
 import type { RunState } from '../run-state.ts';
 
 /** Sets the variables of a file for a host. */
 export function includeVars({ included }: Task, host: string, file: string, runState: RunState): void {
   const hostVars = runState.includedVarsOf(host);
-  for (const [name, template] of included?.get(file) ?? []) hostVars.set(name, template);
+  for (const [name, template] of included?.get(file) ?? []) {
+    const earlier = runState.deps.machine?.mergesMaps ? hostVars.get(name) : undefined;
+    hostVars.set(name, earlier ? mergedTemplate(earlier, template) : template);
+  }
 }
 
 /** Sets the variables again for a task that an earlier process completed. In a simulation, the file may be unknown. */

@@ -13,7 +13,7 @@ export function isOnce(
   return runOnce !== undefined && first !== undefined && !play.free && allHold([runOnce], first.names) === true;
 }
 
-/** The hosts that enter an include: with `run_once`, only the first whose conditions are true. */
+/** The hosts that enter an include: with `run_once`, only one. */
 export function enteringHosts(
   include: Include,
   hosts: readonly HostContext[],
@@ -30,6 +30,6 @@ export function enteringHosts(
       return true;
     }
   };
-  const found = include.loop ? undefined : hosts.find(enters);
+  const found = include.loop || stepContext.play.semantics === 'ansible' ? undefined : hosts.find(enters);
   return found ? [found] : hosts.slice(0, 1);
 }

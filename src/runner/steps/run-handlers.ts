@@ -44,9 +44,10 @@ function isTrueOrUnknown(value: unknown): boolean {
 function handlerContexts(
   { roles = [] }: Handler,
   hosts: readonly string[],
-  { play, runState }: StepContext,
+  stepContext: StepContext,
 ): readonly HostContext[] {
-  const contexts = hostContexts(play, hosts, runState);
+  const { runState } = stepContext;
+  const contexts = hostContexts(stepContext, hosts);
   return contexts.map(context => ({
     ...context,
     names: roles.reduce((names, role) => runState.enterRole(role, names), context.names),

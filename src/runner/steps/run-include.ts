@@ -1,5 +1,7 @@
 import type { Where } from '../../core/event.ts';
-import { type Include, type LateSteps, type Step, tasksOf } from '../../core/plan.ts';
+import { Failure } from '../../core/failure.ts';
+import { type Include, type LateSteps, type Loop, type Step, tasksOf } from '../../core/plan.ts';
+import type { Template } from '../../core/template.ts';
 import { Unknown, unknownIn, type Value } from '../../core/value.ts';
 import { type Fault, type Faults, faultOf, isCatchable, reportOf } from '../fault.ts';
 import type { RunState } from '../run-state.ts';
@@ -85,7 +87,9 @@ export async function runInclude(
   };
   for (const context of contexts) {
     try {
-      const iterations = include.loop ? iterationsOf(include.loop, context.names) : [{ names: context.names }];
+      const iterations = include.loop
+        ? iterationsOfInclude(include, include.loop, context, stepContext)
+        : [{ names: context.names }];
       if (iterations instanceof Unknown) reportSkipped(include, context, stepContext, iterations);
       else iterationsByHost.set(context.host, iterations);
     } catch (error) {
@@ -106,7 +110,11 @@ export async function runInclude(
         const ofHost = registers.get(context.host) ?? [];
         registers.set(context.host, [
           ...ofHost,
-          withItem(registerOf(include, inner), iteration.item, include.loop?.variable),
+          withItem(
+            include.register === undefined ? {} : registerOf(include, inner),
+            iteration.item,
+            include.loop?.variable,
+          ),
         ]);
         if (!inner) continue;
         const late = include.late && lateSteps(include.late, inner.names, known);
@@ -132,6 +140,31 @@ export async function runInclude(
     }
   }
   return faults;
+}
+
+/** As in Ansible, the loop of an include sees its vars, and needs no list if its conditions are false without an item. */
+function iterationsOfInclude(
+  { vars, when }: Include,
+  loop: Loop,
+  { names }: HostContext,
+  { conditions }: StepContext,
+): readonly Iteration[] | Unknown {
+  const withVars = names.with(...varsLayer('task', vars));
+  try {
+    return iterationsOf(loop, withVars);
+  } catch (error) {
+    if (isSurelyFalse([...conditions, ...when], withVars)) return [];
+    throw error;
+  }
+}
+
+function isSurelyFalse(conditions: readonly Template[], names: Names): boolean {
+  try {
+    return allHold(conditions, names) === false;
+  } catch (error) {
+    if (error instanceof Failure) return false;
+    throw error;
+  }
 }
 
 /** The result of an include itself, as in Ansible: which file it entered, and with what. */
@@ -182,8 +215,8 @@ async function runIteration(
 }
 
 /**
- * The host context inside the include, or `undefined` if the conditions skip it. Conditions and vars are evaluated
- * once.
+ * The host context inside the include, or `undefined` if the conditions skip it. Conditions are evaluated once, and so are
+ * vars in a playbook that declares params.
  */
 function enteredContext(
   include: Include,
@@ -198,6 +231,7 @@ function enteredContext(
     reportSkipped(include, { ...context, names }, stepContext, holds, iteration.label);
     return undefined;
   }
+  if (stepContext.play.extraVars) return { ...context, names: inRole(include, names, stepContext.runState) };
   const vars: Record<string, Value> = {};
   for (const name of include.vars.keys()) vars[name] = names.get(name) ?? null;
   return {

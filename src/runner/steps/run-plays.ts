@@ -1,18 +1,23 @@
 import type { Plan, Play } from '../../core/plan.ts';
+import { Unknown } from '../../core/value.ts';
 import { type Fault, type Faults, isCatchable } from '../fault.ts';
 import { Semaphore, valuesOf } from '../parallel.ts';
 import type { RunState } from '../run-state.ts';
 import { Batch, batchesOf } from './batch.ts';
-import { type HostContext, hostContexts, type StepContext } from './host-context.ts';
+import { type HostContext, hostContexts, hostvarsOf, type StepContext } from './host-context.ts';
 import { runHandlers } from './run-handlers.ts';
 import { runStep, runSteps } from './run-steps.ts';
 
 /** Runs the plays one after the other. Hosts that failed or were unreachable are excluded from later plays. */
 export async function runPlays(plan: Plan, runState: RunState): Promise<void> {
   for (const planned of plan.plays) {
-    const play = planned.begin ? (planned.begin(runState.inventory) ?? { ...planned, hosts: [] }) : planned;
-    const hosts = play.hosts.filter(host => !runState.failedHosts.has(host));
-    const batches = hosts.length === 0 ? [] : batchesOf(play, hosts);
+    if (planned.beginsPlaybook && runState.failedHosts.size > 0) return;
+    const play = begunPlay(planned, runState);
+    if (!play) continue;
+    // As in Ansible, hosts that have failed keep their places in the batches.
+    const batches = batchesOf(play, play.hosts)
+      .map(batch => batch.filter(host => !runState.failedHosts.has(host)))
+      .filter(batch => batch.length > 0);
     if (batches.length === 0 && !runState.halted(false))
       runState.emit({ type: 'warning', message: `the play ${play.name} is skipped: none of its hosts is left` });
     for (const [i, batch] of batches.entries()) {
@@ -21,6 +26,18 @@ export async function runPlays(plan: Plan, runState: RunState): Promise<void> {
       if (isPlayOver) break;
     }
   }
+}
+
+/** The play with the hosts that it has now. Undefined, with a warning, if check mode cannot know them. */
+function begunPlay(play: Play, runState: RunState): Play | undefined {
+  if (!play.begin || runState.halted(false)) return play;
+  const begun = play.begin(runState.inventory, hostvarsOf({ play, runState }));
+  if (!(begun instanceof Unknown)) return begun ?? { ...play, hosts: [] };
+  runState.emit({
+    type: 'warning',
+    message: `the play ${play.name} is not shown: its hosts depend on ${begun.dependsOn}`,
+  });
+  return undefined;
 }
 
 /** Returns true if the whole play is over. */
@@ -36,7 +53,7 @@ async function runBatch(play: Play, hosts: readonly string[], isLast: boolean, r
     play,
     forks: play.forks ?? runState.forks,
   };
-  const contexts = hostContexts(play, hosts, runState);
+  const contexts = hostContexts(stepContext, hosts);
   const faults = play.free ? await runFree(contexts, stepContext) : await runSteps(play.tasks, contexts, stepContext);
   const handlerFaults = await runFinalHandlers(hosts, faults, stepContext);
   for (const [host, fault] of [...handlerFaults, ...faults])
@@ -72,7 +89,10 @@ async function runFinalHandlers(hosts: readonly string[], faults: Faults, stepCo
   const halted = stepContext.runState.halted(false);
   if (halted && !(forced && halted.failure.code === 'too-many-failed')) return new Map();
   const isRemaining = (fault: Fault | undefined) => fault === undefined || (forced && isCatchable(fault));
-  const remaining = hosts.filter(host => isRemaining(faults.get(host)));
+  const isDiscarded = (host: string) => stepContext.play.semantics === 'ansible' && stepContext.batch.isOver(host);
+  for (const host of hosts.filter(isDiscarded))
+    for (const handler of stepContext.play.handlers) stepContext.runState.notifiedHandlers.done(handler, host);
+  const remaining = hosts.filter(host => isRemaining(faults.get(host)) && !isDiscarded(host));
   const inside = { ...stepContext, cleaning: halted !== undefined };
   const first = await runHandlers(remaining, inside, runStep);
   // As in Ansible, handlers run once more for those that a later handler has notified.

@@ -1,3 +1,4 @@
+import { isLoginVariable } from '../../core/ansible/connection-vars.ts';
 import type { Where } from '../../core/event.ts';
 import type { Module } from '../../core/module.ts';
 import type { Task } from '../../core/plan.ts';
@@ -37,6 +38,8 @@ const RESTRICTED = new RegExp(
   ].join('|'),
 );
 
+const isRestricted = (name: string): boolean => RESTRICTED.test(name) || isLoginVariable(name);
+
 /** Adds the facts in the result of a module to the known ones of the host. Undefined if it has none. */
 export function addFacts(
   module: Module,
@@ -44,7 +47,7 @@ export function addFacts(
   { runState, task, where }: AttemptContext,
 ): Readonly<Record<string, Json>> | undefined {
   if (!module.setsFacts || returned === undefined || !isMap(returned)) return undefined;
-  const gathered = Object.fromEntries(Object.entries(returned).filter(([name]) => !RESTRICTED.test(name)));
+  const gathered = Object.fromEntries(Object.entries(returned).filter(([name]) => !isRestricted(name)));
   const host = factsHost(task, where);
   const known = runState.hostVarsOf(host).get('ansible_facts');
   const named = Object.entries(gathered).map(([name, value]) => [name.replace(/^ansible_/, ''), value]);

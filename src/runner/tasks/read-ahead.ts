@@ -5,7 +5,6 @@ import type { Step, Task } from '../../core/plan.ts';
 import type { Machine } from '../../core/template.ts';
 import { Unknown, unknownIn } from '../../core/value.ts';
 import { probeOf } from '../host.ts';
-import { executionHost, loginOf } from '../login.ts';
 import { type Names, valuesLayer, varsLayer } from '../scope.ts';
 import type { HostContext, StepContext } from '../steps/host-context.ts';
 import { iterationsOf } from '../steps/loop.ts';
@@ -14,6 +13,7 @@ import { type AttemptContext, attemptContext } from './attempt-context.ts';
 import { environmentOf } from './environment.ts';
 import { conditionsOf, type Execution } from './execution.ts';
 import { modeOf } from './mode.ts';
+import { targetOn } from './target.ts';
 
 /** Per host. */
 const MOST_AHEAD = 100;
@@ -122,9 +122,9 @@ async function foreseeAttempt(execution: Execution): Promise<AttemptContext | un
   if (allHold(conditionsOf(execution), names) !== true) return undefined;
   const args = withoutOmitted(task.args.render(names));
   const variables = environmentOf(task, names);
-  const login = loginOf(task, names);
-  if (unknownIn(args) || variables instanceof Unknown || login instanceof Unknown) return undefined;
-  const where = { ...execution.where, ...executionHost(execution.where.host, login, runState.inventory) };
+  const target = targetOn(execution, execution.where.host);
+  if (unknownIn(args) || variables instanceof Unknown || target instanceof Unknown) return undefined;
+  const where = { ...execution.where, ...target };
   const params = runState.deps.validate(task.module, jsonOf(args));
   const inputs = { params, variables, mode: modeOf(execution, params) };
   return await attemptContext({ ...execution, where }, inputs, runState.waitSignal(cleaning), () => {});

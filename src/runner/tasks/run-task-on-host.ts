@@ -3,7 +3,6 @@ import type { Module } from '../../core/module.ts';
 import type { Task } from '../../core/plan.ts';
 import { isMap, Unknown } from '../../core/value.ts';
 import { recordLeftFiles } from '../left-files.ts';
-import { executionHost, loginOf } from '../login.ts';
 import { restoreResult } from '../resume/restore-result.ts';
 import { type Names, valuesLayer } from '../scope.ts';
 import { firstFailing, textOf } from '../values.ts';
@@ -19,6 +18,7 @@ import {
 import { commonFields, type Done, type ExecutionResult, type ModuleOutcome, withReachability } from './result.ts';
 import { isDetached, startDetached } from './run-detached.ts';
 import { runWithRetries } from './run-with-retries.ts';
+import { type Target, targetOn } from './target.ts';
 
 /**
  * Runs a task for one host and item, or restores the result that an earlier process recorded. Emits the end. Never
@@ -40,7 +40,7 @@ export async function runTaskOnHost(execution: Execution, live = isLive(executio
       on = target.on;
       const where = { ...execution.where, ...target };
       const names = execution.task.delegateTo
-        ? withDelegatedVars(execution.names, where.host, target.on)
+        ? withDelegatedVars(execution.names, where.host, String(delegateOf(execution)))
         : execution.names;
       const run = async (inside: Execution) => ({
         ...resultOf(execution.task, await runWithRetries(inside)),
@@ -72,16 +72,15 @@ function withDelegatedVars(names: Names, host: string, delegate: string): Names 
 }
 
 /** Where and as whom the task runs, or its result if a condition or an unknown value prevents that. */
-function targetOf(execution: Execution): ReturnType<typeof executionHost> | ExecutionResult {
-  const { names, task, runState } = execution;
+function targetOf(execution: Execution): Target | ExecutionResult {
+  const { names } = execution;
   const failing = firstFailing(conditionsOf(execution), names);
   if (failing instanceof Unknown) return unknownResult(execution, failing);
   if (failing) return skippedResult(execution, failing);
   const delegate = delegateOf(execution);
   if (delegate instanceof Unknown) return unknownResult(execution, delegate);
-  const login = loginOf(task, names);
-  if (login instanceof Unknown) return unknownResult(execution, login);
-  return executionHost(delegate, login, runState.inventory);
+  const target = targetOn(execution, delegate);
+  return target instanceof Unknown ? unknownResult(execution, target) : target;
 }
 
 function resultOf(task: Task, outcome: ModuleOutcome): ExecutionResult {

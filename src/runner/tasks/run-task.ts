@@ -79,15 +79,16 @@ function turnsOf(task: Task, [context]: readonly HostContext[], { forks, play, r
 }
 
 /**
- * Runs a task with `run_once`: on the first host whose conditions are true, and once for the whole play. Later batches
- * use the same result. If it fails, it counts as failed on all hosts, because none has the result.
+ * Runs a task with `run_once`: on the first host whose conditions are true, and once for the whole play, so that later batches
+ * use the same result; with Ansible's semantics, on the first host of each batch. If it fails, it counts as failed on all hosts, because none has the result.
  */
 async function runOnce(task: Task, contexts: readonly HostContext[], stepContext: StepContext): Promise<Faults> {
   const { runState, batch, within, cleaning } = stepContext;
   const onAllHosts = (fault: Fault | undefined): Faults =>
     new Map(fault ? contexts.map(({ host }) => [host, fault]) : []);
   const key = JSON.stringify([task.id, within]);
-  const earlierBatch = runState.runOnceResults.get(key);
+  const isAsInAnsible = stepContext.play.semantics === 'ansible';
+  const earlierBatch = isAsInAnsible ? undefined : runState.runOnceResults.get(key);
   const recordedHost = runState.resumeState.hostOf(task.id, within);
   const isRecorded = ({ host }: HostContext) => host === recordedHost;
   let result = earlierBatch && earlierBatch.batch !== batch ? earlierBatch.result : undefined;
@@ -96,7 +97,7 @@ async function runOnce(task: Task, contexts: readonly HostContext[], stepContext
     if (result) break;
     const hostResult = await runOnHost(task, context, stepContext, turns);
     if (!hostResult) return onAllHosts(runState.halted(cleaning));
-    if (hostResult.status !== 'skipped') result = hostResult;
+    if (isAsInAnsible || hostResult.status !== 'skipped') result = hostResult;
   }
   if (!result) return new Map();
   runState.runOnceResults.set(key, { result, batch });

@@ -74,7 +74,7 @@ export class Fleet {
   }
 
   #routeFor(gateway: string, { user, become }: InventoryHost, driver: Driver): Route {
-    const command = shellAs(become, driver.command);
+    const command = shellAs(become ? { become } : {}, driver.command);
     const key = JSON.stringify([gateway, user, command]);
     const route = this.#routes.get(key) ?? {
       gateway,

@@ -54,9 +54,29 @@ export async function readTopology(environment: Environment): Promise<Topology> 
   };
 }
 
-/** ClusterShell would use a port or a key for the gateway too, and read other characters of an address as a node set. */
-const isRoutable = ({ address, port, identityFile }: InventoryHost): boolean =>
-  port === undefined && identityFile === undefined && /^\w[\w.-]*$/.test(address);
+/**
+ * ClusterShell would use a port, a key or options of ssh for the gateway too, and read other characters of an address as a node set. A password
+ * would reach all hosts behind the gateway.
+ */
+function isRoutable(host: InventoryHost): boolean {
+  const {
+    address,
+    port,
+    identityFile,
+    become,
+    becomePassword,
+    sshArgs = [],
+    sshCommonArgs = [],
+    sshExtraArgs = [],
+  } = host;
+  const hasOptions = [...sshArgs, ...sshCommonArgs, ...sshExtraArgs].some(
+    word => !/^(?:-C|-o|(?:-o)?Control\w+=.*)$/.test(word),
+  );
+  const sendsPassword = become !== undefined && becomePassword !== undefined;
+  return (
+    port === undefined && identityFile === undefined && !hasOptions && !sendsPassword && /^\w[\w.-]*$/.test(address)
+  );
+}
 
 async function findTopology(environment: Environment): Promise<{ readonly file: string; readonly text: string }> {
   const files = topologyFiles(environment);

@@ -13,11 +13,14 @@ import {
   union,
 } from '../../types/types.ts';
 
-/** Those that depend on the options of a run: `runner/steps/host-context.ts` has the values. */
+/** Those that depend on the options or the state of a run: `runner/steps/host-context.ts` has the values. */
 const runNames = {
   ansible_diff_mode: booleanType,
   ansible_forks: integerType,
   ansible_verbosity: integerType,
+  ansible_limit: stringType,
+  ansible_play_hosts: listOf(stringType),
+  ansible_play_batch: listOf(stringType),
   // Ansible sets it only for a `localhost` that is not in the inventory.
   ansible_python_interpreter: stringType,
 } as const satisfies Readonly<Record<string, Type>>;
@@ -30,9 +33,7 @@ const playNames = {
   ansible_host: stringType,
   ansible_check_mode: booleanType,
   ansible_play_name: stringType,
-  ansible_play_hosts: listOf(stringType),
   ansible_play_hosts_all: listOf(stringType),
-  ansible_play_batch: listOf(stringType),
   ansible_run_tags: listOf(stringType),
   ansible_skip_tags: listOf(stringType),
   ansible_version: mapOf(anything),
@@ -94,9 +95,7 @@ export function ansibleValues(play: PlayFacts): ReadonlyMap<string, Template> {
     ansible_host: template(scope => scope.get('inventory_hostname') ?? ''),
     ansible_check_mode: template(scope => scope.get('check_mode') ?? false),
     ansible_play_name: constant(play.playName),
-    ansible_play_hosts: constant(hosts),
     ansible_play_hosts_all: constant(hosts),
-    ansible_play_batch: constant(hosts),
     ansible_run_tags: constant(play.tags.length === 0 ? ['all'] : play.tags),
     ansible_skip_tags: constant(play.skipTags),
     ansible_version: constant(VERSION),

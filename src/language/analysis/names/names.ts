@@ -2,7 +2,15 @@ import { insertLayer, type Level } from '../../../core/precedence.ts';
 import type { Span } from '../../../core/source.ts';
 import { magicNames } from '../../syntax/identifiers.ts';
 import type { TypedTemplate } from '../../templates/template.ts';
-import { alternatives, anything, type Conjunct, type MaybeUndefined, type Type, union } from '../../types/types.ts';
+import {
+  alternatives,
+  anyMap,
+  anything,
+  type Conjunct,
+  type MaybeUndefined,
+  type Type,
+  union,
+} from '../../types/types.ts';
 import type { Analysis } from '../analysis.ts';
 import type { TypeScope } from '../expressions/checked.ts';
 import { isSettledByDefined, withMaybeUndefined, withoutMaybeUndefined } from '../expressions/maybe-undefined.ts';
@@ -48,6 +56,8 @@ export interface NamesStart {
   readonly isOpen: boolean;
   /** True if the playbook declares its params, so that every other name must be defined in it. */
   readonly isStrict?: boolean;
+  /** The values of `-e` in a playbook that declares no params. */
+  readonly extraVars?: Readonly<Record<string, unknown>> | undefined;
 }
 
 /**
@@ -92,10 +102,13 @@ export class Names implements TypeScope {
     const magic = typesOfMagicNames.get(name);
     if (magic) return magic;
     if (this.circumstances.isOfTestedType(name)) return anything;
-    for (const { names, level } of this.layers) {
+    const isExtraVar = Object.hasOwn(this.start.extraVars ?? {}, name);
+    for (const { names, level, loop } of this.layers) {
       const named = names.get(name);
-      if (!named || this.underway.has(named)) continue;
+      if (!named || this.underway.has(named) || (isExtraVar && !loop && level !== 'params')) continue;
       const type = this.inDoubt(name, isTolerant ? this.tolerated(named) : this.typeOf(named), names === this.results);
+      // Other levels can add to it.
+      if (type.kind === 'map' && this.analysis.machine?.mergesMaps) return anyMap;
       return level === 'role-defaults' ? replaceable(type) : type;
     }
     const fact = this.analysis.factType(name);
@@ -108,6 +121,11 @@ export class Names implements TypeScope {
       this.start.registers.has(name) ||
       this.assumed.some(a => a.has(name));
     return conceivable ? anything : undefined;
+  }
+
+  /** The vars of an include as its tasks see them: evaluated once in a playbook that declares params, otherwise at each use. */
+  handedOn(vars: Layer): Layer {
+    return new Map(this.start.isStrict ? [...vars.keys()].map(name => [name, this.get(name) ?? anything]) : []);
   }
 
   isReplaceable(name: string): boolean {

@@ -19,7 +19,7 @@ export function warnOfUnused(
     analysis.warning('unused-name', span, 'no task notifies this handler', { hint });
   }
   if (used.has(EVERY_NAME)) return;
-  const isUnused = (name: string, at: Source) => at === source && !used.has(name);
+  const isUnused = (name: string, at: Source) => at === source && !used.has(name) && !name.startsWith('ansible_');
   for (const { name, span } of plays.flatMap(play => play.params)) {
     if (!used.has(name)) analysis.warning('unused-name', span, `the param \`${name}\` is never used`);
   }

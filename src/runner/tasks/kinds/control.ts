@@ -1,7 +1,7 @@
 import { unreachable } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { ControlModule, RunEffect } from '../../../core/module.ts';
-import type { Json, ValueMap } from '../../../core/value.ts';
+import { type Json, mergedMaps, type ValueMap } from '../../../core/value.ts';
 import { growInventory } from '../../steps/grow-inventory.ts';
 import { includeVars } from '../../steps/included-vars.ts';
 import { jsonOf } from '../../values.ts';
@@ -18,10 +18,8 @@ export async function applyControl(module: ControlModule, attempt: AttemptContex
   for (const effect of module.control(attempt.params)) {
     switch (effect.kind) {
       case 'set-facts':
-        for (const [name, value] of Object.entries(effect.facts))
-          attempt.runState.setFact(factsHost(attempt.task, attempt.where), name, value);
         result = { ...result, ...effect.facts, ansible_facts: effect.facts };
-        facts = { ...facts, ...effect.facts };
+        facts = { ...facts, ...setFacts(effect.facts, attempt) };
         break;
       case 'include-vars':
         includeVars(attempt.task, factsHost(attempt.task, attempt.where), effect.file, attempt.runState);
@@ -71,6 +69,20 @@ export async function applyControl(module: ControlModule, attempt: AttemptContex
   };
 }
 
+/** Returns the facts as the host has them now. */
+function setFacts(
+  facts: Readonly<Record<string, Json>>,
+  { runState, task, where, play }: AttemptContext,
+): Readonly<Record<string, Json>> {
+  const host = factsHost(task, where);
+  const earlier = runState.hostVarsOf(host);
+  const set = Object.entries(facts).map(
+    ([name, value]) => [name, play.mergesMaps ? jsonOf(mergedMaps(earlier.get(name), value)) : value] as const,
+  );
+  for (const [name, value] of set) runState.setFact(host, name, value);
+  return Object.fromEntries(set);
+}
+
 /** Throws Failure `task-failed` if the job has failed. */
 function jobResult({ id, forget }: Extract<RunEffect, { kind: 'job' }>, { runState }: AttemptContext): ValueMap {
   if (forget) return { ansible_job_id: id, erased: runState.jobs.forget(id) ? id : '' };
@@ -88,14 +100,14 @@ async function wait(ms: number, { probe }: AttemptContext): Promise<void> {
 }
 
 /** The first host prompts, and the others use its answer. */
-async function ask(text: string, { runState, where }: AttemptContext): Promise<string> {
+async function ask(text: string, { runState, where, play, batch }: AttemptContext): Promise<string> {
   const { prompts } = runState.deps;
   if (!prompts.prompt) {
     throw new Failure('task-failed', `a prompt needs a terminal, and there is none: ${text}`, {
       hint: 'run it at a terminal, or set `seconds` or `minutes` of `pause`',
     });
   }
-  const key = JSON.stringify([where.task, where.within, where.item]);
+  const key = JSON.stringify([where.task, where.within, where.item, play.semantics === 'ansible' && batch.hosts]);
   const typed = runState.promptAnswers.get(key) ?? prompts.prompt(runState.deps.mask(text));
   runState.promptAnswers.set(key, typed);
   return await typed;

@@ -1,0 +1,287 @@
+// What quorate does with each setting of ansible.cfg and of `ANSIBLE_*`. The lists in docs/ansible.md are generated from these tables.
+
+/** Where a setting is given. Of several places, the last counts; the environment wins over the file. */
+export interface SettingPlaces {
+  /** `SECTION.KEY`. */
+  readonly keys: readonly string[];
+  readonly env: readonly string[];
+}
+
+export interface HonouredSetting extends SettingPlaces {
+  /** Paths are relative to the file that gives them; `paths` has colons between them, `list` commas. A list of words has the only values. */
+  readonly kind: 'text' | 'switch' | 'count' | 'path' | 'paths' | 'list' | readonly string[];
+  /** It is the default of this variable of hosts. */
+  readonly variable?: string;
+  /** It is the default of this keyword of plays. */
+  readonly keyword?: string;
+}
+
+export interface RefusedSetting extends SettingPlaces {
+  /** The values that ask for nothing else than quorate does. */
+  readonly accepted: RegExp;
+  readonly why: string;
+}
+
+/** A setting whose variable of the environment is named after its key, unless `env` says otherwise. */
+function at(key: string, ...env: readonly string[]): SettingPlaces {
+  const names = env.length > 0 ? env : [key.replace(/^\w+\./, '').toUpperCase()];
+  return { keys: [key], env: names.map(name => `ANSIBLE_${name}`) };
+}
+
+const either = (...all: readonly SettingPlaces[]): SettingPlaces => ({
+  keys: all.flatMap(({ keys }) => keys),
+  env: all.flatMap(({ env }) => env),
+});
+
+/** Settings that say where files are and how they are read. A resume reads them again, like the files. */
+export const readingSettings = {
+  inventory: { ...at('defaults.inventory'), kind: 'list' },
+  roles_path: { ...at('defaults.roles_path'), kind: 'paths' },
+  collections_path: { ...either(at('defaults.collections_paths'), at('defaults.collections_path')), kind: 'paths' },
+  library: { ...at('defaults.library'), kind: 'paths' },
+  vault_password_file: { ...at('defaults.vault_password_file'), kind: 'path' },
+  vault_identity_list: { ...at('defaults.vault_identity_list'), kind: 'list' },
+  gathering: { ...at('defaults.gathering'), kind: ['implicit', 'explicit', 'smart'] },
+  error_on_missing_handler: { ...at('defaults.error_on_missing_handler'), kind: 'switch' },
+} as const satisfies Readonly<Record<string, HonouredSetting>>;
+
+/** Settings that say where, as whom and which tasks run. The journal keeps them, and shipped playbooks take them only from options. */
+export const runSettings = {
+  remote_user: { ...at('defaults.remote_user'), kind: 'text', variable: 'ansible_user' },
+  remote_port: { ...at('defaults.remote_port'), kind: 'count', variable: 'ansible_port' },
+  private_key_file: { ...at('defaults.private_key_file'), kind: 'path', variable: 'ansible_private_key_file' },
+  transport: {
+    ...at('defaults.transport'),
+    kind: ['ssh', 'smart', 'paramiko', 'local'],
+    variable: 'ansible_connection',
+  },
+  timeout: {
+    ...either(at('defaults.timeout'), at('ssh_connection.timeout', 'SSH_TIMEOUT')),
+    kind: 'count',
+    variable: 'ansible_ssh_timeout',
+  },
+  host_key_checking: {
+    ...either(at('defaults.host_key_checking'), at('ssh_connection.host_key_checking', 'SSH_HOST_KEY_CHECKING')),
+    kind: 'switch',
+    variable: 'ansible_host_key_checking',
+  },
+  ssh_args: { ...at('ssh_connection.ssh_args'), kind: 'text', variable: 'ansible_ssh_args' },
+  ssh_common_args: { ...at('ssh_connection.ssh_common_args'), kind: 'text', variable: 'ansible_ssh_common_args' },
+  ssh_extra_args: { ...at('ssh_connection.ssh_extra_args'), kind: 'text', variable: 'ansible_ssh_extra_args' },
+  interpreter_python: { ...at('defaults.interpreter_python', 'PYTHON_INTERPRETER'), kind: 'text' },
+  become: { ...at('privilege_escalation.become'), kind: 'switch', keyword: 'become' },
+  become_user: {
+    ...either(at('privilege_escalation.become_user'), at('sudo_become_plugin.user', 'SUDO_USER')),
+    kind: 'text',
+    keyword: 'become_user',
+  },
+  become_flags: {
+    ...either(at('privilege_escalation.become_flags'), at('sudo_become_plugin.flags', 'SUDO_FLAGS')),
+    kind: 'text',
+    keyword: 'become_flags',
+  },
+  become_ask_pass: { ...at('privilege_escalation.become_ask_pass'), kind: 'switch' },
+  become_password_file: { ...at('defaults.become_password_file'), kind: 'path' },
+  ask_vault_pass: { ...at('defaults.ask_vault_pass'), kind: 'switch' },
+  forks: { ...at('defaults.forks'), kind: 'count' },
+  run_tags: { ...at('tags.run', 'RUN_TAGS'), kind: 'text' },
+  skip_tags: { ...at('tags.skip', 'SKIP_TAGS'), kind: 'text' },
+  diff_always: { ...at('diff.always', 'DIFF_ALWAYS'), kind: 'switch' },
+  any_errors_fatal: { ...at('defaults.any_errors_fatal'), kind: 'switch', keyword: 'any_errors_fatal' },
+  force_handlers: { ...at('defaults.force_handlers'), kind: 'switch', keyword: 'force_handlers' },
+  no_log: { ...at('defaults.no_log'), kind: 'switch', keyword: 'no_log' },
+  task_timeout: { ...at('defaults.task_timeout'), kind: 'count', keyword: 'timeout' },
+  strategy: { ...at('defaults.strategy'), kind: ['linear', 'free', 'host_pinned'], keyword: 'strategy' },
+  hash_behaviour: { ...at('defaults.hash_behaviour'), kind: ['replace', 'merge'] },
+  ansible_managed: { keys: ['defaults.ansible_managed'], env: [], kind: 'text' },
+} as const satisfies Readonly<Record<string, HonouredSetting>>;
+
+/** The values of the settings of a run, as texts, with absolute paths. */
+export type RunSettings = { readonly [Name in keyof typeof runSettings]?: string };
+
+const OFF = /^(?:n|no|f|false|off|0)$/i;
+const ON = /^(?:y|yes|t|true|on|1)$/i;
+const NOTHING = /^$/;
+const BY_KEY = 'quorate logs in with a key or a ticket, never with a password';
+
+/** Settings with which Ansible would do something else than quorate does. A run refuses to begin. */
+export const refusedSettings: readonly RefusedSetting[] = [
+  { ...at('defaults.ask_pass'), accepted: OFF, why: BY_KEY },
+  { ...at('defaults.connection_password_file'), accepted: NOTHING, why: BY_KEY },
+  {
+    ...at('ssh_connection.pkcs11_provider'),
+    accepted: NOTHING,
+    why: 'ssh takes it from `PKCS11Provider` in ~/.ssh/config',
+  },
+  { ...at('ssh_connection.ssh_executable'), accepted: /^(?:\/usr\/bin\/)?ssh$/, why: 'quorate runs the `ssh` in PATH' },
+  {
+    ...at('privilege_escalation.become_method'),
+    accepted: /^(?:ansible\.builtin\.)?sudo$/,
+    why: 'users are always changed with `sudo`',
+  },
+  {
+    ...either(at('privilege_escalation.become_exe'), at('sudo_become_plugin.executable', 'SUDO_EXE')),
+    accepted: /^(?:\/usr\/bin\/)?sudo$/,
+    why: 'users are always changed with `sudo`',
+  },
+  {
+    ...at('sudo_become_plugin.password', 'BECOME_PASS', 'SUDO_PASS'),
+    accepted: NOTHING,
+    why: 'the password of sudo comes from `-K`, `--become-password-file` or `ansible_become_password`',
+  },
+  { ...at('defaults.su'), accepted: OFF, why: 'users are always changed with `sudo`' },
+  {
+    ...at('defaults.executable'),
+    accepted: /^\/bin\/sh$/,
+    why: '`shell` uses /bin/sh, or the `executable` of its task',
+  },
+  {
+    ...at('defaults.fact_path'),
+    accepted: /^\/etc\/ansible\/facts\.d\/?$/,
+    why: 'local facts are read from /etc/ansible/facts.d',
+  },
+  { ...at('defaults.private_role_vars'), accepted: OFF, why: 'the whole play sees the variables of its roles' },
+  {
+    ...at('defaults.playbook_vars_root'),
+    accepted: /^top$/,
+    why: '`group_vars` and `host_vars` are read beside the first playbook',
+  },
+  { ...at('defaults.precedence'), accepted: NOTHING, why: 'the precedence of variables is fixed' },
+  {
+    ...at('defaults.vars_plugins_enabled', 'VARS_ENABLED'),
+    accepted: /^(?:ansible\.builtin\.)?host_group_vars$/,
+    why: 'quorate runs no plugins for variables',
+  },
+  { ...at('defaults.error_on_undefined_vars'), accepted: ON, why: 'an undefined variable is always an error' },
+  { ...at('defaults.null_representation'), accepted: NOTHING, why: 'none is always written as an empty text' },
+  {
+    ...at('defaults.force_valid_group_names', 'TRANSFORM_INVALID_GROUP_CHARS'),
+    accepted: /^(?:never|ignore)$/,
+    why: 'groups keep their names',
+  },
+  {
+    ...either(
+      at('defaults.inventory_ignore_patterns', 'INVENTORY_IGNORE_REGEX'),
+      at('inventory.ignore_patterns', 'INVENTORY_IGNORE_REGEX'),
+    ),
+    accepted: NOTHING,
+    why: 'a folder of inventories is read whole',
+  },
+  {
+    ...at('inventory.host_pattern_mismatch'),
+    accepted: /^(?:warning|ignore)$/,
+    why: 'a pattern that matches nothing is an error only with `expect_hosts` or `params`',
+  },
+];
+
+/** The other settings, by why they change nothing here. */
+export const settingsWithoutEffect: readonly { readonly why: string; readonly keys: readonly string[] }[] = [
+  {
+    why: 'quorate has its own output and its journal',
+    keys: [
+      ...[
+        'colors.*',
+        'callback_*',
+        'diff.context',
+        'cow*',
+        'nocows',
+        'nocolor',
+        'force_color',
+        '*_warning',
+        '*_warnings',
+        'callbacks_enabled',
+      ],
+      ...[
+        'stdout_callback',
+        'bin_ansible_callbacks',
+        'display_*',
+        'show_custom_stats',
+        'verbosity',
+        'verbose_to_stderr',
+        'debug',
+        'log_*',
+      ],
+      ...[
+        'max_diff_size',
+        'retry_files_*',
+        'no_target_syslog',
+        'syslog_facility',
+        'agnostic_become_prompt',
+        'docsite_root_url',
+        '*task_debugger*',
+      ],
+    ],
+  },
+  {
+    why: 'quorate keeps one shell per host, and sends everything through it',
+    keys: [
+      ...[
+        'pipelining',
+        'control_path*',
+        'retries',
+        'usetty',
+        'transfer_method',
+        'scp_*',
+        'sftp_*',
+        'sshpass_prompt',
+        '*_tmp',
+        'keep_remote_files',
+      ],
+      ...[
+        '*poll_interval',
+        'module_compression',
+        'use_persistent_connections',
+        'become_allow_same_user',
+        'python_module_rlimit_nofile',
+      ],
+      ...[
+        'persistent_connection.*',
+        'paramiko_connection.*',
+        'netconf_connection.*',
+        'network_group_modules',
+        'win_*',
+        'selinux.*',
+      ],
+    ],
+  },
+  {
+    why: 'nothing is cached: facts are gathered and inventories are read in each run',
+    keys: ['fact_caching*', 'gather_*', 'facts_modules', 'inject_facts_as_vars', 'cache*', 'old_plugin_cache_clear'],
+  },
+  {
+    why: 'ansible-core reads them itself when it packs a module or runs a plugin; a plugin that quorate cannot use is an error where it is named',
+    keys: [
+      '*_plugins',
+      'module_utils',
+      'module_ignore_exts',
+      'collections_*',
+      'plugin_filters_cfg',
+      'home',
+      'string_conversion_action',
+    ],
+  },
+  {
+    why: 'quorate reads files in one way, and reports what it cannot read',
+    keys: [
+      ...[
+        'jinja2_*',
+        'jinja2.*',
+        'allow_unsafe_lookups',
+        'duplicate_dict_key',
+        'invalid_task_attribute_failed',
+        'yaml_valid_extensions',
+      ],
+      ...[
+        '*unparsed_is_failed',
+        '*ignore_extensions',
+        'validate_action_group_metadata',
+        'vault_id_match',
+        'vault_identity',
+      ],
+    ],
+  },
+  {
+    why: 'they are for other programs than ansible-playbook',
+    keys: ['galaxy*', 'module_name', 'module_args', 'playbook_dir', 'inventory.export', 'vault_encrypt_identity'],
+  },
+];

@@ -1,0 +1,50 @@
+import { type HonouredSetting, type RunSettings, runSettings } from '../../ansible/settings.ts';
+import { readConnectionVar, switchOf } from '../../core/ansible/connection-vars.ts';
+import type { Semantics } from '../../core/ansible/semantics.ts';
+import type { Carrier, ConnectionVars, Inventory } from '../../core/inventory.ts';
+import { withHostDefaults } from '../../inventory/connection-defaults.ts';
+import type { Io } from '../io.ts';
+
+/** What options, the environment, quorate.yml and ansible.cfg say of how a playbook runs. */
+export interface Conventions {
+  /** Absent if nobody has chosen: then quorate's holds, with notices. */
+  readonly semantics?: Semantics | undefined;
+  readonly settings: RunSettings;
+  /** Typed, or read from a file. */
+  readonly becomePassword?: string | undefined;
+  /** Folders with modules of Ansible, from `-M`. */
+  readonly modulePath?: readonly string[] | undefined;
+}
+
+/** The settings that have a value, with their rows. */
+function givenSettings({ conventions }: Io): readonly (readonly [HonouredSetting, string])[] {
+  const values = new Map(Object.entries(conventions?.settings ?? {}));
+  return Object.entries(runSettings).flatMap(([name, setting]) => {
+    const text = values.get(name);
+    return text === undefined ? [] : [[setting, text] as const];
+  });
+}
+
+/** The inventory with the connection settings of the run, for the hosts that have none of their own. */
+export function withRunDefaults(io: Io, inventory: Inventory, via: Carrier | undefined): Inventory {
+  const { becomePassword, settings } = io.conventions ?? {};
+  const reached: ConnectionVars = { ...(via ? { via } : {}), ...(becomePassword ? { becomePassword } : {}) };
+  for (const [{ variable }, text] of givenSettings(io))
+    if (variable !== undefined) Object.assign(reached, readConnectionVar(variable, text));
+  const python = settings?.interpreter_python ?? 'auto';
+  return withHostDefaults(inventory, {
+    reached,
+    vars: /^auto/.test(python) ? {} : { ansible_python_interpreter: python },
+  });
+}
+
+/** The keywords that hold for a play that does not have them. */
+export function playDefaultsOf(io: Io): Readonly<Record<string, string | number | boolean>> {
+  const defaults = givenSettings(io).flatMap(([{ keyword, kind }, text]): [string, string | number | boolean][] => {
+    if (keyword === undefined) return [];
+    if (kind === 'switch') return switchOf(text) ? [[keyword, true]] : [];
+    if (kind === 'count') return Number(text) > 0 ? [[keyword, Number(text)]] : [];
+    return [[keyword, text]];
+  });
+  return Object.fromEntries(defaults);
+}

@@ -1,0 +1,163 @@
+import { resolve } from 'node:path';
+import { type HonouredSetting, type RunSettings, refusedSettings, runSettings } from '../../ansible/settings.ts';
+import { readConnectionVar, switchOf } from '../../core/ansible/connection-vars.ts';
+import { type Diagnostic, hasErrors } from '../../core/diagnostic.ts';
+import type { RunCommandOptions } from '../../core/run-options.ts';
+import type { About } from '../../journal/format.ts';
+import { ask } from '../ask.ts';
+import type { Io } from '../io.ts';
+import { printDiagnostics } from '../print-diagnostics.ts';
+import { type AnsibleConfig, ansibleConfig, distrustedConfig, type GivenSetting } from './ansible-config.ts';
+import type { Conventions } from './conventions.ts';
+import { chosenSemantics } from './semantics.ts';
+import { passwordIn, withVault } from './vault.ts';
+
+/** A command's process and options, with what the configuration adds to them. */
+interface Prepared<Options> {
+  readonly io: Io;
+  readonly options: Options;
+}
+
+/**
+ * Reads the configuration for a run of a playbook, and asks for passwords. Shipped playbooks, which have plain names, take nothing from
+ * files or the environment. Prints the findings, and returns undefined if there are errors.
+ */
+export async function prepareRun<Options extends RunCommandOptions>(
+  process: Io,
+  playbook: string,
+  given: Options,
+): Promise<Prepared<Options> | undefined> {
+  const isShipped = !/[/.]/.test(playbook);
+  const chosen = isShipped ? { value: 'quorate' as const, diagnostics: [] } : await chosenSemantics(process);
+  const configured = isShipped ? { settings: {}, diagnostics: [] } : configuredSettings(process);
+  const flagged = settingsOfOptions(process, given);
+  const diagnostics = [...chosen.diagnostics, ...configured.diagnostics, ...flagged.diagnostics];
+  await printDiagnostics(process, diagnostics);
+  if (hasErrors(diagnostics)) return undefined;
+  const settings = { ...configured.settings, ...flagged.settings };
+  const options = withConfigured(given, settings);
+  const conventions = { semantics: chosen.value, settings, modulePath: options.modulePath };
+  const isListing = options.listHosts || options.listTasks || options.listTags || options.syntaxCheck;
+  const io = isListing ? { ...process, conventions } : await withConventions(process, conventions);
+  return io && { io: await withVault(io, options), options };
+}
+
+/** The process with the conventions with which a run began. A journal that records none has quorate's meaning, and no settings. */
+export async function withConventionsOf(
+  io: Io,
+  { semantics = 'quorate', settings = {}, options }: About,
+): Promise<Io | undefined> {
+  return await withConventions(io, { semantics, settings, modulePath: options.modulePath });
+}
+
+async function withConventions(io: Io, conventions: Conventions): Promise<Io | undefined> {
+  const { become_password_file: file, become_ask_pass: asks = 'no' } = conventions.settings;
+  if (file === undefined && !switchOf(asks)) return { ...io, conventions };
+  const becomePassword =
+    file === undefined
+      ? await ask(io, 'BECOME password: ', { secret: true })
+      : passwordIn(io, file, '--become-password-file');
+  if (becomePassword !== undefined && !becomePassword.includes('\n'))
+    return { ...io, conventions: { ...conventions, becomePassword } };
+  const message =
+    file === undefined
+      ? 'the password of sudo cannot be asked for without a terminal'
+      : `${file} has more than one line`;
+  const hint = 'name a file with only the password: --become-password-file FILE';
+  await printDiagnostics(io, [{ code: 'missing-input', severity: 'error', message, hint }]);
+  return undefined;
+}
+
+interface ReadSettings {
+  readonly settings: RunSettings;
+  readonly diagnostics: readonly Diagnostic[];
+}
+
+function configuredSettings(io: Io): ReadSettings {
+  const config = ansibleConfig(io);
+  const settings: Record<string, string> = {};
+  const diagnostics = [...untrustedConfig(io), ...refusals(config)];
+  for (const [name, setting] of Object.entries<HonouredSetting>(runSettings)) {
+    const [given, text] = [config.given(setting), config.value(setting)];
+    if (!given || text === undefined) continue;
+    diagnostics.push(...wrongValue(setting, given));
+    settings[name] = setting.kind === 'path' ? resolve(io.cwd, text) : text;
+  }
+  return { settings, diagnostics };
+}
+
+function untrustedConfig(io: Io): readonly Diagnostic[] {
+  const distrusted = distrustedConfig(io);
+  if (!distrusted) return [];
+  const message = `${distrusted.path} is not used, because ${distrusted.why}`;
+  return [{ code: 'untrusted-file', severity: 'warning', message, hint: 'make it yours, and writable only by you' }];
+}
+
+function refusals(config: AnsibleConfig): readonly Diagnostic[] {
+  return refusedSettings.flatMap(setting => {
+    const given = config.given(setting);
+    if (!given || setting.accepted.test(given.text)) return [];
+    const message = `Ansible's setting \`${given.name}\` cannot be honoured: ${setting.why}`;
+    const hint = given.span ? 'remove it, or name another file: ANSIBLE_CONFIG=FILE quorate …' : `unset ${given.name}`;
+    // The line could show a password.
+    const span = given.name === 'password' ? undefined : given.span;
+    return [settingError(message, hint, span)];
+  });
+}
+
+function wrongValue(
+  { kind, variable }: HonouredSetting,
+  { name, text, span }: Omit<GivenSetting, 'folder'>,
+): readonly Diagnostic[] {
+  const wrong = (wanted: string) => [settingError(`\`${name}\` must be ${wanted}`, `it is \`${text}\``, span)];
+  if (typeof kind !== 'string') return kind.includes(text) ? [] : wrong(`one of ${kind.join(', ')}`);
+  if (kind === 'switch' && switchOf(text) === undefined) return wrong('true or false');
+  if (kind === 'count' && !/^\d+$/.test(text)) return wrong('a whole number');
+  const read = variable === undefined ? {} : readConnectionVar(variable, text);
+  return 'wanted' in read ? wrong(read.wanted) : [];
+}
+
+function settingError(message: string, hint: string, span: Diagnostic['span']): Diagnostic {
+  return { code: 'invalid-setting', severity: 'error', message, hint, ...(span ? { span } : {}) };
+}
+
+/** The settings that Ansible's flags give. */
+function settingsOfOptions({ cwd }: Io, options: RunCommandOptions): ReadSettings {
+  const path = (given: string | undefined) => given && resolve(cwd, given);
+  const flags = [
+    ['remote_user', '--user', options.user],
+    ['private_key_file', '--private-key', path(options.privateKey)],
+    ['transport', '--connection', options.connection],
+    ['timeout', '--timeout', options.timeout],
+    ['ssh_common_args', '--ssh-common-args', options.sshCommonArgs],
+    ['ssh_extra_args', '--ssh-extra-args', options.sshExtraArgs],
+    ['become', '--become', options.become],
+    ['become_user', '--become-user', options.becomeUser],
+    ['become_ask_pass', '--ask-become-pass', options.askBecomePass],
+    ['become_password_file', '--become-password-file', path(options.becomePasswordFile)],
+    ['force_handlers', '--force-handlers', options.forceHandlers],
+  ] as const;
+  const given = flags.filter(([, , value]) => value !== undefined);
+  return {
+    settings: Object.fromEntries(given.map(([setting, , value]) => [setting, String(value)])),
+    diagnostics: given.flatMap(([setting, name, value]) =>
+      wrongValue(runSettings[setting], { name, text: String(value) }),
+    ),
+  };
+}
+
+/** As in Ansible, tags of the command line are added to the configured ones; other options replace their settings. */
+function withConfigured<Options extends RunCommandOptions>(options: Options, settings: RunSettings): Options {
+  const names = (text: string, given: readonly string[] = []) => [
+    ...new Set([...text.split(',').flatMap(name => name.trim() || []), ...given]),
+  ];
+  const { forks, run_tags: tags, skip_tags: skipped, diff_always: diff = 'no', ask_vault_pass: asks = 'no' } = settings;
+  return {
+    ...(Number(forks) > 0 ? { forks: Number(forks) } : {}),
+    ...(switchOf(diff) ? { diff: true } : {}),
+    ...(switchOf(asks) ? { askVaultPass: true } : {}),
+    ...options,
+    ...(tags === undefined ? {} : { tags: names(tags, options.tags) }),
+    ...(skipped === undefined ? {} : { skipTags: names(skipped, options.skipTags) }),
+  };
+}

@@ -1,0 +1,66 @@
+import type { Diagnostic } from '../diagnostic.ts';
+import type { Span } from '../source.ts';
+
+/** Whose meaning holds where quorate and Ansible differ on purpose. */
+export const semanticsNames = ['quorate', 'ansible'] as const;
+export type Semantics = (typeof semanticsNames)[number];
+
+interface Meaning extends Readonly<Record<Semantics, string>> {
+  readonly subject: string;
+  /** Finds it in the text of a file. Absent: the plan shows whether it matters. */
+  readonly sign?: RegExp;
+}
+
+/** Everything that the setting `semantics` changes. The table in docs/ansible.md is generated from this one. */
+export const meanings = {
+  'run-once': {
+    subject: '`run_once`',
+    quorate: 'runs once for all batches, on the first host whose conditions are true',
+    ansible: 'runs in each batch, and only if the conditions are true on its first host',
+  },
+  'pattern-order': {
+    subject: 'the pattern in `hosts`',
+    quorate: 'gives hosts in the order of the inventory',
+    ansible: 'gives hosts in the order of its parts and of their groups',
+  },
+  'play-hosts': {
+    subject: '`play_hosts`',
+    quorate: 'has all hosts of the play',
+    ansible: 'has the hosts of the batch that have not failed',
+    sign: /\bplay_hosts\b/,
+  },
+  'end-host': {
+    subject: '`meta: end_host` and the like',
+    quorate: 'still runs the notified handlers',
+    ansible: 'discards the notified handlers',
+  },
+  address: {
+    subject: '`hostvars[HOST].address`',
+    quorate: 'is the address of a host that has no such variable',
+    ansible: 'is a variable like any other',
+    sign: /\bhostvars(?:\.\w+|\[[^\]\n]{1,99}\])(?:\.address\b|\[["']address["']\])/,
+  },
+  managed: {
+    subject: '`ansible_managed`',
+    quorate: 'reads "Managed by quorate: …" unless ansible.cfg sets it',
+    ansible: 'reads "Ansible managed" unless ansible.cfg sets it',
+    sign: /\bansible_managed\b/,
+  },
+} as const satisfies Readonly<Record<string, Meaning>>;
+
+export type MeaningName = keyof typeof meanings;
+
+/** The places at which the outcome can depend on the setting, by meaning. */
+export type MeaningUses = readonly (readonly [MeaningName, Span])[];
+
+/** Tells a user who has not chosen that the outcome can differ from Ansible's. */
+export function noticeOf(name: MeaningName, span: Span): Diagnostic {
+  const { subject, quorate, ansible } = meanings[name];
+  return {
+    code: 'other-meaning',
+    severity: 'warning',
+    message: `here ${subject} ${quorate}; in Ansible it ${ansible}`,
+    span,
+    hint: 'choose with `semantics: ansible` or `semantics: quorate` in quorate.yml, or with QUORATE_SEMANTICS',
+  };
+}

@@ -1,0 +1,49 @@
+import { type MeaningName, type MeaningUses, meanings, noticeOf } from '../../core/ansible/semantics.ts';
+import type { Diagnostic } from '../../core/diagnostic.ts';
+import { type Play, type Step, stepsOf } from '../../core/plan.ts';
+import type { Source } from '../../core/source.ts';
+
+/** One notice for each meaning on which the outcome of the plays can depend, at its first place. */
+export function noticesOf(
+  plays: readonly Play[],
+  sources: readonly Source[],
+  settled: readonly MeaningName[],
+): readonly Diagnostic[] {
+  const uses = [...plays.flatMap(play => usesInPlay(play, sources)), ...sources.flatMap(usesInText)];
+  const first = new Map(uses.toReversed());
+  return [...first].flatMap(([name, span]) => (settled.includes(name) ? [] : noticeOf(name, span)));
+}
+
+function usesInPlay(play: Play, sources: readonly Source[]): MeaningUses {
+  const steps = [...stepsOf([...play.tasks, ...play.handlers])];
+  const hasSeveralHosts = play.hosts.length > 1 || play.begin !== undefined;
+  const once = hasSeveralHosts ? steps.filter(({ step }) => runsOnce(step)) : [];
+  const differing = once.filter(({ isConditional }) => isConditional || play.serial !== undefined);
+  const seesOrder =
+    play.serial !== undefined ||
+    once.length > 0 ||
+    steps.some(({ step }) => step.kind === 'task' && step.throttle !== undefined) ||
+    sources.some(({ text }) => /play_(?:hosts|batch)/.test(text));
+  const ends = steps.filter(({ step }) => step.kind === 'end' && step.of !== 'role' && play.handlers.length > 0);
+  return [
+    ...differing.map(({ step }) => ['run-once', step.span] as const),
+    ...ends.map(({ step }) => ['end-host', step.span] as const),
+    ...(play.reorderedPattern && seesOrder ? [['pattern-order', play.reorderedPattern] as const] : []),
+  ];
+}
+
+function runsOnce(step: Step): boolean {
+  if (step.kind === 'include') return step.runOnce !== undefined;
+  if (step.kind !== 'task') return false;
+  return step.runOnce !== undefined || (step.module.kind === 'control' && step.module.oncePerPlay === true);
+}
+
+const isMeaning = (name: string): name is MeaningName => Object.hasOwn(meanings, name);
+
+function usesInText(source: Source): MeaningUses {
+  return Object.entries(meanings).flatMap(([name, meaning]) => {
+    const found = 'sign' in meaning ? meaning.sign.exec(source.text) : null;
+    if (!found || !isMeaning(name)) return [];
+    return [[name, { source, start: found.index, end: found.index + found[0].length }] as const];
+  });
+}

@@ -1,0 +1,23 @@
+import { Unknown } from '../../core/value.ts';
+import { executionHost, loginOf } from '../login.ts';
+import { namesOfHost } from '../steps/host-context.ts';
+import type { Execution } from './execution.ts';
+
+export type Target = ReturnType<typeof executionHost>;
+
+/** Where and as whom a task runs that is meant for this host: its own, or that of `delegate_to`. Throws Failure. */
+export function targetOn(execution: Execution, name: string): Target | Unknown {
+  const { task, names, where, runState } = execution;
+  const host = runState.inventory.hosts.get(name);
+  // A control module needs no connection, and may be about to set the variables for one.
+  if (!host || task.module.kind === 'control') return { on: name };
+  const ofHost = name === where.host ? names : names.onHost(namesOfHost(execution, name));
+  const reached = loginOf(task, names, host, ofHost);
+  if (reached instanceof Unknown) return reached;
+  const target = executionHost(host, reached.login, runState.inventory);
+  if (reached.becomePassword !== undefined) {
+    runState.deps.hide(reached.becomePassword);
+    runState.connections.becomePasswords.set(target.on, reached.becomePassword);
+  }
+  return target;
+}

@@ -1,0 +1,19 @@
+// Generated projects run the same tasks on the same hosts, in the same order, as the same users and with the same values as with
+// ansible-playbook. More of them: QUORATE_SEEDS=100-199.
+import { expect, test } from 'vitest';
+import { ansiblePlaybook, siteWithFakeSsh } from '../support/ansible-site.ts';
+import { generatedProject } from './generated-project.ts';
+
+const [first = 1, last = first] = (process.env.QUORATE_SEEDS ?? '1-2').split('-').map(Number);
+const seeds = Array.from({ length: last - first + 1 }, (_, i) => first + i);
+
+const reportsIn = (said: string): readonly string[] => said.match(/<<[^<>]*>>/g) ?? [];
+
+test.each(seeds)('the project of seed %i', { timeout: 180_000 }, async seed => {
+  const { files, args } = generatedProject(seed);
+  const here = await siteWithFakeSsh(files);
+  const theirs = await ansiblePlaybook(here, ...args);
+  const ours = await here.quorate('run', ...args);
+  expect(theirs.exitCode, theirs.said).toBe(0);
+  expect(reportsIn(ours.stdout), ours.stderr).toEqual(reportsIn(theirs.said));
+});

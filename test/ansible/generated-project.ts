@@ -1,0 +1,159 @@
+import { stringify } from 'yaml';
+import { randomFrom } from '../../src/simulation/random.ts';
+
+const HOSTS = ['ash', 'birch', 'cedar', 'elm', 'fir', 'oak', 'pine'];
+const GROUPS = ['north', 'south', 'west', 'inner'];
+/** Each is set at a random choice of places. */
+const NAMES = [
+  'colour',
+  'shape',
+  'ansible_user',
+  'ansible_ssh_user',
+  'ansible_host',
+  'ansible_ssh_host',
+  'ansible_port',
+];
+
+export interface Project {
+  readonly files: Readonly<Record<string, string>>;
+  readonly args: readonly string[];
+}
+
+class Dice {
+  readonly #next: () => number;
+
+  constructor(seed: number) {
+    this.#next = randomFrom(seed);
+  }
+
+  chance(share: number): boolean {
+    return this.#next() < share;
+  }
+
+  shuffled<T>(items: readonly T[]): readonly T[] {
+    return items
+      .map(item => ({ item, place: this.#next() }))
+      .toSorted((a, b) => a.place - b.place)
+      .map(({ item }) => item);
+  }
+
+  some<T>(items: readonly T[], least: number, most: number): readonly T[] {
+    return this.shuffled(items).slice(0, least + Math.floor(this.#next() * (most - least + 1)));
+  }
+
+  /** One of the entries, with this chance. */
+  maybe(share: number, key: string, values: readonly unknown[]): Readonly<Record<string, unknown>> {
+    return this.chance(share) ? { [key]: this.shuffled(values)[0] } : {};
+  }
+
+  /** Variables whose values name the place. */
+  vars(place: string, share = 0.2): Readonly<Record<string, string | number>> {
+    const names = NAMES.filter(name => this.chance(name.startsWith('ansible_') ? share / 2 : share));
+    return Object.fromEntries(names.map(name => [name, name === 'ansible_port' ? 2000 + place.length : place]));
+  }
+}
+
+const pairs = (vars: Readonly<Record<string, string | number>>): readonly string[] =>
+  Object.entries(vars).map(([name, value]) => `${name}=${value}`);
+
+function inventoryOf(dice: Dice): string {
+  const hostLine = (host: string) => [host, ...pairs(dice.vars(`line-${host}`))].join(' ');
+  const sections = dice
+    .shuffled(GROUPS)
+    .flatMap(group => [
+      `[${group}]`,
+      ...dice.some(HOSTS, 2, 4).map(hostLine),
+      `[${group}:vars]`,
+      ...pairs(dice.vars(`section-${group}`)),
+    ]);
+  // Below several children, the order of Ansible's grandchildren is that of a Python set.
+  return [...dice.some(HOSTS, 0, 2), ...sections, '[both:children]', ...dice.some(GROUPS, 2, 3), ''].join('\n');
+}
+
+function patternOf(dice: Dice): string {
+  const parts = dice.some(
+    [...GROUPS, 'both', 'all', 'north[0]', 'south[1:]', 'both[-1]', '*th', '~(w|i).+', 'ungrouped'],
+    1,
+    3,
+  );
+  return [...parts, ...dice.some(['!west', '&both', '!north[0]', '!absent'], 0, 1)].join(',');
+}
+
+/** Tasks that say where they run and what they see. */
+function reports(dice: Dice, label: string): readonly unknown[] {
+  const seen =
+    "{{ colour | default('-') }} {{ shape | default('-') }} {{ ansible_play_batch | join('+') }} {{ ansible_play_hosts | length }}";
+  const once = { ...dice.maybe(0.3, 'run_once', [true]), ...dice.maybe(0.3, 'when', ["'e' in inventory_hostname"]) };
+  const login = {
+    ...dice.maybe(0.3, 'remote_user', ['keyword']),
+    ...dice.maybe(0.2, 'port', [2200]),
+    ...dice.maybe(0.2, 'delegate_to', ['{{ groups.west[0] }}']),
+  };
+  return [
+    { raw: 'echo "$REACHED"', register: 'reached', vars: dice.vars('task'), ...login },
+    {
+      debug: { msg: `<<${label} {{ inventory_hostname }} {{ reached.stdout | trim }} ${seen}>>` },
+      vars: dice.vars('task'),
+      ...once,
+    },
+  ];
+}
+
+function playOf(dice: Dice, number: number): unknown {
+  const facts = dice.vars('fact', 0.1);
+  return {
+    hosts: patternOf(dice),
+    gather_facts: false,
+    ...dice.maybe(0.6, 'serial', [1, 2, '50%', [1, 3]]),
+    ...dice.maybe(0.3, 'order', ['sorted', 'reverse_inventory']),
+    vars: dice.vars('play'),
+    ...dice.maybe(0.4, 'vars_files', [
+      ['common.yml'],
+      ["{{ 'common' if 'e' in inventory_hostname else 'other' }}.yml"],
+    ]),
+    roles: dice.chance(0.4) ? [{ role: 'report', ...dice.vars('parameter') }] : [],
+    tasks: [
+      ...(Object.keys(facts).length > 0 ? [{ set_fact: facts }] : []),
+      { block: reports(dice, `play${number}`), vars: dice.vars('block') },
+      ...(dice.chance(0.4) ? [{ include_tasks: 'report.yml', vars: dice.vars('include') }] : []),
+      {
+        debug: {
+          msg: "<<groups {{ groups.all | join('+') }} {{ groups.both | join('+') }} {{ play_hosts | join('+') }}>>",
+        },
+        run_once: true,
+      },
+    ],
+  };
+}
+
+/** An inventory, variables in many places and a playbook, all chosen by the seed. Its tasks print lines between `<<` and `>>`. */
+export function generatedProject(seed: number): Project {
+  const dice = new Dice(seed);
+  const yaml = (value: unknown) => stringify(value, { lineWidth: 0, aliasDuplicateObjects: false });
+  const varsFile = (path: string) => [`${path}.yml`, yaml(dice.vars(path.replaceAll(/[/_]/g, '-')))];
+  const varsFiles = [
+    ...['common', 'other', 'roles/report/defaults/main', 'roles/report/vars/main'],
+    ...['all', ...GROUPS].map(group => `group_vars/${group}`),
+    ...HOSTS.map(host => `host_vars/${host}`),
+  ];
+  const extraVars = pairs(dice.vars('extra', 0.15)).flatMap(pair => ['-e', pair]);
+  return {
+    files: {
+      ...Object.fromEntries(varsFiles.map(varsFile)),
+      'hosts.ini': inventoryOf(dice),
+      'ansible.cfg': `[defaults]\nforks = 1\n${dice.chance(0.5) ? 'remote_user = configured\n' : ''}`,
+      'quorate.yml': 'semantics: ansible\n',
+      'report.yml': yaml(reports(dice, 'include')),
+      'roles/report/tasks/main.yml': yaml(reports(dice, 'role')),
+      'site.yml': yaml([0, 1, 2].map(number => playOf(dice, number))),
+    },
+    args: [
+      'site.yml',
+      '-i',
+      'hosts.ini',
+      ...extraVars,
+      ...(dice.chance(0.3) ? ['-u', 'flag'] : []),
+      ...(dice.chance(0.3) ? ['-l', 'south,north'] : []),
+    ],
+  };
+}

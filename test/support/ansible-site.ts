@@ -1,0 +1,27 @@
+import { chmod, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { onTestFinished } from 'vitest';
+import { type Site, site } from './cli.ts';
+
+/** A folder for one test, in which `ssh` is test/support/fake-ssh.sh. */
+export async function siteWithFakeSsh(files: Readonly<Record<string, string>>): Promise<Site> {
+  const here = await site({ ...files, 'bin/ssh': await readFile('test/support/fake-ssh.sh', 'utf8') });
+  onTestFinished(here.remove);
+  await chmod(join(here.folder, 'bin/ssh'), 0o755);
+  return here;
+}
+
+/** Runs ansible-playbook in the folder, as `Site.quorate` runs quorate. */
+export async function ansiblePlaybook({ folder }: Site, ...words: readonly string[]) {
+  const env = { PATH: `${join(folder, 'bin')}:/usr/bin:/bin`, HOME: folder, LC_ALL: 'C.UTF-8' };
+  const { exitCode, all } = await execa('ansible-playbook', words, {
+    cwd: folder,
+    env,
+    extendEnv: false,
+    stdin: 'ignore',
+    all: true,
+    reject: false,
+  });
+  return { exitCode, said: all };
+}
