@@ -27,7 +27,7 @@ type Params = Readonly<Record<string, Json>>;
 const asMap = (params: object): Params => Object.fromEntries(Object.entries(params));
 
 /** Modules that change nothing, besides those whose names end with `_info` or `_facts`. */
-const READERS = /^(?:find|getent|\w+_(?:info|facts))$/;
+const READERS = /^(?:find|getent|setup|\w+_(?:info|facts))$/;
 
 /** Modules whose parameter can be a text, as that of `command`. */
 const TAKES_TEXT = /(?:^|\.)win_(?:command|shell)$/;
@@ -60,6 +60,11 @@ export function ansibleModule(foreign: Foreign): Module {
 /** `package` hands its names on to the module of a package manager, which takes a list. */
 function parametersIn({ name, traits }: Foreign): ModuleTraits['parameters'] {
   const parameters = traits?.parameters ?? {};
+  // The documentation of a project's own module is often behind its code.
+  if (/^(?:ansible\.legacy\.)?\w+$/.test(traits?.name ?? ''))
+    return Object.fromEntries(
+      Object.entries(parameters).map(([key, { choices: _, ...parameter }]) => [key, parameter]),
+    );
   const isPackage = name.replace(/^.*\./, '') === 'package' && parameters.name !== undefined;
   if (isPackage) return { ...parameters, name: { ...parameters.name, type: 'raw' } };
   // Its documentation says so, but `update_cache` alone is enough.

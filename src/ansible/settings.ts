@@ -36,6 +36,20 @@ const either = (...all: readonly SettingPlaces[]): SettingPlaces => ({
 /** Settings that say where files are and how they are read. A resume reads them again, like the files. */
 export const readingSettings = {
   inventory: { ...at('defaults.inventory'), kind: 'list' },
+  inventory_ignore_patterns: {
+    ...either(
+      at('defaults.inventory_ignore_patterns', 'INVENTORY_IGNORE_REGEX'),
+      at('inventory.ignore_patterns', 'INVENTORY_IGNORE_REGEX'),
+    ),
+    kind: 'text',
+  },
+  inventory_ignore_extensions: {
+    ...either(
+      at('defaults.inventory_ignore_extensions', 'INVENTORY_IGNORE'),
+      at('inventory.ignore_extensions', 'INVENTORY_IGNORE'),
+    ),
+    kind: 'text',
+  },
   roles_path: { ...at('defaults.roles_path'), kind: 'paths' },
   collections_path: { ...either(at('defaults.collections_paths'), at('defaults.collections_path')), kind: 'paths' },
   library: { ...at('defaults.library'), kind: 'paths' },
@@ -160,14 +174,6 @@ export const refusedSettings: readonly RefusedSetting[] = [
     why: 'groups keep their names',
   },
   {
-    ...either(
-      at('defaults.inventory_ignore_patterns', 'INVENTORY_IGNORE_REGEX'),
-      at('inventory.ignore_patterns', 'INVENTORY_IGNORE_REGEX'),
-    ),
-    accepted: NOTHING,
-    why: 'a folder of inventories is read whole',
-  },
-  {
     ...at('inventory.host_pattern_mismatch'),
     accepted: /^(?:warning|ignore)$/,
     why: 'a pattern that matches nothing is an error only with `expect_hosts` or `params`',
@@ -271,13 +277,7 @@ export const settingsWithoutEffect: readonly { readonly why: string; readonly ke
         'invalid_task_attribute_failed',
         'yaml_valid_extensions',
       ],
-      ...[
-        '*unparsed_is_failed',
-        '*ignore_extensions',
-        'validate_action_group_metadata',
-        'vault_id_match',
-        'vault_identity',
-      ],
+      ...['*unparsed_is_failed', 'validate_action_group_metadata', 'vault_id_match', 'vault_identity'],
     ],
   },
   {

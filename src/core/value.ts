@@ -11,8 +11,37 @@ export class Unknown {
   }
 }
 
-/** A value of the expression language: a JSON value or unknown. */
-export type Value = null | boolean | number | string | readonly Value[] | ValueMap | Unknown;
+/**
+ * A number that a JavaScript number would write differently: a whole one beyond 2^53, such as an ID of etcd, or with Ansible's semantics a float
+ * such as `8.0`. Where JSON is needed, as in facts and parameters of modules, it becomes its text.
+ */
+export class ExactNumber {
+  readonly #text: string;
+
+  constructor(text: string) {
+    this.#text = text;
+  }
+
+  /** Undefined for a float. */
+  get whole(): bigint | undefined {
+    return this.#text.includes('.') ? undefined : BigInt(this.#text);
+  }
+
+  valueOf(): number {
+    return Number(this.#text);
+  }
+
+  toString(): string {
+    return this.#text;
+  }
+
+  toJSON(): string {
+    return this.#text;
+  }
+}
+
+/** A value of the expression language: a JSON value, an exact number, or unknown. */
+export type Value = null | boolean | number | string | readonly Value[] | ValueMap | ExactNumber | Unknown;
 export interface ValueMap {
   readonly [key: string]: Value;
 }
@@ -24,7 +53,37 @@ export const OMIT = '\u0001omit';
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 
 export function isMap(value: Value): value is ValueMap {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Unknown);
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
+  return !(value instanceof Unknown) && !(value instanceof ExactNumber);
+}
+
+/** The keys that are numbers, by map. Only maps that are made with Ansible's semantics have such keys. */
+const numberKeys = new WeakMap<object, ReadonlySet<string>>();
+
+/** Makes a map that keeps the order of its entries, which an object alone does not do for keys that look like numbers. */
+export function mapFrom<T>(entries: Iterable<readonly [string | number, T]>): Record<string, T> {
+  const all = [...entries];
+  const plain: Record<string, T> = Object.fromEntries(all);
+  if (!all.some(([key]) => /^\d/.test(String(key)))) return plain;
+  const order = new Set(all.map(([key]) => String(key)));
+  const ownKeys = (map: object) =>
+    [...new Set([...order, ...Reflect.ownKeys(map)])].filter(key => Object.hasOwn(map, key));
+  const map =
+    [...order].join('\n') === Object.keys(plain).join('\n') ? plain : new Proxy<Record<string, T>>(plain, { ownKeys });
+  numberKeys.set(map, new Set(all.flatMap(([key]) => (typeof key === 'number' ? String(key) : []))));
+  return map;
+}
+
+/** The entries of a map, with the keys that are numbers as numbers. */
+export function entriesOf(map: ValueMap): [string | number, Value][] {
+  const numbers = numberKeys.get(map);
+  return Object.entries(map).map(([key, value]) => [numbers?.has(key) ? Number(key) : key, value]);
+}
+
+/** The same for its keys, without reading the values, which may be evaluated only then. */
+export function keysOfMap(map: ValueMap): readonly (string | number)[] {
+  const numbers = numberKeys.get(map);
+  return Object.keys(map).map(key => (numbers?.has(key) ? Number(key) : key));
 }
 
 export function isList(value: Value): value is readonly Value[] {

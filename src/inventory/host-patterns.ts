@@ -1,7 +1,7 @@
 import type { Inventory } from '../core/inventory.ts';
 import { didYouMean } from '../language/hints/did-you-mean.ts';
 import { Fault } from '../language/runtime/fault.ts';
-import { readPattern } from '../language/runtime/pattern.ts';
+import { backtrackingRisk, readPattern } from '../language/runtime/pattern.ts';
 import { expandRange } from './ranges.ts';
 
 /** What a pattern selects: hosts in the inventory's order, and the parts of it that match nothing, with a hint each. */
@@ -103,6 +103,8 @@ function matchedBy(matches: (name: string) => boolean, { hosts, groups }: Invent
 
 /** As Python's `match`: from the beginning of a name, not up to its end. Throws `Fault` for what cannot be a bounded pattern. */
 function startingWith(pattern: string): (name: string) => boolean {
+  const risk = backtrackingRisk(pattern);
+  if (risk) throw risk;
   const regex = readPattern(pattern, { ignorecase: false, multiline: false });
   return name => regex.exec(name)?.index === 0;
 }

@@ -146,7 +146,9 @@ class IniReading {
     const keySpan = { ...span, end: Math.min(span.end, span.start + name.length) };
     const literal = pythonLiteral(text);
     if (isEncrypted(text)) this.#found.report(vaultDiagnostic(keySpan));
-    return { key: name, keySpan, value: nodeOf(literal === undefined ? text : literal, span) };
+    const value = nodeOf(literal === undefined ? text : literal, span);
+    const isWholeFloat = value.kind === 'scalar' && Number.isInteger(literal) && text.includes('.');
+    return { key: name, keySpan, value: isWholeFloat ? { ...value, exact: 'float' } : value };
   }
 }
 

@@ -148,5 +148,12 @@ function warnOfNoGroup(name: string, vars: Vars, groups: readonly Group[], found
 function expressionIn(node: Node, found: Findings): { readonly template?: Template } {
   const template = parseTemplate(found, node);
   found.report(...template.check(anyNames).diagnostics);
-  return template.literal ? {} : { template };
+  return template.literal && !hasTypedNumber(node) ? {} : { template };
+}
+
+/** True if JSON would lose something of a value. */
+function hasTypedNumber(node: Node): boolean {
+  if (node.kind === 'scalar') return node.exact !== undefined;
+  if (node.kind === 'list') return node.items.some(hasTypedNumber);
+  return node.entries.some(({ isNumber, value }) => isNumber || hasTypedNumber(value));
 }

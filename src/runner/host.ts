@@ -41,6 +41,8 @@ export interface ConnectionOptions {
    * them.
    */
   readonly environment?: Variables;
+  /** Where the task's commands on one host begin. */
+  readonly folder?: { readonly host: string; readonly path: string };
   /** Absent: the task names no local files. */
   readonly files?: LocalFiles;
   /** Absent outside of tasks. */
@@ -63,6 +65,7 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     assumed: connectionOptions.assumed,
     read: async command =>
       await execute(name, connectionOptions, {
+        ...folderOn(name, connectionOptions),
         ...withVariables(command, connectionOptions),
         ...(connectionOptions.isPipelined && { isPipelined: true }),
         id: connections.nextJob(name, connectionOptions.task),
@@ -94,6 +97,7 @@ export function hostOf(name: string, connectionOptions: ConnectionOptions): Host
     ...probeOf(name, connectionOptions),
     run: async (argv: readonly string[], options: RunOptions = {}) =>
       await execute(name, connectionOptions, {
+        ...folderOn(name, connectionOptions),
         ...withVariables(options, connectionOptions),
         argv,
         id: connectionOptions.jobId ?? connections.nextJob(name, connectionOptions.task, true),
@@ -150,6 +154,7 @@ export function withoutGateways(connectionOptions: ConnectionOptions): Connectio
 /** The options for guards and locks: direct, without the task's environment, and not as a user with fewer permissions. */
 export function withoutTaskOptions({
   environment: _environment,
+  folder: _folder,
   login,
   ...connectionOptions
 }: ConnectionOptions): ConnectionOptions {
@@ -162,12 +167,15 @@ function forPeers(connectionOptions: ConnectionOptions, options?: PeerOptions): 
   return { ...connectionOptions, login: { ...login, ...(become && !options ? { become } : {}) } };
 }
 
+const folderOn = (name: string, { folder }: ConnectionOptions): Pick<RunOptions, 'cwd'> =>
+  folder?.host === name ? { cwd: folder.path } : {};
+
 /** Variables that a module sets for a command override the task's. */
 function withVariables<T extends RunOptions>(options: T, { environment }: ConnectionOptions): T {
   return environment ? { ...options, environment: { ...environment, ...options.environment } } : options;
 }
 
 /** Cached values are only shared between equal environments and logins, because others may see something else. */
-function nearKey({ environment, login }: ConnectionOptions): string {
-  return environment || login ? `\0${JSON.stringify([environment ?? null, login ?? null])}` : '';
+function nearKey({ environment, login, folder }: ConnectionOptions): string {
+  return environment || login || folder ? `\0${JSON.stringify([environment, login, folder])}` : '';
 }

@@ -3,15 +3,15 @@ import type { Task } from '../core/plan.ts';
 import type { Span } from '../core/source.ts';
 import type { Scope, Template } from '../core/template.ts';
 import type { Json, Value, ValueMap } from '../core/value.ts';
-import { isList, isMap, OMIT, Unknown } from '../core/value.ts';
+import { ExactNumber, entriesOf, isList, isMap, mapFrom, OMIT, Unknown } from '../core/value.ts';
 import { type Names, valuesLayer } from './scope.ts';
 
 /** Removes parameters that were set to `omit`. */
 export function withoutOmitted(value: Value): Value {
   if (isList(value)) return value.filter(item => item !== OMIT).map(withoutOmitted);
   if (!isMap(value)) return value;
-  return Object.fromEntries(
-    Object.entries(value)
+  return mapFrom(
+    entriesOf(value)
       .filter(([, inner]) => inner !== OMIT)
       .map(([key, inner]) => [key, withoutOmitted(inner)]),
   );
@@ -21,7 +21,8 @@ export function withoutOmitted(value: Value): Value {
 export function jsonOf(value: Value): Json {
   if (value instanceof Unknown) return '(unknown)';
   if (isList(value)) return value.map(jsonOf);
-  if (isMap(value)) return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, jsonOf(inner)]));
+  if (value instanceof ExactNumber) return String(value);
+  if (isMap(value)) return mapFrom(entriesOf(value).map(([key, inner]) => [key, jsonOf(inner)]));
   return value;
 }
 
@@ -54,14 +55,15 @@ function fromModule(returned: unknown): Value | undefined {
 
 /** Formats a value for labels and messages. */
 export function textOf(value: Value): string {
-  return typeof value === 'string' ? value : JSON.stringify(jsonOf(value));
+  return typeof value === 'string' || value instanceof ExactNumber ? String(value) : JSON.stringify(jsonOf(value));
 }
 
 /** The number in a keyword such as `retries`; `undefined` if it is not set, or unknown in check mode. */
 export function numberIfKnown(template: Template | undefined, scope: Scope, keyword: string): number | undefined {
   if (template === undefined) return undefined;
-  const value = template.render(scope);
-  if (value instanceof Unknown) return undefined;
+  const rendered = template.render(scope);
+  if (rendered instanceof Unknown) return undefined;
+  const value = jsonOf(rendered);
   const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value;
   if (typeof number === 'number' && Number.isFinite(number) && number >= 0) return number;
   throw new Failure('invalid-value', `${keyword} must be a number of at least 0, not ${textOf(value)}`, {

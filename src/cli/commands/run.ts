@@ -161,6 +161,7 @@ export async function planFrom(
           startAt: options.startAtTask,
           folder: io.cwd,
           semantics,
+          alwaysSkipped: settings?.skip_tags?.split(',').map(tag => tag.trim()),
           mergesMaps: settings?.hash_behaviour === 'merge',
         })
       : undefined;

@@ -67,11 +67,14 @@ function objectIn(
   text: string,
   name: string,
 ): { values: Record<string, Json>; text: string } | string {
-  const opened = (_key: unknown, value: unknown): unknown =>
-    typeof value === 'string' && isEncrypted(value) ? (vault?.open(value) ?? value) : value;
+  const opened = (_key: unknown, value: unknown): unknown => {
+    // As text, a whole number beyond 2^53 stays exact.
+    if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
+    return typeof value === 'string' && isEncrypted(value) ? (vault?.open(value) ?? value) : value;
+  };
   try {
     // It would warn of the tag `!vault`.
-    const values: unknown = parse(text, opened, { version: '1.2', logLevel: 'error' });
+    const values: unknown = parse(text, opened, { version: '1.2', logLevel: 'error', intAsBigInt: true });
     if (isObject(values)) return { values, text };
     return pastedFault(name, text) ?? `${name} does not contain names and values`;
   } catch (error) {

@@ -4,8 +4,11 @@ import { posix, resolve } from 'node:path';
 import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Source } from '../../core/source.ts';
+import { Fault } from '../../language/runtime/fault.ts';
+import { matchWithTimeout, readPattern } from '../../language/runtime/pattern.ts';
 import { isEncrypted } from '../../language/syntax/vault.ts';
 import type { Io } from '../io.ts';
+import { ansibleConfig } from './ansible-config.ts';
 import { varsFolders } from './vars-folders.ts';
 
 /** Files in a folder of inventories that are none, as in Ansible. */
@@ -46,7 +49,7 @@ async function sourcesAt(io: Io, path: string, runProgram: RunProgram): Promise<
   const names = varsFolders(io)
     .list(path)
     ?.map(({ name }) => name)
-    .filter(name => !NO_INVENTORY.test(name) && !BESIDE.has(name));
+    .filter(name => !NO_INVENTORY.test(name) && !BESIDE.has(name) && !isIgnored(io, name));
   if (names) {
     const inside = await Promise.all(names.toSorted().map(name => sourcesAt(io, posix.join(path, name), runProgram)));
     return inside.flatMap(sources => sources ?? []);
@@ -56,6 +59,23 @@ async function sourcesAt(io: Io, path: string, runProgram: RunProgram): Promise<
   const text = isEncrypted(stored) ? (io.vault?.open(stored) ?? stored) : stored;
   const listed = isProgram(text, resolve(io.cwd, path)) ? await runProgram(io, path) : text;
   return listed === undefined ? [] : [{ name: path, text: listed }];
+}
+
+/** True for a file in a folder of inventories that Ansible's settings leave out. */
+function isIgnored(io: Io, name: string): boolean {
+  const config = ansibleConfig(io);
+  const items = (text = '') => text.split(',').flatMap(item => item.trim() || []);
+  const matches = (pattern: string) =>
+    matchWithTimeout(name, text => readPattern(pattern, { ignorecase: false, multiline: false }).test(text));
+  try {
+    return (
+      items(config.reading('inventory_ignore_extensions')).some(ending => name.endsWith(ending)) ||
+      items(config.reading('inventory_ignore_patterns')).some(matches)
+    );
+  } catch (error) {
+    if (!(error instanceof Fault)) throw error;
+    throw new Failure('invalid-setting', `Ansible's setting \`ignore_patterns\`: ${error.message}`);
+  }
 }
 
 /** As in Ansible, a script that can be executed is one, and anything else is read. */

@@ -5,6 +5,7 @@ import { withFormerResults } from '../../compatibility/modules.ts';
 import { switchOf } from '../../core/ansible/connection-vars.ts';
 import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
 import type { Inventory } from '../../core/inventory.ts';
+import type { Module } from '../../core/module.ts';
 import { validators } from '../../generated/validators.js';
 import {
   analyzePlaybook,
@@ -19,6 +20,7 @@ import { hidesNames } from '../../language/syntax/vault.ts';
 import { modules } from '../../modules/index.ts';
 import type { Io } from '../io.ts';
 import { ansibleConfig } from './ansible-config.ts';
+import { withAnsibleFacts } from './ansible-facts.ts';
 import { withRunnableModules } from './ansible-modules.ts';
 import { playDefaultsOf } from './conventions.ts';
 import { kindOfLocal } from './local-file.ts';
@@ -133,7 +135,13 @@ export async function loadPlaybook(
   };
   const kindOf: KindOf = path => (texts?.has(resolve(io.cwd, path)) ? 'file' : reading.kindOf(path));
   const known = { ...inventoryOptions(inventory), ...(inputs ? { inputs } : {}) };
-  const options = { ...reading, readFile, kindOf, following, ...known };
+  const ofHosts = [...(inventory?.value?.hosts.values() ?? [])].flatMap(host => [...(host.templates?.values() ?? [])]);
+  const inventoryTexts = new Set(ofHosts.map(({ span }) => span.source.text));
+  const findSetup = async () => await reading.findModule?.('ansible.builtin.setup', playbookPath(io, name));
+  const completed = (module: Module) =>
+    withAnsibleFacts(module, () => [...files.values(), ...inventoryTexts], findSetup);
+  const modules = new Map([...reading.modules].map(([key, module]) => [key, completed(module)]));
+  const options = { ...reading, modules, readFile, kindOf, following, ...known };
   if (/[/.]/.test(name)) return analyzePlaybook(name, options);
   const names = await shippedNames(io);
   if (names.includes(name)) return analyzePlaybook(playbookPath(io, name), options);

@@ -13,6 +13,7 @@ import { clustersOfRun, DEFAULT_CLUSTER, inventoryForCluster } from '../../inven
 import { withLocalhost } from '../../inventory/localhost.ts';
 import type { EventSink } from '../../runner/event-sink.ts';
 import type { RunDeps } from '../../runner/run-deps.ts';
+import { jsonOf } from '../../runner/values.ts';
 import { EarlierJobs } from '../../transports/earlier-jobs.ts';
 import { undoCommands } from '../command-line.ts';
 import { fullDisk } from '../full-disk.ts';
@@ -103,7 +104,8 @@ function clusterIn({ plays }: Plan): string | undefined {
 }
 
 function validate(module: Module, params: Json): Readonly<Record<string, Json>> {
-  const filled = structuredClone(params);
+  // A copy, because the validator converts what it checks.
+  const filled = jsonOf(params);
   const [error] = paramsValidator(module, validators)(filled);
   if (error && !module.checksItself) {
     const place = error.path.length > 0 ? `${module.name}: ${error.path.join('.')}` : module.name;

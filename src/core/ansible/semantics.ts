@@ -40,6 +40,23 @@ export const meanings = {
     ansible: 'is a variable like any other',
     sign: /\bhostvars(?:\.\w+|\[[^\]\n]{1,99}\])(?:\.address\b|\[["']address["']\])/,
   },
+  floats: {
+    subject: 'a whole float such as `8.0` or `6 / 2`',
+    quorate: 'is written without a point',
+    ansible: 'keeps its point',
+    sign: /(?<=[:=,[-] {0,9})\d{1,20}\.0{1,9}(?= {0,9}(?:$|[,\]}#]))|(?:\| ?(?:round|float)(?:\([^()\n]{0,40}\))?|[\w)] \/ [\w.]{1,80}) ?\}\}/m,
+  },
+  keys: {
+    subject: 'a key such as `10`',
+    quorate: 'is a text',
+    ansible: 'is a number',
+    sign: /(?<=^ {1,40})\d{1,15}(?=:(?: |$))/m,
+  },
+  'private-files': {
+    subject: 'a new file without `mode`',
+    quorate: 'gets 0600 if it holds a secret or its source is private, which its change says',
+    ansible: 'gets 0644',
+  },
   managed: {
     subject: '`ansible_managed`',
     quorate: 'reads "Managed by quorate: …" unless ansible.cfg sets it',

@@ -160,7 +160,7 @@ function numberIn(value: Json, isWhole: boolean): number | undefined {
  * The permissions that a number stands for. YAML 1.2 reads `0644` as the number 644, so its digits are the permissions.
  * Where they cannot be, because they give others more than the owner, the number itself is: `0o644` is 420.
  */
-function octalDigits(number: number): string {
+export function octalDigits(number: number): string {
   const digits = String(number).padStart(4, '0');
   return (isMode(digits) ? digits : number.toString(8)).padStart(4, '0');
 }

@@ -15,7 +15,7 @@ import { anyMap, type Type } from '../types/types.ts';
 import type { LookupUse } from './expressions/checked.ts';
 import { asHandled, type Handled, notHandled } from './handled-failures.ts';
 import type { IsOutside, NamedFile } from './local-files.ts';
-import type { OwnModules } from './modules/own-modules.ts';
+import type { ModuleProblem, OwnModules } from './modules/own-modules.ts';
 import { TaskOrder } from './occurrences/task-order.ts';
 
 /** The number of steps that a play or a role counts as: each has names, handlers and files of its own. */
@@ -68,6 +68,8 @@ export class Analysis extends Findings {
   lacksNames = false;
   /** True once a role or a file was left out, because it lies outside of what is linted: a role may have modules and plugins. */
   lacksRoles = false;
+  /** True once something is read only during the run: it may use facts. */
+  readsLater = false;
   /** True while the default of a secret param is analyzed. */
   inSecret = false;
   #handled = notHandled;
@@ -91,7 +93,8 @@ export class Analysis extends Findings {
     this.#brokenModules = customModules.broken;
     this.#isOutside = isOutside;
     for (const { code = 'invalid-module', why, hint, span } of customModules.broken.values()) {
-      this.error(code, span, why, { hint });
+      // Whether a missing module is an error depends on the task.
+      if (code !== 'unknown-module') this.error(code, span, why, { hint });
     }
     for (const { file, span } of customModules.unread) {
       this.warning('unread-module', span, `${file} was not run, so its parameters and result are not checked`, {
@@ -131,6 +134,11 @@ export class Analysis extends Findings {
     return false;
   };
 
+  /** True where the playbook goes on after a failure. */
+  get isFailureHandled(): boolean {
+    return this.#handled.codes.has('undefined-name');
+  }
+
   /** Runs `inside`, where these errors are warnings. */
   handling<T>(handled: Handled, inside: () => T): T {
     const before = this.#handled;
@@ -140,9 +148,9 @@ export class Analysis extends Findings {
     return result;
   }
 
-  /** True for a module that was found, and whose errors are reported already. */
-  isBroken(module: string): boolean {
-    return this.#brokenModules.has(module);
+  /** Why a module that was looked for cannot be used. */
+  problemOf(module: string): ModuleProblem | undefined {
+    return this.#brokenModules.get(module);
   }
 
   /** The type of a fact that a play can gather: `ansible_facts` as a whole, or `ansible_NAME`. */
@@ -178,16 +186,17 @@ export class Analysis extends Findings {
   }
 
   /** Notes the local files that lookups read, and warns of secrets that would be shown. */
-  noteLookups(lookups: readonly LookupUse[]): void {
+  noteLookups(lookups: readonly LookupUse[], isOptional = false): void {
     for (const { plugin, term, span, tolerant } of lookups) {
       const place = `${span.source.name}:${span.start}`;
+      this.readsLater ||= plugin === 'template';
       if (term === undefined || this.#lookups.has(place)) continue;
       this.#lookups.add(place);
       if (plugin === 'file' && !tolerant) {
         const folders = [...lookupFolders(span.source.name), ...lookupFolders(this.#options.path)];
-        this.localFiles.push({ span, name: term, folders: [...new Set(folders)] });
+        this.localFiles.push({ span, name: term, folders: [...new Set(folders)], isOptional });
       }
-      if (plugin !== 'env' || this.inSecret || !isSecretName(term)) continue;
+      if (plugin !== 'env' || this.inSecret || !isSecretName(term) || /_(?:id|name|file)$/i.test(term)) continue;
       this.warning('unmasked-secret', span, `what ${term} holds would be shown wherever it turns up`, {
         hint: 'take it as the default of a param with `secret: true`, which is masked',
       });

@@ -99,6 +99,8 @@ export interface PlaybookState {
   readonly unnotified: Span[];
   /** The names of variables that hosts have. */
   readonly hostVars: ReadonlySet<string>;
+  /** The names that these variables use. */
+  readonly usedByHosts: readonly string[];
   /** True if a play has `params`. Otherwise, as in Ansible, any variable can be set with `-e`. */
   readonly declaresParams: boolean;
   /** The keywords that hold for a play that does not have them. */

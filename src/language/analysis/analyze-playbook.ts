@@ -130,6 +130,7 @@ function analyzeAll(
     unnotified: [],
     results: noResults,
     hostVars,
+    usedByHosts: namesUsedBy(options.inventory),
     inputs,
     playDefaults: options.playDefaults ?? {},
     declaresParams: [file, ...following].some(one => declaresParams(analysis.files, one.tree ?? [], one.path)),
@@ -179,6 +180,14 @@ function namesOfHosts(path: string, options: ReadOptions): ReadonlySet<string> {
   return new Set([...known, ...(namesBeside ?? namesBesideIn(varsFolders))(posix.dirname(path))]);
 }
 
+/** The names that the variables of hosts use. */
+function namesUsedBy(inventory: Inventory | undefined): readonly string[] {
+  const templates = new Set(
+    [...(inventory?.hosts.values() ?? [])].flatMap(host => [...(host.templates?.values() ?? [])]),
+  );
+  return [...templates].flatMap(template => template.uses().map(({ name }) => name));
+}
+
 /** Findings about the variables themselves are reported elsewhere. */
 export function namesBesideIn(varsFolders: VarsFolders): (folder: string) => readonly string[] {
   return folder => {
@@ -198,7 +207,7 @@ function checkLocalFiles(analysis: Analysis, kindOf: KindOf): void {
   for (const file of analysis.localFiles) {
     const why = whyNoFile(file, kindOf);
     if (!why) continue;
-    const report = mayBeMade(file, analysis.files) ? analysis.warning : analysis.error;
+    const report = file.isOptional || mayBeMade(file, analysis.files) ? analysis.warning : analysis.error;
     report.call(analysis, 'file-not-found', file.span, why.message, { hint: why.hint });
   }
 }
@@ -234,7 +243,11 @@ class PlaybookAnalyzer {
   #withFacts(gathering: Gathering): readonly CheckedPlay[] {
     const analysis = this.#analysis;
     const module = analysis.modules.get(FACTS_MODULE);
-    const isNeeded = [...this.#state.used].some(name => analysis.factType(name) !== undefined);
+    const { used, declaresParams, usedByHosts } = this.#state;
+    const isUnforeseen = analysis.machine?.semantics === 'ansible' || analysis.readsLater;
+    const isNeeded =
+      (isUnforeseen && !declaresParams) ||
+      [...used, ...usedByHosts].some(name => analysis.factType(name) !== undefined);
     return module && isNeeded
       ? this.#plays.map(play =>
           (play.gathersFacts ?? gathering !== 'explicit') ? withFactsTask(play, module, gathering) : play,

@@ -7,7 +7,7 @@ import { findRole, type Role, roleFolders } from '../syntax/role.ts';
 import { type RolePart, type RoleUse, roleUseOf } from '../syntax/role-use.ts';
 import { toJson } from '../syntax/to-json.ts';
 import type { RoleEntry, RoleInclude } from '../syntax/tree.ts';
-import type { TypedTemplate } from '../templates/template.ts';
+import { literalTemplate, type TypedTemplate } from '../templates/template.ts';
 import { ENTRY_WEIGHT } from './analysis.ts';
 import { analyzeSteps, registerOf } from './analyze-steps.ts';
 import { withApply } from './apply.ts';
@@ -16,6 +16,7 @@ import { defined } from './defined.ts';
 import { handledBy, handledFailure, notHandled } from './handled-failures.ts';
 import { type Inherited, inherit, settingsOfInclude } from './inherited.ts';
 import { type ModuleDefaults, moduleDefaultsIn } from './modules/module-defaults.ts';
+import { canWait } from './modules/optional.ts';
 import { namesOfRole } from './names/role-names.ts';
 import { isRequired } from './requirements.ts';
 import { argumentsTask, secretSpecsOf } from './role-arguments.ts';
@@ -85,6 +86,8 @@ export function analyzeRoleInclude(context: Context, include: RoleInclude, id: s
   const { mode, use, apply, isPublic, map } = include;
   if (!use) return include.lateUse ? analyzeLateRole(context, include, include.lateUse, id) : [];
   const { name, vars = new Map(), when = [], tags: own, module_defaults } = include.values;
+  if (mode === 'include' && mayStayMissing(context, use, when))
+    return analyzeLateRole(context, include, literalTemplate({ name: use.name }, use.node.span), id);
   const given = JSON.stringify([...vars].map(([key, template]) => [key, textOf(template)]));
   // As in Ansible, a loop enters the role for each item.
   const once = include.runsOnce && !include.loop ? { once: `include ${given}` } : {};
@@ -122,6 +125,14 @@ export function analyzeRoleInclude(context: Context, include: RoleInclude, id: s
       });
     });
   });
+}
+
+function mayStayMissing(context: Context, use: RoleUse, when: readonly TypedTemplate[]): boolean {
+  const { analysis, roots } = context;
+  if (findRole(analysis.files, use, roots)) return false;
+  const known = roots.flatMap(root => analysis.files.namesIn?.(root) ?? []);
+  const message = `there is no role ${use.name}`;
+  return canWait(context, when, { code: 'file-not-found', name: use.name, span: use.node.span, message, known });
 }
 
 /** A role whose name or files are only known when the step is reached. */
@@ -223,7 +234,8 @@ function openRole({ analysis, roots, roleDirs, path }: Context, use: RoleUse): R
   if (!role) {
     const searched = roleFolders(use.name, roots);
     const hint = `it was looked for as ${searched.join(', ')}`;
-    if (isRequired(analysis, path, use.name)) {
+    // Only lint can do without it.
+    if (!analysis.machine && isRequired(analysis, path, use.name)) {
       const message = `the role ${use.name} is not installed, so its tasks are not checked`;
       analysis.warning('file-not-found', span, message, {
         hint: 'install what requirements.yml lists: ansible-galaxy install -r',

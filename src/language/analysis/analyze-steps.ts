@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { type Block, type Include, type LateSteps, type Loop, type Step, tasksOf } from '../../core/plan.ts';
 import { entry, isEmpty, type Located } from '../syntax/document.ts';
 import { includedTasksPaths } from '../syntax/files.ts';
@@ -14,6 +15,7 @@ import { handledBy, isRescue } from './handled-failures.ts';
 import { literalText } from './include-walker.ts';
 import { inherit, settingsOfInclude } from './inherited.ts';
 import { moduleDefaultsIn } from './modules/module-defaults.ts';
+import { canWait } from './modules/optional.ts';
 import { rescueNames } from './names/layers.ts';
 
 /** Analyzes steps in their order. Prefix and position make the ID of each: `p0.t3`, `p0.t3.b0`. */
@@ -162,7 +164,8 @@ export function analyzeTasksInclude(context: Context, include: TasksInclude, id:
   const isInRescue = new Set(names.names()).has('ansible_failed_task');
   const mayEnd = mode === 'include' && (isInRescue || when.length > 0 || names.conditions.length > 0);
   const isRecursive = mayEnd && name !== undefined && context.path.includes(tasksPath(context, name));
-  const file = name === undefined || isRecursive ? undefined : openTasksFile(context, name, include, false);
+  const isLate = name === undefined || isRecursive || (mode === 'include' && mayStayMissing(context, name, include));
+  const file = isLate ? undefined : openTasksFile(context, name, include, false);
   let late: LateSteps | undefined;
   const { own: ofInclude, inside: passedOn } = settingsOfInclude(context, include.values);
   const enter = (): readonly Step[] => {
@@ -180,7 +183,7 @@ export function analyzeTasksInclude(context: Context, include: TasksInclude, id:
         analyzeSteps(applied, tree, `${id}.i`),
       );
     // A file that includes itself under a condition or after a failure, as for another attempt, is read again when it gets there.
-    if (include.file && (name === undefined || isRecursive)) {
+    if (include.file && isLate) {
       late = lateSteps(inside, include.file, (outer, value) => {
         const found = openTasksFile(outer, String(value), include, isRecursive);
         return found ? enterFile(outer, found) : [];
@@ -215,6 +218,22 @@ export function analyzeTasksInclude(context: Context, include: TasksInclude, id:
       ...(include.passesVars ? { passesVars: true } : {}),
       ...defined({ name: label, loop, late, register: registerOf(context, register, loop) }),
     };
+  });
+}
+
+function mayStayMissing(context: Context, name: string, { file, map, values }: TasksInclude): boolean {
+  const { files } = context.analysis;
+  const path = tasksPath(context, name);
+  if (name === '' || files.get(path) !== undefined) return false;
+  const stem = (one: string) => posix.parse(one).name;
+  const known = (files.namesIn?.(posix.dirname(path)) ?? []).map(stem);
+  const message = `there is no file ${path} that can be read`;
+  return canWait(context, values.when ?? [], {
+    code: 'file-not-found',
+    name: stem(name),
+    span: file?.span ?? map.span,
+    message,
+    known,
   });
 }
 

@@ -2,7 +2,7 @@ import type { Module } from '../../core/module.ts';
 import { ownSettings, type Task } from '../../core/plan.ts';
 import type { Value } from '../../core/value.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
-import type { Entry, MapNode } from '../syntax/document.ts';
+import type { Entry } from '../syntax/document.ts';
 import { checkIdentifier, isMagicName } from '../syntax/identifiers.ts';
 import {
   blockKeywords,
@@ -29,7 +29,7 @@ import { foldersOf } from './local-files.ts';
 import { isAnsibleModule } from './modules/ansible-modules.ts';
 import { analyzeArgs, type ModuleArgs } from './modules/module-args.ts';
 import { moduleDefaultsIn } from './modules/module-defaults.ts';
-import { reportUnknownModule } from './modules/unknown-module.ts';
+import { reportUnknownModule, standInFor } from './modules/unknown-module.ts';
 import { mayFail } from './names/maybe-undefined-results.ts';
 import { resultType } from './names/registers.ts';
 import { choiceOfFiles } from './vars-folder.ts';
@@ -48,7 +48,7 @@ export function analyzeTask(
   kind: 'task' | 'handler' = 'task',
 ): Task | undefined {
   const { analysis, inherited, isRescued = false } = context;
-  const call = findModule(analysis, task.map, kind === 'task' ? taskKeywords : handlerKeywords);
+  const call = findModule(context, task, kind === 'task' ? taskKeywords : handlerKeywords);
   const { ignore_errors: ignoreErrors = inherited.ignoreErrors } = task.values;
   const handled = handledErrors(task, ignoreErrors, isRescued);
   if (handled.codes.size === 0) return analyzeCall(context, task, id, call);
@@ -256,7 +256,8 @@ function checkCheckMode(analysis: Analysis, module: Module, checkMode: TypedTemp
 }
 
 /** The one key of a task that names a module. All others must be keywords. */
-function findModule(analysis: Analysis, map: MapNode, keywords: Keywords): ModuleCall | undefined {
+function findModule(context: Context, { map, values }: TaskSyntax, keywords: Keywords): ModuleCall | undefined {
+  const { analysis } = context;
   const calls: ModuleCall[] = [];
   const unknown: Entry[] = [];
   for (const entry of map.entries) {
@@ -264,10 +265,16 @@ function findModule(analysis: Analysis, map: MapNode, keywords: Keywords): Modul
     if (module) calls.push({ module, entry });
     else if (!Object.hasOwn(keywords, entry.key) && loopLookup(entry.key) === undefined) unknown.push(entry);
   }
+  const [only, ...others] = unknown;
+  const standIn =
+    only && others.length + calls.length === 0 && !isKeyword(only.key)
+      ? standInFor(context, only, values.when ?? [])
+      : undefined;
+  if (only && standIn) return { module: standIn, entry: only };
   const [first, second] = calls;
   for (const entry of unknown) {
     const { key, keySpan } = entry;
-    if (first || Object.hasOwn(withoutEffect, key) || (isKeyword(key) && !analysis.isBroken(key))) {
+    if (first || Object.hasOwn(withoutEffect, key) || (isKeyword(key) && !analysis.problemOf(key))) {
       reportUnknownKeyword(analysis, key, keySpan, keywords, 'a task');
     } else reportUnknownModule(analysis, entry);
   }

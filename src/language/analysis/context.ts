@@ -173,11 +173,19 @@ export function lateSteps(
   context.names.check(name);
   // They can register results and set facts.
   context.analysis.lacksNames = true;
+  context.analysis.readsLater = true;
   return {
     name,
     read: value =>
       whenReached(context.analysis, analysis => {
-        const start = { outer: [], results: noResults, registers: new Map(), used: new Set<string>(), isOpen: true };
+        const start = {
+          outer: [],
+          results: noResults,
+          registers: new Map(),
+          used: new Set<string>(),
+          isOpen: true,
+          isStrict: context.names.isStrict,
+        };
         return read({ ...context, analysis, names: new Names(analysis, start) }, value);
       }),
   };

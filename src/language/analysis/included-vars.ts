@@ -10,7 +10,7 @@ import type { Analysis } from './analysis.ts';
 import { foldersBeside, mayBeMade, pathsOf } from './local-files.ts';
 import type { Layer, Named } from './names/layers.ts';
 import type { Names } from './names/names.ts';
-import { findText, namesIn } from './rendered-template.ts';
+import { canBeMissing, findText, namesIn } from './rendered-template.ts';
 import { type FileChoice, filesInFolder } from './vars-folder.ts';
 import { whenReached } from './when-reached.ts';
 
@@ -43,9 +43,13 @@ export function analyzeIncludedVars(
     return vars && single !== undefined ? new Map([[single, mapTemplate([...vars], name.span)]]) : vars;
   };
   const files = name.literal ? writtenName(name) : namesIn(type);
-  if (files === undefined) {
+  if (
+    files === undefined ||
+    (!choice && canBeMissing(analysis, names, files, foldersBeside(folders, 'vars'), name.span))
+  ) {
     // Any name may be in it.
     analysis.lacksNames = true;
+    analysis.readsLater = true;
     return new LateVars(file => whenReached(analysis, own => read(own, file)) ?? new Map());
   }
   const found = new Map<string, Vars>();

@@ -12,6 +12,8 @@ export interface NamedFile {
   readonly span: Span;
   readonly name: string;
   readonly folders: readonly string[];
+  /** True if its task may never run, or may fail. */
+  readonly isOptional?: boolean;
 }
 
 /**

@@ -67,8 +67,10 @@ export function analyzeRendered(analysis: Analysis, rendering: Rendering, names:
     into.report(...diagnostics);
     return value && mayLookUp(source.text) ? bindMachine(into, value) : value;
   };
-  if (files === undefined)
+  if (files === undefined || canBeMissing(analysis, names, files, foldersBeside(folders, 'templates'), name.span)) {
+    analysis.readsLater = true;
     return lateTemplate(name, file => whenReached(analysis, own => checkedAlone(own, compile(own, file))));
+  }
   const templates = new Map<string, TypedTemplate>();
   for (const file of files) {
     const template = compile(analysis, file);
@@ -108,6 +110,23 @@ export function namesIn(type: Type): readonly string[] | undefined {
   if (found.length === 0 || found.includes(undefined)) return undefined;
   const values = found.flatMap(texts => texts ?? []);
   return values.length <= most ? values : undefined;
+}
+
+/** Warns and returns true if one of the files is missing, and its task may never run or may fail. */
+export function canBeMissing(
+  analysis: Analysis,
+  names: Names,
+  files: readonly string[],
+  folders: readonly string[],
+  span: Span,
+): boolean {
+  if (!names.isOptional && !analysis.isFailureHandled) return false;
+  const missing = files.find(file => pathsOf(file, folders).every(path => analysis.files.text(path) === undefined));
+  if (missing === undefined) return false;
+  analysis.warning('file-not-found', span, `there is no file ${missing} that can be read`, {
+    hint: 'the task fails if it needs it',
+  });
+  return true;
 }
 
 /** The first file of that name. */

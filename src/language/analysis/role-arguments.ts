@@ -11,8 +11,9 @@ import { parseMap } from '../syntax/parse-values.ts';
 import { type Role, specPaths } from '../syntax/role.ts';
 import type { RoleUse } from '../syntax/role-use.ts';
 import { mapToJson, toJson } from '../syntax/to-json.ts';
+import { isConvertible } from '../types/conversions.ts';
 import { fromSchema } from '../types/schema-types.ts';
-import { describe, fits, nullType, union } from '../types/types.ts';
+import { describe, fits, nullType, stringType, union } from '../types/types.ts';
 import type { Analysis } from './analysis.ts';
 import type { RoleEntrance } from './analyze-role.ts';
 import type { Context } from './context.ts';
@@ -48,7 +49,11 @@ export function argumentsTask(context: Context, role: Role, entrance: RoleEntran
     }
     const declared = fromSchema(schemaOfOption(toJson(value)));
     const wanted = isRequired(value) ? declared : union(declared, nullType);
-    if (!fits(type, wanted)) {
+    // Ansible makes a text of any value, and reads a map from a text.
+    const isRead =
+      (declared.kind === 'string' && !declared.values) || (declared.kind === 'map' && fits(type, stringType));
+    const isWord = declared.kind === 'string' && type.kind === 'boolean';
+    if (!isRead && !isWord && !isConvertible(type, wanted)) {
       const message = `\`${key}\` of the role ${use.name} must be ${describe(wanted)}${isSecret ? '' : `; this is ${describe(type)}`}`;
       analysis.error('type-mismatch', template?.span ?? node.span, message, { related });
     }

@@ -1,9 +1,9 @@
 import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
-import { shellCommand } from '../../core/manual-steps.ts';
 import type { Source } from '../../core/source.ts';
-import type { Machine, Scope } from '../../core/template.ts';
+import type { Scope } from '../../core/template.ts';
 import { Unknown } from '../../core/value.ts';
+import { templateNames } from '../runtime/template-names.ts';
 import { markerNames } from '../syntax/expressions/statements/markers.ts';
 import type { FindTemplate, TemplateOptions } from '../syntax/expressions/statements/syntax.ts';
 import { compileTemplate, withBreaksOf } from '../templates/template-text.ts';
@@ -11,39 +11,14 @@ import { createTemplate, type TypedTemplate } from '../templates/typed-template.
 import { stringType } from '../types/types.ts';
 import { checkedAs } from './expressions/checked.ts';
 
-const absolutePath = ({ name }: Source, machine: Machine | undefined): string => machine?.look(name)?.path ?? name;
-
 /** How a task names a template, and the file that it writes. */
 interface Given {
   readonly name?: string;
   readonly dest?: TypedTemplate | undefined;
 }
 
-/** There in every template, unless something else is called so. */
-const ownNames: Readonly<Record<string, (source: Source, machine: Machine | undefined) => string>> = {
-  ansible_managed: managedText,
-  template_fullpath: absolutePath,
-  template_host: (_source, machine) => machine?.run('uname -n').trim() ?? '',
-  template_uid: ({ name }, machine) => machine?.run(shellCommand(['stat', '-Lc', '%U', '--', name])).trim() ?? '',
-  template_mtime: ({ name }, machine) =>
-    machine?.run(shellCommand(['date', '-r', name, '+%Y-%m-%d %H:%M:%S'])).trim() ?? '',
-  template_run_date: (_source, machine) => new Date(machine?.now() ?? 0).toISOString().replace('T', ' ').slice(0, 19),
-};
-
-/** Ansible's setting can name the template, and the time of its last change. */
-function managedText(source: Source, machine: Machine | undefined): string {
-  if (machine?.managedText === undefined)
-    return machine?.semantics === 'ansible'
-      ? 'Ansible managed'
-      : 'Managed by quorate: changes made here by hand will be overwritten.';
-  const text = machine.managedText.replaceAll(/\{(file|host|uid)\}/g, (_, part: string) =>
-    part === 'file' ? absolutePath(source, machine) : (ownNames[`template_${part}`]?.(source, machine) ?? ''),
-  );
-  return text.includes('%') ? machine.run(shellCommand(['date', '-r', source.name, `+${text}`])).trimEnd() : text;
-}
-
 const isOwnName = (name: string): boolean =>
-  Object.hasOwn(ownNames, name) || name === 'template_path' || name === 'template_destpath';
+  Object.hasOwn(templateNames, name) || name === 'template_path' || name === 'template_destpath';
 
 type Settings = Pick<TemplateOptions, 'whiteSpace' | 'markers'>;
 
@@ -103,7 +78,9 @@ function settingsIn(
 function asFile(template: TypedTemplate, source: Source, { name: path = source.name, dest }: Given): TypedTemplate {
   const ownValue = (name: string, scope: Scope) => {
     if (name === 'template_path') return path;
-    return name === 'template_destpath' ? (dest?.render(scope) ?? '') : ownNames[name]?.(source, scope.machine);
+    return name === 'template_destpath'
+      ? (dest?.render(scope) ?? '')
+      : templateNames[name]?.(source.name, scope.machine);
   };
   const around = (scope: Scope): Scope => ({
     machine: scope.machine,
@@ -125,7 +102,7 @@ function asFile(template: TypedTemplate, source: Source, { name: path = source.n
         get: name => types.get(name) ?? (isOwnName(name) ? stringType : undefined),
         unset: name => types.unset?.(name),
         isReplaceable: name => types.isReplaceable?.(name) ?? false,
-        names: () => [...types.names(), ...Object.keys(ownNames), 'template_path', 'template_destpath'],
+        names: () => [...types.names(), ...Object.keys(templateNames), 'template_path', 'template_destpath'],
         undefinedNameIs: types.undefinedNameIs,
         testedPaths: types.testedPaths,
       });

@@ -58,6 +58,7 @@ export function varsOfFiles(context: Context, from: string, node: Node | undefin
     if (dependsOnHost(item, naming)) {
       const later = new Set<string>();
       replaced.push(later);
+      analysis.readsLater = true;
       late.push(lateFile(analysis, item, from, later));
       isOpen = true;
       continue;

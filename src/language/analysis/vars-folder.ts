@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import type { Value } from '../../core/value.ts';
 import { Fault } from '../runtime/fault.ts';
-import { readPattern } from '../runtime/pattern.ts';
+import { backtrackingRisk, readPattern } from '../runtime/pattern.ts';
 import type { Files } from '../syntax/files.ts';
 import type { TypedTemplate } from '../templates/template.ts';
 import type { Analysis } from './analysis.ts';
@@ -35,6 +35,8 @@ export function choiceOfFiles(analysis: Analysis, parts: ReadonlyMap<string, Typ
 
 function patternOf(analysis: Analysis, pattern: string, template: TypedTemplate | undefined): RegExp | undefined {
   try {
+    const risk = backtrackingRisk(pattern);
+    if (risk) throw risk;
     return readPattern(pattern, { ignorecase: false, multiline: false });
   } catch (error) {
     if (!(error instanceof Fault) || !template) throw error;

@@ -41,6 +41,8 @@ function runsOnce(step: Step): boolean {
 const isMeaning = (name: string): name is MeaningName => Object.hasOwn(meanings, name);
 
 function usesInText(source: Source): MeaningUses {
+  // What describes a role is no value of the run.
+  if (/(?:^|\/)meta\/[^/]+$/.test(source.name)) return [];
   return Object.entries(meanings).flatMap(([name, meaning]) => {
     const found = 'sign' in meaning ? meaning.sign.exec(source.text) : null;
     if (!found || !isMeaning(name)) return [];

@@ -11,6 +11,7 @@ import { type Selected, selectHosts } from '../../inventory/host-patterns.ts';
 import { isSecretName } from '../analysis/analysis.ts';
 import type { CheckedPlay } from '../analysis/analyze-play.ts';
 import type { Playbook } from '../analysis/analyze-playbook.ts';
+import { textOf } from '../analysis/context.ts';
 import { type Inputs, inputsOf, scopeOf, undeclaredInputs, withoutSecrets } from '../analysis/inputs.ts';
 import { ansibleValues } from '../analysis/names/ansible-names.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
@@ -32,6 +33,8 @@ export interface ResolveOptions {
   readonly folder?: string;
   readonly semantics?: Semantics | undefined;
   readonly mergesMaps?: boolean;
+  /** Tags that the configuration skips in every playbook: this one need not have them. */
+  readonly alwaysSkipped?: readonly string[] | undefined;
   /** Known when a play begins. */
   readonly hostvars?: Value;
 }
@@ -44,7 +47,10 @@ export function resolve(playbook: Playbook, given: ResolveOptions): Outcome<Plan
   const handlers = playbook.plays.flatMap(p => p.handlers);
   const diagnostics: Diagnostic[] = [
     ...undeclaredInputs(playbook.plays, options.inputs),
-    ...unknownTags(allSteps, selection),
+    ...unknownTags(allSteps, {
+      ...selection,
+      skip: selection.skip.filter(tag => !options.alwaysSkipped?.includes(tag)),
+    }),
     ...emptyIncludes(allSteps, selection),
   ];
   const limited = limit.length > 0 ? selectHosts(limit, inventory) : undefined;
@@ -86,10 +92,16 @@ const isStrict = ({ extraVars, expectHosts }: CheckedPlay): boolean => !extraVar
 
 /** True if the keywords of a play use `hostvars`, directly or through its vars. */
 function dependsOnHosts({ hosts, serial, vars, fileVars }: CheckedPlay): boolean {
-  const names = new Set([hosts, serial].flatMap(template => template?.uses() ?? []).map(({ name }) => name));
-  // The loop also visits the names that it adds.
-  for (const name of names) for (const use of (fileVars.get(name) ?? vars.get(name))?.uses() ?? []) names.add(use.name);
-  return names.has('hostvars');
+  const used = new Set([hosts, serial].flatMap(template => template ?? []));
+  // The loop also visits the templates that it adds.
+  for (const template of used) {
+    for (const { name } of template.uses()) {
+      const variable = fileVars.get(name) ?? vars.get(name);
+      if (variable) used.add(variable);
+    }
+  }
+  // Of `hostvars[host].name`, only the name counts as a use.
+  return [...used].some(template => /\bhostvars\b/.test(textOf(template)));
 }
 
 /** A play whose hosts are only known when it begins. Until then, it has those that the inventory already shows. */

@@ -1,7 +1,8 @@
-import { isList, isMap, Unknown, type Value, type ValueMap } from '../../core/value.ts';
+import { ExactNumber, isList, isMap, Unknown, type Value, type ValueMap } from '../../core/value.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
 import { Fault } from './fault.ts';
 import { Missing, type Slot } from './missing.ts';
+import { readDateText } from './python/date-format.ts';
 import { readLiteral } from './python/literal.ts';
 import { charactersOf, kindOf } from './text.ts';
 
@@ -14,18 +15,26 @@ export function lookUp(value: Value, key: Value): Value | undefined {
   if (key instanceof Unknown) return key;
   if (isMap(value)) {
     // YAML's `1: a` and `{1: 'a'}` have text for a key as well.
-    const name = typeof key === 'number' ? String(key) : key;
+    const name = typeof key === 'number' || key instanceof ExactNumber ? String(key) : key;
     return typeof name === 'string' && Object.hasOwn(value, name) ? value[name] : undefined;
   }
   const index = typeof key === 'string' && /^\d+$/.test(key) ? Number(key) : key;
   if (typeof value === 'string' && typeof index === 'string') {
     // Ansible makes a map of a text such as the JSON that a command printed when a variable gets it.
     const held = readLiteral(value.trim());
-    return held !== undefined && isMap(held) ? lookUp(held, index) : undefined;
+    return held !== undefined && isMap(held) ? lookUp(held, index) : partOfDate(value, index);
   }
   if (typeof index !== 'number' || !Number.isInteger(index)) return undefined;
   if (isList(value)) return value.at(index);
   return typeof value === 'string' ? charactersOf(value).at(index) : undefined;
+}
+
+const DATE_PARTS = ['year', 'month', 'day', 'hour', 'minute', 'second', 'microsecond'] as const;
+
+/** A time is a text, and has the attributes of Python's `datetime`. */
+function partOfDate(text: string, name: string): number | undefined {
+  const part = DATE_PARTS.find(one => one === name);
+  return part && readDateText(text)?.[part];
 }
 
 /** Ansible's message for a task that uses what is undefined. */

@@ -1,7 +1,8 @@
 import type { Machine } from '../../core/template.ts';
-import { isList, isMap, type Unknown, type Value, type ValueMap } from '../../core/value.ts';
+import { ExactNumber, isList, isMap, keysOfMap, type Unknown, type Value, type ValueMap } from '../../core/value.ts';
 import { Fault } from './fault.ts';
 import { need, type Slot } from './missing.ts';
+import { plainFloat } from './numbers.ts';
 import type { CallContext } from './signature.ts';
 import { charactersOf, kindOf, pythonText, textOf, truthy } from './text.ts';
 
@@ -50,6 +51,11 @@ export class Call {
   }
 
   get input(): Value {
+    return plainFloat(this.exactInput);
+  }
+
+  /** The same with the point of `8.0`, for what writes it. */
+  get exactInput(): Value {
     return need(this.slot);
   }
 
@@ -67,7 +73,7 @@ export class Call {
 
   /** The input as text: any value has one, as in Python. */
   text(): string {
-    return pythonText(this.input);
+    return pythonText(this.exactInput);
   }
 
   number(): number {
@@ -105,7 +111,7 @@ export class Call {
 
   textArgument(name: string): string {
     const value = this.argument(name);
-    if (typeof value === 'number' || typeof value === 'boolean') return textOf(value);
+    if (typeof value === 'number' || typeof value === 'boolean' || value instanceof ExactNumber) return textOf(value);
     return typeof value === 'string' ? value : this.#refuse(value, 'a string', name);
   }
 
@@ -114,7 +120,7 @@ export class Call {
   }
 
   numberArgument(name: string): number {
-    const value = this.argument(name);
+    const value = plainFloat(this.argument(name));
     if (typeof value === 'boolean') return Number(value);
     return typeof value === 'number' ? value : this.#refuse(value, 'a number', name);
   }
@@ -147,6 +153,6 @@ export class Call {
 /** What a loop or a filter goes through; undefined where a value has no parts. */
 export function itemsOf(value: Value): readonly Value[] | undefined {
   if (isList(value)) return value;
-  if (isMap(value)) return Object.keys(value);
+  if (isMap(value)) return keysOfMap(value);
   return typeof value === 'string' ? charactersOf(value) : undefined;
 }

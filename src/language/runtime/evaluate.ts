@@ -1,7 +1,7 @@
 import { Failure, Undefined } from '../../core/failure.ts';
 import type { Locate } from '../../core/source.ts';
 import type { Scope } from '../../core/template.ts';
-import { isList, isMap, Unknown, unknownIn, type Value } from '../../core/value.ts';
+import { ExactNumber, isList, isMap, mapFrom, Unknown, unknownIn, type Value } from '../../core/value.ts';
 import { knownReplacement } from '../hints/foreign-names.ts';
 import {
   type Arguments,
@@ -26,6 +26,7 @@ import { type BoundArguments, Call, itemsOf } from './call.ts';
 import { Fault, NotFound } from './fault.ts';
 import { privateCopy } from './methods/changes.ts';
 import { Missing, need, type Slot } from './missing.ts';
+import { floatOf, integerOf, keepsTypes } from './numbers.ts';
 import { arithmetic, compare, not } from './operators.ts';
 import { pluginFilter, pluginTest } from './plugins.ts';
 import type { Callable, CallContext, CompileTemplate, MethodSpec, ParameterSpec } from './signature.ts';
@@ -94,7 +95,7 @@ export class Evaluator {
   value(node: Node): Evaluate {
     switch (node.kind) {
       case 'literal':
-        return () => node.value;
+        return literal(node);
       case 'name': {
         const { name } = node;
         const missing = new Missing(() => undefinedName(name, this.#locate(node.start, node.end)));
@@ -151,6 +152,7 @@ export class Evaluator {
         return scope => {
           const slot = need(of(scope));
           if (slot instanceof Unknown) return slot;
+          if (slot instanceof ExactNumber) return arithmetic(node.operator, 0, slot, scope);
           const value = typeof slot === 'boolean' ? Number(slot) : slot;
           if (typeof value === 'number') return node.operator === '-' && value !== 0 ? -value : value;
           throw this.#failure(node, new Fault(`\`${node.operator}\` wants a number, not ${kindOf(value)}`));
@@ -172,7 +174,7 @@ export class Evaluator {
           const a = need(left(scope));
           const b = need(right(scope));
           if (a instanceof Unknown) return a;
-          return b instanceof Unknown ? b : this.#at(node, () => arithmetic(node.operator, a, b));
+          return b instanceof Unknown ? b : this.#at(node, () => arithmetic(node.operator, a, b, scope));
         };
       }
       case 'join': {
@@ -226,16 +228,16 @@ export class Evaluator {
   #map(node: MapNode): Evaluate {
     const entries = node.entries.map(([key, value]) => ({ node: key, key: this.value(key), value: this.value(value) }));
     return scope => {
-      const made: [string, Value][] = [];
+      const made: [string | number, Value][] = [];
       for (const entry of entries) {
         const key = need(entry.key(scope));
         if (key instanceof Unknown) return key;
         if (typeof key !== 'string' && !Number.isInteger(key)) {
           throw this.#failure(entry.node, new Fault(`a key must be a string, not ${kindOf(key)}`));
         }
-        made.push([String(key), need(entry.value(scope))]);
+        made.push([typeof key === 'number' && keepsTypes(scope) ? key : String(key), need(entry.value(scope))]);
       }
-      return Object.fromEntries(made);
+      return mapFrom(made);
     };
   }
 
@@ -439,6 +441,11 @@ export class Evaluator {
       return otherwise ? otherwise(scope) : missing;
     };
   }
+}
+
+function literal({ value, decimal, digits }: Extract<Node, { kind: 'literal' }>): Evaluate {
+  if (digits !== undefined) return () => integerOf(BigInt(digits));
+  return typeof value === 'number' && decimal ? scope => floatOf(value, scope) : () => value;
 }
 
 /** Methods belong to one kind of value: unlike filters, they convert nothing. */

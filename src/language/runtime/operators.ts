@@ -1,13 +1,16 @@
-import { isList, isMap, Unknown, unknownIn, type Value } from '../../core/value.ts';
+import type { Scope } from '../../core/template.ts';
+import { ExactNumber, isList, isMap, keysOfMap, Unknown, unknownIn, type Value } from '../../core/value.ts';
 import type { ArithmeticOperator, CompareOperator } from '../syntax/expressions/syntax.ts';
 import { Fault } from './fault.ts';
 import { MAX_LENGTH } from './limits.ts';
 import { timeBetween } from './methods/dates.ts';
+import { floatOf, integerOf, largeWholeOf, wholeOf } from './numbers.ts';
 import { placesIn, sprintf } from './python/printf.ts';
 import { kindOf } from './text.ts';
 
 /** In Python, true is 1 and false is 0. */
-const asNumber = (value: Value): Value => (typeof value === 'boolean' ? Number(value) : value);
+const asNumber = (value: Value): Value =>
+  typeof value === 'boolean' || value instanceof ExactNumber ? Number(value) : value;
 
 /** `'%s:%d' % (host, port)`: a list fills the places in order, a map by name. */
 function filledIn(text: string, values: Value): string {
@@ -18,10 +21,16 @@ function filledIn(text: string, values: Value): string {
 }
 
 /** Arithmetic on known values. Throws `Fault`. */
-export function arithmetic(operator: ArithmeticOperator, a: Value, b: Value): Value {
+export function arithmetic(operator: ArithmeticOperator, a: Value, b: Value, scope?: Scope): Value {
   if (operator === '%' && typeof a === 'string') return filledIn(a, b);
   const [left, right] = [asNumber(a), asNumber(b)];
-  if (typeof left === 'number' && typeof right === 'number') return ofNumbers(operator, left, right);
+  if (typeof left === 'number' && typeof right === 'number') {
+    const result = ofNumbers(operator, left, right);
+    const [x, y] = [wholeOf(a), wholeOf(b)];
+    const isWhole = x !== undefined && y !== undefined && operator !== '/' && (operator !== '**' || y >= 0n);
+    if (!isWhole) return scope ? floatOf(result, scope) : result;
+    return [left, right, result].every(Number.isSafeInteger) ? result : integerOf(ofIntegers(operator, x, y));
+  }
   if (operator === '-' && typeof left === 'string' && typeof right === 'string') {
     const between = timeBetween(left, right);
     if (between !== undefined) return between;
@@ -50,11 +59,26 @@ function ofNumbers(operator: ArithmeticOperator, left: number, right: number): n
   if (right === 0 && (operator === '/' || operator === '//' || operator === '%')) throw new Fault('division by zero');
   const result = compute(operator, left, right);
   if (!Number.isFinite(result)) throw new Fault(`the result of \`${operator}\` is not a number that can be written`);
-  const exact = Number.isSafeInteger(left) && Number.isSafeInteger(right) && operator !== '/';
-  if (exact && Number.isInteger(result) && !Number.isSafeInteger(result)) {
-    throw new Fault(`the result of \`${operator}\` is too large to be kept exactly`);
-  }
   return result === 0 ? 0 : result;
+}
+
+/** The result is below 2^1024, because that of the same operation on floats is finite. */
+function ofIntegers(operator: Exclude<ArithmeticOperator, '/'>, left: bigint, right: bigint): bigint {
+  const rest = () => ((left % right) + right) % right;
+  switch (operator) {
+    case '+':
+      return left + right;
+    case '-':
+      return left - right;
+    case '*':
+      return left * right;
+    case '//':
+      return (left - rest()) / right;
+    case '%':
+      return rest();
+    case '**':
+      return left ** right;
+  }
 }
 
 function compute(operator: ArithmeticOperator, left: number, right: number): number {
@@ -116,7 +140,15 @@ export function equal(left: Value, right: Value): boolean | Unknown {
     if (keys.length !== Object.keys(right).length || !keys.every(key => Object.hasOwn(right, key))) return false;
     return every(keys.map(key => [left[key] ?? null, right[key] ?? null]));
   }
-  return asNumber(left) === asNumber(right);
+  const large = orderOfLarge(left, right);
+  return large === undefined ? asNumber(left) === asNumber(right) : large === 0;
+}
+
+/** Undefined unless one is an exact whole number, and the other a whole number too. */
+function orderOfLarge(a: Value, b: Value): number | undefined {
+  if (!(a instanceof ExactNumber || b instanceof ExactNumber)) return undefined;
+  const [left, right] = [a, b].map(value => wholeOf(value) ?? largeWholeOf(value));
+  return left === undefined || right === undefined ? undefined : Number(left - right);
 }
 
 function every(pairs: readonly (readonly [Value, Value])[]): boolean | Unknown {
@@ -131,6 +163,8 @@ function every(pairs: readonly (readonly [Value, Value])[]): boolean | Unknown {
 
 /** Negative, zero or positive. Each kind with its own: numbers and booleans, texts, lists item by item. Throws `Fault`. */
 export function order(a: Value, b: Value): number {
+  const large = orderOfLarge(a, b);
+  if (large !== undefined) return large;
   const [left, right] = [asNumber(a), asNumber(b)];
   if (typeof left === 'number' && typeof right === 'number') return left - right;
   if (typeof left === 'string' && typeof right === 'string') return left === right ? 0 : left < right ? -1 : 1;
@@ -164,6 +198,7 @@ function isIn(item: Value, container: Value): boolean | Unknown {
     if (typeof item === 'string') return container.includes(item);
     throw new Fault(`${kindOf(item)} cannot be part of a text`, 'make a text of it with `| string`');
   }
+  if (isMap(container) && typeof item === 'number') return keysOfMap(container).includes(item);
   if (isMap(container)) return typeof item === 'string' && Object.hasOwn(container, item);
   throw new Fault(`\`in\` looks into a list, a map or a text, not into ${kindOf(container)}`);
 }

@@ -21,8 +21,8 @@ interface Group {
 /**
  * A regular expression of Python as one of JavaScript. The differences that show in playbooks are translated
  * (`(?P<name>…)`, `(?i)`, `\A`, `\Z`, `$` before a last line break); `\w`, `\d` and `\s` know ASCII only where Python's
- * know Unicode. A repeated group that itself repeats, or whose alternatives may begin alike, is refused: matching it can
- * take time exponential in the text. Throws `Fault`.
+ * know Unicode. Matching can take time exponential in the text, so it belongs in `matchWithTimeout`.
+ * Throws `Fault`.
  */
 export function readPattern(pattern: string, flags: PatternFlags): RegExp {
   if (pattern.length > longestPattern) throw new Fault(`the pattern is longer than ${longestPattern} characters`);
@@ -30,7 +30,7 @@ export function readPattern(pattern: string, flags: PatternFlags): RegExp {
   const letters = inline?.[1] ?? '';
   const multiline = flags.multiline || letters.includes('m');
   const dotAll = letters.includes('s');
-  const body = translate(pattern.slice(inline?.[0].length ?? 0), multiline, dotAll);
+  const body = translate(pattern.slice(inline?.[0].length ?? 0), multiline, dotAll, () => {});
   const set = `${flags.ignorecase || letters.includes('i') ? 'i' : ''}${multiline ? 'm' : ''}`;
   try {
     return new RegExp(body, set);
@@ -42,7 +42,7 @@ export function readPattern(pattern: string, flags: PatternFlags): RegExp {
 /** Why matching a pattern could take for ever; undefined where nothing tells that it could. */
 export function backtrackingRisk(pattern: string): Fault | undefined {
   try {
-    translate(pattern, false, false);
+    translate(pattern, false, false, refuseExplosive);
   } catch (error) {
     if (error instanceof Explosion) return error;
   }
@@ -51,8 +51,6 @@ export function backtrackingRisk(pattern: string): Fault | undefined {
 
 class Explosion extends Fault {}
 
-/** No pattern takes long on a text that is shorter. */
-const SHORT_TEXT = 50;
 /** A few stars are enough for hours, on a text that suits them. */
 const MATCHING_MS = 10_000;
 
@@ -60,7 +58,6 @@ const MATCHING_MS = 10_000;
 export function matchWithTimeout<T>(text: string, work: (text: string) => T, limitMs = MATCHING_MS): T {
   if (text.length > longestText)
     throw new Fault(`the text is longer than the ${longestText} characters a pattern is tried on`);
-  if (text.length < SHORT_TEXT) return work(text);
   try {
     return withinTime(limitMs, () => work(text));
   } catch (error) {
@@ -72,7 +69,7 @@ export function matchWithTimeout<T>(text: string, work: (text: string) => T, lim
 const part =
   /\\[\s\S]|\[\^?\]?(?:\\[\s\S]|[^\]\\])*(?:\]|$)|\(\?P<\w+>|\(\?P=\w+\)|\(\?#[^)]*(?:\)|$)|\(\?<?[=!]|\(\?:|\((?!\?)|\(\?[^)]*|[*+?]|\{\d*,?\d*\}|[\s\S]/g;
 
-function translate(pattern: string, multiline: boolean, dotAll: boolean): string {
+function translate(pattern: string, multiline: boolean, dotAll: boolean, repeatsGroup: (group: Group) => void): string {
   const groups: Group[] = [{ repeats: false, firsts: [], atStart: true }];
   let closed: Group | undefined;
   let result = '';
@@ -81,7 +78,7 @@ function translate(pattern: string, multiline: boolean, dotAll: boolean): string
     if (!group) throw new Fault('the pattern has a `)` too many');
     const repeat = repetition(piece);
     if (repeat !== undefined) {
-      if (repeat === 'unbounded' && closed) refuseExplosive(closed);
+      if (repeat === 'unbounded' && closed) repeatsGroup(closed);
       if (repeat !== 'fixed') group.repeats = true;
       result += piece.replace(/^\{,/, '{0,');
       continue;

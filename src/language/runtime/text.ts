@@ -1,12 +1,11 @@
-import { isList, isMap, Unknown, type Value } from '../../core/value.ts';
+import { ExactNumber, entriesOf, isList, isMap, Unknown, type Value } from '../../core/value.ts';
 import { Fault } from './fault.ts';
 
 /** Most characters of a list or map as a text. One that is in others many times is written as often. */
 const longestNotation = 20_000_000;
 
 /**
- * How a value reads in a text: as in Ansible, so `True`, `['a', 'b']`, and nothing for none. A number that is whole
- * shows no point: there is one type of number, so `6 / 2` is 3 where Python says 3.0.
+ * How a value reads in a text: as in Ansible, so `True`, `['a', 'b']`, and nothing for none.
  */
 export function textOf(value: Value): string {
   if (typeof value === 'string') return value;
@@ -26,11 +25,12 @@ function notation(value: Value, room: { left: number }): string {
   if (value === true) return 'True';
   if (value === false) return 'False';
   if (typeof value === 'number') return numberText(value);
+  if (value instanceof ExactNumber) return String(value);
   if (typeof value === 'string') return quotedText(value);
   if (isList(value)) return `[${value.map(item => notation(item, room)).join(', ')}]`;
   if (!isMap(value)) return '?';
-  return `{${Object.entries(value)
-    .map(([key, v]) => `${quotedText(key)}: ${notation(v, room)}`)
+  return `{${entriesOf(value)
+    .map(([key, v]) => `${notation(key, room)}: ${notation(v, room)}`)
     .join(', ')}}`;
 }
 
@@ -62,7 +62,7 @@ function quotedText(text: string): string {
 export function truthy(value: Value): boolean {
   if (isList(value)) return value.length > 0;
   if (isMap(value)) return Object.keys(value).length > 0;
-  return Boolean(value);
+  return Boolean(value instanceof ExactNumber ? Number(value) : value);
 }
 
 /** For messages: "a list", "an integer". Never the value itself, which may be secret. */
@@ -71,6 +71,7 @@ export function kindOf(value: Value): string {
   if (value instanceof Unknown) return 'an unknown value';
   if (typeof value === 'boolean') return 'a boolean';
   if (typeof value === 'number') return Number.isInteger(value) ? 'an integer' : 'a number';
+  if (value instanceof ExactNumber) return value.whole === undefined ? 'a number' : 'an integer beyond 2^53';
   if (typeof value === 'string') return 'a string';
   return isList(value) ? 'a list' : 'a map';
 }

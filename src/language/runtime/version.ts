@@ -1,12 +1,28 @@
+import type { Call } from './call.ts';
 import { Fault } from './fault.ts';
 
 const semantic = /^v?(\d+)\.(\d+)\.(\d+)(?:-([0-9A-Za-z.-]+))?(?:\+[0-9A-Za-z.-]+)?$/;
 
-/** Negative, zero or positive. Semantic versions by semver.org's rule 11 (so 3.5.0-rc.1 comes before 3.5.0), others part by part. */
+/** Negative, zero or positive, part by part as Ansible's default does it: `5.14.0-362` comes after `5.14.0`. */
 export function compareVersions(left: string, right: string): number {
-  const a = semantic.exec(left.trim());
-  const b = semantic.exec(right.trim());
-  if (!a || !b) return compareParts(looseParts(left), looseParts(right));
+  return compareParts(looseParts(left), looseParts(right));
+}
+
+/** `1.0rc1` as a semantic version: `1.0.0-rc.1`. */
+function asSemantic(version: string): string {
+  const [, major, minor = '0', patch = '0', stage, number = '0'] =
+    /^v?(\d+)(?:\.(\d+))?(?:\.(\d+))?(?:\.?(dev|a|b|rc)(\d+)?)?$/.exec(version) ?? [];
+  if (major === undefined) return version;
+  const release = `${major}.${minor}.${patch}`;
+  // A number comes before a word.
+  return stage === undefined ? release : `${release}-${stage === 'dev' ? 0 : stage}.${number}`;
+}
+
+/** The same for the other types of versions, in which a pre-release comes before its release (semver.org, rule 11). */
+function compareReleases(left: string, right: string): number {
+  const a = semantic.exec(asSemantic(left.trim()));
+  const b = semantic.exec(asSemantic(right.trim()));
+  if (!a || !b) return compareVersions(left, right);
   const numbers = compareParts(a.slice(1, 4), b.slice(1, 4));
   if (numbers !== 0) return numbers;
   if (a[4] === b[4]) return 0;
@@ -41,9 +57,11 @@ function compareParts(left: readonly string[], right: readonly string[]): number
 export const versionOperators = ['==', '=', 'eq', '!=', '<>', 'ne', '<', 'lt', '<=', 'le', '>', 'gt', '>=', 'ge'];
 
 /** Throws `Fault` where the operator is none of `versionOperators`. */
-export function matchesVersion(left: string, operator: string, right: string): boolean {
+export function matchesVersion(call: Call): boolean {
+  const [left, operator, right] = [call.text(), call.textArgument('operator'), call.textArgument('version')];
+  const isLoose = !call.flag('strict') && (call.optionalText('version_type') ?? 'loose') === 'loose';
   if (left === '' || right === '') throw new Fault('an empty text is no version', 'give one with `| default(…, true)`');
-  const sign = compareVersions(left, right);
+  const sign = (isLoose ? compareVersions : compareReleases)(left, right);
   switch (operator) {
     case '==':
     case '=':

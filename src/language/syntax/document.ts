@@ -10,6 +10,8 @@ export interface ScalarNode {
   readonly value: null | boolean | number | string;
   /** How a boolean is written if it is neither `true` nor `false`: `yes`. */
   readonly word?: string;
+  /** For a number that `value` does not show: a whole float, or an integer beyond 2^53, whose `value` is its digits. */
+  readonly exact?: 'float' | 'integer';
   /** Tagged `!unsafe`: braces in it are text. */
   readonly isUnsafe?: true;
   /** Tagged `!vault`: Ansible Vault encrypted it. */
@@ -30,6 +32,8 @@ export interface ListNode {
 export interface Entry {
   readonly key: string;
   readonly keySpan: Span;
+  /** True if the key is written as a whole number. */
+  readonly isNumber?: true;
   readonly value: Node;
 }
 

@@ -106,13 +106,13 @@ export function includedPath(from: string, file: string): string {
 }
 
 /**
- * Where the tasks file of an include may be, in order: beside the file that names it, then in `tasks/` and `handlers/` of the role,
+ * Where the tasks file of an include may be, in order: beside the file that names it, then in `tasks/`, `handlers/` and the folder of the role,
  * and at last beside the playbook.
  */
 export function includedTasksPaths(from: string, playbook: string, file: string): readonly string[] {
   // `roles_path` can name folders that are not called `roles`.
   const [, role] = /^(.*\/roles\/[^/]+|roles\/[^/]+)\//.exec(from) ?? /^(.+)\/(?:tasks|handlers)\//.exec(from) ?? [];
-  const ofRole = role === undefined ? [] : [posix.join(role, 'tasks', file), posix.join(role, 'handlers', file)];
+  const ofRole = role === undefined ? [] : ['tasks', 'handlers', '.'].map(part => posix.join(role, part, file));
   return posix.isAbsolute(file)
     ? [posix.normalize(file)]
     : [...new Set([includedPath(from, file), ...ofRole, includedPath(playbook, file)])];

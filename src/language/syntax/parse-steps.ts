@@ -126,8 +126,22 @@ function isKnownBefore(map: MapNode, { value }: Entry): boolean {
   return !rest.includes('{{') && !map.entries.some(({ key }) => isLoop('include', key) || key === 'register');
 }
 
-function parseTasksInclude(parser: Parser, map: MapNode, action: Entry, mode: IncludeMode): TasksInclude {
-  const { key, value } = withParametersAsMap(withoutPrefix(action.key) === 'include' ? withVariables(action) : action);
+/** Moves what `args` gives an include to its parameters. */
+function withArgs(map: MapNode, action: Entry): Entry & { readonly map: MapNode } {
+  const args = entry(map, 'args');
+  if (args?.value.kind !== 'map') return { ...action, map };
+  const { keySpan, value } = action;
+  const own = value.kind === 'map' ? value.entries : [{ key: 'file', keySpan, value }];
+  const entries = [...own, ...args.value.entries.filter(({ key }) => !own.some(one => one.key === key))];
+  const others = map.entries.filter(one => one !== args);
+  return { ...action, value: { kind: 'map', span: value.span, entries }, map: { ...map, entries: others } };
+}
+
+function parseTasksInclude(parser: Parser, written: MapNode, action: Entry, mode: IncludeMode): TasksInclude {
+  const { key, value, map } = withArgs(
+    written,
+    withParametersAsMap(withoutPrefix(action.key) === 'include' ? withVariables(action) : action),
+  );
   const what = `\`${mode}_tasks\``;
   const keywords = mode === 'include' ? includeKeywords : importKeywords;
   checkKeywords(parser, map, keywords, what, other => other === key || isLoop(mode, other));
@@ -151,8 +165,8 @@ function parseTasksInclude(parser: Parser, map: MapNode, action: Entry, mode: In
   };
 }
 
-function parseRoleInclude(parser: Parser, map: MapNode, action: Entry, mode: IncludeMode): RoleInclude {
-  const { key, value } = withParametersAsMap(action);
+function parseRoleInclude(parser: Parser, written: MapNode, action: Entry, mode: IncludeMode): RoleInclude {
+  const { key, value, map } = withArgs(written, withParametersAsMap(action));
   const what = `\`${mode}_role\``;
   const keywords = mode === 'include' ? includeRoleKeywords : importRoleKeywords;
   checkKeywords(parser, map, keywords, what, other => other === key || isLoop(mode, other));
@@ -197,15 +211,24 @@ function isLoop(mode: IncludeMode, key: string): boolean {
   return mode === 'include' && loopLookup(key) !== undefined;
 }
 
+/** The folder in which the module of a task has its files. */
+function subdirOf({ entries }: MapNode): string {
+  const keys = entries.map(({ key }) => withoutPrefix(key));
+  if (keys.includes('template')) return 'templates';
+  return keys.includes('include_vars') ? 'vars' : 'files';
+}
+
 /** The list of `loop`, or of a loop such as `with_items`, and its `loop_control`. */
 function parseLoop(parser: Parser, map: MapNode, given: TypedTemplate | undefined, isInclude = true): Looping {
   let loop = given;
   for (const { key, value } of map.entries) {
     const lookup = loopLookup(key);
-    if (lookup !== undefined) loop = bindMachine(parser, loopTemplate(lookup, parseTemplate(parser, value)));
+    if (lookup !== undefined)
+      loop = bindMachine(parser, loopTemplate(lookup, parseTemplate(parser, value), subdirOf(map)));
   }
   const node = entry(map, 'loop_control')?.value;
-  if (node && !loop) parser.error('invalid-value', node.span, '`loop_control` without a `loop`');
+  if (node && !loop)
+    parser.warning('invalid-value', node.span, '`loop_control` without a `loop` has no effect', { hint: 'remove it' });
   const control = node && parseMap(parser, node, '`loop_control`', 'a map of keywords');
   if (control) checkKeywords(parser, control, loopControlKeywords, '`loop_control`');
   const breaks = control && entry(control, 'break_when');

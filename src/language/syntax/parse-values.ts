@@ -1,5 +1,7 @@
 import type { Outcome } from '../../core/diagnostic.ts';
 import type { Machine, Scope } from '../../core/template.ts';
+import { ExactNumber } from '../../core/value.ts';
+import { floatOf } from '../runtime/numbers.ts';
 import {
   compileCondition,
   compileText,
@@ -92,9 +94,15 @@ function parseVaulted(parser: Parser, node: ScalarNode): TypedTemplate {
   );
 }
 
+function exactTemplate({ value, exact, span }: ScalarNode): TypedTemplate {
+  if (exact === 'integer') return literalTemplate(new ExactNumber(String(value)), span);
+  return { ...literalTemplate(value, span), render: scope => floatOf(Number(value), scope) };
+}
+
 /** A scalar, with expressions in it if it is a text. */
 export function parseScalar(parser: Parser, node: ScalarNode): TypedTemplate {
   if (node.isVaulted) return parseVaulted(parser, node);
+  if (node.exact) return exactTemplate(node);
   return typeof node.value === 'string' && !node.isUnsafe
     ? compiled(parser, node, compileText(node.value, node.locate))
     : literalTemplate(node.value, node.span);
@@ -112,6 +120,7 @@ export function parseTemplate(parser: Parser, node: Node): TypedTemplate {
       return mapTemplate(
         node.entries.map(({ key, value }) => [key, parseTemplate(parser, value)]),
         node.span,
+        new Set(node.entries.flatMap(({ key, isNumber }) => (isNumber ? key : []))),
       );
     case 'scalar':
       return parseScalar(parser, node);

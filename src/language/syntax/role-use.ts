@@ -17,8 +17,13 @@ export interface RoleUse {
 /** The role that a text names, or the `role` or `name` of a map. Reports anything else. */
 export function parseRoleUse(parser: Parser, node: Node, what: string): RoleUse | undefined {
   const name = node.kind === 'map' ? (entry(node, 'role') ?? entry(node, 'name'))?.value : node;
-  if (name?.kind === 'scalar' && typeof name.value === 'string' && isRoleName(name.value)) {
-    return { node: name, name: name.value, from: node.kind === 'map' ? parseFrom(parser, node) : {} };
+  // Roles are looked for beside the playbook in any case.
+  const text =
+    name?.kind === 'scalar' && typeof name.value === 'string'
+      ? name.value.replace(/^\{\{ *playbook_dir *\}\}\//, '')
+      : '';
+  if (name && isRoleName(text)) {
+    return { node: name, name: text, from: node.kind === 'map' ? parseFrom(parser, node) : {} };
   }
   if (name) parser.invalid(name, what, 'the name of a role, without expressions');
   else parser.error('missing-parameter', node.span, `${what} needs the \`name\` of a role`);
@@ -45,7 +50,7 @@ export function roleUseOf(value: Value, node: Node): RoleUse | undefined {
 }
 
 function isRoleName(name: string): boolean {
-  return /^[\w.-]+(\/[\w.-]+)*$/.test(name);
+  return /^\/?[\w.-]+(\/[\w.-]+)*\/?$/.test(name);
 }
 
 function parseFrom(parser: Parser, map: MapNode): RoleUse['from'] {

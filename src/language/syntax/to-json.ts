@@ -1,4 +1,4 @@
-import type { Json } from '../../core/value.ts';
+import { type Json, mapFrom } from '../../core/value.ts';
 import type { MapNode, Node } from './document.ts';
 
 /** The value as it is written, its expressions as texts. */
@@ -14,5 +14,5 @@ export function toJson(node: Node): Json {
 }
 
 export function mapToJson({ entries }: MapNode): { readonly [key: string]: Json } {
-  return Object.fromEntries(entries.map(e => [e.key, toJson(e.value)]));
+  return mapFrom(entries.map(e => [e.key, toJson(e.value)]));
 }

@@ -72,6 +72,13 @@ const styles: Readonly<Record<string, ScalarStyle>> = {
   BLOCK_FOLDED: 'folded',
 };
 
+function numberNode(value: number, written: string, span: Span): Node {
+  const node = { kind: 'scalar', span, value, locate: () => span } as const;
+  if (!Number.isSafeInteger(value) && /^(?:[-+]?\d+|0x[\da-f]+)$/i.test(written))
+    return { ...node, value: String(BigInt(written)), exact: 'integer' };
+  return Number.isInteger(value) && written.includes('.') ? { ...node, exact: 'float' } : node;
+}
+
 /** What each alias stands for: what was last marked so before it. */
 function targetsOf(document: Document): ReadonlyMap<YamlNode, YamlNode> {
   const marked = new Map<string, YamlNode>();
@@ -180,7 +187,7 @@ class Reading {
       };
     }
     if (typeof value === 'boolean' || value === null) return this.scalar(value, span);
-    if (typeof value === 'number' && Number.isFinite(value)) return this.scalar(value, span);
+    if (typeof value === 'number' && Number.isFinite(value)) return numberNode(value, from.source ?? '', span);
     const written = this.source.text.slice(span.start, span.end);
     this.fault(span, `${shortened(written)} is not a value that a playbook can hold`);
     return this.scalar(null, span);
@@ -211,7 +218,8 @@ class Reading {
         // As it is written: 3.10 is not 3.1, and 1e999 not Infinity.
         const name = typeof key.value === 'number' && key.source !== undefined ? key.source : String(key.value);
         if (entries.has(name)) this.diagnostics.push(duplicateKey(keySpan));
-        entries.set(name, { key: name, keySpan, value: this.node(value) });
+        const isNumber = Number.isSafeInteger(key.value) && String(key.value) === name;
+        entries.set(name, { key: name, keySpan, ...(isNumber ? { isNumber } : {}), value: this.node(value) });
       }
     }
     for (const e of merged) if (!entries.has(e.key)) entries.set(e.key, e);

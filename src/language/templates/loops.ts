@@ -13,15 +13,17 @@ export function loopLookup(keyword: string): string | undefined {
   return keyword.startsWith(PREFIX) ? keyword.slice(PREFIX.length) : undefined;
 }
 
-/** The list of `with_NAME: terms`: what the lookup NAME finds for the terms. */
-export function loopTemplate(name: string, terms: TypedTemplate): TypedTemplate {
+/** The list of `with_NAME: terms`: what the lookup NAME finds for the terms. `subdir` is where the module of the task has its files. */
+export function loopTemplate(name: string, terms: TypedTemplate, subdir = 'files'): TypedTemplate {
   const { span } = terms;
+  const options = /(?:^|\.)first_found$/.test(name) ? [`subdir='${subdir}'`] : [];
   // One call for each number of terms, whose values are the names `term_0`, `term_1` …
   const calls = new Map<number, TypedTemplate>();
   const callWith = (count: number): TypedTemplate | undefined => {
     const names = Array.from({ length: count }, (_, i) => `term_${i}`);
     const call =
-      calls.get(count) ?? compileExpression(`query(${[`'${name}'`, ...names].join(', ')})`, () => span).value;
+      calls.get(count) ??
+      compileExpression(`query(${[`'${name}'`, ...names, ...options].join(', ')})`, () => span).value;
     if (call) calls.set(count, call);
     return call;
   };

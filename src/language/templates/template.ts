@@ -1,13 +1,14 @@
 import type { Outcome } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Locate, Span } from '../../core/source.ts';
-import type { Template } from '../../core/template.ts';
-import { OMIT, unknownIn, type Value, type ValueMap } from '../../core/value.ts';
+import type { Scope, Template } from '../../core/template.ts';
+import { mapFrom, OMIT, unknownIn, type Value, type ValueMap } from '../../core/value.ts';
 import { check } from '../analysis/expressions/check.ts';
 import { checkedAs } from '../analysis/expressions/checked.ts';
 import { testedResults } from '../analysis/expressions/maybe-undefined.ts';
 import { type Evaluate, Evaluator } from '../runtime/evaluate.ts';
 import { needInText } from '../runtime/missing.ts';
+import { keepsTypes } from '../runtime/numbers.ts';
 import { readLiteral } from '../runtime/python/literal.ts';
 import { textOf } from '../runtime/text.ts';
 import { filterNamed } from '../runtime/vocabulary.ts';
@@ -254,12 +255,17 @@ export function listTemplate(items: readonly TypedTemplate[], span: Span): Typed
 }
 
 /** A map of templates; of equal keys the last one counts. */
-export function mapTemplate(entries: readonly (readonly [string, TypedTemplate])[], span: Span): TypedTemplate {
+export function mapTemplate(
+  entries: readonly (readonly [string, TypedTemplate])[],
+  span: Span,
+  numberKeys?: ReadonlySet<string>,
+): TypedTemplate {
+  const keyOf = (key: string, scope: Scope) => (numberKeys?.has(key) && keepsTypes(scope) ? Number(key) : key);
   return createTemplate({
     span,
     entries,
     literal: entries.every(([, value]) => value.literal),
-    render: (scope): ValueMap => Object.fromEntries(entries.map(([key, value]) => [key, value.render(scope)])),
+    render: (scope): ValueMap => mapFrom(entries.map(([key, value]) => [keyOf(key, scope), value.render(scope)])),
     outline: (part): ValueMap => Object.fromEntries(entries.map(([key, value]) => [key, outlined(value, part)])),
     check: types => {
       const checked = entries.map(([key, value]) => [key, value.check(types)] as const);

@@ -1,5 +1,5 @@
 import type { Span } from '../../core/source.ts';
-import { isList, isMap, Unknown, type Value } from '../../core/value.ts';
+import { ExactNumber, isList, isMap, Unknown, type Value } from '../../core/value.ts';
 
 /** A part of a condition that must be true for the whole to be true. */
 export interface Conjunct {
@@ -172,6 +172,7 @@ export function typeOfValue(value: Value): Type {
   if (value instanceof Unknown) return unknownUntilRun(value.dependsOn);
   if (typeof value === 'boolean') return booleanType;
   if (typeof value === 'number') return Number.isInteger(value) ? integerType : numberType;
+  if (value instanceof ExactNumber) return value.whole === undefined ? numberType : integerType;
   if (typeof value === 'string') return oneOf(value);
   if (isList(value)) return listOf(union(...value.map(typeOfValue)));
   if (!isMap(value)) return anything;

@@ -84,7 +84,7 @@ export const script = act<typeof params, typeof command.returns>({
   },
   async done(probe, given) {
     const result = await command.done?.(probe, asCommand(given, probe.files));
-    return result && { ...result, cmd: [...wordsOf(given)] };
+    return result && { ...result, cmd: [...wordsOf(given)], skipped: true };
   },
   risks(given, host, files): readonly Risk[] {
     const line = readCommandLine(['sh', '-c', textOf(fileOf(given, files))]);

@@ -1,3 +1,4 @@
+import { switchOf } from '../../core/ansible/connection-vars.ts';
 import { control, type RunEffect } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { secretArguments } from '../../core/secret-arguments.ts';
@@ -80,7 +81,8 @@ function problemsOf(about: Spec, value: Json, at: string): readonly string[] {
     return [`the argument ${at} must be ${typeNames[type] ?? type}, not ${JSON.stringify(value)}`];
   const { choices } = about;
   if (Array.isArray(choices)) {
-    const allowed = choices.map(String);
+    // As in Ansible, true also stands for `yes`.
+    const allowed = choices.flatMap(choice => [String(choice), String(switchOf(choice) ?? choice)]);
     const off = (Array.isArray(value) ? value : [value]).filter(one => !allowed.includes(String(one)));
     if (off.length > 0) return [`the argument ${at} must be one of ${choices.join(', ')}, not ${off.join(', ')}`];
   }

@@ -7,6 +7,7 @@ import { readCommand } from '../../core/read-command.ts';
 import type { Static } from '../../core/schema.ts';
 import { plainPath } from '../paths.ts';
 import { runChecked } from '../run-checked.ts';
+import { permissionCommands, type WantedPermissions } from './file-permissions.ts';
 import { fileStatus } from './file-status.ts';
 import {
   type FileState,
@@ -23,7 +24,7 @@ type Result = Static<typeof writeResult>;
 /** What `copy` finds on the host: for one file, or for all in a directory. */
 export interface CopyState {
   /** Directories that do not exist yet, outermost first. */
-  readonly newDirectories: readonly string[];
+  readonly newDirectories: readonly { readonly path: string; readonly mode?: string }[];
   /** Symbolic links that differ or do not exist yet. */
   readonly newLinks: readonly { readonly path: string; readonly target: string }[];
   readonly parts: readonly { readonly file: FileToWrite; readonly found: FileState; readonly differs: boolean }[];
@@ -77,6 +78,8 @@ export async function entriesOnHost(probe: Probe, directory: string): Promise<re
   );
 }
 
+const keptMode = ({ hostFile, mode }: Entry): string | undefined => (hostFile === undefined ? undefined : mode);
+
 /** Compares a directory with the one at `dest`. `mode` is that of the files. */
 export async function observeDirectory(
   probe: Probe,
@@ -85,12 +88,16 @@ export async function observeDirectory(
   entries: readonly Entry[],
 ): Promise<Observation<CopyState, Result>> {
   const top = plainPath(src.endsWith('/') ? dest : `${dest}/${wanted.name}`);
-  const directories = [top, ...entries.filter(one => one.isDirectory).map(({ path }) => `${top}/${path}`)];
-  const newDirectories: string[] = [];
-  for (const path of directories) {
+  const below = entries.filter(one => one.isDirectory);
+  const modes = new Map([
+    [top, undefined],
+    ...below.map(one => [plainPath(`${top}/${one.path}`), keptMode(one)] as const),
+  ]);
+  const newDirectories: CopyState['newDirectories'][number][] = [];
+  for (const [path, kept] of modes) {
     const status = await fileStatus(probe, path, true);
     if (status !== undefined && 'why' in status) return { kind: 'unknown', why: status.why };
-    if (status === undefined) newDirectories.push(path);
+    if (status === undefined) newDirectories.push(kept === undefined ? { path } : { path, mode: kept });
   }
   const newLinks: CopyState['newLinks'][number][] = [];
   for (const { path, target } of entries) {
@@ -102,13 +109,15 @@ export async function observeDirectory(
     if (one.isDirectory || one.target !== undefined) return [];
     const ownMode = mode === 'preserve' ? one.mode : mode;
     const part = { ...wanted, name: undefined, dest: `${top}/${one.path}` };
-    const content = one.bytes ? { bytes: one.bytes } : { hostFile: one.hostFile ?? '' };
+    const content: Pick<FileToWrite, 'bytes' | 'hostFile' | 'newMode'> = one.bytes
+      ? { bytes: one.bytes }
+      : { hostFile: one.hostFile ?? '', newMode: one.mode ?? '644' };
     return [{ ...part, ...content, isPrivate: one.isPrivate, ...(ownMode === undefined ? {} : { mode: ownMode }) }];
   });
   const observation = await observeCopy(probe, files);
   if (observation.kind === 'unknown') return observation;
   const state = { ...observation.state, newDirectories, newLinks };
-  const created = newDirectories.map(path => ({ what: path, before: 'absent', after: 'a directory' }));
+  const created = newDirectories.map(({ path }) => ({ what: path, before: 'absent', after: 'a directory' }));
   const linked = newLinks.map(({ path, target }) => ({ what: path, after: `a link to ${target}` }));
   const changes = [...created, ...linked, ...(observation.kind === 'differs' ? observation.changes : [])];
   if (changes.length > 0) return { kind: 'differs', state, changes };
@@ -130,14 +139,32 @@ export function risksOfCopy({ parts }: CopyState): readonly Risk[] {
   return parts.flatMap(({ file, found }) => risksOfWriting(file, found)).slice(0, 1);
 }
 
-export async function writeCopy(
-  host: Host,
-  { newDirectories, newLinks, parts }: CopyState,
-  directoryMode: string | undefined,
-): Promise<{ backup_file?: string }> {
-  const mode = directoryMode === undefined ? [] : ['-m', directoryMode];
-  if (newDirectories.length > 0) await runChecked(host, ['mkdir', '-p', ...mode, '--', ...newDirectories]);
-  for (const { path, target } of newLinks) await runChecked(host, ['ln', '-sfnT', '--', target, path]);
+/** What a task says of the directories that it creates. */
+type OfDirectories = Pick<WantedPermissions, 'owner' | 'group'> & { readonly directory_mode?: string };
+
+/** The commands that create directories and links. */
+function preparations(
+  { newDirectories, newLinks }: CopyState,
+  { directory_mode: given, owner, group }: OfDirectories,
+): readonly (readonly string[])[] {
+  const modeOption = (directory?: { readonly mode?: string }) => {
+    const mode = given === undefined || given === 'preserve' ? directory?.mode : given;
+    return mode === undefined ? [] : ['-m', mode];
+  };
+  // A directory that keeps its mode gets a command of its own.
+  const groups = [...Map.groupBy(newDirectories, ({ path, mode }) => mode && path).values()];
+  const paths = newDirectories.map(({ path }) => path);
+  const ownership = { ...(owner === undefined ? {} : { owner }), ...(group === undefined ? {} : { group }) };
+  return [
+    ...groups.map(group => ['mkdir', '-p', ...modeOption(group[0]), '--', ...group.map(({ path }) => path)]),
+    ...(paths.length > 0 ? permissionCommands(paths, ownership) : []),
+    ...newLinks.map(({ path, target }) => ['ln', '-sfnT', '--', target, path]),
+  ];
+}
+
+export async function writeCopy(host: Host, state: CopyState, given: OfDirectories): Promise<{ backup_file?: string }> {
+  const { parts } = state;
+  for (const argv of preparations(state, given)) await runChecked(host, argv);
   let written: { backup_file?: string } = {};
   for (const { file, found } of parts.filter(({ differs }) => differs))
     written = { ...written, ...(await writeFile(host, file, found)) };
@@ -145,10 +172,9 @@ export async function writeCopy(
 }
 
 /** The same as commands; none if one of the files cannot be typed. */
-export function stepsOfCopy(host: string, { newDirectories, newLinks, parts }: CopyState): readonly ManualStep[] {
+export function stepsOfCopy(host: string, state: CopyState, given: OfDirectories): readonly ManualStep[] {
+  const { parts } = state;
   const steps = parts.map(({ file, found }) => stepsOfWriting(file, host, found));
   if (steps.some((one, i) => one.length === 0 && parts[i]?.found.same === false)) return [];
-  const created = newDirectories.length === 0 ? [] : [shellCommand(['mkdir', '-p', '--', ...newDirectories])];
-  const linked = newLinks.map(({ path, target }) => shellCommand(['ln', '-sfnT', '--', target, path]));
-  return [...[...created, ...linked].map(command => ({ host, command })), ...steps.flat()];
+  return [...preparations(state, given).map(argv => ({ host, command: shellCommand(argv) })), ...steps.flat()];
 }

@@ -1,3 +1,4 @@
+import { bytesOfText } from '../../core/ansible/bytes.ts';
 import { digest } from '../../core/digest.ts';
 import { Failure } from '../../core/failure.ts';
 import type { LocalFile, LocalFiles, Probe } from '../../core/host.ts';
@@ -70,7 +71,7 @@ export const copy = converge<typeof params, typeof writeResult, CopyState>({
   summary: 'Writes a file with given content, or copies a file from this machine or on the host.',
   description: [
     'The content is compared by its SHA-256, and a file is replaced atomically. Files from this machine can have up to 64 MiB in all. A directory',
-    'is copied with everything in it; with a slash at the end of `src`, only its contents are. For a large one, use `rsync_dir`.',
+    'is copied with everything in it; with a slash at the end of `src`, only its contents are. What is new in a copy on the host keeps its mode. For a large one, use `rsync_dir`.',
     '',
     'The guards treat writing into `/var/lib/etcd`, or into the data directory of a member elsewhere, as wiping that member.',
   ].join('\n'),
@@ -108,9 +109,8 @@ export const copy = converge<typeof params, typeof writeResult, CopyState>({
       : await observeDirectory(probe, given, { ...wanted, ...(mode === undefined ? {} : { mode }) }, directory);
   },
   risks: (_given, found) => risksOfCopy(found),
-  apply: async (host, { directory_mode }, found) =>
-    await writeCopy(host, found, directory_mode === 'preserve' ? undefined : directory_mode),
-  byHand: (_given, { host }, found) => stepsOfCopy(host, found),
+  apply: async (host, given, found) => await writeCopy(host, found, given),
+  byHand: (given, { host }, found) => stepsOfCopy(host, found, given),
   settleMs: () => 0,
 });
 
@@ -118,14 +118,21 @@ function fileToWrite(given: Params, files: LocalFiles): FileToWrite {
   const { content, src, remote_src } = given;
   const name = src?.replace(/^.*\//, '');
   if (content !== undefined) {
-    const text = typeof content === 'string' ? content : JSON.stringify(content);
-    return { ...given, name: undefined, bytes: new TextEncoder().encode(text), isTyped: true, isPrivate: false };
+    const text = typeof content === 'string' ? content : pythonJson(content);
+    return { ...given, name: undefined, bytes: bytesOfText(text), isTyped: text.isWellFormed(), isPrivate: false };
   }
   if (remote_src) return { ...given, name, hostFile: src ?? '', isTyped: false, isPrivate: false };
   const file = files.get('src');
   if (!file) throw new Failure('file-not-found', `there is no file ${src} on this machine`);
   refuseOtherChecksum(given, file);
   return { ...given, name, bytes: file.bytes, isTyped: false, isPrivate: file.private === true };
+}
+
+/** JSON with Python's spaces and escapes, so that a file that Ansible wrote stays as it is. */
+function pythonJson(value: unknown): string {
+  return JSON.stringify(value, undefined, 1)
+    .replaceAll(/(,?)\n */g, (_, comma: string) => (comma === '' ? '' : ', '))
+    .replaceAll(/[\x7f-\uffff]/g, unit => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
 function refuseOtherChecksum({ checksum }: Params, { path, bytes }: LocalFile): void {
@@ -142,7 +149,9 @@ async function directoryToCopy(probe: Probe, hostFile: string | undefined): Prom
   }
   const status = await fileStatus(probe, hostFile, true);
   const isDirectory = status !== undefined && 'type' in status && status.type === 'directory';
-  return isDirectory ? await entriesOnHost(probe, hostFile.replace(/(?<!\/)\/+$/, '')) : undefined;
+  if (!isDirectory) return undefined;
+  const itself = { path: '', mode: status.mode, isPrivate: false, isDirectory, hostFile };
+  return [itself, ...(await entriesOnHost(probe, hostFile.replace(/(?<!\/)\/+$/, '')))];
 }
 
 /** For `mode: preserve`. */

@@ -10,6 +10,13 @@ import { HOST_PATH } from '../paths.ts';
 import { runChecked } from '../run-checked.ts';
 import { fileStatus } from './file-status.ts';
 
+const ignored = Type.Optional(
+  Type.String({
+    description: 'Accepted for playbooks of Ansible.',
+    'x-quorate-ignored': 'as in Ansible; use `file` on this machine',
+  }),
+);
+
 const params = Type.Object(
   {
     src: Type.String({ ...HOST_PATH, description: 'The file on the host.' }),
@@ -24,6 +31,9 @@ const params = Type.Object(
       description: '`dest` is the file itself or, with a slash at its end, the directory of the file.',
     }),
     fail_on_missing: Type.Boolean({ default: true, description: 'Fail if the host has no such file.' }),
+    mode: ignored,
+    owner: ignored,
+    group: ignored,
     validate_checksum: Type.Boolean({
       default: true,
       description: 'Accepted for playbooks of Ansible.',

@@ -26,6 +26,8 @@ export interface PathState {
   readonly target: string;
   /** True if the path is the wanted link already. */
   readonly isLinked: boolean;
+  /** For a link that is followed: what it is to lead to, which gets mode and owner. */
+  readonly destination?: FileStatus;
   /** The directories that `mkdir -p` creates on the way, outermost first. */
   readonly missingParents: readonly string[];
   /** With `recurse`: the number of entries with another mode or owner. */
@@ -46,7 +48,11 @@ export async function readPath(probe: Probe, given: Wanted): Promise<PathState |
   if (state === 'link' && !isLinked && !given.force) await refuseMissingTarget(probe, given);
   const hasPermissions = (given.mode ?? given.owner ?? given.group) !== undefined;
   const isNew = state === 'directory' && status === undefined;
+  const destination =
+    state === 'link' && given.follow && hasPermissions ? await fileStatus(probe, targetPath(given), true) : undefined;
+  if (destination !== undefined && 'why' in destination) return destination;
   return {
+    ...(destination ? { destination } : {}),
     host: probe.name,
     status,
     target,
@@ -73,9 +79,13 @@ function refuseOtherType(probe: Probe, { path, state, force }: Wanted, status: F
   }
 }
 
+const targetPath = ({ path, src = '' }: Wanted): string =>
+  src.startsWith('/') ? src : `${path.slice(0, path.lastIndexOf('/') + 1)}${src}`;
+
 /** A link to nothing is nearly always a mistake, so Ansible wants `force` for it. */
-async function refuseMissingTarget(probe: Probe, { path, src = '' }: Wanted): Promise<void> {
-  const target = src.startsWith('/') ? src : `${path.slice(0, path.lastIndexOf('/') + 1)}${src}`;
+async function refuseMissingTarget(probe: Probe, given: Wanted): Promise<void> {
+  const { path } = given;
+  const target = targetPath(given);
   const { code } = await probe.read(readCommand(['test', '-e', target]));
   if (code === 0) return;
   throw new Failure('task-failed', `${target} on ${probe.name} does not exist, so ${path} would lead nowhere`, {

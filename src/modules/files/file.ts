@@ -79,7 +79,7 @@ export const file = converge<typeof params, typeof returns, PathState>({
   name: 'file',
   summary: 'Creates a file, directory or link, sets its mode and owner, or deletes it.',
   description: [
-    'A symbolic link is followed, except with `state: link`, `state: absent` and `follow: false`. A link never replaces a directory, and replaces a',
+    'A symbolic link is followed, except with `state: absent` and `follow: false`: mode and owner go to what it leads to. A link never replaces a directory, and replaces a',
     'file only with `force`. Directories that are created on the way to `path` get the same mode and owner.',
     '',
     '`state: absent` permanently deletes a directory with all its contents, within its file system. To keep the contents, use `directory` with',
@@ -150,10 +150,10 @@ function commandsFor(given: Params, found: PathState): Commands {
 }
 
 function permissionsFor({ path, follow, state, mode, owner, group, recurse }: Params, found: PathState): Commands {
-  const isLink = state === 'link' || (!follow && found.status?.type === 'link');
+  const isLink = (state === 'link' && !found.destination) || (!follow && found.status?.type === 'link');
   const type = state === 'directory' ? 'directory' : 'file';
   const wanted: WantedPermissions = {
-    ...(mode === undefined ? {} : { mode: modeArgument(mode, found.status, type) }),
+    ...(mode === undefined ? {} : { mode: modeArgument(mode, found.destination ?? found.status, type) }),
     ...(owner === undefined ? {} : { owner }),
     ...(group === undefined ? {} : { group }),
   };
@@ -192,7 +192,7 @@ function findings(given: Readonly<Record<string, Json>>): readonly ModuleFinding
   if (state !== 'link' && state !== 'hard' && src !== undefined) {
     return error('src', '`src` needs `state: link` or `state: hard`');
   }
-  if (state !== 'link' || given.mode === undefined) return [];
+  if (state !== 'link' || given.mode === undefined || given.follow !== false) return [];
   return [{ at: ['mode'], severity: 'warning', message: '`mode` has no effect: a link has no mode of its own' }];
 }
 
@@ -202,7 +202,12 @@ function changesFrom(found: PathState, given: Params, applied: PathState | undef
   if (state === 'absent') return status === undefined ? [] : [{ what: path, before: status.type, after: 'absent' }];
   const { mode: _mode, ...ownership } = given;
   const type = state === 'directory' ? 'directory' : 'file';
-  const permissions = permissionChanges(path, status, state === 'link' ? ownership : given, type);
+  const permissions = permissionChanges(
+    path,
+    found.destination ?? status,
+    state === 'link' && !found.destination ? ownership : given,
+    type,
+  );
   if (state === 'link' || state === 'hard') {
     if (isLinked) return permissions;
     const before = status === undefined ? 'absent' : status.type === 'link' ? `a link to ${target}` : status.type;

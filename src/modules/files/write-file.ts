@@ -79,6 +79,8 @@ export interface FileToWrite extends WantedPermissions {
   readonly isTyped: boolean;
   /** True if not every user may read the source. */
   readonly isPrivate: boolean;
+  /** The mode that it gets if it is new and the task gives none. */
+  readonly newMode?: string;
   readonly force: boolean;
   readonly follow: boolean;
   readonly backup: boolean;
@@ -232,7 +234,9 @@ async function checkContent(host: Host, validate: string, { bytes, hostFile = ''
 const PRIVATE_MODE = '0600';
 
 /** The mode of a new file if `mode` is not given. */
-async function defaultMode(probe: Probe, { bytes, hostFile = '', isPrivate }: FileToWrite): Promise<string> {
+async function defaultMode(probe: Probe, { bytes, hostFile = '', isPrivate, newMode }: FileToWrite): Promise<string> {
+  if (newMode !== undefined) return newMode.padStart(4, '0');
+  if (probe.setting('quorate_semantics') === 'ansible') return '0644';
   if (bytes) {
     return isPrivate || (bytes.length <= MAX_TEXT_BYTES && holdsSecret(probe, bytes)) ? PRIVATE_MODE : '0644';
   }
@@ -287,7 +291,7 @@ async function withContent(
 }
 
 function changesFrom({ path, status, same, wanted, lines, mode }: FileState, given: FileToWrite): readonly Change[] {
-  const isPrivate = status === undefined && given.mode === undefined && mode === PRIVATE_MODE;
+  const isPrivate = status === undefined && (given.mode ?? given.newMode) === undefined && mode === PRIVATE_MODE;
   const more = isPrivate ? ' (readable only to its owner, because it is secret)' : lines === '' ? '' : ` (${lines})`;
   const after = `SHA-256 ${wanted.slice(0, 12)}…${more}`;
   const before = status === undefined ? 'absent' : status.type === 'link' ? 'a link' : `${status.size} bytes`;

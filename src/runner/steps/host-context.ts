@@ -101,6 +101,7 @@ function namesOf(state: PlayState, host: string, hostvars: Record<string, Value>
     ['allowed_risks', () => runState.allowed],
     ['repeated_run', () => runState.deps.repeated === true || runState.deps.recordedRun !== undefined],
     ['omit', () => OMIT],
+    ['quorate_semantics', () => play.semantics ?? 'quorate'],
     [CURRENT_FACTS, () => runState.hasCurrentFacts(host)],
   ]);
   const { diff = false, verbose = 0, limit } = runState.deps.options;

@@ -51,6 +51,7 @@ export async function attemptContext(
     },
     ...(where.as ? { login: where.as } : {}),
     ...(Object.keys(environment).length > 0 ? { environment } : {}),
+    ...localFolder(execution),
     files: await readLocalFiles(execution, params),
     progress: progress => runState.emit({ type: 'progress', where, progress }),
     holdsSecret: text => deps.mask(text) !== text,
@@ -59,6 +60,14 @@ export async function attemptContext(
   const probe = probeOf(where.on, connectionOptions);
   const withPaths = await withAbsolutePaths(task.module, params, probe);
   return { ...execution, params: withPaths, probe, connectionOptions, mode, onceOnly };
+}
+
+/** As in Ansible, local commands begin beside their playbook, unless it declares params, or they run as a user who may not enter it. */
+function localFolder({ play, names, where, runState }: Execution): Pick<ConnectionOptions, 'folder'> {
+  const { connection = runState.inventory.hosts.get(where.on)?.connection, become } = where.as ?? {};
+  const applies = play.extraVars !== undefined && connection === 'local' && (become?.user ?? 'root') === 'root';
+  const path = applies ? names.get('playbook_dir') : undefined;
+  return typeof path === 'string' && runState.deps.machine?.look(path) ? { folder: { host: where.on, path } } : {};
 }
 
 /** With `delegate_to`, the task's login is that of the other host, and `become` applies to both. */

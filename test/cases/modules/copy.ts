@@ -280,12 +280,12 @@ export const cases: readonly ModuleCase[] = [
     hosts: on({
       [ask('/a')]: { stdout: there('777').replace('81a4', 'a1ff'), later: [{ stdout: there('644') }] },
       [ask('/a').replace('stat', 'stat -L')]: there(),
-      [sum('/a')]: '015abd7f5cc57a2dd94b7590f04ad8084273905ee33ec5cebeae62276a97f862  /a\n',
+      [sum('/a')]: 'f9d86028c6e0d64e225186f96acb69338b2c59764df79162107f5c4bb34d1310  /a\n',
       'chmod 0644 -- /a': '',
     }),
     expect: {
-      changes: [{ what: '/a: content', before: 'a link', after: 'SHA-256 015abd7f5cc5…' }],
-      writes: { 'node001: /a': '{"a":1}' },
+      changes: [{ what: '/a: content', before: 'a link', after: 'SHA-256 f9d86028c6e0…' }],
+      writes: { 'node001: /a': '{"a": 1}' },
       runs: ['node001: chmod 0644 -- /a'],
     },
   },

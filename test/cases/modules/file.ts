@@ -190,8 +190,8 @@ export const cases: readonly ModuleCase[] = [
     expect: { lint: [{ at: ['src'], message: '`src` needs `state: link` or `state: hard`' }] },
   },
   {
-    name: 'the mode of a link',
-    params: { path: '/a', state: 'link', src: '/b', mode: '0600' },
+    name: 'the mode of a link that is not followed',
+    params: { path: '/a', state: 'link', src: '/b', mode: '0600', follow: false },
     expect: {
       lint: [{ at: ['mode'], severity: 'warning', message: '`mode` has no effect: a link has no mode of its own' }],
     },

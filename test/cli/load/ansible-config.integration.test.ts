@@ -35,6 +35,14 @@ describe('ansible.cfg', () => {
     });
   });
 
+  test('leaves files out of a folder of inventories', async () => {
+    const here = await project({
+      'ansible.cfg': '[inventory]\nignore_patterns = artifacts, ^cred\nignore_extensions = .gpg\n',
+      ...{ 'site/hosts': 'web1\n', 'site/credentials/token': 'web2\n', 'site/key.gpg': 'web3\n' },
+    });
+    expect((await here.quorate('inventory', '-i', 'site')).stdout.match(/web\d/g)?.at(-1)).toBe('web1');
+  });
+
   test('says how hosts are reached, and flags win over it', async () => {
     const here = await project({
       'ansible.cfg':

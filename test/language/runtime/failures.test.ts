@@ -48,12 +48,7 @@ const compileErrors: readonly Row[] = [
   ['{{ f(a=1, «b») }}', 'expression-syntax', 'an argument without a name stands after one with a name'],
   ["{{ 'a'«(»1) }}", 'expression-syntax', 'only functions and methods can be called'],
   ['{{ «12ab» }}', 'expression-syntax', '`12ab` is neither a number nor a name', 'put it in quotes'],
-  [
-    '{{ «12345678901234567890» }}',
-    'expression-syntax',
-    'the number 12345678901234567890 is too large',
-    'put it in quotes',
-  ],
+  [`{{ «${'9'.repeat(400)}» }}`, 'expression-syntax', `the number ${'9'.repeat(40)}… is too large`, 'put it in quotes'],
   // Names that do not exist
   ['{{ a | «upperr» }}', 'unknown-filter', 'there is no filter `upperr`', 'did you mean `upper`?'],
   ['{{ a | «zzzzzzzz» }}', 'unknown-filter', 'there is no filter `zzzzzzzz`'],

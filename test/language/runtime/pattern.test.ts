@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Fault } from '../../../src/language/runtime/fault.ts';
-import { readPattern } from '../../../src/language/runtime/pattern.ts';
+import { backtrackingRisk, matchWithTimeout, readPattern } from '../../../src/language/runtime/pattern.ts';
 
 const plain = { ignorecase: false, multiline: false };
 
@@ -36,7 +36,7 @@ describe('a pattern of Python', () => {
   });
 });
 
-describe('what is refused', () => {
+describe('what could take for ever is recognized, and ended', () => {
   test.each([
     ['(a+)+$', 'repeats a group'],
     ['((a*)b)*', 'repeats a group'],
@@ -47,6 +47,18 @@ describe('what is refused', () => {
     ['(a|)*', 'may begin alike'],
     ['(.|b){5,}', 'may begin alike'],
     ['(a+){30,50}', 'repeats a group'],
+  ])('%s', (pattern, message) => {
+    expect(backtrackingRisk(pattern)?.message).toContain(message);
+  });
+
+  test('on a short text too', () => {
+    const pattern = readPattern('(a+)+$', plain);
+    expect(() => matchWithTimeout(`${'a'.repeat(45)}!`, text => pattern.test(text), 20)).toThrow('takes too long');
+  });
+});
+
+describe('what is refused', () => {
+  test.each([
     ['(?<x>a)', '(?<'],
     ['(?>a)', '(?>'],
     ['(?x)a', '(?x'],

@@ -83,8 +83,10 @@ export function methodType(walk: Walk, node: MethodNode, view: View): Type {
 
 export function callType(walk: Walk, node: CallNode, view: View): Type {
   const { name, args } = node;
-  const spec = walk.enclosing.macro(name.text) ?? functionsByName.get(name.text);
-  const types = argumentTypes(walk, args, strict(view));
+  const macro = walk.enclosing.macro(name.text);
+  const spec = macro ?? functionsByName.get(name.text);
+  // A macro can test whether its arguments are defined.
+  const types = argumentTypes(walk, args, macro ? tolerant(view) : strict(view));
   if (!spec) {
     walk.report.unknownWord(name, unknownFunction(name.text));
     return anything;

@@ -68,10 +68,15 @@ class Checker implements Walk {
       case 'not':
         this.condition(node.of, inside);
         break;
-      case 'logic':
+      case 'logic': {
         this.condition(node.left, inside);
-        this.condition(node.right, where(inside, node.left, node.operator === 'and'));
+        const after = where(inside, node.left, node.operator === 'and');
+        // `x is not defined or not x` asks whether it is empty.
+        const asksForEmpty = node.operator === 'or' && node.left.kind === 'test' && node.right.kind === 'not';
+        if (asksForEmpty) this.type(node.right, after);
+        else this.condition(node.right, after);
         break;
+      }
       case 'ternary':
         this.type(node.condition, inside);
         this.condition(node.value, where(inside, node.condition, true));

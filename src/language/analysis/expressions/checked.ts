@@ -22,6 +22,8 @@ export interface TypeScope {
   unset?(name: string): MaybeUndefined | undefined;
   /** True for a name whose value others can replace, such as the default of a role. */
   isReplaceable?(name: string): boolean;
+  /** True for an undefined name that is nearly a defined one, and that nothing outside the playbook is likely to define. */
+  isMisspelt?(name: string): boolean;
   names(): Iterable<string>;
   /** What helps with an undefined name that resembles no other. */
   readonly hint?: string | undefined;

@@ -43,7 +43,8 @@ function definedType({ types, report }: Walk, name: string, at: Place, view: Vie
   if (view.defined.has(name)) return anything;
   if (view.tolerant) return nothing;
   const hint = knownReplacement(name) ?? didYouMean(name, types.names()) ?? types.hint;
-  report.add(types.undefinedNameIs ?? 'error', 'undefined-name', at, `\`${name}\` is not defined`, hint);
+  const severity = types.isMisspelt?.(name) ? 'error' : (types.undefinedNameIs ?? 'error');
+  report.add(severity, 'undefined-name', at, `\`${name}\` is not defined`, hint);
   return anything;
 }
 

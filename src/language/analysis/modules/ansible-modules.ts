@@ -131,6 +131,8 @@ xfs_quota xml yarn yum yum_repository yum_versionlock zfs zfs_delegate_admin zfs
 /** Modules that ansible-core has had since 2.15. */
 const newer = new Set(['deb822_repository', 'dnf5', 'mount_facts']);
 
+export const ansibleModuleNames: readonly string[] = [...modules, ...newer];
+
 /** Whether Ansible, or a collection, has a module of that name; one with dots is of a collection. */
 export function isAnsibleModule(name: string): boolean {
   const [, family] = /^([a-z0-9]+)_/.exec(name) ?? [];

@@ -1,6 +1,6 @@
 import { Undefined } from '../../../core/failure.ts';
 import type { Module } from '../../../core/module.ts';
-import { ignoredParameters, parameterName } from '../../../core/parameters/convert.ts';
+import { ignoredParameters, octalDigits, parameterName } from '../../../core/parameters/convert.ts';
 import type { Span } from '../../../core/source.ts';
 import type { Scope } from '../../../core/template.ts';
 import { paramsValidator } from '../../../core/validate.ts';
@@ -24,6 +24,7 @@ import { fromSchema } from '../../types/schema-types.ts';
 import { anyMap, describe as describeType, type Type, typeOfValue, union } from '../../types/types.ts';
 import type { Analysis } from '../analysis.ts';
 import { handledExpressions } from '../handled-failures.ts';
+import type { NamedFile } from '../local-files.ts';
 import type { Names } from '../names/names.ts';
 import { analyzeRendered } from '../rendered-template.ts';
 import { withDefaults } from './module-defaults.ts';
@@ -91,7 +92,12 @@ export function analyzeArgs(
   }
   if (errors.every(e => args.holes.some(hole => hole.every((k, i) => e.path[i] === k)))) {
     ownFindings(analysis, module, key, map, json, args.holes);
-    noteLocalFiles(analysis, module, map, { json, holes: args.holes, folders });
+    noteLocalFiles(analysis, module, map, {
+      json,
+      holes: args.holes,
+      folders,
+      isOptional: names.isOptional || analysis.isFailureHandled,
+    });
   }
   const name = module.rendered && parts.get(module.rendered.from);
   if (!module.rendered || !name) return { template, parts };
@@ -216,7 +222,8 @@ class Args {
     const { value } = node;
     const wanted = schemas.flatMap(alternativesOf);
     if (node.word !== undefined && wanted.some(s => s.type === 'boolean')) parseBooleanWord(this.analysis, node);
-    if (typeof value !== 'string') return { template: literalTemplate(value, node.span), json: value };
+    if (schemas.some(s => s['x-quorate-mode'] === true)) warnOfDecimalMode(this.analysis, node);
+    if (typeof value !== 'string') return { template: parseScalar(this.analysis, node), json: value };
     if (bare) {
       const conditions = schemas.length === 0 || wanted.some(s => s.type === 'boolean');
       const compile = conditions ? compileCondition : compileExpression;
@@ -250,6 +257,17 @@ class Args {
     }
     return { template, json: '' };
   }
+}
+
+/** Ansible takes `mode: 644` for a decimal number, which nobody means. */
+function warnOfDecimalMode(analysis: Analysis, { value, span }: ScalarNode): void {
+  const written = span.source.text.slice(span.start, span.end);
+  if (typeof value !== 'number' || !/^[1-7]\d+$/.test(written) || Number(octalDigits(value)) !== value) return;
+  const [meant, decimal] = [octalDigits(value), `0${value.toString(8)}`];
+  analysis.warning('invalid-value', span, `${written} means the mode ${meant} here, and ${decimal} in Ansible`, {
+    hint: `write '${meant}'`,
+    fix: { span, replacement: `'${meant}'` },
+  });
 }
 
 /** The template, with a text in place of what is undefined. */
@@ -298,14 +316,14 @@ function noteLocalFiles(
   analysis: Analysis,
   module: Module,
   map: MapNode,
-  { json, holes, folders }: { json: Json; holes: readonly (readonly string[])[]; folders: readonly string[] },
+  { json, holes, ...where }: { json: Json; holes: readonly (readonly string[])[] } & Omit<NamedFile, 'span' | 'name'>,
 ): void {
   const unknown = Object.fromEntries(holes.map(([name = '']) => [name, null]));
   const params = { ...literalOf(json, holes), ...unknown };
   for (const [at, name] of Object.entries(module.localFiles?.(params) ?? {})) {
     const [first = '', ...rest] = at.split('/');
     const value = entry(map, first)?.value;
-    if (value) analysis.localFiles.push({ span: nodeAt(value, rest).span, name, folders });
+    if (value) analysis.localFiles.push({ span: nodeAt(value, rest).span, name, ...where });
   }
 }
 

@@ -1,17 +1,23 @@
 import type { Fix } from '../../../core/diagnostic.ts';
+import type { Module } from '../../../core/module.ts';
 import type { Span } from '../../../core/source.ts';
 import { didYouMean, surelyMeant } from '../../hints/did-you-mean.ts';
 import { spellingFix } from '../../hints/fixes.ts';
 import { at, keysOf } from '../../schemas/schema-walk.ts';
 import type { Entry, Node } from '../../syntax/document.ts';
 import { withoutPrefix } from '../../syntax/prefix.ts';
+import type { TypedTemplate } from '../../templates/template.ts';
 import type { Analysis } from '../analysis.ts';
-import { isAnsibleModule } from './ansible-modules.ts';
+import type { Context } from '../context.ts';
+import { ansibleModuleNames, isAnsibleModule } from './ansible-modules.ts';
+import { absentModule, canWait } from './optional.ts';
 
 /** Reports a key that should name a module. The name of one that Ansible has is no misspelt one of ours. */
 export function reportUnknownModule(analysis: Analysis, { key, keySpan, value }: Entry): void {
   const name = withoutPrefix(key);
-  if (analysis.isBroken(name)) return;
+  const problem = analysis.problemOf(name);
+  if (problem?.code === 'unknown-module') analysis.error(problem.code, keySpan, problem.why, { hint: problem.hint });
+  if (problem) return;
   const similar = didYouMean(name, analysis.modules.keys());
   const report = analysis.lacksRoles && similar === undefined ? analysis.warning : analysis.error;
   report.call(analysis, 'unknown-module', keySpan, `there is no module \`${name}\``, {
@@ -20,6 +26,24 @@ export function reportUnknownModule(analysis: Analysis, { key, keySpan, value }:
       ? `it is a module of Ansible that is not here: use \`command\`, or begin one of your own with \`quorate new module ${name.replace(/^.*\./, '')}\``
       : (similar ?? `see \`quorate doc\` for those there are; \`quorate new module ${name}\` begins one of your own`),
   });
+}
+
+/** For a module that is not there, in a task that may never run: a module that fails. */
+export function standInFor(
+  context: Context,
+  { key, keySpan }: Entry,
+  when: readonly TypedTemplate[],
+): Module | undefined {
+  const { analysis } = context;
+  const name = withoutPrefix(key);
+  const problem = analysis.problemOf(name);
+  if (problem && problem.code !== 'unknown-module') return undefined;
+  const message = problem?.why ?? `there is no module \`${name}\``;
+  const known = isAnsibleModule(name)
+    ? []
+    : [...analysis.modules.keys(), ...ansibleModuleNames.filter(one => one[0] === name[0])];
+  const absent = { code: 'unknown-module', name, span: keySpan, message, known } as const;
+  return canWait(context, when, absent) ? absentModule(absent, problem?.hint) : undefined;
 }
 
 /** Only where the module that would be meant takes what the task gives it. */

@@ -1,5 +1,6 @@
 import { insertLayer, type Level } from '../../../core/precedence.ts';
 import type { Span } from '../../../core/source.ts';
+import { surelyMeant } from '../../hints/did-you-mean.ts';
 import { magicNames } from '../../syntax/identifiers.ts';
 import type { TypedTemplate } from '../../templates/template.ts';
 import {
@@ -129,7 +130,22 @@ export class Names implements TypeScope {
   }
 
   isReplaceable(name: string): boolean {
-    return this.layers.find(({ names }) => names.has(name))?.level === 'role-defaults';
+    const { level } = this.layers.find(({ names }) => names.has(name)) ?? {};
+    return level === 'role-defaults' || level === 'role-params';
+  }
+
+  /** Without an inventory, only names that no inventory sets are compared: registers, facts and the variables of loops. */
+  isMisspelt(name: string): boolean {
+    const compared = this.layers.filter(
+      ({ level, loop }) => this.analysis.hosts === 'known' || level === 'found' || loop,
+    );
+    const meant = surelyMeant(
+      name,
+      compared.flatMap(({ names }) => [...names.keys()]),
+    );
+    // Roles often have both `port` and `ports`, or `port` and `_port`.
+    const stem = (one: string) => one.replace(/^_+/, '').replace(/[s\d]$/, '');
+    return meant !== undefined && stem(meant) !== stem(name);
   }
 
   names(): Iterable<string> {
@@ -164,7 +180,7 @@ export class Names implements TypeScope {
         );
       }
     }
-    this.analysis.noteLookups(lookups);
+    this.analysis.noteLookups(lookups, this.isOptional);
     this.analysis.report(...diagnostics);
     return type;
   }
@@ -182,6 +198,16 @@ export class Names implements TypeScope {
   get undefinedNameIs(): 'error' | 'warning' {
     const isReached = this.analysis.hosts === 'known' && this.conditions.length === 0;
     return this.start.isStrict || isReached ? 'error' : 'warning';
+  }
+
+  /** True if the playbook declares params. */
+  get isStrict(): boolean {
+    return this.start.isStrict === true;
+  }
+
+  /** True if this place may never be reached, so that what is missing here need not stop the run. Never in a playbook that declares params. */
+  get isOptional(): boolean {
+    return !this.start.isStrict && this.circumstances.written.length > 0;
   }
 
   /** Checks conditions one after the other: what one tests with `is defined` counts as defined for those after it. */

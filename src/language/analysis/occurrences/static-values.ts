@@ -1,5 +1,5 @@
 import type { Template } from '../../../core/template.ts';
-import { isList, isMap, type Json, Unknown, type Value } from '../../../core/value.ts';
+import { ExactNumber, isList, isMap, type Json, Unknown, type Value } from '../../../core/value.ts';
 import { outlined } from '../../templates/template.ts';
 
 /** Looks up the value of a variable in the playbook's text; undefined if it is known only in a run. */
@@ -81,6 +81,7 @@ export function mapOrEmpty(value: Json | undefined): { readonly [key: string]: J
 
 function asJson(value: Value): Json {
   if (value instanceof Unknown) return '\u{E000}\u{E001}';
+  if (value instanceof ExactNumber) return String(value);
   if (isList(value)) return value.map(asJson);
   return isMap(value) ? Object.fromEntries(Object.entries(value).map(([key, item]) => [key, asJson(item)])) : value;
 }

@@ -1,5 +1,5 @@
 import { search } from 'jmespath';
-import { isList, isMap, type Value, type ValueMap } from '../../../core/value.ts';
+import { ExactNumber, isList, isMap, mapFrom, type Value, type ValueMap } from '../../../core/value.ts';
 import {
   anyList,
   anyMap,
@@ -17,6 +17,7 @@ import type { Call } from '../call.ts';
 import { Fault } from '../fault.ts';
 import { pairsOf } from '../functions.ts';
 import { need } from '../missing.ts';
+import { isFloat } from '../numbers.ts';
 import { equal } from '../operators.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 import { kindOf, pythonText } from '../text.ts';
@@ -36,7 +37,7 @@ function asValue(found: unknown): Value {
   if (typeof found === 'string' || typeof found === 'number' || typeof found === 'boolean') return found;
   if (Array.isArray(found)) return found.map(asValue);
   if (typeof found !== 'object' || found === null) return null;
-  return Object.fromEntries(Object.entries(found).map(([key, inner]) => [key, asValue(inner)]));
+  return mapFrom(Object.entries(found).map(([key, inner]) => [key, asValue(inner)]));
 }
 
 function query(call: Call): Value {
@@ -53,7 +54,7 @@ function query(call: Call): Value {
 function pythonType(value: Value): string {
   if (value === null) return 'NoneType';
   if (typeof value === 'boolean') return 'bool';
-  if (typeof value === 'number') return Number.isInteger(value) ? 'int' : 'float';
+  if (typeof value === 'number' || value instanceof ExactNumber) return isFloat(value) ? 'float' : 'int';
   if (typeof value === 'string') return 'str';
   return isList(value) ? 'list' : 'dict';
 }
@@ -70,7 +71,7 @@ function withKeys(value: Value, keeps: (key: string) => boolean, drops: boolean)
     const deeper = drops ? null : withKeys(inner, keeps, drops);
     return (isMap(deeper) || isList(deeper)) && Object.keys(deeper).length > 0 ? [[key, deeper]] : [];
   });
-  return Object.fromEntries(entries);
+  return mapFrom(entries);
 }
 
 function keyMatcher(call: Call): (key: string) => boolean {
@@ -104,7 +105,7 @@ function grouped(call: Call): ValueMap {
     if (found.has(key)) throw new Fault('two items have the same value there', 'group them with `groupby`');
     found.set(key, item);
   }
-  return Object.fromEntries(found);
+  return mapFrom(found);
 }
 
 function mergedBy(call: Call): Value {
@@ -114,7 +115,7 @@ function mergedBy(call: Call): Value {
   for (const item of lists.flat()) {
     if (!isMap(item)) throw new Fault(`\`lists_mergeby\` wants lists of maps, not of ${kindOf(item)}`);
     const key = pythonText(need(followPath(item, index)));
-    merged.set(key, Object.fromEntries([...Object.entries(merged.get(key) ?? {}), ...Object.entries(item)]));
+    merged.set(key, mapFrom([...Object.entries(merged.get(key) ?? {}), ...Object.entries(item)]));
   }
   return [...merged].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, item]) => item);
 }
@@ -152,7 +153,7 @@ export const collectionFilters: readonly FilterSpec[] = [
     input: anyList,
     parameters: [],
     returns: () => anyMap,
-    apply: call => Object.fromEntries(pairsOf(call.items())),
+    apply: call => mapFrom(pairsOf(call.items())),
   },
   {
     name: 'dict_kv',
@@ -161,7 +162,7 @@ export const collectionFilters: readonly FilterSpec[] = [
     input: anything,
     parameters: [{ name: 'key', type: stringType }],
     returns: () => anyMap,
-    apply: call => Object.fromEntries([[call.textArgument('key'), call.input]]),
+    apply: call => mapFrom([[call.textArgument('key'), call.input]]),
   },
   {
     name: 'version_sort',
@@ -185,7 +186,7 @@ export const collectionFilters: readonly FilterSpec[] = [
     apply: call => {
       const counts = new Map<string, number>();
       for (const item of call.items()) counts.set(pythonText(item), (counts.get(pythonText(item)) ?? 0) + 1);
-      return Object.fromEntries(counts);
+      return mapFrom(counts);
     },
   },
   {

@@ -1,5 +1,14 @@
 import { OMIT } from '../../../core/value.ts';
-import { alternatives, anything, booleanType, nullType, stringType, type Type, union } from '../../types/types.ts';
+import {
+  alternatives,
+  anyMap,
+  anything,
+  booleanType,
+  nullType,
+  stringType,
+  type Type,
+  union,
+} from '../../types/types.ts';
 import { Fault } from '../fault.ts';
 import { Missing } from '../missing.ts';
 import type { FilterSpec } from '../signature.ts';
@@ -8,6 +17,9 @@ import { truthy } from '../text.ts';
 function withoutNull(type: Type): Type {
   return union(...alternatives(type).filter(t => t.kind !== 'null'));
 }
+
+/** `default({})` stands in for a map with any keys. */
+const opened = (type: Type): Type => (type.kind === 'map' && type.properties.size === 0 ? anyMap : type);
 
 export const defaultFilters: readonly FilterSpec[] = [
   {
@@ -28,7 +40,7 @@ export const defaultFilters: readonly FilterSpec[] = [
     takesUndefined: true,
     takesUnknownParts: true,
     lazy: true,
-    returns: (input, argument) => union(withoutNull(input), argument('default_value'), input),
+    returns: (input, argument) => union(withoutNull(input), opened(argument('default_value')), input),
     apply: call => {
       const { slot } = call;
       // A var that is `omit` has no value, but where it is a whole parameter.

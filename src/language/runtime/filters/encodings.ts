@@ -1,3 +1,4 @@
+import { bytesOfText, textOfBytes } from '../../../core/ansible/bytes.ts';
 import { digest } from '../../../core/digest.ts';
 import { isList, isMap, type Value } from '../../../core/value.ts';
 import { anyList, anyMap, integerType, numberType, oneOf, stringType, union } from '../../types/types.ts';
@@ -20,6 +21,7 @@ function decode(text: string, as: string): string {
   if (!/^[A-Za-z0-9+/]*={0,2}$/.test(spaceless) || spaceless.length % 4 !== 0)
     throw new Fault('the text is not base64');
   const bytes = Buffer.from(spaceless, 'base64');
+  if (bufferEncoding(as) === 'utf8') return textOfBytes(bytes);
   const decoded = bytes.toString(bufferEncoding(as));
   if (Buffer.from(decoded, bufferEncoding(as)).equals(bytes)) return decoded;
   throw new Fault(`what the base64 stands for is no text in ${as}`);
@@ -27,7 +29,7 @@ function decode(text: string, as: string): string {
 
 function hash(text: string, kind: string): string {
   if (!hashes.includes(kind)) throw new Fault(`there is no hash \`${kind}\``, hashes.join(', '));
-  return digest(kind, text).toString('hex');
+  return digest(kind, bytesOfText(text)).toString('hex');
 }
 
 /** As Python's `quote` with `/` left as it is. */
@@ -74,11 +76,15 @@ export const encodingFilters: readonly FilterSpec[] = [
     input: stringType,
     parameters: [encoding],
     returns: () => stringType,
-    apply: call => Buffer.from(call.text(), bufferEncoding(call.textArgument('encoding'))).toString('base64'),
+    apply: call => {
+      const as = bufferEncoding(call.textArgument('encoding'));
+      return (as === 'utf8' ? bytesOfText(call.text()) : Buffer.from(call.text(), as)).toString('base64');
+    },
   },
   {
     name: 'b64decode',
-    summary: 'The text that base64 stands for. What is no base64, or no text, is an error.',
+    summary:
+      'The text that base64 stands for. Bytes that are no text survive for `b64encode` and the `content` of `copy`.',
     examples: [{ expression: "'cXVvcmF0ZQ==' | b64decode", value: 'quorate' }],
     input: stringType,
     parameters: [encoding],

@@ -1,4 +1,4 @@
-import { isList, isMap, type Value, type ValueMap } from '../../../core/value.ts';
+import { entriesOf, isList, isMap, mapFrom, type Value, type ValueMap } from '../../../core/value.ts';
 import {
   anyList,
   anyMap,
@@ -78,11 +78,11 @@ function sortedEntries(call: Call): Value {
   if (by !== 'key' && by !== 'value') throw new Fault('`by` is key or value');
   const folds = !call.flag('case_sensitive');
   const sign = call.flag('reverse') ? -1 : 1;
-  const keyOf = ([key, value]: readonly [string, Value]): Value => {
+  const keyOf = ([key, value]: readonly [string | number, Value]): Value => {
     const chosen = by === 'key' ? key : value;
     return folds && typeof chosen === 'string' ? chosen.toLowerCase() : chosen;
   };
-  return Object.entries(call.map()).sort((a, b) => sign * order(keyOf(a), keyOf(b)));
+  return entriesOf(call.map()).sort((a, b) => sign * order(keyOf(a), keyOf(b)));
 }
 
 function longestZip(call: Call): Value {
@@ -151,7 +151,7 @@ function rekeyed(call: Call): Value {
       throw new Fault(`two items have the same \`${key}\``, "duplicates='overwrite' takes the last");
     found.set(name, item);
   }
-  return Object.fromEntries(found);
+  return mapFrom(found);
 }
 
 export const itertoolsFilters: readonly FilterSpec[] = [
@@ -243,7 +243,7 @@ export const itertoolsFilters: readonly FilterSpec[] = [
     parameters: [],
     takesUnknownParts: true,
     returns: () => listOf(anyList),
-    apply: call => Object.entries(call.map()),
+    apply: call => entriesOf(call.map()),
   },
   {
     name: 'zip_longest',

@@ -105,7 +105,7 @@ export const jsonFilters: readonly FilterSpec[] = [
     input: anything,
     parameters: layout(null, false, true),
     returns: () => stringType,
-    apply: call => toJson(call.input, layoutOf(call)),
+    apply: call => toJson(call.exactInput, layoutOf(call)),
   },
   {
     name: 'to_nice_json',
@@ -116,7 +116,7 @@ export const jsonFilters: readonly FilterSpec[] = [
     input: anything,
     parameters: layout(4, true, true),
     returns: () => stringType,
-    apply: call => toJson(call.input, layoutOf(call)),
+    apply: call => toJson(call.exactInput, layoutOf(call)),
   },
   {
     name: 'from_json',

@@ -1,4 +1,4 @@
-import { isList, isMap, Unknown, type Value, type ValueMap } from '../../../core/value.ts';
+import { entriesOf, isList, isMap, mapFrom, Unknown, type Value, type ValueMap } from '../../../core/value.ts';
 import {
   anyMap,
   anything,
@@ -24,14 +24,14 @@ const valueName: ParameterSpec = { name: 'value_name', type: stringType, default
 const listMerges = ['replace', 'keep', 'append', 'prepend', 'append_rp', 'prepend_rp'];
 
 function combine(left: ValueMap, right: ValueMap, recursive: boolean, lists: string): ValueMap {
-  const merged = new Map<string, Value>(Object.entries(left));
-  for (const [key, value] of Object.entries(right)) {
+  const merged = new Map<string | number, Value>(entriesOf(left));
+  for (const [key, value] of entriesOf(right)) {
     const old = merged.get(key);
     if (old !== undefined && recursive && isMap(old) && isMap(value)) merged.set(key, combine(old, value, true, lists));
     else if (old !== undefined && isList(old) && isList(value)) merged.set(key, combineLists(old, value, lists));
     else merged.set(key, value);
   }
-  return Object.fromEntries(merged);
+  return mapFrom(merged);
 }
 
 function combineLists(old: readonly Value[], value: readonly Value[], how: string): readonly Value[] {
@@ -77,7 +77,7 @@ function toMap(call: Call): Value {
     if (isList(k) || isMap(k)) throw new Fault(`a key must be a string, not ${kindOf(k)}`);
     return [pythonText(k), v];
   });
-  return Object.fromEntries(entries);
+  return mapFrom(entries);
 }
 
 /** The map that both make: what is in the right one counts. */
@@ -121,8 +121,8 @@ export const mapFilters: readonly FilterSpec[] = [
     apply: call => {
       const key = call.textArgument('key_name');
       const value = call.textArgument('value_name');
-      return Object.entries(call.map()).map(([k, v]) =>
-        Object.fromEntries([
+      return entriesOf(call.map()).map(([k, v]) =>
+        mapFrom([
           [key, k],
           [value, v],
         ]),

@@ -1,26 +1,30 @@
-import type { Value } from '../../../core/value.ts';
+import { ExactNumber, type Value } from '../../../core/value.ts';
 import { alternatives, anything, booleanType, fits, integerType, numberType, oneOf, union } from '../../types/types.ts';
+import type { Call } from '../call.ts';
 import { Fault } from '../fault.ts';
+import { floatOf, integerOf, isFloat } from '../numbers.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 
 const fallback: ParameterSpec = { name: 'default', type: anything, default: 0 };
 
+const MOST_DIGITS = 150;
+
 /** Reads a whole number; 0x, 0o and 0b where the base is their own or 0. */
-function readInteger(text: string, base: number): number | undefined {
+function readInteger(text: string, base: number): Value | undefined {
   const found = /^\s*([+-]?)(0[xX]|0[oO]|0[bB])?([0-9a-zA-Z]+(?:_[0-9a-zA-Z]+)*)\s*$/.exec(text);
   if (!found) return undefined;
   const [, sign, prefix, digits = ''] = found;
   const own = prefix ? { x: 16, o: 8, b: 2 }[prefix[1]?.toLowerCase() ?? ''] : undefined;
   if (prefix && own !== base && base !== 0) return undefined;
   const radix = own ?? (base === 0 ? 10 : base);
-  let value = 0;
+  if (digits.length > MOST_DIGITS) throw new Fault(`the number has more than ${MOST_DIGITS} digits`);
+  let value = 0n;
   for (const digit of digits.replaceAll('_', '').toLowerCase()) {
     const worth = Number.parseInt(digit, 36);
     if (worth >= radix) return undefined;
-    value = value * radix + worth;
+    value = value * BigInt(radix) + BigInt(worth);
   }
-  if (!Number.isSafeInteger(value)) throw new Fault('the number is too large to be kept exactly', 'keep it as text');
-  return sign === '-' && value !== 0 ? -value : value;
+  return integerOf(sign === '-' ? -value : value);
 }
 
 function readDecimal(text: string): number | undefined {
@@ -29,7 +33,8 @@ function readDecimal(text: string): number | undefined {
   return Number.isFinite(value) ? value : undefined;
 }
 
-function toInteger(value: Value, base: number): number | undefined {
+function toInteger(value: Value, base: number): Value | undefined {
+  if (value instanceof ExactNumber) return value;
   if (typeof value === 'number') return Math.trunc(value) || 0;
   if (typeof value === 'boolean') return value ? 1 : 0;
   if (typeof value !== 'string') return undefined;
@@ -70,6 +75,10 @@ function round(value: number, digits: number, method: string): number {
   throw new Fault(`there is no way of rounding called \`${method}\``, 'common, ceil or floor');
 }
 
+/** A float if the input is one. */
+const withKindOf = (call: Call, value: number): Value =>
+  isFloat(call.exactInput) ? floatOf(value, call.context.scope) : value;
+
 export const numberFilters: readonly FilterSpec[] = [
   {
     name: 'int',
@@ -98,8 +107,10 @@ export const numberFilters: readonly FilterSpec[] = [
     apply: call => {
       const { input } = call;
       if (typeof input === 'string' && /^\s*[+-]?nan\s*$/i.test(input)) return Number.NaN;
-      const value = typeof input === 'string' ? readDecimal(input) : typeof input === 'boolean' ? Number(input) : input;
-      return typeof value === 'number' ? value : call.argument('default');
+      const isNumber = typeof input === 'boolean' || input instanceof ExactNumber;
+      const read = typeof input === 'string' ? readDecimal(input) : input;
+      const value = isNumber ? Number(input) : read;
+      return typeof value === 'number' ? floatOf(value, call.context.scope) : call.argument('default');
     },
   },
   {
@@ -122,7 +133,7 @@ export const numberFilters: readonly FilterSpec[] = [
     parameters: [],
     returns: input =>
       fits(input, integerType) && alternatives(input).every(t => t.kind === 'integer') ? integerType : numberType,
-    apply: call => Math.abs(call.number()),
+    apply: call => withKindOf(call, Math.abs(call.number())),
   },
   {
     name: 'round',
@@ -137,6 +148,10 @@ export const numberFilters: readonly FilterSpec[] = [
       { name: 'method', type: oneOf('common', 'ceil', 'floor'), default: 'common' },
     ],
     returns: () => numberType,
-    apply: call => round(call.number(), call.wholeArgument('precision'), call.textArgument('method')),
+    apply: call => {
+      const method = call.textArgument('method');
+      const rounded = round(call.number(), call.wholeArgument('precision'), method);
+      return method === 'common' ? withKindOf(call, rounded) : floatOf(rounded, call.context.scope);
+    },
   },
 ];

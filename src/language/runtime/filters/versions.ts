@@ -11,6 +11,6 @@ export const versionFilters: readonly FilterSpec[] = [
     input: stringType,
     parameters: versionParameters,
     returns: () => booleanType,
-    apply: call => matchesVersion(call.text(), call.textArgument('operator'), call.textArgument('version')),
+    apply: matchesVersion,
   },
 ];

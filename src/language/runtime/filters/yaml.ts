@@ -1,6 +1,6 @@
 import { parseAllDocuments, visit, YAMLParseError } from 'yaml';
 import { whyUnreadable } from '../../../core/limits/unreadable.ts';
-import { isList, isMap, type Value } from '../../../core/value.ts';
+import { isList, isMap, mapFrom, type Value } from '../../../core/value.ts';
 import {
   anyList,
   anything,
@@ -93,7 +93,7 @@ function asValue(parsed: unknown, depth = 0): Value {
   if (typeof parsed === 'boolean' || typeof parsed === 'number' || typeof parsed === 'string') return parsed;
   if (Array.isArray(parsed)) return parsed.map(item => asValue(item, depth + 1));
   if (!(parsed instanceof Map)) throw new Fault('the YAML has a value that cannot stand here');
-  return Object.fromEntries([...parsed].map(([key, inner]) => [keyOf(asValue(key)), asValue(inner, depth + 1)]));
+  return mapFrom([...parsed].map(([key, inner]) => [keyOf(asValue(key)), asValue(inner, depth + 1)]));
 }
 
 function keyOf(key: Value): string {

@@ -12,10 +12,11 @@ import { matchWithTimeout, readPattern } from '../pattern.ts';
 import { readLiteral } from '../python/literal.ts';
 import { readPairs } from '../python/pairs.ts';
 import type { CallContext } from '../signature.ts';
+import { templateNames } from '../template-names.ts';
 import { pythonText } from '../text.ts';
 import { decryptVault, isVaulted } from '../vault.ts';
 import { type LookupSpec, option, textTerms } from './lookup.ts';
-import { lookupPaths, searchedFolders } from './lookup-paths.ts';
+import { firstFoundFolders, lookupPaths, searchedFolders } from './lookup-paths.ts';
 
 const notFound = (
   name: string,
@@ -79,7 +80,7 @@ function rendered(call: Call, name: string): Slot {
       wrong?.message ?? `${name} has errors`,
       wrong?.span ? { span: wrong.span } : {},
     );
-  const written = value.render(withVars(call.context.scope, call.argument('template_vars')));
+  const written = value.render(withVars(call.context.scope, call.argument('template_vars'), source.name));
   if (typeof written !== 'string') return written;
   const literal = call.flag('convert_data') ? readLiteral(written) : undefined;
   // As in Ansible, the text ends with at least as many line breaks as the file.
@@ -92,13 +93,13 @@ function breaksAtEnd(text: string): number {
   return count;
 }
 
-function withVars(scope: Scope, vars: Value): Scope {
-  if (!isMap(vars) || Object.keys(vars).length === 0) return scope;
-  return {
-    machine: scope.machine,
-    derived: scope.derived,
-    get: name => (Object.hasOwn(vars, name) ? vars[name] : scope.get(name)),
+function withVars(scope: Scope, vars: Value, path: string): Scope {
+  const { machine, derived } = scope;
+  const get = (name: string): Value | undefined => {
+    const value = isMap(vars) && Object.hasOwn(vars, name) ? vars[name] : scope.get(name);
+    return value === undefined && Object.hasOwn(templateNames, name) ? templateNames[name]?.(path, machine) : value;
   };
+  return { machine, derived, get, names: () => scope.names?.() ?? [] };
 }
 
 /** `[{files: […], paths: […], skip: true}]`, or names. */
@@ -132,13 +133,9 @@ function candidates(
 
 function firstFound(call: Call): readonly Slot[] {
   const { names, skips } = candidates(call.rest(), call);
-  for (const name of names) {
-    const { from } = call.context;
-    const beside = ['templates', 'vars', 'tasks'].map(kind => posix.join(posix.dirname(from), kind, name));
-    for (const path of [
-      ...lookupPaths(expandHome(name, call), call.context),
-      ...(posix.isAbsolute(name) ? [] : beside),
-    ]) {
+  const folders = firstFoundFolders(call.textArgument('subdir'), call.context);
+  for (const name of names.map(one => expandHome(one, call))) {
+    for (const path of posix.isAbsolute(name) ? [name] : folders.map(folder => posix.join(folder, name))) {
       const found = call.machine().look(path);
       if (found?.kind) return [found.path];
     }
@@ -278,7 +275,12 @@ export const fileLookups: readonly LookupSpec[] = [
     summary: 'The path of the first file that is there; nothing with `skip` where none is.',
     example: "lookup('first_found', [inventory_hostname ~ '.yml', 'default.yml'])",
     usesMachine: true,
-    options: [option('files', anything, null), option('paths', anything, null), option('skip', booleanType, false)],
+    options: [
+      option('files', anything, null),
+      option('paths', anything, null),
+      option('skip', booleanType, false),
+      option('subdir', stringType, 'files'),
+    ],
     find: firstFound,
   },
   {

@@ -10,9 +10,22 @@ export function lookupPaths(name: string, { from, scope }: Pick<CallContext, 'fr
 }
 
 export function searchedFolders({ from, scope }: Pick<CallContext, 'from' | 'scope'>): readonly string[] {
-  const playbookDir = scope.get('playbook_dir');
-  const beside = typeof playbookDir === 'string' ? besideFolder(playbookDir) : [];
-  return [...new Set([...lookupFolders(from), ...beside])];
+  return [
+    ...new Set([...lookupFolders(from), ...[scope.get('role_path'), scope.get('playbook_dir')].flatMap(besideValue)]),
+  ];
+}
+
+const besideValue = (folder: unknown): readonly string[] => (typeof folder === 'string' ? besideFolder(folder) : []);
+
+/** Where `first_found` looks, as in Ansible: in `subdir` of the role, of the file and of the playbook, each before that folder itself. */
+export function firstFoundFolders(subdir: string, context: Pick<CallContext, 'from' | 'scope'>): readonly string[] {
+  const { from, scope } = context;
+  const [role, playbook] = [scope.get('role_path'), scope.get('playbook_dir')];
+  const here = posix.dirname(from);
+  const ofRole = typeof role === 'string' ? [role, posix.join(role, 'tasks')] : [];
+  const bases = [...ofRole, here, ...(typeof playbook === 'string' ? [playbook] : [])];
+  const others = [...searchedFolders(context), ...['templates', 'vars', 'tasks'].map(kind => posix.join(here, kind))];
+  return [...new Set([...bases.flatMap(base => [posix.join(base, subdir), base]), ...others])];
 }
 
 /** Where a lookup keeps a file: beside the playbook, also for a role. */

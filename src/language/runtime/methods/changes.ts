@@ -1,4 +1,4 @@
-import { isMap, type Value, type ValueMap } from '../../../core/value.ts';
+import { entriesOf, isMap, mapFrom, type Value, type ValueMap } from '../../../core/value.ts';
 import { anyList, anyMap, anything, booleanType, integerType, nullType, type Type, union } from '../../types/types.ts';
 import type { Call } from '../call.ts';
 import { Fault } from '../fault.ts';
@@ -185,5 +185,5 @@ export function privateCopy(value: Value): Value {
   if (!isMap(value)) return value;
   const properties = Object.entries(Object.getOwnPropertyDescriptors(value));
   if (properties.some(([, property]) => property.get)) return value;
-  return Object.fromEntries(properties.map(([key, property]) => [key, privateCopy(property.value)]));
+  return mapFrom(entriesOf(value).map(([key, inner]) => [key, privateCopy(inner)]));
 }

@@ -1,4 +1,4 @@
-import { isList, type Value } from '../../../core/value.ts';
+import { entriesOf, isList, keysOfMap, type Value } from '../../../core/value.ts';
 import { anyList, anyMap, anything, integerType, listOf, stringType, union } from '../../types/types.ts';
 import { lookUp } from '../access.ts';
 import type { Call } from '../call.ts';
@@ -70,7 +70,7 @@ export const containerMethods: readonly MethodSpec[] = [
     input: anyMap,
     parameters: [],
     returns: () => listOf(anyList),
-    apply: call => Object.entries(call.map()),
+    apply: call => entriesOf(call.map()),
   },
   {
     name: 'keys',
@@ -79,7 +79,7 @@ export const containerMethods: readonly MethodSpec[] = [
     input: anyMap,
     parameters: [],
     returns: () => listOf(stringType),
-    apply: call => Object.keys(call.map()),
+    apply: call => keysOfMap(call.map()),
   },
   {
     name: 'values',

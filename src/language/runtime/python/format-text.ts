@@ -1,4 +1,4 @@
-import type { Value } from '../../../core/value.ts';
+import { ExactNumber, type Value } from '../../../core/value.ts';
 import { followPath } from '../access.ts';
 import { Fault } from '../fault.ts';
 import { need } from '../missing.ts';
@@ -43,10 +43,11 @@ function laidOut(value: Value, how: string, all: string): string {
   if (!found || Number(found[6]) > WIDEST) throw new Fault(`\`${all}\` cannot be filled in`);
   const [, fill = ' ', align = '', sign = '', alternate = '', zero = '', width = '', comma = '', precision, kind = ''] =
     found;
-  const isNumber = typeof value === 'number';
+  const isNumber = typeof value === 'number' || value instanceof ExactNumber;
   const digits = precision === undefined ? '' : `.${precision}`;
   const usual = isNumber ? (precision === undefined ? 's' : 'g') : 's';
-  const text = sprintf(`%${sign.trim()}${alternate}${digits}${kind || usual}`, [value], new Map());
+  const [letters, shown] = kind === '%' && isNumber ? ['f%%', Number(value) * 100] : [kind || usual, value];
+  const text = sprintf(`%${sign.trim()}${alternate}${digits}${letters}`, [shown], new Map());
   const grouped = comma === '' ? text : inThousands(text);
   const room = Math.max(0, Number(width) - charactersOf(grouped).length);
   if (zero !== '' && align === '') return grouped.replace(/^[-+]?/, found => found + '0'.repeat(room));

@@ -1,5 +1,7 @@
 import type { Value } from '../../../core/value.ts';
+import { mapFrom } from '../../../core/value.ts';
 import { unquoted } from '../../syntax/expressions/tokens.ts';
+import { integerOf } from '../numbers.ts';
 
 /** Deeper nesting than anyone writes: keeps the stack small. */
 const DEEPEST = 100;
@@ -62,6 +64,7 @@ class Reader {
     const [, sign, quoted, number, word] = this.#next() ?? [];
     if (depth > DEEPEST) return undefined;
     if (quoted !== undefined) return unquoted(quoted.slice(1, -1));
+    if (number !== undefined && /^-?\d{16,40}$/.test(number)) return integerOf(BigInt(number));
     if (number !== undefined) return Number.isFinite(Number(number)) ? Number(number) : undefined;
     if (word !== undefined) return words.get(word);
     if (sign === '[') return this.#list(']', depth + 1);
@@ -87,8 +90,8 @@ class Reader {
       const value = this.#skip(':') ? this.value(depth) : undefined;
       if (value === undefined || (typeof key !== 'string' && typeof key !== 'number')) return undefined;
       entries.push([String(key), value]);
-      if (!this.#skip(',')) return this.#skip('}') ? Object.fromEntries(entries) : undefined;
+      if (!this.#skip(',')) return this.#skip('}') ? mapFrom(entries) : undefined;
     }
-    return Object.fromEntries(entries);
+    return mapFrom(entries);
   }
 }

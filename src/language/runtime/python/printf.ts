@@ -1,6 +1,7 @@
-import type { Value } from '../../../core/value.ts';
+import { ExactNumber, type Value } from '../../../core/value.ts';
 import { Fault } from '../fault.ts';
 import { MAX_LENGTH } from '../limits.ts';
+import { largeWholeOf } from '../numbers.ts';
 import { charactersOf, kindOf, numberText, textOf } from '../text.ts';
 
 const directive = /%(?:\((\w+)\))?([-+ 0#]*)(\d+)?(?:\.(\d+))?([a-zA-Z%])|%/g;
@@ -53,6 +54,10 @@ function converted(kind: string, value: Value, flags: string, precision: number 
     return charactersOf(text).slice(0, precision).join('');
   }
   if (kind === 'c' && typeof value === 'string' && charactersOf(value).length === 1) return value;
+  const large = largeWholeOf(value);
+  if (large !== undefined && large > 0n && 'diuxXo'.includes(kind))
+    return wholeText(kind, large, flags.includes('#'), precision);
+  if (value instanceof ExactNumber) return converted(kind, Number(value), flags, precision, all);
   if (typeof value !== 'number') throw new Fault(`\`${all}\` wants a number, not ${kindOf(value)}`);
   if (kind === 'c') return String.fromCodePoint(Math.min(Math.max(0, Math.trunc(value)), 0x10ffff));
   const sign = value < 0 || Object.is(value, -0) ? '-' : flags.includes('+') ? '+' : flags.includes(' ') ? ' ' : '';
@@ -70,15 +75,12 @@ function magnitude(
     case 'd':
     case 'i':
     case 'u':
-      return whole(Math.trunc(value), 10, precision);
+      return wholeText(kind, BigInt(Math.trunc(value)), alternate, precision);
     case 'x':
     case 'X':
-    case 'o': {
+    case 'o':
       if (!Number.isInteger(value)) throw new Fault(`\`${all}\` wants a whole number`);
-      const digits = whole(value, kind === 'o' ? 8 : 16, precision);
-      const text = alternate ? `0${kind.toLowerCase()}${digits}` : digits;
-      return kind === 'X' ? text.toUpperCase() : text;
-    }
+      return wholeText(kind, BigInt(value), alternate, precision);
     case 'f':
     case 'F':
       return fixed(value, precision ?? 6);
@@ -93,7 +95,11 @@ function magnitude(
   }
 }
 
-const whole = (value: number, base: number, least = 0): string => BigInt(value).toString(base).padStart(least, '0');
+function wholeText(kind: string, value: bigint, alternate: boolean, least = 0): string {
+  const base = { o: 8, x: 16, X: 16 }[kind] ?? 10;
+  const digits = value.toString(base).padStart(least, '0');
+  return cased(alternate && base !== 10 ? `0${kind.toLowerCase()}${digits}` : digits, kind === 'X');
+}
 
 /** Halves go to the even neighbour, decided by the exact decimal value; `toFixed` takes the larger of two. */
 function fixed(value: number, digits: number): string {

@@ -127,9 +127,14 @@ export class Writer implements OwnFunctions {
       case 'for':
         return this.#for(statement);
       case 'set': {
-        const value = this.#value(statement.value);
+        const evaluate = this.#evaluator.value(statement.value);
+        const [only, ...others] = statement.targets;
         return frame => {
-          this.#assign(frame, statement.targets, value(frame), statement.value);
+          const slot = evaluate(frame);
+          // As in Jinja, a name can be given what is undefined, and be tested later.
+          if (slot instanceof Missing && only && others.length === 0)
+            frame.set(only.text, slot.silent ? '' : slot.instead);
+          else this.#assign(frame, statement.targets, need(slot), statement.value);
           return '';
         };
       }
@@ -286,8 +291,8 @@ export class Writer implements OwnFunctions {
       const others = args.rest();
       for (const [i, { name }] of parameters.entries()) {
         const given = args.get(name.text) ?? others[i];
-        if (given instanceof Missing) throw given.failure();
-        frame.set(name.text, given === undefined ? defaults[i]?.(frame) : given);
+        const value = given instanceof Missing ? given.instead : given;
+        frame.set(name.text, given === undefined ? defaults[i]?.(frame) : value);
       }
       return write(frame);
     };

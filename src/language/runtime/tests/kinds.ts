@@ -1,6 +1,7 @@
 import { isList, isMap, type Value } from '../../../core/value.ts';
 import { anything, booleanType } from '../../types/types.ts';
 import { Missing } from '../missing.ts';
+import { isFloat, wholeOf } from '../numbers.ts';
 import type { TestSpec } from '../signature.ts';
 import { truthy } from '../text.ts';
 
@@ -22,7 +23,7 @@ function kind(
     input: anything,
     parameters: [],
     takesUnknownParts: !partsMatter,
-    holds: call => holds(call.input),
+    holds: call => holds(call.exactInput),
   };
 }
 
@@ -47,7 +48,7 @@ function truth(name: string, summary: string, [yes, no]: readonly [string, strin
   };
 }
 
-const whole = (value: Value): boolean => typeof value === 'number' && Number.isInteger(value);
+const whole = (value: Value): boolean => typeof value !== 'boolean' && wholeOf(value) !== undefined;
 const hasLength = (value: Value): boolean => typeof value === 'string' || isList(value) || isMap(value);
 
 function cased(value: Value, as: 'lower' | 'upper'): boolean {
@@ -89,9 +90,9 @@ export const kindTests: readonly TestSpec[] = [
     cased(v, 'lower'),
   ),
   kind('upper', 'True for a text without small letters that has a letter.', "'ABC 1'", "'aB'", v => cased(v, 'upper')),
-  kind('number', 'True for a number; booleans are none.', '1.5', "'1'", value => typeof value === 'number'),
+  kind('number', 'True for a number; booleans are none.', '1.5', "'1'", value => whole(value) || isFloat(value)),
   kind('integer', 'True for a whole number.', '3', '3.5', whole),
-  kind('float', 'True for a number that is not whole.', '3.5', '3', v => typeof v === 'number' && !whole(v)),
+  kind('float', 'True for a number that is not whole.', '3.5', '3', isFloat),
   kind('mapping', 'True for a map.', "{'a': 1}", '[1]', isMap),
   kind('sequence', 'True for a list, a map or a text.', '[1]', '1', hasLength),
   kind('iterable', 'True for what a loop can go through: a list, a map or a text.', "{'a': 1}", '1', hasLength),

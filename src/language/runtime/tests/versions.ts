@@ -18,13 +18,14 @@ export const versionTests: readonly TestSpec[] = [
     name: 'version',
     aliases: ['version_compare'],
     summary:
-      'True where a version compares with another one as asked. Semantic versions by their own rules, so 3.5.0-rc.1 is less than 3.5.0.',
+      'True where a version compares with another one as asked. Part by part; only with `strict` or another `version_type` does a pre-release come before its release.',
     examples: [
       { expression: "'3.4.13' is version('3.4.4', '>=')", value: true },
-      { expression: "'3.5.0-rc.1' is version('3.5.0', '<')", value: true },
+      { expression: "'5.14.0-362' is version('5.14.0', '>=')", value: true },
+      { expression: "'3.5.0-rc.1' is version('3.5.0', '<', version_type='semver')", value: true },
     ],
     input: stringType,
     parameters: versionParameters,
-    holds: call => matchesVersion(call.text(), call.textArgument('operator'), call.textArgument('version')),
+    holds: matchesVersion,
   },
 ];

@@ -240,7 +240,9 @@ class Parser {
     }
     if (token.kind === 'number') {
       this.#at += 1;
-      return { kind: 'literal', value: token.value, decimal: !token.whole, start, end };
+      const isLarge = token.whole && !Number.isSafeInteger(token.value);
+      const digits = isLarge ? { digits: token.text.replaceAll('_', '') } : {};
+      return { kind: 'literal', value: token.value, decimal: !token.whole, ...digits, start, end };
     }
     if (token.kind === 'string') return this.#strings();
     if (this.#isOperator('(')) return this.#parenthesis();

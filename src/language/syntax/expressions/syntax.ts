@@ -31,6 +31,8 @@ type LiteralNode = Base & {
   readonly value: null | boolean | number | string;
   /** Written with a point or an exponent: `2.0`. */
   readonly decimal: boolean;
+  /** Of a whole number that `value` cannot hold exactly. */
+  readonly digits?: string;
 };
 type NameNode = Base & { readonly kind: 'name'; readonly name: string };
 type ListNode = Base & { readonly kind: 'list'; readonly items: readonly Node[] };

@@ -141,7 +141,7 @@ const briefly = (text: string): string => (text.length > 40 ? `${text.slice(0, 4
 function integerToken(digits: string, start: number, text: string): Token {
   const end = start + digits.length;
   const value = Number(digits.replaceAll('_', ''));
-  if (!Number.isSafeInteger(value)) {
+  if (!Number.isFinite(value)) {
     throw new ExpressionSyntaxError(
       `the number ${briefly(digits)} is too large to be kept exactly`,
       start,

@@ -15,6 +15,18 @@ export const ipv4 = Type.Object({
   broadcast: Type.String(),
 });
 
+/** The facts that only Ansible's `setup` gathers. */
+export const factsOfAnsible: readonly string[] = [
+  'apparmor board_asset_tag board_serial board_version chassis_asset_tag chassis_serial',
+  'chassis_vendor chassis_version device_links devices distribution_file_parsed distribution_file_path',
+  'distribution_file_variety effective_group_id effective_user_id fibre_channel_wwn form_factor hostnqn',
+  'is_chroot iscsi_iqn lvm proc_cmdline real_group_id real_user_id',
+  'selinux_python_present ssh_host_key_dsa_public ssh_host_key_ecdsa_public_keytype ssh_host_key_ed25519_public_keytype ssh_host_key_rsa_public_keytype system_capabilities',
+  'system_capabilities_enforced userspace_architecture userspace_bits virtualization_tech_guest virtualization_tech_host',
+].flatMap(line => line.split(' '));
+
+const ofAnsible = Type.Optional(Type.Unknown({ description: 'Needs ansible-core.' }));
+
 /** The facts, named and typed as by Ansible's `setup`, without `ansible_` before their names. */
 export const factsSchema = Type.Object(
   {
@@ -90,6 +102,7 @@ export const factsSchema = Type.Object(
     user_uid: whole(),
     virtualization_role: text('`host`, `guest` or `NA`.'),
     virtualization_type: text(),
+    ...Object.fromEntries(factsOfAnsible.map(name => [name, ofAnsible])),
   },
   { additionalProperties: true },
 );

@@ -164,7 +164,7 @@ describe('what fails says where and why', () => {
     ['{% set a, b = «n» %}', '2 names are set by a list of as many, not by an integer'],
     ['{% macro r(x) %}{{ «r(x)» }}{% endmacro %}{{ r(1) }}', 'the macros call each other too deeply'],
     ['{% for x in [1] %}{% set y = x %}{% endfor %}{{ «y» }}', '`y` is not defined'],
-    ['{% macro m1(a) %}{{ a }}{% endmacro %}{{ m1(«missing») }}', '`missing` is not defined'],
+    ['{% macro m1(a) %}{{ «a» }}{% endmacro %}{{ m1(missing) }}', '`a` is not defined'],
   ])('%s', (withMark, message) => {
     const text = withMark.replace(/[«»]/g, '');
     const { value } = compiled(text);

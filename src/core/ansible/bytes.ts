@@ -1,0 +1,17 @@
+// As in Python's `surrogateescape`, a text holds a byte that is not UTF-8 as a lone surrogate, from U+DC80 on.
+
+const FIRST = 0xdc00;
+
+/** The text of bytes, which `bytesOfText` turns into the same bytes again. */
+export function textOfBytes(bytes: Buffer): string {
+  const text = bytes.toString();
+  if (Buffer.from(text).equals(bytes)) return text;
+  return bytes.toString('latin1').replaceAll(/[\x80-\xff]/g, byte => String.fromCharCode(FIRST + byte.charCodeAt(0)));
+}
+
+export function bytesOfText(text: string): Buffer {
+  const parts = text.split(/([\udc80-\udcff])/u);
+  return Buffer.concat(
+    parts.map((part, i) => (i % 2 === 0 ? Buffer.from(part) : Buffer.of(part.charCodeAt(0) - FIRST))),
+  );
+}

@@ -1,0 +1,46 @@
+import { Failure } from '../../../core/failure.ts';
+import { control, type Module } from '../../../core/module.ts';
+import { Type } from '../../../core/schema.ts';
+import type { Span } from '../../../core/source.ts';
+import { didYouMean } from '../../hints/did-you-mean.ts';
+import type { TypedTemplate } from '../../templates/template.ts';
+import type { Context } from '../context.ts';
+
+/** Something that a step needs and that is not there. */
+export interface Absent {
+  readonly code: 'file-not-found' | 'unknown-module';
+  readonly name: string;
+  readonly span: Span;
+  readonly message: string;
+  /** The names of its kind that there are. */
+  readonly known: Iterable<string>;
+}
+
+/**
+ * Warns and returns true if the step may never be reached, so that it can fail when it is. The name must not be nearly a known one. `when` are
+ * the step's own conditions.
+ */
+export function canWait({ analysis, names }: Context, when: readonly TypedTemplate[], absent: Absent): boolean {
+  const { code, name, span, message, known } = absent;
+  const isOptional = names.isOptional || (when.length > 0 && !names.isStrict);
+  if (!isOptional || didYouMean(name, known) !== undefined) return false;
+  analysis.warning(code, span, message, { hint: 'the task fails if its conditions are true' });
+  return true;
+}
+
+/** Stands in for a module that is not there, and fails. */
+export function absentModule({ name, message }: Absent, hint: string | undefined): Module {
+  const open = Type.Object({}, { additionalProperties: true });
+  const module = control({
+    name,
+    summary: message,
+    description: '',
+    params: open,
+    returns: open,
+    examples: [],
+    control() {
+      throw new Failure('unknown-module', message, hint === undefined ? {} : { hint });
+    },
+  });
+  return { ...module, freeForm: '_raw_params', checkParams: () => [] };
+}

@@ -1,0 +1,41 @@
+import type { Scope } from '../../core/template.ts';
+import { ExactNumber, type Value } from '../../core/value.ts';
+
+/** True if floats and keys of maps keep their types. */
+export const keepsTypes = ({ machine }: Scope): boolean => machine?.semantics === 'ansible';
+
+/** A float. With Ansible's semantics, a whole one keeps its point. */
+export function floatOf(value: number, scope: Scope): number | ExactNumber {
+  return keepsTypes(scope) && Number.isInteger(value) && Math.abs(value) < 1e16 ? new ExactNumber(`${value}.0`) : value;
+}
+
+export function integerOf(value: bigint): number | ExactNumber {
+  return Number.isSafeInteger(Number(value)) ? Number(value) : new ExactNumber(String(value));
+}
+
+export function isFloat(value: Value): boolean {
+  return value instanceof ExactNumber
+    ? value.whole === undefined
+    : typeof value === 'number' && !Number.isInteger(value);
+}
+
+/** The whole number that a value is; undefined for any other value. */
+export function wholeOf(value: Value): bigint | undefined {
+  if (value instanceof ExactNumber) return value.whole;
+  return typeof value === 'boolean' || (typeof value === 'number' && Number.isInteger(value))
+    ? BigInt(value)
+    : undefined;
+}
+
+/** The same only beyond 2^53, and also for a text of these digits, which is what facts and `from_json` make of it. */
+export function largeWholeOf(value: Value): bigint | undefined {
+  if (value instanceof ExactNumber) return value.whole;
+  return typeof value === 'string' && /^-?\d{16,40}$/.test(value) && !Number.isSafeInteger(Number(value))
+    ? BigInt(value)
+    : undefined;
+}
+
+/** A float such as `8.0` as a plain number, for what only calculates with it. */
+export function plainFloat(value: Value): Value {
+  return value instanceof ExactNumber && value.whole === undefined ? Number(value) : value;
+}

@@ -1,0 +1,8 @@
+- name: Facts that only Ansible gathers
+  hosts: alpha
+  gather_facts: true
+  tasks:
+    - assert:
+        that:
+          - ansible_facts.devices is mapping and ansible_apparmor.status is string
+          - ansible_facts['userspace_bits'] in ['32', '64'] and ansible_is_chroot is boolean

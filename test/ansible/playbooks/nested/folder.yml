@@ -1,0 +1,4 @@
+- name: Local commands begin beside their playbook
+  hosts: alpha
+  tasks:
+    - command: test -f folder.yml

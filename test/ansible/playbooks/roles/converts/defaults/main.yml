@@ -1,0 +1,2 @@
+attempts: "3"
+filter: false

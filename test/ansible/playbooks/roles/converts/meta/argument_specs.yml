@@ -1,0 +1,5 @@
+argument_specs:
+  main:
+    options:
+      attempts: { type: int }
+      filter: { type: str }

@@ -1,0 +1,2 @@
+- name_role: { style: modern }
+  register: reply

@@ -1,0 +1,1 @@
+picked: vars of the role

@@ -1,0 +1,2 @@
+- set_fact: { stage: late }
+- assert: { that: described == 'stage late' }

@@ -1,0 +1,34 @@
+- name: Values
+  hosts: alpha
+  vars:
+    release: 12.0
+    member: 13803658152347727308
+    priorities: { default: a, "90": b, "15": c }
+    ports: { 443: https, 80: http }
+  tasks:
+    - name: Numbers
+      assert:
+        that:
+          - "'v' ~ release ~ '/' ~ series == 'v12.0/9.0'"
+          - (release + 1) | string == '13.0' and (6 / 2) | string == '3.0' and release | int | string == '12'
+          - release == 12 and release is float and [release] | to_json == '[12.0]'
+          - member | string == '13803658152347727308' and member + 1 == 13803658152347727309
+          - "'%x' | format(member) == 'bf9071f4639c75cc'"
+          - "'13803658152347727308' | int > 13803658152347727307"
+          - "'{:,} {:.1%}'.format(9876543, 0.25) == '9,876,543 25.0%'"
+    - name: Maps
+      assert:
+        that:
+          - priorities | list == ['default', '90', '15']
+          - ports | list == [443, 80] and 80 in ports and ports[80] == 'http'
+          - "ports | combine({22: 'ssh'}) | dictsort | map('first') | list == [22, 80, 443]"
+    - name: Texts
+      assert:
+        that:
+          - "'4.18.0-513' is version('4.18.0', '>')"
+          - "'4.18.0-rc.1' is version('4.18.0', '<', version_type='semver')"
+          - "'etcd-node-1' is match('^[a-z]+(-[a-z0-9]+)*$')"
+          - ('2031-07-09 10:00:00' | to_datetime).day == 9
+          - lookup('template', 'option.j2') | trim == 'unset, Ansible managed'
+    - debug: { msg: "{{ (owner | default({})).name }}" }
+      when: (owner | default({})).name is defined
