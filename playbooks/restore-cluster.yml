@@ -260,7 +260,7 @@
 
         - name: "5.2 Move their write-ahead logs aside"
           include_tasks: procedures/move-wal-aside.yml
-          loop: "{{ fenced.results | rejectattr('boot_id', 'equalto', '') | map(attribute='node') | list }}"
+          loop: "{{ fenced.results | reject('skipped') | rejectattr('boot_id', 'equalto', '') | map(attribute='node') | list }}"
           loop_control: { loop_var: stopped_node }
 
         - name: "6.3 Start the API servers"
