@@ -28,6 +28,7 @@ export async function restartOrder(
   const restartingContexts = contexts.filter(
     ({ host, names }) => clusterOn(host, runState) && restartsEtcd(task, host, names, runState),
   );
+  if (restartingContexts.length === 0) return { atOnce: contexts, oneByOne: [] };
   const clusters = new Map(
     restartingContexts.map(({ host }) => clusterOn(host, runState)).map(one => [one?.access, one]),
   );
