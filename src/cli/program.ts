@@ -24,12 +24,18 @@ export async function program(argv: readonly string[], io: Io): Promise<number> 
     return exit.done;
   }
   let code: number = exit.done;
+  let complaint = '';
   const top = new Command('quorate')
     .description('Run playbooks that change an etcd cluster under Bright Cluster Manager without losing quorum')
     .helpCommand('help [command]', 'show help for a command')
     .showHelpAfterError('(quorate --help lists the commands and their options)')
     .enablePositionalOptions()
-    .configureOutput({ writeOut: text => io.out.write(text), writeErr: text => io.err.write(text) })
+    .configureOutput({
+      writeOut: text => io.out.write(text),
+      writeErr: text => {
+        complaint += text;
+      },
+    })
     .exitOverride();
   top
     .option('-V, --version', 'print the version')
@@ -286,8 +292,11 @@ export async function program(argv: readonly string[], io: Io): Promise<number> 
   try {
     await top.parseAsync(argv, { from: 'user' });
   } catch (error) {
-    if (error instanceof CommanderError) return error.exitCode === 0 ? exit.done : exit.usage;
-    throw error;
+    if (!(error instanceof CommanderError)) throw error;
+    if (error.exitCode === 0) return exit.done;
+    const { misplacedInputs } = await import('./misplaced-inputs.ts');
+    io.err.write((await misplacedInputs(io, top, argv, error)) ?? complaint);
+    return exit.usage;
   }
   return code;
 }

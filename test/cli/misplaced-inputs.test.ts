@@ -1,0 +1,38 @@
+import { afterAll, expect, test } from 'vitest';
+import { site } from '../support/cli.ts';
+
+const here = await site({
+  'site.yml': `
+- hosts: all
+  params:
+    nodes: { type: nodes }
+    backup_dir: { type: string, default: /backup }
+    token: { type: string, secret: true, default: null }
+  tasks: []
+`,
+});
+afterAll(() => here.remove());
+
+test.each([
+  ['run site.yml nodes=a,b --yes', 'run site.yml -e nodes=a,b --yes'],
+  ['plan -i hosts.ini nodes=a site.yml', 'plan site.yml -e nodes=a -i hosts.ini'],
+  ['run site.yml --nodes a,b --backup-dir=/tmp', 'run site.yml -e nodes=a,b -e backup_dir=/tmp'],
+  ['run site.yml -e nodes=a, b, c', 'run site.yml -e nodes=a,b,c'],
+  ['run site.yml -e nodes=a nodes=b nodes=c', 'run site.yml -e nodes=a,b,c'],
+  ['run site.yml a b -e @more.yml', 'run site.yml -e nodes=a,b -e @more.yml'],
+  ['run site.yml nodes=a token=hunter2', "run site.yml -e nodes=a -e 'token=…'"],
+])('quorate %s is told to be quorate %s', async (typed, meant) => {
+  expect(await here.quorate(...typed.split(' '))).toMatchObject({
+    exitCode: 2,
+    stderr: `error: an input of the playbook is given as one word, -e NAME=VALUE\n  → quorate ${meant}`,
+  });
+});
+
+test.each([
+  ['run site.yml -e nodes=a --ceck', 'Did you mean --check?'],
+  ['run site.yml -e nodes=a -Z', "unknown option '-Z'"],
+  ['run site.yml -e backup_dir=/a /b', 'too many arguments'],
+  ['run missing.yml other.yml', 'too many arguments'],
+])('quorate %s is another mistake', async (typed, says) => {
+  expect(await here.quorate(...typed.split(' '))).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(says) });
+});
