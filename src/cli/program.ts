@@ -45,11 +45,22 @@ export async function program(argv: readonly string[], io: Io): Promise<number> 
         '\n5 a host was unreachable · 6 refused or not confirmed · 7 another run holds the lock · 130 interrupted',
     );
 
+  async function adviceOnInputs(): Promise<string | undefined> {
+    const { misplacedInputs } = await import('./misplaced-inputs.ts');
+    return await misplacedInputs(io, top, argv);
+  }
+
   withOptions(top.command('run'), runOptions)
     .description('run a playbook, given by its path or by the name of a shipped one')
     .argument('<playbook>')
     .argument('[more...]', 'playbooks to run after it')
     .action(async (playbook, more, given) => {
+      const advice = more.length > 0 ? await adviceOnInputs() : undefined;
+      if (advice !== undefined) {
+        io.err.write(advice);
+        code = exit.usage;
+        return;
+      }
       const options = more.length === 0 ? given : { ...given, thenRun: [...more, ...(given.thenRun ?? [])] };
       if (options.listHosts || options.listTasks || options.listTags || options.syntaxCheck) {
         const { listCommand } = await import('./commands/list.ts');
@@ -294,8 +305,7 @@ export async function program(argv: readonly string[], io: Io): Promise<number> 
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return exit.done;
-    const { misplacedInputs } = await import('./misplaced-inputs.ts');
-    io.err.write((await misplacedInputs(io, top, argv, error)) ?? complaint);
+    io.err.write((await adviceOnInputs()) ?? complaint);
     return exit.usage;
   }
   return code;

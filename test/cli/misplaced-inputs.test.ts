@@ -19,6 +19,7 @@ test.each([
   ['run site.yml --nodes a,b --backup-dir=/tmp', 'run site.yml -e nodes=a,b -e backup_dir=/tmp'],
   ['run site.yml -e nodes=a, b, c', 'run site.yml -e nodes=a,b,c'],
   ['run site.yml -e nodes=a nodes=b nodes=c', 'run site.yml -e nodes=a,b,c'],
+  ['run site.yml verify nodes=a', 'run site.yml verify -e nodes=a'],
   ['run site.yml a b -e @more.yml', 'run site.yml -e nodes=a,b -e @more.yml'],
   ['run site.yml nodes=a token=hunter2', "run site.yml -e nodes=a -e 'token=…'"],
 ])('quorate %s is told to be quorate %s', async (typed, meant) => {
@@ -31,8 +32,17 @@ test.each([
 test.each([
   ['run site.yml -e nodes=a --ceck', 'Did you mean --check?'],
   ['run site.yml -e nodes=a -Z', "unknown option '-Z'"],
-  ['run site.yml -e backup_dir=/a /b', 'too many arguments'],
-  ['run missing.yml other.yml', 'too many arguments'],
+  ['plan site.yml -e backup_dir=/a /b', 'too many arguments'],
+  ['plan missing.yml other.yml', 'too many arguments'],
 ])('quorate %s is another mistake', async (typed, says) => {
   expect(await here.quorate(...typed.split(' '))).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(says) });
 });
+
+test.each(['run site.yml site.yml -e nodes=a', 'run site.yml verify', 'run site.yml verfy -e nodes=a'])(
+  'quorate %s names several playbooks',
+  async typed => {
+    const { exitCode, stderr } = await here.quorate(...typed.split(' '));
+    expect(stderr).toContain('there is no inventory');
+    expect(exitCode).toBe(3);
+  },
+);
