@@ -75,7 +75,7 @@ export function separateWalDir(settings: EtcdSettings | undefined, dataDir: stri
 
 /** The values of flags by name, from a list such as the options of a role, in which an entry may hold a flag and its value. */
 export function parseOptions(options: readonly string[]): ReadonlyMap<string, string> {
-  const words = options.flatMap(option => option.trim().split(/(?<=^[\w-]+)\s+/));
+  const words = options.flatMap(option => /^(-[\w-]+)\s+(\S.*)$/s.exec(option.trim())?.slice(1) ?? [option.trim()]);
   return new Map(flagsIn(words.map(value => ({ value, file: undefined }))).map(([name, { value }]) => [name, value]));
 }
 

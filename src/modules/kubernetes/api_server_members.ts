@@ -16,7 +16,7 @@ import {
 import { findApiServers } from '../../kubernetes/find-api-servers.ts';
 
 /** BCM's own script for the control plane. It is not in the PATH. */
-const SCRIPT = '/cm/local/apps/cmd/scripts/cm-kubeadm-manage';
+export const KUBEADM_MANAGE = '/cm/local/apps/cmd/scripts/cm-kubeadm-manage';
 
 const params = Type.Object(
   {
@@ -116,7 +116,7 @@ export const apiServerMembers = converge<typeof params, typeof returns, State>({
   byHand: (_, { host }, { kubeCluster, outdated }) =>
     [['update_configmap'], ...outdated.map(node => ['update_apiserver', node])].map(words => ({
       host,
-      command: shellCommand([SCRIPT, '--kube-cluster', kubeCluster, ...words]),
+      command: shellCommand([KUBEADM_MANAGE, '--kube-cluster', kubeCluster, ...words]),
     })),
   settleMs: () => 0,
 });
@@ -177,7 +177,7 @@ async function waitUntil(
 }
 
 async function manage(host: Host, kubeCluster: string, words: readonly string[]): Promise<void> {
-  const argv = [SCRIPT, '--kube-cluster', kubeCluster, ...words];
+  const argv = [KUBEADM_MANAGE, '--kube-cluster', kubeCluster, ...words];
   const { code, stdout, stderr } = await host.run(argv);
   if (code === 0) return;
   const said = `${stderr}\n${stdout}`.trim().split('\n').at(-1) || `status ${code}`;

@@ -40,6 +40,7 @@ function planning(name: string, params: Fields, expect: ModuleCase['expect'], la
     [SETTINGS_COMMAND]: settingsPrinted({ flags: [`--data-dir=${SPOOL}`] }),
     [`sh -c ${SNAPSHOT_SUMS} sh /s.db`]: `20512 ${SHA} ${SHA}\n`,
     [list(SPOOL)]: tree(SPOOL),
+    'test -x /cm/local/apps/cmd/scripts/cm-kubeadm-manage': { code: 1 },
     ...(node === 'node003' && last),
   });
   const usual = {
@@ -154,6 +155,11 @@ export const cases: readonly ModuleCase[] = [
         '=masked',
       ),
     },
+  ),
+  planning(
+    'other members for a static pod, without cm-kubeadm-manage',
+    { nodes: ['node001'], api_servers: [{ host: 'headnode', runs_as: 'static pod', running: true }] },
+    fails(/has no \S+cm-kubeadm-manage/),
   ),
   planning('something else in the data directory', {}, fails(/but mysql/), { [list(SPOOL)]: `${SPOOL}/:\nmysql/\n` }),
 ];

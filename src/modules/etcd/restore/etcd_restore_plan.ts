@@ -1,11 +1,13 @@
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { observe } from '../../../core/module.ts';
+import { readCommand } from '../../../core/read-command.ts';
 import { separateWalDir } from '../../../etcd/settings.ts';
 import { otherHost } from '../../../etcd-client/client.ts';
 import { readSettings } from '../../../etcd-client/read-settings.ts';
 import { initialIds, initialMember } from '../../../etcd-client/restored-ids.ts';
 import { checkSameSnapshot } from '../../../etcd-client/snapshot-check.ts';
+import { KUBEADM_MANAGE } from '../../kubernetes/api_server_members.ts';
 import { plainPath } from '../../paths.ts';
 import { BUMP_VERSIONS, findRestoreTool, type RestoreTool } from './restore-command.ts';
 import { type Params, params, type Result, returns } from './restore-plan-schema.ts';
@@ -26,7 +28,7 @@ export const etcdRestorePlan = observe<typeof params, typeof returns>({
   description: [
     'Fails if the cluster has a quorum, unless `despite_quorum` is set or an earlier restore from the same snapshot is to be completed. Fails if',
     'a node sees another snapshot, has no program to restore it, has another data directory, or keeps the role Etcd::Host when',
-    'the overlays are emptied.',
+    'the overlays are emptied, and if static pods would need `cm-kubeadm-manage` and it is missing.',
     '',
     `The new cluster begins ${REVISION_MARGIN.toLocaleString('en')} revisions above the highest one known, if all nodes have ${BUMP_VERSIONS}.`,
   ].join('\n'),
@@ -64,6 +66,7 @@ export const etcdRestorePlan = observe<typeof params, typeof returns>({
       return { ...resultWith(earlier.record), ...NO_NEWER_DATA, restores: false, bump_revision: 0, revision_note: '' };
     if (cluster.quorum_status.spare_voters >= 0 && !given.despite_quorum) throw hasQuorum(given);
     refuseOtherRoles(given);
+    await checkKubeadmManage(probe, given);
 
     const tools = await Promise.all(nodes.map(node => checkNode(otherHost(probe, node), given)));
     // Members whose revisions differ would answer differently, so all bump or none.
@@ -137,6 +140,21 @@ function refuseOtherRoles({ site: { other_role_nodes: nodes, overlay } }: Params
     'bcm-refused',
     `BCM would not stop etcd on ${nodes.join(', ')}: the role Etcd::Host also comes from elsewhere than ${overlay}`,
     { hint: `unassign it there. To see where it comes from: cmsh -c "device; use ${first}; roles; list -p"` },
+  );
+}
+
+/** Static pods learn of other members only through this script of BCM. */
+async function checkKubeadmManage(probe: Probe, given: Params): Promise<void> {
+  const { nodes, api_servers } = given;
+  const isSameNodes = overlayBefore(given).old_nodes.toSorted().join() === nodes.toSorted().join();
+  if (isSameNodes || !api_servers.some(({ runs_as }) => runs_as === 'static pod')) return;
+  if ((await probe.read(readCommand(['test', '-x', KUBEADM_MANAGE]))).code === 0) return;
+  throw new Failure(
+    'task-failed',
+    `${probe.name} has no ${KUBEADM_MANAGE}, which tells the API servers who the new members are`,
+    {
+      hint: 'BCM has it since 10.25.06 and 11.25.05, and offers it as a download for earlier releases; or restore the cluster on the same nodes',
+    },
   );
 }
 
