@@ -7,7 +7,7 @@ import { beforeAll, expect, test } from 'vitest';
 import { missingFields, releases } from '../../compatibility/releases.ts';
 import { killed } from '../../support/killed.ts';
 import { describeOnLab, projectRoot, succeeded, withLab } from '../../support/lab.ts';
-import { memberList, newestRun, overlays, serve } from '../../support/runs.ts';
+import { memberList, newestRun, overlays, runPlaybook, serve } from '../../support/runs.ts';
 
 const NODES = ['node001', 'node002', 'node003'];
 
@@ -64,6 +64,15 @@ for (const release of releases) {
       expect(missingFields(release, 'output/plan.json', plan)).toEqual([]);
       expect(missingFields(release, 'output/status-healthy.json', await json('status'))).toEqual([]);
       expect(missingFields(release, 'output/inventory.json', await json('inventory'))).toEqual([]);
+    });
+
+    test('and copies of its playbooks run', async () => {
+      const copies = `/opt/quorate/test/compatibility/releases/${release}/playbooks`;
+      await lab.must('headnode', ['cp', '-r', copies, '/root/copies']);
+      for (const words of [['/root/copies/verify.yml'], ['/root/copies/remove-member.yml', '-e', 'node=node003']]) {
+        expect(await runPlaybook(lab, words)).toMatchObject({ exitCode: 0, said: '' });
+      }
+      expect(await memberList(lab, 'node001')).toEqual(['node001', 'node002']);
     });
   });
 }
