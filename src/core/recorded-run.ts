@@ -70,6 +70,12 @@ export function stillValid(old: readonly RecordedResult[], where: Where): Record
   return old.filter(({ where: earlier }) => earlier.host !== where.host || isOfSameLoop(earlier, where));
 }
 
+/**
+ * True for the task with which a play gathers facts. It only reads, and the version that began a run may not have had it, so its
+ * absence from the journal says nothing about the tasks after it.
+ */
+export const gathersFacts = ({ task }: Where): boolean => task.endsWith('.g');
+
 function isOfSameLoop(a: Where, b: Where): boolean {
   const withoutItem = ({ item: _item, ...rest }: Where) => executionKey(rest);
   return a.item !== undefined && withoutItem(a) === withoutItem(b);

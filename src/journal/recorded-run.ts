@@ -1,5 +1,6 @@
 import { executionKey, type StampedEvent, type Where } from '../core/event.ts';
 import {
+  gathersFacts,
   type InterruptedChange,
   isFinal,
   type RecordedResult,
@@ -130,7 +131,9 @@ class RecordedResults {
 
   /** Discards the results of this host that are no longer valid. */
   #runsLive(where: Where): void {
-    if (this.#repeated.has(executionKey(where))) return;
+    const key = executionKey(where);
+    if (this.#repeated.has(key)) return;
+    if (gathersFacts(where) && !this.#earlier.some(it => executionKey(it.where) === key)) return;
     this.#earlier = stillValid(this.#earlier, where);
   }
 }

@@ -1,5 +1,11 @@
 import { executionKey, type Where } from '../../core/event.ts';
-import { type InterruptedChange, isFinal, type RecordedResult, type RecordedRun } from '../../core/recorded-run.ts';
+import {
+  gathersFacts,
+  type InterruptedChange,
+  isFinal,
+  type RecordedResult,
+  type RecordedRun,
+} from '../../core/recorded-run.ts';
 
 /**
  * The recorded results that a pass has not used yet. On each host, results of earlier processes are restored in order,
@@ -36,7 +42,7 @@ export class ResumeState {
     if (this.#empty) return undefined;
     const next = live ? undefined : this.#ended.get(this.#keyOf(where))?.shift();
     if (next && isFinal(next.status)) return next;
-    this.#live.add(where.host);
+    if (next || !gathersFacts(where)) this.#live.add(where.host);
     return undefined;
   }
 
