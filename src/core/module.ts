@@ -148,8 +148,11 @@ export interface ConvergeModule<P extends TObject = TObject, R extends TSchema =
    * its allowed values. Pure.
    */
   expectedRisks?(params: Readonly<Record<string, Json>>): readonly Risk[];
-  /** Makes the change. The return value is added to the result; the change itself is verified by a new `observe`. */
-  apply(host: Host, params: Static<P>, state: S): Promise<Partial<Static<R>> | undefined>;
+  /**
+   * Makes the change. The return value is added to the result; the change itself is verified by a new `observe`. With
+   * `changed: false` it is not reported as a change.
+   */
+  apply(host: Host, params: Static<P>, state: S): Promise<Partial<Static<R>> | { readonly changed: false } | undefined>;
   /** The same change as commands. Pure. */
   byHand?(params: Static<P>, place: ManualStepContext, state: S): readonly ManualStep[];
   /**

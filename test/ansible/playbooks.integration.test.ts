@@ -3,7 +3,7 @@ import { cp } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
 import { ansiblePlaybook, siteWithFakeSsh } from '../support/ansible-site.ts';
 
-const PLAYBOOKS = ['hosts', 'settings', 'variables', 'values', 'files', 'facts', 'optional'];
+const PLAYBOOKS = ['hosts', 'settings', 'variables', 'values', 'files', 'units', 'facts', 'optional'];
 const EXTRA = ['-e', 'origin=extra'];
 
 async function project(files: Readonly<Record<string, string>> = {}) {

@@ -111,7 +111,8 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
     '`service` and `systemd` are other names of this module.',
     '',
     'Makes only the necessary changes, in this order: unmask, reload unit files, enable or disable, start or stop, mask. After a restart it checks',
-    'that the unit has a new invocation ID. After a reload it can only check that the unit still runs.',
+    'that the unit has a new invocation ID. After a reload it can only check that the unit still runs. A oneshot unit that ends with success counts as',
+    'started. To reload the unit files is not reported as a change, and with `name` alone the task only returns the status.',
     '',
     'Before a unit that runs etcd is stopped or restarted, the guards check the quorum; before it is started or restarted, that it would not found a new',
     'cluster. This applies to the unit `etcd` and to units whose program',
@@ -134,7 +135,7 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
     if (hasUnitChange && given.name === undefined) {
       return [{ at: [], severity: 'error', message: 'the task does not say which unit', hint: 'set `name`' }];
     }
-    if (hasUnitChange || given.daemon_reload === true || given.daemon_reexec === true) return [];
+    if (given.name !== undefined || given.daemon_reload === true || given.daemon_reexec === true) return [];
     const hint = 'write `state: started`, or `enabled: true`';
     return [{ at: [], severity: 'error', message: 'the task does not say what to do with the unit', hint }];
   },
@@ -164,7 +165,10 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
   },
   async apply(host, given, unit) {
     for (const words of commandsFor(unit, given)) await systemctl(host, given, words);
-    return undefined;
+    completed.add(unit);
+    // As in Ansible, to reload systemd is no change.
+    const isChange = commandsFor(unit, given).some(([verb]) => !verb?.startsWith('daemon-'));
+    return isChange ? undefined : { changed: false };
   },
   byHand: (given, { host }, unit) =>
     commandsFor(unit, given).map(words => ({
@@ -176,6 +180,9 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
   settleMs: () => SETTLE_MS,
 });
 
+/** The states to which this process has applied its commands with success. A state from the journal is never among them. */
+const completed = new WeakSet<Unit>();
+
 /** What counts as found if the task names no unit. */
 const NO_UNIT: Omit<Unit, 'host'> = {
   ...{ active: 'active', sub: '', file: '', pid: 0, invocation: '', outdated: true, etcd: false, status: {} },
@@ -183,7 +190,7 @@ const NO_UNIT: Omit<Unit, 'host'> = {
 
 const scopeOption = ({ scope }: Pick<Params, 'scope'>): readonly string[] => (scope === 'system' ? [] : [`--${scope}`]);
 
-async function look(probe: Probe, name: string, given: Pick<Params, 'scope' | 'daemon_reload'>): Promise<Unit> {
+async function look(probe: Probe, name: string, given: Params): Promise<Unit> {
   const argv = ['systemctl', ...scopeOption(given), 'show', `--property=${PROPERTIES}`, '--', name];
   const out = await probe.read(readCommand(argv));
   if (out.code !== 0) {
@@ -193,9 +200,11 @@ async function look(probe: Probe, name: string, given: Pick<Params, 'scope' | 'd
     [...out.stdout.matchAll(/^(\w+)=(.*)$/gm)].map(([, property = '', value = '']) => [property, value]),
   );
   const shown = (property: string): string => status[property] ?? '';
-  if (shown('LoadState') === 'not-found') {
+  if (shown('LoadState') === 'not-found' && (given.state ?? given.enabled ?? given.masked) !== undefined) {
     throw new Failure('task-failed', `there is no unit ${name} on ${probe.name}`, {
       hint: `on ${probe.name}: systemctl list-unit-files`,
+      // Playbooks look for Ansible's words.
+      result: { msg: `Could not find the requested service ${name}: host` },
     });
   }
   return {
@@ -286,7 +295,10 @@ function changesFrom(unit: Unit, given: Params, applied: Unit | undefined): read
   if (mustSwitch(unit, enabled)) {
     changes.push({ what: `${name}: start at boot`, before: unit.file, after: enabled ? 'enabled' : 'disabled' });
   }
+  // Such a unit is inactive again when it has done its work.
+  const hasEnded = unit.status.Type === 'oneshot' && unit.active === 'inactive' && unit.status.Result === 'success';
   const done =
+    (hasEnded && applied !== undefined && completed.has(applied)) ||
     (given.no_block && applied !== undefined) ||
     (state === 'restarted' && applied !== undefined && runs(unit) && unit.invocation !== applied.invocation) ||
     (state === 'reloaded' && applied !== undefined && unit.active === 'active');

@@ -310,7 +310,7 @@ export const cases: readonly ModuleCase[] = [
   },
   {
     name: 'nothing wanted',
-    params: { name: 'x' },
+    params: {},
     expect: { lint: [{ at: [], message: 'the task does not say what to do with the unit' }] },
   },
 ];

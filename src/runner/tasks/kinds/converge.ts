@@ -45,7 +45,8 @@ export async function applyConverge(module: ConvergeModule, attempt: AttemptCont
     const { result } = await settle(module, attempt, observation, lostAnswer);
     await recordMembership(risks, attempt);
     const returned = { ...resultMap(result), ...resultMap(returnValue) };
-    return { kind: 'done', changed: true, changes: observation.changes, result: returned };
+    const changed = resultMap(returnValue).changed !== false;
+    return { kind: 'done', changed, changes: changed ? observation.changes : [], result: returned };
   } catch (error) {
     // Before the next change gets its turn.
     if (turn) runState.halt(faultOf(error));
