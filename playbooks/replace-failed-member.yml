@@ -120,7 +120,7 @@
       assert:
         that: >-
           node not in before.members | selectattr('role', 'equalto', 'voter') | selectattr('health', 'equalto', 'healthy') | map(attribute='name')
-          or repeated_run
+          or (repeated_run and node == replacement)
         fail_msg: >-
           {{ node }} is healthy, so there is nothing to replace. {{ 'To reinstall it: quorate run replace-online-member -e node=' ~ node
           if node == replacement else 'To move it to another node: quorate run migrate-member -e from=' ~ node ~ ' -e to=' ~ replacement }}{{ site.inputs }}

@@ -10,7 +10,7 @@ import { votersByLog } from './raft-log.ts';
 import { readCluster } from './read-cluster.ts';
 import { listMembers } from './reads.ts';
 
-/** Written and deleted again, to see that writes go through a member. */
+/** Deleted to see that writes go through a member: raft commits that like any write, and a killed run leaves no key behind. */
 const WRITTEN_THROUGH = 'quorate/written-through';
 
 /**
@@ -75,9 +75,8 @@ async function worksAsVoter(host: Host, access: ClusterAccess, member: Member): 
 
 /** Why a new voter is none yet, though all lists say so. */
 async function doubtAbout(host: Host, client: Client, voter: ObservedMember): Promise<string | undefined> {
-  const written = await runChange(host, client, ['put', WRITTEN_THROUGH, displayName(voter)], voter.clientUrls);
+  const written = await runChange(host, client, ['del', WRITTEN_THROUGH], voter.clientUrls);
   if (written.kind !== 'done') return `nothing can be written through it: ${written.why}`;
-  await runChange(host, client, ['del', WRITTEN_THROUGH], voter.clientUrls);
   const byLog = await votersByLog(host, displayName(voter));
   return byLog === undefined || byLog.includes(voter.id) ? undefined : 'its own log still has it as a learner';
 }

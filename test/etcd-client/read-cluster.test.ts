@@ -324,7 +324,6 @@ describe('a change whose answer was lost', () => {
     await promote(host, access, NODE2.id);
     expect(runs).toEqual([
       expect.stringContaining(`member promote ${NODE2.id}`),
-      expect.stringContaining('put quorate/written-through node002'),
       expect.stringContaining('del quorate/written-through'),
     ]);
   });

@@ -38,8 +38,7 @@ const changing = (
       answers: {
         ...node001.answers,
         ...inTurn(...[answer].flat().map(a => [1, { [words]: a }] as const)),
-        [put]: 'OK',
-        [del]: '1',
+        [del]: '0',
       },
     },
   };
@@ -51,9 +50,8 @@ const named = { name: 'node003', peerUrl: peerUrlOf('node003') };
 const add = etcdctl(['node001'], `member add node003 --learner --peer-urls=${peerUrlOf('node003')}`, 10);
 const promote = etcdctl(['node001'], `member promote ${NODE3.id}`, 10);
 /** After a promotion: a write through the new voter. */
-const put = etcdctl(['node003'], 'put quorate/written-through node003', 10);
 const del = etcdctl(['node003'], 'del quorate/written-through', 10);
-const PROMOTED = [promote, put, del].map(words => `node001: ${words}`);
+const PROMOTED = [promote, del].map(words => `node001: ${words}`);
 const addRisk = [
   {
     kind: 'membership',
