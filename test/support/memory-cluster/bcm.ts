@@ -82,8 +82,9 @@ function managedNode(machine: Machine, clock: ClusterClock): ManagedNode {
   };
 }
 
-/** The software image of the nodes has the environment module. */
+/** The software image of the nodes has the environment module and the directory for certificates. */
 function installImage(machine: Machine): void {
+  machine.disk.makeDirectory(CERTIFICATE_DIR);
   const endpoints = [`https://${machine.address}:2379`];
   writeFiles(machine, environmentModules({ cluster: ETCD_CLUSTER, version: machine.installedVersion, endpoints }));
 }

@@ -45,6 +45,8 @@ export class MemoryCluster {
     const nodes = NODES.map((name, i) => machine(name, `10.141.0.${i + 1}`));
     this.machines = [machine('headnode', '10.141.255.254'), ...nodes];
     this.bcm = memoryStore(clusterState(NODES.slice(0, voters), { etcdVersion: version }));
+    // Readers change nothing, and a copy for each would take a sixth of a run's time.
+    this.bcm.load = async () => this.bcm.state;
     startCmDaemon(this.bcm, this.machines, this.clock);
     const expireLeases = (): void => {
       this.etcd.expireLeases();
@@ -70,11 +72,7 @@ export class MemoryCluster {
 
   /** Runs commands of cmsh, as an administrator would. */
   async cmsh(commands: string): Promise<void> {
-    const { code, stdout, stderr } = await runCmsh(
-      this.bcm,
-      ['-q', '-f', '/dev/stdin'],
-      commands.replaceAll('; ', '\n'),
-    );
+    const { code, stdout, stderr } = await runCmsh(this.bcm, ['-q'], commands);
     if (code !== 0) throw new Error(`cmsh: ${commands}: ${stderr}${stdout}`);
   }
 

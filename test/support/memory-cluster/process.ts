@@ -35,10 +35,10 @@ export class RunProcess {
     this.#at = at;
   }
 
-  /** The result of the work, or undefined if the process is killed first. Its jobs then go on for another second. */
-  async until<T>(work: Promise<T>): Promise<T | undefined> {
+  /** Waits until the work is done or the process is killed. Its jobs then go on for another second. */
+  async until(work: Promise<unknown>): Promise<void> {
     try {
-      return await Promise.race([this.#death.promise, work]);
+      await Promise.race([this.#death.promise, work]);
     } finally {
       this.#isDead = true;
       await this.#cluster.pass(1);

@@ -88,12 +88,13 @@ async function begin(
 
 async function runProcess(cluster: MemoryCluster, begun: Begun, options: ProcessOptions): Promise<MemoryRun> {
   const process = new RunProcess(cluster, options.at);
-  const ended = await process.until(run(begun.plan, depsOf(process, begun, options)));
+  await process.until(run(begun.plan, depsOf(process, begun, options)));
   const { events, commands } = process;
+  const end = events.findLast(event => event.type === 'run-ended');
   const journal = [...begun.journal, ...events];
   return {
-    outcome: ended?.outcome ?? 'killed',
-    error: events.findLast(event => event.type === 'run-ended')?.error,
+    outcome: end?.outcome ?? 'killed',
+    error: end?.error,
     events,
     commands,
     resume: (again = {}) => runProcess(cluster, { ...begun, journal: again.journal ?? journal }, again),

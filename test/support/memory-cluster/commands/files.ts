@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import type { Disk, Entry } from '../disk.ts';
 import { bytesOf, checksumOf, sizeOf } from './bytes.ts';
 import { failed, lines, type Options, optionsOf, type Program, succeedsIf, unknown } from './program.ts';
+import { hasEtcdutl } from './snapshots.ts';
 
 const FREE_MB = 40_000;
 
@@ -45,6 +46,7 @@ function formatStatus(format: string, entry: Entry): string {
 
 const test: Program = ([operator, path = ''], { machine }) => {
   const entry = machine.disk.find(path);
+  if (operator === '-x' && path.endsWith('/etcdutl')) return succeedsIf(hasEtcdutl(machine));
   if (operator === '-f') return succeedsIf(entry !== undefined && entry.kind !== 'directory');
   if (operator === '-d') return succeedsIf(entry?.kind === 'directory');
   return ['-e', '-s', '-x'].includes(operator ?? '') ? succeedsIf(entry !== undefined) : unknown('operator');

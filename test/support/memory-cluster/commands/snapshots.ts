@@ -1,18 +1,22 @@
 // What etcdctl up to 3.5, and etcdutl since 3.5, do with files.
 import { type Database, foundingLog } from '../database.ts';
-import { dataPaths, type Flags, initialClusterFrom, writeData } from '../machine.ts';
+import { dataPaths, type Flags, initialClusterFrom, type Machine, writeData } from '../machine.ts';
 import { sizeOf } from './bytes.ts';
 import { type Exit, failed, optionsOf, type Program, type Shell, unknown } from './program.ts';
 
 export const RESTORE_OPTIONS =
   'name= initial-cluster= initial-cluster-token= initial-advertise-peer-urls= data-dir= wal-dir= skip-hash-check bump-revision= mark-compacted';
 
+const byNumbers = new Intl.Collator('en', { numeric: true });
+
 export function isAtLeast(version: string, least: string): boolean {
-  return version.localeCompare(least, 'en', { numeric: true }) >= 0;
+  return byNumbers.compare(version, least) >= 0;
 }
 
+export const hasEtcdutl = ({ installedVersion }: Machine): boolean => isAtLeast(installedVersion, '3.5');
+
 export const etcdutl: Program = (words, shell) => {
-  if (!isAtLeast(shell.machine.installedVersion, '3.5')) return failed(127, 'etcdutl: No such file or directory');
+  if (!hasEtcdutl(shell.machine)) return failed(127, 'etcdutl: No such file or directory');
   const { flags, operands } = optionsOf(words, `write-out= ${RESTORE_OPTIONS}`);
   return snapshotTool(operands, flags, shell);
 };

@@ -1,0 +1,38 @@
+// What tests rely on besides the rules of etcd, which test/e2e/full/memory-cluster.test.ts checks against real members.
+import { expect, test } from 'vitest';
+import { ETCD_UNIT } from './machine.ts';
+import { runOn } from './runs.ts';
+import { clusterOf } from './states.ts';
+
+const playbookOf = (...tasks: readonly string[]): string => `- hosts: node004\n  tasks: [${tasks.join(', ')}]\n`;
+
+test.each([
+  ['a program', 'uptime'],
+  ['an option', 'ls --sort=size /tmp'],
+  ['a script', 'sh -c id'],
+])('%s without a rule fails the test, although the playbook ignores errors', async (_, command) => {
+  const running = runOn(await clusterOf('one'), playbookOf(`{ command: ${command}, ignore_errors: true }`));
+  await expect(running).rejects.toThrow(
+    new RegExp(`the in-memory cluster cannot run this on node004 .*: ${command}$`, 's'),
+  );
+});
+
+test('a killed run changes nothing more, and its resume does the rest', async () => {
+  const cluster = await clusterOf('one');
+  const { disk } = cluster.machine('node004');
+  const playbook = playbookOf('{ directory: { path: /tmp/one } }', '{ directory: { path: /tmp/two } }');
+  const killed = await runOn(cluster, playbook, {}, { at: () => (disk.find('/tmp/one') ? 'kill' : undefined) });
+  await cluster.pass(60);
+  expect([killed.outcome, disk.names('/tmp')]).toEqual(['killed', ['one']]);
+  expect([(await killed.resume()).outcome, disk.names('/tmp')]).toEqual(['done', ['one', 'two']]);
+});
+
+test('BCM acts only while time is let pass', async () => {
+  const cluster = await clusterOf('three');
+  cluster.machine('node003').stop(ETCD_UNIT);
+  // Real work, during which a clock that ran by itself would get far.
+  await runOn(await clusterOf('one'), 'verify');
+  expect(cluster.healthyVoters).toHaveLength(2);
+  await cluster.pass(30);
+  expect(cluster.healthyVoters).toHaveLength(3);
+});
