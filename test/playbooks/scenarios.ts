@@ -4,6 +4,7 @@ import { API_SERVER_UNIT } from '../support/memory-cluster/bcm.ts';
 import {
   addLearner,
   leadingServer,
+  loseData,
   memberOn,
   removeNode,
   saveSnapshot,
@@ -21,6 +22,8 @@ export interface Scenario {
   readonly variant?: string;
   /** How many voters the cluster is made with; default 3. */
   readonly voters?: number;
+  /** Of etcd, where it is not the default of the in-memory cluster. */
+  readonly version?: string;
   /** Brings the healthy cluster into the state. */
   readonly prepare?: (cluster: MemoryCluster) => unknown;
   /** As a function, they are read before `prepare`. */
@@ -71,11 +74,31 @@ export const scenarios: readonly Scenario[] = [
   },
   { playbook: 'compact', prepare: fillHistory, ends: THREE },
   { playbook: 'defragment', prepare: fillHistory, inputs: { full_at: 1 }, ends: THREE },
+  {
+    playbook: 'defragment',
+    variant: 'under the alarm NOSPACE',
+    prepare: async cluster => {
+      const role = 'configurationoverlay; use kube-default-etcd; roles; use etcd::host';
+      await cluster.cmsh(`${role}; append options "--quota-backend-bytes=${20 * 2 ** 20}"; commit`);
+      await cluster.pass(30);
+      fillHistory(cluster);
+      cluster.write();
+    },
+    ends: THREE,
+  },
   { playbook: 'extend-to-three', voters: 1, inputs: { nodes: THREE }, ends: THREE },
   { playbook: 'migrate-member', inputs: { from: 'node001', to: 'node004' }, ends: nodes(2, 3, 4), takes: nodes(1) },
   { playbook: 'move-leader', inputs: { away_from: 'node001' }, ends: THREE },
   { playbook: 'raise-quota', inputs: { gib: 4 }, ends: THREE },
   { playbook: 'remove-member', inputs: { node: 'node001' }, ends: nodes(2, 3), takes: nodes(1) },
+  {
+    playbook: 'remove-member',
+    variant: 'of two',
+    voters: 2,
+    inputs: { node: 'node002' },
+    ends: nodes(1),
+    takes: nodes(2),
+  },
   {
     playbook: 'renew-certificate',
     prepare: cluster => {
@@ -89,6 +112,14 @@ export const scenarios: readonly Scenario[] = [
     prepare: cutOff(3),
     inputs: { node: 'node003', replacement: 'node004' },
     ends: nodes(1, 2, 4),
+  },
+  {
+    playbook: 'replace-failed-member',
+    variant: 'on its own node, with etcd 3.5',
+    version: '3.5.16',
+    prepare: cluster => loseData(cluster, 'node003'),
+    inputs: { node: 'node003' },
+    ends: THREE,
   },
   ...['learner', 'rsync'].map(
     (way): Scenario => ({
@@ -122,6 +153,15 @@ export const scenarios: readonly Scenario[] = [
     allow: ['quorum-lost', 'unseen', 'newer-data'],
     ends: THREE,
     takes: THREE,
+  },
+  {
+    playbook: 'restore-cluster',
+    variant: 'onto new nodes, with etcd 3.6',
+    version: '3.6.14',
+    prepare: powerOff(2, 3),
+    inputs: cluster => ({ nodes: nodes(1, 4, 5), lost: nodes(2, 3), snapshot: saveSnapshot(cluster) }),
+    allow: ['quorum-lost', 'unseen'],
+    ends: nodes(1, 4, 5),
   },
   {
     playbook: 'restore-member',
@@ -184,7 +224,7 @@ export const titleOf = ({ playbook, variant }: Scenario): string => (variant ? `
 
 /** A cluster in the state of a scenario, with a few keys, and the inputs of its run. */
 export async function staged(scenario: Scenario): Promise<{ cluster: MemoryCluster; inputs: Inputs }> {
-  const cluster = await memoryCluster({ voters: scenario.voters ?? 3 });
+  const cluster = await memoryCluster({ voters: 3, ...scenario });
   for (let i = 0; i < 3; i += 1) cluster.write();
   const inputs = typeof scenario.inputs === 'function' ? scenario.inputs(cluster) : (scenario.inputs ?? {});
   await scenario.prepare?.(cluster);

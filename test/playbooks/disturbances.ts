@@ -1,0 +1,89 @@
+// What happens to the in-memory cluster between the interruption of a run and its resume.
+import { pick } from '../campaigns/random.ts';
+import {
+  addLearner,
+  addVoter,
+  announceLearner,
+  leadingServer,
+  peerUrlOf,
+  removeNode,
+} from '../support/memory-cluster/by-hand.ts';
+import { type MemoryCluster, NODES } from '../support/memory-cluster/cluster.ts';
+
+export interface Disturbance {
+  readonly name: string;
+  /** The nodes that it can happen to now. */
+  nodes(cluster: MemoryCluster): readonly string[];
+  /** May throw `EtcdError` if etcd refuses the administrator. */
+  happen(cluster: MemoryCluster, nodes: readonly string[], random: () => number): Promise<string>;
+}
+
+const running = (cluster: MemoryCluster): readonly string[] =>
+  NODES.filter(node => cluster.machine(node).isReachable && cluster.machine(node).server);
+const voting = (cluster: MemoryCluster): readonly string[] => cluster.healthyVoters.map(({ host }) => host.name);
+
+const membersReturn: Disturbance = {
+  name: 'members return',
+  nodes: cluster => NODES.filter(node => !cluster.machine(node).isReachable),
+  happen: async (cluster, nodes) => {
+    for (const node of nodes) {
+      cluster.machine(node).powerOn();
+      cluster.machine(node).setCut(false);
+    }
+    return `${nodes.join(' and ')} returned`;
+  },
+};
+
+const memberDies: Disturbance = {
+  name: 'a member dies',
+  nodes: running,
+  happen: async (cluster, nodes, random) => {
+    const machine = cluster.machine(pick(nodes, random));
+    if (random() < 0.5) machine.powerOff();
+    else machine.setCut(true);
+    return `${machine.name} ${machine.isOn ? 'was cut off' : 'lost power'}`;
+  },
+};
+
+const writesArrive: Disturbance = {
+  name: 'writes arrive',
+  nodes: voting,
+  happen: async cluster => {
+    cluster.write();
+    return 'a client wrote';
+  },
+};
+
+const memberIsAdded: Disturbance = {
+  name: 'another administrator adds a member',
+  nodes: cluster => {
+    if (voting(cluster).length === 0) return [];
+    const urls = leadingServer(cluster).data.log.members.flatMap(({ peerUrls }) => peerUrls);
+    const isFree = (node: string): boolean => !urls.includes(peerUrlOf(cluster, node)) && !cluster.machine(node).server;
+    return NODES.filter(node => cluster.machine(node).isReachable && isFree(node));
+  },
+  happen: async (cluster, nodes, random) => {
+    const node = pick(nodes, random);
+    const add = pick([addVoter, addVoter, addLearner, announceLearner], random);
+    await add(cluster, node);
+    return `${add.name} ${node} by hand`;
+  },
+};
+
+const memberIsRemoved: Disturbance = {
+  name: 'another administrator removes a member',
+  nodes: cluster => (voting(cluster).length > 1 ? running(cluster) : []),
+  happen: async (cluster, nodes, random) => {
+    const node = pick(nodes, random);
+    await removeNode(cluster, node);
+    return `${node} was removed by hand`;
+  },
+};
+
+export const disturbances: readonly Disturbance[] = [
+  membersReturn,
+  memberDies,
+  writesArrive,
+  memberIsAdded,
+  memberIsRemoved,
+];

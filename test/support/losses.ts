@@ -1,0 +1,26 @@
+// What a resume must not cost, on the in-memory cluster and on the practice cluster alike.
+
+export interface Assets {
+  /** The acknowledged keys that every serving cluster has; without a quorum, those that are on a member's disk. */
+  readonly keys: readonly string[];
+  /** The node of each healthy voter, by ID. */
+  readonly voters: ReadonlyMap<string, string>;
+  /** How many clusters serve clients. */
+  readonly clusters: number;
+}
+
+/** The IDs of the healthy voters on these nodes. */
+export function votersOn({ voters }: Assets, nodes: readonly string[]): readonly string[] {
+  return [...voters].flatMap(([id, node]) => (nodes.includes(node) ? [id] : []));
+}
+
+/** What was lost, apart from the voters with the IDs `confirmed`; empty if nothing was. */
+export function losses(before: Assets, after: Assets, confirmed: readonly string[]): string {
+  const keys = before.keys.filter(key => !after.keys.includes(key));
+  const voters = [...before.voters].filter(([id]) => !after.voters.has(id) && !confirmed.includes(id));
+  return [
+    ...keys.map(key => `the acknowledged write ${key} is lost`),
+    ...voters.map(([, node]) => `the healthy voter on ${node} is lost`),
+    ...(after.clusters > Math.max(1, before.clusters) ? ['the cluster is split'] : []),
+  ].join(', ');
+}
