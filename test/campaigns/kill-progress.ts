@@ -4,6 +4,8 @@ export interface KillProgress {
   readonly covered: Record<string, readonly string[]>;
   kills: number;
   chains: number;
+  /** Runs that were resumed after the cluster had changed. */
+  disturbed: number;
   failures: string[];
   longestGapMs: number;
   /** What was killed on the model, by scenario. */
@@ -23,6 +25,7 @@ export const nothing = (): KillProgress => ({
   covered: {},
   kills: 0,
   chains: 0,
+  disturbed: 0,
   failures: [],
   longestGapMs: 0,
   simulated: {},

@@ -2,16 +2,20 @@
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { type Finished, succeeded, type TestLab } from '../support/lab.ts';
+import { losses, votersOn } from '../support/losses.ts';
 import { newestRun } from '../support/runs.ts';
+import { DisturbedLab } from './disturbances.ts';
 import { type EndState, endState } from './end-state.ts';
+import { NODES, prepare } from './faults/prepared.ts';
 import type { KillProgress } from './kill-progress.ts';
 import { BASE, keepsWrites, MEMBERS, prepared } from './prepare.ts';
 
-const NODES = ['node001', 'node002', 'node003', 'node004', 'node005'];
 const KILL_AT = '/root/kill-at.mjs';
 const COVERED = '/root/covered';
 /** A process that is to die at a random instant dies within so many seconds: the next one begins where it was. */
 const LONGEST_S = 40;
+/** Done, failed, unreachable, refused. */
+const ORDERLY_ENDS: readonly number[] = [0, 4, 5, 6];
 /** A run that was killed before this line was begun by nobody. */
 const HAS_BEGUN = `grep -qs '"type":"run-started"' /root/.local/state/quorate/runs/*/journal.jsonl`;
 
@@ -27,6 +31,8 @@ export async function makeLab(lab: TestLab): Promise<void> {
 interface Undisturbed {
   readonly end: EndState;
   readonly seconds: number;
+  /** How many lines of its journal `kill-at.mjs` can kill it at. */
+  readonly boundaries: number;
 }
 
 interface Killing {
@@ -35,6 +41,11 @@ interface Killing {
    * does not end as an undisturbed run does.
    */
   chain(playbook: string, most: number): Promise<string>;
+  /**
+   * One run of a scenario, killed once, and resumed after the cluster has changed. Throws if the resume costs an acknowledged write, or a
+   * healthy voter that the command did not name.
+   */
+  inChangedWorld(playbook: string): Promise<string>;
 }
 
 /** What was done is added to `done`; boundaries at which it says that a run was killed already are left for later. */
@@ -47,8 +58,10 @@ export function killing(lab: TestLab, random: () => number, done: KillProgress):
     if (known) return known;
     const { words, asked } = await prepared(lab, playbook, MEMBERS);
     const begunMs = Date.now();
-    succeeded(await lab.exec('headnode', ['quorate', 'run', ...words, '--yes', '--json']));
-    const found = { end: await settled(asked), seconds: (Date.now() - begunMs) / 1000 };
+    const { stdout } = succeeded(await lab.exec('headnode', ['quorate', 'run', ...words, '--yes', '--json']));
+    const seconds = (Date.now() - begunMs) / 1000;
+    const boundaries = stdout.split('\n').filter(line => /^\{"type":"(?!progress|dry-run)/.test(line)).length;
+    const found = { end: await settled(asked), seconds, boundaries };
     undisturbed.set(playbook, found);
     return found;
   }
@@ -67,7 +80,7 @@ export function killing(lab: TestLab, random: () => number, done: KillProgress):
       const argv = begun
         ? ['quorate', 'resume', (await newestRun(lab)).run, '--yes', '--json']
         : ['quorate', 'run', ...words, '--yes', '--json'];
-      last = await lab.exec('headnode', kills < most ? disturbed(argv, seconds) : argv);
+      last = await lab.exec('headnode', kills < most ? doomed(argv, seconds) : argv);
       begun ||= (await lab.exec('headnode', ['sh', '-c', HAS_BEGUN])).exitCode === 0;
       if (last.exitCode === 0) break;
       if (last.exitCode !== 137)
@@ -87,20 +100,39 @@ export function killing(lab: TestLab, random: () => number, done: KillProgress):
     );
   }
 
+  async function inChangedWorld(playbook: string): Promise<string> {
+    const { boundaries } = await reference(playbook);
+    const { words, scenario, subjects } = await prepare(lab, playbook);
+    const world = new DisturbedLab(lab, random);
+    const kept = scenario.inOverlay ?? scenario.voters;
+    const taken = playbook === 'replace-online-member' ? subjects : NODES.filter(node => !kept.includes(node));
+    const confirmed = votersOn(await world.assets(), taken);
+
+    // After the header and the line that begins the run, and before the last lines.
+    const line = 2 + Math.floor(random() * 0.9 * (boundaries - 2));
+    const killed = await lab.exec('headnode', killedAt(line, ['quorate', 'run', ...words, '--yes', '--json']));
+    if (killed.exitCode !== 137)
+      return `${playbook}: ended with ${killed.exitCode} before line ${line}, so it does not count`;
+    const { run } = await newestRun(lab);
+    const what = await world.disturb();
+    const before = await world.assets();
+    const resumed = await lab.exec('headnode', ['quorate', 'resume', run, '--yes', '--json']);
+    const lost = losses(before, await world.assets(), confirmed);
+    done.kills += 1;
+    done.disturbed += 1;
+    const story = `killed at line ${line} of ${boundaries}; ${what}; the resume ended with ${resumed.exitCode}`;
+    if (lost !== '' || !ORDERLY_ENDS.includes(resumed.exitCode))
+      throw new Error(`${story}: ${lost || lastLines(resumed)}`);
+    return `${playbook}: ${story}, and nothing is lost`;
+  }
+
   /** The command with a death of its own: mostly at a boundary of the journal, some of them in the middle of a line. */
-  function disturbed(argv: readonly string[], seconds: number): readonly string[] {
+  function doomed(argv: readonly string[], seconds: number): readonly string[] {
     const way = random();
     if (way < 0.25)
       return ['timeout', '--signal=KILL', (0.3 + random() * Math.min(seconds, LONGEST_S)).toFixed(2), ...argv];
-    return [
-      'env',
-      `NODE_OPTIONS=--import=${KILL_AT}`,
-      `QUORATE_KILL_COVERED=${COVERED}`,
-      `QUORATE_KILL_ANYWHERE=${way < 0.5 ? 'yes' : 'no'}`,
-      `QUORATE_KILL_SKIP=${Math.floor(random() * (way < 0.5 ? 12 : 3))}`,
-      `QUORATE_KILL_TORN=${random() < 0.3 ? 'yes' : 'no'}`,
-      ...argv,
-    ];
+    const line = Math.floor(random() * (way < 0.5 ? 12 : 3));
+    return killedAt(line, argv, { onlyNew: way >= 0.5, torn: random() < 0.3 });
   }
 
   /** Waits until nothing moves any more, and tells what is. */
@@ -129,7 +161,20 @@ export function killing(lab: TestLab, random: () => number, done: KillProgress):
     done.longestGapMs = Math.max(done.longestGapMs, written.longestGapMs);
   }
 
-  return { chain };
+  return { chain, inChangedWorld };
+}
+
+/** The command, killed after so many boundaries of its journal; with `onlyNew`, of those at which no run was killed yet. */
+function killedAt(skipped: number, argv: readonly string[], { onlyNew = false, torn = false } = {}): readonly string[] {
+  return [
+    'env',
+    `NODE_OPTIONS=--import=${KILL_AT}`,
+    `QUORATE_KILL_COVERED=${COVERED}`,
+    `QUORATE_KILL_ANYWHERE=${onlyNew ? 'no' : 'yes'}`,
+    `QUORATE_KILL_SKIP=${skipped}`,
+    `QUORATE_KILL_TORN=${torn ? 'yes' : 'no'}`,
+    ...argv,
+  ];
 }
 
 function textOf(state: EndState, key: string): string {

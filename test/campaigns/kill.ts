@@ -1,6 +1,7 @@
 // Kill anywhere: each playbook is killed with SIGKILL at boundaries of its journal and at random instants, again and again
 // within one run, resumed each time, and must come to the end of an undisturbed run, with nothing made twice and no
-// acknowledged write lost. In pieces: the same seed goes on where it stopped.
+// acknowledged write lost. Other runs are killed once and resumed after the cluster has changed; these must lose nothing.
+// In pieces: the same seed goes on where it stopped.
 //
 //   npm run campaign:kill -- --kills 200 --seed 7 --only add-member,remove-member --minutes 30
 //
@@ -22,6 +23,8 @@ const { values } = parseArgs({
     kills: { type: 'string', default: '200' },
     /** At most so many in one run. */
     chain: { type: 'string', default: '15' },
+    /** The share of runs in which the cluster changes before the resume. */
+    disturb: { type: 'string', default: '0.5' },
     only: { type: 'string', default: '' },
     minutes: { type: 'string', default: '600' },
     state: { type: 'string' },
@@ -56,15 +59,15 @@ const minutes = ((Date.now() - startMs) / 60_000).toFixed(1);
 if (simulated === undefined) {
   const boundaries = Object.values(done.covered).reduce((all, keys) => all + keys.length, 0);
   console.log(
-    `campaign kill, seed ${seed}: ${done.kills} kills in ${done.chains} runs of ${Object.keys(done.covered).length} playbooks, ` +
-      `at ${boundaries} different boundaries; ${done.failures.length} failed; longest write gap ${done.longestGapMs} ms; ${minutes} min`,
+    `campaign kill, seed ${seed}: ${done.kills} kills in ${done.chains + done.disturbed} runs, ${done.disturbed} of them disturbed; ` +
+      `${boundaries} different boundaries; ${done.failures.length} failed; longest write gap ${done.longestGapMs} ms; ${minutes} min`,
   );
 } else console.log(`campaign kill, simulated, seed ${seed}: ${simulatedFigures(done)}; ${minutes} min`);
 const missing = simulated === undefined ? done.kills < wanted : sum(done, 'kills') < simulated;
 process.exitCode = done.failures.length > 0 || missing ? 1 : 0;
 
 async function reallyKill(): Promise<void> {
-  const { chain } = killing(lab, random, done);
+  const { chain, inChangedWorld } = killing(lab, random, done);
   console.log(`campaign kill, seed ${seed}: ${playbooks.length} playbooks, ${wanted} kills; so far ${done.kills}`);
   const isOver = () =>
     done.kills >= wanted || Date.now() >= deadlineMs || (done.failures.length > 0 && !values['keep-going']);
@@ -72,9 +75,8 @@ async function reallyKill(): Promise<void> {
     for (const playbook of shuffled(playbooks, random)) {
       if (isOver()) break;
       const most = Math.min(Number(values.chain), wanted - done.kills);
-      await chain(playbook, most).then(console.log, error =>
-        fail(playbook, String(error instanceof Error ? error.message : error)),
-      );
+      const run = random() < Number(values.disturb) ? inChangedWorld(playbook) : chain(playbook, most);
+      await run.then(console.log, error => fail(playbook, String(error instanceof Error ? error.message : error)));
       remember(stateFile, done);
     }
   }
