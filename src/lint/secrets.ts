@@ -1,4 +1,5 @@
 import type { CheckedPlay } from '../language/analysis/analyze-play.ts';
+import { FILTER_MARK } from '../language/analysis/occurrences/static-values.ts';
 
 /** Names the secret param whose value one of these expressions passes on; undefined if none does. */
 export function secretIn(play: CheckedPlay | undefined, expressions: readonly string[]): string | undefined {
@@ -10,5 +11,5 @@ export function secretIn(play: CheckedPlay | undefined, expressions: readonly st
 
 /** False for expressions such as `password | length > 8`, whose result does not contain the value. */
 function exposesValue(expression: string): boolean {
-  return !/\|(length|count|hash|bool)\b|[=!<>]=|[<>]/.test(expression);
+  return !/\|(length|count|hash|bool)\b|[=!<>]=|[<>]/.test(expression.replaceAll(FILTER_MARK, '|'));
 }

@@ -2,6 +2,7 @@ import type { MembershipRisk } from '../core/guard.ts';
 import type { Template } from '../core/template.ts';
 import type { Json } from '../core/value.ts';
 import {
+  FILTER_MARK,
   fillHoles,
   hasHole,
   noStaticNames,
@@ -95,5 +96,5 @@ export function describeMember({ name, peerUrl, id }: Member): string {
 
 /** The text for messages, with each hole as its expression. */
 export function withExpressions(text: string): string {
-  return fillHoles(text, expression => `{{ ${expression.replace(/[@#].*/s, '')} }}`);
+  return fillHoles(text, expression => `{{ ${expression.replace(/[@#].*/s, '').replaceAll(FILTER_MARK, ' | ')} }}`);
 }

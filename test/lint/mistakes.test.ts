@@ -55,3 +55,8 @@ test.each(readdirSync(FOLDER).filter(name => name.endsWith('.wrong.yml')))('%s',
   expect(codes).toEqual(expected[name.slice(0, 2)]);
   expect(await findingsIn(name.replace('.wrong.', '.right.'))).toEqual([]);
 });
+
+test('a message shows the filters of an expression', async () => {
+  const findings = await findingsIn('04-learner-in-default-overlay.wrong.yml');
+  expect(findings.map(({ message }) => message).join()).toContain('{{ new_node | default(node003) }}');
+});

@@ -11,6 +11,9 @@ export const noStaticNames: StaticNames = () => undefined;
 // That preserves word boundaries, and equal expressions compare equal.
 const HOLE = /\u{E000}([^\u{E001}]*)\u{E001}/gu;
 
+/** Stands for `|` in a hole, which would be a pipe in a command line. */
+export const FILTER_MARK = '\u{E002}';
+
 export function hasHole(text: string): boolean {
   return text.includes('\u{E000}');
 }
@@ -65,7 +68,8 @@ function knownExpression({ span, uses }: Template, names: StaticNames): Json {
     const known = names(name);
     return known === undefined ? [] : [`${name}=${JSON.stringify(known)}`];
   });
-  return `\u{E000}${[text, ...of].join('@').replace(/[\s"'`;&|\\\u{E000}\u{E001}]+/gu, '')}\u{E001}`;
+  const expression = [text, ...of].join('@').replaceAll('|', FILTER_MARK);
+  return `\u{E000}${expression.replace(/[\s"'`;&|\\\u{E000}\u{E001}]+/gu, '')}\u{E001}`;
 }
 
 function itemOf(value: Json | undefined, key: string): Json | undefined {
