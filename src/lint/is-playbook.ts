@@ -124,7 +124,7 @@ function isBrokenPlaybook(path: string, content: string, modules: ReadonlySet<st
   const hasModule = words.some(word => isModule(word, modules));
   if (isList) return hasModule && !/(?:^|\/)templates\//.test(path);
   // The first line of a play is damaged, or it is an inventory.
-  return /^ {1,4}(?:hosts|(?:pre_|post_)?tasks|roles):|^\W*(?:hosts|import_playbook)\b/m.test(content);
+  return /^ {1,4}(?:hosts|(?:pre_|post_)?tasks|roles):|^[^\w\n\r\u2028\u2029]*(?:hosts|import_playbook)\b/m.test(content);
 }
 
 const isGroup = (node: Node): boolean =>

@@ -1,6 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
 import { codes } from '../../src/core/codes.ts';
+import { procedureCodes } from '../../src/lint/procedure/findings.ts';
 import { rules } from '../../src/lint/rules.ts';
 import { parseCase, printed } from '../support/diagnostic-case.ts';
 
@@ -16,7 +17,8 @@ describe('what is printed', () => {
     const before = Object.keys(codes).slice(0, Object.keys(codes).indexOf('task-failed'));
     const shown = cases.map(([, given]) => given.expected).join('');
     // Those of rules have theirs in test/lint; nothing is ended here.
-    const reading = before.filter(code => code !== 'lint-limit' && !rules.some(rule => rule.code === code));
+    const ofLint = [...rules.map(rule => rule.code), ...procedureCodes, 'lint-limit'];
+    const reading = before.filter(code => !ofLint.includes(code));
     expect(reading.filter(code => !shown.includes(`[${code}]`))).toEqual([]);
   });
 });

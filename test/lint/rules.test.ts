@@ -25,6 +25,6 @@ describe('what rules find, with the modules there are', () => {
 
   test('every rule has an example in docs/lint.md, which runs as a test too', async () => {
     const examples = (await readLintCases()).map(({ name }) => name);
-    expect(rules.map(rule => rule.code).filter(code => !examples.includes(code))).toEqual([]);
+    expect([...rules.map(rule => rule.code), ...procedureCodes].filter(code => !examples.includes(code))).toEqual([]);
   });
 });

@@ -117,7 +117,7 @@ function problemOfUrl(url: string, step: Step): string | undefined {
     return 'is not an address at which other members can reach the node';
   const [name = ''] = nodesOf(step).map(node => textIfKnown(node.name) ?? '');
   const [short = ''] = host.split('.');
-  const unnumbered = (text: string): string => text.replace(/\d+$/, '0');
+  const unnumbered = (text: string): string => text.replace(/(?<!\d)\d+$/, '0');
   return short !== name && unnumbered(short) === unnumbered(name)
     ? `is the address of ${short}, not of ${name}`
     : undefined;

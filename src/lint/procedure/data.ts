@@ -131,7 +131,7 @@ function restoreProblem(state: ClusterState, step: Step<'restore'>) {
     other.kind === 'copy' && other.node === node ? [other.path.replace(/\/$/, '')] : [],
   );
   // BCM numbers its nodes, and copies are usually in a folder named after theirs.
-  const unnumbered = (name: string): string => name.replace(/\d+$/, '0');
+  const unnumbered = (name: string): string => name.replace(/(?<!\d)\d+$/, '0');
   const folders = path.split('/').filter(folder => unnumbered(folder) === unnumbered(String(node.name)));
   const isOther =
     own.length > 0
