@@ -9,7 +9,7 @@ export interface Found {
   readonly files: readonly string[];
   /** The files that were found in a folder or by a glob, and not named. */
   readonly unnamed: ReadonlySet<string>;
-  /** `file-not-found` for each path that matches nothing. */
+  /** `file-not-found` for each path that matches nothing, and each folder that can't be read. */
   readonly missing: readonly Diagnostic[];
 }
 
@@ -24,6 +24,9 @@ export async function filesToLint(
 ): Promise<Found> {
   const files = new Map<string, { readonly name: string; readonly isNamed: boolean }>();
   const missing: Diagnostic[] = [];
+  const noteUnreadable = (folder: string) => {
+    if (!excluded(folder)) missing.push(unreadable(folder));
+  };
   for (const path of paths) {
     const whole = resolve(io.cwd, path);
     const there = await stat(whole).catch(() => undefined);
@@ -31,7 +34,7 @@ export async function filesToLint(
       files.set(whole, { name: files.get(whole)?.name ?? path, isNamed: true });
       continue;
     }
-    const found = there ? await below(io, path, ignoredByGit(io, whole)) : await matching(io, path);
+    const found = there ? await below(io, path, ignoredByGit(io, whole), noteUnreadable) : await matching(io, path);
     for (const name of found) {
       if (!excluded(name) && !files.has(resolve(io.cwd, name)))
         files.set(resolve(io.cwd, name), { name, isNamed: false });
@@ -48,19 +51,35 @@ function nothing(path: string): Diagnostic {
   return { code: 'file-not-found', severity: 'error', message };
 }
 
+function unreadable(folder: string): Diagnostic {
+  const message = `the folder ${folder} cannot be read, so playbooks in it are not checked`;
+  return {
+    code: 'file-not-found',
+    severity: 'warning',
+    message,
+    hint: 'make it readable, or add it to `exclude` in quorate.yml',
+  };
+}
+
 const isGlob = (path: string): boolean => /[*?[{]/.test(path);
 
 /** Hidden folders such as .git belong to other programs. */
 const isSkipped = (name: string): boolean => name === 'node_modules' || name.startsWith('.');
 
 /** Does not follow links to folders. */
-async function below(io: Io, folder: string, ignored: ReadonlySet<string>): Promise<readonly string[]> {
-  const entries = await readdir(resolve(io.cwd, folder), { withFileTypes: true }).catch(() => []);
-  const kept = entries.filter(entry => !isSkipped(entry.name)).toSorted((a, b) => (a.name < b.name ? -1 : 1));
+async function below(
+  io: Io,
+  folder: string,
+  ignored: ReadonlySet<string>,
+  noteUnreadable: (folder: string) => void,
+): Promise<readonly string[]> {
+  const entries = await readdir(resolve(io.cwd, folder), { withFileTypes: true }).catch(() => undefined);
+  if (!entries) noteUnreadable(folder);
+  const kept = (entries ?? []).filter(entry => !isSkipped(entry.name)).toSorted((a, b) => (a.name < b.name ? -1 : 1));
   const found = kept.map(async entry => {
     const path = join(folder, entry.name);
     if (ignored.has(resolve(io.cwd, path))) return [];
-    if (entry.isDirectory()) return below(io, path, ignored);
+    if (entry.isDirectory()) return below(io, path, ignored, noteUnreadable);
     return /\.ya?ml$/.test(entry.name) ? [path] : [];
   });
   return (await Promise.all(found)).flat();
