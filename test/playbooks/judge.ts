@@ -4,6 +4,9 @@ import { API_SERVER_UNIT, etcdServersOn } from '../support/memory-cluster/bcm.ts
 import type { MemoryCluster } from '../support/memory-cluster/cluster.ts';
 import { idOf } from '../support/memory-cluster/etcd.ts';
 
+/** A kill between the `mkdir` and the move leaves an empty directory here, which is no copy. */
+const ASIDE = '/var/lib/etcd.aside';
+
 export function assetsOf({ acknowledged, healthyVoters, machines }: MemoryCluster): Assets {
   const stored = machines.flatMap(({ data }) => data?.database ?? []);
   const isHeld = (key: string): boolean =>
@@ -34,7 +37,9 @@ export function endStateOf(cluster: MemoryCluster): object {
     name,
     bootId,
     units: [...pids.keys()].sort(),
-    asides: disk.find('/var/lib/etcd.aside') ? disk.names('/var/lib/etcd.aside').length : 0,
+    copiesAside: disk.find(ASIDE)
+      ? disk.names(ASIDE).filter(time => disk.names(`${ASIDE}/${time}`).length > 0).length
+      : 0,
   }));
   return {
     members,
