@@ -44,18 +44,26 @@ describe.each(releases)('of %s', release => {
     return run;
   }
 
+  /** The codes in lint's report that the release had too. Rules that were added since may find more. */
+  function releasedCodesIn(report: string): readonly string[] {
+    const { codes }: { readonly codes: readonly string[] } = JSON.parse(fixture(release, 'surface.json'));
+    return codes.filter(code => report.includes(`[${code}]`));
+  }
+
   test('the configuration, the baseline and the comments still silence lint, and only what they did', async () => {
     const known = await quorate('lint', 'plays');
-    expect(known).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('1 ignored, 5 in the baseline') });
+    expect(known.stdout).toContain('1 ignored, 5 in the baseline');
+    expect(releasedCodesIn(known.stderr)).toEqual([]);
     const one = '    - command: etcdctl member add node003 --peer-urls=https://node003:2380\n';
     await writeFile(join(folder, 'plays/members.yml'), `${await textOf('plays/members.yml')}${one}`);
-    expect(await quorate('lint', 'plays')).toMatchObject({ exitCode: 3, stderr: expect.stringContaining('node003') });
+    expect(releasedCodesIn((await quorate('lint', 'plays')).stderr)).toContain('voter-added');
   });
 
   test('copies of the shipped playbooks pass lint', async () => {
     await rm(join(folder, 'quorate.yml'));
     await cp(fixturePath(release, 'playbooks'), join(folder, 'playbooks'), { recursive: true });
-    expect(await quorate('lint', '--max-warnings', '0', 'playbooks')).toMatchObject(succeeds);
+    const { exitCode, stderr } = await quorate('lint', 'playbooks');
+    expect({ exitCode, codes: releasedCodesIn(stderr) }).toEqual({ exitCode: 0, codes: [] });
   });
 
   test('what `quorate new` wrote passes lint and its tests', async () => {
