@@ -33,7 +33,7 @@ const INDEX = `for file in *.deb; do dpkg-deb -f "$file"; echo "Filename: ./$fil
 echo "SHA256: $(sha256sum < "$file" | cut -c1-64)"; echo; done > Packages`;
 
 /** A line for each path that has changed: mode, owner, target, and a digest of the content without the name and address of the host. */
-const CHANGED_FILES = String.raw`find /etc /usr/local /opt /srv /home /root /var/spool/cron -cnewer /run/compare-mark ! -path '*/.ansible*' ! -name '*shadow*' 2>/dev/null |
+const CHANGED_FILES = String.raw`find /etc /usr/local /opt /srv /home /root /var/spool/cron -cnewer /run/compare-mark ! -path /root ! -path '*/.ansible*' ! -name '*shadow*' 2>/dev/null |
 sort | while read -r path; do
   sum=$([ -f "$path" ] && sed 's/node00[0-9]/NODE/g; s/10\.141\.0\.[0-9]/ADDRESS/g' "$path" | md5sum | cut -c1-8)
   echo "$(stat -c '%N %a %U:%G' "$path") $sum"

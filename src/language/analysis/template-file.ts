@@ -104,6 +104,7 @@ function asFile(template: TypedTemplate, source: Source, { name: path = source.n
         isReplaceable: name => types.isReplaceable?.(name) ?? false,
         names: () => [...types.names(), ...Object.keys(templateNames), 'template_path', 'template_destpath'],
         undefinedNameIs: types.undefinedNameIs,
+        isOptional: types.isOptional,
         testedPaths: types.testedPaths,
       });
       return { ...checked, uses: checked.uses.filter(use => !isOwnName(use.name)) };

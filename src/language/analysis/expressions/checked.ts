@@ -29,6 +29,8 @@ export interface TypeScope {
   readonly hint?: string | undefined;
   /** `warning` if an undefined name may still come from elsewhere. Default: `error`. */
   readonly undefinedNameIs?: 'error' | 'warning' | undefined;
+  /** True if the task has a condition, and the playbook is not held to its `params`. */
+  readonly isOptional?: boolean | undefined;
   /** Paths (`site.port`) that are surely defined, because a condition of the task tests them. */
   readonly testedPaths?: readonly string[] | undefined;
 }

@@ -117,8 +117,9 @@ function propertyOf(walk: Walk, node: AttributeNode | IndexNode, of: Type, name:
   const near = didYouMean(name, propertyNames(of)) ?? deeper(of, name);
   const method = methodsByName.has(name) ? `write .${name}() to call it` : undefined;
   const each = of.kind === 'list' ? `of each item: | map(attribute='${name}')` : undefined;
-  // What replaces the default of a role may have more.
-  const severity = isReplaceable(walk, node.of) ? 'warning' : 'error';
+  // The condition may be there because the key is optional, and what replaces the default of a role may have more.
+  const isOptionalKey = walk.types.isOptional && of.kind === 'map' && !isResult(of) && !(near ?? method);
+  const severity = isOptionalKey || isReplaceable(walk, node.of) ? 'warning' : 'error';
   report.add(severity, 'unknown-attribute', at, `${describe(of)} has no \`${name}\``, near ?? method ?? each);
   return anything;
 }

@@ -26,6 +26,10 @@ export class StatementScope implements TypeScope {
     return [...this.#own.keys(), ...this.#outer.names()];
   }
 
+  get isOptional(): TypeScope['isOptional'] {
+    return this.#outer.isOptional;
+  }
+
   get undefinedNameIs(): TypeScope['undefinedNameIs'] {
     return this.#outer.undefinedNameIs;
   }
