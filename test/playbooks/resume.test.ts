@@ -7,11 +7,12 @@ import { readdirSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { clusterOf } from '../support/memory-cluster/states.ts';
-import { ONLY_LOOKING, scenarios, titleOf } from './scenarios.ts';
+import { ONLY_LOOKING, type Scenario, scenarios, titleOf } from './scenarios.ts';
 import { trial, type Uninterrupted, uninterrupted } from './trial.ts';
 
-/** Six consecutive seeds have each disturbance once, and once none. A restore can lose the most, so it gets more. */
-const defaultSeeds = (playbook: string): string => (playbook === 'restore-cluster' ? '0-17' : '0-5');
+/** Six consecutive seeds have each disturbance once, and once none. The first restore can lose the most, so it gets more. */
+const riskiest = scenarios.find(({ playbook }) => playbook === 'restore-cluster');
+const defaultSeeds = (scenario: Scenario): string => (scenario === riskiest ? '0-17' : '0-5');
 
 /** One seed, or a range. */
 function seedsIn(text: string): readonly number[] {
@@ -40,7 +41,7 @@ describe.each(scenarios.map(scenario => [titleOf(scenario), scenario] as const))
     reference = await uninterrupted(scenario);
   });
 
-  test.each(seedsIn(process.env.QUORATE_SEEDS ?? defaultSeeds(scenario.playbook)))('seed %i', seed =>
+  test.each(seedsIn(process.env.QUORATE_SEEDS ?? defaultSeeds(scenario)))('seed %i', seed =>
     trial(scenario, reference, seed),
   );
 });
