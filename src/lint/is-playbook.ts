@@ -72,7 +72,8 @@ const isModule = (name: string, modules: ReadonlySet<string>): boolean =>
 function startsWithPlay(content: string): boolean {
   const [line = ''] = content.slice(0, 1000).split('\n');
   const start = content.replace(/^\W*/, '').slice(0, IMPORT.length);
-  return line.includes(IMPORT) || leven(start, IMPORT) <= 3 || /\bhosts:.*\b(?:tasks|roles):/.test(line);
+  const fromHosts = /\bhosts:.*/.exec(line)?.[0] ?? '';
+  return line.includes(IMPORT) || leven(start, IMPORT) <= 3 || /\b(?:tasks|roles):/.test(fromHosts);
 }
 
 /** True for an item of a list that is a play, also if `hosts` is missing or misspelt. */
@@ -124,7 +125,9 @@ function isBrokenPlaybook(path: string, content: string, modules: ReadonlySet<st
   const hasModule = words.some(word => isModule(word, modules));
   if (isList) return hasModule && !/(?:^|\/)templates\//.test(path);
   // The first line of a play is damaged, or it is an inventory.
-  return /^ {1,4}(?:hosts|(?:pre_|post_)?tasks|roles):|^[^\w\n\r\u2028\u2029]*(?:hosts|import_playbook)\b/m.test(content);
+  return /^ {1,4}(?:hosts|(?:pre_|post_)?tasks|roles):|^[^\w\n\r\u2028\u2029]*(?:hosts|import_playbook)\b/m.test(
+    content,
+  );
 }
 
 const isGroup = (node: Node): boolean =>
