@@ -45,12 +45,13 @@ export class ClusterHistory {
 
   /**
    * The revision of the run's own cluster if nobody else has written to it. `checked`: the highest one that tasks have read.
-   * Taking the lock is a write, and so is its removal; tasks run between the two.
+   * Taking the lock is a write, and so is its removal; tasks run between the two. Undefined if the run knows no revision.
    */
-  expectedRevision(checked: number): number {
+  expectedRevision(checked: number): number | undefined {
     const first = this.at(this.#own)?.first;
     const lockWrites = first && first.quorumStatus.spareVoters >= 0 ? 2 * this.#locksTaken : 0;
     const confirmed = Math.max(first?.revision ?? 0, this.#recheckedRevision);
+    if (confirmed === 0 && checked === 0) return undefined;
     return Math.max(confirmed + lockWrites, checked + Math.max(0, lockWrites - 1));
   }
 

@@ -33,7 +33,11 @@ export function compareData(
   const recorded = revisionsByHost(plan, deps.recordedRun?.ended ?? []);
   const revision = Math.max(liveRevision, ...found.map(([, ofHost]) => ofHost));
   const expected = history.expectedRevision(Math.max(0, ...recorded.values()));
-  if (expected > 0 && revision > expected)
+  // A journal of format 2 has no revision of a cluster that took writes.
+  const hadQuorum = (history.at(deps.access)?.first?.quorumStatus.spareVoters ?? -1) >= 0;
+  if (expected === undefined && hadQuorum)
+    return { revision, differences: ['it may have newer data, because the journal does not say how new they were'] };
+  if (expected !== undefined && revision > expected)
     return { revision, differences: [`there are newer data (revision ${revision} instead of ${expected})`] };
   // Hosts that were cut off may have returned, and their data may be of unknown age.
   const unread = found.filter(([host, ofHost]) => ofHost < 0 && !recorded.has(host) && history.changes.length > 0);

@@ -1,6 +1,8 @@
 // A resume on a cluster that has changed behind the run's back. test/playbooks does the same at random, for all shipped playbooks.
 import { describe, expect, test } from 'vitest';
 import { recordedRunOf } from '../../../src/journal/recorded-run.ts';
+import { ClusterHistory } from '../../../src/runner/history/cluster-history.ts';
+import { compareData } from '../../../src/runner/resume/compare-data.ts';
 import { addLearner, removeNode, saveSnapshot } from '../../support/memory-cluster/by-hand.ts';
 import { memoryCluster } from '../../support/memory-cluster/cluster.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
@@ -177,4 +179,14 @@ test('the --allow of a run lapses for good once a resume has found the cluster c
   const changed = { type: 'cluster-changed', differences: ['node002 is healthy again'], sequence: 1, atMs: 0 };
   expect(recordedRunOf([], undefined, ['unseen']).allowed).toEqual(['unseen']);
   expect(recordedRunOf([changed], undefined, ['unseen']).allowed).toEqual([]);
+});
+
+test('a restore despite a quorum is not trusted if its journal has no revision, as one of format 2 may', () => {
+  const access = { module: 'etcd/kube-default' };
+  const history = new ClusterHistory(access, { drift: () => [], hostAt: () => undefined });
+  const quorumStatus = { voters: 1, healthy: 1, learners: 0, quorum: 1, spareVoters: 0 };
+  history.add({ type: 'membership', moment: 'before', view: { clusterId: 'c', members: [], quorumStatus } });
+  expect(compareData({ plays: [] }, [], 7, { deps: { access }, history }).differences).toEqual([
+    'it may have newer data, because the journal does not say how new they were',
+  ]);
 });
