@@ -69,6 +69,8 @@ export const codes = {
   // Inputs and hosts
   'unknown-input': '`-e` sets a param that no play declares.',
   'missing-input': 'A param without a default has no value.',
+  'unknown-node':
+    'An input names a node that is not in the inventory. The run ends with status 4, as for a failed check.',
   'invalid-input': 'The value of a param has the wrong type.',
   'invalid-inventory': 'The inventory cannot be used.',
   'no-hosts': 'A host pattern, limit or group matches no host.',

@@ -14,7 +14,9 @@ interface Param {
 }
 
 /** `fault` is a sentence that goes on from the name of the input. */
-export type TypedValue = { readonly value: Json } | { readonly fault: string; readonly hint?: string };
+export type TypedValue =
+  | { readonly value: Json }
+  | { readonly fault: string; readonly hint?: string; readonly isUnknownNode?: boolean };
 
 export interface NodeOptions {
   /** Without it, only the spelling is checked. */
@@ -48,6 +50,7 @@ export function nodesOf(param: Param, texts: readonly string[], { inventory, isR
     const fits = meant.length === 1 || (meant.length > 1 && isList(param));
     return {
       fault: unknownFault(unknown, inventory),
+      isUnknownNode: unknown.every(isNodeName),
       ...(fits
         ? { hint: `did you mean -e ${param.name}=${meant.join(',')}?` }
         : spelling('quorate inventory lists the nodes')),

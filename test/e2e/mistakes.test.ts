@@ -85,7 +85,7 @@ describeOnLab('mistakes', () => {
       ...['-e', 'nodes=node001,node002,node009'],
     ]);
     expect(saidPlainly(unknown)).toContain('has node009, which is not in the inventory');
-    expect(unknown.exitCode).toBe(3);
+    expect(unknown.exitCode).toBe(4);
     expect(await memberCount()).toBe(1);
   });
 

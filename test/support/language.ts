@@ -85,7 +85,8 @@ async function play(folder: string, scratch: string, way: Way, recall?: Recorded
   const values = Object.fromEntries(after(words, '-e').map(one => one.split('=')));
   const options = { tags: after(words, '--tags'), skipTags: after(words, '--skip-tags') };
   const inputs = { value: { source: { name: '-e', text: '' }, values }, diagnostics: [] };
-  const planned = await planFrom(io, 'playbook.yml', options, { value: inventory, diagnostics: [] }, inputs);
+  const loaded = await planFrom(io, 'playbook.yml', options, { value: inventory, diagnostics: [] }, inputs);
+  const planned = typeof loaded === 'number' ? undefined : loaded;
   const found = said.join('').split('\n').filter(Boolean);
   const events: StampedEvent[] = [];
   if (!planned) return { found, events };

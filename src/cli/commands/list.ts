@@ -49,7 +49,8 @@ const isOnlyChecked = ({ listHosts, listTasks, listTags }: RunCommandOptions): b
 /** Returns the plays of the resolved plan, with their hosts. */
 async function ofPlan(io: Io, name: string, options: RunCommandOptions): Promise<readonly Chosen[] | undefined> {
   const planned = await planOf(io, name, options);
-  return planned?.plan.plays.flatMap(({ id, tasks, hosts, params, secretParams }) => {
+  if (typeof planned === 'number') return undefined;
+  return planned.plan.plays.flatMap(({ id, tasks, hosts, params, secretParams }) => {
     const { plays } = planned.playbook;
     const play = plays.find(one => one.id === id);
     const shown = Object.entries(params).filter(([param]) => !secretParams.includes(param));

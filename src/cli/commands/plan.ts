@@ -48,7 +48,8 @@ export async function planCommand(process: Io, name: string, given: PlanCommandO
   if (!prepared) return exit.invalid;
   const { io, options } = prepared;
   const loaded = await planOf(io, name, options);
-  if (!loaded || !(await checkProcedure(io, loaded, options))) return exit.invalid;
+  if (typeof loaded === 'number') return loaded;
+  if (!(await checkProcedure(io, loaded, options))) return exit.invalid;
   const { plan, inventory } = loaded;
   const id = runId(io, plan);
   const view = planView();

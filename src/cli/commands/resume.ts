@@ -57,7 +57,7 @@ export async function resumeCommand(
   const io = await withConventionsOf(vault ? { ...process, vault } : process, about);
   if (!io) return exit.invalid;
   const loaded = await planAgain(io, id, about, options);
-  if (!loaded) return exit.invalid;
+  if (typeof loaded === 'number') return loaded;
   const { plan, inventory } = loaded;
   const { stop, abort } = io.catchInterrupts();
   if (!(await confirmChangedFiles(io, about, loaded, options.acceptChanges === true, stop))) {
@@ -140,12 +140,12 @@ async function planAgain(
   id: string,
   about: About,
   options: ResumeCommandOptions,
-): Promise<LoadedPlan | undefined> {
+): Promise<LoadedPlan | number> {
   const there = asBegunIn(io, about);
   const inputs = await inputsAgain(io, id, about, options.extraVars ?? []);
   if (!inputs.value || hasErrors(inputs.diagnostics)) {
     await printDiagnostics(io, inputs.diagnostics);
-    return undefined;
+    return exit.invalid;
   }
   const playbook = recordedPlaybook(there, about);
   const beside = playbookPath(there, playbook);

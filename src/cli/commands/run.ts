@@ -45,7 +45,8 @@ export async function runCommand(process: Io, name: string, given: RunCommandOpt
   if (!prepared) return exit.invalid;
   const { io, options } = prepared;
   const loaded = await planOf(io, name, options);
-  if (!loaded || !(await checkProcedure(io, loaded, options))) return exit.invalid;
+  if (typeof loaded === 'number') return loaded;
+  if (!(await checkProcedure(io, loaded, options))) return exit.invalid;
   const { plan, inventory } = loaded;
   if (!options.check) await shareState(io, inventory);
   const state = trustedStateDirectory(io);
@@ -103,8 +104,8 @@ export async function takeRunLocks(
   return { release };
 }
 
-/** Reads and checks everything, and prints the findings. Returns undefined if there are errors. */
-export async function planOf(io: Io, name: string, options: PlanOptions): Promise<LoadedPlan | undefined> {
+/** Reads and checks everything, and prints the findings. Returns the exit status if there are errors. */
+export async function planOf(io: Io, name: string, options: PlanOptions): Promise<LoadedPlan | number> {
   const [hosts, inputs] = await Promise.all([
     loadInventory(io, options.inventory, playbookPath(io, name)),
     readInputsFor(io, name, options.extraVars ?? []),
@@ -121,7 +122,7 @@ export async function planFrom(
   options: PlanOptions,
   loaded: Outcome<Inventory>,
   inputs: Outcome<Inputs>,
-): Promise<LoadedPlan | undefined> {
+): Promise<LoadedPlan | number> {
   const named = loaded.value && isPath(name) ? withLocalhost(loaded.value) : loaded.value;
   const inventory = named && withRunDefaults(io, named, options.via);
   const hosts = inventory ? { ...loaded, value: inventory } : loaded;
@@ -165,9 +166,16 @@ export async function planFrom(
           mergesMaps: settings?.hash_behaviour === 'merge',
         })
       : undefined;
-  await printDiagnostics(io, [...diagnostics, ...(plan?.diagnostics ?? []), ...notices(io, plan?.value, files)]);
-  if (!plan?.value || !playbook.value || !hosts.value || !asked) return undefined;
+  const findings = [...diagnostics, ...(plan?.diagnostics ?? [])];
+  await printDiagnostics(io, [...findings, ...notices(io, plan?.value, files)]);
+  if (!plan?.value || !playbook.value || !hosts.value || !asked) return statusOf(findings);
   return { plan: plan.value, playbook: playbook.value, inventory: hosts.value, inputs: asked, files };
+}
+
+/** An unknown node is a failed check of the site, not a fault of the playbook; scripts rely on the difference. */
+function statusOf(findings: readonly Diagnostic[]): number {
+  const errors = findings.filter(({ severity }) => severity === 'error');
+  return errors.length > 0 && errors.every(({ code }) => code === 'unknown-node') ? exit.failed : exit.invalid;
 }
 
 /** For a user who has not chosen whose meaning holds. A playbook that declares params is not one of Ansible's. */

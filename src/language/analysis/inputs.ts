@@ -117,7 +117,7 @@ function fromInput(param: Param, given: Json, inputs: Inputs, inventory: Invento
   const hint = spelling ?? about;
   return {
     diagnostic: {
-      code: 'invalid-input',
+      code: typed.isUnknownNode ? 'unknown-node' : 'invalid-input',
       severity: 'error',
       message: `the input \`${param.name}\` ${told(param, typed.fault)}`,
       span: spanOf(inputs, param.name),
