@@ -26,7 +26,7 @@ beforeEach(() => {
   root = mkdtempSync('/tmp/quorate-test-bundle-');
   compiled = join(root, 'dist/compiled');
   mkdirSync(join(root, 'dist'));
-  for (const name of ['quorate.js', 'bundle.cjs', 'driver.sh', 'relay.sh'])
+  for (const name of ['quorate.js', 'lint-worker.js', 'bundle.cjs', 'driver.sh', 'relay.sh'])
     copyFileSync(join(built, name), join(root, 'dist', name));
   for (const name of ['package.json', 'playbooks', 'schemas']) symlinkSync(join(built, '..', name), join(root, name));
 });
