@@ -19,6 +19,7 @@ export interface LintCase {
 const ofRuns: readonly Code[] = [
   'unknown-input',
   'missing-input',
+  'unknown-node',
   'invalid-input',
   'no-hosts',
   'host-count',
