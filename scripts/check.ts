@@ -1,4 +1,4 @@
-// The checks of `npm test`, one after the other, or those that are named; a check that fails does not keep the others from
+// The checks of `npm test`, or those that are named; a check that fails does not keep the others from
 // running. An end-to-end test that fails is tried once more on fresh labs. The end names the slowest files, what is flaky and
 // what failed, for those who see only the end of a log; with `--append`, also of the call before. The last line counts: each
 // check that is not a test suite counts as one, a suite counts its tests.
@@ -116,7 +116,13 @@ await mkdir(KEPT, { recursive: true });
 const chosen = Object.entries(steps).filter(([name]) => (named.length > 0 ? named.includes(name) : name !== 'e2e'));
 // Downloads, mostly: made while the other checks run.
 const images = chosen.some(([name]) => name === 'main-job' || name === 'e2e') ? prepareImages() : undefined;
-for (const [, run] of chosen) await run();
+// The main job mostly waits, so it runs beside the checks that only compute. The integration tests need the machine to themselves.
+const mainJob = chosen.find(([name]) => name === 'main-job')?.[1]();
+for (const [name, run] of chosen) {
+  if (name === 'integration' || name === 'e2e') await mainJob;
+  if (name !== 'main-job') await run();
+}
+await mainJob;
 await writeFile(RESULTS, JSON.stringify({ checks, suites, flaky } satisfies Results));
 
 const slowest = slowestFiles(suites, 10);

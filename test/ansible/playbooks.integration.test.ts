@@ -19,7 +19,8 @@ describe.each(PLAYBOOKS)('%s.yml', { timeout: 120_000 }, name => {
     expect(exitCode, said).toBe(0);
   });
 
-  test.runIf(process.env.QUORATE_ORACLE)('passes with ansible-playbook', async () => {
+  if (!process.env.QUORATE_ORACLE) return;
+  test('passes with ansible-playbook', async () => {
     const { exitCode, said } = await ansiblePlaybook(await project(), `${name}.yml`, ...EXTRA);
     expect(exitCode, said).toBe(0);
   });
