@@ -241,7 +241,8 @@ describeOnLab("the vendor's article, typed in", () => {
       // 6.2. etcd refuses to add a member until all voters have been connected for 5 s; a person is slower than this test.
       await new Promise(resolve => setTimeout(resolve, 6_000));
       const added = await play(member, ADD_LEARNER, '');
-      const identifier = /^Member ([0-9a-f]{16}) added/m.exec(added)?.[1] ?? '';
+      // One ID in sixteen is shorter, and etcdctl pads it with spaces.
+      const identifier = /^Member +([0-9a-f]+) added/m.exec(added)?.[1] ?? '';
       agrees(added, ADD_LEARNER, identifier);
 
       // 6.3
