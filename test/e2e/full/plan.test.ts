@@ -41,7 +41,7 @@ describeOnLab('a plan and its run', () => {
 
   test('the run makes the changes that were planned, in their order', async () => {
     const { steps, outcome, yes } = await planned(lab, EXTEND);
-    expect([outcome, yes]).toEqual(['done', { changes: true, allow: [] }]);
+    expect([outcome, yes]).toEqual(['done', { changes: true, course: true, allow: [] }]);
     expect(await members(lab)).toEqual(['node001 false']);
     const ran = succeeded(await lab.exec('headnode', ['quorate', 'run', ...EXTEND, '--yes', '--json']));
     const events: StampedEvent[] = ran.stdout.split('\n').map(line => JSON.parse(line));
