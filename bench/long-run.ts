@@ -3,13 +3,13 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
+import { plainView } from '../src/cli/output/plain.ts';
+import { terminalView } from '../src/cli/output/terminal/terminal.ts';
+import { withVisibleEvents } from '../src/cli/output/text/visible-events.ts';
 import type { StampedEvent, View } from '../src/core/event.ts';
 import type { Clock } from '../src/core/host.ts';
-import { JOURNAL_FILE } from '../src/journal/format.ts';
-import { readJournal } from '../src/journal/read.ts';
-import { plainView } from '../src/output/plain.ts';
-import { terminalView } from '../src/output/terminal/terminal.ts';
-import { withVisibleEvents } from '../src/output/text/visible-events.ts';
+import { JOURNAL_FILE } from '../src/runner/journal/format.ts';
+import { readJournal } from '../src/runner/journal/read.ts';
 import { HandClock } from '../test/support/hand-clock.ts';
 import { startSite } from '../test/support/site.ts';
 import { printHead, printRow } from './compare-times.ts';

@@ -2,8 +2,8 @@
 // a second. The cluster is one of the tests; the processor's time tells how much of a slow walk is the machine's being busy.
 
 import { run } from '../src/runner/run.ts';
-import { CachingConnections } from '../src/simulation/caching-connections.ts';
-import { simulate } from '../src/simulation/simulate.ts';
+import { CachingConnections } from '../src/runner/simulation/caching-connections.ts';
+import { simulate } from '../src/runner/simulation/simulate.ts';
 import { checkOn } from '../test/support/memory-cluster/runs.ts';
 import { clusterOf } from '../test/support/memory-cluster/states.ts';
 

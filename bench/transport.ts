@@ -3,8 +3,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { openLocal } from '../src/transports/local.ts';
-import { openSsh } from '../src/transports/ssh.ts';
+import { openLocal } from '../src/host/transports/local.ts';
+import { openSsh } from '../src/host/transports/ssh.ts';
 import { realClock } from '../test/support/real-clock.ts';
 import { startSshd } from '../test/support/sshd.ts';
 

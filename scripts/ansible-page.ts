@@ -1,11 +1,11 @@
+import { meanings } from '../src/core/ansible/semantics.ts';
 import {
   readingSettings,
   refusedSettings,
   runSettings,
   type SettingPlaces,
   settingsWithoutEffect,
-} from '../src/ansible/settings.ts';
-import { meanings } from '../src/core/ansible/semantics.ts';
+} from '../src/modules/ansible/settings.ts';
 
 const code = (names: readonly string[]): string => names.map(name => `\`${name}\``).join(', ');
 const keysOf = ({ keys }: Pick<SettingPlaces, 'keys'>): string => code(keys.map(key => key.replace(/^defaults\./, '')));

@@ -1,9 +1,9 @@
-// Writes src/ansible/known-modules.ts: names, types, choices and aliases of the parameters of Ansible's modules, so that lint
+// Writes src/modules/ansible/known-modules.ts: names, types, choices and aliases of the parameters of Ansible's modules, so that lint
 // knows them where there is no ansible-core. `apt-get install ansible`, then: node scripts/ansible-parameters.ts
 import { writeFile } from 'node:fs/promises';
 import { execa } from 'execa';
-import { BridgeError, type ModuleTraits } from '../src/ansible/bridge.ts';
-import { startBridge } from '../src/ansible/find-python.ts';
+import { BridgeError, type ModuleTraits } from '../src/modules/ansible/bridge.ts';
+import { startBridge } from '../src/modules/ansible/find-python.ts';
 
 /** Of community.general, those that playbooks use most. */
 const general = `
@@ -46,5 +46,5 @@ export const knownModules: Readonly<Record<string, ModuleTraits>> = JSON.parse(S
 ${lines.join(',\n')}
 }\`);
 `;
-await writeFile('src/ansible/known-modules.ts', text);
+await writeFile('src/modules/ansible/known-modules.ts', text);
 console.log(`${lines.length} modules of ansible-core ${bridge.version} and its collections`);

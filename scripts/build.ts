@@ -1,4 +1,4 @@
-// Bundles the program into `dist`: one file for all commands (src/load-bundle.ts says why), and the practice cluster's stand-ins.
+// Bundles the program into `dist`: one file for all commands (src/entry/load-bundle.ts says why), and the practice cluster's stand-ins.
 import { createHash } from 'node:crypto';
 import { copyFile, mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -44,7 +44,7 @@ const commonJs = {
 } as const;
 const { outputFiles } = await build({
   ...commonJs,
-  entryPoints: { bundle: 'src/bundle.ts' },
+  entryPoints: { bundle: 'src/entry/bundle.ts' },
   // The library's build for Node reads a debug setting from the environment for each token.
   alias: { yaml: './node_modules/yaml/browser/index.js' },
   // `import()` becomes `require`: code with a cache of its own cannot import.
@@ -56,7 +56,7 @@ const { outputFiles } = await build({
 });
 await build({
   ...commonJs,
-  entryPoints: { 'import-file': 'src/custom/import-file.ts', typebox: 'typebox' },
+  entryPoints: { 'import-file': 'src/sdk/custom/import-file.ts', typebox: 'typebox' },
   banner: {},
 });
 const [bundle] = outputFiles;
@@ -66,9 +66,9 @@ await build({
   ...options,
   splitting: false,
   entryPoints: {
-    quorate: 'src/start.ts',
-    'lint-worker': 'src/start-lint-worker.ts',
-    'resolve-api': 'src/resolve-api.ts',
+    quorate: 'src/entry/start.ts',
+    'lint-worker': 'src/entry/start-lint-worker.ts',
+    'resolve-api': 'src/entry/resolve-api.ts',
   },
   outdir: made,
   banner: {},
@@ -94,7 +94,7 @@ for (const name of ['api', 'testing']) {
 await build({
   ...options,
   entryPoints: {
-    'ansible-plugins': 'src/ansible-plugins.ts',
+    'ansible-plugins': 'src/entry/ansible-plugins.ts',
     cmsh: 'src/lab/standin/cmsh.ts',
     cmdaemon: 'src/lab/standin/cmdaemon.ts',
     cmha: 'src/lab/standin/cmha.ts',
@@ -108,8 +108,8 @@ await build({
   outdir: made,
 });
 // Read at run time, from beside the code that sends it to hosts.
-await copyFile('src/transports/driver.sh', `${made}/driver.sh`);
-await copyFile('src/transports/clustershell/relay.sh', `${made}/relay.sh`);
+await copyFile('src/host/transports/driver.sh', `${made}/driver.sh`);
+await copyFile('src/host/transports/clustershell/relay.sh', `${made}/relay.sh`);
 // The copies of schemas/ for editors, with keywords that strict validators refuse.
 await mkdir(`${made}/schemas`);
 for (const name of Object.keys(schemas).filter(isSchemaName))

@@ -4,9 +4,9 @@ import type { Ajv2020 } from 'ajv/dist/2020.js';
 import standalone from 'ajv/dist/standalone/index.js';
 import { build } from 'esbuild';
 import type { Module } from '../src/core/module.ts';
-import { checker, plainSchema, schemaCompiler } from '../src/custom/params.ts';
-import { inventorySchema } from '../src/inventory/inventory-schema.ts';
+import { inventorySchema } from '../src/language/inventory/inventory-schema.ts';
 import { configSchema } from '../src/lint/config-schema.ts';
+import { checker, plainSchema, schemaCompiler } from '../src/sdk/custom/params.ts';
 
 /** With every schema added under the name it is exported by: a module's own, and `inventory`. */
 export function schemasOf(modules: readonly Module[]): Ajv2020 {

@@ -8,6 +8,6 @@ export type { MembershipRisk, OpaqueRisk, Risk, ServiceRisk } from './core/guard
 export { noRisks } from './core/guard.ts';
 export type { Clock, Host, LocalFiles, Out, Probe, RunOptions } from './core/host.ts';
 export type { Change, Module, ModuleFinding, Observation, RunEffect } from './core/module.ts';
-export { readCommand } from './core/read-command.ts';
 export type { Json } from './core/value.ts';
-export { defineModule } from './custom/define.ts';
+export { readCommand } from './host/read-command.ts';
+export { defineModule } from './sdk/custom/define.ts';

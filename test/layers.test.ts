@@ -9,80 +9,49 @@ const language = [
 ].map(part => `language/${part}`);
 const before = (part: string): readonly string[] => language.slice(0, language.indexOf(`language/${part}`));
 
-/** Who may import whom, besides its own layer. Layers that are not listed do not exist. */
+const etcd = ['etcd/model', 'etcd/client', 'etcd/guards'];
+
+/** Who may import whom, besides its own layer. A name stands for all layers in that folder. Layers that are not listed do not exist. */
 const layers: Readonly<Record<string, readonly string[]>> = {
-  core: ['command-lines'],
-  'command-lines': ['etcd', 'bcm'],
-  etcd: [],
-  bcm: [],
-  ...Object.fromEntries(language.map((part, i) => [part, ['core', ...language.slice(0, i)]])),
-  inventory: ['core', ...before('analysis')],
-  'language/analysis': ['core', 'compatibility', 'inventory', ...before('analysis')],
-  'language/plan': ['core', 'inventory', ...before('plan')],
+  core: [],
   compatibility: ['core'],
-  lint: ['core', 'compatibility', 'etcd', 'inventory', ...language],
-  runner: ['core', 'journal'],
-  simulation: ['core', 'journal', 'runner'],
-  transports: ['core'],
-  output: ['core'],
-  journal: ['core', 'compatibility'],
-  'etcd-client': ['core', 'etcd'],
-  kubernetes: ['core'],
-  modules: ['command-lines', 'core', 'etcd', 'etcd-client', 'bcm', 'diagnosis', 'kubernetes'],
-  guards: ['core', 'etcd', 'etcd-client'],
-  diagnosis: ['core', 'etcd', 'etcd-client', 'bcm', 'kubernetes'],
-  lab: ['core', 'bcm'],
-  cli: [
-    ...[
-      'core',
-      'etcd',
-      'bcm',
-      'inventory',
-      ...language,
-      'runner',
-      'transports',
-      'output',
-      'journal',
-      'simulation',
-      'etcd-client',
-    ],
-    ...[
-      'modules',
-      'guards',
-      'diagnosis',
-      'kubernetes',
-      'lint',
-      'lab',
-      'generated',
-      'custom',
-      'ansible',
-      'compatibility',
-    ],
-  ],
   generated: ['core'],
-  custom: ['core', 'compatibility'],
-  ansible: ['core'],
-  'api.ts': ['core', 'custom'],
-  testing: ['core', 'custom'],
-  'testing.ts': ['testing'],
-  'resolve-api.ts': ['custom'],
-  'bundle.ts': ['api.ts', 'cli.ts', 'lint-worker.ts', 'testing.ts'],
-  'load-bundle.ts': ['bundle.ts'],
-  'start.ts': ['load-bundle.ts'],
-  'start-lint-worker.ts': ['load-bundle.ts'],
-  'cli.ts': ['cli', 'core'],
-  'lint-worker.ts': ['cli', 'core'],
-  'ansible-plugins.ts': ['ansible'],
+  host: ['core'],
+  'host/transports': ['core', 'host'],
+  ...Object.fromEntries(language.map((part, i) => [part, ['core', ...language.slice(0, i)]])),
+  'language/inventory': ['core', ...before('analysis')],
+  'language/analysis': ['core', 'compatibility', 'language/inventory', ...before('analysis')],
+  'language/plan': ['core', 'language/inventory', ...before('plan')],
+  'etcd/model': [],
+  'etcd/client': ['core', 'host', 'etcd/model'],
+  'etcd/guards': ['core', 'host', 'etcd/model', 'etcd/client'],
+  platforms: ['core', 'host', 'etcd/model', 'etcd/client'],
+  diagnosis: ['core', 'host', ...etcd, 'platforms'],
+  modules: ['core', 'host', 'etcd/model', 'etcd/client', 'platforms', 'diagnosis'],
+  lint: ['core', 'compatibility', 'host', 'etcd/model', 'language'],
+  'runner/journal': ['core', 'compatibility'],
+  runner: ['core', 'host', 'runner/journal'],
+  'runner/simulation': ['core', 'runner'],
+  sdk: ['core', 'compatibility', 'host'],
+  lab: ['core', 'host', 'platforms'],
+  'cli/output': ['core'],
+  cli: [
+    ...['core', 'compatibility', 'generated', 'host', 'language', 'etcd', 'platforms', 'diagnosis'],
+    ...['modules', 'lint', 'runner', 'sdk', 'lab', 'cli'],
+  ],
+  'api.ts': ['core', 'host', 'sdk'],
+  'testing.ts': ['sdk'],
+  entry: ['core', 'cli', 'modules', 'sdk', 'api.ts', 'testing.ts'],
 };
 
 /** The programs' own entry points. Only they touch what belongs to a process. */
 const entryPoints = [
-  'start.ts',
-  'start-lint-worker.ts',
-  'load-bundle.ts',
-  'cli.ts',
-  'lint-worker.ts',
-  'ansible-plugins.ts',
+  'entry/start.ts',
+  'entry/start-lint-worker.ts',
+  'entry/load-bundle.ts',
+  'entry/cli.ts',
+  'entry/lint-worker.ts',
+  'entry/ansible-plugins.ts',
   'lab/standin/cmsh.ts',
   'lab/standin/cmdaemon.ts',
   'lab/standin/cmha.ts',
@@ -92,7 +61,9 @@ const entryPoints = [
 ];
 
 /** Layers in which the clock, randomness and the environment arrive as arguments. The others are where these come from. */
-const inside = new Set(Object.keys(layers).filter(layer => !['cli', 'lab', 'transports', 'cli.ts'].includes(layer)));
+const inside = new Set(
+  Object.keys(layers).filter(layer => !['cli', 'lab', 'host/transports', 'entry'].includes(layer)),
+);
 
 const root = new URL('../src/', import.meta.url).pathname;
 const files = (await readdir(root, { recursive: true })).filter(f => /\.ts$/.test(f) && !f.startsWith('generated/'));
@@ -154,11 +125,22 @@ describe('layers', () => {
         const other = layerOf(found);
         if (!/\.(ts|js|json)$/.test(target)) wrong.push(`${file}: ${target} has no ending`);
         else if (found.startsWith('..')) wrong.push(`${file}: ${target} is outside src`);
-        else if (other !== layer && !allowed?.includes(other)) wrong.push(`${file}: ${layer} may not import ${found}`);
+        else if (other !== layer && !allowed?.some(one => `${other}/`.startsWith(`${one}/`)))
+          wrong.push(`${file}: ${layer} may not import ${found}`);
       }
     }
     expect(wrong).toEqual([]);
     expect(imports).toBeGreaterThan(100);
+  });
+
+  test('no two top folders import each other, directly or through others', () => {
+    const top = (layer: string): string => layer.split('/')[0] ?? '';
+    const imports = new Map<string, string[]>();
+    for (const [layer, allowed] of Object.entries(layers)) {
+      const others = allowed.map(top).filter(other => other !== top(layer));
+      imports.set(top(layer), [...(imports.get(top(layer)) ?? []), ...others]);
+    }
+    expect(cyclesIn(imports)).toEqual([]);
   });
 
   test('only entry points touch the process, only the outermost layers the clock and randomness', async () => {
@@ -197,7 +179,7 @@ describe('layers', () => {
 
   test('lint loads nothing at its start that runs programs, encrypts or asks: that takes longer than to lint', async () => {
     const slow = /^(execa|node:(child_process|crypto|http|https|net|readline|stream|tls|worker_threads)(\/.*)?)$/;
-    const open = ['cli.ts', 'cli/commands/lint.ts'];
+    const open = ['entry/cli.ts', 'cli/commands/lint.ts'];
     const wrong: string[] = [];
     for (const file of open) {
       const text = await readFile(join(root, file), 'utf8');

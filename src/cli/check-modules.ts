@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { reservedModules } from '../compatibility/former-names.ts';
-import { definesModule, loadModule, type NoModule } from '../custom/load.ts';
+import { definesModule, loadModule, type NoModule } from '../sdk/custom/load.ts';
 import type { Io } from './io.ts';
 import { MODULE_ENDINGS, MODULE_NAME } from './load/own-modules.ts';
 

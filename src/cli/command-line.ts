@@ -8,7 +8,7 @@ import {
   runOptions,
 } from '../core/run-options.ts';
 import { findHalfDone } from '../diagnosis/half-done.ts';
-import type { About } from '../journal/format.ts';
+import type { About } from '../runner/journal/format.ts';
 import type { RunDeps, Suggestions } from '../runner/run-deps.ts';
 import type { Io } from './io.ts';
 import { readInputs } from './load/inputs.ts';

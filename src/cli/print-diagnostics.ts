@@ -6,7 +6,7 @@ import { type Io, wantsColour } from './io.ts';
 /** Prints findings to stderr with their source lines. The renderer is loaded only if there are findings. */
 export async function printDiagnostics(io: Io, diagnostics: readonly Diagnostic[]): Promise<void> {
   if (diagnostics.length === 0) return;
-  const { renderDiagnostics } = await import('../output/text/diagnostics.ts');
+  const { renderDiagnostics } = await import('./output/text/diagnostics.ts');
   io.err.write(renderDiagnostics(diagnostics, { colour: wantsColour(io.err, io.env) }));
 }
 

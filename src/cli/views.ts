@@ -2,8 +2,8 @@ import { withBothNames } from '../compatibility/both-names.ts';
 import { jsonFields } from '../compatibility/former-names.ts';
 import type { View } from '../core/event.ts';
 import type { RunCommandOptions } from '../core/run-options.ts';
-import { withVisibleEvents } from '../output/text/visible-events.ts';
 import { type Io, wantsColour } from './io.ts';
+import { withVisibleEvents } from './output/text/visible-events.ts';
 
 /** The view of a run, and a way to pause it while a question is asked. */
 export interface Shown {
@@ -18,17 +18,17 @@ export async function chooseView(
 ): Promise<Shown> {
   const asIs = async <T>(ask: () => Promise<T>) => ask();
   if (options.json) {
-    const { jsonView } = await import('../output/json.ts');
+    const { jsonView } = await import('./output/json.ts');
     const json = jsonView(text => io.out.write(text));
     return { view: { event: event => json.event(withBothNames(event, jsonFields.event)) }, quiet: asIs };
   }
-  const patch = options.diff ? { patch: (await import('../output/text/patch.ts')).patchLines } : {};
+  const patch = options.diff ? { patch: (await import('./output/text/patch.ts')).patchLines } : {};
   const verbose = options.verbose ?? 0;
   if (!io.out.isTTY) {
-    const { plainView } = await import('../output/plain.ts');
+    const { plainView } = await import('./output/plain.ts');
     return { view: withVisibleEvents(plainView(text => io.out.write(text), { ...patch, verbose })), quiet: asIs };
   }
-  const { terminalView } = await import('../output/terminal/terminal.ts');
+  const { terminalView } = await import('./output/terminal/terminal.ts');
   const view = terminalView(io.out, {
     colour: wantsColour(io.out, io.env),
     unicode: showsUnicode(io.env),
@@ -42,7 +42,7 @@ export async function chooseView(
 /** Returns a view of the progress of a plan. It shows something only at a terminal, and clears it at the end. */
 export async function planProgress(io: Io, { json }: Pick<RunCommandOptions, 'json'>): Promise<readonly View[]> {
   if (json || !io.out.isTTY) return [];
-  const { dryRunView } = await import('../output/terminal/dry-run.ts');
+  const { dryRunView } = await import('./output/terminal/dry-run.ts');
   const view = dryRunView(io.out, {
     colour: wantsColour(io.out, io.env),
     unicode: showsUnicode(io.env),

@@ -1,6 +1,5 @@
 import type { Risk } from './guard.ts';
 import type { InventoryHost } from './inventory.ts';
-import type { ReadCommand } from './read-command.ts';
 
 /** The result of a command. Output is UTF-8 text; `code` is the exit status, 128 + n if signal n ended it. */
 export interface Out {
@@ -27,6 +26,14 @@ export interface RunOptions {
   readonly sharesSession?: true;
   /** Added to the environment, which is otherwise the session's without `ETCDCTL_*` and with `LC_ALL=C`. */
   readonly environment?: Readonly<Record<string, string>>;
+}
+
+declare const readOnly: unique symbol;
+
+/** A command that is known to change nothing. Only `readCommand` creates it, so a probe cannot run anything else. */
+export interface ReadCommand extends RunOptions {
+  readonly argv: readonly string[];
+  readonly [readOnly]: true;
 }
 
 /**

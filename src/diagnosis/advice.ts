@@ -1,5 +1,5 @@
 import { shellCommand } from '../core/manual-steps.ts';
-import { describeForcing, removeForcing } from '../etcd/new-cluster.ts';
+import { describeForcing, removeForcing } from '../etcd/model/new-cluster.ts';
 import type {
   Cause,
   CertificateWrong,

@@ -1,6 +1,6 @@
 import { Cancelled, Failure } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
-import { askIfReady, readApiServer } from '../kubernetes/api-server.ts';
+import { askIfReady, readApiServer } from '../platforms/kubernetes/api-server.ts';
 
 /** It asks a member after the other, and waits up to two seconds for each. */
 const TRIES = 2;

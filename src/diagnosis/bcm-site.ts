@@ -1,20 +1,20 @@
-import { nodesWithApiServer } from '../bcm/control-plane.ts';
+import { Cancelled, Failure } from '../core/failure.ts';
+import type { Probe } from '../core/host.ts';
+import { INPUT_FILE } from '../core/host.ts';
+import { readCommand } from '../host/read-command.ts';
+import { nodesWithApiServer } from '../platforms/bcm/control-plane.ts';
 import {
   deviceStatusesQuestion,
   type EffectiveRole,
   effectiveRolesQuestion,
   type Question,
   winningRole,
-} from '../bcm/devices.ts';
-import { etcdRolePath } from '../bcm/etcd-role.ts';
-import { type CmshOutput, problemIn } from '../bcm/output.ts';
-import { parseTogether, readTogether } from '../bcm/reading.ts';
-import { invocation, scriptText } from '../bcm/script.ts';
-import { RELEASE_FILE, versionInRelease, versionQuestion } from '../bcm/version.ts';
-import { Cancelled, Failure } from '../core/failure.ts';
-import type { Probe } from '../core/host.ts';
-import { INPUT_FILE } from '../core/host.ts';
-import { readCommand } from '../core/read-command.ts';
+} from '../platforms/bcm/devices.ts';
+import { etcdRolePath } from '../platforms/bcm/etcd-role.ts';
+import { type CmshOutput, problemIn } from '../platforms/bcm/output.ts';
+import { parseTogether, readTogether } from '../platforms/bcm/reading.ts';
+import { invocation, scriptText } from '../platforms/bcm/script.ts';
+import { RELEASE_FILE, versionInRelease, versionQuestion } from '../platforms/bcm/version.ts';
 import type { EtcdRoleSource } from './situation.ts';
 
 /** What BCM says of itself and of nodes. Empty where it does not answer. */

@@ -1,4 +1,4 @@
-import type { Setting } from '../etcd/settings.ts';
+import type { Setting } from '../etcd/model/settings.ts';
 import type { KeptLock, LoginProblem, StoppedForBackup, UnfinishedRun } from './situation.ts';
 import type { SnapshotSchedule } from './snapshot-schedule.ts';
 

@@ -1,8 +1,8 @@
 import { Cancelled, Failure, Unreachable } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
-import { EXAMINE_NODE } from '../core/host-scripts/examine-node.ts';
-import { readCommand } from '../core/read-command.ts';
-import { readSettings } from '../etcd-client/read-settings.ts';
+import { readSettings } from '../etcd/client/read-settings.ts';
+import { readCommand } from '../host/read-command.ts';
+import { EXAMINE_NODE } from '../host/scripts/examine-node.ts';
 import { examinedPaths, type NodeReport, readNodeReport } from './node-report.ts';
 import type { LoginProblem } from './situation.ts';
 

@@ -1,6 +1,6 @@
-import type { Cluster, ObservedMember } from '../etcd/cluster.ts';
-import { displayName, isStarted, learnersOf, votersOf } from '../etcd/cluster.ts';
-import { quorumOf, quorumStatusOf } from '../etcd/quorum-status.ts';
+import type { Cluster, ObservedMember } from '../etcd/model/cluster.ts';
+import { displayName, isStarted, learnersOf, votersOf } from '../etcd/model/cluster.ts';
+import { quorumOf, quorumStatusOf } from '../etcd/model/quorum-status.ts';
 import { clusterApart, withoutHearsay } from './apart.ts';
 import type { Cause, CertificateExpires, EtcdStopped, NodeOff, RecoverySource } from './cause.ts';
 import { CLOCK_LIMIT_MS, type Expected, whatThreatens, whyMemberIsDown } from './node-causes.ts';

@@ -1,6 +1,6 @@
-import type { Cluster, ObservedMember } from '../etcd/cluster.ts';
-import { isStarted, votersOf } from '../etcd/cluster.ts';
-import type { DataOwner } from '../etcd/wal.ts';
+import type { Cluster, ObservedMember } from '../etcd/model/cluster.ts';
+import { isStarted, votersOf } from '../etcd/model/cluster.ts';
+import type { DataOwner } from '../etcd/model/wal.ts';
 import type { Cause } from './cause.ts';
 import { certificateFault, daysLeft, expiresWithin, expiryText } from './certificate.ts';
 import type { NodeReport } from './node-report.ts';

@@ -1,8 +1,8 @@
-import { LOG_SIGNS, type LogSign } from '../core/host-scripts/examine-node.ts';
-import { DEFAULT_DATA_DIRECTORY } from '../etcd/data-directory.ts';
-import { forcingSettings } from '../etcd/new-cluster.ts';
-import type { HostSettings, Setting } from '../etcd/settings.ts';
-import { type DataOwner, ownerOfWal } from '../etcd/wal.ts';
+import { forcingSettings } from '../etcd/model/new-cluster.ts';
+import type { HostSettings, Setting } from '../etcd/model/settings.ts';
+import { type DataOwner, ownerOfWal } from '../etcd/model/wal.ts';
+import { LOG_SIGNS, type LogSign } from '../host/scripts/examine-node.ts';
+import { DEFAULT_DATA_DIRECTORY } from '../host/shell-analysis/data-directory.ts';
 import { type Certificate, readCertificate } from './certificate.ts';
 
 /** What an examination found on a node, whatever of it there was. Times are the node's own, in ms since the epoch. */

@@ -1,5 +1,5 @@
-import type { Member } from '../etcd/cluster.ts';
-import { hasPeerUrl } from '../etcd/cluster.ts';
+import type { Member } from '../etcd/model/cluster.ts';
+import { hasPeerUrl } from '../etcd/model/cluster.ts';
 import type { PeerUrlWrong } from './cause.ts';
 import type { NodeReport } from './node-report.ts';
 import type { NodeState } from './situation.ts';

@@ -1,5 +1,5 @@
 import type { LockHolder } from '../core/lock.ts';
-import type { Cluster } from '../etcd/cluster.ts';
+import type { Cluster } from '../etcd/model/cluster.ts';
 import type { NodeReport } from './node-report.ts';
 import type { ScheduleFound } from './snapshot-schedule.ts';
 

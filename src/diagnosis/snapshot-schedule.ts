@@ -1,7 +1,7 @@
 import { Cancelled, Failure } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
-import { SNAPSHOT_SCHEDULE } from '../core/host-scripts/snapshot-schedule.ts';
-import { readCommand } from '../core/read-command.ts';
+import { readCommand } from '../host/read-command.ts';
+import { SNAPSHOT_SCHEDULE } from '../host/scripts/snapshot-schedule.ts';
 
 /** The snapshots that the head nodes take by themselves (`quorate run schedule-snapshots`). */
 export interface SnapshotSchedule {

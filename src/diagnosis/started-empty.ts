@@ -1,7 +1,7 @@
 // BCM starts etcd on an empty disk as if there had never been a cluster. Two such members of three form a cluster with the same IDs as
 // before, which the member that still has the data can neither lead nor follow.
-import { initialMemberId } from '../etcd/member-id.ts';
-import { quorumOf } from '../etcd/quorum-status.ts';
+import { initialMemberId } from '../etcd/model/member-id.ts';
+import { quorumOf } from '../etcd/model/quorum-status.ts';
 import type { Cause, StartedEmpty } from './cause.ts';
 import type { NodeReport } from './node-report.ts';
 import type { Situation } from './situation.ts';

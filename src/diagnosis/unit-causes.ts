@@ -1,4 +1,4 @@
-import type { DataOwner } from '../etcd/wal.ts';
+import type { DataOwner } from '../etcd/model/wal.ts';
 import type { Cause } from './cause.ts';
 import type { NodeReport } from './node-report.ts';
 import type { NodeState } from './situation.ts';

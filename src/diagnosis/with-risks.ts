@@ -1,4 +1,4 @@
-import { problemsOf } from '../etcd/problems.ts';
+import { problemsOf } from '../etcd/model/problems.ts';
 import type { Explanation } from './advice.ts';
 import type { Situation } from './situation.ts';
 

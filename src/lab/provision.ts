@@ -1,6 +1,6 @@
 import { chmod, mkdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { RELEASE_FILE } from '../bcm/version.ts';
+import { RELEASE_FILE } from '../platforms/bcm/version.ts';
 import { headNodes } from './head-nodes.ts';
 import { API_SERVER_PROGRAM } from './host-process.ts';
 import { type Identities, machineId } from './identity.ts';

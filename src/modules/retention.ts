@@ -1,6 +1,6 @@
 import type { Host } from '../core/host.ts';
-import { readCommand } from '../core/read-command.ts';
 import { Type } from '../core/schema.ts';
+import { readCommand } from '../host/read-command.ts';
 
 /** `20260401083000`, `20260401083000-2` for a second file of the same second, or `20260401T083000Z`. These sort by time. */
 const TIMESTAMP = /^\d{8}T?\d{6}(Z|-\d)?$/;

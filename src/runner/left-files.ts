@@ -1,7 +1,7 @@
 // Files that a run leaves on disks. The summary lists them, because somebody has to delete them one day.
 import type { LeftFile } from '../core/event.ts';
 import { Failure } from '../core/failure.ts';
-import { readCommand } from '../core/read-command.ts';
+import { readCommand } from '../host/read-command.ts';
 import { probeOf } from './host.ts';
 import type { RunState } from './run-state.ts';
 import type { Execution } from './tasks/execution.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { actions } from '../../src/ansible/actions.ts';
-import { ansibleModule } from '../../src/ansible/ansible-module.ts';
-import { scriptedHost } from '../../src/testing/scripted-host.ts';
+import { actions } from '../../src/modules/ansible/actions.ts';
+import { ansibleModule } from '../../src/modules/ansible/ansible-module.ts';
+import { scriptedHost } from '../../src/sdk/testing/scripted-host.ts';
 
 const MANAGERS = ['/usr/bin/apt-get', '/usr/bin/dnf5', '/usr/bin/dnf', '/usr/bin/yum', '/usr/bin/zypper', '/sbin/apk'];
 

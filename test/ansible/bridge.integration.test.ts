@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, describe, expect, test } from 'vitest';
-import { startBridge } from '../../src/ansible/find-python.ts';
+import { startBridge } from '../../src/modules/ansible/find-python.ts';
 import { builtProgram } from '../support/built-program.ts';
 
 const script = fileURLToPath(new URL('../../ansible-bridge/bridge.py', import.meta.url));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hasFailed, parseResult } from '../../src/ansible/module-result.ts';
+import { hasFailed, parseResult } from '../../src/modules/ansible/module-result.ts';
 
 test.each([
   ['a result', '{"changed": true}', { changed: true }],

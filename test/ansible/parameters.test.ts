@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { ansibleModule } from '../../src/ansible/ansible-module.ts';
-import type { ModuleTraits } from '../../src/ansible/bridge.ts';
 import { paramsValidator } from '../../src/core/validate.ts';
 import { validators } from '../../src/generated/validators.js';
+import { ansibleModule } from '../../src/modules/ansible/ansible-module.ts';
+import type { ModuleTraits } from '../../src/modules/ansible/bridge.ts';
 
 const traits: ModuleTraits = {
   name: 'ansible.builtin.greet',

@@ -6,7 +6,7 @@ import { env, execPath } from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startBridge } from '../../src/ansible/find-python.ts';
+import { startBridge } from '../../src/modules/ansible/find-python.ts';
 import { builtProgram } from '../support/built-program.ts';
 
 const files = {

@@ -1,9 +1,9 @@
 // Packed modules on this machine. The programs are plain Python, so no ansible-core is needed.
 import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { runPacked } from '../../src/ansible/run-module.ts';
 import { type Host, INPUT_FILE, type RunOptions } from '../../src/core/host.ts';
 import type { Connection } from '../../src/core/transport.ts';
+import { runPacked } from '../../src/modules/ansible/run-module.ts';
 import { localHost } from '../support/local-host.ts';
 import { runName } from '../support/processes.ts';
 

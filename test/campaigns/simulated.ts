@@ -1,4 +1,4 @@
-import type { PlanReport } from '../../src/output/plan.ts';
+import type { PlanReport } from '../../src/cli/output/plan.ts';
 import type { TestLab } from '../support/lab.ts';
 import type { KillProgress } from './kill-progress.ts';
 import { MEMBERS, prepared } from './prepare.ts';

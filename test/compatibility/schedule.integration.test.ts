@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
-import { SNAPSHOT_SCHEDULE } from '../../src/core/host-scripts/snapshot-schedule.ts';
 import { parseSchedule } from '../../src/diagnosis/snapshot-schedule.ts';
+import { SNAPSHOT_SCHEDULE } from '../../src/host/scripts/snapshot-schedule.ts';
 import { fixturePath, releases } from './releases.ts';
 
 const scheduling = releases.filter(release => existsSync(fixturePath(release, 'playbooks/schedule-snapshots.yml')));

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { readJournal } from '../../src/journal/read.ts';
+import { readJournal } from '../../src/runner/journal/read.ts';
 import { builtProgram } from '../support/built-program.ts';
 import { faultsIn } from '../support/journal-lines.ts';
 import { fixture, fixturePath, missingFields, releases } from './releases.ts';

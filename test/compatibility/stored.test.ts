@@ -1,5 +1,6 @@
 // What a release left on a cluster, and the JSON that it printed about one.
 import { describe, expect, test } from 'vitest';
+import { planView } from '../../src/cli/output/plan.ts';
 import { type StatusReport, statusReport } from '../../src/cli/status/status-report.ts';
 import { withBothNames } from '../../src/compatibility/both-names.ts';
 import { jsonFields } from '../../src/compatibility/former-names.ts';
@@ -7,8 +8,7 @@ import { currentEvent } from '../../src/compatibility/journal.ts';
 import { withFormerStatusFields } from '../../src/compatibility/status.ts';
 import type { StampedEvent } from '../../src/core/event.ts';
 import { readMarker } from '../../src/modules/files/rsync_dir-marker.ts';
-import { planView } from '../../src/output/plan.ts';
-import { scriptedHost } from '../../src/testing/scripted-host.ts';
+import { scriptedHost } from '../../src/sdk/testing/scripted-host.ts';
 import { type FakeSite, healthySite, NOW_MS, situationOf } from '../diagnosis/world.ts';
 import { saveSnapshot } from '../support/memory-cluster/by-hand.ts';
 import { memoryCluster } from '../support/memory-cluster/cluster.ts';

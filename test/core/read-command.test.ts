@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { INPUT_FILE } from '../../src/core/host.ts';
-import { RUN_ANSIBLE } from '../../src/core/host-scripts/run-ansible.ts';
-import { MODULE_ENVIRONMENT, PORT_OPEN, readCommand } from '../../src/core/read-command.ts';
+import { MODULE_ENVIRONMENT, PORT_OPEN, readCommand } from '../../src/host/read-command.ts';
+import { RUN_ANSIBLE } from '../../src/host/scripts/run-ansible.ts';
 
 const words = (line: string): string[] => line.split(' ');
 

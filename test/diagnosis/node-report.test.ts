@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { readNodeReport } from '../../src/diagnosis/node-report.ts';
-import type { HostSettings } from '../../src/etcd/settings.ts';
+import type { HostSettings } from '../../src/etcd/model/settings.ts';
 
 const NO_SETTINGS: HostSettings = {
   unit: { load: 'loaded', state: 'failed', file: undefined },

@@ -2,9 +2,9 @@
 
 import type { NodeReport } from '../../src/diagnosis/node-report.ts';
 import type { NodeState, Situation, StoppedForBackup, UnfinishedRun } from '../../src/diagnosis/situation.ts';
-import type { Cluster, ObservedMember } from '../../src/etcd/cluster.ts';
-import { initialMemberId } from '../../src/etcd/member-id.ts';
-import { quorumOf } from '../../src/etcd/quorum-status.ts';
+import type { Cluster, ObservedMember } from '../../src/etcd/model/cluster.ts';
+import { initialMemberId } from '../../src/etcd/model/member-id.ts';
+import { quorumOf } from '../../src/etcd/model/quorum-status.ts';
 
 export const NOW_MS = Date.UTC(2026, 11, 17, 3);
 const DAY_MS = 86_400_000;

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { readInputs } from '../../src/cli/load/inputs.ts';
 import type { Diagnostic } from '../../src/core/diagnostic.ts';
 import { validators } from '../../src/generated/validators.js';
-import { readInventories } from '../../src/inventory/inventory.ts';
+import { readInventories } from '../../src/language/inventory/inventory.ts';
 import { parseYaml } from '../../src/language/syntax/yaml.ts';
 import { site } from '../support/cli.ts';
 

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { readInventory } from '../../src/inventory/inventory.ts';
+import { renderDiagnostics } from '../../src/cli/output/text/diagnostics.ts';
 import { analyzePlaybook } from '../../src/language/analysis/analyze-playbook.ts';
+import { readInventory } from '../../src/language/inventory/inventory.ts';
 import { noInputs, resolve } from '../../src/language/plan/resolve.ts';
 import type { Node } from '../../src/language/syntax/document.ts';
 import { parseYaml } from '../../src/language/syntax/yaml.ts';
-import { renderDiagnostics } from '../../src/output/text/diagnostics.ts';
 import { filesOf, inventory, modules, validators } from '../support/playbook-world.ts';
 
 const sound = `- name: "Play {{ count }}"

@@ -4,7 +4,6 @@ import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, test } from 'vitest';
 import { parse, parseDocument } from 'yaml';
 import { hasErrors } from '../../src/core/diagnostic.ts';
-import { writtenSchema } from '../../src/custom/params.ts';
 import { validators } from '../../src/generated/validators.js';
 import {
   blockKeywords,
@@ -21,6 +20,7 @@ import {
 } from '../../src/language/syntax/keywords.ts';
 import { lint } from '../../src/lint/lint.ts';
 import { modules } from '../../src/modules/index.ts';
+import { writtenSchema } from '../../src/sdk/custom/params.ts';
 
 const world = { modules: new Map(modules.map(module => [module.name, module])), validators };
 const read = (path: string): string | undefined =>

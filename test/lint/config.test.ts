@@ -1,11 +1,10 @@
 import { expect, test } from 'vitest';
-
-import { checker, plainSchema, schemaCompiler } from '../../src/custom/params.ts';
+import { renderDiagnostics } from '../../src/cli/output/text/diagnostics.ts';
 import { applyConfig } from '../../src/lint/config.ts';
 import { configSchema } from '../../src/lint/config-schema.ts';
 import { matchesAny } from '../../src/lint/globs.ts';
 import { readConfig } from '../../src/lint/read-config.ts';
-import { renderDiagnostics } from '../../src/output/text/diagnostics.ts';
+import { checker, plainSchema, schemaCompiler } from '../../src/sdk/custom/params.ts';
 
 const validate = checker(schemaCompiler().compile(plainSchema(configSchema)));
 const read = (text: string, name = 'team/quorate.yml') => readConfig({ name, text }, validate);

@@ -2,14 +2,13 @@
 import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type Example, lintCodes, readLintCases } from '../../scripts/lint-page.ts';
 import type { Io } from '../../src/cli/io.ts';
 import { program } from '../../src/cli/program.ts';
+import { builtProgram } from '../support/built-program.ts';
 
-const cli = fileURLToPath(new URL('../../src/cli.ts', import.meta.url));
 const cases = await readLintCases();
 let folder = '';
 beforeAll(async () => {
@@ -42,7 +41,7 @@ async function findings(
 }
 
 async function inProcess(words: readonly string[], cwd: string) {
-  const { all, exitCode } = await execa(process.execPath, [cli, ...words], { cwd, all: true, reject: false });
+  const { all, exitCode } = await execa(process.execPath, [builtProgram, ...words], { cwd, all: true, reject: false });
   return { printed: all, exitCode };
 }
 

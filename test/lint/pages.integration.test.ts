@@ -5,10 +5,10 @@ import { delimiter, dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { checker, plainSchema, schemaCompiler } from '../../src/custom/params.ts';
 import { adjustableCodes } from '../../src/lint/adjustable.ts';
 import { configSchema } from '../../src/lint/config-schema.ts';
 import { readConfig } from '../../src/lint/read-config.ts';
+import { checker, plainSchema, schemaCompiler } from '../../src/sdk/custom/params.ts';
 import { packageRoot, quorate } from '../support/lint-command.ts';
 
 const folders: string[] = [];

@@ -1,10 +1,10 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
 import { readLintCases } from '../../scripts/lint-page.ts';
+import { renderDiagnostics } from '../../src/cli/output/text/diagnostics.ts';
 import { procedureCodes } from '../../src/lint/procedure/findings.ts';
 import { rules } from '../../src/lint/rules.ts';
 import { modules } from '../../src/modules/index.ts';
-import { renderDiagnostics } from '../../src/output/text/diagnostics.ts';
 import { found, parseCase } from '../support/diagnostic-case.ts';
 import { validatorsOf } from '../support/playbook-world.ts';
 

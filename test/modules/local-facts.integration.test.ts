@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { GATHER_FACTS } from '../../src/core/host-scripts/gather-facts.ts';
+import { GATHER_FACTS } from '../../src/host/scripts/gather-facts.ts';
 import { parseFacts } from '../../src/modules/hosts/facts/parse-facts.ts';
 
 let folder: string;

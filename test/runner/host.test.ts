@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Failure, Unreachable } from '../../src/core/failure.ts';
-import { readCommand } from '../../src/core/read-command.ts';
+import { readCommand } from '../../src/host/read-command.ts';
 import { args, eventsOf, lit, looks, runSteps, task } from '../support/world.ts';
 
 describe('probes', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { readCommand } from '../../src/core/read-command.ts';
+import { readCommand } from '../../src/host/read-command.ts';
 import { acts, args, brings, eventsOf, looks, ref, runSteps, says, setsFacts, task } from '../support/world.ts';
 
 describe('the four kinds', () => {

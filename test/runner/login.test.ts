@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { InventoryHost } from '../../src/core/inventory.ts';
 import type { LoginTemplates } from '../../src/core/plan.ts';
-import { readCommand } from '../../src/core/read-command.ts';
+import { readCommand } from '../../src/host/read-command.ts';
 import { run } from '../../src/runner/run.ts';
 import {
   acts,

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { StampedEvent } from '../../src/core/event.ts';
 import { Failure } from '../../src/core/failure.ts';
-import { recordedRunOf } from '../../src/journal/recorded-run.ts';
+import { recordedRunOf } from '../../src/runner/journal/recorded-run.ts';
 import { run } from '../../src/runner/run.ts';
 import { acts, brings, plan, play, task, type WorldMore, world } from '../support/world.ts';
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Risk } from '../../src/core/guard.ts';
 import type { Host } from '../../src/core/host.ts';
-import { withHostDefaults } from '../../src/inventory/connection-defaults.ts';
+import { withHostDefaults } from '../../src/language/inventory/connection-defaults.ts';
 import { Mask } from '../../src/runner/masking/mask.ts';
 import { run } from '../../src/runner/run.ts';
 import { acts, plan, play, promote, task, world } from '../support/world.ts';

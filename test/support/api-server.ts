@@ -1,6 +1,6 @@
 // What a host answers when it is asked for its API server of Kubernetes.
-import { FIND_API_SERVER, MANIFEST, STOPPED_MANIFEST } from '../../src/core/host-scripts/find-api-server.ts';
-import type { Answer } from '../../src/testing/module-case.ts';
+import { FIND_API_SERVER, MANIFEST, STOPPED_MANIFEST } from '../../src/host/scripts/find-api-server.ts';
+import type { Answer } from '../../src/sdk/testing/module-case.ts';
 
 export const LOOK = `sh -c ${FIND_API_SERVER}`;
 

@@ -5,8 +5,8 @@ import { parseInvocation } from '../../src/lab/standin/cmsh/invocation.ts';
 import { openSession } from '../../src/lab/standin/cmsh/session.ts';
 import { parseCommands } from '../../src/lab/standin/cmsh/tokens.ts';
 import type { Store } from '../../src/lab/standin/store.ts';
-import type { ModuleCase } from '../../src/testing/module-case.ts';
-import { scriptedHost } from '../../src/testing/scripted-host.ts';
+import type { ModuleCase } from '../../src/sdk/testing/module-case.ts';
+import { scriptedHost } from '../../src/sdk/testing/scripted-host.ts';
 
 /** A head node whose `cmsh` is the practice cluster's, run in this process on `store`; it answers nothing else. */
 export function cmshHost(store: Store, assumed: readonly Risk[] = []): { host: Host; scripts: string[] } {

@@ -1,7 +1,7 @@
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { schemaWithBothNames } from '../../src/compatibility/both-names.ts';
 import { jsonFields } from '../../src/compatibility/former-names.ts';
-import { journalSchema } from '../../src/journal/schema.ts';
+import { journalSchema } from '../../src/runner/journal/schema.ts';
 
 const ajv = new Ajv2020({ strict: false, allErrors: false });
 const ofType = new Map(

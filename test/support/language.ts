@@ -9,13 +9,13 @@ import { executionKey, type RunEvent, type StampedEvent } from '../../src/core/e
 import type { Inventory, InventoryHost } from '../../src/core/inventory.ts';
 import type { RecordedRun } from '../../src/core/recorded-run.ts';
 import { validators } from '../../src/generated/validators.js';
-import { readInventory } from '../../src/inventory/inventory.ts';
-import { varsBeside } from '../../src/inventory/vars-beside.ts';
-import { recordedRunOf } from '../../src/journal/recorded-run.ts';
+import { openConnection } from '../../src/host/transports/open.ts';
+import { readInventory } from '../../src/language/inventory/inventory.ts';
+import { varsBeside } from '../../src/language/inventory/vars-beside.ts';
 import { Findings } from '../../src/language/syntax/findings.ts';
 import { createEventSink } from '../../src/runner/event-sink.ts';
+import { recordedRunOf } from '../../src/runner/journal/recorded-run.ts';
 import { run } from '../../src/runner/run.ts';
-import { openConnection } from '../../src/transports/open.ts';
 import { realClock } from './real-clock.ts';
 
 /** Three hosts, where a case brings no inventory.yml of its own. */

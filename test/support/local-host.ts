@@ -1,6 +1,6 @@
 import { type Host, newClusterCache, type RunOptions } from '../../src/core/host.ts';
 import type { Connection } from '../../src/core/transport.ts';
-import { openLocal } from '../../src/transports/local.ts';
+import { openLocal } from '../../src/host/transports/local.ts';
 import { realClock } from './real-clock.ts';
 
 /** This machine as the host of a module, through the transport that runs use. Close the connection at the end. */

@@ -1,6 +1,6 @@
-import { EXAMINE_NODE } from '../../src/core/host-scripts/examine-node.ts';
 import { examinedPaths } from '../../src/diagnosis/node-report.ts';
-import { parseSettings } from '../../src/etcd-client/read-settings.ts';
+import { parseSettings } from '../../src/etcd/client/read-settings.ts';
+import { EXAMINE_NODE } from '../../src/host/scripts/examine-node.ts';
 import { SETTINGS_COMMAND, settingsPrinted } from './settings-printed.ts';
 
 /** What a node answers to its examination, by command, as far as it matters. PEM texts. */

@@ -1,4 +1,4 @@
-import { READ_SETTINGS } from '../../src/core/host-scripts/read-settings.ts';
+import { READ_SETTINGS } from '../../src/host/scripts/read-settings.ts';
 
 export const UNIT_FILE = '/etc/systemd/system/etcd.service';
 

@@ -1,9 +1,9 @@
 // What the compiler promises the author of a module.
 import { expectTypeOf, test } from 'vitest';
-import type { Host, Probe } from '../../src/core/host.ts';
+import type { Host, Probe, ReadCommand } from '../../src/core/host.ts';
 import type { ConvergeModule, ObserveModule } from '../../src/core/module.ts';
-import { type ReadCommand, readCommand } from '../../src/core/read-command.ts';
 import { type Static, Type } from '../../src/core/schema.ts';
+import { readCommand } from '../../src/host/read-command.ts';
 
 test('what runs in check mode gets a probe, which cannot write', () => {
   expectTypeOf<ObserveModule['observe']>().parameter(0).toEqualTypeOf<Probe>();

@@ -1,11 +1,11 @@
 import { visibleText } from '../../core/visible.ts';
 import { didYouMean } from '../../language/hints/did-you-mean.ts';
 import { withoutPrefix } from '../../language/syntax/prefix.ts';
-import { renderMarkdown } from '../../output/text/markdown.ts';
-import { painter } from '../../output/text/paint.ts';
 import { exit, type Io, wantsColour } from '../io.ts';
 import { withAnsibleModules } from '../load/ansible-modules.ts';
 import { findModules, missingFolders } from '../load/own-modules.ts';
+import { renderMarkdown } from '../output/text/markdown.ts';
+import { painter } from '../output/text/paint.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
 import { type DocEntry, docEntries, type Kind, kinds, moduleEntry, playbookAt } from '../reference/doc-entries.ts';
 

@@ -1,12 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
-import { invocation, scriptText } from '../../bcm/script.ts';
 import { Cancelled } from '../../core/failure.ts';
 import { INPUT_FILE } from '../../core/host.ts';
 import type { Inventory } from '../../core/inventory.ts';
-import { readCommand } from '../../core/read-command.ts';
 import { readBcmSite } from '../../diagnosis/bcm-site.ts';
-import { visible } from '../../output/text/format.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { invocation, scriptText } from '../../platforms/bcm/script.ts';
 import { Connections } from '../../runner/connections.ts';
 import { probeOf } from '../../runner/host.ts';
 import { anonymizer } from '../doctor/anonymous.ts';
@@ -14,6 +13,7 @@ import { examineSite } from '../doctor/report.ts';
 import { exit, type Io } from '../io.ts';
 import { connector } from '../load/connector.ts';
 import { findCmsh, loadInventory } from '../load/hosts.ts';
+import { visible } from '../output/text/format.ts';
 import { packageVersion } from '../package.ts';
 import { replaceFile } from '../replace-file.ts';
 

@@ -1,8 +1,8 @@
 import { hasErrors } from '../../core/diagnostic.ts';
 import { visibleLine } from '../../core/visible.ts';
-import { withVisibleText } from '../../output/text/visible-events.ts';
 import { exit, type Io } from '../io.ts';
 import { loadInventory } from '../load/hosts.ts';
+import { withVisibleText } from '../output/text/visible-events.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
 
 /** Implements `quorate inventory`: shows the hosts and groups that a run would use. */

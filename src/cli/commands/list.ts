@@ -6,14 +6,14 @@ import type { CheckedPlay } from '../../language/analysis/analyze-play.ts';
 import { inputsOf, scopeOf, undeclaredInputs, withoutSecrets } from '../../language/analysis/inputs.ts';
 import { nothingToRun } from '../../language/plan/resolve.ts';
 import { selectSteps, unknownTags } from '../../language/plan/tags.ts';
-import { type ListedPlay, type ListedTask, renderListing } from '../../output/listing.ts';
-import { withVisibleText } from '../../output/text/visible-events.ts';
 import { stepName } from '../../runner/steps/step-name.ts';
 import { readInputsFor } from '../former-inputs.ts';
 import { exit, type Io } from '../io.ts';
 import { loadInventory } from '../load/hosts.ts';
 import { loadPlaybook, playbookPath } from '../load/playbook.ts';
 import { prepareRun } from '../load/read-conventions.ts';
+import { type ListedPlay, type ListedTask, renderListing } from '../output/listing.ts';
+import { withVisibleText } from '../output/text/visible-events.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
 import { planOf } from './run.ts';
 

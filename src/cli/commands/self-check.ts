@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { execa } from 'execa';
 import { Failure } from '../../core/failure.ts';
-import { makeFolder } from '../../journal/make-folder.ts';
+import { makeFolder } from '../../runner/journal/make-folder.ts';
 import { trustedStateDirectory, withStateDirectory } from '../history/state.ts';
 import { exit, type Io } from '../io.ts';
 import { findCmsh } from '../load/hosts.ts';

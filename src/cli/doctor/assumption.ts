@@ -1,6 +1,6 @@
-import type { CmshOutput } from '../../bcm/output.ts';
 import type { Probe } from '../../core/host.ts';
 import type { BcmSite } from '../../diagnosis/bcm-site.ts';
+import type { CmshOutput } from '../../platforms/bcm/output.ts';
 
 /** The site that is examined. */
 export interface Site {

@@ -1,10 +1,15 @@
-import { deviceQuestions, deviceStatusesQuestion, effectiveRolesQuestion, type Question } from '../../bcm/devices.ts';
-import { etcdRolePath, etcdRoleProperties, overlayNamesQuestion, readEtcdRole } from '../../bcm/etcd-role.ts';
-import { cleanLines, problemIn } from '../../bcm/output.ts';
-import { overlayPath, parseTogether, readTogether } from '../../bcm/reading.ts';
-import { RELEASE_FILE, versionInRelease, versionQuestion } from '../../bcm/version.ts';
-import { readCommand } from '../../core/read-command.ts';
 import type { EtcdRoleSource } from '../../diagnosis/situation.ts';
+import { readCommand } from '../../host/read-command.ts';
+import {
+  deviceQuestions,
+  deviceStatusesQuestion,
+  effectiveRolesQuestion,
+  type Question,
+} from '../../platforms/bcm/devices.ts';
+import { etcdRolePath, etcdRoleProperties, overlayNamesQuestion, readEtcdRole } from '../../platforms/bcm/etcd-role.ts';
+import { cleanLines, problemIn } from '../../platforms/bcm/output.ts';
+import { overlayPath, parseTogether, readTogether } from '../../platforms/bcm/reading.ts';
+import { RELEASE_FILE, versionInRelease, versionQuestion } from '../../platforms/bcm/version.ts';
 import { type Answer, type Assumption, type Site, shown } from './assumption.ts';
 
 const NO_OVERLAY = 'quorate-doctor';

@@ -1,5 +1,5 @@
-import { readCommand } from '../../core/read-command.ts';
 import { examineNode } from '../../diagnosis/examine.ts';
+import { readCommand } from '../../host/read-command.ts';
 import { readMembers } from '../status/read-members.ts';
 import type { Assumption, Site } from './assumption.ts';
 

@@ -1,6 +1,6 @@
-import { readCommand } from '../../core/read-command.ts';
-import { askIfReady, etcdServersOf, readKubeadmServers } from '../../kubernetes/api-server.ts';
-import { type ApiServers, findApiServers } from '../../kubernetes/find-api-servers.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { askIfReady, etcdServersOf, readKubeadmServers } from '../../platforms/kubernetes/api-server.ts';
+import { type ApiServers, findApiServers } from '../../platforms/kubernetes/find-api-servers.ts';
 import type { Assumption, Site } from './assumption.ts';
 
 const SCRIPTS = '/cm/local/apps/cmd/scripts';

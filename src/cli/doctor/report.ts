@@ -1,4 +1,4 @@
-import { countOf } from '../../output/text/format.ts';
+import { countOf } from '../output/text/format.ts';
 import type { Answer, Assumption, Site } from './assumption.ts';
 import { aboutCmsh } from './cmsh.ts';
 import { aboutEtcd } from './etcd.ts';

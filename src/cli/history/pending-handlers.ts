@@ -1,11 +1,11 @@
 import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { Plan } from '../../core/plan.ts';
-import { type HandlerOnHost, handlersOf, keyOf } from '../../journal/pending-handlers.ts';
-import { oneLine } from '../../output/text/format.ts';
 import { needsConfirmation } from '../../runner/dry-run/dry-run.ts';
+import { type HandlerOnHost, handlersOf, keyOf } from '../../runner/journal/pending-handlers.ts';
 import { commandLine } from '../command-line.ts';
 import type { Io } from '../io.ts';
+import { oneLine } from '../output/text/format.ts';
 import { readableJournal } from './recorded-runs.ts';
 import { isLocked } from './state.ts';
 

@@ -1,5 +1,5 @@
 import { basename, join, resolve } from 'node:path';
-import type { About } from '../../journal/format.ts';
+import type { About } from '../../runner/journal/format.ts';
 import { MASK } from '../../runner/masking/mask.ts';
 import type { Io } from '../io.ts';
 import { packageVersion } from '../package.ts';

@@ -2,8 +2,8 @@ import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Risk } from '../../core/guard.ts';
 import type { Json } from '../../core/value.ts';
-import type { JournalContents } from '../../journal/read.ts';
 import { needsConfirmation } from '../../runner/dry-run/dry-run.ts';
+import type { JournalContents } from '../../runner/journal/read.ts';
 import { type LoadedPlan, maskOf } from '../load/run-origin.ts';
 import { listRecordedRuns, readableJournal } from './recorded-runs.ts';
 

@@ -6,7 +6,7 @@ import { geteuid } from 'node:process';
 import { check, lock } from 'proper-lockfile';
 import { Failure } from '../../core/failure.ts';
 import { type LockHolder, storedHolder } from '../../core/lock.ts';
-import { makeFolder } from '../../journal/make-folder.ts';
+import { makeFolder } from '../../runner/journal/make-folder.ts';
 import type { Io } from '../io.ts';
 import { whyDistrusted } from '../trust.ts';
 import { isAlive, isDead, isOfEarlierBoot, isOfOtherHost, lockOwner, stoppedPid } from './lock-owner.ts';

@@ -1,7 +1,7 @@
 import { executionKey, type StampedEvent } from '../../core/event.ts';
 import type { MembershipRisk, MembershipView } from '../../core/guard.ts';
 import type { UnfinishedRun } from '../../diagnosis/situation.ts';
-import { drift } from '../../guards/drift.ts';
+import { drift } from '../../etcd/guards/drift.ts';
 import { listRecordedRuns, readableJournal } from './recorded-runs.ts';
 
 /** The number of earlier runs to search for one that changed members. */

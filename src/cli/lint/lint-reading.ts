@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { VarsFolders } from '../../inventory/vars-beside.ts';
 import type { ReadOptions } from '../../language/analysis/analyze-playbook.ts';
+import type { VarsFolders } from '../../language/inventory/vars-beside.ts';
 import { projectPlugins } from '../../language/syntax/project-plugins.ts';
 import type { Io } from '../io.ts';
 import { withAnsibleModules } from '../load/ansible-modules.ts';

@@ -1,7 +1,7 @@
 import { posix, resolve } from 'node:path';
-import { type ConfigEntry, parseConfigFile } from '../../ansible/config-file.ts';
-import { type HonouredSetting, readingSettings, type SettingPlaces } from '../../ansible/settings.ts';
 import type { Span } from '../../core/source.ts';
+import { type ConfigEntry, parseConfigFile } from '../../modules/ansible/config-file.ts';
+import { type HonouredSetting, readingSettings, type SettingPlaces } from '../../modules/ansible/settings.ts';
 import type { Io } from '../io.ts';
 import { readText } from '../text-file.ts';
 import { whyDistrusted } from '../trust.ts';

@@ -1,13 +1,13 @@
 import { readdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { actions } from '../../ansible/actions.ts';
-import { ansibleModule } from '../../ansible/ansible-module.ts';
-import { type Bridge, BridgeError, type ModuleTraits } from '../../ansible/bridge.ts';
-import { startBridge } from '../../ansible/find-python.ts';
-import { nativeModules } from '../../ansible/native-modules.ts';
 import type { Module } from '../../core/module.ts';
 import { isAnsibleModule } from '../../language/analysis/modules/ansible-modules.ts';
 import type { FindModule, ModuleProblem } from '../../language/analysis/modules/own-modules.ts';
+import { actions } from '../../modules/ansible/actions.ts';
+import { ansibleModule } from '../../modules/ansible/ansible-module.ts';
+import { type Bridge, BridgeError, type ModuleTraits } from '../../modules/ansible/bridge.ts';
+import { startBridge } from '../../modules/ansible/find-python.ts';
+import { nativeModules } from '../../modules/ansible/native-modules.ts';
 import type { Io } from '../io.ts';
 import { ansibleConfig } from './ansible-config.ts';
 import { installCommand } from './install-ansible.ts';
@@ -29,7 +29,7 @@ export function withAnsibleModules(io: Io, findModule: FindModule): FindModule {
 }
 
 async function knownTraits(name: string): Promise<ModuleTraits | undefined> {
-  const { knownModules } = await import('../../ansible/known-modules.ts');
+  const { knownModules } = await import('../../modules/ansible/known-modules.ts');
   const collections = name.includes('.') ? [''] : ['ansible.builtin.', 'ansible.posix.', 'community.general.'];
   return collections.map(collection => knownModules[`${collection}${name}`]).find(Boolean);
 }

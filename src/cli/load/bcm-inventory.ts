@@ -1,3 +1,9 @@
+import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
+import { INPUT_FILE } from '../../core/host.ts';
+import type { Connection } from '../../core/transport.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { inventoryFromDevices } from '../../language/inventory/devices.ts';
+import type { ParsedInventory } from '../../language/inventory/parsed-inventory.ts';
 import {
   type Device,
   deviceQuestions,
@@ -5,17 +11,11 @@ import {
   effectiveRolesQuestion,
   type Question,
   winningRole,
-} from '../../bcm/devices.ts';
-import { etcdClusterQuestion } from '../../bcm/etcd-role.ts';
-import { activeHead, CMHA_PATHS } from '../../bcm/head-nodes.ts';
-import { problemIn } from '../../bcm/output.ts';
-import { invocation, scriptText } from '../../bcm/script.ts';
-import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
-import { INPUT_FILE } from '../../core/host.ts';
-import { readCommand } from '../../core/read-command.ts';
-import type { Connection } from '../../core/transport.ts';
-import { inventoryFromDevices } from '../../inventory/devices.ts';
-import type { ParsedInventory } from '../../inventory/parsed-inventory.ts';
+} from '../../platforms/bcm/devices.ts';
+import { etcdClusterQuestion } from '../../platforms/bcm/etcd-role.ts';
+import { activeHead, CMHA_PATHS } from '../../platforms/bcm/head-nodes.ts';
+import { problemIn } from '../../platforms/bcm/output.ts';
+import { invocation, scriptText } from '../../platforms/bcm/script.ts';
 
 const TIMEOUT_MS = 30_000;
 

@@ -1,7 +1,7 @@
 import { createPatch } from 'diff';
 import { Cancelled } from '../../core/failure.ts';
 import { visibleLine, visibleText } from '../../core/visible.ts';
-import type { About } from '../../journal/format.ts';
+import type { About } from '../../runner/journal/format.ts';
 import { askYesNo } from '../ask-yes-no.ts';
 import type { Io } from '../io.ts';
 import { inventoryOf, type LoadedPlan, maskOf, portablePath } from './run-origin.ts';

@@ -3,12 +3,12 @@ import type { Diagnostic } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Inventory, InventoryHost } from '../../core/inventory.ts';
 import type { Connection } from '../../core/transport.ts';
+import { clearAbandoned, type Opener } from '../../host/transports/abandoned.ts';
+import { Fleet, type FleetOptions } from '../../host/transports/clustershell/fleet.ts';
+import { readTopology } from '../../host/transports/clustershell/topology.ts';
+import type { OpenOptions } from '../../host/transports/local.ts';
+import { openConnection } from '../../host/transports/open.ts';
 import { inTurn, Semaphore } from '../../runner/parallel.ts';
-import { clearAbandoned, type Opener } from '../../transports/abandoned.ts';
-import { Fleet, type FleetOptions } from '../../transports/clustershell/fleet.ts';
-import { readTopology } from '../../transports/clustershell/topology.ts';
-import type { OpenOptions } from '../../transports/local.ts';
-import { openConnection } from '../../transports/open.ts';
 import { isDead, isOfEarlierBoot, processName } from '../history/lock-owner.ts';
 import type { Io } from '../io.ts';
 

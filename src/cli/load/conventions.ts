@@ -1,8 +1,8 @@
-import { type HonouredSetting, type RunSettings, runSettings } from '../../ansible/settings.ts';
 import { readConnectionVar, switchOf } from '../../core/ansible/connection-vars.ts';
 import type { Semantics } from '../../core/ansible/semantics.ts';
 import type { Carrier, ConnectionVars, Inventory } from '../../core/inventory.ts';
-import { withHostDefaults } from '../../inventory/connection-defaults.ts';
+import { withHostDefaults } from '../../language/inventory/connection-defaults.ts';
+import { type HonouredSetting, type RunSettings, runSettings } from '../../modules/ansible/settings.ts';
 import type { Io } from '../io.ts';
 
 /** What options, the environment, quorate.yml and ansible.cfg say of how a playbook runs. */

@@ -1,14 +1,14 @@
 import { access, constants } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { isAbsolute, join, posix } from 'node:path';
-import type { EffectiveRole } from '../../bcm/devices.ts';
 import { type Diagnostic, hasErrors, type Outcome } from '../../core/diagnostic.ts';
 import type { Inventory } from '../../core/inventory.ts';
-import { emptyInventory, runsOnlyHere } from '../../inventory/localhost.ts';
-import { mergeVars } from '../../inventory/merge-vars.ts';
-import type { ParsedInventory } from '../../inventory/parsed-inventory.ts';
-import { varsBeside } from '../../inventory/vars-beside.ts';
+import { emptyInventory, runsOnlyHere } from '../../language/inventory/localhost.ts';
+import { mergeVars } from '../../language/inventory/merge-vars.ts';
+import type { ParsedInventory } from '../../language/inventory/parsed-inventory.ts';
+import { varsBeside } from '../../language/inventory/vars-beside.ts';
 import { Findings } from '../../language/syntax/findings.ts';
+import type { EffectiveRole } from '../../platforms/bcm/devices.ts';
 import type { Io } from '../io.ts';
 import { whyDistrusted } from '../trust.ts';
 import { ansibleConfig } from './ansible-config.ts';
@@ -36,7 +36,7 @@ export async function loadInventory(io: Io, file: string | undefined, playbook?:
   const folders = varsFolders(io);
   const given = playbook === undefined ? [] : varsBeside(posix.dirname(playbook), 'playbook', folders, found);
   if (file !== undefined) {
-    const { readInventories } = await import('../../inventory/inventory.ts');
+    const { readInventories } = await import('../../language/inventory/inventory.ts');
     const { validators } = await import('../../generated/validators.js');
     const { value: sources, diagnostics: missing } = await inventorySources(io, file, listedBy);
     if (!sources) {
@@ -101,7 +101,7 @@ async function writtenByCmsh(
 ): Promise<Outcome<ParsedInventory> & { readonly roles?: Roles }> {
   // Lint never gets here, so it does not load the code that starts processes.
   const [{ openLocal }, { readBcmInventory }] = await Promise.all([
-    import('../../transports/local.ts'),
+    import('../../host/transports/local.ts'),
     import('./bcm-inventory.ts'),
   ]);
   const local = hostname();

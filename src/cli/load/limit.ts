@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
-import { splitPattern } from '../../inventory/host-patterns.ts';
+import { splitPattern } from '../../language/inventory/host-patterns.ts';
 import type { Io } from '../io.ts';
 
 /**

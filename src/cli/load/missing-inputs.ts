@@ -1,10 +1,10 @@
 import type { Inventory } from '../../core/inventory.ts';
 import type { Json } from '../../core/value.ts';
 import { visibleLine } from '../../core/visible.ts';
-import { howToWrite } from '../../inventory/node-inputs.ts';
 import type { Playbook } from '../../language/analysis/analyze-playbook.ts';
 import { type Inputs, typedValue } from '../../language/analysis/inputs.ts';
 import type { Param, Prompt } from '../../language/analysis/params.ts';
+import { howToWrite } from '../../language/inventory/node-inputs.ts';
 import { crypt, saltOf } from '../../language/runtime/crypt.ts';
 import { namesNodes } from '../../language/schemas/param-schema.ts';
 import { ask, canAsk } from '../ask.ts';

@@ -45,7 +45,7 @@ export function findModules(
       if (!(await namesIn(folder)).has(`${name}.${ending}`) || kindOf(shown) !== 'file') continue;
       const path = resolve(io.cwd, shown);
       if (!mayRun(path)) {
-        const { unreadModule } = await import('../../custom/unread.ts');
+        const { unreadModule } = await import('../../sdk/custom/unread.ts');
         return unreadModule(name, shown);
       }
       const distrusted = named.has(dirname(path)) ? undefined : whyDistrusted(path);
@@ -58,7 +58,7 @@ export function findModules(
         };
       }
       files?.set(shown, await readFile(path, 'utf8').catch(() => ''));
-      const { loadModule } = await import('../../custom/load.ts');
+      const { loadModule } = await import('../../sdk/custom/load.ts');
       const module = loaded.get(path) ?? loadModule({ name, path, shown }, join(io.packageRoot, 'dist'));
       loaded.set(path, module);
       return await module;

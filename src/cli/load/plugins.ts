@@ -1,8 +1,8 @@
 import { dirname, join } from 'node:path';
-import { Plugins } from '../../ansible/plugins.ts';
 import type { PluginCall } from '../../core/template.ts';
 import type { Value } from '../../core/value.ts';
 import { type KnowsPlugin, projectPlugins } from '../../language/syntax/project-plugins.ts';
+import { Plugins } from '../../modules/ansible/plugins.ts';
 import type { Io } from '../io.ts';
 import { foldersAround } from './ansible-modules.ts';
 import { installCommand } from './install-ansible.ts';

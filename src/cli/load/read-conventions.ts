@@ -1,9 +1,14 @@
 import { resolve } from 'node:path';
-import { type HonouredSetting, type RunSettings, refusedSettings, runSettings } from '../../ansible/settings.ts';
 import { readConnectionVar, switchOf } from '../../core/ansible/connection-vars.ts';
 import { type Diagnostic, hasErrors } from '../../core/diagnostic.ts';
 import type { RunCommandOptions } from '../../core/run-options.ts';
-import type { About } from '../../journal/format.ts';
+import {
+  type HonouredSetting,
+  type RunSettings,
+  refusedSettings,
+  runSettings,
+} from '../../modules/ansible/settings.ts';
+import type { About } from '../../runner/journal/format.ts';
 import { ask } from '../ask.ts';
 import type { Io } from '../io.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';

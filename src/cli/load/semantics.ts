@@ -1,9 +1,9 @@
 import { type Semantics, semanticsNames } from '../../core/ansible/semantics.ts';
 import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
 import type { Inventory } from '../../core/inventory.ts';
-import type { About } from '../../journal/format.ts';
 import { entry } from '../../language/syntax/document.ts';
 import { parseYaml } from '../../language/syntax/yaml.ts';
+import type { About } from '../../runner/journal/format.ts';
 import type { Io } from '../io.ts';
 import { nearestConfig } from '../lint/lint-config.ts';
 import { readText } from '../text-file.ts';

@@ -1,6 +1,6 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import type { Listed, VarsFolders } from '../../inventory/vars-beside.ts';
+import type { Listed, VarsFolders } from '../../language/inventory/vars-beside.ts';
 import type { Io } from '../io.ts';
 import { readOpened } from './vault.ts';
 

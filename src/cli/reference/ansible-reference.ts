@@ -1,9 +1,10 @@
 // What the reference and the schemas for editors say of Ansible's modules, from the table that lint uses.
-import { actions } from '../../ansible/actions.ts';
-import type { ModuleTraits, Parameter } from '../../ansible/bridge.ts';
-import { knownModules } from '../../ansible/known-modules.ts';
+
 import type { Module } from '../../core/module.ts';
 import type { Schema } from '../../language/schemas/schema-walk.ts';
+import { actions } from '../../modules/ansible/actions.ts';
+import type { ModuleTraits, Parameter } from '../../modules/ansible/bridge.ts';
+import { knownModules } from '../../modules/ansible/known-modules.ts';
 import { ref } from './module-schema.ts';
 
 /** They are steps of a playbook. */

@@ -1,6 +1,5 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { ansibleModule } from '../../ansible/ansible-module.ts';
 import { codes } from '../../core/codes.ts';
 import type { Module } from '../../core/module.ts';
 import type { Playbook } from '../../language/analysis/analyze-playbook.ts';
@@ -10,6 +9,7 @@ import { lookups } from '../../language/runtime/lookups/all.ts';
 import { lookupFunctions } from '../../language/runtime/lookups/lookup-functions.ts';
 import { methods } from '../../language/runtime/methods/all.ts';
 import { tests } from '../../language/runtime/tests/all.ts';
+import { ansibleModule } from '../../modules/ansible/ansible-module.ts';
 import { modules } from '../../modules/index.ts';
 import type { Io } from '../io.ts';
 import { loadPlaybook } from '../load/playbook.ts';

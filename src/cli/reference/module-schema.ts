@@ -1,6 +1,6 @@
 import type { Module } from '../../core/module.ts';
-import { writtenSchema } from '../../custom/params.ts';
 import { isSchema, type Schema } from '../../language/schemas/schema-walk.ts';
+import { writtenSchema } from '../../sdk/custom/params.ts';
 import { isOwnKeyword, mapSubschemas } from './schema-dialects.ts';
 
 export const ref = (name: string): Schema => ({ $ref: `#/$defs/${name}` });

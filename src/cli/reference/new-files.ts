@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { makeFolder } from '../../journal/make-folder.ts';
+import { makeFolder } from '../../runner/journal/make-folder.ts';
 import { exit, type Io } from '../io.ts';
 import { kindOfLocal } from '../load/local-file.ts';
 import type { SchemaName } from './schemas.ts';

@@ -1,13 +1,13 @@
 import { schemaWithBothNames } from '../../compatibility/both-names.ts';
 import { jsonFields } from '../../compatibility/former-names.ts';
 import type { Module } from '../../core/module.ts';
-import { plainSchema } from '../../custom/params.ts';
-import { inventorySchema } from '../../inventory/inventory-schema.ts';
-import { journalSchema } from '../../journal/schema.ts';
+import { inventorySchema } from '../../language/inventory/inventory-schema.ts';
 import { argumentSpecsSchema } from '../../language/schemas/argument-specs-schema.ts';
 import { isSchema, type Schema } from '../../language/schemas/schema-walk.ts';
 import { configSchema } from '../../lint/config-schema.ts';
 import { lintSchema } from '../../lint/formats/json-schema.ts';
+import { journalSchema } from '../../runner/journal/schema.ts';
+import { plainSchema } from '../../sdk/custom/params.ts';
 import { playbookSchema, tasksSchema, type Vocabulary } from './editor-schema.ts';
 import { forEditors, standard } from './schema-dialects.ts';
 

@@ -1,5 +1,5 @@
 import { adviceFor } from '../../diagnosis/advice.ts';
-import type { JournalContents } from '../../journal/read.ts';
+import type { JournalContents } from '../../runner/journal/read.ts';
 import { listRecordedRuns, readableJournal } from '../history/recorded-runs.ts';
 import { changedMembers } from '../history/unfinished-run.ts';
 import type { StatusReport } from './status-report.ts';

@@ -3,8 +3,8 @@ import type { Inventory } from '../../core/inventory.ts';
 import type { BcmSite } from '../../diagnosis/bcm-site.ts';
 import type { Examination, Examined } from '../../diagnosis/examine.ts';
 import type { NodeState } from '../../diagnosis/situation.ts';
-import type { ObservedMember } from '../../etcd/cluster.ts';
-import { reachableEndpoints } from '../../etcd-client/reachable-endpoints.ts';
+import { reachableEndpoints } from '../../etcd/client/reachable-endpoints.ts';
+import type { ObservedMember } from '../../etcd/model/cluster.ts';
 
 /** Puts together what is known of a node. */
 export function nodeState(

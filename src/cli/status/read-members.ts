@@ -1,14 +1,14 @@
 import { Cancelled, Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import type { MemberHash } from '../../diagnosis/situation.ts';
-import type { Cluster } from '../../etcd/cluster.ts';
-import { votersOf } from '../../etcd/cluster.ts';
-import { quorumStatusOf } from '../../etcd/quorum-status.ts';
-import { type Client, openClient, otherHost } from '../../etcd-client/client.ts';
-import { readHashes } from '../../etcd-client/hashes.ts';
-import { type BrokenLock, type ObservedLock, observeLocks } from '../../etcd-client/lock.ts';
-import { readCluster, readThrough } from '../../etcd-client/read-cluster.ts';
-import { listMembers, readStatus } from '../../etcd-client/reads.ts';
+import { type Client, openClient, otherHost } from '../../etcd/client/client.ts';
+import { readHashes } from '../../etcd/client/hashes.ts';
+import { type BrokenLock, type ObservedLock, observeLocks } from '../../etcd/client/lock.ts';
+import { readCluster, readThrough } from '../../etcd/client/read-cluster.ts';
+import { listMembers, readStatus } from '../../etcd/client/reads.ts';
+import type { Cluster } from '../../etcd/model/cluster.ts';
+import { votersOf } from '../../etcd/model/cluster.ts';
+import { quorumStatusOf } from '../../etcd/model/quorum-status.ts';
 import { isDead } from '../history/lock-owner.ts';
 
 /** Computing a hash reads the whole database, so only `quorate run verify` compares larger ones. */

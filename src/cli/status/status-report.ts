@@ -9,13 +9,13 @@ import { findCauses } from '../../diagnosis/find-causes.ts';
 import type { Situation } from '../../diagnosis/situation.ts';
 import type { SnapshotSchedule } from '../../diagnosis/snapshot-schedule.ts';
 import { withAllRisks } from '../../diagnosis/with-risks.ts';
-import type { Cluster, ObservedMember } from '../../etcd/cluster.ts';
-import { faultTolerance } from '../../etcd/quorum-status.ts';
-import { knownFaults, mixedSeries, versionsOf } from '../../etcd/version.ts';
-import { viewOf } from '../../guards/view.ts';
-import { renderMembership } from '../../output/membership.ts';
-import { countOf, oneLine } from '../../output/text/format.ts';
-import { type Paint, unpainted } from '../../output/text/paint.ts';
+import { viewOf } from '../../etcd/guards/view.ts';
+import type { Cluster, ObservedMember } from '../../etcd/model/cluster.ts';
+import { faultTolerance } from '../../etcd/model/quorum-status.ts';
+import { knownFaults, mixedSeries, versionsOf } from '../../etcd/model/version.ts';
+import { renderMembership } from '../output/membership.ts';
+import { countOf, oneLine } from '../output/text/format.ts';
+import { type Paint, unpainted } from '../output/text/paint.ts';
 
 /** The result of `quorate status`; `--json` prints it unchanged. */
 export interface StatusReport {

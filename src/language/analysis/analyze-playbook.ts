@@ -9,7 +9,7 @@ import type { Source } from '../../core/source.ts';
 import { EVERY_NAME, type Machine, type Scope } from '../../core/template.ts';
 import type { Validators } from '../../core/validate.ts';
 import type { Value } from '../../core/value.ts';
-import { type VarsFolders, varsBeside } from '../../inventory/vars-beside.ts';
+import { type VarsFolders, varsBeside } from '../inventory/vars-beside.ts';
 import { type Located, startOf } from '../syntax/document.ts';
 import { FileLoader, type Files, includedPath, isTasksFile, type ReadFile } from '../syntax/files.ts';
 import { Findings } from '../syntax/findings.ts';

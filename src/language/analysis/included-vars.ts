@@ -1,7 +1,7 @@
 import { hasErrors } from '../../core/diagnostic.ts';
 import type { IncludedVars } from '../../core/plan.ts';
 import type { Span } from '../../core/source.ts';
-import { warnOfWords } from '../../inventory/vars-file.ts';
+import { warnOfWords } from '../inventory/vars-file.ts';
 import { parseVars, type Vars } from '../syntax/parse-values.ts';
 import { parseYaml } from '../syntax/yaml.ts';
 import { mapTemplate, type TypedTemplate } from '../templates/template.ts';

@@ -4,7 +4,7 @@ import { OutOfTime, withinTime } from '../../core/limits/time-limit.ts';
 import type { LateVarsFile } from '../../core/plan.ts';
 import { mergedTemplate, type NameUse, type Scope } from '../../core/template.ts';
 import { type Json, unknownIn } from '../../core/value.ts';
-import { warnOfWords } from '../../inventory/vars-file.ts';
+import { warnOfWords } from '../inventory/vars-file.ts';
 import type { Node } from '../syntax/document.ts';
 import { type Files, includedPath } from '../syntax/files.ts';
 import { Findings } from '../syntax/findings.ts';

@@ -1,6 +1,6 @@
 // Tasks that are aimed at the wrong node, or at the wrong address of one.
 import type { Json } from '../../core/value.ts';
-import { sameUrl } from '../../etcd/cluster.ts';
+import { sameUrl } from '../../etcd/model/cluster.ts';
 import { textIfKnown } from '../../language/analysis/occurrences/static-values.ts';
 import { sameText, withExpressions } from '../task-effects.ts';
 import { advice, type Findings } from './findings.ts';

@@ -1,4 +1,4 @@
-import type { Role } from '../../etcd/cluster.ts';
+import type { Role } from '../../etcd/model/cluster.ts';
 import type { TaskOccurrence } from '../../language/analysis/occurrences/task-occurrence.ts';
 import { mayBeSame, type Node } from './nodes.ts';
 import { isChange, nodesOf, type Procedure, type Step } from './steps.ts';

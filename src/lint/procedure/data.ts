@@ -1,5 +1,5 @@
 // Snapshots, and what is done to the data directory of a member.
-import { touchesDataDirectory } from '../../etcd/data-directory.ts';
+import { touchesDataDirectory } from '../../host/shell-analysis/data-directory.ts';
 import { textIfKnown } from '../../language/analysis/occurrences/static-values.ts';
 import { alwaysTogether, sameText, savesSnapshot, withExpressions } from '../task-effects.ts';
 import type { ClusterState } from './cluster-state.ts';

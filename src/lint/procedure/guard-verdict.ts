@@ -1,5 +1,5 @@
-import { assessChange, type MemberChange, type RefusalReason } from '../../etcd/quorum-impact.ts';
-import type { MemberState } from '../../etcd/quorum-status.ts';
+import { assessChange, type MemberChange, type RefusalReason } from '../../etcd/model/quorum-impact.ts';
+import type { MemberState } from '../../etcd/model/quorum-status.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { advice, because, type Findings } from './findings.ts';
 import { isItem, type Node } from './nodes.ts';

@@ -1,7 +1,7 @@
 // What the tasks of a playbook do to the nodes of etcd, as far as their text tells.
 import type { MembershipRisk, Risk } from '../../core/guard.ts';
 import type { Json } from '../../core/value.ts';
-import { touchesDataDirectory } from '../../etcd/data-directory.ts';
+import { touchesDataDirectory } from '../../host/shell-analysis/data-directory.ts';
 import { expressionsIn, staticValue, textIfKnown } from '../../language/analysis/occurrences/static-values.ts';
 import type { TaskOccurrence } from '../../language/analysis/occurrences/task-occurrence.ts';
 import { checksMembers, hasWords, programOf, savesSnapshot, takesSnapshot } from '../task-effects.ts';

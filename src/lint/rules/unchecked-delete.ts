@@ -1,4 +1,4 @@
-import { touchesDataDirectory } from '../../etcd/data-directory.ts';
+import { touchesDataDirectory } from '../../host/shell-analysis/data-directory.ts';
 import { textIfKnown } from '../../language/analysis/occurrences/static-values.ts';
 import type { TaskOccurrence } from '../../language/analysis/occurrences/task-occurrence.ts';
 import type { TaskSequence } from '../../language/analysis/occurrences/task-order.ts';

@@ -1,5 +1,10 @@
 // Runs cmsh on a host. Throws `Unreadable` for output that cannot be parsed, which callers report as an unknown state.
-import { nodesWithApiServer } from '../../bcm/control-plane.ts';
+
+import { Failure } from '../../core/failure.ts';
+import type { Host, Probe, RunOptions } from '../../core/host.ts';
+import { INPUT_FILE } from '../../core/host.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { nodesWithApiServer } from '../../platforms/bcm/control-plane.ts';
 import {
   type Device,
   deviceQuestions,
@@ -8,7 +13,7 @@ import {
   type Provisioning,
   type Question,
   statusQuestion,
-} from '../../bcm/devices.ts';
+} from '../../platforms/bcm/devices.ts';
 import {
   type EtcdRole,
   etcdRolePath,
@@ -16,9 +21,9 @@ import {
   overlayNamesQuestion,
   type RoleSource,
   readEtcdRole,
-} from '../../bcm/etcd-role.ts';
-import { type CmshOutput, cleanLines, problemIn } from '../../bcm/output.ts';
-import type { Overlay, OverlayRole } from '../../bcm/overlay.ts';
+} from '../../platforms/bcm/etcd-role.ts';
+import { type CmshOutput, cleanLines, problemIn } from '../../platforms/bcm/output.ts';
+import type { Overlay, OverlayRole } from '../../platforms/bcm/overlay.ts';
 import {
   devicePath,
   type ObjectPath,
@@ -28,13 +33,9 @@ import {
   readTogether,
   rolePath,
   type Values,
-} from '../../bcm/reading.ts';
-import { invocation, scriptText } from '../../bcm/script.ts';
-import { readInteger, readNames, readNodes, readYesNo } from '../../bcm/values.ts';
-import { Failure } from '../../core/failure.ts';
-import type { Host, Probe, RunOptions } from '../../core/host.ts';
-import { INPUT_FILE } from '../../core/host.ts';
-import { readCommand } from '../../core/read-command.ts';
+} from '../../platforms/bcm/reading.ts';
+import { invocation, scriptText } from '../../platforms/bcm/script.ts';
+import { readInteger, readNames, readNodes, readYesNo } from '../../platforms/bcm/values.ts';
 
 /** Where BCM installs cmsh. It is not in the PATH of a shell that is not a login shell. */
 const INSTALLED = '/cm/local/apps/cmd/bin/cmsh';

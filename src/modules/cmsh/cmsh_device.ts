@@ -1,12 +1,12 @@
-import type { Provisioning } from '../../bcm/devices.ts';
-import { command } from '../../bcm/script.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Risk } from '../../core/guard.ts';
 import type { Host, Probe } from '../../core/host.ts';
 import { type ManualStep, shellCommand } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
-import { readCommand } from '../../core/read-command.ts';
+import { readCommand } from '../../host/read-command.ts';
+import type { Provisioning } from '../../platforms/bcm/devices.ts';
+import { command } from '../../platforms/bcm/script.ts';
 import { type Params, params, type Result, returns } from './cmsh_device-schema.ts';
 import { change, readProvisioning, Unreadable } from './cmsh-session.ts';
 

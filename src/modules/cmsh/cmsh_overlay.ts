@@ -1,5 +1,3 @@
-import { type Overlay, sameName, wantedOverlay } from '../../bcm/overlay.ts';
-import { changeCommands, differences, type OverlayStep, overlayText } from '../../bcm/overlay-change.ts';
 import { Failure } from '../../core/failure.ts';
 import type { ClusterAccess, Risk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
@@ -7,6 +5,8 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import type { Change, NotSeen } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
+import { type Overlay, sameName, wantedOverlay } from '../../platforms/bcm/overlay.ts';
+import { changeCommands, differences, type OverlayStep, overlayText } from '../../platforms/bcm/overlay-change.ts';
 import {
   contradictions,
   type DesiredOverlay,

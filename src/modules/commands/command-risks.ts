@@ -1,6 +1,6 @@
-import type { Effect, MembershipEffect, ServiceEffect, StartEffect } from '../../command-lines/effects.ts';
-import type { CommandLine } from '../../command-lines/read-command-line.ts';
 import type { ClusterAccess, Risk } from '../../core/guard.ts';
+import type { Effect, MembershipEffect, ServiceEffect, StartEffect } from '../../host/shell-analysis/effects.ts';
+import type { CommandLine } from '../../host/shell-analysis/read-command-line.ts';
 
 /** If the command does not say how it reaches etcd, the guard takes the cluster of the affected host. */
 const OF_THE_HOST: ClusterAccess = {};

@@ -1,12 +1,12 @@
-import { type CommandLine, readCommandLine } from '../../command-lines/read-command-line.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Risk } from '../../core/guard.ts';
 import type { Out, Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { act } from '../../core/module.ts';
-import { absolutePath, expandWord } from '../../core/parameters/host-path.ts';
-import { PATTERN_MATCHES, readCommand } from '../../core/read-command.ts';
 import { type Static, Type } from '../../core/schema.ts';
+import { absolutePath, expandWord } from '../../host/host-path.ts';
+import { PATTERN_MATCHES, readCommand } from '../../host/read-command.ts';
+import { type CommandLine, readCommandLine } from '../../host/shell-analysis/read-command-line.ts';
 import { WARN } from '../common-params.ts';
 import {
   type CommandResult,

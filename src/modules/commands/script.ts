@@ -1,10 +1,10 @@
-import { readCommandLine } from '../../command-lines/read-command-line.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Risk } from '../../core/guard.ts';
 import { INPUT_FILE, type LocalFile, type LocalFiles } from '../../core/host.ts';
 import { act } from '../../core/module.ts';
 import { type Static, type TSchema, Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
+import { readCommandLine } from '../../host/shell-analysis/read-command-line.ts';
 import { DECRYPT } from '../common-params.ts';
 import { command } from './command.ts';
 import { reportedAs } from './command-result.ts';

@@ -1,11 +1,11 @@
 import { AnswerLost, Failure } from '../../core/failure.ts';
 import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import { votersOf } from '../../etcd/cluster.ts';
-import { accessOf, etcdctlArgv, lastLine, otherHost, readEtcdctl } from '../../etcd-client/client.ts';
-import { etcdctlLine } from '../../etcd-client/manual-steps.ts';
-import { readCluster } from '../../etcd-client/read-cluster.ts';
-import { accessParams } from '../../etcd-client/schemas.ts';
+import { accessOf, etcdctlArgv, lastLine, otherHost, readEtcdctl } from '../../etcd/client/client.ts';
+import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
+import { readCluster } from '../../etcd/client/read-cluster.ts';
+import { accessParams } from '../../etcd/client/schemas.ts';
+import { votersOf } from '../../etcd/model/cluster.ts';
 
 const params = Type.Object(
   {

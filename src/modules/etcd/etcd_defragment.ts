@@ -1,15 +1,15 @@
 import { AnswerLost, Failure } from '../../core/failure.ts';
 import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import type { ObservedMember } from '../../etcd/cluster.ts';
-import { accessOf, etcdctlArgv, lastLine, otherHost } from '../../etcd-client/client.ts';
-import { findMemberByName, MEMBER_PATTERN } from '../../etcd-client/find-member.ts';
-import { etcdctlWord } from '../../etcd-client/manual-steps.ts';
-import type { ClusterView } from '../../etcd-client/read-cluster.ts';
-import { readCluster } from '../../etcd-client/read-cluster.ts';
-import { accessParams } from '../../etcd-client/schemas.ts';
-import type { Space } from '../../etcd-client/space.ts';
-import { inMib, isFragmented, readSpace } from '../../etcd-client/space.ts';
+import { accessOf, etcdctlArgv, lastLine, otherHost } from '../../etcd/client/client.ts';
+import { findMemberByName, MEMBER_PATTERN } from '../../etcd/client/find-member.ts';
+import { etcdctlWord } from '../../etcd/client/manual-steps.ts';
+import type { ClusterView } from '../../etcd/client/read-cluster.ts';
+import { readCluster } from '../../etcd/client/read-cluster.ts';
+import { accessParams } from '../../etcd/client/schemas.ts';
+import type { Space } from '../../etcd/client/space.ts';
+import { inMib, isFragmented, readSpace } from '../../etcd/client/space.ts';
+import type { ObservedMember } from '../../etcd/model/cluster.ts';
 
 const params = Type.Object(
   {

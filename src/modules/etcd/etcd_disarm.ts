@@ -2,12 +2,12 @@ import { Failure } from '../../core/failure.ts';
 import { noRisks } from '../../core/guard.ts';
 import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import { displayName } from '../../etcd/cluster.ts';
-import { leaderEndpoints, runChange } from '../../etcd-client/change.ts';
-import { accessOf } from '../../etcd-client/client.ts';
-import { etcdctlLine } from '../../etcd-client/manual-steps.ts';
-import { readCluster } from '../../etcd-client/read-cluster.ts';
-import { accessParams } from '../../etcd-client/schemas.ts';
+import { leaderEndpoints, runChange } from '../../etcd/client/change.ts';
+import { accessOf } from '../../etcd/client/client.ts';
+import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
+import { readCluster } from '../../etcd/client/read-cluster.ts';
+import { accessParams } from '../../etcd/client/schemas.ts';
+import { displayName } from '../../etcd/model/cluster.ts';
 
 const params = Type.Object({ ...accessParams }, { additionalProperties: false });
 const returns = Type.Object({ alarms: Type.Integer({ description: 'The number of raised alarms.' }) });

@@ -1,7 +1,7 @@
 import { shellCommand } from '../../core/manual-steps.ts';
 import { act } from '../../core/module.ts';
-import { readCommand } from '../../core/read-command.ts';
 import { Type } from '../../core/schema.ts';
+import { readCommand } from '../../host/read-command.ts';
 import { PATH } from '../paths.ts';
 import { runChecked } from '../run-checked.ts';
 

@@ -3,18 +3,18 @@ import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
-import type { Alarm, Cluster, ObservedMember } from '../../etcd/cluster.ts';
-import { displayName, learnersOf, votersOf } from '../../etcd/cluster.ts';
-import { describeAlone, problemsOf } from '../../etcd/problems.ts';
-import { faultTolerance, quorumStatusOf } from '../../etcd/quorum-status.ts';
-import { compareVersions, versionsOf } from '../../etcd/version.ts';
-import { accessOf } from '../../etcd-client/client.ts';
-import { toClusterResult } from '../../etcd-client/cluster-result.ts';
-import { readEqualHash } from '../../etcd-client/hashes.ts';
-import { etcdctlLine } from '../../etcd-client/manual-steps.ts';
-import type { ClusterView } from '../../etcd-client/read-cluster.ts';
-import { readCluster } from '../../etcd-client/read-cluster.ts';
-import { accessParams, alarmSchema, clusterResultProperties } from '../../etcd-client/schemas.ts';
+import { accessOf } from '../../etcd/client/client.ts';
+import { toClusterResult } from '../../etcd/client/cluster-result.ts';
+import { readEqualHash } from '../../etcd/client/hashes.ts';
+import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
+import type { ClusterView } from '../../etcd/client/read-cluster.ts';
+import { readCluster } from '../../etcd/client/read-cluster.ts';
+import { accessParams, alarmSchema, clusterResultProperties } from '../../etcd/client/schemas.ts';
+import type { Alarm, Cluster, ObservedMember } from '../../etcd/model/cluster.ts';
+import { displayName, learnersOf, votersOf } from '../../etcd/model/cluster.ts';
+import { describeAlone, problemsOf } from '../../etcd/model/problems.ts';
+import { faultTolerance, quorumStatusOf } from '../../etcd/model/quorum-status.ts';
+import { compareVersions, versionsOf } from '../../etcd/model/version.ts';
 
 const params = Type.Object(
   {

@@ -4,15 +4,15 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
-import type { Cluster, ObservedMember } from '../../etcd/cluster.ts';
-import { displayName, votersOf } from '../../etcd/cluster.ts';
-import { ASSUMED_ID } from '../../etcd-client/assumed.ts';
-import { moveLeader } from '../../etcd-client/change.ts';
-import { accessOf } from '../../etcd-client/client.ts';
-import { findMemberOrNode, MEMBER_PATTERN } from '../../etcd-client/find-member.ts';
-import { etcdctlWord } from '../../etcd-client/manual-steps.ts';
-import { readCluster } from '../../etcd-client/read-cluster.ts';
-import { accessParams } from '../../etcd-client/schemas.ts';
+import { ASSUMED_ID } from '../../etcd/client/assumed.ts';
+import { moveLeader } from '../../etcd/client/change.ts';
+import { accessOf } from '../../etcd/client/client.ts';
+import { findMemberOrNode, MEMBER_PATTERN } from '../../etcd/client/find-member.ts';
+import { etcdctlWord } from '../../etcd/client/manual-steps.ts';
+import { readCluster } from '../../etcd/client/read-cluster.ts';
+import { accessParams } from '../../etcd/client/schemas.ts';
+import type { Cluster, ObservedMember } from '../../etcd/model/cluster.ts';
+import { displayName, votersOf } from '../../etcd/model/cluster.ts';
 
 const params = Type.Object(
   {

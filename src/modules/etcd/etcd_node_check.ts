@@ -1,15 +1,15 @@
 import { posix } from 'node:path';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
-import { LOG_SIGNS, type LogSign } from '../../core/host-scripts/examine-node.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { observe } from '../../core/module.ts';
-import { readCommand } from '../../core/read-command.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { certificateFault, readCertificate } from '../../diagnosis/certificate.ts';
-import { type CertificateFiles, separateWalDir } from '../../etcd/settings.ts';
-import { clusterInput } from '../../etcd-client/manual-steps.ts';
-import { readSettings } from '../../etcd-client/read-settings.ts';
+import { clusterInput } from '../../etcd/client/manual-steps.ts';
+import { readSettings } from '../../etcd/client/read-settings.ts';
+import { type CertificateFiles, separateWalDir } from '../../etcd/model/settings.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { LOG_SIGNS, type LogSign } from '../../host/scripts/examine-node.ts';
 import { PATH } from '../paths.ts';
 
 const params = Type.Object(

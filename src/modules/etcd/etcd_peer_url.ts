@@ -2,18 +2,18 @@ import { Failure } from '../../core/failure.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
-import { readCommand } from '../../core/read-command.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
-import type { Member } from '../../etcd/cluster.ts';
-import { displayName, hasPeerUrl } from '../../etcd/cluster.ts';
-import { leaderEndpoints, runChange } from '../../etcd-client/change.ts';
-import { accessOf, type Client, lastLine } from '../../etcd-client/client.ts';
-import { findMemberOrNode } from '../../etcd-client/find-member.ts';
-import { etcdctlLine } from '../../etcd-client/manual-steps.ts';
-import { curlArgv } from '../../etcd-client/progress.ts';
-import { readCluster } from '../../etcd-client/read-cluster.ts';
-import { accessParams } from '../../etcd-client/schemas.ts';
+import { leaderEndpoints, runChange } from '../../etcd/client/change.ts';
+import { accessOf, type Client, lastLine } from '../../etcd/client/client.ts';
+import { findMemberOrNode } from '../../etcd/client/find-member.ts';
+import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
+import { curlArgv } from '../../etcd/client/progress.ts';
+import { readCluster } from '../../etcd/client/read-cluster.ts';
+import { accessParams } from '../../etcd/client/schemas.ts';
+import type { Member } from '../../etcd/model/cluster.ts';
+import { displayName, hasPeerUrl } from '../../etcd/model/cluster.ts';
+import { readCommand } from '../../host/read-command.ts';
 
 const params = Type.Object(
   {

@@ -1,7 +1,7 @@
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import { effectiveSettings, parseOptions, separateWalDir } from '../../etcd/settings.ts';
-import { readSettings } from '../../etcd-client/read-settings.ts';
+import { readSettings } from '../../etcd/client/read-settings.ts';
+import { effectiveSettings, parseOptions, separateWalDir } from '../../etcd/model/settings.ts';
 
 const params = Type.Object(
   {

@@ -1,13 +1,13 @@
 import { posix } from 'node:path';
-import { type Device, type EffectiveRole, winningRole } from '../../bcm/devices.ts';
-import { type EtcdRole, type RoleSource, urlOn } from '../../bcm/etcd-role.ts';
-import { sameName } from '../../bcm/overlay.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
-import { parseOptions } from '../../etcd/settings.ts';
+import { parseOptions } from '../../etcd/model/settings.ts';
+import { type Device, type EffectiveRole, winningRole } from '../../platforms/bcm/devices.ts';
+import { type EtcdRole, type RoleSource, urlOn } from '../../platforms/bcm/etcd-role.ts';
+import { sameName } from '../../platforms/bcm/overlay.ts';
 import {
   readDevices,
   readEffectiveRoles,

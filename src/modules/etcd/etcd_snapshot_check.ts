@@ -1,10 +1,10 @@
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
-import { readCommand } from '../../core/read-command.ts';
 import { Type } from '../../core/schema.ts';
-import { openClient } from '../../etcd-client/client.ts';
-import { checkSnapshot, SAVE_TIMEOUT_MS, snapshotContents } from '../../etcd-client/snapshot-check.ts';
+import { openClient } from '../../etcd/client/client.ts';
+import { checkSnapshot, SAVE_TIMEOUT_MS, snapshotContents } from '../../etcd/client/snapshot-check.ts';
+import { readCommand } from '../../host/read-command.ts';
 import { timeName } from '../paths.ts';
 import { modifiedAt } from './written-at.ts';
 

@@ -2,11 +2,11 @@ import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
-import { displayName } from '../../etcd/cluster.ts';
-import { accessOf } from '../../etcd-client/client.ts';
-import { readCluster } from '../../etcd-client/read-cluster.ts';
-import { accessParams } from '../../etcd-client/schemas.ts';
-import { inMib, isFragmented, readSpace } from '../../etcd-client/space.ts';
+import { accessOf } from '../../etcd/client/client.ts';
+import { readCluster } from '../../etcd/client/read-cluster.ts';
+import { accessParams } from '../../etcd/client/schemas.ts';
+import { inMib, isFragmented, readSpace } from '../../etcd/client/space.ts';
+import { displayName } from '../../etcd/model/cluster.ts';
 
 const params = Type.Object({ ...accessParams }, { additionalProperties: false });
 

@@ -1,11 +1,11 @@
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import { faultTolerance, observedQuorumStatus } from '../../etcd/quorum-status.ts';
-import { accessOf } from '../../etcd-client/client.ts';
-import { toClusterResult } from '../../etcd-client/cluster-result.ts';
-import { readCluster } from '../../etcd-client/read-cluster.ts';
-import { accessParams, alarmSchema, clusterResultProperties } from '../../etcd-client/schemas.ts';
+import { accessOf } from '../../etcd/client/client.ts';
+import { toClusterResult } from '../../etcd/client/cluster-result.ts';
+import { readCluster } from '../../etcd/client/read-cluster.ts';
+import { accessParams, alarmSchema, clusterResultProperties } from '../../etcd/client/schemas.ts';
+import { faultTolerance, observedQuorumStatus } from '../../etcd/model/quorum-status.ts';
 
 const params = Type.Object(
   {

@@ -1,10 +1,10 @@
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
-import { readCommand } from '../../core/read-command.ts';
 import { Type } from '../../core/schema.ts';
-import { updateProblem } from '../../etcd/version.ts';
-import { lastLine } from '../../etcd-client/client.ts';
-import { readSettings } from '../../etcd-client/read-settings.ts';
+import { lastLine } from '../../etcd/client/client.ts';
+import { readSettings } from '../../etcd/client/read-settings.ts';
+import { updateProblem } from '../../etcd/model/version.ts';
+import { readCommand } from '../../host/read-command.ts';
 
 const params = Type.Object(
   {

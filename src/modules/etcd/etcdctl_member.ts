@@ -3,13 +3,13 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
-import { ASSUMED_ID } from '../../etcd-client/assumed.ts';
-import { addLearner, removeMember } from '../../etcd-client/change.ts';
-import { accessOf } from '../../etcd-client/client.ts';
-import { etcdctlLine, etcdctlWord } from '../../etcd-client/manual-steps.ts';
-import { promote } from '../../etcd-client/promote.ts';
-import { readCluster } from '../../etcd-client/read-cluster.ts';
-import { accessParams, listedMemberSchema } from '../../etcd-client/schemas.ts';
+import { ASSUMED_ID } from '../../etcd/client/assumed.ts';
+import { addLearner, removeMember } from '../../etcd/client/change.ts';
+import { accessOf } from '../../etcd/client/client.ts';
+import { etcdctlLine, etcdctlWord } from '../../etcd/client/manual-steps.ts';
+import { promote } from '../../etcd/client/promote.ts';
+import { readCluster } from '../../etcd/client/read-cluster.ts';
+import { accessParams, listedMemberSchema } from '../../etcd/client/schemas.ts';
 import { type Action, compareMembership, MIN_VERSION, withMembers } from './membership-change.ts';
 
 const params = Type.Object(

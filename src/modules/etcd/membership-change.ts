@@ -1,11 +1,11 @@
 import { Failure } from '../../core/failure.ts';
 import type { Change, Differs, Observation } from '../../core/module.ts';
-import type { Cluster, Member } from '../../etcd/cluster.ts';
-import { displayName, hasPeerUrl, isStarted, learnersOf } from '../../etcd/cluster.ts';
-import { describeAlone, problemsOf } from '../../etcd/problems.ts';
-import { compareVersions, versionsOf } from '../../etcd/version.ts';
-import { toMemberResult } from '../../etcd-client/cluster-result.ts';
-import { findMember } from '../../etcd-client/find-member.ts';
+import { toMemberResult } from '../../etcd/client/cluster-result.ts';
+import { findMember } from '../../etcd/client/find-member.ts';
+import type { Cluster, Member } from '../../etcd/model/cluster.ts';
+import { displayName, hasPeerUrl, isStarted, learnersOf } from '../../etcd/model/cluster.ts';
+import { describeAlone, problemsOf } from '../../etcd/model/problems.ts';
+import { compareVersions, versionsOf } from '../../etcd/model/version.ts';
 
 /** With an older etcd, a promotion can cost the quorum (etcd-io/etcd #11640). The article requires this version too. */
 export const MIN_VERSION = '3.4.4';

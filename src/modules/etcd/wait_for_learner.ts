@@ -3,17 +3,17 @@ import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
-import type { ObservedMember } from '../../etcd/cluster.ts';
-import { displayName, isStarted } from '../../etcd/cluster.ts';
-import { accessOf } from '../../etcd-client/client.ts';
-import { findMember } from '../../etcd-client/find-member.ts';
-import { etcdctlLine } from '../../etcd-client/manual-steps.ts';
-import type { LearnerProgress } from '../../etcd-client/progress.ts';
-import { inSync, readProgress, whyNotInSync } from '../../etcd-client/progress.ts';
-import type { ClusterView } from '../../etcd-client/read-cluster.ts';
-import { readCluster } from '../../etcd-client/read-cluster.ts';
-import type { Answer } from '../../etcd-client/reads.ts';
-import { accessParams } from '../../etcd-client/schemas.ts';
+import { accessOf } from '../../etcd/client/client.ts';
+import { findMember } from '../../etcd/client/find-member.ts';
+import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
+import type { LearnerProgress } from '../../etcd/client/progress.ts';
+import { inSync, readProgress, whyNotInSync } from '../../etcd/client/progress.ts';
+import type { ClusterView } from '../../etcd/client/read-cluster.ts';
+import { readCluster } from '../../etcd/client/read-cluster.ts';
+import type { Answer } from '../../etcd/client/reads.ts';
+import { accessParams } from '../../etcd/client/schemas.ts';
+import type { ObservedMember } from '../../etcd/model/cluster.ts';
+import { displayName, isStarted } from '../../etcd/model/cluster.ts';
 
 const params = Type.Object(
   {

@@ -1,16 +1,16 @@
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
-import { readCommand } from '../../core/read-command.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
 import { examineNode } from '../../diagnosis/examine.ts';
-import type { ObservedMember } from '../../etcd/cluster.ts';
-import { accessOf, describeFailure, otherHost } from '../../etcd-client/client.ts';
-import { findMemberOrNode, nodeOf } from '../../etcd-client/find-member.ts';
-import { clusterInput, etcdctlLine } from '../../etcd-client/manual-steps.ts';
-import { readCluster } from '../../etcd-client/read-cluster.ts';
-import { accessParams } from '../../etcd-client/schemas.ts';
+import { accessOf, describeFailure, otherHost } from '../../etcd/client/client.ts';
+import { findMemberOrNode, nodeOf } from '../../etcd/client/find-member.ts';
+import { clusterInput, etcdctlLine } from '../../etcd/client/manual-steps.ts';
+import { readCluster } from '../../etcd/client/read-cluster.ts';
+import { accessParams } from '../../etcd/client/schemas.ts';
+import type { ObservedMember } from '../../etcd/model/cluster.ts';
+import { readCommand } from '../../host/read-command.ts';
 
 const params = Type.Object(
   {

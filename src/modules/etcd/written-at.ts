@@ -1,5 +1,5 @@
 import type { Probe } from '../../core/host.ts';
-import { readCommand } from '../../core/read-command.ts';
+import { readCommand } from '../../host/read-command.ts';
 
 /** The modification time of a file, such as `2026-04-01 08:30:00 UTC`; '' if it does not exist. */
 export async function modifiedAt(probe: Probe, path: string): Promise<string> {

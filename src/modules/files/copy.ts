@@ -3,8 +3,8 @@ import { digest } from '../../core/digest.ts';
 import { Failure } from '../../core/failure.ts';
 import type { LocalFile, LocalFiles, Probe } from '../../core/host.ts';
 import { converge, type ModuleFinding } from '../../core/module.ts';
-import { absolutePath } from '../../core/parameters/host-path.ts';
 import { type Static, Type } from '../../core/schema.ts';
+import { absolutePath } from '../../host/host-path.ts';
 import { DECRYPT } from '../common-params.ts';
 import {
   type CopyState,

@@ -1,5 +1,5 @@
 import type { Probe } from '../../core/host.ts';
-import { readCommand } from '../../core/read-command.ts';
+import { readCommand } from '../../host/read-command.ts';
 
 /** The output of `stat` for a file. Times are in seconds since the epoch. */
 export interface FileStatus {

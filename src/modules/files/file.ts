@@ -5,7 +5,7 @@ import type { Change, ModuleFinding } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
-import { touchesDataDirectory } from '../../etcd/data-directory.ts';
+import { touchesDataDirectory } from '../../host/shell-analysis/data-directory.ts';
 import { HOST_PATH, isSystemDirectory, plainPath } from '../paths.ts';
 import { runChecked } from '../run-checked.ts';
 import { permissionParams } from './file-params.ts';

@@ -2,8 +2,8 @@
 import { digest } from '../../core/digest.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
-import { readCommand } from '../../core/read-command.ts';
-import { lastSegment } from '../../etcd/wal.ts';
+import { lastSegment } from '../../etcd/model/wal.ts';
+import { readCommand } from '../../host/read-command.ts';
 
 /** In addition to the article's `-r`, which `-a` implies: hard links, ACLs and extended attributes. */
 export const COPY_FLAGS = ['--archive', '--hard-links', '--acls', '--xattrs'] as const;

@@ -1,7 +1,7 @@
 // Copies a directory for `rsync_dir`, and reports progress.
 import { Failure } from '../../core/failure.ts';
 import type { Host } from '../../core/host.ts';
-import { readCommand } from '../../core/read-command.ts';
+import { readCommand } from '../../host/read-command.ts';
 import { COPY_FLAGS, exceptFlags, type Transfer } from './rsync_dir-compare.ts';
 
 const POLL_MS = 1000;

@@ -4,10 +4,10 @@
 import { Failure } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
-import { displayName, type ObservedMember, votersOf } from '../../etcd/cluster.ts';
-import { readWal } from '../../etcd/wal.ts';
-import { readProgress } from '../../etcd-client/progress.ts';
-import { readCluster } from '../../etcd-client/read-cluster.ts';
+import { readProgress } from '../../etcd/client/progress.ts';
+import { readCluster } from '../../etcd/client/read-cluster.ts';
+import { displayName, type ObservedMember, votersOf } from '../../etcd/model/cluster.ts';
+import { readWal } from '../../etcd/model/wal.ts';
 import { digestOf, type Listing, list, segmentOf } from './rsync_dir-compare.ts';
 
 export interface Marker {

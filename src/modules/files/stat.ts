@@ -1,8 +1,8 @@
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
-import { FILE_DETAILS, readCommand } from '../../core/read-command.ts';
 import { type Static, Type } from '../../core/schema.ts';
+import { FILE_DETAILS, readCommand } from '../../host/read-command.ts';
 import { HOST_PATH } from '../paths.ts';
 import { type FileStatus, fileStatus } from './file-status.ts';
 

@@ -1,6 +1,6 @@
 import type { Probe } from '../../core/host.ts';
-import { absolutePath } from '../../core/parameters/host-path.ts';
-import { readCommand } from '../../core/read-command.ts';
+import { absolutePath } from '../../host/host-path.ts';
+import { readCommand } from '../../host/read-command.ts';
 
 /** Where systemd looks for files of units; the first one with a name wins. */
 const FOLDERS = ['/etc', '/run', '/usr/local/lib', '/usr/lib', '/lib'];

@@ -1,7 +1,7 @@
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
-import { readCommand } from '../../core/read-command.ts';
 import { Type } from '../../core/schema.ts';
+import { readCommand } from '../../host/read-command.ts';
 
 export const ping = observe({
   name: 'ping',

@@ -1,9 +1,9 @@
-import { readCommandLine } from '../../command-lines/read-command-line.ts';
 import { AnswerLost, Failure, Unreachable } from '../../core/failure.ts';
 import type { Host, Probe } from '../../core/host.ts';
 import { act } from '../../core/module.ts';
-import { readCommand } from '../../core/read-command.ts';
 import { Type } from '../../core/schema.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { readCommandLine } from '../../host/shell-analysis/read-command-line.ts';
 import { commandRisks } from '../commands/command-risks.ts';
 import { splitWords } from '../commands/command-words.ts';
 import { untilReachable } from './wait_for_connection.ts';

@@ -1,8 +1,8 @@
 import { Failure } from '../../core/failure.ts';
-import { GATHER_FACTS } from '../../core/host-scripts/gather-facts.ts';
 import { observe } from '../../core/module.ts';
-import { readCommand } from '../../core/read-command.ts';
 import { type Static, Type } from '../../core/schema.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { GATHER_FACTS } from '../../host/scripts/gather-facts.ts';
 import { factsSchema } from './facts/facts-schema.ts';
 import { parseFacts } from './facts/parse-facts.ts';
 

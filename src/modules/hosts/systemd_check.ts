@@ -2,8 +2,8 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { observe } from '../../core/module.ts';
-import { readCommand } from '../../core/read-command.ts';
 import { type Static, Type } from '../../core/schema.ts';
+import { readCommand } from '../../host/read-command.ts';
 
 const seconds = (fallback: number, description: string) => Type.Number({ minimum: 0, default: fallback, description });
 

@@ -4,9 +4,9 @@ import type { Host, Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
-import { readCommand } from '../../core/read-command.ts';
 import { type Static, Type } from '../../core/schema.ts';
-import { isAssumedStopped } from '../../etcd-client/assumed.ts';
+import { isAssumedStopped } from '../../etcd/client/assumed.ts';
+import { readCommand } from '../../host/read-command.ts';
 import { hasNewDropIns } from './new-drop-ins.ts';
 
 const params = Type.Object(

@@ -2,7 +2,12 @@ import { Failure } from '../../core/failure.ts';
 import type { Host } from '../../core/host.ts';
 import { type Change, converge } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
-import { type ApiServer, commandsToSwitch, etcdServersOf, readApiServer } from '../../kubernetes/api-server.ts';
+import {
+  type ApiServer,
+  commandsToSwitch,
+  etcdServersOf,
+  readApiServer,
+} from '../../platforms/kubernetes/api-server.ts';
 import { runChecked } from '../run-checked.ts';
 
 const params = Type.Object(

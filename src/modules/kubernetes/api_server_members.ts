@@ -12,8 +12,8 @@ import {
   listsExactly,
   readApiServer,
   readKubeadmServers,
-} from '../../kubernetes/api-server.ts';
-import { findApiServers } from '../../kubernetes/find-api-servers.ts';
+} from '../../platforms/kubernetes/api-server.ts';
+import { findApiServers } from '../../platforms/kubernetes/find-api-servers.ts';
 
 /** BCM's own script for the control plane. It is not in the PATH. */
 export const KUBEADM_MANAGE = '/cm/local/apps/cmd/scripts/cm-kubeadm-manage';

@@ -2,8 +2,8 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
-import { askIfReady, etcdServersOf, listsAll, readApiServer } from '../../kubernetes/api-server.ts';
-import { findApiServers } from '../../kubernetes/find-api-servers.ts';
+import { askIfReady, etcdServersOf, listsAll, readApiServer } from '../../platforms/kubernetes/api-server.ts';
+import { findApiServers } from '../../platforms/kubernetes/find-api-servers.ts';
 
 const params = Type.Object(
   {

@@ -1,7 +1,7 @@
 import type { Where } from '../../core/event.ts';
 import type { LocalFiles, Probe, TaskHost } from '../../core/host.ts';
-import { withAbsolutePaths } from '../../core/parameters/host-path.ts';
 import type { Json } from '../../core/value.ts';
+import { withAbsolutePaths } from '../../host/host-path.ts';
 import { type ConnectionOptions, probeOf, withoutGateways } from '../host.ts';
 import { moduleVariables, type Variables } from './environment.ts';
 import type { Execution } from './execution.ts';

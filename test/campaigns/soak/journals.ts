@@ -2,8 +2,8 @@
 import { cp, mkdir, readdir, readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { StampedEvent } from '../../../src/core/event.ts';
-import { type Header, JOURNAL_FILE } from '../../../src/journal/format.ts';
 import { hostPaths } from '../../../src/lab/paths.ts';
+import { type Header, JOURNAL_FILE } from '../../../src/runner/journal/format.ts';
 import type { TestLab } from '../../support/lab.ts';
 
 const RUNS = 'root/.local/state/quorate/runs';

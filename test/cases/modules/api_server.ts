@@ -1,5 +1,5 @@
-import { MANIFEST, STOPPED_MANIFEST } from '../../../src/core/host-scripts/find-api-server.ts';
-import type { ModuleCase } from '../../../src/testing/module-case.ts';
+import { MANIFEST, STOPPED_MANIFEST } from '../../../src/host/scripts/find-api-server.ts';
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { NO_API_SERVER, pod, seen, stoppedPod, unit } from '../../support/api-server.ts';
 
 const OLD = 'https://10.141.0.1:5001';

@@ -1,4 +1,4 @@
-import type { ModuleCase } from '../../../src/testing/module-case.ts';
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { KUBEADM_CONFIG, kubeadmConfig, pod, READYZ, seen, unit } from '../../support/api-server.ts';
 
 const members = { node001: 'https://10.141.0.1:5001', node002: 'https://10.141.0.2:5001' };

@@ -1,4 +1,4 @@
-import type { ModuleCase } from '../../../src/testing/module-case.ts';
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { NO_API_SERVER, pod, READYZ, READYZ_AS_CLIENT, seen, unit } from '../../support/api-server.ts';
 
 const URLS = { node001: 'https://10.141.0.1:5001', node002: 'https://10.141.0.2:5001' };

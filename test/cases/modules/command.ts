@@ -1,6 +1,6 @@
 import type { Risk } from '../../../src/core/guard.ts';
-import { PATTERN_MATCHES } from '../../../src/core/read-command.ts';
-import type { ModuleCase } from '../../../src/testing/module-case.ts';
+import { PATTERN_MATCHES } from '../../../src/host/read-command.ts';
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 const access = {};
 const onNode003 = (effect: 'stop' | 'restart' | 'wipe'): Risk => ({

@@ -1,5 +1,5 @@
 import type { Json } from '../../../src/core/value.ts';
-import type { ModuleCase } from '../../../src/testing/module-case.ts';
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 const shows = (text: string, msg?: Json): ModuleCase['expect'] => ({
   effects: [{ kind: 'show', text }, ...(msg === undefined ? [] : [{ kind: 'result' as const, fields: { msg } }])],

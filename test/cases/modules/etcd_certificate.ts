@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import type { ModuleCase } from '../../../src/testing/module-case.ts';
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { nodeExamined } from '../../support/node-examined.ts';
 
 const text = (name: string): string => readFileSync(new URL(`../certificates/${name}`, import.meta.url), 'utf8');

@@ -1,5 +1,5 @@
-import { COPY_STATUS } from '../../../src/core/read-command.ts';
-import type { Answer, ModuleCase } from '../../../src/testing/module-case.ts';
+import { COPY_STATUS } from '../../../src/host/read-command.ts';
+import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { answersOn, environment, type FakeCluster, NODE1, NODE2 } from '../../support/etcd-answers.ts';
 
 const DB = '/var/lib/etcd/member/snap/db';

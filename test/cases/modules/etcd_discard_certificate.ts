@@ -1,4 +1,4 @@
-import type { Answer, ModuleCase } from '../../../src/testing/module-case.ts';
+import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 const params = { certificate: '/etc/member.pem', key: '/etc/member.key' };
 const move = (path: string): string => `mv --backup=numbered -- ${path} ${path}.old`;

@@ -1,4 +1,4 @@
-import type { Answer, ModuleCase } from '../../../src/testing/module-case.ts';
+import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { AUTHORITY, EXPIRED, MEMBER } from '../../support/certificates.ts';
 import { SETTINGS_COMMAND, settingsPrinted } from '../../support/settings-printed.ts';
 

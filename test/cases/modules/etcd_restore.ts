@@ -1,6 +1,6 @@
-import { SNAPSHOT_SUMS } from '../../../src/core/read-command.ts';
+import { SNAPSHOT_SUMS } from '../../../src/host/read-command.ts';
 import { PUT_IN_PLACE } from '../../../src/modules/etcd/restore/restore-target.ts';
-import type { Answer, ModuleCase, ScriptedHost } from '../../../src/testing/module-case.ts';
+import type { Answer, ModuleCase, ScriptedHost } from '../../../src/sdk/testing/module-case.ts';
 import { environment } from '../../support/etcd-answers.ts';
 import { SETTINGS_COMMAND, settingsPrinted } from '../../support/settings-printed.ts';
 

@@ -1,6 +1,6 @@
-import { SNAPSHOT_SUMS } from '../../../src/core/read-command.ts';
 import type { Json } from '../../../src/core/value.ts';
-import type { Answer, ModuleCase } from '../../../src/testing/module-case.ts';
+import { SNAPSHOT_SUMS } from '../../../src/host/read-command.ts';
+import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { environment } from '../../support/etcd-answers.ts';
 import { list, SPOOL, tree } from '../../support/member-copy.ts';
 import { NO_RECORD } from '../../support/restore-record.ts';

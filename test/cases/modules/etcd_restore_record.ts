@@ -1,5 +1,5 @@
 import type { Json } from '../../../src/core/value.ts';
-import type { ModuleCase } from '../../../src/testing/module-case.ts';
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { NO_RECORD } from '../../support/restore-record.ts';
 
 const path = '/cm/shared/backup/etcd/kube-default.restored.json';

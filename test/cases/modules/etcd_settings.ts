@@ -1,4 +1,4 @@
-import type { ModuleCase } from '../../../src/testing/module-case.ts';
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { type EtcdOnHost, SETTINGS_COMMAND, settingsPrinted } from '../../support/settings-printed.ts';
 
 const on = (etcd: EtcdOnHost) => ({ node001: { answers: { [SETTINGS_COMMAND]: settingsPrinted(etcd) } } });

@@ -1,5 +1,5 @@
 // What cmsh may answer, scripted; the dialogue with the practice cluster's cmsh is in test/modules/etcd/etcd_site.test.ts.
-import type { ModuleCase } from '../../../src/testing/module-case.ts';
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 const LIST = 'cmsh -n -Q -q --color no --hide-events -f @input <<< device\nlist';
 const columns = 'hostname,ip,category,type';

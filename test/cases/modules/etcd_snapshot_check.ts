@@ -1,5 +1,5 @@
-import { SNAPSHOT_SUMS } from '../../../src/core/read-command.ts';
-import type { Answer, ModuleCase } from '../../../src/testing/module-case.ts';
+import { SNAPSHOT_SUMS } from '../../../src/host/read-command.ts';
+import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { environment } from '../../support/etcd-answers.ts';
 
 const directory = '/cm/shared/backup/etcd';

@@ -1,4 +1,4 @@
-import type { ModuleCase } from '../../../src/testing/module-case.ts';
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { answersOn, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
 
 const MIB = 1024 * 1024;

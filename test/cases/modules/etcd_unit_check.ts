@@ -1,4 +1,4 @@
-import type { ModuleCase } from '../../../src/testing/module-case.ts';
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { nodeExamined } from '../../support/node-examined.ts';
 
 /** The beginning of a log of a member of the cluster eef6e88516650e5b. */

@@ -1,4 +1,4 @@
-import type { ModuleCase } from '../../../src/testing/module-case.ts';
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { SETTINGS_COMMAND, settingsPrinted } from '../../support/settings-printed.ts';
 
 const PROGRAM = '/cm/local/apps/etcd/current/bin/etcd';

@@ -1,4 +1,4 @@
-import type { ModuleCase } from '../../../src/testing/module-case.ts';
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 const ask = 'stat -L --format=%f %a %U %G %u %g %s %i %d %h %X %Y %Z -- /etc/a';
 const status = (mode: string) => `81a4 ${mode} root root 0 0 5 12 34 1 100 200 300\n`;

@@ -1,4 +1,4 @@
-import type { ModuleCase } from '../../../src/testing/module-case.ts';
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 const BOOT = 'cat /proc/sys/kernel/random/boot_id /proc/1/stat';
 const boot = (id: string, start: number) => `${id}\n1 (systemd (x)) S ${'0 '.repeat(18)}${start} 0\n`;

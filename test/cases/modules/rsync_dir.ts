@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import type { Answer, ModuleCase } from '../../../src/testing/module-case.ts';
+import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { answersOn, type FakeCluster, NODE1, NODE2 } from '../../support/etcd-answers.ts';
 import { COPY, list, marker, SEGMENT, SPOOL, stoppedMember, tree } from '../../support/member-copy.ts';
 

@@ -1,6 +1,6 @@
-import { GATHER_FACTS } from '../../../src/core/host-scripts/gather-facts.ts';
 import type { Json } from '../../../src/core/value.ts';
-import type { ModuleCase } from '../../../src/testing/module-case.ts';
+import { GATHER_FACTS } from '../../../src/host/scripts/gather-facts.ts';
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 const OUTPUT = `== uname
 Linux

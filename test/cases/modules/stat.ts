@@ -1,5 +1,5 @@
-import { FILE_DETAILS } from '../../../src/core/read-command.ts';
-import type { ModuleCase } from '../../../src/testing/module-case.ts';
+import { FILE_DETAILS } from '../../../src/host/read-command.ts';
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 const ask = (path: string, follow = ''): string =>
   `stat ${follow}--format=%f %a %U %G %u %g %s %i %d %h %X %Y %Z -- ${path}`;

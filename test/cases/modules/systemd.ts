@@ -1,4 +1,4 @@
-import type { ModuleCase } from '../../../src/testing/module-case.ts';
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { cases as all } from './systemd_service.ts';
 
 /** It is the same module. */

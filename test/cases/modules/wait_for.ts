@@ -1,5 +1,5 @@
-import { PORT_OPEN, PORT_TEXT } from '../../../src/core/read-command.ts';
-import type { Answer, ModuleCase } from '../../../src/testing/module-case.ts';
+import { PORT_OPEN, PORT_TEXT } from '../../../src/host/read-command.ts';
+import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 const PORT = 'timeout 5 bash -c exec 3<>"/dev/tcp/$1/$2" port 127.0.0.1 2379';
 const FILE = 'stat -L --format=%f %a %U %G %u %g %s %i %d %h %X %Y %Z -- /run/x';

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { RECORDS } from '../../host/transports/jobs-cases.ts';
 import { answering } from '../../support/answering.ts';
 import { builtProgram } from '../../support/built-program.ts';
 import { faultsIn } from '../../support/journal-lines.ts';
-import { RECORDS } from '../../transports/jobs-cases.ts';
 
 const SECRET = 'hunter2hunter2';
 let folder: string;

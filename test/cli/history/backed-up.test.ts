@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { stoppedForBackup } from '../../../src/cli/history/backed-up.ts';
 import type { RunResult } from '../../../src/core/event.ts';
-import { type About, JOURNAL_FILE, VERSION } from '../../../src/journal/format.ts';
+import { type About, JOURNAL_FILE, VERSION } from '../../../src/runner/journal/format.ts';
 
 type Run = readonly [playbook: string, inputs: About['inputs'], outcome: RunResult];
 

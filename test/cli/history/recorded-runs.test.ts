@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { listRecordedRuns } from '../../../src/cli/history/recorded-runs.ts';
 import type { HostTotals } from '../../../src/core/event.ts';
-import { type About, JOURNAL_FILE, VERSION } from '../../../src/journal/format.ts';
+import { type About, JOURNAL_FILE, VERSION } from '../../../src/runner/journal/format.ts';
 import { stamped } from '../../support/run-events.ts';
 
 let state: string;

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { isRepeated } from '../../../src/cli/history/repeated-run.ts';
 import type { Risk } from '../../../src/core/guard.ts';
 import type { Json } from '../../../src/core/value.ts';
-import { type About, JOURNAL_FILE, VERSION } from '../../../src/journal/format.ts';
+import { type About, JOURNAL_FILE, VERSION } from '../../../src/runner/journal/format.ts';
 import { checkOn } from '../../support/memory-cluster/runs.ts';
 import { clusterOf } from '../../support/memory-cluster/states.ts';
 import { goodRun, stamped } from '../../support/run-events.ts';

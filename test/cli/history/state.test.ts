@@ -4,9 +4,9 @@ import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { stateDirectory, trustedStateDirectory, withStateDirectory } from '../../../src/cli/history/state.ts';
-import type { About } from '../../../src/journal/format.ts';
-import { openJournal } from '../../../src/journal/write.ts';
-import { connectionFolder } from '../../../src/transports/abandoned.ts';
+import { connectionFolder } from '../../../src/host/transports/abandoned.ts';
+import type { About } from '../../../src/runner/journal/format.ts';
+import { openJournal } from '../../../src/runner/journal/write.ts';
 
 const OWN = join(userInfo().homedir, '.local/state/quorate');
 

@@ -2,7 +2,12 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
-import { readingSettings, refusedSettings, runSettings, settingsWithoutEffect } from '../../../src/ansible/settings.ts';
+import {
+  readingSettings,
+  refusedSettings,
+  runSettings,
+  settingsWithoutEffect,
+} from '../../../src/modules/ansible/settings.ts';
 import { siteWithFakeSsh } from '../../support/ansible-site.ts';
 import type { Site } from '../../support/cli.ts';
 

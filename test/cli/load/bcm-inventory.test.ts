@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { readBcmInventory } from '../../../src/cli/load/bcm-inventory.ts';
 import type { Connection } from '../../../src/core/transport.ts';
-import { inventoryForCluster } from '../../../src/inventory/etcd-cluster.ts';
-import { mergeVars } from '../../../src/inventory/merge-vars.ts';
 import { etcdHostRole, type State } from '../../../src/lab/standin/state.ts';
+import { inventoryForCluster } from '../../../src/language/inventory/etcd-cluster.ts';
+import { mergeVars } from '../../../src/language/inventory/merge-vars.ts';
 import { Findings } from '../../../src/language/syntax/findings.ts';
 import { runCmsh } from '../../support/cmsh-host.ts';
 import { memoryStore } from '../../support/memory-store.ts';

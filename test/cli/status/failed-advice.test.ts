@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { whyAdviceFailed } from '../../../src/cli/status/failed-advice.ts';
 import type { StampedEvent } from '../../../src/core/event.ts';
 import type { Json } from '../../../src/core/value.ts';
-import type { About } from '../../../src/journal/format.ts';
+import type { About } from '../../../src/runner/journal/format.ts';
 import { goodRun, stamped } from '../../support/run-events.ts';
 
 const about: About = {

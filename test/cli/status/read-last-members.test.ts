@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { readLastMembers } from '../../../src/cli/status/read-members.ts';
-import type { Answer } from '../../../src/testing/module-case.ts';
-import { scriptedHost } from '../../../src/testing/scripted-host.ts';
+import type { Answer } from '../../../src/sdk/testing/module-case.ts';
+import { scriptedHost } from '../../../src/sdk/testing/scripted-host.ts';
 import { answersOn, CLUSTER_ID, etcdctl, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
 
 /** Two of three members are down; node003 lists them within a second, as etcd 3.4 does, or not at all. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { absolutePath } from '../../../src/core/parameters/host-path.ts';
-import { scriptedHost } from '../../../src/testing/scripted-host.ts';
+import { absolutePath } from '../../../src/host/host-path.ts';
+import { scriptedHost } from '../../../src/sdk/testing/scripted-host.ts';
 
 const answers = {
   pwd: '/srv\n',

@@ -1,6 +1,6 @@
 // What is seen of a cluster while its members move from host to host, or are gone; and files of the runner's machine.
 import { expect, test } from 'vitest';
-import type { PlanReport } from '../../../src/output/plan.ts';
+import type { PlanReport } from '../../../src/cli/output/plan.ts';
 import { describeOnLab, succeeded, withLab } from '../../support/lab.ts';
 
 const MIGRATE = ['migrate-member', '-e', 'from=node001', '-e', 'to=node002', '-e', 'stable_for=1'];

@@ -1,8 +1,8 @@
 // A plan is what the run then does, and its commands, typed in, come to the same end.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
+import type { PlanReport } from '../../../src/cli/output/plan.ts';
 import type { StampedEvent } from '../../../src/core/event.ts';
-import type { PlanReport } from '../../../src/output/plan.ts';
 import { describeOnLab, succeeded, type TestLab, withLab } from '../../support/lab.ts';
 
 const EXTEND = ['extend-to-three', '-e', 'nodes=node001,node002,node003', '-e', 'stable_for=1'];

@@ -2,19 +2,19 @@
 // that a new field is tried as soon as it is there.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { historyOf } from '../../../src/cli/output/history.ts';
+import { jsonView } from '../../../src/cli/output/json.ts';
+import { plainView } from '../../../src/cli/output/plain.ts';
+import { renderHistory } from '../../../src/cli/output/runs.ts';
+import { terminalView } from '../../../src/cli/output/terminal/terminal.ts';
+import { patchLines } from '../../../src/cli/output/text/patch.ts';
 import type { RunEvent, StampedEvent, View } from '../../../src/core/event.ts';
 import type { Json } from '../../../src/core/value.ts';
-import { events } from '../../../src/journal/schema.ts';
-import { historyOf } from '../../../src/output/history.ts';
-import { jsonView } from '../../../src/output/json.ts';
-import { plainView } from '../../../src/output/plain.ts';
-import { renderHistory } from '../../../src/output/runs.ts';
-import { terminalView } from '../../../src/output/terminal/terminal.ts';
-import { patchLines } from '../../../src/output/text/patch.ts';
 import { createEventSink } from '../../../src/runner/event-sink.ts';
+import { events } from '../../../src/runner/journal/schema.ts';
 import { Mask } from '../../../src/runner/masking/mask.ts';
 import { maskEvent } from '../../../src/runner/masking/mask-event.ts';
-import { maskSimulation } from '../../../src/simulation/mask-simulation.ts';
+import { maskSimulation } from '../../../src/runner/simulation/mask-simulation.ts';
 import { faultsIn } from '../../support/journal-lines.ts';
 import { dataIn, sampleEvents } from '../../support/sample-events.ts';
 import { FakeTerminal } from '../../support/screen.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readCommand } from '../../../src/core/read-command.ts';
+import { readCommand } from '../../../src/host/read-command.ts';
 import { run } from '../../../src/runner/run.ts';
 import { acts, ends, guardOf, lit, looks, plan, play, promote, ref, task, world } from '../../support/world.ts';
 

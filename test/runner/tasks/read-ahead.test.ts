@@ -1,9 +1,9 @@
 // Which reads are sent before their tasks, and that no task gets an answer that may be outdated.
 import { expect, test } from 'vitest';
 import type { Play, Step } from '../../../src/core/plan.ts';
-import { readCommand } from '../../../src/core/read-command.ts';
 import type { Template } from '../../../src/core/template.ts';
 import { Unknown } from '../../../src/core/value.ts';
+import { readCommand } from '../../../src/host/read-command.ts';
 import { debug } from '../../../src/modules/control/debug.ts';
 import { run } from '../../../src/runner/run.ts';
 import { machineWith } from '../../support/machine.ts';

@@ -2,7 +2,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import type { RunEvent } from '../../../src/core/event.ts';
 import type { MembershipView } from '../../../src/core/guard.ts';
-import { recordedRunOf } from '../../../src/journal/recorded-run.ts';
+import { recordedRunOf } from '../../../src/runner/journal/recorded-run.ts';
 import { acts, brings, eventsOf, guardOf, lit, runSteps, task } from '../../support/world.ts';
 
 const HOSTS = ['node001', 'node002', 'node003'];

@@ -1,8 +1,8 @@
 import { Failure } from '../../../src/core/failure.ts';
 import { noRisks } from '../../../src/core/guard.ts';
 import { converge } from '../../../src/core/module.ts';
-import { readCommand } from '../../../src/core/read-command.ts';
 import { type Static, Type } from '../../../src/core/schema.ts';
+import { readCommand } from '../../../src/host/read-command.ts';
 
 const params = Type.Object(
   { name: Type.String({ pattern: '^[A-Za-z0-9_+/-]+$', description: 'Such as `Europe/Amsterdam`.' }) },

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../src/core/host.ts';
-import { VirtualClock } from '../../../src/simulation/virtual-clock.ts';
+import { VirtualClock } from '../../../src/runner/simulation/virtual-clock.ts';
 
 /** Time passes only while a run or a test sleeps. In between the cluster stands still, whatever it has scheduled. */
 export class ClusterClock implements Clock {

@@ -8,11 +8,11 @@ import type { ErrorReport, RunResult, StampedEvent } from '../../../src/core/eve
 import type { Inventory, InventoryHost } from '../../../src/core/inventory.ts';
 import type { Plan } from '../../../src/core/plan.ts';
 import type { Json } from '../../../src/core/value.ts';
-import { recordedRunOf } from '../../../src/journal/recorded-run.ts';
 import { desiredUnits } from '../../../src/lab/standin/cmdaemon/etcd-unit.ts';
 import { analyzePlaybook } from '../../../src/language/analysis/analyze-playbook.ts';
 import { resolve } from '../../../src/language/plan/resolve.ts';
 import { createEventSink } from '../../../src/runner/event-sink.ts';
+import { recordedRunOf } from '../../../src/runner/journal/recorded-run.ts';
 import { run } from '../../../src/runner/run.ts';
 import type { Prompts, RunDeps } from '../../../src/runner/run-deps.ts';
 import type { MemoryCluster } from './cluster.ts';

@@ -1,6 +1,6 @@
 // What kinds of objects there are, their properties with cmsh's labels and defaults, and how values are read and
 // printed. A property's key is its label in lower case without blanks.
-import { formatNodeList, parseNodeList } from '../../../bcm/node-list.ts';
+import { formatNodeList, parseNodeList } from '../../../host/node-list.ts';
 import type { CmObject, ObjectKind, Role, Value } from '../state.ts';
 
 /** `role` is Etcd::Host, `kubernetes` any other. */

@@ -1,12 +1,12 @@
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { observe } from '../../../core/module.ts';
-import { readCommand } from '../../../core/read-command.ts';
-import { separateWalDir } from '../../../etcd/settings.ts';
-import { otherHost } from '../../../etcd-client/client.ts';
-import { readSettings } from '../../../etcd-client/read-settings.ts';
-import { initialIds, initialMember } from '../../../etcd-client/restored-ids.ts';
-import { checkSameSnapshot } from '../../../etcd-client/snapshot-check.ts';
+import { otherHost } from '../../../etcd/client/client.ts';
+import { readSettings } from '../../../etcd/client/read-settings.ts';
+import { initialIds, initialMember } from '../../../etcd/client/restored-ids.ts';
+import { checkSameSnapshot } from '../../../etcd/client/snapshot-check.ts';
+import { separateWalDir } from '../../../etcd/model/settings.ts';
+import { readCommand } from '../../../host/read-command.ts';
 import { KUBEADM_MANAGE } from '../../kubernetes/api_server_members.ts';
 import { plainPath } from '../../paths.ts';
 import { BUMP_VERSIONS, findRestoreTool, type RestoreTool } from './restore-command.ts';

@@ -2,11 +2,11 @@
 import { Failure } from '../../../core/failure.ts';
 import type { ClusterAccess } from '../../../core/guard.ts';
 import type { Probe } from '../../../core/host.ts';
-import { readCommand } from '../../../core/read-command.ts';
-import { compareVersions } from '../../../etcd/version.ts';
-import { openClient } from '../../../etcd-client/client.ts';
-import { readEtcdctlVersion } from '../../../etcd-client/reads.ts';
-import { etcdutlBeside } from '../../../etcd-client/snapshot-check.ts';
+import { openClient } from '../../../etcd/client/client.ts';
+import { readEtcdctlVersion } from '../../../etcd/client/reads.ts';
+import { etcdutlBeside } from '../../../etcd/client/snapshot-check.ts';
+import { compareVersions } from '../../../etcd/model/version.ts';
+import { readCommand } from '../../../host/read-command.ts';
 
 export interface RestoreTool {
   readonly path: string;

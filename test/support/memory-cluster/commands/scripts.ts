@@ -1,7 +1,6 @@
 // The shell scripts that quorate sends. The model has no shell: it knows each script, and does what that is meant to do.
-import { EXAMINE_NODE } from '../../../../src/core/host-scripts/examine-node.ts';
-import { FIND_API_SERVER } from '../../../../src/core/host-scripts/find-api-server.ts';
-import { READ_SETTINGS } from '../../../../src/core/host-scripts/read-settings.ts';
+
+import { COPY_DATABASE, SAVE_SNAPSHOT } from '../../../../src/etcd/client/snapshot.ts';
 import {
   CLUSTER_LOOK,
   COPY_STATUS,
@@ -9,8 +8,10 @@ import {
   MODULE_ENVIRONMENT,
   PATTERN_MATCHES,
   SNAPSHOT_SUMS,
-} from '../../../../src/core/read-command.ts';
-import { COPY_DATABASE, SAVE_SNAPSHOT } from '../../../../src/etcd-client/snapshot.ts';
+} from '../../../../src/host/read-command.ts';
+import { EXAMINE_NODE } from '../../../../src/host/scripts/examine-node.ts';
+import { FIND_API_SERVER } from '../../../../src/host/scripts/find-api-server.ts';
+import { READ_SETTINGS } from '../../../../src/host/scripts/read-settings.ts';
 import { MODULE_DIRECTORY } from '../../../../src/lab/standin/cmdaemon/environment-module.ts';
 import { UNIT_PATH } from '../../../../src/lab/standin/cmdaemon/etcd-unit.ts';
 import { PUT_IN_PLACE } from '../../../../src/modules/etcd/restore/restore-target.ts';

@@ -1,4 +1,4 @@
-import { parseNodeList } from '../../../../bcm/node-list.ts';
+import { parseNodeList } from '../../../../host/node-list.ts';
 import { formatEvent } from '../../events.ts';
 import type { CmObject, ObjectKind, Role } from '../../state.ts';
 import { KINDS, type Kind, kindOfRole, readProperty } from '../properties.ts';

@@ -1,6 +1,7 @@
 // What cmsh does to nodes rather than to objects: reboots, and answers to an installer that waits.
-import { parseNodeList } from '../../../../bcm/node-list.ts';
+
 import { after } from '../../../../core/timer.ts';
+import { parseNodeList } from '../../../../host/node-list.ts';
 import { bootOf } from '../../cmdaemon/provisioning.ts';
 import type { BootRecord } from '../../state.ts';
 import { type Answer, answer, failure, notFound, type Session } from '../session.ts';

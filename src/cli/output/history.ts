@@ -1,0 +1,133 @@
+import {
+  type ErrorReport,
+  executionKey,
+  type FalseCondition,
+  type LeftFile,
+  type ManualTask,
+  type RunResult,
+  type StampedEvent,
+  type Status,
+  type Where,
+} from '../../core/event.ts';
+import type { MembershipView, Verdict } from '../../core/guard.ts';
+import type { Change } from '../../core/module.ts';
+import { outputOf } from './output.ts';
+
+/** One execution of a task on a host, from the journal. */
+export interface HistoryStep {
+  readonly where: Where;
+  /** `unseen`: the task started, but its end is not in the journal. */
+  readonly status: Status | 'unseen';
+  readonly begunAtMs: number;
+  readonly durationMs: number;
+  /** With the values before and after. */
+  readonly changes: readonly Change[];
+  /** The answer, if the task is a check. */
+  readonly answer?: 'yes' | 'no';
+  readonly verdicts: readonly Verdict[];
+  readonly error?: ErrorReport;
+  /** The false condition that skipped the task. */
+  readonly condition?: FalseCondition;
+  /** Output of the command. */
+  readonly output?: readonly string[];
+}
+
+/** The history of a run, read from its journal. */
+export interface History {
+  /** Start times of the processes of the run, in ms; there are several if it was resumed. */
+  readonly processes: readonly number[];
+  readonly steps: readonly HistoryStep[];
+  /** The confirmations, and how each was given. */
+  readonly confirmations: readonly { readonly atMs: number; readonly how: string; readonly to: readonly string[] }[];
+  readonly before?: MembershipView;
+  readonly after?: MembershipView;
+  readonly warnings: readonly string[];
+  /** Absent if the last process was killed or is still running. */
+  readonly outcome?: RunResult;
+  readonly error?: ErrorReport;
+  /** For an unfinished run: the remaining tasks as commands. */
+  readonly remaining: readonly ManualTask[];
+  /** Files that the run left on disks. */
+  readonly left: readonly LeftFile[];
+  /** The first host of the plan, on which manual work starts. */
+  readonly home: string;
+}
+
+/** Builds the history of a run from its events. A result that a resume restored appears once, as it was recorded. */
+export function historyOf(events: readonly StampedEvent[]): History {
+  const steps: HistoryStep[] = [];
+  const open = new Map<string, { readonly where: Where; readonly atMs: number; readonly changes: readonly Change[] }>();
+  const verdicts = new Map<string, Verdict[]>();
+  const confirmations: { atMs: number; how: string; to: readonly string[] }[] = [];
+  const views: Partial<Record<'before' | 'after', MembershipView>> = {};
+  let end: (StampedEvent & { type: 'run-ended' }) | undefined;
+
+  for (const event of events) {
+    switch (event.type) {
+      case 'resumed':
+        end = undefined;
+        break;
+      case 'judged': {
+        const key = executionKey(event.where);
+        verdicts.set(key, [...(verdicts.get(key) ?? []), event.verdict]);
+        break;
+      }
+      case 'changing':
+        open.set(executionKey(event.where), event);
+        break;
+      case 'ended': {
+        const { where, status, durationMs, changes, answer, error, condition, atMs } = event;
+        const output = outputOf(event, 1);
+        const key = executionKey(where);
+        steps.push({
+          where,
+          status,
+          begunAtMs: atMs - durationMs,
+          durationMs,
+          changes,
+          ...(answer === undefined ? {} : { answer }),
+          verdicts: verdicts.get(key) ?? [],
+          ...(error === undefined ? {} : { error }),
+          ...(condition === undefined ? {} : { condition }),
+          ...(output.length === 0 ? {} : { output }),
+        });
+        open.delete(key);
+        verdicts.delete(key);
+        break;
+      }
+      case 'confirmed':
+        confirmations.push({ atMs: event.atMs, how: event.how, to: event.to });
+        break;
+      case 'membership':
+        if (event.moment !== 'between') views[event.moment] ??= event.view;
+        if (event.moment === 'after') views.after = event.view;
+        break;
+      case 'run-ended':
+        end = event;
+        break;
+      default:
+        break;
+    }
+  }
+  const rounds = new Set(steps.filter(({ where }) => where.item !== undefined).map(({ where }) => wholeOf(where)));
+  const unseen = [...open.values()].map(({ where, atMs, changes }): HistoryStep => {
+    return { where, status: 'unseen', begunAtMs: atMs, durationMs: 0, changes, verdicts: [] };
+  });
+  return {
+    processes: events.flatMap(({ type, atMs }) => (type === 'run-started' || type === 'resumed' ? [atMs] : [])),
+    // The result of a loop repeats those of its items, so only the items are listed.
+    steps: [...steps.filter(({ where }) => where.item !== undefined || !rounds.has(wholeOf(where))), ...unseen],
+    confirmations,
+    ...views,
+    warnings: events.flatMap(event => (event.type === 'warning' ? [event.message] : [])),
+    remaining: end?.remaining ?? [],
+    left: end?.left ?? [],
+    home: events.flatMap(event => (event.type === 'run-started' ? event.hosts : []))[0] ?? '',
+    ...(end === undefined ? {} : { outcome: end.outcome }),
+    ...(end?.error === undefined ? {} : { error: end.error }),
+  };
+}
+
+function wholeOf({ item: _item, ...whole }: Where): string {
+  return executionKey(whole);
+}

@@ -1,0 +1,59 @@
+import type { MembershipView, QuorumStatus } from '../../core/guard.ts';
+import { table } from './text/columns.ts';
+import { countOf, oneLine } from './text/format.ts';
+import { type Paint, unpainted } from './text/paint.ts';
+
+/**
+ * Renders a table of the members and a line about quorum. Ends with a newline. `lags` has the number of entries that
+ * each member, by ID, is behind the leader; without it, the column is left out.
+ */
+export function renderMembership(
+  view: MembershipView,
+  paint: Paint = unpainted,
+  lags?: ReadonlyMap<string, number>,
+): string {
+  const lag = (text: string) => (lags ? [text] : []);
+  const rows = inOrder(view).map(member => [
+    oneLine(member.name) || '(not started)',
+    member.role,
+    paint(healthStyle[member.health], member.health),
+    member.leader ? 'leader' : '',
+    ...lag(String(lags?.get(member.id) ?? '-')),
+    member.id,
+    oneLine(member.peerUrl),
+  ]);
+  const head = ['NAME', 'ROLE', 'HEALTH', 'LEADER', ...lag('LAG'), 'ID', 'PEER URL'].map(title => paint('dim', title));
+  return `${[...table([head, ...rows], lags ? [4] : []), quorumLine(view.quorumStatus, paint)].join('\n')}\n`;
+}
+
+/** `3 voters, 0 learners; quorum 2; fault tolerance 1`, with the number of healthy voters if some are not. */
+export function quorumLine(quorumStatus: QuorumStatus, paint: Paint = unpainted): string {
+  const { voters, healthy, learners, quorum, spareVoters } = quorumStatus;
+  const sick = healthy === voters ? '' : paint('red', ` (${healthy} healthy)`);
+  const stands = spareVoters < 0 ? paint('red', 'no quorum') : `fault tolerance ${spareVoters}`;
+  return `${countOf(voters, 'voter')}${sick}, ${countOf(learners, 'learner')}; quorum ${quorum}; ${stands}`;
+}
+
+/** One line: `node001 (leader), node002, node003 (learner)`. */
+export function memberNames(view: MembershipView): string {
+  return inOrder(view)
+    .map(member => {
+      const notes = [
+        ...(member.leader ? ['leader'] : []),
+        ...(member.role === 'learner' ? ['learner'] : []),
+        ...(member.health === 'healthy' ? [] : [member.health]),
+      ];
+      const name = oneLine(member.name) || `(not started, ${member.id})`;
+      return notes.length === 0 ? name : `${name} (${notes.join(', ')})`;
+    })
+    .join(', ');
+}
+
+/** Sorts by name; members that never started have no name and come last. */
+function inOrder(view: MembershipView): MembershipView['members'] {
+  return view.members.toSorted(
+    (a, b) => Number(a.name === '') - Number(b.name === '') || a.name.localeCompare(b.name, 'en'),
+  );
+}
+
+const healthStyle = { healthy: 'green', unhealthy: 'red', unknown: 'yellow' } as const;

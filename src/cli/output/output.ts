@@ -1,0 +1,51 @@
+import type { RunEvent } from '../../core/event.ts';
+import type { Json } from '../../core/value.ts';
+import { visible } from './text/format.ts';
+
+/** Lines of output shown for a failed command; `-v` and `quorate runs show` show all. */
+const LAST = 20;
+
+/** Properties of a result that are shown elsewhere: the output of commands and the status. */
+const KNOWN: ReadonlySet<string> = new Set([
+  ...['stdout', 'stderr', 'stdout_lines', 'stderr_lines', 'results', 'item'],
+  ...['changed', 'failed', 'skipped', 'message', 'msg'],
+]);
+
+type Ended = Pick<Extract<RunEvent, { type: 'ended' }>, 'status' | 'result' | 'error'>;
+
+/**
+ * Returns the output of a task's command: for a failure its last lines, otherwise only with `-v`. `-vv` adds the rest
+ * of the result. `verbose` is the number of `-v` options.
+ */
+export function outputOf({ status, result, error }: Ended, verbose: number): readonly string[] {
+  if (!isMap(result)) return [];
+  const printed = printedLines(result, verbose > 0 ? Number.POSITIVE_INFINITY : LAST);
+  if (verbose > 0) return [...printed, ...(verbose > 1 ? fieldLines(result) : [])];
+  if (!['failed', 'ignored', 'rescued'].includes(status)) return [];
+  // The error message already ends with a single line of output.
+  const [only = ''] = printed;
+  const isSaid = printed.length === 1 && error?.message.endsWith(only.replace(/^std(out|err): /, ''));
+  return isSaid ? [] : printed;
+}
+
+/** Groups the lines by stream; a single line follows the name of its stream. */
+function printedLines(result: Readonly<Record<string, Json>>, most: number): readonly string[] {
+  return ['stdout', 'stderr'].flatMap(name => {
+    const text = result[name];
+    const lines = typeof text === 'string' && text.trim() !== '' ? visible(text).trimEnd().split('\n') : [];
+    const left = lines.length - most;
+    if (lines.length < 2) return lines.map(line => `${name}: ${line}`);
+    const shown = left > 0 ? [`… ${left} earlier lines; -v shows them`, ...lines.slice(-most)] : lines;
+    return [`${name}:`, ...shown.map(line => `  ${line}`)];
+  });
+}
+
+function fieldLines(result: Readonly<Record<string, Json>>): readonly string[] {
+  return Object.entries(result).flatMap(([name, value]) =>
+    KNOWN.has(name) ? [] : [visible(`${name}: ${JSON.stringify(value)}`)],
+  );
+}
+
+function isMap(value: Json): value is Readonly<Record<string, Json>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}

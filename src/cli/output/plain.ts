@@ -1,0 +1,169 @@
+import { executionKey, type StampedEvent, unreachable, type View } from '../../core/event.ts';
+import type { Change } from '../../core/module.ts';
+import { HostFolding } from './fold-hosts.ts';
+import { memberNames, quorumLine } from './membership.ts';
+import { outputOf } from './output.ts';
+import { renderPlannedChanges } from './planned-changes.ts';
+import { decisionText, recheckText, resumedLines } from './resume.ts';
+import { RunProgress } from './run-progress.ts';
+import { renderSummary } from './summary.ts';
+import {
+  changeLine,
+  conditionLine,
+  countOf,
+  errorLines,
+  formatDuration,
+  hostOf,
+  isQuestion,
+  oneLine,
+  shownStatus,
+  titleWithItem,
+  visible,
+} from './text/format.ts';
+import { hostList } from './text/host-ranges.ts';
+
+export interface PlainOptions {
+  /** The number of `-v` options. */
+  readonly verbose?: number;
+  /** Renders the differences of a change; absent without `--diff`. */
+  readonly patch?: (change: Change) => readonly string[];
+}
+
+/** The minimum time between two progress lines of the same execution. */
+const PROGRESS_EVERY_MS = 10_000;
+
+/**
+ * Writes a log: one line per event with the time (UTC), a keyword to search for, the host and the subject. Details
+ * follow, indented. The log ends with the same summary as at a terminal.
+ */
+export function plainView(write: (text: string) => void, { patch, verbose = 0 }: PlainOptions = {}): View {
+  const changeLines = (change: Change) => [changeLine(change), ...(patch?.(change) ?? [])];
+  const story = new RunProgress();
+  const toldMs = new Map<string, number>();
+  const line = (event: StampedEvent, word: string, text: string, more: readonly string[] = []) => {
+    const time = new Date(event.atMs).toISOString().slice(11, 19);
+    return [`${time} ${word.padEnd(11)} ${text}`, ...more.map(m => `${' '.repeat(21)}${m}`)].join('\n') + '\n';
+  };
+
+  const show = (event: StampedEvent): string => {
+    switch (event.type) {
+      case 'run-started': {
+        const inputs = Object.entries(event.inputs).map(([name, value]) => `${name}=${oneLine(JSON.stringify(value))}`);
+        const how = event.check ? ' (check mode)' : '';
+        return line(event, 'run', `${event.playbook} on ${hostList(event.hosts)}${how}`, [
+          `run ${event.run}`,
+          ...inputs,
+        ]);
+      }
+      case 'resumed': {
+        const begun = new Date(event.begunAtMs).toISOString().slice(0, 19).replace('T', ' ');
+        return line(event, 'resume', `${event.playbook} on ${hostList(event.hosts)}, begun ${begun}`, [
+          `run ${event.run}`,
+          ...resumedLines(event),
+        ]);
+      }
+      case 'recalled': {
+        const { where, status, again } = event;
+        const title = titleWithItem(where.name, where.within, where.item);
+        return line(event, 'earlier', `${hostOf(where)}: ${title} (${status}${again ? '; checked again' : ''})`);
+      }
+      case 'decided':
+        return line(event, 'decided', `${hostOf(event.where)}: ${decisionText(event)}`);
+      case 'dry-run':
+        return event.at === undefined ? line(event, 'dry run', 'nothing is changed') : '';
+      case 'membership':
+        return line(
+          event,
+          event.moment === 'between' ? 'members' : event.moment,
+          `${memberNames(event.view)}; ${quorumLine(event.view.quorumStatus)}`,
+        );
+      case 'planned-changes':
+        if (event.steps.length === 0) return line(event, 'planned', 'no step changes the membership or stops a member');
+        return line(
+          event,
+          'planned',
+          countOf(event.steps.length, 'change'),
+          renderPlannedChanges(event.steps).trimEnd().split('\n'),
+        );
+      case 'confirmed':
+        return line(event, 'confirmed', `${event.how}: ${event.to.map(oneLine).join('; ')}`);
+      case 'play-started':
+        return line(event, 'play', `${oneLine(event.name)} [${hostList(event.hosts)}]`);
+      case 'include-entered':
+        return line(event, 'include', `${titleWithItem(event.name, event.within)} [${hostList(event.hosts)}]`);
+      case 'task-started':
+        return line(
+          event,
+          event.handler ? 'handler' : 'task',
+          `${titleWithItem(event.name, event.within)} [${hostList(event.hosts)}]`,
+        );
+      case 'progress': {
+        const key = executionKey(event.where);
+        if (event.atMs - (toldMs.get(key) ?? Number.NEGATIVE_INFINITY) < PROGRESS_EVERY_MS) return '';
+        toldMs.set(key, event.atMs);
+        return line(event, 'waiting', `${hostOf(event.where)}: ${oneLine(event.progress.text)}`);
+      }
+      case 'retry': {
+        const { attempt, attempts, waitMs, because } = event;
+        const text = `try ${attempt} of ${attempts} failed; the next one in ${formatDuration(waitMs)}: ${oneLine(because)}`;
+        return line(event, 'retry', `${hostOf(event.where)}: ${text}`);
+      }
+      case 'judged': {
+        const { kind, reason, risk } = event.verdict;
+        if (kind === 'safe' && risk.kind === 'configuration') return '';
+        return line(event, kind, `${hostOf(event.where)}: ${oneLine(reason)}`);
+      }
+      case 'changing':
+        return line(
+          event,
+          isQuestion(event.where.name) ? 'running' : 'changing',
+          hostOf(event.where),
+          event.changes.flatMap(changeLines),
+        );
+      case 'cluster-changed':
+      case 'rechecked':
+        return line(event, 'cluster', recheckText(event));
+      case 'seen':
+      case 'watching':
+        return '';
+      case 'settling':
+        return line(
+          event,
+          'settling',
+          `${hostOf(event.where)}: waiting for the change to take effect, at most ${formatDuration(event.limitMs)}`,
+        );
+      case 'ended': {
+        const { where, durationMs, changes, text, error, condition } = event;
+        const report = error === undefined ? { message: [] } : errorLines(error);
+        return line(
+          event,
+          shownStatus(where.name, event),
+          `${hostOf(where)}: ${titleWithItem(where.name, where.within, where.item)} (${formatDuration(durationMs)})`,
+          [
+            // In a real run, the `changing` event has already listed them.
+            ...(story.check ? changes.flatMap(changeLines) : []),
+            ...(text === undefined ? [] : visible(text).trimEnd().split('\n')),
+            ...(condition === undefined ? [] : [conditionLine(condition)]),
+            ...outputOf(event, verbose),
+            ...report.message,
+            ...(report.hint === undefined ? [] : [`→ ${report.hint}`]),
+          ],
+        );
+      }
+      case 'warning':
+        return line(event, 'warning', oneLine(event.message));
+      case 'run-ended':
+        return `\n${renderSummary(story, event)}`;
+      default:
+        return unreachable(event);
+    }
+  };
+
+  const folding = new HostFolding(show, write);
+  return {
+    event(event) {
+      story.update(event);
+      folding.event(event);
+    },
+  };
+}

@@ -1,0 +1,72 @@
+// Consequences of a change that its verdict does not cover. The times are gaps between acknowledged writes of a client
+// with a timeout of 1 s, measured on the practice cluster on one machine with default settings; a slow disk or network
+// makes them longer.
+import { unreachable } from '../../core/event.ts';
+import type { Verdict } from '../../core/guard.ts';
+
+/** Says why a change can't be undone; undefined if it can. */
+export function whyIrreversible({ risk }: Verdict): string | undefined {
+  switch (risk.kind) {
+    case 'membership': {
+      const who = risk.member.name ?? risk.member.peerUrl ?? risk.member.id ?? 'the member';
+      switch (risk.change) {
+        case 'promote':
+        case 'add-voter':
+          return `from then on ${who} counts towards quorum, and removing it again needs quorum`;
+        case 'remove':
+          return `${who} can only come back as a new member, with an empty data directory`;
+        case 'add-learner':
+        case 'update':
+          return undefined;
+        default:
+          return unreachable(risk.change);
+      }
+    }
+    case 'service':
+      switch (risk.effect) {
+        case 'wipe':
+          return `the data of ${risk.hosts.join(', ')} is moved aside, and can't be used again once the cluster has changed without it`;
+        case 'restore':
+          return `what was written after the snapshot is not in the new cluster; the old data of ${risk.hosts.join(', ')} stays aside`;
+        case 'stop':
+        case 'restart':
+          return undefined;
+        default:
+          return unreachable(risk.effect);
+      }
+    case 'opaque':
+      return 'the effect of the command is unknown';
+    case 'compaction':
+      return `the values of keys before revision ${risk.revision} can no longer be read`;
+    case 'configuration':
+    case 'leadership':
+    case 'start':
+      return undefined;
+    default:
+      return unreachable(risk);
+  }
+}
+
+/** Says how long writes are expected to stop; undefined if they continue. */
+export function expectedInterruption({ kind, risk, before, after }: Verdict): string | undefined {
+  switch (risk.kind) {
+    case 'membership':
+      return risk.change === 'remove' ? 'at most 0.2 s; if it is the leader, leadership moves first' : undefined;
+    case 'service':
+      if (kind === 'refused' && after !== undefined && after.spareVoters < 0) return 'for good';
+      // The change affects a learner, or a host that is not a member.
+      if (before === undefined || before.healthy === after?.healthy) return undefined;
+      if (kind !== 'interrupts') return 'at most 0.2 s, if it is the leader';
+      return risk.hosts.length > 1
+        ? `${risk.hosts.join(', ')} restart at the same moment: 1.4 to 6.6 s were measured`
+        : `${risk.hosts.join(', ')} restarts: 1.4 to 2.9 s were measured`;
+    case 'opaque':
+    case 'compaction':
+    case 'configuration':
+    case 'leadership':
+    case 'start':
+      return undefined;
+    default:
+      return unreachable(risk);
+  }
+}

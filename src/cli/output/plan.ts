@@ -1,0 +1,177 @@
+import {
+  type ErrorReport,
+  executionKey,
+  type ManualTask,
+  type RunResult,
+  type StampedEvent,
+  type Status,
+  unreachable,
+  type View,
+  type Where,
+} from '../../core/event.ts';
+import { type MembershipView, refusalsOf, type Verdict } from '../../core/guard.ts';
+import type { ManualStep } from '../../core/manual-steps.ts';
+import type { Change } from '../../core/module.ts';
+import type { SimulationReport } from '../../core/simulation.ts';
+import type { Json } from '../../core/value.ts';
+import { expectedInterruption, whyIrreversible } from './plan-costs.ts';
+import type { RunTime } from './run-time.ts';
+
+/** A verdict with the consequences of the change. */
+interface PlannedVerdict extends Verdict {
+  /** Why the change can't be undone. */
+  readonly noReturn?: string;
+  /** How long writes are expected to stop. */
+  readonly interruption?: string;
+}
+
+/** One task on one host, in the order of the run. */
+export interface PlannedStep {
+  readonly where: Where;
+  /**
+   * `changed`: it would make changes. `unknown`: its result can't be fully predicted; if it has changes, it would make
+   * them.
+   */
+  readonly status: Status;
+  readonly changes: readonly Change[];
+  /** The time it took to read the current state. */
+  readonly durationMs: number;
+  /** The answer, if the task is a check. */
+  readonly answer?: 'yes' | 'no';
+  readonly text?: string;
+  readonly error?: ErrorReport;
+  /** Each with the quorum status before and after the change. */
+  readonly verdicts: readonly PlannedVerdict[];
+  readonly byHand: readonly ManualStep[];
+}
+
+/** The result of `quorate plan`; `--json` prints it unchanged. */
+export interface PlanReport {
+  readonly playbook: string;
+  readonly inputs: Readonly<Record<string, Json>>;
+  /** The first host of the plan, on which manual work starts. */
+  readonly home: string;
+  readonly outcome: RunResult;
+  /** Absent if the playbook can't change the membership, or the members can't be read. */
+  readonly members?: MembershipView;
+  readonly steps: readonly PlannedStep[];
+  /** Estimated duration of the run; absent if nothing is known. */
+  readonly runTime?: RunTime;
+  /** What `run` needs: confirmation of the planned changes, and risks for `--allow`. */
+  readonly yes: { readonly changes: boolean; readonly allow: readonly string[] };
+  readonly warnings: readonly string[];
+  readonly error?: ErrorReport;
+  /** The result of `--simulate`; absent if the run would not succeed. */
+  readonly simulation?: SimulationReport;
+}
+
+/** Collects the events of a dry run. Call `report` after the last event. */
+export function planView(): View & { report(): PlanReport } {
+  const judged = new Map<string, PlannedVerdict[]>();
+  const loops = new Set<string>();
+  const steps: PlannedStep[] = [];
+  const warnings: string[] = [];
+  let start = { playbook: '', inputs: {} as Readonly<Record<string, Json>>, home: '' };
+  let members: MembershipView | undefined;
+  let end: { readonly outcome: RunResult; readonly error?: ErrorReport } = { outcome: 'defect' };
+
+  const ended = (event: StampedEvent & { type: 'ended' }) => {
+    const { where, status, changes, durationMs, answer, text, error, byHand = [] } = event;
+    // The result of a loop repeats those of its items, so only the items are listed.
+    if (where.item === undefined && loops.has(executionKey(where))) return;
+    if (where.item !== undefined) {
+      const { item: _item, ...whole } = where;
+      loops.add(executionKey(whole));
+    }
+    steps.push({
+      where,
+      status,
+      changes,
+      durationMs,
+      ...(answer === undefined ? {} : { answer }),
+      ...(text === undefined ? {} : { text }),
+      ...(error === undefined ? {} : { error }),
+      verdicts: judged.get(executionKey(where)) ?? [],
+      byHand,
+    });
+  };
+
+  return {
+    event(event) {
+      switch (event.type) {
+        case 'run-started':
+          start = { playbook: event.playbook, inputs: event.inputs, home: event.hosts[0] ?? '' };
+          break;
+        case 'membership':
+          members ??= event.view;
+          break;
+        case 'judged': {
+          const key = executionKey(event.where);
+          judged.set(key, [...(judged.get(key) ?? []), withCosts(event.verdict)]);
+          break;
+        }
+        case 'ended':
+          ended(event);
+          break;
+        case 'warning':
+          warnings.push(event.message);
+          break;
+        case 'run-ended':
+          end = event.error === undefined ? { outcome: event.outcome } : { outcome: event.outcome, error: event.error };
+          break;
+        case 'resumed':
+        case 'recalled':
+        case 'decided':
+        case 'dry-run':
+        case 'planned-changes':
+        case 'confirmed':
+        case 'play-started':
+        case 'task-started':
+        case 'include-entered':
+        case 'progress':
+        case 'retry':
+        case 'changing':
+        case 'seen':
+        case 'cluster-changed':
+        case 'rechecked':
+        case 'watching':
+        case 'settling':
+          break;
+        default:
+          unreachable(event);
+      }
+    },
+    report() {
+      const verdicts = steps.flatMap(step => step.verdicts);
+      const allow = verdicts.flatMap(refusalsOf).map(({ name }) => name);
+      return {
+        ...start,
+        outcome: end.outcome,
+        ...(members === undefined ? {} : { members }),
+        steps,
+        yes: { changes: verdicts.length > 0, allow: [...new Set(allow)] },
+        warnings,
+        ...(end.error === undefined ? {} : { error: end.error }),
+      };
+    },
+  };
+}
+
+function withCosts(verdict: Verdict): PlannedVerdict {
+  const noReturn = whyIrreversible(verdict);
+  const interruption = expectedInterruption(verdict);
+  return {
+    ...verdict,
+    ...(noReturn === undefined ? {} : { noReturn }),
+    ...(interruption === undefined ? {} : { interruption }),
+  };
+}
+
+/**
+ * Returns the tasks that would change something or are unknown, as commands. It includes tasks without a known command.
+ */
+export function manualTasksOf({ steps }: PlanReport): readonly ManualTask[] {
+  return steps
+    .filter(({ status, changes, byHand }) => byHand.length > 0 || changes.length > 0 || status === 'unknown')
+    .map(({ where, byHand }) => ({ where, steps: byHand }));
+}

@@ -1,0 +1,36 @@
+import type { RunEvent, Where } from '../../core/event.ts';
+import { countOf, oneLine, titleOf, titleWithItem } from './text/format.ts';
+import { hostRanges, MOST_LINES } from './text/host-ranges.ts';
+
+/** Summarizes the run that is resumed: completed, interrupted and failed tasks. */
+export function resumedLines({ done, underWay, failed }: RunEvent & { readonly type: 'resumed' }): string[] {
+  const open = foldHosts(underWay).map(where => `interrupted, outcome unknown: ${titleOf(where)}`);
+  const again = foldHosts(failed).map(where => `failed, will be retried: ${titleOf(where)}`);
+  return [`${countOf(done, 'task')} completed, will not run again`, ...open, ...again];
+}
+
+/** Combines many executions that differ only in their host. */
+function foldHosts(executions: readonly Where[]): readonly Where[] {
+  if (executions.length <= MOST_LINES) return executions;
+  const alike = Map.groupBy(executions, ({ host, on, ...rest }) => JSON.stringify([rest, on === host || on]));
+  return [...alike.values()].flatMap(group => {
+    const host = hostRanges(group.map(where => where.host).sort());
+    return group.slice(0, 1).map(where => ({ ...where, host, on: where.on === where.host ? host : where.on }));
+  });
+}
+
+/** Describes the answer about an interrupted task that must run only once. */
+export function decisionText({ where, decision, how }: RunEvent & { readonly type: 'decided' }): string {
+  const title = titleWithItem(where.name, where.within, where.item);
+  if (how === 'record')
+    return `${title} ${decision === 'done' ? 'has already run; its result is read from the host' : 'was never started, and runs now'}`;
+  return `${title} ${decision === 'done' ? 'was completed and will not run again' : 'will run again'} (${how})`;
+}
+
+/** What a resume has found out about the cluster, in a line. */
+export function recheckText(event: Extract<RunEvent, { type: 'cluster-changed' | 'rechecked' }>): string {
+  if (event.type === 'cluster-changed') return `the cluster has changed: ${oneLine(event.differences.join('; '))}`;
+  return event.holds
+    ? 'the checks of the run were made again, and hold'
+    : 'going on, because of --allow cluster-changed';
+}

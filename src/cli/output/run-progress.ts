@@ -1,0 +1,85 @@
+import type { Code } from '../../core/codes.ts';
+import { type ErrorReport, type StampedEvent, unreachable, type Where } from '../../core/event.ts';
+import { Executions, RECENT } from '../../core/executions.ts';
+import type { MembershipView } from '../../core/guard.ts';
+
+export type RunEnded = StampedEvent & { readonly type: 'run-ended' };
+
+/** If a task ends so, it is unknown whether it has made its change. */
+const inconclusive: ReadonlySet<Code> = new Set(['interrupted', 'answer-lost', 'unknown-state'] as const);
+
+/** What the summary at the end of a run needs to know. Each event takes the same time, however long the run is. */
+export class RunProgress {
+  /** Empty until the run has started. */
+  run = '';
+  check = false;
+  /** True if an earlier process of the run may have changed something. */
+  resumed = false;
+  before?: MembershipView;
+  after?: MembershipView;
+  readonly changed = new Executions(RECENT);
+  /** Tasks that failed after they had started to change something. */
+  readonly partialChanges: Where[] = [];
+  /** In check mode: tasks that were not run, or depend on one that was not run. */
+  readonly unknown = new Executions(RECENT);
+  /** Changes that were started and whose outcome is unknown. */
+  readonly interrupted = new Executions();
+  /** Unhandled failures, which ended the run on a host. */
+  readonly failures = new Executions<{ readonly where: Where; readonly error: ErrorReport }>();
+
+  update(event: StampedEvent): void {
+    switch (event.type) {
+      case 'run-started':
+        this.run = event.run;
+        this.check = event.check;
+        return;
+      case 'resumed':
+        this.run = event.run;
+        this.resumed = true;
+        for (const where of event.underWay) this.interrupted.add(where, where);
+        return;
+      case 'recalled':
+        if (event.status === 'changed') this.changed.add(event.where, event.where);
+        return;
+      case 'membership':
+        if (event.moment !== 'between') this[event.moment] = event.view;
+        return;
+      case 'changing':
+        // A retry announces its change again.
+        this.interrupted.delete(event.where);
+        this.interrupted.add(event.where, event.where);
+        return;
+      case 'ended':
+        this.#end(event);
+        return;
+      case 'warning':
+      case 'dry-run':
+      case 'planned-changes':
+      case 'confirmed':
+      case 'decided':
+      case 'play-started':
+      case 'task-started':
+      case 'include-entered':
+      case 'progress':
+      case 'retry':
+      case 'judged':
+      case 'seen':
+      case 'cluster-changed':
+      case 'rechecked':
+      case 'watching':
+      case 'settling':
+      case 'run-ended':
+        return;
+      default:
+        unreachable(event);
+    }
+  }
+
+  #end({ where, status, error, halfWay }: StampedEvent & { type: 'ended' }): void {
+    if (error === undefined || !inconclusive.has(error.code)) this.interrupted.delete(where);
+    if (status === 'changed') this.changed.add(where, where);
+    if (status === 'unknown') this.unknown.add(where, where);
+    if ((status === 'failed' || status === 'unreachable') && error) this.failures.add(where, { where, error });
+    if (halfWay) this.partialChanges.push(where);
+  }
+}

@@ -1,0 +1,130 @@
+import type { Json } from '../../core/value.ts';
+import type { History, HistoryStep } from './history.ts';
+import { leftFileLines } from './left-files.ts';
+import { manualStepLines } from './manual-steps.ts';
+import { memberNames, quorumLine } from './membership.ts';
+import { table } from './text/columns.ts';
+import {
+  changeLine,
+  conditionLine,
+  durationColumn,
+  errorLines,
+  oneLine,
+  shownStatus,
+  statusStyle,
+  titleOf,
+} from './text/format.ts';
+import { type Paint, type Style, unpainted } from './text/paint.ts';
+
+/** A run in the list of runs. */
+interface Row {
+  readonly run: string;
+  readonly outcome: string;
+  readonly user: string;
+  readonly host: string;
+  readonly begunAtMs: number;
+  readonly lastAtMs: number;
+}
+
+const styles: Readonly<Record<string, Style>> = { done: 'green', running: 'cyan', failed: 'red', defect: 'red' };
+
+/** Renders one line for each recorded run. Times are UTC. */
+export function renderRuns(runs: readonly Row[], paint: Paint = unpainted): string {
+  const head = ['RUN', 'BEGUN (UTC)', 'TOOK', 'WHO', 'OUTCOME'].map(title => paint('dim', title));
+  const rows = runs.map(({ run, begunAtMs, lastAtMs, user, host, outcome }) => [
+    run,
+    timeOf(begunAtMs),
+    durationColumn(Math.max(0, lastAtMs - begunAtMs)),
+    user === '' ? '' : `${user} on ${host}`,
+    paint(styles[outcome] ?? 'yellow', outcomeWord(outcome)),
+  ]);
+  return `${table([head, ...rows], [2]).join('\n')}\n`;
+}
+
+/** `stopped` says more clearly that the user did it. */
+function outcomeWord(outcome: string): string {
+  return outcome === 'interrupted' ? 'stopped' : outcome;
+}
+
+/** A run with its history. */
+interface RunHistory extends History {
+  readonly run: string;
+  readonly playbook: string;
+  readonly user: string;
+  readonly host: string;
+  readonly version: string;
+  readonly inputs: Readonly<Record<string, Json>>;
+  /** True while a process of the run is active. */
+  readonly running: boolean;
+  readonly torn: boolean;
+}
+
+/** Renders the whole history of a run for people. */
+export function renderHistory(history: RunHistory, paint: Paint = unpainted): string {
+  const { run, playbook, user, host, version, inputs, home, processes, steps, confirmations, before, after, warnings } =
+    history;
+  const { remaining, left } = history;
+  const [begun, ...resumed] = processes;
+  const about = [
+    ['run', run],
+    ['playbook', playbook],
+    ...Object.entries(inputs).map(([name, value]) => [`  ${name}`, oneLine(JSON.stringify(value))]),
+    ['by', `${user} on ${host}, quorate ${version}`],
+    ['begun', begun === undefined ? 'not seen' : timeOf(begun)],
+    ...resumed.map(atMs => ['resumed', timeOf(atMs)]),
+    ['outcome', outcomeOf(history)],
+    ...(history.torn
+      ? [['journal', 'the last line of the journal is incomplete: the process was killed, or the disk was full']]
+      : []),
+    ...confirmations.map(({ atMs, how, to }) => ['confirmed', `${timeOf(atMs)} ${how}: ${to.map(oneLine).join('; ')}`]),
+  ].map(([title = '', text = '']) => [paint('dim', title), text]);
+  const members = [
+    ...(before ? [`members before: ${memberNames(before)}; ${quorumLine(before.quorumStatus)}`] : []),
+    ...(after ? [`members after:  ${memberNames(after)}; ${quorumLine(after.quorumStatus)}`] : []),
+  ];
+  return `${[
+    table(about),
+    steps.flatMap(step => stepLines(step, paint)),
+    members,
+    warnings.map(text => paint('yellow', `warning: ${oneLine(text)}`)),
+    history.error ? errorLines(history.error).message.map((text, i) => paint('red', i === 0 ? text : `  ${text}`)) : [],
+    left.length === 0 ? [] : [paint('bold', 'left on disks:'), ...leftFileLines(left).map(line => `  ${line}`)],
+    remaining.length === 0
+      ? []
+      : [
+          paint('bold', 'remaining tasks as commands (a resume checks the current state first):'),
+          ...manualStepLines(remaining, home, paint).map(line => `  ${line}`),
+        ],
+  ]
+    .filter(lines => lines.length > 0)
+    .map(lines => lines.join('\n'))
+    .join('\n\n')}\n`;
+}
+
+function stepLines(
+  { where, status, answer, begunAtMs, durationMs, changes, verdicts, error, condition, output = [] }: HistoryStep,
+  paint: Paint,
+): string[] {
+  const shown = status === 'unseen' ? status : shownStatus(where.name, { status, ...(answer ? { answer } : {}) });
+  const style = shown === 'unseen' ? 'yellow' : statusStyle[shown];
+  const word = shown === 'unseen' ? 'not seen' : shown;
+  const time = status === 'unseen' ? '' : durationColumn(durationMs);
+  const more = [
+    ...verdicts.filter(({ kind }) => kind !== 'safe').map(({ kind, reason }) => `${kind}: ${oneLine(reason)}`),
+    ...changes.map(changeLine),
+    ...(condition ? [conditionLine(condition)] : []),
+    ...output,
+    ...(error ? errorLines(error).message : []),
+  ];
+  const head = `${timeOf(begunAtMs).slice(11)}  ${paint(style, word.padEnd(11))} ${time.padStart(7)}  ${titleOf(where)}`;
+  return [head, ...more.map(text => `${' '.repeat(32)}${paint('dim', text)}`)];
+}
+
+function outcomeOf({ outcome, running }: RunHistory): string {
+  if (running) return 'running';
+  return outcome === undefined ? 'unfinished: its process was killed' : outcomeWord(outcome);
+}
+
+function timeOf(atMs: number): string {
+  return new Date(atMs).toISOString().slice(0, 19).replace('T', ' ');
+}

@@ -1,0 +1,183 @@
+import type { Clock } from '../../../core/host.ts';
+import { cut } from '../text/columns.ts';
+import { endedLines, liveLines, type TaskStyle } from './task-lines.ts';
+import type { TaskState } from './task-state.ts';
+
+/** The terminal to draw on. */
+export interface Output {
+  readonly columns: number;
+  write(text: string): void;
+}
+
+/** Twelve frames per second: drawing at every event would take seconds of CPU time with many hosts. */
+const FRAME_MS = 80;
+/** Maximum number of lines to redraw. More could scroll off the top of a small terminal, where they can't be erased. */
+const MOST_LIVE_LINES = 16;
+
+type Entry = { readonly kind: 'text'; readonly text: string } | { readonly kind: 'task'; readonly board: Board };
+
+/** The part of a listr2 task that the renderer needs. */
+export interface ListrRow {
+  readonly output?: string | undefined;
+}
+
+/** A task on its hosts, with its listr2 tasks. */
+export interface Board {
+  readonly task: TaskState;
+  rows: readonly ListrRow[];
+  /** Set by the renderer when listr2 has finished all of them. */
+  done: boolean;
+}
+
+/**
+ * A terminal with permanent lines in the order in which they were written, and below them the current tasks, which are
+ * redrawn in place. A task that has ended becomes permanent lines, so the cost of a frame depends only on the current
+ * tasks.
+ */
+export class Screen {
+  readonly #out: Output;
+  readonly #clock: Clock;
+  readonly #look: Omit<TaskStyle, 'columns'>;
+  readonly #queue: Entry[] = [];
+  readonly #footer: string;
+  /** The text for work that belongs to no task, and the footer to show with it. */
+  #busy = { text: '', footer: '' };
+  #drawn = 0;
+  #frame = '';
+  #still = false;
+  #ticking: AbortController | undefined;
+
+  constructor(out: Output, clock: Clock, look: Omit<TaskStyle, 'columns'>, footer: string) {
+    this.#out = out;
+    this.#clock = clock;
+    this.#look = look;
+    this.#footer = footer;
+  }
+
+  get look(): TaskStyle {
+    // Some pseudo-terminals report no size.
+    return { ...this.#look, columns: this.#out.columns || 80 };
+  }
+
+  /** Writes permanent text; it ends with a newline. */
+  say(text: string): void {
+    this.#queue.push({ kind: 'text', text });
+    this.#settle();
+  }
+
+  /** Shows work that belongs to no task; an empty text removes it. */
+  busy(text: string, footer = ''): void {
+    this.#busy = { text, footer };
+    this.#settle();
+  }
+
+  add(board: Board): void {
+    this.#queue.push({ kind: 'task', board });
+    this.#settle();
+  }
+
+  /** Turns a finished board into permanent lines. */
+  done(board: Board): void {
+    board.done = true;
+    this.#settle();
+  }
+
+  /** Erases the redrawn lines, and leaves the terminal to others until `resume`. */
+  pause(): void {
+    this.#settle();
+    this.#redraw([]);
+    this.#still = true;
+  }
+
+  resume(): void {
+    this.#still = false;
+    this.#settle();
+  }
+
+  /** Stops drawing; the last frame stays. */
+  close(): void {
+    this.#busy = { text: '', footer: '' };
+    this.#settle();
+    this.#stopTicking();
+  }
+
+  /** Writes everything that is final, and starts or stops redrawing the rest. */
+  #settle(): void {
+    let text = '';
+    for (let entry = this.#queue[0]; entry !== undefined; entry = this.#queue[0]) {
+      if (entry.kind === 'task' && !entry.board.done) break;
+      text += entry.kind === 'text' ? entry.text : joined(endedLines(entry.board.task, this.look));
+      this.#queue.shift();
+    }
+    if (text !== '') {
+      this.#out.write(this.#erasing() + text);
+      this.#drawn = 0;
+      this.#frame = '';
+    }
+    if (this.#still) return;
+    if (this.#queue.length === 0 && this.#busy.text === '') {
+      this.#stopTicking();
+      this.#redraw([]);
+    } else if (this.#ticking === undefined) {
+      this.#ticking = new AbortController();
+      void this.#tick(this.#ticking.signal);
+    }
+  }
+
+  async #tick(stop: AbortSignal): Promise<void> {
+    try {
+      while (!stop.aborted) {
+        if (!this.#still) this.#redraw(this.#live());
+        await this.#clock.sleep(FRAME_MS, stop);
+      }
+    } catch {
+      // Stopped, or the terminal is gone; the next permanent line will report that.
+    }
+  }
+
+  #stopTicking(): void {
+    this.#ticking?.abort();
+    this.#ticking = undefined;
+  }
+
+  #live(): string[] {
+    const nowMs = this.#clock.now();
+    const { look } = this;
+    const lines = this.#queue.flatMap(entry =>
+      entry.kind === 'text'
+        ? []
+        : liveLines(
+            entry.board.task,
+            entry.board.rows.map(row => row.output),
+            nowMs,
+            look,
+          ),
+    );
+    if (this.#busy.text !== '') {
+      const { spinner } = look.marks;
+      const mark = look.paint('cyan', spinner[Math.floor(nowMs / FRAME_MS) % spinner.length] ?? '');
+      lines.push(`  ${mark} ${cut(this.#busy.text, look.columns - 5)}`);
+    }
+    if (lines.length === 0) return [];
+    const more = lines.length - MOST_LIVE_LINES;
+    const shown =
+      more > 0 ? [...lines.slice(0, MOST_LIVE_LINES), look.paint('dim', `    and ${more} more lines`)] : lines;
+    return [...shown, look.paint('dim', `  ${this.#busy.footer || this.#footer}`)];
+  }
+
+  #redraw(lines: readonly string[]): void {
+    const frame = joined(lines);
+    if (frame === this.#frame) return;
+    this.#out.write(this.#erasing() + frame);
+    this.#frame = frame;
+    this.#drawn = lines.length;
+  }
+
+  #erasing(): string {
+    return this.#drawn === 0 ? '' : `\u001b[${this.#drawn}A\r\u001b[J`;
+  }
+}
+
+function joined(lines: readonly string[]): string {
+  return lines.map(line => `${line}\n`).join('');
+}

@@ -1,0 +1,79 @@
+import type { ErrorReport, FalseCondition, RunEvent } from '../../../core/event.ts';
+import type { Verdict } from '../../../core/guard.ts';
+import type { Change } from '../../../core/module.ts';
+import { outputOf } from '../output.ts';
+import { type ShownStatus, shownStatus } from '../text/format.ts';
+
+/** A task on its hosts, as it is drawn. */
+export interface TaskState {
+  readonly title: string;
+  readonly depth: number;
+  /** True if the play has only this host, so that its name can be left out. */
+  readonly alone: boolean;
+  readonly rows: readonly RowState[];
+}
+
+/** A task on one host. The view writes it, the renderer reads it. */
+export interface RowState {
+  readonly host: string;
+  on: string;
+  startedMs: number;
+  /** What the task waits for, in addition to the text that listr2 keeps as its output. */
+  wait: Wait | undefined;
+  /** Completed items of the task's loop. */
+  readonly items: Ended[];
+  readonly verdicts: Verdict[];
+  ended: Ended | undefined;
+}
+
+export interface Wait {
+  readonly fraction?: number;
+  /** Start of the wait, if it differs from the start of the task. */
+  readonly sinceMs?: number;
+  /** Start of the next attempt. */
+  readonly untilMs?: number;
+}
+
+export interface Ended {
+  readonly status: ShownStatus;
+  /** True if an earlier process of the run completed it. */
+  readonly earlier?: true;
+  readonly item?: string;
+  readonly durationMs: number;
+  readonly changes: readonly Change[];
+  readonly text?: string;
+  readonly error?: ErrorReport;
+  /** The lines of the command's output to show. */
+  readonly output: readonly string[];
+  /** The false condition that skipped the task. */
+  readonly condition?: FalseCondition;
+}
+
+export function newRow(host: string, startedMs: number): RowState {
+  return { host, on: host, startedMs, wait: undefined, items: [], verdicts: [], ended: undefined };
+}
+
+export function recalledEnd({ status, changes, where }: RunEvent & { readonly type: 'recalled' }): Ended {
+  return {
+    status,
+    earlier: true,
+    durationMs: 0,
+    changes,
+    output: [],
+    ...(where.item === undefined ? {} : { item: where.item }),
+  };
+}
+
+export function endOf(event: RunEvent & { readonly type: 'ended' }, verbose: number): Ended {
+  const { durationMs, changes, text, error, where, condition } = event;
+  return {
+    status: shownStatus(where.name, event),
+    durationMs,
+    changes,
+    ...(where.item === undefined ? {} : { item: where.item }),
+    ...(text === undefined ? {} : { text }),
+    ...(error === undefined ? {} : { error }),
+    ...(condition === undefined ? {} : { condition }),
+    output: outputOf(event, verbose),
+  };
+}

@@ -1,0 +1,133 @@
+import prettyMilliseconds from 'pretty-ms';
+import type { ErrorReport, FalseCondition, RunEvent, Status, Where } from '../../../core/event.ts';
+import type { VerdictKind } from '../../../core/guard.ts';
+import type { Change } from '../../../core/module.ts';
+import { visibleLine, visibleText } from '../../../core/visible.ts';
+import type { Style } from './paint.ts';
+
+type TaskEnded = RunEvent & { readonly type: 'ended' };
+
+/**
+ * Makes text from a host or a playbook safe to display: it can't control the terminal, and nothing in it is invisible.
+ */
+export function visible(text: string): string {
+  return visibleText(text).replaceAll('\t', '  ');
+}
+
+/** Does the same, and joins the text to one line. */
+export const oneLine = visibleLine;
+
+/** `12ms`, `1.2s`, `1m 42s`. */
+export function formatDuration(ms: number): string {
+  if (ms < 1000) return `${Math.round(ms)}ms`;
+  return prettyMilliseconds(ms, { secondsDecimalDigits: ms < 60_000 ? 1 : 0 });
+}
+
+/** Formats a duration for a column, so that `0.3s` and `7.0s` align. */
+export function durationColumn(ms: number): string {
+  if (ms < 100) return `${Math.round(ms)}ms`;
+  return ms < 60_000 ? `${(Math.floor(ms / 100) / 10).toFixed(1)}s` : formatDuration(ms);
+}
+
+/** Formats the time since the start of something in whole seconds; empty during the first second. */
+export function elapsed(ms: number): string {
+  return ms < 1000 ? '' : prettyMilliseconds(Math.floor(ms / 1000) * 1000, { secondsDecimalDigits: 0 });
+}
+
+/**
+ * Adds the item and the items of the surrounding includes to a name: `Add a member (node002)`. Items that the name
+ * already contains are left out.
+ */
+export function titleWithItem(name: string, within: readonly string[], item?: string): string {
+  const text = oneLine(name);
+  const around = within.map(oneLine).filter(round => !saysRound(text, round));
+  const rounds = [...around, ...(item === undefined ? [] : [oneLine(item)])].filter(round => round !== '');
+  return rounds.length === 0 ? text : `${text} (${rounds.join(', ')})`;
+}
+
+/** Only words like the name of a node (`node002`) identify an item; `a`, `2` or `peer` can be any word. */
+function saysRound(text: string, round: string): boolean {
+  return (
+    /^(?=[^a-z]*[a-z].*\d)[\w.-]{4,}$/i.test(round) &&
+    text.split(/[^\w.-]+/).some(word => word.replace(/\.$/, '') === round)
+  );
+}
+
+/** `headnode`, or `headnode on node002` if the task is delegated. */
+export function hostOf(where: Where): string {
+  return where.on === where.host ? where.host : `${where.host} on ${where.on}`;
+}
+
+/** Describes an execution of a task in one line: `6.2 Add node002 as a learner, headnode`. */
+export function titleOf(where: Where): string {
+  const title = titleWithItem(where.name, where.within, where.item);
+  return `${title}${title.endsWith('?') ? '' : ','} ${hostOf(where)}`;
+}
+
+/** `nodes: node001 → node001,node002`. */
+export function changeLine({ what, before, after }: Change): string {
+  if (before === undefined && after === undefined) return oneLine(what);
+  if (before === undefined) return `${oneLine(what)}: ${oneLine(after ?? '')}`;
+  return `${oneLine(what)}: ${oneLine(before) || 'nothing'} → ${oneLine(after ?? '') || 'nothing'}`;
+}
+
+/** Says why a task was skipped: `` `when: x == 1` is false: x is 2 (site.yml:3:7) ``. */
+export function conditionLine({ text, place, values }: FalseCondition): string {
+  const known = Object.entries(values).map(([name, value]) => `${name} is ${JSON.stringify(value)}`);
+  return oneLine(`\`when: ${text}\` is false${known.length === 0 ? '' : `: ${known.join(', ')}`} (${place})`);
+}
+
+/** Returns the lines of an error with its code and place, and the hint separately. */
+export function errorLines(error: ErrorReport): { readonly message: readonly string[]; readonly hint?: string } {
+  const message = `${visible(error.message)} [${error.code}]${error.place === undefined ? '' : ` at ${error.place}`}`;
+  return { message: message.split('\n'), ...(error.hint === undefined ? {} : { hint: oneLine(error.hint) }) };
+}
+
+/** A status for display: a check whose name is a question has an answer. */
+export type ShownStatus = Status | 'yes' | 'no';
+
+/** Returns true for the name of a check. A question claims nothing that may turn out to be false. */
+export function isQuestion(name: string): boolean {
+  return name.trimEnd().endsWith('?');
+}
+
+/** Returns the status to display. A check with the answer `no` never looks like a success. */
+export function shownStatus(name: string, { status, answer }: Pick<TaskEnded, 'status' | 'answer'>): ShownStatus {
+  if (status !== 'ok' || answer === undefined) return status;
+  if (answer === 'no') return 'no';
+  return isQuestion(name) ? 'yes' : 'ok';
+}
+
+export const statusStyle: Readonly<Record<ShownStatus, Style>> = {
+  ok: 'green',
+  yes: 'green',
+  no: 'yellow',
+  changed: 'yellow',
+  skipped: 'dim',
+  failed: 'red',
+  ignored: 'yellow',
+  rescued: 'yellow',
+  unreachable: 'red',
+  stopped: 'yellow',
+  unknown: 'cyan',
+};
+
+export const verdictStyle: Readonly<Record<VerdictKind, Style>> = {
+  safe: 'green',
+  fragile: 'yellow',
+  interrupts: 'yellow',
+  refused: 'red',
+};
+
+/** Formats a size in powers of 1000, as disk makers do: `512 kB`, `1.2 GB`. The no-break space keeps it on one line. */
+export function formatBytes(bytes: number): string {
+  const units = ['B', 'kB', 'MB', 'GB', 'TB'];
+  const at = Math.min(units.length - 1, bytes < 1 ? 0 : Math.floor(Math.log10(bytes) / 3));
+  const number = bytes / 1000 ** at;
+  return `${number < 10 && at > 0 ? number.toFixed(1) : Math.round(number)}\u00a0${units[at]}`;
+}
+
+/** `1 voter`, `3 voters`. */
+export function countOf(n: number, one: string, many = `${one}s`): string {
+  return `${n} ${n === 1 ? one : many}`;
+}

@@ -1,0 +1,133 @@
+// The end of a run that did not succeed: one cause, the next commands, and then the details. The number of lines is
+// limited so that the cause stays on the screen; `quorate runs show` prints everything.
+import type { ErrorReport, RunResult } from '../../core/event.ts';
+import { describeChanges } from './changes.ts';
+import { leftFileRows } from './left-files.ts';
+import { memberNames, quorumLine } from './membership.ts';
+import type { RunEnded, RunProgress } from './run-progress.ts';
+import { labelledRows } from './text/columns.ts';
+import { errorLines, formatDuration, oneLine, titleOf } from './text/format.ts';
+import { hostList } from './text/host-ranges.ts';
+import type { Paint } from './text/paint.ts';
+
+/** Maximum number of lines for each kind of detail. */
+const MOST = 5;
+
+type Row = readonly [label: string, text: string];
+
+/** Returns sections of lines. */
+export function renderUnfinished(
+  story: RunProgress,
+  end: RunEnded,
+  paint: Paint,
+  columns: number,
+): readonly (readonly string[])[] {
+  if (end.outcome === 'interrupted' && changedNothing(story) && story.failures.size === 0) {
+    return [
+      [`${paint('yellow', 'Stopped by you.')} Nothing${story.resumed ? ' more' : ''} was changed.`],
+      next(end, paint),
+    ];
+  }
+  const details = [
+    ...changes(story),
+    ...cluster(story, paint),
+    ...failures(story, end),
+    ...waiting(end),
+    ...leftFileRows(end.left),
+    ...more(story, end),
+  ];
+  return [
+    [headline(story, end, paint), ...cause(story, end, paint)],
+    next(end, paint),
+    labelledRows(
+      details.map(([label, text]) => [paint('dim', label), text]),
+      columns,
+    ),
+  ];
+}
+
+function changedNothing({ changed, partialChanges, interrupted }: RunProgress): boolean {
+  return changed.size === 0 && partialChanges.length === 0 && interrupted.size === 0;
+}
+
+const outcomes: Readonly<Record<Exclude<RunResult, 'done' | 'interrupted'>, string>> = {
+  failed: 'FAILED',
+  unreachable: 'UNREACHABLE',
+  refused: 'REFUSED',
+  locked: 'LOCKED by another run',
+  defect: 'BUG in quorate',
+};
+
+function headline(story: RunProgress, { outcome, durationMs }: RunEnded, paint: Paint): string {
+  const text =
+    outcome === 'interrupted' || outcome === 'done'
+      ? paint('yellow', 'Stopped by you')
+      : paint('red', outcomes[outcome]);
+  return `${text} after ${formatDuration(durationMs)}: ${describeChanges(story)}`;
+}
+
+/** Says what ended the run, and where. A user who stopped the run already knows. */
+function cause({ failures }: RunProgress, { error }: RunEnded, paint: Paint): string[] {
+  if (!error || error.code === 'interrupted') return [];
+  const failure = failures.all.find(one => isOf(one.error, error));
+  const { message, hint } = errorLines({ ...failure?.error, ...error });
+  const [first = '', ...rest] = message;
+  return [
+    paint('red', `${failure ? `${titleOf(failure.where)}: ` : ''}${first}`),
+    ...rest.map(line => paint('red', `  ${line}`)),
+    ...(hint === undefined ? [] : [`  → ${hint}`]),
+  ];
+}
+
+/** The error of the run can add a likely reason to the error of the task. */
+function isOf(failure: ErrorReport, cause: ErrorReport): boolean {
+  return cause.message.startsWith(failure.message);
+}
+
+function next({ next: commands }: RunEnded, paint: Paint): string[] {
+  return commands.length === 0 ? [] : ['next:', ...commands.map(command => `  ${paint('bold', oneLine(command))}`)];
+}
+
+function changes({ changed, interrupted }: RunProgress): Row[] {
+  return [
+    ...rowsOf('changed', changed.all.slice(-MOST).map(titleOf), changed.size, 'before these'),
+    ...rowsOf('interrupted', interrupted.all.slice(0, MOST).map(titleOf), interrupted.size, 'more'),
+  ];
+}
+
+function cluster(story: RunProgress, paint: Paint): Row[] {
+  const { before, after } = story;
+  const seen = after ?? (changedNothing(story) ? before : undefined);
+  if (seen)
+    return [
+      ['the cluster now', memberNames(seen)],
+      ['', quorumLine(seen.quorumStatus, paint)],
+    ];
+  return before ? [['the cluster now', 'not known; quorate status shows it']] : [];
+}
+
+/** Failures on other hosts. */
+function failures(story: RunProgress, { error }: RunEnded): Row[] {
+  const { all } = story.failures;
+  const first = all.find(one => error && isOf(one.error, error));
+  const others = all.filter(one => one !== first);
+  const texts = others.slice(0, MOST).map(one => `${titleOf(one.where)}: ${oneLine(one.error.message)}`);
+  return rowsOf('also failed', texts, others.length, 'more');
+}
+
+function waiting({ waiting: left = [] }: RunEnded): Row[] {
+  const texts = left.map(({ handler, hosts }) => `${oneLine(handler)}, ${hostList(hosts)}`);
+  return rowsOf('handlers to run', texts.slice(0, MOST), texts.length, 'more');
+}
+
+/** Says where to find the details. There is no journal in check mode. */
+function more({ check }: RunProgress, { remaining = [], details }: RunEnded): Row[] {
+  if (check || details === undefined) return [];
+  const commands = remaining.length === 0 ? '' : ', with the remaining tasks as commands';
+  return [['details', `${details}${commands}`]];
+}
+
+function rowsOf(label: string, texts: readonly string[], all: number, others: string): Row[] {
+  const rest = all - texts.length;
+  return [...texts, ...(rest > 0 ? [`and ${rest} ${others}`] : [])].map((text, i) => [i === 0 ? label : '', text]);
+}

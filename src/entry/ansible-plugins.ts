@@ -1,0 +1,24 @@
+// The thread that asks the bridge for plugins of Ansible while the main thread waits (`ansible/plugins.ts`).
+import { workerData } from 'node:worker_threads';
+import type { Bridge } from '../modules/ansible/bridge.ts';
+import { startBridge } from '../modules/ansible/find-python.ts';
+import type { PluginAnswer, PluginQuestion, PluginsWork } from '../modules/ansible/plugins.ts';
+
+const { env, script, port, answered }: PluginsWork = workerData;
+const starting = startBridge(env, script, []);
+
+async function answer(bridge: Bridge | undefined, question: PluginQuestion): Promise<PluginAnswer> {
+  if (!bridge) return { exists: undefined };
+  if (question.ask === 'exists') return { exists: await bridge.hasPlugin(question.plugin) };
+  return { result: await bridge.runPlugin(question.plugin) };
+}
+
+port.on('message', async (question: PluginQuestion) => {
+  const found = await answer(await starting, question).catch(
+    // Also of a defect: the main thread waits for an answer.
+    (error: unknown): PluginAnswer => ({ error: error instanceof Error ? error.message : String(error) }),
+  );
+  port.postMessage(found);
+  Atomics.store(answered, 0, 1);
+  Atomics.notify(answered, 0);
+});

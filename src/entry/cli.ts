@@ -1,0 +1,116 @@
+// argv → command → exit code. The only file that uses `process`.
+import { userInfo } from 'node:os';
+import { fileURLToPath } from 'node:url';
+import type { Io, Terminal } from '../cli/io.ts';
+import { processTitle } from '../cli/process-title.ts';
+import { program } from '../cli/program.ts';
+import { safeTerminal } from '../cli/safe-terminal.ts';
+import { Cancelled, Failure } from '../core/failure.ts';
+import { after } from '../core/timer.ts';
+import { visibleLine } from '../core/visible.ts';
+
+const title = processTitle(process.argv.slice(2));
+if (title !== undefined) process.title = title;
+
+function terminal(stream: NodeJS.WriteStream): Terminal {
+  return safeTerminal({
+    isTTY: stream.isTTY === true,
+    get columns() {
+      return stream.columns ?? 80;
+    },
+    write: text => {
+      stream.write(text);
+    },
+  });
+}
+
+/** Stops the current work in order, as the first Ctrl-C does; absent if nothing needs to be stopped in order. */
+let stopInOrder: (() => void) | undefined;
+
+function catchInterrupts() {
+  const stop = new AbortController();
+  const abort = new AbortController();
+  const onSignal = () => (stop.signal.aborted ? abort : stop).abort();
+  stopInOrder = () => stop.abort();
+  process.on('SIGINT', onSignal);
+  process.on('SIGTERM', onSignal);
+  // The terminal or its connection is gone. The signal can arrive several times, which does not mean a second Ctrl-C.
+  process.on('SIGHUP', stopInOrder);
+  return { stop: stop.signal, abort: abort.signal };
+}
+
+/** In a container the user can have any number, and the system then has no name for it. */
+function userName(): string {
+  try {
+    return userInfo().username;
+  } catch {
+    return `user ${process.getuid?.()}`;
+  }
+}
+
+/** Takes several milliseconds when it is first called, which most commands never do. */
+const random = (bytes: number): string => Buffer.from(crypto.getRandomValues(new Uint8Array(bytes))).toString('hex');
+let seed: string | undefined;
+
+const io: Io = {
+  out: terminal(process.stdout),
+  err: terminal(process.stderr),
+  input: process.stdin,
+  env: process.env,
+  cwd: process.cwd(),
+  packageRoot: fileURLToPath(new URL('..', import.meta.url)),
+  user: process.env.SUDO_USER ?? userName(),
+  clock: {
+    now: () => Date.now(),
+    sleep: (ms, signal) =>
+      new Promise((resolve, reject) => {
+        const cancel = () => {
+          cancelTimer();
+          reject(new Cancelled('the run was stopped'));
+        };
+        const cancelTimer = after(ms, () => {
+          signal.removeEventListener('abort', cancel);
+          resolve();
+        });
+        if (signal.aborted) cancel();
+        else signal.addEventListener('abort', cancel, { once: true });
+      }),
+  },
+  random,
+  seed: () => {
+    seed ??= random(16);
+    return seed;
+  },
+  catchInterrupts,
+};
+
+// A reader that ends early (`quorate doc | head`) or a terminal that closes is not an error; the exit code stays that
+// of the command.
+for (const stream of [process.stdout, process.stderr]) {
+  stream.on('error', error => {
+    if (!('code' in error) || (error.code !== 'EPIPE' && error.code !== 'EIO')) throw error;
+    stopInOrder?.();
+  });
+}
+
+async function main(): Promise<void> {
+  try {
+    process.exitCode = await program(process.argv.slice(2), io);
+  } catch (error) {
+    if (error instanceof Cancelled) {
+      // A run that has started prints its own last lines, so this was before the start.
+      io.err.write('Stopped by you. Nothing was changed.\n');
+      process.exitCode = 130;
+    } else if (error instanceof Failure) {
+      const hint = error.hint === undefined ? '' : `  → ${visibleLine(error.hint)}\n`;
+      io.err.write(`quorate: ${visibleLine(error.message)}\n${hint}`);
+      process.exitCode = 4;
+    } else {
+      const trace = error instanceof Error ? (error.stack ?? error.message) : String(error);
+      io.err.write(`quorate: this is a bug in quorate; please report it with the following lines\n${trace}\n`);
+      process.exitCode = 1;
+    }
+  }
+}
+
+void main();

@@ -1,0 +1,141 @@
+import { Unreachable } from '../../core/failure.ts';
+import type { ClusterAccess } from '../../core/guard.ts';
+import type { Probe } from '../../core/host.ts';
+import type { MemberStatus } from '../model/cluster.ts';
+import type { Client } from './client.ts';
+import { describeFailure, openClient, otherHost } from './client.ts';
+import { readLinearizable, readStatus } from './reads.ts';
+
+/** How long an answer is waited for where members say that they know of no quorum. */
+const WITHOUT_ANSWER_MS = 4000;
+
+/** How the question for a host's own member ended. */
+export type Attempt = { readonly host: string } & (
+  | { readonly kind: 'answers'; readonly client: Client; readonly status: MemberStatus }
+  /** `answers`: it told its status, so it may be able to list the members. */
+  | { readonly kind: 'no-read'; readonly client: Client; readonly why: string; readonly answers: boolean }
+  | { readonly kind: 'no-client'; readonly why: string; readonly unreachable: boolean }
+);
+
+/** By host. */
+export type Attempts = ReadonlyMap<string, Promise<Attempt>>;
+
+/** Remembers, whenever it ends, whether the host answered: in the next look, one that did not keeps nobody waiting. */
+export async function askHost(probe: Probe, host: string, access: ClusterAccess): Promise<Attempt> {
+  const { unresponsive } = probe.clusterCache;
+  const done = await attemptOn(probe, host, access);
+  if (done.kind === 'answers') unresponsive.delete(done.host);
+  else unresponsive.add(done.host);
+  return done;
+}
+
+async function attemptOn(probe: Probe, host: string, access: ClusterAccess): Promise<Attempt> {
+  try {
+    const client = await openClient(otherHost(probe, host), access);
+    let why = 'it has no endpoint';
+    let answers = false;
+    for (const endpoint of client.endpoints) {
+      const own = { ...client, endpoints: [endpoint] };
+      const status = await readStatus(own, own.endpoints);
+      if ('value' in status && status.value.role === 'learner')
+        return { host, kind: 'no-read', client: own, why: 'it is a learner', answers: true };
+      answers ||= 'value' in status;
+      const read = 'value' in status ? await readLinearizable(own) : status;
+      if ('value' in status && 'value' in read) return { host, kind: 'answers', client: own, status: status.value };
+      if ('why' in read) why = read.why;
+    }
+    return { host, kind: 'no-read', client, why, answers };
+  } catch (error) {
+    // The host is named beside the reason.
+    const why = describeFailure(error);
+    const prefix = `${host}: `;
+    return {
+      host,
+      kind: 'no-client',
+      why: why.startsWith(prefix) ? why.slice(prefix.length) : why,
+      unreachable: error instanceof Unreachable,
+    };
+  }
+}
+
+export type Answering = Extract<Attempt, { kind: 'answers' }>;
+
+/**
+ * The first attempt to succeed. Undefined where none does: once most hosts have said themselves that they know of no quorum, or all have
+ * ended. One of them alone may be cut off from the others. `lively` are those that answered in the last look.
+ */
+export async function firstAnswer(
+  attempts: Attempts,
+  lively: readonly string[],
+  probe: Probe,
+): Promise<Answering | undefined> {
+  const over = new AbortController();
+  const late = probe.clock
+    .sleep(WITHOUT_ANSWER_MS, AbortSignal.any([probe.signal, over.signal]))
+    .then(() => mostDeny(attempts, lively))
+    .then(() => undefined);
+  late.catch(() => undefined);
+  try {
+    return await Promise.race([firstOf('answers', attempts), late]);
+  } finally {
+    over.abort();
+  }
+}
+
+/** Resolves once most hosts have said that they know of no quorum, or all `lively` ones have ended. */
+async function mostDeny(attempts: Attempts, lively: readonly string[]): Promise<void> {
+  const enough = Promise.withResolvers<void>();
+  let denying = 0;
+  const ends = [...attempts].map(async ([host, attempt]) => {
+    if ((await attempt).kind === 'no-read') denying += 1;
+    if (denying > attempts.size / 2) enough.resolve();
+    return host;
+  });
+  // A host that is not waited for may still be cancelled.
+  Promise.all(ends).catch(() => undefined);
+  const awaited = ends.filter((_, i) => lively.includes([...attempts.keys()][i] ?? ''));
+  // Where none answered the last time, one that does now tells enough.
+  const first = awaited.length > 0 ? Promise.all(awaited) : firstOf('no-read', attempts);
+  await Promise.race([enough.promise, first]);
+}
+
+/** The first attempt to end so; undefined where none does. */
+function firstOf<K extends Attempt['kind']>(
+  kind: K,
+  attempts: Attempts,
+): Promise<Extract<Attempt, { kind: K }> | undefined> {
+  const isSo = (attempt: Attempt): attempt is Extract<Attempt, { kind: K }> => attempt.kind === kind;
+  const wanted = [...attempts.values()].map(async attempt => {
+    const done = await attempt;
+    if (!isSo(done)) throw new Error(done.kind);
+    return done;
+  });
+  return Promise.any(wanted).catch(async (): Promise<undefined> => {
+    // A cancellation comes through here.
+    await Promise.all(attempts.values());
+    return undefined;
+  });
+}
+
+/** How each attempt ended, as soon as those on the hosts `waitedFor` have, and at latest after `limitMs`. */
+export async function settleWithin(
+  limitMs: number,
+  attempts: Attempts,
+  waitedFor: readonly string[],
+  probe: Probe,
+): Promise<readonly Attempt[]> {
+  const ends = new Map<string, Attempt>();
+  const ending = [...attempts].map(async ([host, attempt]) => {
+    ends.set(host, await attempt);
+    return host;
+  });
+  const hosts = [...attempts.keys()];
+  const needed = Promise.all(ending.filter((_, i) => waitedFor.includes(hosts[i] ?? '')));
+  const enough = new AbortController();
+  const limit = probe.clock.sleep(limitMs, AbortSignal.any([probe.signal, enough.signal])).catch(() => undefined);
+  await Promise.race([needed, limit]);
+  enough.abort();
+  Promise.all(ending).catch(() => undefined);
+  const pending = { kind: 'no-client', why: 'it does not answer', unreachable: true } as const;
+  return hosts.map(host => ends.get(host) ?? { host, ...pending });
+}

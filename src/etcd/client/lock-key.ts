@@ -1,0 +1,141 @@
+import { Failure } from '../../core/failure.ts';
+import type { ClusterAccess } from '../../core/guard.ts';
+import type { Host, Out, Probe } from '../../core/host.ts';
+import type { Json } from '../../core/value.ts';
+import {
+  type Client,
+  describeFailure,
+  etcdctlArgv,
+  etcdctlHosts,
+  lastLine,
+  openClient,
+  otherHost,
+  readEtcdctl,
+} from './client.ts';
+import { listIn, mapIn, numberIn, parseEtcdJson, textIn } from './json.ts';
+import { type ClusterLockHolder, lockHolder } from './lock-holder.ts';
+
+/** Away from Kubernetes' own keys, which begin with `/registry`. */
+export const LOCK_KEY = 'quorate/lock';
+
+/** How long the lock of a dead holder blocks others, in seconds. */
+export const LOCK_TTL_S = 120;
+
+const TIMEOUT_S = 5;
+
+/** The lock as it stands in etcd. */
+export interface LockEntry {
+  /** In hex; empty where the key has none, so that it would never expire. */
+  readonly lease: string;
+  readonly modRevision: number;
+  /** Absent where quorate did not write it: its value is no lock, or it has no lease. */
+  readonly holder?: ClusterLockHolder;
+}
+
+/** Undefined where nobody holds it. A linearizable read. Throws Failure `unknown-state` where it can't be read. */
+export async function readLock(client: Client): Promise<LockEntry | undefined> {
+  const out = await readEtcdctl(client, ['get', LOCK_KEY]);
+  const answer = out.code === 0 ? parseEtcdJson(out.stdout) : undefined;
+  if (answer === undefined) throw unreadable(out);
+  const [entry] = listIn(mapIn(answer).kvs);
+  if (entry === undefined) return undefined;
+  const { lease: id, mod_revision, value } = mapIn(entry);
+  const lease = textIn(id).replace(/^0$/, '');
+  const holder = lockHolder(mapIn(parsed(Buffer.from(textIn(value), 'base64').toString())));
+  return { lease, modRevision: numberIn(mod_revision), ...(holder && lease !== '' ? { holder } : {}) };
+}
+
+/** What `read` gives on the first host on which it can be read; undefined where there is none. */
+export async function readThroughAny<T>(
+  probe: Probe,
+  access: ClusterAccess,
+  read: (client: Client) => Promise<T>,
+): Promise<T | undefined> {
+  for (const name of etcdctlHosts(probe, access)) {
+    try {
+      return await read(await openClient(otherHost(probe, name), access));
+    } catch (error) {
+      describeFailure(error);
+    }
+  }
+  return undefined;
+}
+
+function parsed(text: string): Json | undefined {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Seconds until a lease expires if nobody renews it; undefined where that can't be told. */
+export async function readTtl(client: Client, lease: string): Promise<number | undefined> {
+  if (lease === '') return undefined;
+  const out = await readEtcdctl(client, ['lease', 'timetolive', lease]);
+  const { ttl } = mapIn(parseEtcdJson(out.stdout));
+  return typeof ttl === 'number' && ttl >= 0 ? ttl : undefined;
+}
+
+/** A new lease, in hex; undefined under the alarm NOSPACE, when etcd writes none. Throws Failure `unknown-state` where it gives none. */
+export async function grantLease(host: Host, client: Client): Promise<string | undefined> {
+  const out = await runEtcdctl(host, client, ['lease', 'grant', String(LOCK_TTL_S), '--write-out=json']);
+  if (/database space exceeded/.test(out.stderr)) return undefined;
+  const lease = out.code === 0 ? textIn(mapIn(parseEtcdJson(out.stdout)).ID) : '';
+  if (lease === '') throw unreadable(out);
+  return lease;
+}
+
+/** Writes the lock where its key is still at the revision `over`; 0: where there is none. Its answer proves nothing: look. */
+export async function putLock(
+  host: Host,
+  client: Client,
+  holder: ClusterLockHolder,
+  { lease, over }: { readonly lease: string; readonly over: number },
+): Promise<void> {
+  // etcdctl reads words in double quotes as Go does, whose escapes JSON's are among.
+  const value = JSON.stringify(ascii(JSON.stringify(holder)));
+  const input = `mod("${LOCK_KEY}") = "${over}"\n\nput ${LOCK_KEY} ${value} --lease=${lease}\n\n\n`;
+  await runEtcdctl(host, client, ['txn', '--write-out=json'], input);
+}
+
+const ascii = (text: string): string =>
+  text.replace(/[^\x20-\x7e]/g, character => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+
+/** Renews a lease through any host that can. */
+export async function keepAlive(host: Host, access: ClusterAccess, lease: string): Promise<void> {
+  await throughAny(host, access, ['lease', 'keep-alive', '--once', lease]);
+}
+
+/** Revokes a lease, which releases the lock. If that fails, the lease expires. */
+export async function revokeLease(host: Host, access: ClusterAccess, lease: string): Promise<void> {
+  await throughAny(host, access, ['lease', 'revoke', lease]);
+}
+
+async function throughAny(host: Host, access: ClusterAccess, words: readonly string[]): Promise<void> {
+  for (const name of etcdctlHosts(host, access)) {
+    try {
+      const out = await runEtcdctl(host, await openClient(otherHost(host, name), access), words);
+      if (out.code === 0 || /lease not found/.test(out.stderr)) return;
+    } catch (error) {
+      describeFailure(error);
+    }
+  }
+}
+
+/** Changes something with etcdctl, on the host of `client`. */
+export function runEtcdctl(host: Host, client: Client, words: readonly string[], input?: string): Promise<Out> {
+  const argv = etcdctlArgv(client, words, { timeoutS: TIMEOUT_S });
+  const options = { timeoutMs: (TIMEOUT_S + 5) * 1000, ...(input === undefined ? {} : { input }) };
+  return otherHost(host, client.probe.name).run(argv, options);
+}
+
+function unreadable(out: Out): Failure {
+  return new Failure(
+    'unknown-state',
+    `etcd does not tell who holds the lock on its membership: ${lastLine(out.stderr)}`,
+    {
+      hint: 'look at the cluster: quorate status',
+    },
+  );
+}

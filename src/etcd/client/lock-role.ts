@@ -1,0 +1,63 @@
+import type { Host } from '../../core/host.ts';
+import type { Client } from './client.ts';
+import { readEtcdctl } from './client.ts';
+import { listIn, mapIn, parseEtcdJson, textIn } from './json.ts';
+import { type ClusterLockHolder, lockHolder } from './lock-holder.ts';
+import { runEtcdctl } from './lock-key.ts';
+
+/**
+ * Under the alarm NOSPACE etcd refuses keys and leases, but it still adds roles (measured on 3.4.23 and 3.5.16), each name once. So the
+ * lock is then a role without permissions, whose name tells the holder. It does not expire by itself.
+ */
+const PREFIX = 'quorate-lock,';
+
+/** A role that is a lock. */
+export interface LockRole {
+  readonly role: string;
+  readonly holder: ClusterLockHolder;
+}
+
+/** The locks that are kept as roles; none where roles can't be listed, as by a user who may not. Other roles mean nothing. */
+export async function readLockRoles(client: Client): Promise<readonly LockRole[]> {
+  const out = await readEtcdctl(client, ['role', 'list']);
+  const names = out.code === 0 ? listIn(mapIn(parseEtcdJson(out.stdout)).roles).map(textIn) : [];
+  return names.flatMap(role => {
+    const holder = holderIn(role);
+    return holder ? { role, holder } : [];
+  });
+}
+
+/** Its answer proves nothing: look. */
+export async function addLockRole(host: Host, client: Client, holder: ClusterLockHolder): Promise<string> {
+  const role = roleNameOf(holder);
+  await runEtcdctl(host, client, ['role', 'add', role]);
+  return role;
+}
+
+export async function deleteLockRole(host: Host, client: Client, role: string): Promise<void> {
+  await runEtcdctl(host, client, ['role', 'delete', role]);
+}
+
+/** `quorate-lock,run=…,who=root%20on%20headnode,…`: nothing that a shell would need quoted, because people may have to type it. */
+export function roleNameOf({ run, who, sinceMs, process, cluster }: ClusterLockHolder): string {
+  const encoded = (text: string) =>
+    encodeURIComponent(text).replace(/[!~*'()]/g, c => `%${c.charCodeAt(0).toString(16).toUpperCase()}`);
+  const fields = Object.entries({ run, who, sinceMs: String(sinceMs), process, cluster });
+  return PREFIX + fields.map(([name, value]) => `${name}=${encoded(value)}`).join(',');
+}
+
+function holderIn(role: string): ClusterLockHolder | undefined {
+  // Whatever can be typed unquoted, and nothing else.
+  if (!role.startsWith(PREFIX) || !/^[\w%=,.-]+$/.test(role)) return undefined;
+  try {
+    const pairs = role
+      .slice(PREFIX.length)
+      .split(',')
+      .map(pair => pair.split('='));
+    const fields = Object.fromEntries(pairs.map(([name = '', value = '']) => [name, decodeURIComponent(value)]));
+    return lockHolder({ ...fields, sinceMs: Number(fields.sinceMs) });
+  } catch {
+    // It holds what is no encoded text.
+    return undefined;
+  }
+}

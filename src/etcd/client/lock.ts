@@ -1,0 +1,229 @@
+import { Failure } from '../../core/failure.ts';
+import type { ClusterAccess } from '../../core/guard.ts';
+import type { Host } from '../../core/host.ts';
+import type { HeldLock, LockHolder, MembershipLock } from '../../core/lock.ts';
+import type { Client } from './client.ts';
+import type { ClusterLockHolder } from './lock-holder.ts';
+import {
+  grantLease,
+  keepAlive,
+  LOCK_KEY,
+  LOCK_TTL_S,
+  type LockEntry,
+  putLock,
+  readLock,
+  readThroughAny,
+  readTtl,
+  revokeLease,
+} from './lock-key.ts';
+import { addLockRole, deleteLockRole, type LockRole, readLockRoles } from './lock-role.ts';
+import { etcdctlOverSsh } from './manual-steps.ts';
+import { type ClusterView, readCluster } from './read-cluster.ts';
+
+/** Four times in the lock's life, so that one outage of etcd does not cost it. */
+const RENEW_EVERY_MS = (LOCK_TTL_S * 1000) / 4;
+/** Where two runs are after the lock at the same moment, one of them looks again. */
+const TRIES = 3;
+
+/** What the lock needs to know of the run that takes it. */
+export interface LockOwner extends LockHolder {
+  /** True where that process is surely gone: it was one of this host, and is not there any more. */
+  isDead(process: string): boolean;
+}
+
+/**
+ * The lock on a membership is a key in that very etcd, with a lease: it reaches every operator wherever they run, survives the
+ * restart of all voters, and goes by itself two minutes after its holder has died. Where etcd takes no keys (NOSPACE), it is a role
+ * instead (`lock-role.ts`). A lock that another cluster's snapshot brought along is not one; nor is that of a run which is known to be
+ * dead, or of this run itself before it was resumed.
+ */
+export function etcdLock(owner: LockOwner): MembershipLock {
+  /** By the cluster's ID, because a playbook may reach one cluster in several ways. */
+  const held = new Map<string, Held>();
+  return {
+    take: async (host, access) => {
+      const seen = await readCluster(host, access);
+      const there = held.get(seen.cluster.id);
+      if (there) {
+        await there.confirm();
+        return there;
+      }
+      const lock = new Held(host, access, owner, await takeOver(host, access, owner, seen));
+      held.set(seen.cluster.id, lock);
+      return lock;
+    },
+    free: async (host, access) => {
+      await readThroughAny(host, access, async client => {
+        const { entry, roles } = await readLocks(client);
+        if (entry?.holder?.run === owner.run) await revokeLease(host, access, entry.lease);
+        for (const { role, holder } of roles) if (holder?.run === owner.run) await deleteLockRole(host, client, role);
+      });
+    },
+  };
+}
+
+/** A lock, as shown to people. */
+export type ObservedLock = ClusterLockHolder & {
+  /** Removes it where its run is dead; absent where it goes by itself then. */
+  readonly remove?: string;
+};
+
+/** A key in the place of the lock that is no valid lock, and blocks every run. */
+export interface BrokenLock {
+  readonly remove: string;
+  /** When it expires unless it is renewed. Absent if it never expires. */
+  readonly expiresS?: number;
+}
+
+/** Who holds locks of a cluster, for people who only look. A linearizable read. */
+export async function observeLocks(
+  client: Client,
+  access: ClusterAccess,
+): Promise<{ readonly locks: readonly ObservedLock[]; readonly broken?: BrokenLock }> {
+  const { entry, roles } = await readLocks(client);
+  const typed = (words: string) => etcdctlOverSsh(client.probe.name, access, words);
+  const kept = roles.map(({ role, holder }) => ({ ...holder, remove: typed(`role delete ${role}`) }));
+  if (!entry || entry.holder) return { locks: [...(entry?.holder ? [entry.holder] : []), ...kept] };
+  const expiresS = await readTtl(client, entry.lease);
+  return { locks: kept, broken: { remove: typed(`del ${LOCK_KEY}`), ...(expiresS === undefined ? {} : { expiresS }) } };
+}
+
+/** How the lock is kept: by the lease of its key, or as a role. */
+type Kept = { readonly lease: string } | { readonly role: string };
+
+class Held implements HeldLock {
+  readonly #host: Host;
+  readonly #access: ClusterAccess;
+  readonly #owner: LockOwner;
+  readonly #over = new AbortController();
+  #kept: Kept;
+
+  constructor(host: Host, access: ClusterAccess, owner: LockOwner, kept: Kept) {
+    this.#host = host;
+    this.#access = access;
+    this.#owner = owner;
+    this.#kept = kept;
+    void this.#renew();
+  }
+
+  get note(): string | undefined {
+    if ('lease' in this.#kept) return undefined;
+    return `etcd takes no writes (alarm NOSPACE), so the lock on its membership is kept as its role ${this.#kept.role} until the end of the run`;
+  }
+
+  async confirm(): Promise<void> {
+    const kept = this.#kept;
+    const isOurs = await readThroughAny(this.#host, this.#access, async client => {
+      if ('lease' in kept) return (await readLock(client))?.lease === kept.lease;
+      return (await readLockRoles(client)).some(({ role }) => role === kept.role);
+    });
+    if (isOurs) return;
+    const seen = await readCluster(this.#host, this.#access);
+    this.#kept = await takeOver(this.#host, this.#access, this.#owner, seen);
+  }
+
+  async release(): Promise<void> {
+    if (this.#over.signal.aborted) return;
+    this.#over.abort();
+    const kept = this.#kept;
+    if ('lease' in kept) await revokeLease(this.#host, this.#access, kept.lease);
+    else await readThroughAny(this.#host, this.#access, client => deleteLockRole(this.#host, client, kept.role));
+  }
+
+  /** Until the release. The next `confirm` reports failures. */
+  async #renew(): Promise<void> {
+    const { clock } = this.#host;
+    try {
+      for (;;) {
+        await clock.sleep(RENEW_EVERY_MS, this.#over.signal);
+        if ('lease' in this.#kept) await keepAlive(this.#host, this.#access, this.#kept.lease);
+      }
+    } catch {
+      // Released, or the run is over.
+    }
+  }
+}
+
+/** Takes the lock if it is free or can be taken over. */
+async function takeOver(host: Host, access: ClusterAccess, owner: LockOwner, seen: ClusterView): Promise<Kept> {
+  const { client, cluster } = seen;
+  if (!cluster.linearizable)
+    throw new Failure('no-quorum', 'etcd has no quorum, so it cannot keep the lock on its membership');
+  const { run, who, sinceMs, process } = owner;
+  const holder = { run, who, sinceMs, process, cluster: cluster.id };
+  const free = () => freeLocks(client, cluster.id, owner, access);
+  const before = await free();
+  const lease = await grantLease(host, client);
+  const kept = lease === undefined ? { role: await addLockRole(host, client, holder) } : { lease };
+  try {
+    let { entry } = before;
+    for (let attempt = 0; attempt < TRIES; attempt += 1) {
+      if ('lease' in kept) await putLock(host, client, holder, { lease: kept.lease, over: entry?.modRevision ?? 0 });
+      // Whatever the answer was, what is there decides. Who wrote at the same moment sees this one's lock as well.
+      const now = await free();
+      const isOurs =
+        'lease' in kept ? now.entry?.lease === kept.lease : now.roles.some(({ role }) => role === kept.role);
+      if (isOurs) {
+        const old = now.roles.filter(({ role }) => !('role' in kept) || role !== kept.role);
+        for (const { role } of old) await deleteLockRole(host, client, role);
+        return kept;
+      }
+      entry = now.entry;
+    }
+  } catch (error) {
+    await drop(host, access, client, kept);
+    throw error;
+  }
+  await drop(host, access, client, kept);
+  if ('role' in kept) throw new Failure('no-space', 'etcd takes no writes, because its database has reached its quota');
+  throw new Failure('unknown-state', 'the lock on the membership could not be taken, and nobody is seen to hold it', {
+    hint: 'look at the cluster, then run the playbook again: quorate status',
+  });
+}
+
+async function drop(host: Host, access: ClusterAccess, client: Client, kept: Kept): Promise<void> {
+  if ('lease' in kept) await revokeLease(host, access, kept.lease);
+  else await deleteLockRole(host, client, kept.role);
+}
+
+interface Locks {
+  readonly entry?: LockEntry;
+  readonly roles: readonly LockRole[];
+}
+
+async function readLocks(client: Client): Promise<Locks> {
+  const [entry, roles] = await Promise.all([readLock(client), readLockRoles(client)]);
+  return { ...(entry && { entry }), roles };
+}
+
+/** The locks that are there and may be taken over. Throws Failure `locked` where one may not. */
+async function freeLocks(client: Client, clusterId: string, owner: LockOwner, access: ClusterAccess): Promise<Locks> {
+  const isFree = ({ cluster, run, process }: ClusterLockHolder) =>
+    cluster !== clusterId || run === owner.run || owner.isDead(process);
+  const locks = await readLocks(client);
+  const { entry, roles } = locks;
+  if (entry && !entry.holder) throw notALock(etcdctlOverSsh(client.probe.name, access, `del ${LOCK_KEY}`));
+  if (entry?.holder && !isFree(entry.holder)) {
+    const ttlS = await readTtl(client, entry.lease);
+    throw locked(entry.holder, ttlS === undefined ? '' : `; if that run is dead, its lock goes in ${ttlS} s`);
+  }
+  const role = roles.find(({ holder }) => !isFree(holder));
+  if (role) {
+    const remove = etcdctlOverSsh(client.probe.name, access, `role delete ${role.role}`);
+    throw locked(role.holder, `; if that run is dead, remove its lock: ${remove}`);
+  }
+  return locks;
+}
+
+function locked({ run, who, sinceMs }: ClusterLockHolder, ifDead: string): Failure {
+  const since = new Date(sinceMs).toISOString();
+  return new Failure('locked', `another run is changing this cluster: ${run}, by ${who}, since ${since}`, {
+    hint: `wait for its end, or stop it${ifDead}`,
+  });
+}
+
+/** It would block every run forever, and its owner is unknown. */
+function notALock(remove: string): Failure {
+  const what = `the key ${LOCK_KEY} in etcd is not a lock of quorate: it has no lease, or a value that quorate does not write`;
+  return new Failure('locked', what, { hint: `see that nobody is changing this cluster, then remove it: ${remove}` });
+}

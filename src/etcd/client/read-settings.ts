@@ -1,0 +1,96 @@
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { READ_SETTINGS } from '../../host/scripts/read-settings.ts';
+import {
+  type EtcdSettings,
+  type HostSettings,
+  type Launch,
+  resolveSettings,
+  type Sourced,
+  separateWalDir,
+} from '../model/settings.ts';
+import { assignments, launchOf, loadedService, orderDropIns, writtenService } from '../model/systemd-unit.ts';
+
+const TIMEOUT_MS = 10_000;
+
+/** Reads with one command whether a host has an etcd, what it runs with, and what it would be started with. */
+export async function readSettings(probe: Probe, unit = 'etcd'): Promise<HostSettings> {
+  const out = await probe.read(readCommand(['sh', '-c', READ_SETTINGS, 'settings', unit], { timeoutMs: TIMEOUT_MS }));
+  const settings = parseSettings(out.stdout, unit);
+  if (settings) return settings;
+  throw new Failure('unknown-state', `${probe.name} does not report how etcd is started`, {
+    hint: `on ${probe.name}: systemctl cat ${unit}`,
+  });
+}
+
+/** The directory in which the member with `dataDir` keeps its write-ahead log: `declared`, or else what its settings say; empty for `member/wal`. */
+export async function readWalDir(probe: Probe, dataDir: string, declared: string, unit: string): Promise<string> {
+  if (declared === '') return separateWalDir((await readSettings(probe, unit)).nextStart, dataDir);
+  return declared === `${dataDir}/member/wal` ? '' : declared;
+}
+
+/** Interprets the output of `READ_SETTINGS`; undefined if it is cut off. */
+export function parseSettings(output: string, unit = 'etcd'): HostSettings | undefined {
+  const sections = [...output.matchAll(/^== (\S+) ?(.*)\n((?:\|[^\n]*\n)*)/gm)];
+  /** The texts of all sections of a kind, by name. */
+  const texts = (wanted: string): ReadonlyMap<string, string> =>
+    new Map(
+      sections
+        .filter(([, kind]) => kind === wanted)
+        .map(([, , name = '', lines = '']) => [name, lines.replace(/^\|/gm, '').trimEnd()]),
+    );
+  const text = (kind: string): string | undefined => [...texts(kind).values()][0];
+  if (text('end') === undefined) return undefined;
+
+  const properties = text('loaded') ?? '';
+  const property = (name: string): string | undefined => new RegExp(`^${name}=(.+)$`, 'm').exec(properties)?.[1];
+  const load = LOAD_STATES.get(property('LoadState') ?? '') ?? 'missing';
+  const unitFiles = [...texts('unit')].slice(0, 1);
+  const resolve = (launch: Launch): EtcdSettings => resolveSettings(launch, texts('config-file'));
+
+  const name = unit.replace(/\.service$/, '');
+  const specifiers = { H: text('hostname') ?? '', n: `${name}.service`, N: name, p: name };
+  const service = writtenService(new Map([...unitFiles, ...orderDropIns(texts('drop-in'))]), specifiers);
+  const written = service.command.length > 0 ? launchOf(service, texts('environment-file')) : undefined;
+  const loaded =
+    load === 'loaded' ? withFiles(launchOf(loadedService(properties), texts('environment-file')), written) : written;
+  const running = processOf(text('arguments'), text('environment') ?? '', text('directory') ?? '');
+  return {
+    unit: { load, state: property('ActiveState') ?? 'unknown', file: unitFiles[0]?.[0] },
+    running: running && resolve(withFiles(running, written)),
+    nextStart: loaded && resolve(loaded),
+    afterReload: written && resolve(written),
+    unreadable: [...texts('unreadable').keys()],
+  };
+}
+
+const LOAD_STATES: ReadonlyMap<string, HostSettings['unit']['load']> = new Map([
+  ['loaded', 'loaded'],
+  ['masked', 'masked'],
+]);
+
+function processOf(words: string | undefined, environment: string, workingDirectory: string): Launch | undefined {
+  // A process that has ended and is not yet reaped has no arguments.
+  if (!words) return undefined;
+  return {
+    words: words.split('\n').map(value => ({ value, file: undefined })),
+    environment: assignments(environment.split('\n'), undefined),
+    workingDirectory,
+  };
+}
+
+/** Neither a process nor systemd tells where a word comes from, so this looks it up in the files as they are now. */
+function withFiles(launch: Launch, written: Launch | undefined): Launch {
+  if (!written) return launch;
+  const lineOf = ({ words }: Launch): string => words.map(({ value }) => value).join(' ');
+  const located = (found: Sourced, candidates: readonly (Sourced | undefined)[]): Sourced =>
+    candidates.findLast(candidate => candidate?.value === found.value) ?? found;
+  return {
+    words: lineOf(launch) === lineOf(written) ? written.words : launch.words.map(word => located(word, written.words)),
+    environment: new Map(
+      [...launch.environment].map(([name, found]) => [name, located(found, [written.environment.get(name)])]),
+    ),
+    workingDirectory: launch.workingDirectory,
+  };
+}

@@ -1,0 +1,38 @@
+import { digest } from '../../core/digest.ts';
+import { initialMemberId } from '../model/member-id.ts';
+
+/** An entry of `--initial-cluster`. A member with several peer URLs has several. */
+export interface InitialMember {
+  readonly name: string;
+  readonly peerUrl: string;
+}
+
+/** `node001=https://10.141.0.1:2380`, as etcd's `--initial-cluster` has it. */
+export function initialMember(text: string): InitialMember {
+  const at = text.indexOf('=');
+  return { name: text.slice(0, at), peerUrl: text.slice(at + 1) };
+}
+
+export interface InitialIds {
+  readonly clusterId: string;
+  /** By the name of the member. */
+  readonly memberIds: ReadonlyMap<string, string>;
+}
+
+/**
+ * The IDs, in hex, of a cluster that begins with these members and this token: that of a member is made of its sorted URLs and the token,
+ * that of the cluster of its members' (etcd, server/etcdserver/api/membership). So another token is another cluster.
+ */
+export function initialIds(members: readonly InitialMember[], token: string): InitialIds {
+  const ids = [...Map.groupBy(members, ({ name }) => name)].map(([name, entries]) => {
+    const urls = entries.map(({ peerUrl }) => peerUrl).sort();
+    return [name, initialMemberId(urls.join(''), token)] as const;
+  });
+  const sorted = ids.map(([, id]) => id).sort((a, b) => (a < b ? -1 : 1));
+  const bytes = Buffer.alloc(8 * sorted.length);
+  for (const [i, id] of sorted.entries()) bytes.writeBigUInt64BE(id, 8 * i);
+  return {
+    clusterId: digest('sha1', bytes).readBigUInt64BE(0).toString(16),
+    memberIds: new Map(ids.map(([name, id]) => [name, id.toString(16)])),
+  };
+}

@@ -1,0 +1,106 @@
+// What makes a file a whole snapshot, for the one that was just taken and for the one that is to be restored.
+import { Failure } from '../../core/failure.ts';
+import type { Out, Probe } from '../../core/host.ts';
+import { readCommand, SNAPSHOT_SUMS } from '../../host/read-command.ts';
+import type { Client } from './client.ts';
+import { mapIn, numberIn, parseEtcdJson } from './json.ts';
+
+/** A big database over a slow network; etcdctl itself sets no limit. */
+export const SAVE_TIMEOUT_MS = 30 * 60 * 1000;
+
+export interface SnapshotSums {
+  /** Bytes. */
+  readonly size: number;
+  /** Of the database in it, in hex. */
+  readonly sha256: string;
+}
+
+/** What SNAPSHOT_SUMS printed of the file at `path`. Throws Failure `task-failed` where it is not a whole snapshot. */
+export function parseSnapshotSums(path: string, sums: string, hint: string): SnapshotSums {
+  const [bytes = '', sum = '', end = ''] = sums.trim().split(' ');
+  const size = Number(bytes);
+  const broken = (why: string) => new Failure('task-failed', `${path} is not a whole snapshot: ${why}`, { hint });
+  // A database is whole pages of 512 bytes or a multiple; etcd appends the 32 bytes of its SHA-256.
+  if (size % 512 !== 32) throw broken(`its size, ${size} bytes, is not that of a database and a checksum`);
+  if (sum !== end) throw broken(`the checksum at its end, ${end}, is not that of its content, ${sum}`);
+  return { size, sha256: sum };
+}
+
+/** A file to be restored: a snapshot, or a bare copy of `member/snap/db`. */
+export interface CheckedSnapshot extends SnapshotSums {
+  readonly hasChecksum: boolean;
+}
+
+/**
+ * The sums of a snapshot as this host reads it. Throws Failure `task-failed` where it is not there or not whole, and for a bare copy of a
+ * database unless `withoutChecksum` accepts that.
+ */
+export async function checkSnapshot(probe: Probe, path: string, withoutChecksum: boolean): Promise<CheckedSnapshot> {
+  const read = async (argv: readonly string[]): Promise<string> => {
+    const out = await probe.read(readCommand(argv, { timeoutMs: SAVE_TIMEOUT_MS }));
+    if (out.code === 0) return out.stdout;
+    const why = out.stderr.trim().split('\n')[0] || `status ${out.code}`;
+    throw new Failure('task-failed', `the snapshot ${path} cannot be read on ${probe.name}: ${why}`, {
+      hint: `is the shared storage mounted there? ssh ${probe.name} ls -l ${path}`,
+    });
+  };
+  const sums = await read(['sh', '-c', SNAPSHOT_SUMS, 'sh', path]);
+  const size = Number.parseInt(sums, 10);
+  if (size === 0 || size % 512 !== 0)
+    return { ...parseSnapshotSums(path, sums, 'take another one, such as the one before it'), hasChecksum: true };
+  if (!withoutChecksum)
+    throw new Failure(
+      'task-failed',
+      `${path} is not a whole snapshot: it has no checksum, like a copy of a database (member/snap/db) or a file that was cut off`,
+      {
+        hint: 'such a copy may lack the last writes, and damage may go unnoticed. If there is no snapshot: -e without_checksum=true',
+      },
+    );
+  const [sha256 = ''] = /[0-9a-f]{64}/.exec(await read(['sha256sum', '--', path])) ?? [];
+  return { size, sha256, hasChecksum: false };
+}
+
+/** The same, and throws Failure `task-failed` if the file has another checksum here than where it was checked first. */
+export async function checkSameSnapshot(
+  probe: Probe,
+  path: string,
+  { sha256, withoutChecksum }: { readonly sha256: string | undefined; readonly withoutChecksum: boolean },
+): Promise<CheckedSnapshot> {
+  const found = await checkSnapshot(probe, path, withoutChecksum);
+  if (sha256 === undefined || sha256 === found.sha256) return found;
+  throw new Failure('task-failed', `${path} is a different file on ${probe.name}: its SHA-256 is ${found.sha256}`, {
+    hint: 'restore all members from the same file; check that the same storage is mounted there',
+  });
+}
+
+interface Contents {
+  readonly revision: number;
+  readonly keys: number;
+  /** The bytes that the database needs, by its own account. */
+  readonly size: number;
+}
+
+/** The revision and the number of keys in a snapshot; 0 where no tool tells. */
+export async function snapshotContents(...asked: Parameters<typeof databaseStatus>): Promise<Contents> {
+  return (await databaseStatus(...asked)) ?? { revision: 0, keys: 0, size: 0 };
+}
+
+/**
+ * The same of any database; undefined where no tool tells. etcdctl does up to 3.5; from 3.6 on etcdutl does, and etcdctl prints its usage
+ * with status 0.
+ */
+export async function databaseStatus(
+  client: Client,
+  path: string,
+  run: (argv: readonly string[]) => Promise<Out>,
+): Promise<Contents | undefined> {
+  for (const tool of [client.etcdctl, etcdutlBeside(client)]) {
+    const out = await run([tool, 'snapshot', 'status', path, '--write-out=json']);
+    const status = mapIn(parseEtcdJson(out.stdout));
+    if (out.code === 0 && status.totalSize !== undefined)
+      return { revision: numberIn(status.revision), keys: numberIn(status.totalKey), size: numberIn(status.totalSize) };
+  }
+  return undefined;
+}
+
+export const etcdutlBeside = ({ etcdctl }: Pick<Client, 'etcdctl'>): string => etcdctl.replace(/etcdctl$/, 'etcdutl');

@@ -1,0 +1,93 @@
+import { Failure } from '../../core/failure.ts';
+import type { Host } from '../../core/host.ts';
+import { SNAPSHOT_SUMS } from '../../host/read-command.ts';
+import type { Client } from './client.ts';
+import { etcdctlArgv, lastLine } from './client.ts';
+import { parseSnapshotSums, SAVE_TIMEOUT_MS, snapshotContents } from './snapshot-check.ts';
+import { showGrowth } from './snapshot-progress.ts';
+
+/**
+ * Takes a snapshot into the directory `$1`, as the file `$2`, by the command that follows, to which a temporary name is added. Prints its
+ * sums, and in a second line its name; no second line if it is incomplete. All in one job, so that it completes even if quorate
+ * is killed, and leaves a complete snapshot or nothing. What a host left that went down under it goes with the next
+ * snapshot that is taken there, or with any after a day. Where the name is taken, because two were taken in a second, it gets
+ * the next of `$2-2` … `$2-9`. coreutils before 8.24 write out everything instead of one file.
+ */
+export const SAVE_SNAPSHOT = [
+  `sums() { ${SNAPSHOT_SUMS}; }`,
+  'directory=$1/; to=$1/$2; here=$(uname -n)',
+  'partial=$1/.$2.$here.$$.partial',
+  'shift 2',
+  // Secrets of Kubernetes lie in it.
+  'umask 077',
+  'mkdir -p -m 0700 -- "$directory" || exit',
+  'for left in "$directory".etcd-*".$here".*.partial*; do',
+  '  maker=${left%.partial*}; maker=${maker##*.}',
+  '  [ ! -e "$left" ] || [ -d "/proc/$maker" ] || rm -f -- "$left"',
+  'done',
+  'find "$directory" -maxdepth 1 -name ".etcd-*.partial*" -mmin +1440 -exec rm -f -- {} +',
+  'trap \'rm -f -- "$partial" "$partial.part"\' EXIT; trap "exit 143" HUP INT TERM',
+  '"$@" "$partial" > /dev/null && measured=$(sums "$partial") || exit',
+  'printf "%s\\n" "$measured"; set -- $measured',
+  '[ "$2" = "$3" ] && [ $(($1 % 512)) -eq 32 ] || exit 0',
+  'sync -- "$partial" || exit',
+  'name=$to; n=1; mv -n -T -- "$partial" "$to"',
+  'while [ -e "$partial" ]; do n=$((n + 1)); [ "$n" -lt 10 ] || exit 1; to=$name-$n; mv -n -T -- "$partial" "$to"; done',
+  'sync -- "$directory" || exit',
+  'printf %s "$to"',
+].join('\n');
+
+/**
+ * Makes a snapshot `$2` of a database `$1` that nobody writes to: its copy, and the SHA-256 of it, as etcd itself ends one. Fails where
+ * the database changes meanwhile.
+ */
+export const COPY_DATABASE = [
+  'cp -- "$1" "$2" && sum=$(sha256sum < "$2") && [ "$sum" = "$(sha256sum < "$1")" ] || exit',
+  `printf "$(printf %s "\${sum%% *}" | sed 's/../\\\\x&/g')" >> "$2"`,
+].join('\n');
+
+/** A member that answers, by its client URL, or the database of one that does not. */
+type SnapshotSource = { readonly endpoint: string } | { readonly database: string };
+
+export interface SavedSnapshot {
+  readonly path: string;
+  /** Bytes. */
+  readonly size: number;
+  /** 0 where no tool on the host tells it. */
+  readonly revision: number;
+  /** Of the database in it, in hex. */
+  readonly sha256: string;
+}
+
+/**
+ * Takes a snapshot on `host` from one member and verifies it; only then it gets its name. Throws Failure `command-failed` where
+ * a command fails, `task-failed` where the file is not a whole snapshot; nothing is left behind then.
+ */
+export async function saveSnapshot(
+  host: Host,
+  client: Client,
+  o: { readonly from: SnapshotSource; readonly directory: string; readonly name: string },
+): Promise<SavedSnapshot> {
+  const directory = o.directory.replace(/(?<!\/)\/+$/, '');
+  using _shown = showGrowth(host, directory, o.name);
+  host.progress({ text: `taking a snapshot on ${host.name}` });
+  const save =
+    'endpoint' in o.from
+      ? etcdctlArgv(client, ['snapshot', 'save'], { endpoints: [o.from.endpoint] })
+      : ['bash', '-c', COPY_DATABASE, 'bash', o.from.database];
+  const out = await host.run(['sh', '-c', SAVE_SNAPSHOT, 'sh', directory, o.name, ...save], {
+    timeoutMs: SAVE_TIMEOUT_MS,
+  });
+  const [sums = '', path = ''] = out.stdout.split('\n');
+  if (out.code !== 0)
+    throw new Failure('command-failed', `no snapshot could be taken on ${host.name}: ${lastLine(out.stderr)}`, {
+      hint: `is ${directory} there and writable, and is there room? ssh ${host.name} df -h ${directory}`,
+    });
+  const measured = parseSnapshotSums(
+    `${directory}/${o.name}`,
+    sums,
+    'is there room on that file system? df -h; then run the playbook again',
+  );
+  const { revision } = await snapshotContents(client, path, argv => host.run(argv, { timeoutMs: SAVE_TIMEOUT_MS }));
+  return { path, revision, ...measured };
+}

@@ -1,0 +1,52 @@
+import { readCommand } from '../../host/read-command.ts';
+import type { Member } from '../model/cluster.ts';
+import type { Client } from './client.ts';
+import { describeFailure, lastLine, readEtcdctl } from './client.ts';
+import { curlArgv } from './progress.ts';
+import type { Answer } from './reads.ts';
+
+/** What the database of a member takes. Bytes. */
+export interface Space {
+  /** The file, which never shrinks by itself. */
+  readonly size: number;
+  /** The part that holds data. The rest is reused, and a defragmentation returns it to the file system. */
+  readonly inUse: number;
+  /** At this size the member raises the alarm NOSPACE, and the cluster refuses writes. */
+  readonly quota: number;
+}
+
+/** By the member's own metrics, because `endpoint status` tells the quota only from 3.6 on. */
+export async function readSpace(client: Client, member: Member): Promise<Answer<Space>> {
+  try {
+    const out = await client.probe.read(
+      readCommand(curlArgv(client, member.clientUrls[0], 'metrics'), { timeoutMs: 10_000 }),
+    );
+    if (out.code !== 0) return { why: lastLine(out.stderr) };
+    const metric = (name: string) => Number(new RegExp(`^${name} (\\S+)$`, 'm').exec(out.stdout)?.[1] ?? Number.NaN);
+    const size = metric('etcd_mvcc_db_total_size_in_bytes');
+    const inUse = metric('etcd_mvcc_db_total_size_in_use_in_bytes');
+    const quota = metric('etcd_server_quota_backend_bytes');
+    if ([size, inUse, quota].some(Number.isNaN)) return { why: 'its metrics do not tell the size of its database' };
+    return { value: { size, inUse, quota } };
+  } catch (error) {
+    return { why: describeFailure(error) };
+  }
+}
+
+const MIB = 1024 * 1024;
+
+/** False where a defragmentation would give back less than a tenth of the file, or next to nothing. */
+export const isFragmented = ({ size, inUse }: Space): boolean => size - inUse > Math.max(size / 10, MIB);
+
+/** `1843 MiB`. */
+export const inMib = (bytes: number): string => `${Math.round(bytes / MIB)} MiB`;
+
+/** How much history a compaction may leave before another one is worth it: under the alarm revisions hardly go on, and Kubernetes compacts every five minutes. */
+const HISTORY = { nospace: 100, else: 20_000 } as const;
+
+/** True where next to no history of the keys is left before `revision`, so that what is in use are the data themselves. */
+export async function isCompacted(client: Client, revision: number, nospace: boolean): Promise<boolean> {
+  const at = Math.max(2, revision - (nospace ? HISTORY.nospace : HISTORY.else));
+  const out = await readEtcdctl(client, ['get', 'health', `--rev=${at}`]);
+  return out.stderr.includes('has been compacted');
+}

@@ -1,0 +1,43 @@
+import type { KnownMembership, MembershipView } from '../../core/guard.ts';
+import { ASSUMED_ID, membershipAfter } from '../client/assumed.ts';
+import { isUnnamed } from '../client/find-member.ts';
+import type { ObservedMember } from '../model/cluster.ts';
+import { driftOf, type Expected } from '../model/drift.ts';
+
+/**
+ * What others have changed since the run last read the members, a clause each. The outcome of the run's own last changes may
+ * be unknown: the members are as expected if they match any prefix of these changes.
+ */
+export function drift({ view, since }: KnownMembership, now: MembershipView): readonly string[] {
+  return view.clusterId === now.clusterId ? driftSince(view, since, now) : [otherCluster(view, now)];
+}
+
+function driftSince(view: MembershipView, since: KnownMembership['since'], now: MembershipView): readonly string[] {
+  // A command that did not say which member it changes may have changed any.
+  if (since.some(({ member }) => isUnnamed(member))) return [];
+  const members = now.members.map(asObserved);
+  let expected: readonly ObservedMember[] = view.members.map(asObserved);
+  let clauses = driftOf(expected.map(asExpected), members);
+  for (const change of since) {
+    if (clauses.length === 0) return [];
+    expected = membershipAfter(expected, change, { id: view.clusterId });
+    clauses = driftOf(expected.map(asExpected), members);
+  }
+  return clauses;
+}
+
+const otherCluster = (was: MembershipView, now: MembershipView): string =>
+  `it is the cluster ${now.clusterId} now, and was ${was.clusterId}`;
+
+const asObserved = ({ id, name, role, health, peerUrl }: MembershipView['members'][number]): ObservedMember => ({
+  id,
+  name,
+  role,
+  health,
+  peerUrls: peerUrl === '' ? [] : [peerUrl],
+  clientUrls: [],
+});
+
+function asExpected({ id, ...member }: ObservedMember): Expected {
+  return id.startsWith(ASSUMED_ID) ? member : { ...member, id };
+}

@@ -1,0 +1,86 @@
+import { type Cluster, displayName } from '../model/cluster.ts';
+import { downVoters } from '../model/problems.ts';
+import type { Assessment, MemberChange, Reason, RefusalReason } from '../model/quorum-impact.ts';
+import type { QuorumStatus } from '../model/quorum-status.ts';
+
+/** A change of a cluster, with what it costs. */
+export interface AssessedChange {
+  readonly cluster: Cluster;
+  readonly step: MemberChange;
+  readonly assessment: Assessment;
+}
+
+/** A reason as a sentence. */
+export function explainReason(reason: Reason, { cluster, step, assessment }: AssessedChange): string {
+  const { before, after } = assessment;
+  const down = downVoters(cluster).join(', ');
+  const names = namesIn(step, cluster);
+  switch (reason) {
+    case 'no-vote':
+      return step.kind === 'add-learner' ? 'a learner has no vote' : 'it touches no member with a vote';
+    case 'no-loss':
+      return `${tolerance(after)} afterwards`;
+    case 'lost-already':
+      return 'the quorum is lost already, and this costs no more of it';
+    case 'falls-to-zero':
+      return `fault tolerance falls from ${before.spareVoters} to ${after.spareVoters}: one more failure would cost the quorum`;
+    case 'heals-by-itself':
+      return `${restarts(names)}: no quorum until then, a few seconds`;
+    case 'no-snapshot':
+      return `${names} would be without quorum during the restart, and there is no snapshot of these members of the last ten minutes`;
+    case 'voters-down':
+      return `every voter must be healthy before this, and ${down} is not`;
+    case 'learner-down':
+      return `${names} does not answer: as a voter it would count against the quorum at once`;
+    case 'quorum-lost': {
+      const numbers = `${after.healthy} of ${after.voters} voters would be healthy, and ${after.quorum} must`;
+      return down === '' ? numbers : `${numbers}; down already: ${down}`;
+    }
+    case 'last-voter':
+      return `${names} is the last voter: without it there is no cluster`;
+    case 'has-quorum':
+      return `the cluster has a quorum, and a snapshot is older than what ${names} can have from the others`;
+    case 'only-copy':
+      return `there is no quorum, and the data of ${names} may be the only way back to one`;
+  }
+}
+
+/** What to do instead of a refused change. */
+export function adviseInstead(reason: RefusalReason, { cluster, step }: AssessedChange): string {
+  const down = downVoters(cluster).join(', ');
+  switch (reason) {
+    case 'no-snapshot':
+      return 'take one right before it, with the module etcd_snapshot';
+    case 'voters-down':
+      return step.kind === 'add-learner' || step.kind === 'add-voter'
+        ? `bring ${down} back, or remove it before you add another: quorate status`
+        : `bring ${down} back first: quorate status`;
+    case 'learner-down':
+      return 'start etcd on it, then wait with wait_for_learner';
+    case 'quorum-lost':
+      return down === ''
+        ? 'add or bring back a voter first: quorate status'
+        : `bring ${down} back first: quorate status`;
+    case 'last-voter':
+      return 'add another member first';
+    case 'has-quorum':
+      return 'add the member anew from the others: quorate run replace-failed-member';
+    case 'only-copy':
+      return 'move the data aside instead of erasing it, and bring the voters back: quorate status';
+  }
+}
+
+function namesIn(step: MemberChange, cluster: Cluster): string {
+  const ids = 'ids' in step ? step.ids : 'id' in step ? [step.id] : [];
+  return cluster.members
+    .filter(m => ids.includes(m.id))
+    .map(displayName)
+    .join(', ');
+}
+
+/** Several restart one after the other without a loss of quorum, so where it is lost they do so together. */
+const restarts = (names: string): string =>
+  names.includes(', ') ? `${names} restart at the same moment` : `${names} restarts`;
+
+const tolerance = ({ spareVoters }: QuorumStatus): string =>
+  spareVoters <= 1 ? `${spareVoters === 1 ? 'one' : 'no'} voter may fail` : `${spareVoters} voters may fail`;

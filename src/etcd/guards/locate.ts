@@ -1,0 +1,118 @@
+import { posix } from 'node:path';
+import { Failure } from '../../core/failure.ts';
+import type { ClusterAccess, EtcdCluster, Refusal, Risk, ServiceRisk } from '../../core/guard.ts';
+import type { Probe } from '../../core/host.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { overlapsDirectory, touchesDataDirectory } from '../../host/shell-analysis/data-directory.ts';
+import { describeFailure, etcdctlHosts, openClient, otherHost, seenHosts } from '../client/client.ts';
+import { readSettings } from '../client/read-settings.ts';
+import { type Cluster, hasPeerUrl } from '../model/cluster.ts';
+import type { EtcdSettings, HostSettings } from '../model/settings.ts';
+
+/**
+ * Directs a risk at the cluster of the host that it affects, whatever cluster the task has in mind. Returns one risk for each
+ * cluster, and none for data that belong to no member. `clusters` are those of the inventory, the run's own first.
+ */
+export async function locate(risk: Risk, probe: Probe, clusters: readonly EtcdCluster[]): Promise<readonly Risk[]> {
+  if (risk.kind !== 'membership' && risk.kind !== 'service') return [risk];
+  const isNamed = risk.access.module !== undefined || risk.access.endpoints !== undefined;
+  const given = isNamed ? risk.access : { ...clusters[0]?.access, ...risk.access };
+  if (risk.kind === 'membership' || risk.anyHost || risk.hosts.length === 0) {
+    // etcdctl without endpoints talks to the cluster of the host on which it runs.
+    return [{ ...risk, access: isNamed ? given : await accessOn(probe.name, given, probe, clusters) }];
+  }
+  if (await isCopy(risk, probe)) return [];
+  const found = await Promise.all(
+    risk.hosts.map(async host => ({ host, access: await accessOn(host, given, probe, clusters) })),
+  );
+  return [...Map.groupBy(found, ({ access }) => JSON.stringify(access)).values()].map(group => ({
+    ...risk,
+    hosts: group.map(({ host }) => host),
+    access: group[0]?.access ?? given,
+  }));
+}
+
+async function accessOn(
+  host: string,
+  given: ClusterAccess,
+  probe: Probe,
+  clusters: readonly EtcdCluster[],
+): Promise<ClusterAccess> {
+  if (given.via?.includes(host) || seenHosts(probe, given).includes(host)) return given;
+  const listed = clusters.findLast(({ hosts }) => hosts.includes(host));
+  const isOther = listed !== undefined && listed.access.module !== given.module && !given.endpoints;
+  if (isOther && (await mayHaveModule(host, listed.access, probe))) return listed.access;
+  if (etcdctlHosts(probe, given).includes(host)) return given;
+  const running = (await settingsOn(host, probe))?.running;
+  return running ? accessThrough(host, running) : given;
+}
+
+/** A group may only look like that of a cluster: then its hosts have no environment module of that name. */
+async function mayHaveModule(host: string, access: ClusterAccess, probe: Probe): Promise<boolean> {
+  try {
+    await openClient(otherHost(probe, host), access);
+    return true;
+  } catch (error) {
+    describeFailure(error);
+    return error instanceof Failure && error.code === 'unreachable';
+  }
+}
+
+/** Undefined if the host can't be asked. */
+async function settingsOn(host: string, probe: Probe): Promise<HostSettings | undefined> {
+  try {
+    return await readSettings(otherHost(probe, host));
+  } catch (error) {
+    describeFailure(error);
+    return undefined;
+  }
+}
+
+/** Reaches a member with its own certificate, and with the etcdctl beside its program. */
+function accessThrough(host: string, { clientUrls, serverCertificate, program }: EtcdSettings): ClusterAccess {
+  const { authority, cert, key } = serverCertificate;
+  return {
+    endpoints: clientUrls,
+    via: [host],
+    ...(authority && { cacert: authority }),
+    ...(cert && key && { cert, key }),
+    ...(program?.startsWith('/') && { etcdctl: posix.join(posix.dirname(program), 'etcdctl') }),
+  };
+}
+
+/** True for a path that only looks like the data of a member: the etcd of its host keeps its data elsewhere. */
+async function isCopy({ path, hosts: [host = ''] }: ServiceRisk, probe: Probe): Promise<boolean> {
+  if (path === undefined || touchesDataDirectory(path)) return false;
+  const found = await settingsOn(host, probe);
+  const launches = [found?.running, found?.nextStart, found?.afterReload].filter(settings => settings !== undefined);
+  if (launches.length === 0 || found?.unreadable.length !== 0) return false;
+  const directories = [...new Set(launches.flatMap(({ dataDir, walDir }) => [dataDir, walDir]))];
+  const out = await otherHost(probe, host).read(readCommand(['readlink', '-m', '--', path, ...directories]));
+  const [realPath = '', ...realDirectories] = out.stdout.trimEnd().split('\n');
+  if (out.code !== 0 || realDirectories.length !== directories.length) return false;
+  const isInUse = (one: string) => [...directories, ...realDirectories].some(used => overlapsDirectory(one, used));
+  return !isInUse(path) && !isInUse(realPath);
+}
+
+/** Refuses a change on hosts that run an etcd which is not of this cluster, because the guard knows nothing of its quorum. */
+export async function strangerRefusals(
+  hosts: readonly string[],
+  probe: Probe,
+  { cluster, access }: { readonly cluster: Cluster; readonly access: ClusterAccess },
+): Promise<readonly Refusal[]> {
+  // In check mode, a member may only be assumed to be removed.
+  const others = hosts.filter(host => !seenHosts(probe, access).includes(host));
+  const found = await Promise.all(others.map(async host => ({ host, etcd: (await settingsOn(host, probe))?.running })));
+  const strangers = found.filter(({ etcd }) => etcd && !belongsTo(etcd, cluster)).map(({ host }) => host);
+  if (strangers.length === 0) return [];
+  const reason = `etcd runs on ${strangers.join(', ')} and is no member of the cluster ${cluster.id}, so its own cluster cannot be checked`;
+  const next =
+    'list the hosts of that cluster as the group etcd_NAME in the inventory, or name it with environment_module';
+  return [{ name: 'unseen', reason, next }];
+}
+
+/** A member that was removed may still run, or be started again and again. Its settings name its former peers. */
+function belongsTo({ values }: EtcdSettings, { members }: Cluster): boolean {
+  const peers = (values.get('initial-cluster')?.value ?? '').split(',').map(entry => entry.replace(/^[^=]*=/, ''));
+  return members.some(member => peers.some(url => hasPeerUrl(member, url)));
+}

@@ -1,0 +1,144 @@
+import { Failure } from '../../core/failure.ts';
+import {
+  type ClusterAccess,
+  describeDrift,
+  type Guard,
+  type GuardContext,
+  type Judgement,
+  type MembershipRisk,
+  type MembershipView,
+  type Refusal,
+  type Risk,
+  refusalsOf,
+  refusedVerdict,
+  type ServiceRisk,
+  type Verdict,
+} from '../../core/guard.ts';
+import type { Probe } from '../../core/host.ts';
+import { startedLearner } from '../client/assumed.ts';
+import { type ClusterView, readCluster } from '../client/read-cluster.ts';
+import { type Cluster, fingerprint } from '../model/cluster.ts';
+import { assessChange } from '../model/quorum-impact.ts';
+import { quorumStatusOf } from '../model/quorum-status.ts';
+import { drift } from './drift.ts';
+import { explainReason } from './explain-verdict.ts';
+import { mayRunEtcd } from './hosts.ts';
+import { locate, strangerRefusals } from './locate.ts';
+import { memberChangeOf } from './member-change.ts';
+import { findRefusals, quorumElsewhere } from './refusals.ts';
+import { startRefusals } from './start.ts';
+import { hasVerifiedSnapshot } from './verified-snapshot.ts';
+import { viewOf } from './view.ts';
+import { connectedLongEnough } from './wait-for-members.ts';
+
+/**
+ * Checks membership changes and stops of members against the live cluster, so that none costs the quorum. It refuses what
+ * it cannot check.
+ */
+export function membershipGuard(): Guard {
+  return { judge, membership, drift, locate };
+}
+
+async function judge(risk: Risk, context: GuardContext): Promise<Judgement> {
+  const safe = (reason: string): Judgement => ({ verdict: { kind: 'safe', risk, reason } });
+  switch (risk.kind) {
+    case 'configuration':
+      return await withStartRefusals(safe('by itself it touches no member'), context);
+    case 'leadership':
+      return safe('no vote is gained or lost by it');
+    case 'start':
+      return await withStartRefusals(safe('a start costs no member'), context);
+    case 'compaction':
+      return safe(`the old values of keys before revision ${risk.revision} are deleted`);
+    case 'opaque':
+      return safe('what it does is not known; the members are compared before and after it');
+    case 'membership':
+    case 'service':
+      if (risk.kind === 'service' && risk.ifRunning && !(await mayRunEtcd(context.probe, risk.hosts))) {
+        return safe(`no etcd runs on ${risk.hosts.join(', ')}`);
+      }
+      return await withStartRefusals(await judgeEvenUnseen(risk, context), context);
+  }
+}
+
+async function withStartRefusals({ verdict, ...rest }: Judgement, { probe }: GuardContext): Promise<Judgement> {
+  const refusals = await startRefusals(verdict.risk, probe);
+  return {
+    ...rest,
+    verdict: refusals.length > 0 ? withRefusals(verdict, [...refusals, ...refusalsOf(verdict)]) : verdict,
+  };
+}
+
+async function judgeEvenUnseen(risk: ClusterRisk, context: GuardContext): Promise<Judgement> {
+  try {
+    return await judgeOnCluster(risk, context);
+  } catch (error) {
+    if (!isUnreadable(error)) throw error;
+    return { verdict: await verdictWithoutCluster(risk, context.probe, error) };
+  }
+}
+
+async function membership(probe: Probe, access: ClusterAccess): Promise<MembershipView | undefined> {
+  try {
+    return viewOf((await readCluster(probe, access)).cluster);
+  } catch (error) {
+    if (isUnreadable(error)) return undefined;
+    throw error;
+  }
+}
+
+type ClusterRisk = MembershipRisk | ServiceRisk;
+
+/** A failure to read the cluster, as opposed to a cancellation or a defect. */
+const isUnreadable = (error: unknown): error is Failure => error instanceof Failure && error.code !== 'interrupted';
+
+async function judgeOnCluster(risk: ClusterRisk, context: GuardContext): Promise<Judgement> {
+  const { probe } = context;
+  const current = await connectedLongEnough(risk, context, await readCluster(probe, risk.access));
+  const verdict = await verdictOn(risk, context, current);
+  // With changes assumed, it is not the live cluster.
+  if (probe.check || probe.assumed.length > 0) return { verdict };
+  const seen = viewOf(current.cluster);
+  const known = context.known?.(seen);
+  const foreign = known ? drift(known, seen) : [];
+  if (foreign.length === 0) return { verdict, seen };
+  const reason = describeDrift(foreign);
+  const next = 'find out who, and look at the cluster: quorate status; then run the playbook again';
+  return { verdict: withRefusals(verdict, [{ name: 'cluster-changed', reason, next }, ...refusalsOf(verdict)]), seen };
+}
+
+async function verdictOn(risk: ClusterRisk, context: GuardContext, { cluster, client }: ClusterView): Promise<Verdict> {
+  const { probe } = context;
+  if (risk.kind === 'membership' && risk.answers) return untouched(risk, cluster, 'the member answers at its new URL');
+  const { step, otherHosts } = await memberChangeOf(risk, probe, cluster);
+  const strangers = await strangerRefusals(otherHosts, probe, { cluster, access: risk.access });
+  if (step === undefined)
+    return withRefusals(untouched(risk, cluster, 'it touches no member of the cluster'), strangers);
+  // In check mode, a learner is taken to have been started and waited for: the real run looks at it again.
+  const members = probe.check ? cluster.members.map(startedLearner) : cluster.members;
+  const snapshotFresh = hasVerifiedSnapshot(context, fingerprint(cluster.members));
+  const assessment = assessChange(members, step, { snapshotFresh });
+  const change = { cluster, step, assessment };
+  const { kind, reason, before, after } = assessment;
+  const verdict = { kind, risk, reason: explainReason(reason, change), before, after };
+  return withRefusals(verdict, [...strangers, ...(await findRefusals(risk, change, { probe, client }))]);
+}
+
+async function verdictWithoutCluster(risk: ClusterRisk, probe: Probe, error: Failure): Promise<Verdict> {
+  // Where no host knows of a quorum, a restore can't cost it.
+  if (error.code === 'no-quorum' && risk.kind === 'service' && risk.effect === 'restore') {
+    const safe = { kind: 'safe', risk, reason: `there is no quorum: ${error.message}` } as const;
+    return withRefusals(safe, await quorumElsewhere(probe, risk));
+  }
+  const next = error.hint ?? 'look at the cluster: quorate status';
+  return refusedVerdict({ risk }, [{ name: 'unseen', reason: `the cluster cannot be seen: ${error.message}`, next }]);
+}
+
+function withRefusals(verdict: Verdict, [first, ...others]: readonly Refusal[]): Verdict {
+  return first ? refusedVerdict(verdict, [first, ...others]) : verdict;
+}
+
+function untouched(risk: ClusterRisk, cluster: Cluster, reason: string): Verdict {
+  const status = quorumStatusOf(cluster.members);
+  return { kind: 'safe', risk, before: status, after: status, reason };
+}

@@ -1,0 +1,107 @@
+import type { MembershipRisk, Refusal, ServiceRisk } from '../../core/guard.ts';
+import type { Probe } from '../../core/host.ts';
+import { type Client, etcdctlHosts } from '../client/client.ts';
+import { seesTooFew } from '../client/read-cluster.ts';
+import { type Cluster, displayName, votersOf } from '../model/cluster.ts';
+import { downVoters, type Problem, problemsOf } from '../model/problems.ts';
+import type { MemberChange, RefusalReason } from '../model/quorum-impact.ts';
+import { quorumOf } from '../model/quorum-status.ts';
+import { type AssessedChange, adviseInstead, explainReason } from './explain-verdict.ts';
+import { unreachableAmong } from './hosts.ts';
+import { outOfSync } from './wait-for-members.ts';
+
+/** Every risk for which a change is refused, the gravest first. */
+export async function findRefusals(
+  risk: MembershipRisk | ServiceRisk,
+  change: AssessedChange,
+  { probe, client }: { readonly probe: Probe; readonly client: Client },
+): Promise<readonly Refusal[]> {
+  const { cluster, step, assessment } = change;
+  if (seesTooFew(cluster) && assessment.reason !== 'no-vote') {
+    // The numbers are wrong then, and so is all that follows from them.
+    return [
+      step.kind === 'restore' ? quorumRefusal('has-quorum', change) : tooFewSeen(cluster),
+      ...problemRefusals(change),
+    ];
+  }
+  const mayHaveQuorum = risk.kind === 'service' && risk.effect === 'restore' && !cluster.linearizable;
+  return [
+    ...(mayHaveQuorum ? await quorumElsewhere(probe, risk) : []),
+    ...assessment.refusals.map(reason => quorumRefusal(reason, change)),
+    ...problemRefusals(change),
+    ...(probe.check ? [] : await lagRefusals(change, client)),
+    ...leaderRefusals(change),
+  ];
+}
+
+function quorumRefusal(name: RefusalReason, change: AssessedChange): Refusal {
+  return { name, reason: explainReason(name, change), next: adviseInstead(name, change) };
+}
+
+/** A read went through a quorum, so some of the voters that seem to be down are not: nobody can tell which may be touched. */
+function tooFewSeen(cluster: Cluster): Refusal {
+  return {
+    name: 'unseen',
+    reason: `there is a quorum, and too few of its voters can be seen; without an answer: ${downVoters(cluster).join(', ')}`,
+    next: 'let this machine reach the nodes of etcd, or run quorate where it can: quorate status',
+  };
+}
+
+/** Hosts that can't be asked may have a quorum among themselves, although no other host knows of one. */
+export async function quorumElsewhere(probe: Probe, { access, lost = [] }: ServiceRisk): Promise<readonly Refusal[]> {
+  const { via = [], ...anyHost } = access;
+  const hosts = [...new Set([...etcdctlHosts(probe, anyHost), ...via])];
+  const silent = await unreachableAmong(
+    probe,
+    hosts.filter(host => !lost.includes(host)),
+  );
+  if (silent.length < quorumOf(hosts.length)) return [];
+  const names = silent.join(', ');
+  const reason = `${names} can't be asked: if only cut off, they may have a quorum and go on serving`;
+  const next = `reach them first; where they are off or their data is gone, say so: lost: [${names}]`;
+  return [{ name: 'unseen', reason, next }];
+}
+
+/** What voters that are down bring with them. The refusal for those voters stands for it. */
+const WITH_VOTERS_DOWN: ReadonlySet<Problem['kind']> = new Set(['voter-down', 'no-quorum', 'no-leader']);
+
+/** Adds, promotions, and whatever stops a healthy voter, need one leader, one cluster, and no alarm. */
+function problemRefusals({ cluster, step, assessment }: AssessedChange): readonly Refusal[] {
+  if (!needsHealth(step, cluster)) return [];
+  // Under NOSPACE etcd takes no writes. A restart makes that no worse, and a defragmentation, which counts as one, ends it.
+  const alarms = cluster.alarms.filter(({ kind }) => step.kind !== 'restart' || kind !== 'NOSPACE');
+  const lacksVoters = assessment.refusals.some(reason => reason === 'voters-down' || reason === 'quorum-lost');
+  const problems = problemsOf({ ...cluster, alarms }).filter(({ kind }) => !lacksVoters || !WITH_VOTERS_DOWN.has(kind));
+  return [...Map.groupBy(problems, ({ kind }) => kind)].map(([name, ofKind]) => ({
+    name,
+    reason: ofKind.map(({ text }) => text).join(', '),
+    next: 'find the cause and its remedy: quorate status',
+  }));
+}
+
+function needsHealth(step: MemberChange, { members }: Cluster): boolean {
+  if (step.kind === 'add-learner' || step.kind === 'add-voter' || step.kind === 'promote') return true;
+  const ids = step.kind === 'remove' ? [step.id] : step.ids;
+  return votersOf(members).some(m => ids.includes(m.id) && m.health === 'healthy');
+}
+
+async function lagRefusals({ cluster, step, assessment }: AssessedChange, client: Client): Promise<readonly Refusal[]> {
+  if (step.kind !== 'promote' || assessment.refusals.includes('learner-down')) return [];
+  const why = await outOfSync(step.id, { cluster, client });
+  if (why === undefined) return [];
+  const reason = `a learner is promoted only while it is alive and in sync: ${why}`;
+  return [{ name: 'not-in-sync', reason, next: 'wait for it with wait_for_learner, or look: quorate status' }];
+}
+
+/** Stopping the leader costs an election, which matters only if the voters that remain have a quorum. */
+function leaderRefusals({ cluster, step, assessment }: AssessedChange): readonly Refusal[] {
+  const leader = cluster.members.find(m => m.id === cluster.leaderId);
+  if (!leader || !('ids' in step) || !step.ids.includes(leader.id)) return [];
+  const hasSuccessor = votersOf(cluster.members).some(m => m.health === 'healthy' && !step.ids.includes(m.id));
+  const isMoot = assessment.kind === 'refused' && assessment.after.spareVoters < 0;
+  if (!hasSuccessor || isMoot) return [];
+  const name = displayName(leader);
+  const reason = `${name} is the leader: stopping it pauses writes for 2 s or more, moving leadership first for only 0.1 s`;
+  const next = `move leadership first: etcd_move_leader with away_from: ${name}, or quorate run move-leader`;
+  return [{ name: 'leader', reason, next }];
+}

@@ -1,0 +1,21 @@
+import type { MembershipView } from '../../core/guard.ts';
+import type { Cluster } from '../model/cluster.ts';
+import { observedQuorumStatus } from '../model/quorum-status.ts';
+
+/** A cluster as people and the journal see it. */
+export function viewOf(cluster: Cluster): MembershipView {
+  const revisions = cluster.members.flatMap(({ status }) => (status?.clusterId === cluster.id ? status.revision : []));
+  return {
+    clusterId: cluster.id,
+    members: cluster.members.map(m => ({
+      id: m.id,
+      name: m.name,
+      role: m.role,
+      health: m.health,
+      leader: m.id === cluster.leaderId,
+      peerUrl: m.peerUrls[0] ?? '',
+    })),
+    quorumStatus: observedQuorumStatus(cluster),
+    ...(revisions.length > 0 && { revision: Math.max(...revisions) }),
+  };
+}

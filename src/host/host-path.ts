@@ -1,0 +1,77 @@
+import type { Probe } from '../core/host.ts';
+import type { Module } from '../core/module.ts';
+import { parametersOf } from '../core/parameters/convert.ts';
+import type { Json } from '../core/value.ts';
+import { readCommand } from './read-command.ts';
+
+type Params = Readonly<Record<string, Json>>;
+
+/** Makes the parameters absolute that are paths on the host (`x-quorate-path`), as `absolutePath` does. */
+export async function withAbsolutePaths(module: Pick<Module, 'params'>, params: Params, probe: Probe): Promise<Params> {
+  const parameters = parametersOf(module);
+  const absolute: Record<string, Json> = { ...params };
+  for (const [name, value] of Object.entries(params)) {
+    if (typeof value === 'string' && parameters[name]?.['x-quorate-path']) {
+      absolute[name] = await absolutePath(value, probe);
+    }
+  }
+  return absolute;
+}
+
+/**
+ * The path as the host's user means it, like Ansible: `~` is a home directory, `$NAME` a variable of the environment, and a
+ * relative path begins in the directory in which commands run. A slash at the end stays.
+ */
+export async function absolutePath(path: string, probe: Probe): Promise<string> {
+  const expanded = await expandWord(path, probe);
+  const start = expanded.startsWith('/') ? '' : `${await answerOf(['pwd'], probe)}/`;
+  return await withoutParents(`${start}${expanded}`.replace(/(^|\/)(\.\/)+/g, '$1').replace(/\/\.$/, '/'), probe);
+}
+
+const VARIABLE = /\$(?:\{(\w+)\}|(\w+))/g;
+
+/**
+ * Expands `~` at the beginning of a word and `$NAME` in it. What has no value stays as it is. `variables` are added to the
+ * environment.
+ */
+export async function expandWord(
+  word: string,
+  probe: Probe,
+  variables: Readonly<Record<string, string>> = {},
+): Promise<string> {
+  const values = new Map(Object.entries(variables));
+  for (const [, braced, plain = ''] of word.matchAll(VARIABLE)) {
+    const name = braced ?? plain;
+    const value = values.get(name) ?? (await answerOf(['printenv', name], probe));
+    if (value !== undefined) values.set(name, value);
+  }
+  const expanded = word.replaceAll(VARIABLE, (written, braced, plain) => values.get(braced ?? plain) ?? written);
+  const [tilde, user = ''] = /^~([\w.-]*)(?=\/|$)/.exec(expanded) ?? [];
+  if (tilde === undefined) return expanded;
+  const home =
+    user === '' ? (values.get('HOME') ?? (await answerOf(['printenv', 'HOME'], probe))) : await homeOf(user, probe);
+  return home === undefined ? expanded : home + expanded.slice(tilde.length);
+}
+
+async function homeOf(user: string, probe: Probe): Promise<string | undefined> {
+  const entry = await answerOf(['getent', 'passwd', user], probe);
+  return entry?.split(':')[5];
+}
+
+/** Resolves `..` on the host, because it may follow a symbolic link. */
+async function withoutParents(path: string, probe: Probe): Promise<string> {
+  const [head] = /^.*\/\.\.(?=\/|$)/.exec(path) ?? [];
+  if (head === undefined) return path;
+  const real = await answerOf(['readlink', '-n', '-m', '--', head], probe);
+  return `${real === '/' ? '' : (real ?? head)}${path.slice(head.length)}` || '/';
+}
+
+/** What a command prints, without the newline at the end; undefined if it fails. It is asked once for each login. */
+async function answerOf(argv: readonly string[], probe: Probe): Promise<string | undefined> {
+  const read = async (): Promise<string | undefined> => {
+    const { code, stdout } = await probe.read(readCommand(argv));
+    return code === 0 ? stdout.replace(/\n$/, '') : undefined;
+  };
+  // A link can change during the run, the environment cannot.
+  return argv[0] === 'readlink' ? await read() : await probe.memo(argv.join('\0'), read);
+}

@@ -1,0 +1,155 @@
+import type { ReadCommand, RunOptions } from '../core/host.ts';
+import { INPUT_FILE } from '../core/host.ts';
+import { EXAMINE_NODE } from './scripts/examine-node.ts';
+import { FIND_API_SERVER } from './scripts/find-api-server.ts';
+import { GATHER_FACTS } from './scripts/gather-facts.ts';
+import { READ_SETTINGS } from './scripts/read-settings.ts';
+import { PYTHON_PATH, RUN_ANSIBLE } from './scripts/run-ansible.ts';
+import { SNAPSHOT_SCHEDULE } from './scripts/snapshot-schedule.ts';
+import { readCommandLine } from './shell-analysis/read-command-line.ts';
+
+/**
+ * Rules for quorate's own commands, for which the general analysis (`command-lines`) is too strict or not strict
+ * enough.
+ */
+const ruled: Readonly<Record<string, (argv: readonly string[], options: RunOptions) => boolean>> = {
+  // Only the script that prints the environment of a module, with the module as its argument.
+  bash: argv => argv[1] === '-lc' && argv[2] === MODULE_ENVIRONMENT && argv.length <= 5,
+  // Only these scripts: the checksums of a snapshot, what is known of a host, the status of a small database, a search for
+  // paths, what `stat` tells of a file, all that a look at a cluster needs, and modules of Ansible in check mode.
+  sh: (argv, { input }) =>
+    argv[1] === '-c' &&
+    ((argv[2] === RUN_ANSIBLE &&
+      argv.length === 6 &&
+      (argv[5] === '' || PYTHON_PATH.test(argv[5] ?? '')) &&
+      isCheckMode(input)) ||
+      (argv[2] === PATTERN_MATCHES && argv.length === 5) ||
+      (argv[2] === FILE_DETAILS && argv.length === 8 && /^((md5|sha\d+)sum)?$/.test(argv[5] ?? '')) ||
+      (argv[2] === SNAPSHOT_SUMS && argv.length === 5) ||
+      (argv[2] === EXAMINE_NODE && argv.length === 10) ||
+      (argv[2] === FIND_API_SERVER && argv.length === 3) ||
+      (argv[2] === READ_SETTINGS && argv.length === 5) ||
+      (argv[2] === GATHER_FACTS && argv.length === 3) ||
+      (argv[2] === SNAPSHOT_SCHEDULE && argv.length === 5) ||
+      (argv[2] === CLUSTER_LOOK &&
+        /(^|\/)etcdctl$/.test(argv[6] ?? '') &&
+        argv.slice(7).every(word => word.startsWith('--'))) ||
+      (argv[2] === COPY_STATUS && argv.length === 6 && /\/etcd(ctl|utl)$/.test(argv[5] ?? ''))),
+  cmsh: (argv, options) =>
+    argv.includes(INPUT_FILE) &&
+    options.input !== undefined &&
+    readCommandLine(['cmsh'], { input: options.input }).looks,
+  curl: argv => isPlainGet(argv.slice(1)),
+  etcd: argv => argv.length === 2 && argv[1] === '--version',
+  timeout: argv =>
+    argv.length === 8 &&
+    [PORT_OPEN, PORT_TEXT].some(script => argv.slice(2, 6).join('\0') === ['bash', '-c', script, 'port'].join('\0')),
+};
+
+/**
+ * Prints, NUL-separated, the environment after `module load $1`, with the path of etcdctl as QUORATE_ETCDCTL. It needs
+ * a login shell, because `module` does not exist elsewhere. On a host without the default module, that name stands for the
+ * module of the host's own cluster.
+ */
+export const MODULE_ENVIRONMENT =
+  '{ module load "$1" || { [ "$1" = etcd/kube-default ] && module load etcd 2>/dev/null; }; } >&2 && ' +
+  'exec env -0 "QUORATE_ETCDCTL=$(command -v etcdctl || true)"';
+
+/**
+ * Prints the size of `$1`, the SHA-256 of all but its last 32 bytes, and these 32 bytes in hex. `snapshot status` does
+ * not verify the checksum: etcdctl 3.5 accepted a corrupted file and crashed on a truncated one.
+ */
+export const SNAPSHOT_SUMS =
+  'size=$(stat -c %s -- "$1") && ' +
+  'sum=$(head -c "$((size - 32))" -- "$1" | sha256sum | cut -d " " -f 1) && ' +
+  'end=$(tail -c 32 -- "$1" | od -An -v -tx1 | tr -d " \\n") && ' +
+  'printf "%s %s %s\\n" "$size" "$sum" "$end"';
+
+/**
+ * Runs `$2 snapshot status` for the database `$1`. A running etcd locks its database, so this works on a temporary
+ * copy, and only up to one mebibyte.
+ */
+export const COPY_STATUS = `[ "$(stat --format=%s -- "$1")" -le 1048576 ] || exit 3
+copy=$(mktemp -d) || exit 3
+cp -- "$1" "$copy/db" && "$2" snapshot status "$copy/db" --write-out=json
+status=$?
+rm -rf -- "$copy"
+exit $status`;
+
+/**
+ * Prints, as lines of JSON in any order, what the endpoint `$1` tells of the members and the alarms, and the status and the health of
+ * each of the endpoints `$2`. The other arguments are an etcdctl with its flags.
+ */
+export const CLUSTER_LOOK = `own=--endpoints=$1 all=--endpoints=$2
+shift 2
+"$@" "$own" member list &
+"$@" "$own" alarm list &
+"$@" "$all" endpoint status &
+"$@" "$all" endpoint health &
+wait`;
+
+/** Succeeds if a path exists that matches the pattern `$1`. An empty IFS keeps a pattern with blanks in one piece. */
+export const PATTERN_MATCHES = 'IFS=; for path in $1; do [ -e "$path" ] && exit 0; done; exit 1';
+
+/**
+ * Prints what the path `$1` is to the current user, line by line: what it may do (`rw-`), blocks and device numbers, the
+ * checksum by the program `$2`, the MIME type if `$3` is set, and the attributes if `$4` is. A line is empty if it is not
+ * known. The targets of a link follow, each with a NUL at the end.
+ */
+export const FILE_DETAILS = `for right in r w x; do
+  if test "-$right" "$1"; then printf %s "$right"; else printf -; fi
+done
+echo
+stat --format='%b %o %t %T' -- "$1" || echo
+{ [ -n "$2" ] && [ -f "$1" ] && "$2" < "$1"; } || echo
+{ [ -n "$3" ] && file --brief --mime-type --mime-encoding -- "$1"; } || echo
+{ [ -n "$4" ] && lsattr -vd -- "$1"; } || echo
+[ -L "$1" ] && readlink -z -- "$1" && readlink -z -m -- "$1"
+exit 0`;
+
+/** Succeeds if port $2 of host $1 accepts a TCP connection. Sends nothing. */
+export const PORT_OPEN = 'exec 3<>"/dev/tcp/$1/$2"';
+
+/** Whether the parameters in the second line of the input of `RUN_ANSIBLE` have the module only look. */
+function isCheckMode(input: string | undefined): boolean {
+  const [, params = '{}'] = input?.split('\n', 2) ?? [];
+  return JSON.parse(params).ANSIBLE_MODULE_ARGS?._ansible_check_mode === true;
+}
+
+/**
+ * Prints what port $2 of host $1 sends by itself after a connection, such as the greeting of sshd. Sends nothing, and ends
+ * when nothing has come for half a second.
+ */
+export const PORT_TEXT = `exec 3<>"/dev/tcp/$1/$2" || exit 1
+wait=60
+while IFS= read -r -t "$wait" line <&3; do printf '%s\\n' "$line"; wait=0.5; done
+printf %s "$line"`;
+
+/** Options with which curl can neither send nor write anything. */
+const curlFlags = new Set(['--silent', '--show-error', '--fail', '--http1.1']);
+const curlFlagsWithValue = new Set(['--max-time', '--cacert', '--cert', '--key']);
+
+/**
+ * True for a plain GET of one URL. `--disable` is required, and must come first: otherwise a .curlrc could add any
+ * option.
+ */
+function isPlainGet(words: readonly string[]): boolean {
+  const urls: string[] = [];
+  for (let at = 1; at < words.length; at += 1) {
+    const word = words[at] ?? '';
+    if (curlFlagsWithValue.has(word)) at += 1;
+    else if (!curlFlags.has(word)) urls.push(word);
+  }
+  return words[0] === '--disable' && urls.length === 1 && /^https?:\/\//.test(urls[0] ?? '');
+}
+
+/** Marks an argv as read-only. Throws if that is not certain: this is a bug in quorate, not an error of the user. */
+export function readCommand(argv: readonly string[], options: RunOptions = {}): ReadCommand {
+  const [path = '', ...words] = argv;
+  // The caller decides which path a program has: etcdctl comes from its environment module.
+  const program = path.slice(path.lastIndexOf('/') + 1);
+  const rule = ruled[program];
+  if (!(rule ? rule(argv, options) : readCommandLine([program, ...words]).looks))
+    throw new Error(`not known to only look: ${argv.join(' ')}`);
+  return { ...options, argv } as ReadCommand;
+}

@@ -1,0 +1,17 @@
+import { parseNodeList } from '../node-list.ts';
+import type { Hosts } from './effects.ts';
+import { alternatives, isOpen } from './shell-words.ts';
+
+/** Hosts as ssh, pdsh and cmsh take them: `root@node001`, `node00[1-3],node007`. */
+export function readHosts(words: readonly string[]): Hosts {
+  const written = words.flatMap(alternatives).map(word => word.replace(/^ssh:(\/\/)?/, '').replace(/^[^@,[]+@/, ''));
+  const lists = written.map(parseNodeList);
+  const names = lists.flatMap(list => list.nodes);
+  const known = names.length > 0 && !written.some(isOpen) && lists.every(list => list.malformed.length === 0);
+  return { names: known ? names : [words.join(',') || 'hosts that are not named'], known };
+}
+
+/** True where they are the host that the command runs on itself. */
+export function isHere({ names, known }: Hosts): boolean {
+  return known && names.every(name => /^(localhost|127\.\d+\.\d+\.\d+|::1)$/.test(name));
+}

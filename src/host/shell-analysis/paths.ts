@@ -1,0 +1,69 @@
+import { DEFAULT_DATA_DIRECTORY, normalizePath, overlapsDirectory } from './data-directory.ts';
+import { alternatives, couldBe, isOpen } from './shell-words.ts';
+
+/** Directories of etcd's certificates: BCM's, kubeadm's, and common ones of manual installations. Without its certificates, or without kubeadm's manifest, etcd cannot serve clients. */
+const CERTIFICATES = [
+  '/cm/local/apps/etcd/var/etc',
+  '/etc/kubernetes/pki/etcd',
+  '/etc/kubernetes/manifests/etcd.yaml',
+  '/etc/etcd/pki',
+  '/etc/etcd/ssl',
+  '/etc/ssl/etcd',
+];
+
+/** etcd's own names for where its data are: `rm -rf "$ETCD_DATA_DIR"`. */
+const OWN_VARIABLE = /\$\{?ETCD_(DATA|WAL)_DIR/;
+
+export type Holding = 'data' | 'certificates';
+
+/** What of etcd's is lost with a path: one in it, or around it. */
+export function heldBy(word: string, folder: string | undefined): Holding | undefined {
+  if (OWN_VARIABLE.test(word)) return 'data';
+  const paths = pathsIn(word, folder);
+  if (
+    paths.some(
+      path => overlapsDirectory(towards(path, DEFAULT_DATA_DIRECTORY), DEFAULT_DATA_DIRECTORY) || isMemberData(path),
+    )
+  )
+    return 'data';
+  const isHeld = (directory: string) => paths.some(path => overlapsDirectory(towards(path, directory), directory));
+  return CERTIFICATES.some(isHeld) ? 'certificates' : undefined;
+}
+
+/** What of etcd's is written over by writing to a path: what lies around it stays as it is. */
+export function writtenAt(word: string, folder: string | undefined): Holding | undefined {
+  const held = heldBy(word, folder);
+  const isInside = (path: string) =>
+    [DEFAULT_DATA_DIRECTORY, ...CERTIFICATES].some(directory =>
+      `${towards(path, directory)}/`.startsWith(`${directory}/`),
+    );
+  return pathsIn(word, folder).some(path => isInside(path) || isMemberData(path)) ? held : undefined;
+}
+
+/** The data of a member have this shape wherever they are. */
+const isMemberData = (path: string): boolean => /\/member\/(wal|snap)(\/|$)/.test(path);
+
+/** The absolute paths that a word stands for; of one that is not known whole, those that can be read in it. */
+function pathsIn(word: string, folder: string | undefined): readonly string[] {
+  if (isOpen(word) && !/^\/[^$`\u{E000}]*etcd(\/|$)/u.test(word)) {
+    const runs = (word.match(/[\w./-]+/g) ?? []).filter(run => run.includes('/'));
+    return runs
+      .map(run => run.slice(run.indexOf('/')))
+      .flatMap(path => (path.includes('etcd') ? normalizePath(path) : []));
+  }
+  return alternatives(word).flatMap(path => {
+    if (path.startsWith('/')) return [normalizePath(path)];
+    return folder === undefined ? [] : [normalizePath(`${folder}/${path}`)];
+  });
+}
+
+/** A path whose patterns are taken for the parts of `directory` that they match: `/var/l?b/e*` for `/var/lib/etcd`. */
+function towards(path: string, directory: string): string {
+  const wanted = directory.split('/');
+  const parts = path.split('/').map((part, at) => {
+    const other = wanted[at];
+    if (other === undefined || !/[*?[]/.test(part)) return part;
+    return couldBe(part, other) ? other : part.replace(/[*?[]/g, '_');
+  });
+  return parts.join('/');
+}

@@ -1,0 +1,61 @@
+// The folders of connections: one holds the socket of an ssh master and the name of the process that opened it, so that the sockets of killed processes can be found.
+import { lstat, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { connect } from 'node:net';
+import { join } from 'node:path';
+import { geteuid } from 'node:process';
+import { Unreachable } from '../../core/failure.ts';
+import { after } from '../../core/timer.ts';
+
+/** The process that opens connections. */
+export interface Opener {
+  /** Its name, which no other process ever has. */
+  readonly process: string;
+  /** True if the process with that name has certainly ended. */
+  hasEnded(process: string): boolean;
+}
+
+// Not $TMPDIR: the path of a socket may be 108 bytes long at most, and ssh appends 17 while it opens it.
+const PARENT = '/tmp';
+const PREFIX = 'quorate-ssh-';
+const END_LIMIT_MS = 3_000;
+
+/** A new folder for the socket of one master. Its owner removes it. Throws `Unreachable` if it cannot be created. */
+export async function connectionFolder(host: string, opener: Opener | undefined, parent = PARENT): Promise<string> {
+  const folder = await mkdtemp(join(parent, PREFIX)).catch((error: Error) => {
+    const hint = `ssh keeps its sockets there: make room, or see that you may write there: df -h ${parent}; ls -ld ${parent}`;
+    throw new Unreachable(host, `nothing can be written to ${parent} on this machine (${error.message})`, hint);
+  });
+  // Without this note, the folder is not recognized as abandoned later. Nothing else depends on it.
+  if (opener) await writeFile(join(folder, 'opener'), opener.process, { mode: 0o600 }).catch(() => {});
+  return folder;
+}
+
+export const socketIn = (folder: string): string => join(folder, 'master');
+
+/** Ends the masters of processes of this user that were killed, and removes their folders. Never throws. */
+export async function clearAbandoned(opener: Opener): Promise<void> {
+  const names = await readdir(PARENT).catch(() => []);
+  const folders = names.filter(name => name.startsWith(PREFIX)).map(name => join(PARENT, name));
+  await Promise.all(folders.map(folder => clearOne(folder, opener).catch(() => {})));
+}
+
+async function clearOne(folder: string, opener: Opener): Promise<void> {
+  const found = await lstat(folder);
+  // Anyone can write to /tmp, so files of other users are not trusted.
+  if (!found.isDirectory() || found.uid !== geteuid?.()) return;
+  if (!opener.hasEnded(await readFile(join(folder, 'opener'), 'utf8'))) return;
+  await closeConnection(folder);
+}
+
+/** What `ssh -O exit` sends, as 32-bit words: MUX_MSG_HELLO for version 4, then MUX_C_TERMINATE (OpenSSH's PROTOCOL.mux). */
+const TERMINATE = Buffer.from('00000008 00000001 00000004 00000008 10000005 00000000'.replaceAll(' ', ''), 'hex');
+
+/** Ends the master in a folder, without the cost of starting another ssh for it, and removes the folder. Never throws. */
+export async function closeConnection(folder: string): Promise<void> {
+  await new Promise(resolve => {
+    const socket = connect(socketIn(folder)).on('error', resolve).on('close', resolve).resume();
+    const cancelTimer = after(END_LIMIT_MS, () => socket.destroy());
+    socket.on('close', cancelTimer).write(TERMINATE);
+  });
+  await rm(folder, { recursive: true, force: true }).catch(() => {});
+}

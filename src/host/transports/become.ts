@@ -1,0 +1,95 @@
+import { Failure } from '../../core/failure.ts';
+import type { Become, InventoryHost } from '../../core/inventory.ts';
+import type { NoDriver } from './channel.ts';
+import type { Child } from './child.ts';
+import { quote } from './quote.ts';
+
+type Becoming = Pick<InventoryHost, 'become' | 'becomePassword'>;
+
+/**
+ * Shell text that runs a program as the user of `become`. sudo never asks at a terminal; with a password, stdin must begin with
+ * `passwordLines`. The first line tries it, so that a wrong one counts as one failure, and sudo takes nothing else for a password.
+ */
+export function sudoCommand({ user, flags }: Become, hasPassword: boolean, argv: readonly string[]): string {
+  const text = (words: readonly string[]) => words.map(word => quote(word)).join(' ');
+  // Ansible's default flags, which users repeat, have `-n`.
+  const own = flags.filter(flag => flag !== '-n' && flag !== '-S');
+  const sudo = (how: readonly string[], program = argv) => text(['sudo', ...own, ...how, '-u', user, '--', ...program]);
+  if (!hasPassword) return sudo(['-n']);
+  const [asked, trial] = [
+    ['-k', '-S', '-p', ''],
+    ['sh', '-c', ':'],
+  ];
+  const script = [
+    'IFS= read -r line',
+    `if ${sudo(['-k', '-n'], trial)} 2>/dev/null </dev/null; then read -r line; exec ${sudo(['-n'])}; fi`,
+    `printf '%s\\n' "$line" | ${sudo(asked, trial)} || exit`,
+    `exec ${sudo(asked)}`,
+  ];
+  return text(['sh', '-c', script.join('; ')]);
+}
+
+/** What `sudoCommand` reads from stdin before the program does. */
+export function passwordLines({ become, becomePassword }: Becoming): string {
+  return become && becomePassword !== undefined ? `${becomePassword}\n`.repeat(2) : '';
+}
+
+/** Sends the password to a process that runs `shellAs`. */
+export function withPassword(host: Becoming, child: Child): Child {
+  const lines = passwordLines(host);
+  if (lines !== '') child.stdin.write(lines);
+  return child;
+}
+
+/** Shell text that runs `command` (shell text without single quotes), as somebody else where that is asked for, from their home. */
+export function shellAs({ become, becomePassword }: Becoming, command: string): string {
+  if (!become) return `exec sh -c '${command}'`;
+  const argv = ['sh', '-c', `cd 2>/dev/null || cd /; ${command}`];
+  return `exec ${sudoCommand(become, becomePassword !== undefined, argv)}`;
+}
+
+interface Known {
+  readonly sign: RegExp;
+  readonly why: (host: string, user: string) => string;
+  readonly hint: (user: string) => string;
+}
+
+// sudo's own messages (plugins/sudoers, 1.9), and those of shells for a program that is not there.
+const known: readonly Known[] = [
+  {
+    sign: /incorrect password|try again/i,
+    why: host => `sudo on ${host} does not accept the password`,
+    hint: () => 'give that of the login user: -K, --become-password-file FILE or `ansible_become_password`',
+  },
+  {
+    sign: /password is required|terminal is required|askpass/i,
+    why: (host, user) => `sudo on ${host} wants a password before it becomes ${user}`,
+    hint: user =>
+      `give it with -K, or allow it without one: LOGIN ALL=(${user}) NOPASSWD: ALL in sudoers; or log in as ${user}`,
+  },
+  {
+    sign: /unknown user/i,
+    why: (host, user) => `there is no user ${user} on ${host}`,
+    hint: () => 'check the spelling of become_user',
+  },
+  {
+    sign: /sudo: (not found|command not found)|sudo: No such file/i,
+    why: host => `there is no sudo on ${host}`,
+    hint: user => `install it, or log in as ${user}`,
+  },
+];
+
+/** Why nobody could become whom they were to; undefined where sudo had no part in it. */
+export function becomeFailure(
+  { name, become }: Pick<InventoryHost, 'name' | 'become'>,
+  { stderr }: NoDriver,
+): Failure | undefined {
+  if (!become || !/\bsudo\b/.test(stderr)) return undefined;
+  for (const { sign, why, hint } of known) {
+    if (sign.test(stderr)) return new Failure('become-failed', why(name, become.user), { hint: hint(become.user) });
+  }
+  const last = stderr.trim().split('\n').at(-1) ?? '';
+  return new Failure('become-failed', `${name}: cannot become ${become.user}: ${last}`, {
+    hint: `see what is allowed there: ssh ${name} sudo -l`,
+  });
+}

@@ -1,0 +1,247 @@
+import { Failure } from '../../core/failure.ts';
+import type { Clock } from '../../core/host.ts';
+import type { Child } from './child.ts';
+import { driver, type RecordsOf, recordName } from './driver.ts';
+
+/** What the driver answers; the protocol is described in `driver.ts`. */
+export type Reply =
+  | { readonly state: 'done'; readonly code: number; readonly stdout: Buffer; readonly stderr: Buffer }
+  | { readonly state: 'never' | 'vanished' | 'ended' };
+
+/** The channel broke before the answer came. */
+export class ChannelLost extends Error {}
+
+/** No driver came up: how the process ended that should have carried it, or why the driver refused. */
+export class NoDriver extends Error {
+  readonly code: number | undefined;
+  readonly stderr: string;
+  constructor(why: string, code: number | undefined, stderr: string) {
+    super(why);
+    this.code = code;
+    this.stderr = stderr;
+  }
+}
+
+const HELLO_LIMIT_MS = 30_000;
+/** A profile prints less than this before the driver speaks. */
+const HELLO_BYTES = 2 ** 20;
+/** Of the first line of an answer. */
+const HEAD_BYTES = 1024;
+/** Of the name of the records, which goes into the journal. */
+const NAME_BYTES = 100;
+/** More runs than this are not cleared away at once. */
+const MOST_OTHERS = 1000;
+
+/** One shell at the far end. It answers requests in the order in which they were sent. */
+export class Channel {
+  /** Names the place of the records: another one means that the host was booted, or the place removed, since. */
+  readonly records: string;
+  /** Other runs that have records there, finished or not. */
+  readonly others: readonly string[];
+  readonly #child: Child;
+  readonly #lines: AsyncIterator<Buffer>;
+  readonly #over: AbortController;
+  #usable = true;
+  #unanswered = 0;
+  #lastReply: Promise<unknown> = Promise.resolve();
+
+  private constructor(
+    child: Child,
+    lines: AsyncIterator<Buffer>,
+    over: AbortController,
+    { records, others }: Pick<Channel, 'records' | 'others'>,
+  ) {
+    this.#child = child;
+    this.#lines = lines;
+    this.#over = over;
+    this.records = records.slice(0, NAME_BYTES);
+    this.others = others;
+    void child.ended.then(() => {
+      this.#usable = false;
+    });
+  }
+
+  /** Throws `NoDriver`. */
+  static async open(
+    start: (command: string) => Child,
+    of: RecordsOf,
+    graceMs: number,
+    clock: Clock,
+    signal?: AbortSignal,
+  ): Promise<Channel> {
+    const { command, text } = driver(of.run, graceMs);
+    const child = start(command);
+    child.stdin.write(`${child.isLoaded ? '' : text}${recordName(of.host)}\n`);
+    const patience = new AbortController();
+    const over = new AbortController();
+    const giveUp = () => child.kill();
+    signal?.addEventListener('abort', giveUp, { once: true });
+    void clock.sleep(HELLO_LIMIT_MS, patience.signal).then(
+      () => child.kill(),
+      () => {},
+    );
+    try {
+      const most = { lineBytes: HELLO_BYTES };
+      const lines = linesOf(child, clock, over.signal, most);
+      let bytes = 0;
+      // A profile at the far end may print whatever it likes before the driver speaks.
+      for (let line = await lines.next(); !line.done && bytes < HELLO_BYTES; line = await lines.next()) {
+        bytes += line.value.length + 1;
+        const [mark, word, name = '', ...others] = line.value.toString().split(' ', MOST_OTHERS + 3);
+        if (mark !== 'quorate-channel') continue;
+        most.lineBytes = LONGEST_LINE;
+        if (word === 'ready') return new Channel(child, lines, over, { records: name, others: others.filter(isRun) });
+        const { code, stderr } = await child.ended;
+        if (word === 'lacks') throw new NoDriver(`it has no ${name}`, code, stderr);
+        throw new NoDriver(`jobs cannot be recorded in ${name} there`, undefined, stderr);
+      }
+      if (bytes >= HELLO_BYTES) throw new TooLong();
+    } catch (error) {
+      if (!(error instanceof TooLong)) throw error;
+      child.kill();
+      throw new NoDriver('its shell prints without end instead of answering', undefined, '');
+    } finally {
+      patience.abort();
+      signal?.removeEventListener('abort', giveUp);
+    }
+    const { code, stderr } = await child.ended;
+    throw new NoDriver('its shell did not answer', code, stderr);
+  }
+
+  /** False after it broke. True does not guarantee that the next request succeeds. */
+  get usable(): boolean {
+    return this.#usable;
+  }
+
+  /** Throws `ChannelLost`; `Failure` where a command printed too much to be taken. */
+  async request(line: string, input?: Buffer): Promise<Reply> {
+    this.#child.stdin.write(line + '\n');
+    if (input !== undefined && input.length > 0) this.#child.stdin.write(input);
+    this.#unanswered += 1;
+    const reply = this.#lastReply.then(
+      () => this.#readReply(),
+      () => this.#broken('an earlier answer was lost'),
+    );
+    this.#lastReply = reply;
+    await reply;
+    this.#unanswered -= 1;
+    // An idle channel must not keep a large output in memory.
+    if (this.#unanswered === 0) this.#lastReply = Promise.resolve();
+    return await reply;
+  }
+
+  async #readReply(): Promise<Reply> {
+    const head = (await this.#line()).toString('utf8', 0, HEAD_BYTES);
+    const [mark, , state, code = '', out = '', err = ''] = head.split(' ');
+    if (mark !== '=') return this.#broken(`unexpected answer: ${head.slice(0, 80)}`);
+    switch (state) {
+      case 'never':
+      case 'vanished':
+      case 'ended':
+        return { state };
+      case 'done': {
+        if (!/^\d{1,3} (\d{1,3}|-) (\d{1,3}|-)$/.test(`${code} ${out} ${err}`))
+          return this.#broken(`unexpected answer: ${head.slice(0, 80)}`);
+        return { state, code: Number(code), stdout: await this.#output(out), stderr: await this.#output(err) };
+      }
+      default:
+        return this.#broken(`unexpected answer: ${head.slice(0, 80)}`);
+    }
+  }
+
+  /** Closes the channel and cancels its request. */
+  abandon(): void {
+    this.#usable = false;
+    this.#child.kill();
+  }
+
+  /** True while an answer is waited for, and for good once one was lost. */
+  get asked(): boolean {
+    return this.#unanswered > 0;
+  }
+
+  /** Waits for the driver's end, at most `limitMs`. `forget`: it removes all records first, the unheard ones too. */
+  async close(clock: Clock, limitMs: number, { forget }: { readonly forget: boolean }): Promise<void> {
+    this.#usable = false;
+    this.#child.stdin.end(forget ? 'bye\n' : '');
+    const patience = new AbortController();
+    const tooLong = clock.sleep(limitMs, patience.signal).catch(() => {});
+    await Promise.race([this.#child.ended, tooLong]);
+    patience.abort();
+    this.#over.abort();
+    this.#child.kill();
+  }
+
+  /** `newlines`: as many as the output has, or `-` where it is in base64. */
+  async #output(newlines: string): Promise<Buffer> {
+    const first = await this.#line();
+    if (newlines === '-') return Buffer.from(first.toString('latin1'), 'base64');
+    const parts = [first];
+    for (let left = Number(newlines); left > 0; left -= 1) parts.push(NEWLINE, await this.#line());
+    return Buffer.concat(parts);
+  }
+
+  async #line(): Promise<Buffer> {
+    const next = await this.#lines.next().catch((error: unknown) => {
+      this.abandon();
+      if (error instanceof TooLong) throw new Failure('command-failed', 'a command printed more than 96 MiB');
+      throw error;
+    });
+    if (!next.done) return next.value;
+    const { stderr } = await this.#child.ended;
+    this.#usable = false;
+    throw new ChannelLost(stderr.split('\n').at(-1) || 'the connection ended');
+  }
+
+  #broken(why: string): never {
+    this.abandon();
+    throw new ChannelLost(why);
+  }
+}
+
+const NEWLINE = Buffer.from('\n');
+
+/** How long after the end of the process the last lines may still be on their way. */
+const LAST_LINES_MS = 200;
+
+/** About 96 MiB of output of a command, in base64. What prints more should print to a file. */
+const LONGEST_LINE = 2 ** 27;
+
+class TooLong extends Error {}
+
+/** As `commands/run` names runs: what else a host says goes no further, as it would into paths and back to hosts. */
+const isRun = (name: string): boolean => /^\w[\w.-]{0,100}$/.test(name);
+
+/** The lines of stdout, without their ends; an unfinished last one is dropped. Ends with the process. */
+async function* linesOf(
+  child: Child,
+  clock: Clock,
+  over: AbortSignal,
+  most: { readonly lineBytes: number },
+): AsyncGenerator<Buffer, void> {
+  let parts: Buffer[] = [];
+  let kept = 0;
+  // Others may hold the pipe open after the shell has died; without the shell there will be no answer.
+  void child.ended
+    .then(() => clock.sleep(LAST_LINES_MS, over))
+    .then(
+      () => child.stdout.destroy(),
+      () => {},
+    );
+  try {
+    for await (const chunk of child.stdout as AsyncIterable<Buffer>) {
+      let from = 0;
+      for (let end = chunk.indexOf(10); end >= 0; end = chunk.indexOf(10, from)) {
+        yield Buffer.concat([...parts, chunk.subarray(from, end)]);
+        parts = [];
+        from = end + 1;
+      }
+      if (from < chunk.length) parts.push(chunk.subarray(from));
+      kept = from === 0 ? kept + chunk.length : chunk.length - from;
+      if (kept > most.lineBytes) throw new TooLong();
+    }
+  } catch (error) {
+    // Destroyed before its end: the same as an end.
+    if (error instanceof TooLong) throw error;
+  }
+}

@@ -1,0 +1,181 @@
+import type { Clock } from '../../../core/host.ts';
+import { after, NOT_NEEDED } from '../../../core/timer.ts';
+import { type Child, type Environment, startChild } from '../child.ts';
+import type { Driver } from '../driver.ts';
+import { lineReader } from '../lines.ts';
+import { Outbox } from './frames.ts';
+import { relay } from './relay.ts';
+import { RemoteShell } from './remote-shell.ts';
+
+/** How often the hosts are asked for a sign of life, and how many pings in a row may go unanswered. */
+const PING_EVERY_MS = 5_000;
+const MOST_MISSED_PINGS = 3;
+/** How long a request waits for those of the other hosts, which are probably the same. */
+const BATCH_MS = 20;
+/** How long `clush` may take to end by itself. */
+const END_LIMIT_MS = 5_000;
+
+export interface CarrierOptions {
+  /** The file with the only route: this machine, the gateway, the hosts. */
+  readonly topology: string;
+  /** The hosts, as ssh on the gateway knows them. */
+  readonly addresses: readonly string[];
+  readonly user: string | undefined;
+  readonly driver: Driver;
+  /** Starts the driver on each host. */
+  readonly command: string;
+  readonly environment: Environment;
+  readonly clock: Clock;
+  /** True if other carriers get answers through the same gateway, so that silence is not its fault. */
+  readonly isGatewayAnswering: () => boolean;
+  /** Called if the connection through the gateway breaks while hosts are in use. */
+  readonly onBreak: (why: string) => void;
+}
+
+/**
+ * One `clush` process, which holds a driver on each of several hosts behind one gateway. ClusterShell does not report the death of a
+ * gateway, so the hosts are asked for signs of life.
+ */
+export class Carrier {
+  readonly #options: CarrierOptions;
+  readonly #clush: Child;
+  readonly #shells: ReadonlyMap<string, RemoteShell>;
+  readonly #outbox = new Outbox();
+  readonly #over = new AbortController();
+  #cancelFlush = (): void => {};
+  #hasAnswered = false;
+  #missedPings = 0;
+  #isBroken = false;
+  /** The first error of `clush` itself, or of its connection to the gateway. */
+  #complaint: string | undefined;
+
+  constructor(options: CarrierOptions) {
+    const { topology, addresses, user, driver, command, environment } = options;
+    this.#options = options;
+    const tokens = new Set<string>();
+    const shellOptions = {
+      send: (token: string, bytes: Buffer) => this.#send(token, bytes),
+      reserve: (token: string) => !tokens.has(token) && Boolean(tokens.add(token)),
+      onEnd: () => this.#closeIfUnused(),
+    };
+    this.#shells = new Map(addresses.map(address => [address, new RemoteShell(shellOptions)]));
+    const remote = relay(driver, command);
+    const args = [
+      `--topology=${topology}`,
+      ...(user === undefined ? [] : ['-l', user]),
+      // The site's clush.conf must not change the output, or end the drivers.
+      ...['-q', '--color=never', '-O', 'maxrc=no', '-O', 'command_timeout=0'],
+      // All hosts are connected at once, and no answer waits for others.
+      ...['-f', String(addresses.length), '--grooming=0.01', '-w', addresses.join(','), remote.command],
+    ];
+    // Python would keep its output until there is more.
+    const unbuffered = { ...environment, PYTHONUNBUFFERED: '1' };
+    const onStderr = lineReader(line => this.#receiveError(line.toString()));
+    this.#clush = startChild('clush', args, unbuffered, { onStderr, killDescendants: true });
+    const onStdout = lineReader(line => this.#receiveOutput(line));
+    this.#clush.stdout.on('data', onStdout);
+    this.#clush.stdin.write(remote.input);
+    void this.#clush.ended.then(() => this.#break(this.#complaint ?? 'the connection to it ended'));
+    void this.#ping();
+    // The hosts that asked for it take their shells at once, unless they have moved to another gateway in the meantime.
+    setImmediate(() => this.#closeIfUnused());
+  }
+
+  /** The driver on a host; undefined if it was taken before, or has ended. */
+  take(address: string): Child | undefined {
+    return this.#over.signal.aborted ? undefined : this.#shells.get(address)?.take();
+  }
+
+  /** True if `take` would return a driver. */
+  offers(address: string): boolean {
+    return !this.#over.signal.aborted && this.#shells.get(address)?.isFree === true;
+  }
+
+  /** True after `onBreak` was called. */
+  get isBroken(): boolean {
+    return this.#isBroken;
+  }
+
+  /** True if a host has answered the last ping or the one before. */
+  get isAnswering(): boolean {
+    return this.#hasAnswered && this.#missedPings <= 1 && !this.#over.signal.aborted;
+  }
+
+  /** Resolves when the process has ended. */
+  get ended(): Promise<unknown> {
+    return this.#clush.ended;
+  }
+
+  #send(token: string, bytes: Buffer): void {
+    if (this.#outbox.hostCount === 0) this.#cancelFlush = after(BATCH_MS, () => this.#flush());
+    this.#outbox.add(token, bytes);
+    if (this.#outbox.hostCount >= this.#inUse().length) setImmediate(() => this.#flush());
+  }
+
+  #flush(): void {
+    this.#cancelFlush();
+    if (this.#outbox.hostCount > 0) this.#clush.stdin.write(this.#outbox.takeFrames());
+  }
+
+  /** `node001: text` */
+  #receiveOutput(line: Buffer): void {
+    const colon = line.indexOf(': ');
+    this.#sender(line.toString('utf8', 0, Math.max(colon, 0)))?.receiveOutput(line.subarray(colon + 2));
+  }
+
+  /** The same, and `clush: node001: exited with exit code 255`. */
+  #receiveError(line: string): void {
+    const [, address = '', text = line] = /^(?:clush: )?([^\s:]+): (.*)$/.exec(line) ?? [];
+    const shell = this.#sender(address);
+    const [, status] = /^(?:quorate-relay ended|exited with exit code) (\d+)$/.exec(text) ?? [];
+    if (!shell) this.#complaint ??= text.slice(0, 200);
+    else if (status === undefined) shell.receiveError(text);
+    else shell.end(Number(status));
+  }
+
+  /** The shell that a line came from. Any such line proves that the gateway works. */
+  #sender(address: string): RemoteShell | undefined {
+    const shell = this.#shells.get(address);
+    if (!shell) return undefined;
+    this.#hasAnswered = true;
+    this.#missedPings = 0;
+    return shell;
+  }
+
+  async #ping(): Promise<void> {
+    const { clock, isGatewayAnswering } = this.#options;
+    for (;;) {
+      await clock.sleep(PING_EVERY_MS, this.#over.signal).catch(() => {});
+      if (this.#over.signal.aborted) return;
+      this.#missedPings += 1;
+      if (this.#missedPings > MOST_MISSED_PINGS && !isGatewayAnswering()) this.#break('it does not answer');
+      // One ping later than a gateway, so that the hosts of a silent gateway are not blamed for it.
+      for (const shell of this.#inUse())
+        if (shell.countPing() > MOST_MISSED_PINGS + 1) shell.kill('the connection timed out');
+      this.#clush.stdin.write('?\n');
+    }
+  }
+
+  #inUse(): readonly RemoteShell[] {
+    return [...this.#shells.values()].filter(shell => shell.isInUse);
+  }
+
+  /** Ends all shells. If some are in use, the gateway counts as the cause. */
+  #break(why: string): void {
+    if (this.#inUse().length > 0) {
+      this.#isBroken = true;
+      this.#options.onBreak(why);
+    }
+    this.#over.abort(NOT_NEEDED);
+    this.#clush.kill();
+    for (const shell of this.#shells.values()) shell.end(undefined, `its gateway was lost: ${why}`);
+  }
+
+  #closeIfUnused(): void {
+    if (this.#over.signal.aborted || this.#inUse().length > 0) return;
+    this.#over.abort(NOT_NEEDED);
+    this.#flush();
+    this.#clush.stdin.end();
+    void this.#clush.ended.then(after(END_LIMIT_MS, () => this.#clush.kill()));
+  }
+}

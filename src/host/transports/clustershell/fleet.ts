@@ -1,0 +1,148 @@
+import { rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Clock } from '../../../core/host.ts';
+import type { InventoryHost } from '../../../core/inventory.ts';
+import { connectionFolder, type Opener } from '../abandoned.ts';
+import { shellAs } from '../become.ts';
+import type { Child, Environment } from '../child.ts';
+import type { Driver } from '../driver.ts';
+import { Carrier, type CarrierOptions } from './carrier.ts';
+import { readTopology, type Topology } from './topology.ts';
+
+/** Hosts that ask for a connection within this time share a `clush` process. */
+const GATHER_MS = 20;
+/** A gateway process has three pipes to each host, and usually may open 1,024 files. */
+const MOST_HOSTS_PER_CARRIER = 256;
+
+export interface FleetOptions {
+  readonly clock: Clock;
+  readonly environment: Environment;
+  readonly opener?: Opener;
+  /** Hosts that the run will need: they are connected with the first one. */
+  readonly planned: readonly InventoryHost[];
+  /** Reports a gateway that is not used any longer. */
+  readonly warn: (message: string) => void;
+}
+
+/** A driver on a host, and the process that holds it. */
+export interface Carried {
+  readonly shell: Child;
+  readonly carrier: Pick<Carrier, 'isBroken'>;
+}
+
+/** The connections that can share a carrier: through the same gateway, as the same user. */
+interface Route extends Pick<CarrierOptions, 'driver' | 'command' | 'user'> {
+  readonly gateway: string;
+  readonly carriers: Set<Carrier>;
+  /** The hosts that have asked for such a connection. */
+  readonly requested: Set<string>;
+  /** The carrier that is about to start, and still takes more hosts. */
+  next?: { readonly addresses: Set<string>; readonly started: Promise<void> };
+}
+
+/** The hosts of a run that are reached through gateways: one `clush` process per gateway, and more for further connections. */
+export class Fleet {
+  readonly #options: FleetOptions;
+  readonly #routes = new Map<string, Route>();
+  readonly #gatewayOf = new Map<string, string>();
+  /** The number of hosts that each gateway serves. */
+  readonly #load = new Map<string, number>();
+  readonly #lost = new Set<string>();
+  #topology: Promise<Topology> | undefined;
+
+  constructor(options: FleetOptions) {
+    this.#options = options;
+  }
+
+  /** A driver on the host; undefined if no gateway leads there. Throws Failure `invalid-inventory`. */
+  async open(host: InventoryHost, driver: Driver): Promise<Carried | undefined> {
+    this.#topology ??= readTopology(this.#options.environment);
+    const topology = await this.#topology;
+    for (;;) {
+      const gateway = this.#gatewayFor(host, topology);
+      if (gateway === undefined) return undefined;
+      const route = this.#routeFor(gateway, host, driver);
+      route.requested.add(host.address);
+      for (const carrier of route.carriers) {
+        const shell = carrier.take(host.address);
+        if (shell) return { shell, carrier };
+      }
+      route.next ??= { addresses: new Set(), started: this.#startCarrier(route, topology) };
+      route.next.addresses.add(host.address);
+      await route.next.started;
+    }
+  }
+
+  #routeFor(gateway: string, { user, become }: InventoryHost, driver: Driver): Route {
+    const command = shellAs(become ? { become } : {}, driver.command);
+    const key = JSON.stringify([gateway, user, command]);
+    const route = this.#routes.get(key) ?? {
+      gateway,
+      user,
+      command,
+      driver,
+      carriers: new Set(),
+      requested: new Set(),
+    };
+    this.#routes.set(key, route);
+    return route;
+  }
+
+  /** Hosts that find no place on this carrier ask for the next one. */
+  async #startCarrier(route: Route, topology: Topology): Promise<void> {
+    const { clock, environment, opener } = this.#options;
+    const { gateway, carriers, driver, command, user } = route;
+    try {
+      await clock.sleep(GATHER_MS, new AbortController().signal);
+      const folder = await connectionFolder(gateway, opener);
+      const wanted = new Set([...(route.next?.addresses ?? []), ...this.#expectedOn(route, topology)]);
+      const addresses = [...wanted].slice(0, MOST_HOSTS_PER_CARRIER);
+      const file = join(folder, 'topology.conf');
+      await writeFile(file, `[routes]\n${topology.root}: ${gateway}\n${gateway}: ${addresses.join(',')}\n`);
+      const carrier = new Carrier({
+        ...{ topology: file, addresses, driver, command, user, clock, environment },
+        isGatewayAnswering: () => this.#isAnswering(gateway),
+        onBreak: why => this.#giveUp(gateway, why),
+      });
+      carriers.add(carrier);
+      void carrier.ended.then(async () => {
+        carriers.delete(carrier);
+        await rm(folder, { recursive: true, force: true }).catch(() => {});
+      });
+    } finally {
+      delete route.next;
+    }
+  }
+
+  /** Hosts that will probably ask later, as with `serial`: each would need a `clush` process of its own then. */
+  #expectedOn({ gateway, user, requested, carriers }: Route, topology: Topology): readonly string[] {
+    return this.#options.planned
+      .filter(host => host.via !== undefined && host.user === user && this.#gatewayFor(host, topology) === gateway)
+      .map(({ address }) => address)
+      .filter(address => !requested.has(address) && !carriers.values().some(carrier => carrier.offers(address)));
+  }
+
+  #isAnswering(gateway: string): boolean {
+    const routes = this.#routes.values().filter(route => route.gateway === gateway);
+    return routes.flatMap(({ carriers }) => carriers).some(carrier => carrier.isAnswering);
+  }
+
+  #giveUp(gateway: string, why: string): void {
+    if (this.#lost.has(gateway)) return;
+    this.#lost.add(gateway);
+    this.#options.warn(`the gateway ${gateway} is lost (${why}); its hosts are reached through others, or directly`);
+  }
+
+  /** The same one as before, or else the one with the fewest hosts. */
+  #gatewayFor(host: InventoryHost, topology: Topology): string | undefined {
+    const usable = topology.gatewaysTo(host).filter(gateway => !this.#lost.has(gateway));
+    const known = this.#gatewayOf.get(host.name);
+    if (known !== undefined && usable.includes(known)) return known;
+    const loadOf = (gateway: string) => this.#load.get(gateway) ?? 0;
+    const [best] = usable.toSorted((a, b) => loadOf(a) - loadOf(b));
+    if (best === undefined) return undefined;
+    this.#gatewayOf.set(host.name, best);
+    this.#load.set(best, loadOf(best) + 1);
+    return best;
+  }
+}

@@ -1,0 +1,74 @@
+import { readFileSync } from 'node:fs';
+import { Failure } from '../../core/failure.ts';
+import { INPUT_FILE, type RunOptions, VARIABLE_NAME } from '../../core/host.ts';
+import { quote, quoteArgument } from './quote.ts';
+
+/** The program that answers at the far end of a channel. Its protocol is described in `driver.sh`. Comments stay here. */
+const DRIVER = readFileSync(new URL('./driver.sh', import.meta.url), 'utf8').replace(/^ *#.*\n/gm, '');
+
+/** Whose records the driver keeps. */
+export interface RecordsOf {
+  /** The run: safe as a file name. */
+  readonly run: string;
+  /** The name of the host in the inventory. A machine can have several. */
+  readonly host: string;
+}
+
+export interface Driver {
+  /** Free of newlines: loads the program from stdin into whatever shell logs in there. */
+  readonly command: string;
+  /** The program, the same for all hosts of a run. */
+  readonly text: string;
+}
+
+/** After the program, the driver reads a line with the name of the host: `recordName`. */
+export function driver(run: string, graceMs: number): Driver {
+  const text = `run=${quote(run)}; grace=${Math.ceil(graceMs / 100)}; patience=${Math.ceil(graceMs / 1000)}\n${DRIVER}`;
+  return { command: loaderOf(text), text };
+}
+
+/** Shell text that reads this program from stdin and runs it. The `head -c` of BusyBox would also consume what follows. */
+export function loaderOf(program: string): string {
+  return `eval "$(dd bs=${Buffer.byteLength(program)} count=1 iflag=fullblock status=none)"`;
+}
+
+/** The name of a host, safe as a file name. */
+export const recordName = (host: string): string => host.replaceAll(/[^\w.-]/g, '_');
+
+/** How long after a job's time limit the host ends the job itself, in case quorate no longer can. */
+const UNATTENDED_MS = 30_000;
+
+/** What shapes the command itself; its input travels beside it. */
+export type CommandOptions = Pick<RunOptions, 'cwd' | 'environment' | 'sharesSession' | 'timeoutMs'>;
+
+/** Shell text that sets variables. Never on a command line: everybody on a host can read those. Throws Failure `invalid-value`. */
+export function exportStatements(environment: CommandOptions['environment'] = {}): readonly string[] {
+  return Object.entries(environment).map(([name, value]) => {
+    if (!VARIABLE_NAME.test(name)) throw new Failure('invalid-value', `“${name}” cannot be the name of a variable`);
+    return `export ${name}=${quote(value)}`;
+  });
+}
+
+/** The COMMAND of a `run` request. Values of the environment do not show in the list of processes. */
+export function commandText(argv: readonly string[], options: CommandOptions, hasInput: boolean): string {
+  const file = '"$base/$id.input"';
+  const usesFile = argv.some(a => a.includes(INPUT_FILE));
+  const words = argv.map(a => quoteArgument(a, file));
+  return [
+    ...(options.cwd === undefined ? [] : [`cd -- ${quote(options.cwd)} || exit 125`]),
+    ...(usesFile ? ['exec < /dev/null'] : []),
+    ...(usesFile && !hasInput ? [`true > ${file}`] : []),
+    ...exportStatements(options.environment),
+    `${inGroup(words[0] ?? '', options)} ${words.join(' ')}`,
+  ].join('; ');
+}
+
+/**
+ * What starts a command in a process group of its own. If there is no such command, `timeout` says so, in the words that
+ * `command-result` knows: old versions of `setsid` do not tell it by their status.
+ */
+function inGroup(command: string, { timeoutMs, sharesSession }: CommandOptions): string {
+  const seconds = timeoutMs === undefined ? 0 : Math.ceil((timeoutMs + UNATTENDED_MS) / 1000);
+  const lead = seconds === 0 && !sharesSession ? '$lead' : `timeout -k "$patience" ${seconds}`;
+  return `command -v ${command} > /dev/null || { lead=$without_limit; LC_ALL=C; }; exec ${lead}`;
+}

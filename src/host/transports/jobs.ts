@@ -1,0 +1,299 @@
+import { AnswerLost, Cancelled, Failure, Unreachable } from '../../core/failure.ts';
+import type { Clock, Out } from '../../core/host.ts';
+import { NOT_NEEDED } from '../../core/timer.ts';
+import type { Connection, Job, JobRecord } from '../../core/transport.ts';
+import { type Channel, ChannelLost, type Reply } from './channel.ts';
+import { commandText } from './driver.ts';
+import type { EarlierJobs } from './earlier-jobs.ts';
+import { Files } from './files.ts';
+import { followOutput, tailCommand } from './live-output.ts';
+import { Pool } from './pool.ts';
+
+/** A job whose input and output are bytes. */
+export interface ByteJob extends Omit<Job, 'input'> {
+  readonly input?: Buffer;
+}
+export interface ByteOut {
+  readonly code: number;
+  readonly stdout: Buffer;
+  readonly stderr: Buffer;
+  readonly durationMs: number;
+}
+
+export interface JobsOptions {
+  readonly host: string;
+  readonly clock: Clock;
+  /** Throws `Unreachable`. */
+  readonly open: () => Promise<Channel>;
+  /** How long a host may be unreachable, with an answer due, until the answer counts as lost. */
+  readonly reconnectMs: number;
+  /** True if a second channel is too expensive just to show the output of long jobs. */
+  readonly hasNoLiveOutput?: boolean;
+  /** After the channels are closed. Must not throw. */
+  readonly closed?: () => Promise<void>;
+}
+
+/**
+ * Of these runs, those that nobody is at any more. What they left on a host where nobody could remove it, as on one that was cut off
+ * at their end, is removed then.
+ */
+export type Over = (runs: readonly string[]) => Promise<readonly string[]>;
+
+const RECONNECT_EVERY_MS = 500;
+/** After this many broken connections in a row, a host counts as unreachable. */
+const MOST_LOSSES = 10;
+/** A process that not even KILL ends (waiting for a dead disk, say) is left alone after this time. */
+const STUBBORN_MS = 5_000;
+/** How long the end of looks is waited for when the connection is closed. */
+const LOOKS_END_MS = 3_000;
+/** As the driver tells them: a change says so in its name, and a file may be written. */
+const onlyLooks = (id: string): boolean => !/\.do-|^file-/.test(id);
+/** A job that never began is sent once more, under another name. */
+const attemptIds = (id: string): readonly string[] => [id, `${id}~2`];
+const JOB_ID = /^[\w.~-]+$/;
+
+/** A connection over channels: every command a job with a record, and a lost answer looked up there. */
+export class Jobs implements Connection {
+  directory = '';
+  readonly #host: string;
+  readonly #clock: Clock;
+  readonly #pool: Pool;
+  readonly #reconnectMs: number;
+  readonly #hasLiveOutput: boolean;
+  readonly #files: Files;
+  readonly #closed: (() => Promise<void>) | undefined;
+  /** What is under way and changes nothing. */
+  readonly #looks = new Set<{ readonly stop: () => void; readonly ended: Promise<unknown> }>();
+
+  constructor(options: JobsOptions) {
+    this.#host = options.host;
+    this.#clock = options.clock;
+    this.#reconnectMs = options.reconnectMs;
+    this.#pool = new Pool(options.host, options.open, options.clock);
+    this.#hasLiveOutput = !options.hasNoLiveOutput;
+    this.#closed = options.closed;
+    // Its jobs bear the time, because an earlier process of the same run may have left records.
+    const unique = `${options.host.replaceAll(/[^\w.-]/g, '_')}-${options.clock.now().toString(36)}`;
+    this.#files = new Files(options.host, unique, job => this.run(job));
+  }
+
+  /** Opens the first channel, so that a host that cannot be reached is known at once. Throws `Unreachable`. */
+  async connect({ earlier, over }: { readonly earlier?: EarlierJobs; readonly over?: Over } = {}): Promise<this> {
+    const channel = await this.#pool.acquireAtOnce();
+    try {
+      this.directory = channel.records;
+      await earlier?.settle(this.#host, channel);
+      if (over && channel.others.length > 0)
+        for (const run of await over(channel.others)) await channel.request(`sweep ${run}`);
+      this.#pool.release(channel);
+      return this;
+    } catch (error) {
+      this.#pool.release(channel);
+      await this.#pool.close({ keepsRecords: earlier !== undefined });
+      if (error instanceof ChannelLost) throw new Unreachable(this.#host, error.message);
+      throw error;
+    }
+  }
+
+  async execute(job: Job): Promise<Out> {
+    const { input, ...rest } = job;
+    return textOf(await this.run(input === undefined ? rest : { ...rest, input: Buffer.from(input) }));
+  }
+
+  async recover({ id, directory }: JobRecord): Promise<Out | 'never' | undefined> {
+    if (!JOB_ID.test(id)) return undefined;
+    try {
+      for (const attempt of attemptIds(id)) {
+        const reply = await this.#settle(attempt, { argv: [id] }, directory, 'the run was interrupted');
+        if (reply.state === 'never') continue;
+        return reply.state === 'done' ? textOf({ ...reply, durationMs: 0 }) : undefined;
+      }
+      return 'never';
+    } catch (error) {
+      if (error instanceof AnswerLost) return undefined;
+      throw error;
+    }
+  }
+
+  readFile(path: string, signal: AbortSignal): Promise<Uint8Array | undefined> {
+    return this.#files.read(path, signal);
+  }
+
+  writeFile(path: string, bytes: Uint8Array, mode: number, signal: AbortSignal): Promise<void> {
+    return this.#files.write(path, bytes, mode, signal);
+  }
+
+  /** Looks that nobody waits for any more (another host answered first) are ended before; else their records would stay. */
+  async close(options?: { readonly keepsRecords: boolean }): Promise<void> {
+    const looks = [...this.#looks];
+    for (const { stop } of looks) stop();
+    if (looks.length > 0) {
+      const enough = new AbortController();
+      const limit = this.#clock.sleep(LOOKS_END_MS, enough.signal).catch(() => {});
+      await Promise.race([Promise.allSettled(looks.map(({ ended }) => ended)), limit]);
+      enough.abort();
+    }
+    await this.#pool.close(options);
+    await this.#closed?.();
+  }
+
+  async run(job: ByteJob): Promise<ByteOut> {
+    const startedMs = this.#clock.now();
+    const stopping = new AbortController();
+    const timer = new AbortController();
+    const cancel = () => stopping.abort(new Cancelled(`${this.#host}: ${named(job)} was stopped`));
+    if (job.signal.aborted) cancel();
+    job.signal.addEventListener('abort', cancel, { once: true });
+    if (job.timeoutMs !== undefined) {
+      const seconds = job.timeoutMs / 1000;
+      void this.#clock.sleep(job.timeoutMs, timer.signal).then(
+        () => stopping.abort(new Failure('timed-out', `${named(job)} took longer than ${seconds} s and was ended`)),
+        () => {},
+      );
+    }
+    const look = { stop: cancel, ended: this.#finish(job, stopping.signal) };
+    if (job.onOutput && this.#hasLiveOutput) this.#follow(job.id, job.onOutput, timer.signal);
+    if (onlyLooks(job.id)) this.#looks.add(look);
+    try {
+      const { code, stdout, stderr } = await look.ended;
+      return { code, stdout, stderr, durationMs: this.#clock.now() - startedMs };
+    } finally {
+      this.#looks.delete(look);
+      timer.abort(NOT_NEEDED);
+      job.signal.removeEventListener('abort', cancel);
+    }
+  }
+
+  /** Over a channel of its own, because that of the job is busy. */
+  #follow(id: string, tell: (line: string) => void, over: AbortSignal): void {
+    let asked = 0;
+    const read = async () => {
+      const channel = await this.#pool.acquire(over);
+      try {
+        asked += 1;
+        const name = `tail-${id.replaceAll('.do-', '-')}-${asked}`;
+        const reply = await channel.request(`run ${name} 0 ${tailCommand(id)}`);
+        return reply.state === 'done' ? reply.stdout.toString() : '';
+      } finally {
+        this.#pool.release(channel);
+      }
+    };
+    const following = { stop: () => {}, ended: followOutput(read, tell, { clock: this.#clock, over }) };
+    this.#looks.add(following);
+    void following.ended.then(() => this.#looks.delete(following));
+  }
+
+  /** Sends it, and once more where the host says that the first one never began. */
+  async #finish(job: ByteJob, stopping: AbortSignal): Promise<Reply & { state: 'done' }> {
+    for (const id of attemptIds(job.id)) {
+      const reply = await this.#try(id, job, stopping);
+      stopping.throwIfAborted();
+      if (reply.state === 'done') return reply;
+    }
+    throw new Unreachable(this.#host, 'the connection broke twice before the command could be started');
+  }
+
+  async #try(id: string, job: ByteJob, stopping: AbortSignal): Promise<Reply> {
+    if (!JOB_ID.test(id)) throw new Error(`not usable as the name of a job: ${id}`);
+    const size = job.input?.length ?? 0;
+    const line = `run ${id} ${size} ${commandText(job.argv, job, size > 0)}`;
+    const channel = await (job.isPipelined ? this.#pool.acquireShared('run') : this.#pool.acquire(stopping));
+    if (stopping.aborted) this.#pool.release(channel);
+    stopping.throwIfAborted();
+    this.directory = channel.records;
+    const answered = new AbortController();
+    let ending: Promise<void> | undefined;
+    let stubborn = false;
+    const end = () => {
+      ending = this.#end(id, job);
+      void ending
+        .then(() => this.#clock.sleep(STUBBORN_MS, answered.signal))
+        .then(
+          () => {
+            stubborn = true;
+            channel.abandon();
+          },
+          () => {},
+        );
+    };
+    stopping.addEventListener('abort', end, { once: true });
+    try {
+      const reply = await channel.request(line, job.input).catch((error: unknown) => {
+        if (!(error instanceof ChannelLost)) throw error;
+        if (stubborn) throw this.#lost(job, 'it could not be ended');
+        return this.#settle(id, job, channel.records, error.message);
+      });
+      answered.abort(NOT_NEEDED);
+      await ending;
+      if (reply.state === 'vanished')
+        throw this.#lost(job, 'its record ends before its end, as after a boot or where /run is full');
+      return reply;
+    } finally {
+      answered.abort(NOT_NEEDED);
+      stopping.removeEventListener('abort', end);
+      this.#pool.release(channel);
+    }
+  }
+
+  /** Finds the record of a job whose answer did not come, and waits for its end. */
+  async #settle(id: string, job: Pick<Job, 'argv' | 'isPipelined'>, records: string, firstWhy: string): Promise<Reply> {
+    let why = firstWhy;
+    let deadlineMs = this.#clock.now() + this.#reconnectMs;
+    for (let losses = 0; losses < MOST_LOSSES && !this.#pool.closed && this.#clock.now() < deadlineMs; ) {
+      let channel: Channel | undefined;
+      try {
+        channel = await (job.isPipelined ? this.#pool.acquireShared('settle') : this.#pool.acquireAtOnce());
+        const reply = await channel.request(`settle ${id}`);
+        // Where the records are others, as after a boot, the absence of one shows nothing.
+        if (reply.state === 'never' && channel.records !== records)
+          throw this.#lost(job, 'its record is gone, as after a boot');
+        return reply;
+      } catch (error) {
+        if (error instanceof ChannelLost) losses += 1;
+        else if (!(error instanceof Unreachable)) throw error;
+        if (channel !== undefined) deadlineMs = this.#clock.now() + this.#reconnectMs;
+        why = error.message;
+      } finally {
+        if (channel !== undefined) this.#pool.release(channel);
+      }
+      await this.#clock.sleep(RECONNECT_EVERY_MS, new AbortController().signal);
+    }
+    throw this.#lost(job, why);
+  }
+
+  /** Ends a job that another channel waits for. If the host cannot be reached, that channel reports it. */
+  async #end(id: string, job: ByteJob): Promise<void> {
+    let channel: Channel | undefined;
+    try {
+      channel = await (job.isPipelined ? this.#pool.acquireShared('end') : this.#pool.acquireAtOnce());
+      await channel.request(`end ${id}`);
+    } catch (error) {
+      if (!(error instanceof ChannelLost || error instanceof Unreachable)) throw error;
+    } finally {
+      if (channel !== undefined) this.#pool.release(channel);
+    }
+  }
+
+  #lost(job: Pick<Job, 'argv'>, why: string): AnswerLost {
+    return new AnswerLost(this.#host, named(job), why);
+  }
+}
+
+/** Text is kept several times over, by lines too, and a host may send what it likes. */
+const MOST_TEXT = 16 * 2 ** 20;
+
+/** What a command printed, as text. Throws Failure `command-failed` where it is more than 16 MiB. */
+export function textOf({ stdout, stderr, ...out }: ByteOut): Out {
+  if (stdout.length + stderr.length > MOST_TEXT) {
+    throw new Failure('command-failed', 'a command printed more than 16 MiB', {
+      hint: 'have it print to a file, and read what is needed of that',
+    });
+  }
+  return { ...out, stdout: stdout.toString(), stderr: stderr.toString() };
+}
+
+/** A command as messages name it: short enough for a line. */
+function named(job: Pick<Job, 'argv'>): string {
+  const text = job.argv.join(' ').replaceAll(/\s+/g, ' ');
+  return '`' + (text.length > 60 ? text.slice(0, 59) + '…' : text) + '`';
+}

@@ -1,0 +1,38 @@
+import type { Clock } from '../../core/host.ts';
+
+/** What takes less is shown when it is over. */
+const EVERY_MS = 2_000;
+/** So much of the end of each stream is looked at. */
+const TAIL_BYTES = 2_000;
+
+/** The shell text of a job that reads the end of what another job has printed so far; `$base` is the driver's. */
+export function tailCommand(id: string): string {
+  return `exec tail -q -c ${TAIL_BYTES} "$base/${id}.out" "$base/${id}.err"`;
+}
+
+/** The last whole line: half of one might hold half of a secret, which nothing would mask. */
+export function lastWholeLine(tail: string): string | undefined {
+  const lines = tail.split(/[\r\n]/);
+  const from = Buffer.byteLength(tail) < TAIL_BYTES ? 0 : 1;
+  return lines.slice(from, -1).findLast(line => line.trim() !== '');
+}
+
+/** Tells the last line that a long job has printed, as often as it is another one, until `over` fires. Never throws. */
+export async function followOutput(
+  read: () => Promise<string>,
+  tell: (line: string) => void,
+  { clock, over }: { readonly clock: Clock; readonly over: AbortSignal },
+): Promise<void> {
+  let told: string | undefined;
+  try {
+    for (;;) {
+      await clock.sleep(EVERY_MS, over);
+      const line = lastWholeLine(await read());
+      if (line === undefined || line === told || over.aborted) continue;
+      told = line;
+      tell(line);
+    }
+  } catch {
+    // The job is over, or its host can't be asked: what it printed is in its answer.
+  }
+}

@@ -1,0 +1,94 @@
+import { execa } from 'execa';
+import { AnswerLost, Cancelled, Failure } from '../../core/failure.ts';
+import { INPUT_FILE, type Out } from '../../core/host.ts';
+import type { InventoryHost } from '../../core/inventory.ts';
+import type { Connection, Job } from '../../core/transport.ts';
+import { passwordLines, sudoCommand } from './become.ts';
+import { exportStatements } from './driver.ts';
+import { Files } from './files.ts';
+import { type ByteJob, type ByteOut, textOf } from './jobs.ts';
+import type { OpenOptions } from './local.ts';
+import { quote } from './quote.ts';
+
+const SSH_FAILED = 255;
+
+/**
+ * Each command an `ssh host command`, for hosts whose shell cannot be driven. There are no records, so a broken connection
+ * means that the answer is lost; ending a command ends only this side of it.
+ */
+export function openPlain(
+  { name: host, ...login }: InventoryHost,
+  sshArgs: (command: string) => readonly string[],
+  closed: () => Promise<void>,
+  { clock, environment }: OpenOptions,
+): Connection {
+  const run = async (job: ByteJob): Promise<ByteOut> => {
+    const startedMs = clock.now();
+    const what = '`' + (job.argv[0] ?? '') + '`';
+    if (job.signal.aborted) throw new Cancelled(`${host}: ${what} was stopped`);
+    if (job.argv.some(a => a.includes(INPUT_FILE))) {
+      throw new Failure('command-failed', `${host}: its login shell cannot keep the input of ${what} in a file`);
+    }
+    const child = execa('ssh', sshArgs(startOf(login)), {
+      input: Buffer.concat([Buffer.from(`${passwordLines(login)}${lineOf(job)}\n`), job.input ?? Buffer.alloc(0)]),
+      encoding: 'buffer',
+      stripFinalNewline: false,
+      // Not in the terminal's process group: Ctrl-C is ours to handle.
+      detached: true,
+      reject: false,
+      extendEnv: false,
+      env: { ...environment },
+    });
+    const ended = new AbortController();
+    void child.then(() => ended.abort());
+    const limitMs = job.timeoutMs ?? Number.POSITIVE_INFINITY;
+    const stopped = clock.sleep(limitMs, AbortSignal.any([job.signal, ended.signal])).then(
+      () => 'timed out' as const,
+      () => 'cancelled' as const,
+    );
+    const result = await Promise.race([child, stopped]);
+    // The master holds the pipes of a killed ssh open until the far end is done, so its end is not waited for.
+    if (typeof result === 'string') child.kill('SIGKILL');
+    if (result === 'cancelled') throw new Cancelled(`${host}: ${what} was stopped; it may go on there`);
+    if (result === 'timed out') {
+      throw new Failure('timed-out', `${what} took longer than ${(job.timeoutMs ?? 0) / 1000} s; it may go on there`);
+    }
+    const [stdout, stderr] = [Buffer.from(result.stdout), Buffer.from(result.stderr)];
+    // ssh's own failure and a command's status 255 look the same here.
+    if (result.exitCode === SSH_FAILED || result.exitCode === undefined) {
+      throw new AnswerLost(host, what, stderr.toString().trim().split('\n').at(-1) || 'ssh ended with 255');
+    }
+    return { code: result.exitCode, stdout, stderr, durationMs: clock.now() - startedMs };
+  };
+  const files = new Files(host, 'plain', run);
+  // Each takes a session, of which sshd allows only a few.
+  let pipeline: Promise<unknown> = Promise.resolve();
+  return {
+    async execute({ input, ...rest }: Job): Promise<Out> {
+      const start = async () => textOf(await run(input === undefined ? rest : { ...rest, input: Buffer.from(input) }));
+      if (!rest.isPipelined) return await start();
+      const out = pipeline.then(start, start);
+      pipeline = out;
+      return await out;
+    },
+    readFile: (path, signal) => files.read(path, signal),
+    writeFile: (path, bytes, mode, signal) => files.write(path, bytes, mode, signal),
+    close: closed,
+  };
+}
+
+/** Reads the command from the first line of stdin, and leaves it the rest: everybody on both machines can read command lines. */
+const READ_JOB = 'nl=$(printf "\\nx"); nl=${nl%x}; IFS= read -r job; eval "$job"';
+
+function startOf({ become, becomePassword }: Omit<InventoryHost, 'name'>): string {
+  const argv = ['sh', '-c', READ_JOB];
+  return become ? sudoCommand(become, becomePassword !== undefined, argv) : argv.map(word => quote(word)).join(' ');
+}
+
+function lineOf({ argv, cwd, environment }: ByteJob): string {
+  return [
+    ...(cwd === undefined ? [] : [`cd -- ${quote(cwd)} || exit 125`]),
+    ...exportStatements({ LC_ALL: 'C', ...environment }),
+    `exec ${argv.map(word => quote(word)).join(' ')}`,
+  ].join('; ');
+}

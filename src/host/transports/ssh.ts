@@ -1,0 +1,162 @@
+import { Failure, Unreachable } from '../../core/failure.ts';
+import type { InventoryHost } from '../../core/inventory.ts';
+import { shellCommand } from '../../core/manual-steps.ts';
+import type { Connection } from '../../core/transport.ts';
+import { closeConnection, connectionFolder, type Opener, socketIn } from './abandoned.ts';
+import { becomeFailure, shellAs, withPassword } from './become.ts';
+import { Channel, NoDriver } from './channel.ts';
+import { type Child, startChild } from './child.ts';
+import type { Fleet } from './clustershell/fleet.ts';
+import { driver } from './driver.ts';
+import { Jobs } from './jobs.ts';
+import { defaults, type OpenOptions } from './local.ts';
+import { openPlain } from './plain.ts';
+import { troubleOf } from './ssh-trouble.ts';
+
+export interface SshOptions extends OpenOptions {
+  /** Options before all others, such as `['-F', '/path/to/config']`. */
+  readonly sshArgs?: readonly string[];
+  /** Limits the handshakes of many hosts at once. */
+  readonly takeTurn?: <T>(work: () => Promise<T>) => Promise<T>;
+  /** For hosts that are reached through gateways. */
+  readonly fleet?: Fleet;
+  /** This process, so that others can clean up after it if it is killed. */
+  readonly opener?: Opener;
+}
+
+/** The user's configuration, keys, agent and known_hosts stay in force; these only keep ssh from asking, and its channels clean. */
+const FIXED = [
+  'BatchMode=yes',
+  'RequestTTY=no',
+  'RemoteCommand=none',
+  'ClearAllForwardings=yes',
+  'ForwardX11=no',
+  'PermitLocalCommand=no',
+];
+/** These keep ssh quiet and bounded, unless options of the host say otherwise. */
+const USUAL = ['ConnectTimeout=10', 'ServerAliveInterval=5', 'ServerAliveCountMax=3', 'LogLevel=ERROR'];
+/** An unused master ends by itself, so the master of a killed run does not stay. */
+const IDLE_S = 60;
+const SSH_FAILED = 255;
+
+/**
+ * A host through the machine's OpenSSH: one master connection, and over it shells that stay. Where no shell can be driven
+ * there, each command is an `ssh host command` of its own, without a record. Throws `Unreachable`.
+ */
+export async function openSsh(host: InventoryHost, run: string, options: SshOptions): Promise<Connection> {
+  const { clock, environment, graceMs = defaults.graceMs, reconnectMs = defaults.reconnectMs } = options;
+  const master = await Master.start(host, options);
+  const openOver = (start: (command: string) => Child) =>
+    Channel.open(start, { run, host: host.name }, graceMs, clock, options.signal);
+  const openDirect = async () => {
+    if (options.signal?.aborted) throw master.unreachable('it is not waited for any longer');
+    return await openOver(command =>
+      withPassword(host, startChild('ssh', master.args(shellAs(host, command)), environment)),
+    );
+  };
+  const { fleet, takeTurn = work => work() } = options;
+  const openThroughGateway = async (): Promise<Channel> => {
+    const carried = await fleet?.open(host, driver(run, graceMs));
+    // All gateways may be lost, and many hosts come at once.
+    if (!carried) return await takeTurn(openDirect);
+    try {
+      return await openOver(() => carried.shell);
+    } catch (error) {
+      if (carried.carrier.isBroken) return await openThroughGateway();
+      throw error;
+    }
+  };
+  const open = async () => {
+    try {
+      return await (host.via ? openThroughGateway() : openDirect());
+    } catch (error) {
+      if (!(error instanceof NoDriver)) throw error;
+      const refused = becomeFailure(host, error);
+      if (refused) throw refused;
+      if (error.code === SSH_FAILED) throw master.unreachable(error.stderr);
+      if (error.code === undefined) throw master.unreachable(`${error.message}\n${error.stderr}`);
+      throw new NotDrivable(host.name, error.message);
+    }
+  };
+  try {
+    const hasNoLiveOutput = host.via !== undefined;
+    const jobs = new Jobs({ host: host.name, clock, reconnectMs, open, hasNoLiveOutput, closed: () => master.stop() });
+    return await jobs.connect(options);
+  } catch (error) {
+    if (error instanceof NotDrivable)
+      return openPlain(
+        host,
+        command => master.args(command),
+        () => master.stop(),
+        options,
+      );
+    await master.stop();
+    throw error;
+  }
+}
+
+const asOptions = (options: readonly string[]): readonly string[] => options.flatMap(option => ['-o', option]);
+
+/** The options of a host, in Ansible's order: of two values for one option, ssh takes the first. */
+function optionsOf(host: Omit<InventoryHost, 'name' | 'address'>): readonly string[] {
+  const { user, port, identityFile, checksHostKey, connectTimeoutS } = host;
+  const { sshArgs = [], sshCommonArgs = [], sshExtraArgs = [] } = host;
+  return [
+    ...sshArgs,
+    ...asOptions(checksHostKey === false ? ['StrictHostKeyChecking=no'] : []),
+    ...(user === undefined ? [] : ['-l', user]),
+    ...(port === undefined ? [] : ['-p', String(port)]),
+    ...(identityFile === undefined ? [] : ['-i', identityFile]),
+    ...asOptions(connectTimeoutS === undefined ? [] : [`ConnectTimeout=${connectTimeoutS}`]),
+    ...sshCommonArgs,
+    ...sshExtraArgs,
+  ].filter(word => !/^-t+$/.test(word));
+}
+
+/** Login works, but there is no POSIX shell with coreutils. */
+class NotDrivable extends Unreachable {}
+
+/** The one connection to a host that its channels share. The first ssh that finds none opens it, and leaves it in the background. */
+class Master {
+  readonly #host: InventoryHost;
+  readonly #options: SshOptions;
+  readonly #directory: string;
+
+  private constructor(host: InventoryHost, options: SshOptions, directory: string) {
+    this.#host = host;
+    this.#options = options;
+    this.#directory = directory;
+  }
+
+  static async start(host: InventoryHost, options: SshOptions): Promise<Master> {
+    if (host.address.startsWith('-') || host.user?.startsWith('-')) {
+      throw new Failure('invalid-inventory', `${host.name}: an address or a user cannot begin with -`);
+    }
+    return new Master(host, options, await connectionFolder(host.name, options.opener));
+  }
+
+  /** The arguments of an ssh that uses the connection. */
+  args(command: string): string[] {
+    const shared = ['ControlMaster=auto', `ControlPersist=${IDLE_S}`, `ControlPath=${socketIn(this.#directory)}`];
+    return [
+      ...(this.#options.sshArgs ?? []),
+      ...asOptions([...shared, ...FIXED]),
+      ...optionsOf(this.#host),
+      ...asOptions(USUAL),
+      ...[this.#host.address, command],
+    ];
+  }
+
+  unreachable(stderr: string): Unreachable {
+    const { name, address, user, ...others } = this.#host;
+    const target = `${user === undefined ? '' : `${user}@`}${address}`;
+    const command = shellCommand(['ssh', ...optionsOf(others), target, 'true']);
+    const { why, hint, presence } = troubleOf(stderr, { name, address, command });
+    return new Unreachable(name, why, hint, presence);
+  }
+
+  /** Never throws. */
+  async stop(): Promise<void> {
+    await closeConnection(this.#directory);
+  }
+}

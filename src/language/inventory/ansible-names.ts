@@ -1,0 +1,49 @@
+import { connectionVarNames } from '../../core/ansible/connection-vars.ts';
+import type { Entry } from '../syntax/document.ts';
+import type { Findings } from '../syntax/findings.ts';
+
+/** Vars that have Ansible's meaning besides these: for groups, and for modules of Ansible. */
+const MEANT = new Set([
+  'ansible_group_priority',
+  'ansible_python_interpreter',
+  'ansible_become',
+  'ansible_become_user',
+  'ansible_become_flags',
+]);
+
+const PASSWORD = /^ansible_(?:\w+_)?pass(?:word)?$/;
+const KEYS = 'log in with a key or a ticket: a password is never asked for; see docs/transports.md';
+const CONFIG = "write it into ssh's configuration (~/.ssh/config): it is in force";
+const ROOT = 'log in as the user that is meant (`ansible_user`), or write `become: true` at the play or the task';
+const NO_PYTHON = 'remove it: nothing of Python is needed on a host';
+const NO_SHELL = 'remove it: hosts need a POSIX sh, and no other shell is used';
+
+/** Ansible's other vars of this kind: what to do instead. Without the `harmless` ones a host would be reached otherwise than meant. */
+const replacements: readonly (readonly [pattern: RegExp, hint: string, harmless?: 'harmless'])[] = [
+  [PASSWORD, KEYS],
+  [/^ansible_become_method$/, 'users are always changed with `sudo`', 'harmless'],
+  [/^ansible_(become\w*|sudo\w*|su|su_\w+)$/, ROOT],
+  [/^ansible_(sftp|scp)_extra_args$/, 'remove it: files travel over the connection of ssh', 'harmless'],
+  [/^ansible_ssh_(executable|retries|pipelining|transfer_method|use_tty)$/, CONFIG, 'harmless'],
+  [/^ansible_(pipelining|timeout)$/, CONFIG, 'harmless'],
+  [/^ansible_(?=\w*python)\w+$/, NO_PYTHON, 'harmless'],
+  [/^ansible_\w+_interpreter$/, NO_PYTHON, 'harmless'],
+  [/^ansible_(shell_type|shell_executable|shell_allow_world_readable_temp|remote_tmp)$/, NO_SHELL, 'harmless'],
+  [
+    /^ansible_(winrm|psrp|httpapi|netconf|network|docker|paramiko)_\w+$/,
+    'hosts are reached by ssh, or are this machine',
+  ],
+];
+
+/** Reports a var of Ansible's that has no meaning here. */
+export function checkAnsibleName({ key, keySpan, value }: Entry, found: Findings): void {
+  // In INI a value has the place of its whole assignment.
+  if (PASSWORD.test(key)) found.hide({ ...value.span, start: Math.max(value.span.start, keySpan.end + 1) });
+  if (!key.startsWith('ansible_') || Object.hasOwn(connectionVarNames, key) || MEANT.has(key)) return;
+  if (key === 'ansible_become_method' && value.kind === 'scalar' && value.value === 'sudo') return;
+  const [, hint, harmless] = replacements.find(([pattern]) => pattern.test(key)) ?? [];
+  const report = hint !== undefined && !harmless ? found.error.bind(found) : found.warning.bind(found);
+  report('invalid-inventory', keySpan, `\`${key}\` has no meaning of its own here`, {
+    hint: hint ?? 'it is a var like any other; give one of your own a name that does not begin with ansible_',
+  });
+}

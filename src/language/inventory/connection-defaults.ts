@@ -1,0 +1,25 @@
+import type { ConnectionVars, Inventory, InventoryHost } from '../../core/inventory.ts';
+import type { Json } from '../../core/value.ts';
+
+/** What options and Ansible's configuration say of all hosts. */
+export interface HostDefaults {
+  readonly reached: ConnectionVars;
+  readonly vars: Readonly<Record<string, Json>>;
+}
+
+/** An inventory whose hosts have the defaults, where they don't say otherwise themselves. */
+export function withHostDefaults(inventory: Inventory, { reached, vars }: HostDefaults): Inventory {
+  const { hosts, grownHost } = inventory;
+  const completed = (host: InventoryHost): InventoryHost => {
+    const hasConnection = host.connection === 'local' || Object.hasOwn(host.vars, 'ansible_connection');
+    const connection = hasConnection ? host.connection : (reached.connection ?? host.connection);
+    const { via, ...others } = reached;
+    const carried = via && connection === 'ssh' ? { via } : {};
+    return { ...others, ...carried, ...host, connection, vars: { ...vars, ...host.vars } };
+  };
+  return {
+    ...inventory,
+    hosts: new Map([...hosts].map(([name, host]) => [name, completed(host)])),
+    ...(grownHost ? { grownHost: (name, growth) => completed(grownHost(name, growth)) } : {}),
+  };
+}

@@ -1,0 +1,81 @@
+import { connectionVarNames, readConnectionVar } from '../../core/ansible/connection-vars.ts';
+import { Failure } from '../../core/failure.ts';
+import type { ConnectionVars } from '../../core/inventory.ts';
+import type { Machine, Scope, Template } from '../../core/template.ts';
+import { type Json, Unknown, type Value } from '../../core/value.ts';
+import type { Findings } from '../syntax/findings.ts';
+import type { Vars } from './parsed-inventory.ts';
+
+interface HostVars {
+  readonly values: Readonly<Record<string, Json>>;
+  readonly templates: ReadonlyMap<string, Template>;
+}
+
+/** How Ansible's vars of a host say that it is reached; expressions in them see the host's own vars. */
+export function connectionVarsOf(
+  host: string,
+  vars: Vars,
+  hostVars: HostVars,
+  found: Findings,
+  machine?: Machine,
+): ConnectionVars {
+  let reached: ConnectionVars = {};
+  for (const name of Object.keys(connectionVarNames)) {
+    const entry = vars.get(name);
+    if (!entry) continue;
+    const wrong = (message: string, hint: string) =>
+      found.error('invalid-inventory', entry.value.span, message, { hint });
+    const value = rendered(name, host, hostVars, machine, wrong);
+    // What a lookup finds is not known to lint.
+    if (value === undefined || value instanceof Unknown) continue;
+    const read = readConnectionVar(name, value);
+    if ('wanted' in read) {
+      wrong(`\`${name}\` must be ${read.wanted}`, read.hint);
+      continue;
+    }
+    reached = { ...reached, ...read };
+    if (read.unsupportedConnection === undefined) continue;
+    const message = `${host} cannot be reached: quorate has no connection \`${value}\``;
+    found.warning('invalid-inventory', entry.value.span, message, {
+      hint: 'hosts are reached by ssh, or are this machine',
+    });
+  }
+  return reached;
+}
+
+function rendered(
+  name: string,
+  host: string,
+  { values, templates }: HostVars,
+  machine: Machine | undefined,
+  wrong: (message: string, hint: string) => void,
+): Value | undefined {
+  const rendering = new Set<string>();
+  const scope: Scope = {
+    machine,
+    get: wanted => {
+      if (wanted === 'inventory_hostname') return host;
+      const template = templates.get(wanted);
+      if (!template) return Object.hasOwn(values, wanted) ? values[wanted] : undefined;
+      if (rendering.has(wanted)) return undefined;
+      rendering.add(wanted);
+      try {
+        return template.render(scope);
+      } finally {
+        rendering.delete(wanted);
+      }
+    },
+  };
+  try {
+    return scope.get(name);
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error;
+    // A play or `-e` may define it: each task evaluates the variable again. Only the address must be known to guards, too.
+    if (error.code === 'undefined-name' && connectionVarNames[name] !== 'address') return undefined;
+    wrong(
+      `\`${name}\` of ${host}: ${error.message}`,
+      'how a host is reached is worked out from the vars of the inventory',
+    );
+    return undefined;
+  }
+}

@@ -1,0 +1,63 @@
+import { posix } from 'node:path';
+import { Failure } from '../../core/failure.ts';
+import type { Inventory, InventoryHost } from '../../core/inventory.ts';
+import type { ReadFile } from '../syntax/files.ts';
+import type { ParsedInventory } from './parsed-inventory.ts';
+
+/** The names of this machine, as in Ansible. */
+const NAMES = ['localhost', '127.0.0.1', '::1'] as const;
+
+/** Variables that say how other hosts are reached may make no sense here. */
+function varsOf(name: string, { grownHost, varsOfGroup }: Inventory): Pick<InventoryHost, 'vars' | 'templates'> {
+  try {
+    return grownHost?.(name, { vars: {}, groups: ['all'], parentsOf: () => [] }) ?? { vars: {} };
+  } catch (error) {
+    if (error instanceof Failure) return varsOfGroup?.('all') ?? { vars: {} };
+    throw error;
+  }
+}
+
+function hereAs(name: string, inventory: Inventory): InventoryHost {
+  const { vars, templates } = varsOf(name, inventory);
+  return {
+    name,
+    connection: 'local',
+    address: '127.0.0.1',
+    vars: { ansible_connection: 'local', ...vars },
+    ...(templates ? { templates } : {}),
+    isImplicit: true,
+  };
+}
+
+/** An inventory without hosts of its own, for playbooks that only run on this machine. */
+export const emptyInventory: ParsedInventory = { origin: 'localhost', hosts: new Map(), groups: new Map() };
+
+/** As in Ansible, `localhost` can be named without being in the inventory. It is not part of `all`, and has its
+ * variables, and those in `host_vars`. */
+export function withLocalhost(inventory: Inventory): Inventory {
+  const missing = NAMES.filter(name => !inventory.hosts.has(name)).map(
+    name => [name, hereAs(name, inventory)] as const,
+  );
+  return { ...inventory, hosts: new Map([...inventory.hosts, ...missing]) };
+}
+
+/** True for a playbook whose plays, with those that it imports, all run on this machine, or on hosts that they add themselves. */
+export function runsOnlyHere(path: string, readFile: ReadFile): boolean {
+  const playbook = withImports(path, readFile, new Set());
+  // Also with a tab or a no-break space, so that the error about these is the only one.
+  const hosts = [...playbook.matchAll(/^(?:[- \u00a0][ \u00a0]|-?\t)hosts:[ \t\u00a0]*["']?([^\s"']*)/gm)].map(
+    ([, name]) => name,
+  );
+  const isHere = (name: string | undefined) => NAMES.some(one => one === name);
+  return hosts.length > 0 && (hosts.every(isHere) || (hosts.some(isHere) && /\b(?:add_host|group_by):/.test(playbook)));
+}
+
+/** The text of a playbook, and those of the playbooks that it imports. */
+function withImports(path: string, readFile: ReadFile, seen: Set<string>): string {
+  if (seen.has(path)) return '';
+  seen.add(path);
+  const text = readFile(path) ?? '';
+  const imported = [...text.matchAll(/^- (?:\w+\.\w+\.)?import_playbook:[ \t]*["']?([^\s"']+)/gm)];
+  const others = imported.map(([, name = '']) => withImports(posix.join(posix.dirname(path), name), readFile, seen));
+  return [text, ...others].join('\n');
+}

@@ -1,0 +1,137 @@
+import type { ConnectionVars } from '../../core/inventory.ts';
+import type { Span } from '../../core/source.ts';
+import type { Entry } from '../syntax/document.ts';
+import type { Findings } from '../syntax/findings.ts';
+import { hostNames, type NamedHosts } from './host-names.ts';
+
+/** Most hosts that an inventory names, each time it does: a few lines with ranges soon stand for millions. */
+const MOST_HOSTS = 50_000;
+
+/** Most groups that are named below others: who asks what is in them goes through all. */
+const MOST_CHILDREN = 5_000;
+
+/** Vars by name, as they are written; values may hold expressions. */
+export type Vars = ReadonlyMap<string, Entry>;
+
+export interface ParsedHost {
+  readonly reached: ConnectionVars;
+  readonly vars: Vars;
+}
+
+export interface ParsedGroup {
+  /** Hosts that are named in it, without those of the groups below it. */
+  readonly hosts: ReadonlySet<string>;
+  readonly children: ReadonlySet<string>;
+  readonly vars: Vars;
+}
+
+/** What an inventory says, whatever it is written in, before the vars are laid over each other. Both maps are in order. */
+export interface ParsedInventory {
+  readonly origin: string;
+  readonly hosts: ReadonlyMap<string, ParsedHost>;
+  readonly groups: ReadonlyMap<string, ParsedGroup>;
+}
+
+/** Several inventories as one: of variables with the same name, those of the last count. */
+export function combineInventories(all: readonly ParsedInventory[]): ParsedInventory | undefined {
+  const [first, ...others] = all;
+  if (!first || others.length === 0) return first;
+  const hosts = new Map<string, ParsedHost>();
+  const groups = new Map<string, ParsedGroup>();
+  for (const inventory of all) {
+    for (const [name, { reached, vars }] of inventory.hosts) {
+      const known = hosts.get(name);
+      hosts.set(name, { reached: { ...known?.reached, ...reached }, vars: new Map([...(known?.vars ?? []), ...vars]) });
+    }
+    for (const [name, group] of inventory.groups) {
+      const known = groups.get(name) ?? emptyGroup();
+      groups.set(name, {
+        hosts: new Set([...known.hosts, ...group.hosts]),
+        children: new Set([...known.children, ...group.children]),
+        vars: new Map([...known.vars, ...group.vars]),
+      });
+    }
+  }
+  return { origin: all.map(({ origin }) => origin).join(', '), hosts, groups };
+}
+
+interface Group {
+  readonly hosts: Set<string>;
+  readonly children: Set<string>;
+  readonly vars: Map<string, Entry>;
+}
+
+interface Host {
+  reached: ConnectionVars;
+  readonly vars: Map<string, Entry>;
+}
+
+/** Takes down what the readers of the several formats find. */
+export class InventoryBuilder implements ParsedInventory {
+  readonly origin: string;
+  readonly hosts = new Map<string, Host>();
+  readonly groups = new Map<string, Group>([['all', emptyGroup()]]);
+  readonly #found: Findings;
+  #named = 0;
+  #children = 0;
+
+  constructor(origin: string, found: Findings) {
+    this.origin = origin;
+    this.#found = found;
+  }
+
+  /** The hosts that a name or a range stands for; none, and one finding, once they are too many. */
+  hostNames(text: string, span: Span): NamedHosts {
+    if (this.#named > MOST_HOSTS) return { names: [] };
+    const named = hostNames(text, span, this.#found);
+    this.#named += named.names.length;
+    if (this.#named <= MOST_HOSTS) return named;
+    this.#found.error('invalid-inventory', span, `the inventory names more than ${MOST_HOSTS} hosts`);
+    this.hosts.clear();
+    for (const { hosts } of this.groups.values()) hosts.clear();
+    return { names: [] };
+  }
+
+  group(name: string): Group {
+    const group = this.groups.get(name) ?? emptyGroup();
+    this.groups.set(name, group);
+    return group;
+  }
+
+  /** A host, in a group. What is said later counts. */
+  host(group: string, name: string, reached: ConnectionVars, vars: Iterable<Entry>): void {
+    const host = this.hosts.get(name) ?? { reached: {}, vars: new Map() };
+    host.reached = { ...host.reached, ...reached };
+    for (const entry of vars) host.vars.set(entry.key, entry);
+    this.hosts.set(name, host);
+    this.group(group).hosts.add(name);
+  }
+
+  /** False, and a finding, where the group would belong to itself. */
+  child(parent: string, child: string, span: Span): boolean {
+    this.#children += 1;
+    if (this.#children > MOST_CHILDREN) {
+      const message = `the inventory has more than ${MOST_CHILDREN} groups below others`;
+      if (this.#children === MOST_CHILDREN + 1) this.#found.error('invalid-inventory', span, message);
+      return false;
+    }
+    if (this.#reaches(child, parent)) {
+      this.#found.error('invalid-inventory', span, `the group \`${child}\` belongs to itself`);
+      return false;
+    }
+    this.group(parent).children.add(child);
+    this.group(child);
+    return true;
+  }
+
+  #reaches(from: string, to: string, seen = new Set<string>()): boolean {
+    if (from === to) return true;
+    if (seen.has(from)) return false;
+    seen.add(from);
+    return [...(this.groups.get(from)?.children ?? [])].some(child => this.#reaches(child, to, seen));
+  }
+}
+
+function emptyGroup(): Group {
+  return { hosts: new Set(), children: new Set(), vars: new Map() };
+}

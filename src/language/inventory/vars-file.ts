@@ -1,0 +1,34 @@
+import type { Source } from '../../core/source.ts';
+import { describe, type Entry, type Node } from '../syntax/document.ts';
+import type { Findings } from '../syntax/findings.ts';
+import { parseYaml } from '../syntax/yaml.ts';
+
+/** The vars that a file of names and values holds; a file with nothing in it holds none. */
+export function readVarsFile(source: Source, found: Findings): readonly Entry[] {
+  const { value, diagnostics } = parseYaml(source);
+  found.report(...diagnostics);
+  if (!value || (value.kind === 'scalar' && value.value === null)) return [];
+  if (value.kind !== 'map') {
+    found.error(
+      'invalid-value',
+      value.span,
+      `a file of vars must be a map of names and values, not ${describe(value)}`,
+      {
+        hint: value.kind === 'list' ? 'write `name: value`, without "- "' : undefined,
+      },
+    );
+    return [];
+  }
+  warnOfWords(value, found);
+  return value.entries;
+}
+
+/** Some programs read such a word as a text. */
+export function warnOfWords(node: Node, found: Findings): void {
+  if (node.kind === 'list') for (const item of node.items) warnOfWords(item, found);
+  if (node.kind === 'map') for (const { value } of node.entries) warnOfWords(value, found);
+  if (node.kind !== 'scalar' || node.word === undefined) return;
+  found.warning('boolean-string', node.span, `\`${node.word}\` is a text in YAML 1.2, taken for ${node.value} here`, {
+    hint: `write ${node.value}, or quote it`,
+  });
+}

@@ -1,0 +1,105 @@
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import type { Json } from '../../core/value.ts';
+import { absolutePath } from '../../host/host-path.ts';
+import { readCommand } from '../../host/read-command.ts';
+import type { ModuleResult } from './module-result.ts';
+import type { ParameterPath } from './sent-files.ts';
+import { synchronize } from './synchronize.ts';
+
+type Params = Readonly<Record<string, Json>>;
+
+/** The module that does the work of a task, and its parameters. */
+export interface Work {
+  readonly module: string;
+  readonly params: Params;
+  /** The host on which it runs without `become`, instead of the task's. */
+  readonly on?: string;
+}
+
+/** What Ansible's action plugin does on the control side before the module runs. */
+export interface Action {
+  /** Which module runs on this host. By default, that of the task. */
+  readonly choose?: (params: Params, probe: Probe) => Promise<Work>;
+  /** The parameters that name files of this machine, which travel to the host first. */
+  readonly sends?: (params: Params) => readonly ParameterPath[];
+  /** The result if nothing is left to do, so that the module does not run. */
+  readonly done?: (params: Params, probe: Probe) => Promise<ModuleResult | undefined>;
+  /** Set if its check mode is that of the module that it chooses. */
+  readonly hasCheckMode?: true;
+}
+
+/** `src` is a file of this machine, unless the task says that the host has it. */
+const sendsSource = (params: Params): readonly ParameterPath[] =>
+  isTrue(params.remote_src) || params.copy === false || String(params.src ?? '://').includes('://') ? [] : [['src']];
+
+/** Besides `src`, the files of a form: those with a `filename` and without `content`. */
+function sendsForm(params: Params): readonly ParameterPath[] {
+  const { body, body_format, remote_src } = params;
+  if (body_format !== 'form-multipart' || isTrue(remote_src)) return sendsSource(params);
+  return Object.entries(body ?? {}).flatMap(([field, part]) =>
+    part?.filename !== undefined && !part.content ? [['body', field, 'filename']] : [],
+  );
+}
+
+const isTrue = (value: Json | undefined): boolean => /^(?:true|yes|on|y|t|1)$/i.test(String(value));
+
+const choosesManager = (isKnown: (module: string) => boolean): Action => ({
+  choose: (params, probe) => managerFor(params, probe, isKnown),
+  hasCheckMode: true,
+});
+const forRpm = choosesManager(module => /^(?:dnf5?|yum)$/.test(module));
+
+/** The action plugins of modules that have one, by the full name of the module. Others are not supported. */
+export const actions: Readonly<Record<string, Action>> = {
+  'ansible.builtin.assemble': {
+    // Unlike elsewhere, the host has it by default.
+    sends: ({ remote_src, src }) =>
+      remote_src === undefined || isTrue(remote_src) || src === undefined ? [] : [['src']],
+  },
+  'ansible.builtin.dnf': forRpm,
+  'ansible.builtin.package': choosesManager(() => true),
+  'ansible.builtin.unarchive': { sends: sendsSource, done: whyCreated },
+  'ansible.builtin.uri': { sends: sendsForm },
+  'ansible.builtin.yum': forRpm,
+  'ansible.posix.patch': { sends: sendsSource },
+  'ansible.posix.synchronize': { choose: synchronize, hasCheckMode: true },
+};
+
+/** The programs of package managers, in the order of preference, and their modules. */
+const managers = [
+  ['/usr/bin/apt-get', 'apt'],
+  ['/usr/bin/dnf5', 'dnf5'],
+  ['/usr/bin/dnf', 'dnf'],
+  ['/usr/bin/yum', 'yum'],
+  ['/usr/bin/zypper', 'community.general.zypper'],
+  ['/sbin/apk', 'community.general.apk'],
+  ['/usr/bin/pacman', 'community.general.pacman'],
+] as const;
+
+/** The module itself ignores `creates`. */
+async function whyCreated({ creates }: Params, probe: Probe): Promise<ModuleResult | undefined> {
+  if (typeof creates !== 'string') return undefined;
+  const { code } = await probe.read(readCommand(['test', '-e', await absolutePath(creates, probe)]));
+  return code === 0 ? { changed: false, skipped: true, msg: `skipped, since ${creates} exists` } : undefined;
+}
+
+async function managerFor(
+  { use, use_backend: backend, ...params }: Params,
+  probe: Probe,
+  isKnown: (module: string) => boolean,
+): Promise<Work> {
+  const wanted = String(use ?? backend ?? 'auto');
+  const module = wanted === 'auto' ? await findManager(probe, isKnown) : wanted;
+  return { module: module.replace(/^(?:dnf|yum)4$/, 'dnf'), params };
+}
+
+async function findManager(probe: Probe, isKnown: (module: string) => boolean): Promise<string> {
+  for (const [path, module] of managers.filter(([, module]) => isKnown(module))) {
+    const { code } = await probe.memo(`ansible ${path}`, () => probe.read(readCommand(['test', '-e', path])));
+    if (code === 0) return module;
+  }
+  throw new Failure('task-failed', `${probe.name} has no package manager for this module`, {
+    hint: 'name its module in `use`',
+  });
+}

@@ -1,0 +1,164 @@
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { act, type Module, observe } from '../../core/module.ts';
+import { Type } from '../../core/schema.ts';
+import type { Json } from '../../core/value.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { type Action, actions, type Work } from './actions.ts';
+import { type Bridge, BridgeError, type ModuleTraits, type PackedModule } from './bridge.ts';
+import type { ModuleResult } from './module-result.ts';
+import { packageRisks } from './package-risks.ts';
+import { exclusionFindings } from './parameter-rules.ts';
+import { paramsSchema, paramsValidator, undocumentedFindings } from './parameters.ts';
+import { runPacked } from './run-module.ts';
+import { filesAt, withSentFiles } from './sent-files.ts';
+
+/** A module of Ansible, as far as it is known. */
+export interface Foreign {
+  /** As in the playbook. */
+  readonly name: string;
+  /** Absent: only the name is known. */
+  readonly traits?: ModuleTraits | undefined;
+  /** Absent: the module can only be checked. */
+  readonly bridge?: Bridge;
+}
+
+type Params = Readonly<Record<string, Json>>;
+const asMap = (params: object): Params => Object.fromEntries(Object.entries(params));
+
+/** Modules that change nothing, besides those whose names end with `_info` or `_facts`. */
+const READERS = /^(?:find|getent|setup|\w+_(?:info|facts))$/;
+
+/** Modules whose parameter can be a text, as that of `command`. */
+const TAKES_TEXT = /(?:^|\.)win_(?:command|shell)$/;
+
+/** Makes a module of ours of a module of Ansible. */
+export function ansibleModule(foreign: Foreign): Module {
+  const { name, traits } = foreign;
+  const parameters = parametersIn(foreign);
+  const common = {
+    name,
+    summary: `Runs Ansible's module ${traits?.name ?? name}.`,
+    description: `All about it: \`ansible-doc ${name}\`. How quorate runs it: [ansible-modules.md](ansible-modules.md).`,
+    params: paramsSchema(parameters),
+    returns: Type.Object({}, { additionalProperties: true }),
+    examples: [],
+    failureKeeps: true,
+    setsFacts: 'as-named',
+    secretsIn: (params: object) => secretsIn(asMap(params), new Set(traits?.no_log)),
+    ...(TAKES_TEXT.test(name) ? { freeForm: '_raw_params' } : {}),
+    ...(foreign.bridge ? { checksItself: true as const } : {}),
+    lint: (params: Params) =>
+      traits ? [...exclusionFindings(traits, params), ...undocumentedFindings(traits, params)] : [],
+  } as const;
+  // Without a check mode, a module cannot be kept from changing something.
+  const onlyReads = READERS.test(name.replace(/^.*\./, '')) && traits?.check_mode !== 'none';
+  const module = onlyReads ? reader(common, foreign) : changer(common, foreign);
+  return { ...module, checkParams: paramsValidator(parameters, traits?.action === false ? traits : undefined) };
+}
+
+/** `package` hands its names on to the module of a package manager, which takes a list. */
+function parametersIn({ name, traits }: Foreign): ModuleTraits['parameters'] {
+  const parameters = traits?.parameters ?? {};
+  // The documentation of a project's own module is often behind its code.
+  if (/^(?:ansible\.legacy\.)?\w+$/.test(traits?.name ?? ''))
+    return Object.fromEntries(
+      Object.entries(parameters).map(([key, { choices: _, ...parameter }]) => [key, parameter]),
+    );
+  const isPackage = name.replace(/^.*\./, '') === 'package' && parameters.name !== undefined;
+  if (isPackage) return { ...parameters, name: { ...parameters.name, type: 'raw' } };
+  // Its documentation says so, but `update_cache` alone is enough.
+  const isOptional = /(?:^|\.)dnf5?$/.test(name) && parameters.name !== undefined;
+  return isOptional ? { ...parameters, name: { ...parameters.name, required: false } } : parameters;
+}
+
+type Common = Omit<Parameters<typeof observe>[0], 'foresees' | 'observe'>;
+
+function reader(common: Common, foreign: Foreign): Module {
+  return observe({
+    ...common,
+    foresees: false,
+    async observe(probe, params) {
+      const result = await runInCheckMode(foreign, probe, { module: foreign.name, params: asMap(params) });
+      if (!result) throw new Failure('task-failed', `${foreign.name} has no check mode`);
+      return result;
+    },
+  });
+}
+
+/** What it does is unknown, so the guards compare the membership before and after it, as for a command. */
+function changer(common: Common, foreign: Foreign): Module {
+  const { name, traits } = foreign;
+  const action = actionOf(foreign);
+  const hasCheckMode = traits?.check_mode === 'full' || action.hasCheckMode === true;
+  const sent = (params: Params) => action.sends?.(params) ?? [];
+  return act({
+    ...common,
+    description: `${hasCheckMode ? 'In check mode, it shows what it would change.' : 'Check mode skips it.'} ${common.description}`,
+    guarded: false,
+    isOfAnsible: true,
+    // Modules with a check mode compare before they change something, so they can be run again.
+    repeat: () => (hasCheckMode || traits?.check_mode === 'partial' ? 'safe' : 'never'),
+    changes: () => 'unknown',
+    risks: (params, host) => [...packageRisks(name, asMap(params), host), { kind: 'opaque', command: name }],
+    localFiles: params => filesAt(params, sent(params)),
+    done: async (probe, params) => await action.done?.(asMap(params), probe),
+    async foresee(probe, params, isAsked) {
+      const canForesee = hasCheckMode || (isAsked && traits?.check_mode !== 'none');
+      if (!canForesee || sent(asMap(params)).length > 0) return undefined;
+      return await runInCheckMode(foreign, probe, await workOf(name, action, asMap(params), probe));
+    },
+    async apply(host, params) {
+      const work = await workOf(name, action, asMap(params), host);
+      const place = work.on === undefined ? host : host.peer(work.on, { becomes: false });
+      return await withSentFiles(host, work.params, sent(work.params), async given => {
+        const packed = await pack(foreign, work.module);
+        return await runPacked(packed, given, { name, host: place, start: place.run.bind(place), check: false });
+      });
+    },
+  });
+}
+
+function actionOf({ name, traits }: Foreign): Action {
+  return actions[traits?.name ?? `ansible.builtin.${name}`] ?? {};
+}
+
+async function workOf(module: string, { choose }: Action, params: Params, probe: Probe): Promise<Work> {
+  return choose ? await choose(params, probe) : { module, params };
+}
+
+/** Undefined if the module turns out to have no check mode. */
+async function runInCheckMode(
+  foreign: Foreign,
+  probe: Probe,
+  { module, params, on }: Work,
+): Promise<ModuleResult | undefined> {
+  const { name } = foreign;
+  const host = on === undefined ? probe : probe.peer(on, { becomes: false });
+  const packed = await pack(foreign, module);
+  const result = await runPacked(packed, params, {
+    name,
+    host,
+    start: async (argv, options) => await host.read(readCommand(argv, options)),
+    check: true,
+  });
+  return result.skipped === true ? undefined : result;
+}
+
+/** Throws Failure `task-failed` if the module, or something that it imports, cannot be read. */
+async function pack({ name, bridge }: Foreign, module: string): Promise<PackedModule> {
+  if (!bridge) throw new Error(`${name} can only be checked`);
+  try {
+    return await bridge.pack(module);
+  } catch (error) {
+    if (!(error instanceof BridgeError)) throw error;
+    const hint = `its collection may be broken or incomplete; try: ansible-doc ${module}`;
+    throw new Failure('task-failed', `Ansible's module ${module} cannot be packed: ${error.message}`, { hint });
+  }
+}
+
+/** The values of parameters with these names, at any depth. */
+function secretsIn(value: Json, names: ReadonlySet<string>): readonly Json[] {
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value).flatMap(([name, inner]) => (names.has(name) ? [inner] : secretsIn(inner, names)));
+}

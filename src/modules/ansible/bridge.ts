@@ -1,0 +1,194 @@
+import type { ChildProcess } from 'node:child_process';
+import type { Json, Value, ValueMap } from '../../core/value.ts';
+
+/** A parameter as Ansible documents it. */
+export interface Parameter {
+  /** Ansible's name of the type; absent: `str`. */
+  readonly type?: string;
+  /** The type of the items of a list; absent: `str`. */
+  readonly elements?: string;
+  readonly required?: boolean;
+  readonly choices?: readonly (string | number | boolean)[];
+  readonly aliases?: readonly string[];
+}
+
+/** If a parameter has this value, others are needed: all of them, or any. */
+export interface Condition {
+  readonly name: string;
+  readonly value: Json;
+  readonly needs: readonly string[];
+  readonly any: boolean;
+  /** True if the value is the default. */
+  readonly usual: boolean;
+}
+
+/** Rules between parameters, each a group of names; absent: none. */
+export interface ParameterRules {
+  readonly mutually_exclusive?: readonly (readonly string[])[];
+  readonly required_together?: readonly (readonly string[])[];
+  readonly required_one_of?: readonly (readonly string[])[];
+  readonly required_if?: readonly Condition[];
+}
+
+/** What the documentation and the code of a module say about it. */
+export interface ModuleTraits extends ParameterRules {
+  /** With its collection: `ansible.builtin.user`. */
+  readonly name: string;
+  /** Ansible's `support` of check mode. */
+  readonly check_mode: 'full' | 'partial' | 'none' | 'unknown';
+  /** Parameters whose values are secret. */
+  readonly no_log: readonly string[];
+  /** True if Ansible runs code on the control side for it. */
+  readonly action: boolean;
+  /** Empty if the module has no documentation. */
+  readonly parameters: Readonly<Record<string, Parameter>>;
+}
+
+/** A module as a Python program. */
+export interface PackedModule {
+  /** Differs if the program does. */
+  readonly id: string;
+  readonly program: string;
+  /** Parameters that ansible-core adds to those of the task. */
+  readonly options: Readonly<Record<string, unknown>>;
+}
+
+/** A filter, test or lookup of Ansible, a collection or a playbook. */
+export interface PluginName {
+  readonly kind: 'filter' | 'test' | 'lookup';
+  readonly name: string;
+  /** Where playbooks and roles may have plugins of their own. */
+  readonly folders: readonly string[];
+}
+
+export interface PluginCall extends PluginName {
+  /** For a filter or a test, its input comes first. */
+  readonly positional: readonly Value[];
+  readonly named: ValueMap;
+  readonly variables: ValueMap;
+}
+
+/** An answer that says why there is no other. */
+export class BridgeError extends Error {
+  /** True if there is no such module. */
+  readonly isMissing: boolean;
+  constructor(message: string, isMissing = false) {
+    super(message);
+    this.name = 'BridgeError';
+    this.isMissing = isMissing;
+  }
+}
+
+interface Pending {
+  readonly resolve: (answer: never) => void;
+  readonly reject: (error: BridgeError) => void;
+}
+
+const ERROR_BYTES = 4_000;
+
+/** A process of `ansible-bridge/bridge.py`. It ends with this process, and does not keep it from ending. */
+export class Bridge {
+  readonly version: string;
+  readonly #channel: BridgeProcess;
+  readonly #packed = new Map<string, Promise<PackedModule>>();
+
+  private constructor(channel: BridgeProcess, version: string) {
+    this.#channel = channel;
+    this.version = version;
+  }
+
+  /** Throws BridgeError if this Python has no ansible-core. `folders` may have modules and collections of their own. */
+  static async start(
+    python: string,
+    script: string,
+    folders: readonly string[],
+    libraries: readonly string[] = [],
+  ): Promise<Bridge> {
+    const channel = new BridgeProcess(python, script);
+    const { version } = await channel.request<{ readonly version: string }>({ do: 'hello', folders, libraries });
+    return new Bridge(channel, version);
+  }
+
+  /** Throws BridgeError. */
+  describe(module: string): Promise<ModuleTraits> {
+    return this.#channel.request({ do: 'describe', module });
+  }
+
+  /** Throws BridgeError. */
+  pack(module: string): Promise<PackedModule> {
+    const packed = this.#packed.get(module) ?? this.#channel.request<PackedModule>({ do: 'pack', module });
+    this.#packed.set(module, packed);
+    return packed;
+  }
+
+  /** Throws BridgeError. */
+  async hasPlugin(plugin: PluginName): Promise<boolean> {
+    return (await this.#channel.request<{ readonly found: boolean }>({ do: 'has_plugin', ...plugin })).found;
+  }
+
+  /** Throws BridgeError, also if the plugin fails. */
+  async runPlugin(call: PluginCall): Promise<Json> {
+    return (await this.#channel.request<{ readonly result: Json }>({ do: 'run_plugin', ...call })).result;
+  }
+}
+
+/** Answers come in the order of the requests. */
+class BridgeProcess {
+  readonly #child: ChildProcess;
+  readonly #pending: Pending[] = [];
+  #errors = '';
+  #ended: string | undefined;
+
+  constructor(python: string, script: string) {
+    // Without -B, Python would write compiled files beside the script.
+    const { spawn } = process.getBuiltinModule('node:child_process');
+    const child = spawn(python, ['-B', script], { stdio: ['pipe', 'pipe', 'pipe'] });
+    this.#child = child;
+    child.on('error', error => this.#end(error.message));
+    child.on('close', code => this.#end(this.#errors.trim().split('\n').at(-1) || `it ended with status ${code}`));
+    // Writing to a process that has ended fails; `close` reports that.
+    child.stdin.on('error', () => {});
+    child.stderr.on('data', data => {
+      this.#errors = `${this.#errors}${data}`.slice(-ERROR_BYTES);
+    });
+    // Lint loads this file too, and starts no bridge.
+    const { createInterface } = process.getBuiltinModule('node:readline');
+    createInterface({ input: child.stdout }).on('line', line => this.#answer(line));
+    this.#keepAlive(false);
+  }
+
+  request<T>(request: Readonly<Record<string, unknown>>): Promise<T> {
+    return new Promise<T>((resolve, reject) => {
+      if (this.#ended !== undefined) {
+        reject(new BridgeError(this.#ended));
+        return;
+      }
+      this.#pending.push({ resolve, reject });
+      this.#keepAlive(true);
+      this.#child.stdin?.write(`${JSON.stringify(request)}\n`);
+    });
+  }
+
+  #answer(line: string): void {
+    const answer = JSON.parse(line);
+    const pending = this.#pending.shift();
+    if (this.#pending.length === 0) this.#keepAlive(false);
+    if ('error' in answer) pending?.reject(new BridgeError(answer.error, answer.missing));
+    else pending?.resolve(answer as never);
+  }
+
+  #end(why: string): void {
+    this.#ended ??= why;
+    for (const { reject } of this.#pending.splice(0)) reject(new BridgeError(this.#ended));
+  }
+
+  /** Whether this process waits for the bridge before it ends. */
+  #keepAlive(waits: boolean): void {
+    const { stdin, stdout, stderr } = this.#child;
+    for (const handle of [this.#child, stdin, stdout, stderr]) {
+      const part = handle as { ref?: () => void; unref?: () => void } | null;
+      if (waits) part?.ref?.();
+      else part?.unref?.();
+    }
+  }
+}

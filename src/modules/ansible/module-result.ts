@@ -1,0 +1,57 @@
+import type { Out } from '../../core/host.ts';
+import type { Json } from '../../core/value.ts';
+
+export type ModuleResult = Readonly<Record<string, Json>>;
+
+/**
+ * The result that a module printed, as Ansible registers it. Some modules, and libraries that they use, print other lines
+ * before or after it. Undefined if there is none.
+ */
+export function parseResult({ stdout }: Pick<Out, 'stdout'>): ModuleResult | undefined {
+  const printed = parseMap(stdout) ?? parseMap(longestObject(stdout));
+  if (!printed) return undefined;
+  // `invocation` repeats the parameters, and names with an underscore are for Ansible itself.
+  const entries = Object.entries(printed).filter(([name]) => name !== 'invocation' && !name.startsWith('_ansible_'));
+  const result = Object.fromEntries(entries.map(([name, value]) => [name, withPlainMessages(value)]));
+  return { changed: false, ...linesOf('stdout', result), ...linesOf('stderr', result), ...result };
+}
+
+/** Since ansible-core 2.19, a module describes warnings and errors as events. Only their text is registered. */
+function withPlainMessages(value: Json): Json {
+  if (Array.isArray(value)) return value.map(withPlainMessages);
+  if (!isRecord(value)) return value;
+  const { event } = value;
+  return value.__ansible_type !== undefined && isRecord(event) && event.msg !== undefined ? event.msg : value;
+}
+
+const isRecord = (value: Json | undefined): value is ModuleResult =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/** Ansible's rule: `failed`, or an exit status other than 0 if the module does not say. */
+export function hasFailed({ failed, rc }: ModuleResult): boolean {
+  return failed === undefined ? rc !== undefined && rc !== 0 && rc !== '0' : failed === true;
+}
+
+function parseMap(text: string): ModuleResult | undefined {
+  try {
+    const value = JSON.parse(text);
+    return typeof value === 'object' && value !== null && !Array.isArray(value) ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** From the first line that begins with a brace to the last one that ends with one. */
+function longestObject(text: string): string {
+  const lines = text.split('\n');
+  const first = lines.findIndex(line => line.trimStart().startsWith('{'));
+  const last = lines.findLastIndex(line => line.trimEnd().endsWith('}'));
+  return first === -1 ? '' : lines.slice(first, last + 1).join('\n');
+}
+
+function linesOf(name: 'stdout' | 'stderr', result: ModuleResult): ModuleResult {
+  const text = result[name];
+  if (typeof text !== 'string') return {};
+  // As Python's splitlines: a newline at the end begins no other line.
+  return { [`${name}_lines`]: text === '' ? [] : text.replace(/\r?\n$/, '').split(/\r?\n/) };
+}

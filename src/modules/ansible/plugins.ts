@@ -1,0 +1,83 @@
+import type { MessagePort, Worker } from 'node:worker_threads';
+import { Failure } from '../../core/failure.ts';
+import type { Json } from '../../core/value.ts';
+import type { PluginCall, PluginName } from './bridge.ts';
+
+/** What a thread of `ansible-plugins.ts` is started with. */
+export interface PluginsWork {
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** The path of `ansible-bridge/bridge.py`. */
+  readonly script: string;
+  readonly port: MessagePort;
+  /** Becomes 1 with each answer. */
+  readonly answered: Int32Array;
+}
+
+export type PluginQuestion =
+  | { readonly ask: 'exists'; readonly plugin: PluginName }
+  | { readonly ask: 'result'; readonly plugin: PluginCall };
+
+/** `exists` is undefined if there is no ansible-core. */
+export type PluginAnswer =
+  | { readonly exists: boolean | undefined }
+  | { readonly result: Json }
+  | { readonly error: string };
+
+/** Loaded when a plugin is needed, because lint loads this file too. */
+const threads = () => process.getBuiltinModule('node:worker_threads');
+
+/** Longest time that a plugin may take: nothing else happens meanwhile. */
+const TIMEOUT_MS = 60_000;
+
+/**
+ * Runs plugins of Ansible while the caller waits, because expressions are evaluated without interruption. A thread talks to the
+ * bridge meanwhile. It starts with the first question.
+ */
+export class Plugins {
+  readonly #file: string;
+  readonly #work: Pick<PluginsWork, 'env' | 'script'>;
+  #thread: { readonly worker: Worker; readonly port: MessagePort; readonly answered: Int32Array } | undefined;
+
+  /** `file` is the built `ansible-plugins.ts`. */
+  constructor(file: string, work: Pick<PluginsWork, 'env' | 'script'>) {
+    this.#file = file;
+    this.#work = work;
+  }
+
+  /** Undefined if there is no ansible-core on this machine. */
+  exists(plugin: PluginName): boolean | undefined {
+    const answer = this.#ask({ ask: 'exists', plugin });
+    return 'exists' in answer ? answer.exists : false;
+  }
+
+  /** Throws Failure `evaluation-failed`. */
+  run(plugin: PluginCall): Json {
+    const answer = this.#ask({ ask: 'result', plugin });
+    if ('result' in answer) return answer.result;
+    const why = 'error' in answer ? answer.error : 'there is no ansible-core on this machine';
+    throw new Failure('evaluation-failed', `Ansible's ${plugin.kind} \`${plugin.name}\` failed: ${why}`);
+  }
+
+  #ask(question: PluginQuestion): PluginAnswer {
+    this.#thread ??= this.#start();
+    const { worker, port, answered } = this.#thread;
+    Atomics.store(answered, 0, 0);
+    port.postMessage(question);
+    if (Atomics.wait(answered, 0, 0, TIMEOUT_MS) === 'timed-out') {
+      void worker.terminate();
+      this.#thread = undefined;
+      return { error: `it takes more than ${TIMEOUT_MS / 1000} s` };
+    }
+    return threads().receiveMessageOnPort(port)?.message;
+  }
+
+  #start() {
+    const { port1, port2 } = new (threads().MessageChannel)();
+    const answered = new Int32Array(new SharedArrayBuffer(4));
+    const workerData: PluginsWork = { ...this.#work, port: port2, answered };
+    const worker = new (threads().Worker)(this.#file, { workerData, transferList: [port2] });
+    worker.unref();
+    port1.unref();
+    return { worker, port: port1, answered };
+  }
+}

@@ -1,0 +1,92 @@
+import { Failure } from '../../core/failure.ts';
+import { INPUT_FILE, type Out, type Probe, type RunOptions } from '../../core/host.ts';
+import type { Json } from '../../core/value.ts';
+import { NO_PROGRAM, NO_PYTHON, PYTHON_PATH, RUN_ANSIBLE } from '../../host/scripts/run-ansible.ts';
+import type { PackedModule } from './bridge.ts';
+import { hasFailed, type ModuleResult, parseResult } from './module-result.ts';
+
+/** The status of a program that SIGKILL ended. */
+const KILLED = 137;
+
+/** What ansible-core, or its launcher, says of a Python that it does not support. */
+const OLD_PYTHON = /^: (?:ansible-core requires a minimum of Python|Python [\d.]+ is too old)/;
+
+/** Where and how a module runs. */
+export interface Place {
+  /** As in the playbook. */
+  readonly name: string;
+  readonly host: Probe;
+  /** Starts a command on the host. */
+  readonly start: (argv: readonly string[], options: RunOptions) => Promise<Out>;
+  /** Ansible's check mode. */
+  readonly check: boolean;
+}
+
+/**
+ * Runs a packed module on a host and returns its result. The program travels there only once. Throws Failure
+ * `task-failed` if the module fails.
+ */
+export async function runPacked(
+  { id, program, options }: PackedModule,
+  params: Readonly<Record<string, Json>>,
+  { name, host, start, check }: Place,
+): Promise<ModuleResult> {
+  const args = {
+    ...params,
+    ...options,
+    _ansible_check_mode: check,
+    _ansible_diff: host.diff === true,
+    // Otherwise the module writes its parameters to the host's log.
+    _ansible_no_log: true,
+    _ansible_remote_tmp: '/var/tmp',
+  };
+  const head = `${id}\n${JSON.stringify({ ANSIBLE_MODULE_ARGS: args })}\n`;
+  // `auto` and the like leave the choice to Ansible.
+  const named = host.setting('ansible_python_interpreter') ?? '';
+  const python = PYTHON_PATH.test(named) ? named : '';
+  const run = (input: string) =>
+    start(['sh', '-c', RUN_ANSIBLE, 'sh', INPUT_FILE, python], { input, sharesSession: true });
+  const first = {};
+  const isFirst = (await host.memo(`ansible ${id}`, async () => first)) === first;
+  const out = await run(isFirst ? head + program : head);
+  // Another task is still sending it, or it has been removed.
+  const result = out.code === NO_PROGRAM ? await run(head + program) : out;
+  if (result.code === NO_PYTHON && python !== '') {
+    throw new Failure('task-failed', `${host.name} has no ${python}, which ansible_python_interpreter names`, {
+      hint: 'correct the variable, or remove it: quorate then finds Python by itself',
+    });
+  }
+  return resultOf(result, name, host.name);
+}
+
+function resultOf(out: Out, name: string, host: string): ModuleResult {
+  if (out.code === NO_PYTHON) {
+    throw new Failure('task-failed', `${host} has no Python, which ${name} needs`, {
+      hint: `install it there (\`command: dnf install -y python3\`), or use a module of quorate's own: quorate doc`,
+    });
+  }
+  const result = parseResult(out);
+  if (!result) {
+    const last = out.stderr.trim().split('\n').at(-1) || out.stdout.trim().split('\n').at(-1);
+    const status = out.code === KILLED ? `${KILLED} (killed)` : out.code;
+    throw new Failure(
+      'task-failed',
+      `${name} ended with status ${status} and without a result${last ? `: ${last}` : ''}`,
+      {
+        ...(out.code === KILLED ? { hint: `did it need too much memory? on ${host}: journalctl -k -n 50` } : {}),
+        result: { rc: out.code, stdout: out.stdout, stderr: out.stderr },
+      },
+    );
+  }
+  if (!hasFailed(result)) return result;
+  const why = messageOf(result);
+  const hint =
+    'name a newer Python of the host in `ansible_python_interpreter`, or run quorate with an older ansible-core';
+  throw new Failure('task-failed', `${name} failed${why}`, { result, ...(OLD_PYTHON.test(why) ? { hint } : {}) });
+}
+
+function messageOf({ msg, exception }: ModuleResult): string {
+  const text = msg ?? exception;
+  if (text === undefined || text === '') return '';
+  return `: ${typeof text === 'string' ? text.trim() : JSON.stringify(text)}`;
+}

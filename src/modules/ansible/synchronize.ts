@@ -1,0 +1,68 @@
+import { switchOf } from '../../core/ansible/connection-vars.ts';
+import type { Probe, TaskHost } from '../../core/host.ts';
+import { shellCommand } from '../../core/manual-steps.ts';
+import type { Json } from '../../core/value.ts';
+import type { Work } from './actions.ts';
+
+type Params = Readonly<Record<string, Json>>;
+
+const MODULE = 'ansible.posix.synchronize';
+
+/**
+ * What Ansible does for `synchronize` before rsync runs: on this machine, or where the task is delegated to. rsync connects to the
+ * task's host by ssh, and `become` applies only there.
+ */
+export async function synchronize(
+  { mode = 'push', use_ssh_args: usesSshArgs = false, ...given }: Params,
+  { name, taskHost, localPath, setting }: Probe,
+): Promise<Work> {
+  const [here, there] = mode === 'pull' ? ['dest', 'src'] : ['src', 'dest'];
+  const pathHere = (parameter: string) => {
+    const path = String(given[parameter]);
+    // A colon is in paths of other machines.
+    return { [parameter]: path.includes(':') ? path : localPath(path) };
+  };
+  const program = setting('ansible_rsync_path');
+  const params = {
+    ...given,
+    ...pathHere(here),
+    mode,
+    ...(program === undefined ? {} : { _local_rsync_path: program }),
+  };
+  const isOneHost = taskHost?.isDelegated ? name === taskHost.name : taskHost?.connection === 'local';
+  if (!taskHost || isOneHost) return { module: MODULE, params: { ...params, ...pathHere(there) } };
+  const path = String(given[there]);
+  return {
+    module: MODULE,
+    on: taskHost.isDelegated ? name : 'localhost',
+    params: {
+      ...connectionParams(taskHost),
+      ...(switchOf(usesSshArgs) && sshArgsOf(taskHost) !== '' ? { _ssh_args: sshArgsOf(taskHost) } : {}),
+      ...params,
+      [there]: path.includes('://') ? path : `${targetOf(taskHost, given.set_remote_user)}:${path}`,
+    },
+  };
+}
+
+/** Parameters that the task itself can override. */
+function connectionParams({ connection, port, identityFile, become, isDelegated, checksHostKey }: TaskHost): Params {
+  return {
+    // This machine is connected to the host, so it knows its key.
+    ...(isDelegated || checksHostKey === false ? {} : { verify_host: true }),
+    // The module replaces `localhost` by the address from which it is connected.
+    ...(connection === 'local' ? { _substitute_controller: true } : {}),
+    ...(port === undefined ? {} : { dest_port: port }),
+    ...(identityFile === undefined ? {} : { private_key: identityFile }),
+    ...(become ? { rsync_path: `sudo -n -u ${become.user} rsync` } : {}),
+  };
+}
+
+const sshArgsOf = ({ sshArgs = [], sshCommonArgs = [], sshExtraArgs = [] }: TaskHost): string =>
+  shellCommand([...sshArgs, ...sshCommonArgs, ...sshExtraArgs]);
+
+function targetOf({ connection, address, user }: TaskHost, setsUser: Json = true): string {
+  if (connection === 'local') return 'localhost';
+  const host = address.includes(':') ? `[${address}]` : address;
+  const hasUser = user !== undefined && !/^(?:false|no|off|n|f|0)$/i.test(String(setsUser));
+  return hasUser ? `${user}@${host}` : host;
+}

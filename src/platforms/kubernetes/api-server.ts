@@ -1,0 +1,120 @@
+// The API server of Kubernetes on one host. With BCM 9 it is a systemd unit; with BCM 10 and 11 the kubelet runs it as long as its manifest
+// lies in a certain directory (a static pod). Everything that asks, stops or starts an API server goes through this file.
+import type { Out, Probe } from '../../core/host.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { FIND_API_SERVER, MANIFEST, STOPPED_MANIFEST, UNIT } from '../../host/scripts/find-api-server.ts';
+
+export interface ApiServer {
+  readonly runsAs: 'systemd unit' | 'static pod';
+  /** Of a static pod: false if its manifest was moved away. */
+  readonly isEnabled: boolean;
+  /** Absent if it does not run. */
+  readonly pid?: number;
+  /** Its options, without the dashes. */
+  readonly options: ReadonlyMap<string, string>;
+}
+
+const LOOK_MS = 10_000;
+
+/** Undefined if the host has neither a unit nor a manifest of an API server. */
+export async function readApiServer(probe: Probe): Promise<ApiServer | undefined> {
+  const { stdout } = await probe.read(readCommand(['sh', '-c', FIND_API_SERVER], { timeoutMs: LOOK_MS }));
+  return parseApiServer(stdout);
+}
+
+export function parseApiServer(text: string): ApiServer | undefined {
+  const pid = Number(/^pid=(\d+)$/m.exec(text)?.[1] ?? 0);
+  const file = /^file=(.+)$/m.exec(text)?.[1];
+  if (file === undefined && !/^LoadState=loaded$/m.test(text)) return undefined;
+  const found = text.matchAll(/--([a-z][a-z0-9-]*)=("[^"\n]*"|'[^'\n]*'|[^\s;"']*)/g);
+  return {
+    runsAs: file === undefined ? 'systemd unit' : 'static pod',
+    isEnabled: file !== STOPPED_MANIFEST,
+    ...(pid > 0 ? { pid } : {}),
+    options: new Map([...found].map(([, name = '', value = '']) => [name, value.replaceAll(/["']/g, '')])),
+  };
+}
+
+export const etcdServersOf = ({ options }: ApiServer): readonly string[] =>
+  (options.get('etcd-servers') ?? '').split(',').filter(Boolean);
+
+/** BCM's name of the Kubernetes cluster: its certificates lie in a directory of that name. Undefined with BCM 9. */
+export const kubeClusterOf = ({ options }: ApiServer): string | undefined =>
+  /^\/etc\/kubernetes\/pki\/([^/]+)\/[^/]+$/.exec(options.get('etcd-certfile') ?? '')?.[1];
+
+/** Whether a list of etcd servers has all `members`: client URLs by host. The list can name a host instead of its address. */
+export function listsAll(servers: readonly string[], members: Readonly<Record<string, string>>): boolean {
+  const listed = servers.map(url => URL.parse(url));
+  return Object.entries(members).every(([name, url]) => {
+    const member = URL.parse(url);
+    return listed.some(
+      one =>
+        one?.port === member?.port &&
+        (one?.hostname === member?.hostname || one?.hostname === name || one?.hostname.startsWith(`${name}.`)),
+    );
+  });
+}
+
+export const listsExactly = (servers: readonly string[], members: Readonly<Record<string, string>>): boolean =>
+  listsAll(servers, members) && servers.length === Object.keys(members).length;
+
+/** BCM 9 has the authority of the API server's certificate here. */
+const AUTHORITY = '/cm/local/apps/kubernetes/var/etc/kubeca-default.pem';
+const READY_S = 5;
+
+/** `silent`: it does not answer, or says that it is not ready, which is so while it waits for etcd. `unknown`: it could not be asked. */
+export type Readiness = 'ready' | 'silent' | 'unknown';
+
+/** curl's statuses for: nothing listens, not ready, no answer in time, an empty answer, a broken connection. */
+const SILENT = [7, 22, 28, 52, 56];
+
+export async function askIfReady(probe: Probe, server: ApiServer, limitS = READY_S): Promise<Readiness> {
+  const once = await get(probe, server, '/readyz', { limitS });
+  // It may want to know who asks; it also says so in its first second.
+  const isRefused = once.code === 22 && /\b40[13]\b/.test(once.stderr);
+  const { code } = isRefused ? await get(probe, server, '/readyz', { limitS, asClient: true }) : once;
+  if (code === 0) return 'ready';
+  return SILENT.includes(code) ? 'silent' : 'unknown';
+}
+
+/** The etcd servers in the configuration of kubeadm, which Kubernetes stores. Undefined if this API server does not tell. */
+export async function readKubeadmServers(probe: Probe, server: ApiServer): Promise<readonly string[] | undefined> {
+  const path = '/api/v1/namespaces/kube-system/configmaps/kubeadm-config';
+  const { code, stdout } = await get(probe, server, path, { limitS: READY_S, asClient: true });
+  const list = code === 0 ? /endpoints:\\n((?:\s*- .+?\\n)+)/.exec(stdout)?.[1] : undefined;
+  return list?.match(/https?:\/\/[^\s"'\\]+/g) ?? undefined;
+}
+
+/** `asClient`: with the certificate with which it asks kubelets, which is that of an administrator. */
+function get(probe: Probe, { options }: ApiServer, path: string, o: { limitS: number; asClient?: true }): Promise<Out> {
+  const address = options.get('advertise-address') ?? '127.0.0.1';
+  const host = address.includes(':') ? `[${address}]` : address;
+  const url = `https://${host}:${options.get('secure-port') ?? '6443'}${path}`;
+  const [certificate, key] = [options.get('kubelet-client-certificate'), options.get('kubelet-client-key')];
+  return probe.read(
+    readCommand([
+      ...['curl', '--disable', '--silent', '--show-error', '--fail', '--max-time', String(o.limitS)],
+      ...['--cacert', options.get('client-ca-file') ?? AUTHORITY],
+      ...(o.asClient && certificate && key ? ['--cert', certificate, '--key', key] : []),
+      url,
+    ]),
+  );
+}
+
+/** The commands that start or stop it. A kubelet needs some time for it after them. `etcdServers` replaces the list of a stopped static pod. */
+export function commandsToSwitch(
+  { runsAs, isEnabled, pid, options }: ApiServer,
+  to: 'started' | 'stopped',
+  etcdServers = '',
+): readonly (readonly string[])[] {
+  if (runsAs === 'systemd unit')
+    return (pid === undefined) === (to === 'started') ? [['systemctl', to === 'started' ? 'start' : 'stop', UNIT]] : [];
+  if (to === 'stopped') return isEnabled ? [['mv', '--', MANIFEST, STOPPED_MANIFEST]] : [];
+  if (isEnabled) return [];
+  const edit = `s|--etcd-servers=[^"' ]*|--etcd-servers=${etcdServers}|`;
+  const isOther = etcdServers !== '' && etcdServers !== options.get('etcd-servers');
+  return [
+    ...(isOther ? [['sed', '--in-place', edit, STOPPED_MANIFEST]] : []),
+    ['mv', '--', STOPPED_MANIFEST, MANIFEST],
+  ];
+}

@@ -1,0 +1,40 @@
+import { Cancelled, Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { type ApiServer, etcdServersOf, readApiServer } from './api-server.ts';
+
+export interface ApiServers {
+  /** Those that use this etcd cluster, by host. */
+  readonly found: ReadonlyMap<string, ApiServer>;
+  /** Hosts whose API server uses another etcd cluster. */
+  readonly others: readonly string[];
+  readonly unreachable: readonly string[];
+}
+
+/** Looks on all `hosts` at once. API servers with a URL that begins like one of `otherUrls` use another etcd cluster. */
+export async function findApiServers(
+  probe: Probe,
+  hosts: readonly string[],
+  otherUrls: readonly string[] = [],
+): Promise<ApiServers> {
+  const found = new Map<string, ApiServer>();
+  const others: string[] = [];
+  const unreachable: string[] = [];
+  const isForeign = (server: ApiServer): boolean =>
+    etcdServersOf(server).some(url => otherUrls.some(prefix => url.startsWith(prefix)));
+  const looked = hosts.map(async host => [host, await readIfReachable(probe.peer(host))] as const);
+  for (const [host, server] of await Promise.all(looked)) {
+    if (server === 'unreachable') unreachable.push(host);
+    else if (server && isForeign(server)) others.push(host);
+    else if (server) found.set(host, server);
+  }
+  return { found, others, unreachable };
+}
+
+async function readIfReachable(probe: Probe): Promise<ApiServer | 'unreachable' | undefined> {
+  try {
+    return await readApiServer(probe);
+  } catch (error) {
+    if (error instanceof Cancelled || !(error instanceof Failure)) throw error;
+    return 'unreachable';
+  }
+}

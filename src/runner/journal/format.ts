@@ -1,0 +1,52 @@
+import type { Semantics } from '../../core/ansible/semantics.ts';
+import type { RecordedOptions } from '../../core/run-options.ts';
+import type { Json } from '../../core/value.ts';
+
+/** The version of the format in which journals are written. */
+export const VERSION = 3;
+
+/** The format of the first release. All from this one on are read, through `compatibility/journal.ts`. */
+export const OLDEST_VERSION = 2;
+
+/** The name of the journal in the folder of its run. */
+export const JOURNAL_FILE = 'journal.jsonl';
+
+/** How a run was started: enough to rebuild its plan. Contains no secrets. */
+export interface About {
+  /** The version of quorate. */
+  readonly version: string;
+  readonly user: string;
+  /** The machine on which quorate ran. */
+  readonly host: string;
+  /** The working directory, to which relative paths refer. */
+  readonly cwd: string;
+  /** The playbook as given: a path, or the name of a shipped playbook. */
+  readonly playbook: string;
+  readonly options: RecordedOptions;
+  /** The seed of random values in expressions; absent in older journals. */
+  readonly seed?: string;
+  /** Whose meaning holds. Absent: quorate's, with the hosts of each group in the order of the inventory. */
+  readonly semantics?: Semantics;
+  /** The settings from Ansible's configuration and flags. */
+  readonly settings?: { readonly [name: string]: string };
+  /** The inputs, except secret ones. */
+  readonly inputs: { readonly [name: string]: Json };
+  /** The names of the secret inputs, for which a resume asks again. */
+  readonly secrets: readonly string[];
+  /** The texts of the playbook and all included files, by path; paths of shipped ones begin with `playbooks/`. */
+  readonly files: { readonly [path: string]: string };
+  /** The hosts and groups at the start of the run. */
+  readonly inventory: {
+    readonly origin: string;
+    readonly hosts: readonly { readonly name: string; readonly address: string; readonly [field: string]: Json }[];
+    readonly groups: { readonly [name: string]: readonly string[] };
+  };
+}
+
+/** The first line of a journal; every other line is an event. */
+export interface Header {
+  /** The version of the format. */
+  readonly journal: number;
+  readonly run: string;
+  readonly about: About;
+}

@@ -1,0 +1,141 @@
+import { executionKey, type StampedEvent, type Where } from '../../core/event.ts';
+import {
+  gathersFacts,
+  type InterruptedChange,
+  isFinal,
+  type RecordedResult,
+  type RecordedRun,
+  stillValid,
+} from '../../core/recorded-run.ts';
+
+/** After these errors, it is unknown whether the change was made. */
+const inconclusive: ReadonlySet<string> = new Set(['interrupted', 'answer-lost', 'timed-out', 'not-settled']);
+
+/** The two head nodes of a site. */
+export interface HeadNodes {
+  readonly active: string;
+  readonly others: readonly string[];
+}
+
+/**
+ * Collects the results of a run's earlier processes from its events, for a resume. Results of a head node that is no
+ * longer active count for the active one, on which plays for the group `headnode` continue. `allow` is the `--allow` that the
+ * run began with.
+ */
+export function recordedRunOf(
+  events: readonly StampedEvent[],
+  heads?: HeadNodes,
+  allow: readonly string[] = [],
+): RecordedRun {
+  const results = new RecordedResults();
+  for (const event of events) results.add(heads ? onActiveHead(event, heads) : event);
+  const begun = events.find(({ type }) => type === 'run-started');
+  const watching = events.findLast(event => event.type === 'watching');
+  return {
+    begunAtMs: begun?.atMs ?? 0,
+    ended: results.ended,
+    interrupted: results.interrupted,
+    history: events.filter(({ type }) => type !== 'ended' && type !== 'progress'),
+    allowed: events.some(({ type }) => type === 'cluster-changed') ? [] : allow,
+    ...(watching ? { watchedVoters: watching.voters } : {}),
+    ...(heads ? { otherHeads: heads.others } : {}),
+  };
+}
+
+/** Replaces the host of the play. The host that did the work (`on`) stays the same. */
+function onActiveHead(event: StampedEvent, { active, others }: HeadNodes): StampedEvent {
+  if (!('where' in event) || !others.includes(event.where.host)) return event;
+  return { ...event, where: { ...event.where, host: active } };
+}
+
+/**
+ * On each host, a resume restores the recorded results in order, up to the first execution without one. From there on
+ * everything runs live, and later results of earlier processes no longer count on this host: after a retry, for example,
+ * an `always` section runs again. Items of one loop are independent of each other.
+ */
+class RecordedResults {
+  /** Results of earlier processes that the current one has not restored yet. */
+  #earlier: RecordedResult[] = [];
+  #current: RecordedResult[] = [];
+  readonly #interrupted = new Map<string, InterruptedChange>();
+  /** Interrupted changes that the current process has started itself. */
+  readonly #started = new Set<string>();
+  /** Executions whose recorded result was not sufficient, so that they end a second time. */
+  readonly #repeated = new Set<string>();
+
+  get ended(): readonly RecordedResult[] {
+    return [...this.#current, ...this.#earlier];
+  }
+
+  get interrupted(): readonly InterruptedChange[] {
+    return [...this.#interrupted.values()];
+  }
+
+  add(event: StampedEvent): void {
+    switch (event.type) {
+      case 'resumed':
+        this.#earlier = [...this.#current, ...this.#earlier];
+        this.#current = [];
+        this.#repeated.clear();
+        this.#started.clear();
+        break;
+      case 'recalled': {
+        const key = executionKey(event.where);
+        const at = this.#earlier.findIndex(({ where }) => executionKey(where) === key);
+        this.#current.push(...this.#earlier.splice(at, at < 0 ? 0 : 1));
+        if (event.again) this.#repeated.add(key);
+        break;
+      }
+      case 'changing': {
+        const { where, changes, state, job, atMs } = event;
+        this.#runsLive(where);
+        const before = state === undefined ? {} : { state };
+        this.#started.add(executionKey(where));
+        this.#interrupted.set(executionKey(where), { where, changes, begunAtMs: atMs, ...before, ...(job && { job }) });
+        break;
+      }
+      case 'decided':
+        // A failure that follows is that of the command itself.
+        if (event.how === 'record') this.#started.add(executionKey(event.where));
+        break;
+      case 'ended':
+        this.#addEnd(event);
+        break;
+      default:
+        break;
+    }
+  }
+
+  #addEnd({ where, status, changes, result, facts = {}, withheld, notMade, error, atMs }: Ended): void {
+    const key = executionKey(where);
+    this.#runsLive(where);
+    // A failure before the change was started again says nothing about the change that an earlier process started.
+    const isConclusive = isFinal(status) || (this.#started.has(key) && !(error && inconclusive.has(error.code)));
+    if (isConclusive) this.#interrupted.delete(key);
+    else if (this.#started.has(key) && error?.code !== 'answer-lost') this.#distrustRecord(key);
+    if (this.#repeated.delete(key)) {
+      const at = this.#current.findLastIndex(it => executionKey(it.where) === key);
+      if (at >= 0) this.#current.splice(at, 1);
+    }
+    const why = { ...(error === undefined ? {} : { error }), ...(notMade ? { notMade } : {}) };
+    this.#current.push({ where, status, changes, result, facts, withheld: withheld === true, endedAtMs: atMs, ...why });
+  }
+
+  /** A command that quorate has stopped may be half done, whatever status it ended with. */
+  #distrustRecord(key: string): void {
+    const interrupted = this.#interrupted.get(key);
+    if (!interrupted) return;
+    const { job: _, ...change } = interrupted;
+    this.#interrupted.set(key, change);
+  }
+
+  /** Discards the results of this host that are no longer valid. */
+  #runsLive(where: Where): void {
+    const key = executionKey(where);
+    if (this.#repeated.has(key)) return;
+    if (gathersFacts(where) && !this.#earlier.some(it => executionKey(it.where) === key)) return;
+    this.#earlier = stillValid(this.#earlier, where);
+  }
+}
+
+type Ended = StampedEvent & { readonly type: 'ended' };

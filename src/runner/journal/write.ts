@@ -1,0 +1,89 @@
+import { closeSync, fsync, ftruncateSync, openSync, readFileSync, writeSync } from 'node:fs';
+import { join } from 'node:path';
+import type { View } from '../../core/event.ts';
+import type { About, Header } from './format.ts';
+import { JOURNAL_FILE, VERSION } from './format.ts';
+import { makeFolder } from './make-folder.ts';
+
+/** The journal of a run, with one line for each event. A change is recorded before it is made. */
+export interface Journal extends View {
+  /** Resolves when everything that was written so far survives a power failure. */
+  persisted(): Promise<void>;
+  /** The folder of the run: `<state>/runs/<run>`. */
+  readonly folder: string;
+}
+
+/**
+ * Creates the journal of a run in the state directory. Throws the file system's error if that fails. Only its owner can
+ * read it, because results can contain confidential data. Writes are synchronous, so that a killed run loses none.
+ */
+export function openJournal(state: string, run: string, about: About): Journal {
+  const folder = join(state, 'runs', run);
+  makeFolder(folder, 0o700);
+  const file = openSync(join(folder, JOURNAL_FILE), 'ax', 0o600);
+  const header: Header = { journal: VERSION, run, about };
+  writeLine(file, header);
+  return journalOn(file, folder);
+}
+
+/** Continues the journal of a run after its last complete line. Removes an incomplete one. */
+export function continueJournal(state: string, run: string): Journal {
+  const folder = join(state, 'runs', run);
+  const path = join(folder, JOURNAL_FILE);
+  const length = readFileSync(path).lastIndexOf(10) + 1;
+  const file = openSync(path, 'a', 0o600);
+  ftruncateSync(file, length);
+  return journalOn(file, folder);
+}
+
+function journalOn(file: number, folder: string): Journal {
+  let open = true;
+  let isNamed = false;
+  const persisted = sharedSync(async () => {
+    await sync(file);
+    if (!isNamed) await syncFolder(folder);
+    isNamed = true;
+  });
+  return {
+    folder,
+    event: event => writeLine(file, event),
+    persisted,
+    close: async () => {
+      if (!open) return;
+      open = false;
+      await persisted().finally(() => closeSync(file));
+    },
+  };
+}
+
+/** One sync at a time. Those who ask while one is under way share the next, because it covers what all of them have written. */
+function sharedSync(syncAll: () => Promise<void>): () => Promise<void> {
+  let last: Promise<void> = Promise.resolve();
+  let next: Promise<void> | undefined;
+  const begin = async (): Promise<void> => {
+    next = undefined;
+    await syncAll();
+  };
+  return () => {
+    if (next) return next;
+    next = last.then(begin, begin);
+    last = next;
+    return next;
+  };
+}
+
+/** Writes a line at once, so that a full disk or a kill can only damage the last line. */
+function writeLine(file: number, value: unknown): void {
+  const bytes = Buffer.from(`${JSON.stringify(value)}\n`);
+  let written = 0;
+  while (written < bytes.length) written += writeSync(file, bytes, written);
+}
+
+const sync = (file: number): Promise<void> =>
+  new Promise((resolve, reject) => fsync(file, error => (error ? reject(error) : resolve())));
+
+/** Makes the new file's name survive a power failure. */
+async function syncFolder(folder: string): Promise<void> {
+  const handle = openSync(folder, 'r');
+  await sync(handle).finally(() => closeSync(handle));
+}

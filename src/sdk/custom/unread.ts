@@ -1,0 +1,23 @@
+import { act, type Module } from '../../core/module.ts';
+import { Type } from '../../core/schema.ts';
+
+/**
+ * Stands for a module of the user's own whose code was not run: it takes any parameters, returns anything, and may do anything.
+ * `file`: as messages show it.
+ */
+export function unreadModule(name: string, file: string): Module {
+  const anything = Type.Object({}, { additionalProperties: true });
+  const module = act({
+    name,
+    summary: '',
+    description: '',
+    params: anything,
+    returns: anything,
+    examples: [],
+    guarded: true,
+    repeat: () => 'never',
+    risks: () => [{ kind: 'opaque', command: name }],
+    apply: () => Promise.reject(new Error(`${file} was not read`)),
+  });
+  return { ...module, file, freeForm: 'text', checkParams: () => [], isUnread: true };
+}

@@ -1,0 +1,50 @@
+import { describe, expect, test } from 'vitest';
+import type { MembershipRisk } from '../../../src/core/guard.ts';
+import { findMember, findMemberByName, targetOf } from '../../../src/etcd/client/find-member.ts';
+
+const member = (id: string, name: string, node: number) => ({
+  id,
+  name,
+  role: 'voter' as const,
+  peerUrls: [`https://10.141.0.${node}:2380`],
+  clientUrls: [],
+});
+const members = [
+  member('a1', 'node001', 1),
+  member('b2', 'node002', 2),
+  member('c3', 'node002', 3),
+  member('d4', '', 4),
+];
+
+describe('a member is found', () => {
+  test.each([
+    ['by its ID', { id: '0A1' }, 'a1'],
+    ['by its ID, whoever else has its name', { id: 'c3', name: 'node002' }, 'c3'],
+    ['by its peer URL', { peerUrl: 'HTTPS://10.141.0.3:2380/' }, 'c3'],
+    ['by its peer URL, where several have its name', { peerUrl: 'https://10.141.0.2:2380', name: 'node002' }, 'b2'],
+    ['by its name', { name: 'node001' }, 'a1'],
+    ['never by an empty name', { name: '' }, undefined],
+    ['not where there is none', { name: 'node009' }, undefined],
+  ] as const)('%s', (_, reference, id) => {
+    expect(findMember(members, reference)?.id).toBe(id);
+  });
+
+  test('never by a name that several have: each is named with its peer URL, and what to write', () => {
+    const error = expect.objectContaining({
+      code: 'ambiguous-member',
+      message: '2 members have the name node002: https://10.141.0.2:2380 (ID b2); https://10.141.0.3:2380 (ID c3)',
+      hint: 'say which one by its peer URL: to: https://10.141.0.2:2380  or  to: https://10.141.0.3:2380',
+    });
+    expect(() => findMemberByName(members, 'node002', 'to')).toThrow(error);
+    expect(findMemberByName(members, 'https://10.141.0.3:2380', 'to')?.id).toBe('c3');
+  });
+
+  test('for an add by its peer URL alone', () => {
+    const add = (peerUrl: string): Pick<MembershipRisk, 'change' | 'member'> => ({
+      change: 'add-learner',
+      member: { name: 'node002', peerUrl },
+    });
+    expect(targetOf(members, add('https://10.141.0.9:2380'))).toBeUndefined();
+    expect(targetOf(members, add('https://10.141.0.2:2380'))?.id).toBe('b2');
+  });
+});

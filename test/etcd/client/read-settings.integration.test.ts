@@ -1,0 +1,153 @@
+// The script in a real shell, with real files and a real process. Only systemctl is stood in for.
+import { copyFile, mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import { hostname, tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { execa } from 'execa';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { parseSettings } from '../../../src/etcd/client/read-settings.ts';
+import { effectiveSettings, type HostSettings } from '../../../src/etcd/model/settings.ts';
+import { READ_SETTINGS } from '../../../src/host/scripts/read-settings.ts';
+
+let folder = '';
+const at = (name: string): string => join(folder, name);
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'quorate-settings-'));
+});
+afterEach(() => rm(folder, { recursive: true }));
+
+/** `loaded`: the properties that systemd shows. Units are looked for in `etc`, then in `lib`. */
+async function read(loaded: readonly string[], files: Readonly<Record<string, string>> = {}): Promise<HostSettings> {
+  const systemctl = `#!/bin/sh\ncase "$*" in *UnitPath*) echo UnitPath=${at('etc')} ${at('lib')} ;; *) cat ${at('loaded')} ;; esac\n`;
+  for (const [name, text] of Object.entries({ ...files, loaded: loaded.join('\n'), 'bin/systemctl': systemctl })) {
+    await mkdir(dirname(at(name)), { recursive: true });
+    await writeFile(at(name), text, { mode: 0o755 });
+  }
+  const env = { PATH: `${at('bin')}:${process.env.PATH}` };
+  const out = await execa('sh', ['-c', READ_SETTINGS, 'settings', 'etcd'], { env, stripFinalNewline: false });
+  expect(out.stderr).toBe('');
+  expect(out.stdout).not.toContain('hunter2');
+  const settings = parseSettings(out.stdout);
+  if (!settings) throw new Error(`cut off: ${out.stdout}`);
+  return settings;
+}
+
+const stopped = (command: string, ...more: readonly string[]): readonly string[] => [
+  'LoadState=loaded',
+  'ActiveState=inactive',
+  'MainPID=0',
+  `ExecStart={ path=/bin/etcd ; argv[]=${command} ; ignore_errors=no ; start_time=[n/a] }`,
+  ...more,
+];
+
+test('a host without a unit', async () => {
+  const found = await read(['LoadState=not-found', 'ActiveState=inactive']);
+  expect(found).toMatchObject({ unit: { load: 'missing', file: undefined }, nextStart: undefined });
+});
+
+test('flags in every spelling; the last of a name counts', async () => {
+  const flags = '--name=a -name b --client-cert-auth --quota-backend-bytes -1 --data-dir=/my data --wal-dir /wal/';
+  const unit = `[Service]\nExecStart=/bin/etcd \\\n# --name=c \\\n  ${flags.replace('--data-dir=/my data', '"$&"')}\n`;
+  const { nextStart } = await read(stopped(`/bin/etcd ${flags}`), { 'lib/etcd.service': unit });
+  expect(nextStart).toMatchObject({ program: '/bin/etcd', name: 'b', dataDir: '/my data', walDir: '/wal' });
+  expect(nextStart?.values.get('client-cert-auth')).toEqual({
+    value: 'true',
+    form: 'flag',
+    file: at('lib/etcd.service'),
+  });
+  expect(nextStart?.values.get('quota-backend-bytes')?.value).toBe('-1');
+});
+
+test('an environment file wins over Environment=, and a flag over both', async () => {
+  const environment = 'Environment=ETCD_NAME=unit ETCD_DATA_DIR=/unit ETCD_WAL_DIR=/unit-wal';
+  const { nextStart } = await read(
+    stopped('/bin/etcd $OPTIONS', environment, `EnvironmentFiles=${at('conf/*.conf')} (ignore_errors=yes)`),
+    {
+      'lib/etcd.service': `[Service]\n${environment}\nEnvironmentFile=-${at('conf/*.conf')}\nExecStart=/bin/etcd $OPTIONS`,
+      'conf/cm-etcd.conf': [
+        '#ETCD_FORCE_NEW_CLUSTER=true',
+        'ETCD_NAME=file',
+        "ETCD_DATA_DIR='/file'",
+        'ETCD_ROOT_PASSWORD=hunter2',
+        'ETCD_CERT_FILE=',
+        '== end',
+        'OPTIONS="--name=flag \\\n --initial-advertise-peer-urls=https://a:1,https://b:2"',
+      ].join('\n'),
+    },
+  );
+  expect(Object.fromEntries(nextStart?.values ?? [])).toEqual({
+    name: { value: 'flag', form: 'flag', file: at('conf/cm-etcd.conf') },
+    'initial-advertise-peer-urls': { value: 'https://a:1,https://b:2', form: 'flag', file: at('conf/cm-etcd.conf') },
+    'data-dir': { value: '/file', form: 'variable', file: at('conf/cm-etcd.conf') },
+    'wal-dir': { value: '/unit-wal', form: 'variable', file: at('lib/etcd.service') },
+  });
+  expect(nextStart?.peerUrls).toEqual(['https://a:1', 'https://b:2']);
+});
+
+test.each([
+  ['a flag', () => stopped(`/bin/etcd --name=ignored --wal-dir=/ignored --config-file ${at('etcd.yml')}`)],
+  ['a variable', () => stopped('/bin/etcd --name=ignored', `Environment=ETCD_CONFIG_FILE=${at('etcd.yml')}`)],
+])('a configuration file that %s names replaces everything else', async (_, loaded) => {
+  const config = 'name: one\nforce-new-cluster: yes\nwal-dir:\npeer-transport-security:\n  cert-file: /peer.pem\n';
+  const { nextStart } = await read([...loaded(), 'WorkingDirectory=/srv'], { 'etcd.yml': config });
+  expect(nextStart).toMatchObject({
+    name: 'one',
+    dataDir: '/srv/one.etcd',
+    walDir: '/srv/one.etcd/member/wal',
+    peerCertificate: { cert: '/peer.pem' },
+    serverCertificate: { cert: undefined },
+  });
+  expect(nextStart?.values.get('force-new-cluster')).toEqual({
+    value: 'true',
+    form: 'config-file',
+    file: at('etcd.yml'),
+  });
+});
+
+test('drop-ins count by name, and what systemd has loaded may differ from them', async () => {
+  const { nextStart, afterReload } = await read(stopped('/bin/etcd', 'Environment=ETCD_FORCE_NEW_CLUSTER=true'), {
+    'lib/etcd.service': '[Service]\nEnvironment=ETCD_DEBUG=1\nExecStart=/bin/etcd',
+    'lib/etcd.service.d/10-reset.conf': '[Service]\nEnvironment=\nExecStart=\nExecStart=/bin/etcd --name=%H',
+    'lib/etcd.service.d/20-data.conf': '[Service]\nEnvironment=ETCD_WAL_DIR=/hidden',
+    'etc/etcd.service.d/20-data.conf': '[Service]\nEnvironment="ETCD_DATA_DIR=/new data"',
+  });
+  expect([...(nextStart?.values ?? [])]).toEqual([
+    ['force-new-cluster', { value: 'true', form: 'variable', file: undefined }],
+  ]);
+  expect(Object.fromEntries(afterReload?.values ?? [])).toEqual({
+    name: { value: hostname(), form: 'flag', file: at('lib/etcd.service.d/10-reset.conf') },
+    'data-dir': { value: '/new data', form: 'variable', file: at('etc/etcd.service.d/20-data.conf') },
+  });
+});
+
+test('behind a mask, and through a shell', async () => {
+  await mkdir(at('etc'));
+  await symlink('/dev/null', at('etc/etcd.service'));
+  const start = 'ExecStart=/bin/bash -c "GOMAXPROCS=$(nproc) /usr/bin/etcd --name=\\"$' + '{NAME}\\""';
+  const found = await read(['LoadState=masked', 'ActiveState=inactive'], {
+    'lib/etcd.service': `[Service]\nEnvironmentFile=-${at('default/%p')}\n${start}`,
+    'default/etcd': 'NAME=one',
+  });
+  expect(found).toMatchObject({
+    unit: { load: 'masked', file: at('lib/etcd.service') },
+    nextStart: { program: '/usr/bin/etcd', name: 'one' },
+  });
+});
+
+test('a running etcd keeps the settings with which it was started', async () => {
+  await copyFile('/bin/sh', at('etcd'));
+  const etcd = execa(at('etcd'), ['-c', 'echo started; read line', '--name=old'], {
+    env: { ETCD_DATA_DIR: 'data' },
+    cwd: folder,
+    reject: false,
+  });
+  await new Promise(resolve => etcd.stdout.once('data', resolve));
+  const found = await read([`MainPID=${etcd.pid}`, ...stopped('/bin/etcd --name=new').toSpliced(2, 1)]).finally(() =>
+    etcd.kill(),
+  );
+  expect(effectiveSettings(found)).toMatchObject({ name: 'old', dataDir: at('data') });
+  expect(found.nextStart?.name).toBe('new');
+});
+
+test('output that is cut off is not taken for a host without etcd', () => {
+  expect(parseSettings('== loaded\n|LoadState=loaded\n')).toBeUndefined();
+});

@@ -1,0 +1,617 @@
+import { describe, expect, test } from 'vitest';
+import { Unreachable } from '../../../src/core/failure.ts';
+import type { Evidence, KnownMembership, MembershipRisk, Risk, ServiceRisk } from '../../../src/core/guard.ts';
+import type { Host } from '../../../src/core/host.ts';
+import { membershipGuard } from '../../../src/etcd/guards/membership.ts';
+import type { ScriptedHost } from '../../../src/sdk/testing/module-case.ts';
+import { scriptedHost } from '../../../src/sdk/testing/scripted-host.ts';
+import type { FakeCluster } from '../../support/etcd-answers.ts';
+import { answersOn, etcdctl, inTurn, NODE1, NODE2, NODE3, peerUrlOf } from '../../support/etcd-answers.ts';
+import { SETTINGS_COMMAND, settingsPrinted } from '../../support/settings-printed.ts';
+
+const access = { module: 'etcd/kube-default' };
+const add: MembershipRisk = {
+  kind: 'membership',
+  change: 'add-learner',
+  member: { name: 'node003', peerUrl: peerUrlOf('node003') },
+  access,
+};
+const promote: MembershipRisk = { ...add, change: 'promote' };
+const service = (effect: ServiceRisk['effect'], ...hosts: readonly string[]): ServiceRisk => ({
+  kind: 'service',
+  effect,
+  hosts,
+  together: true,
+  access,
+});
+
+const one: FakeCluster = { members: [NODE1] };
+const three: FakeCluster = { members: [NODE1, NODE2, NODE3] };
+const twoAndLearner: FakeCluster = { members: [NODE1, NODE2, { ...NODE3, learner: true }] };
+const oneDown: FakeCluster = { members: [NODE1, NODE2, { ...NODE3, down: true }] };
+/** Hosts that are not in the inventory, by the names that the head node knows. */
+const NAMES = {
+  'getent ahosts -- node009': '10.141.0.9 STREAM node009\n',
+  'getent ahosts -- etcd-three': '10.141.0.3 STREAM node003\n10.141.0.3 DGRAM\n',
+};
+
+/** Its etcd answers nothing. */
+const silent: Readonly<Record<string, ScriptedHost>> = {
+  node001: {
+    answers: {
+      ...Object.fromEntries(
+        Object.entries(answersOn('node001', one)).map(([words, answer]) =>
+          /^(bash|timeout) /.test(words) ? [words, answer] : [words, { code: 1, stderr: 'Error: deadline exceeded' }],
+        ),
+      ),
+      'hostname -I': '10.141.0.1 ',
+    },
+  },
+};
+const withoutEtcd: ScriptedHost = { answers: { [SETTINGS_COMMAND]: settingsPrinted({}) } };
+const NOW_MS = Date.UTC(2026, 0, 1);
+
+interface Scene {
+  readonly risk: Risk;
+  readonly phases: readonly (readonly [number, FakeCluster])[];
+  readonly others?: Readonly<Record<string, ScriptedHost>>;
+  readonly evidence?: readonly Evidence[];
+  readonly assumed?: readonly Risk[];
+  readonly check?: boolean;
+  readonly known?: KnownMembership;
+  /** The hosts of the group etcd. */
+  readonly etcd?: readonly string[];
+  readonly unreachable?: readonly string[];
+}
+
+async function judge({ risk, phases, others, evidence = [], assumed = [], check = false, known, ...more }: Scene) {
+  const answers = inTurn(...phases.map(([n, c]) => [n, answersOn('node001', c)] as const));
+  const { host, recording } = scriptedHost({
+    name: '',
+    params: {},
+    hosts: {
+      headnode: { answers: NAMES },
+      node001: { answers },
+      node002: withoutEtcd,
+      node003: withoutEtcd,
+      ...others,
+    },
+    groups: { etcd: more.etcd ?? ['node001'] },
+    assumed,
+    check,
+    nowMs: NOW_MS,
+    expect: {},
+  });
+  const { verdict, seen } = await membershipGuard().judge(risk, {
+    probe: cutOff(host, more.unreachable ?? []),
+    evidence,
+    nowMs: NOW_MS,
+    ...(known && { known: () => known }),
+  });
+  return { verdict, seen, sleptMs: recording.sleptMs };
+}
+
+function cutOff(host: Host, unreachable: readonly string[]): Host {
+  const fail = (name: string) => () => Promise.reject(new Unreachable(name, 'no route to host'));
+  return {
+    ...host,
+    peer: name => {
+      const peer = host.peer(name);
+      return unreachable.includes(name) ? { ...peer, read: fail(name), run: fail(name), memo: fail(name) } : peer;
+    },
+  };
+}
+
+const snapshot = (membership: string, ageMs = 0): Evidence => ({
+  kind: 'snapshot',
+  takenAtMs: NOW_MS - ageMs,
+  path: '/cm/shared/backup/etcd/x',
+  membership,
+});
+const OF_ONE = `${NODE1.id}:voter`;
+
+describe('what a command says only in part', () => {
+  test('another name of a host is found by its address', async () => {
+    const { verdict } = await judge({ risk: service('stop', 'etcd-three'), phases: [[1, three]] });
+    expect(verdict).toMatchObject({ kind: 'fragile', after: { healthy: 2 } });
+  });
+
+  test('hosts that it does not name are all members', async () => {
+    const risk = { ...service('stop', '$node'), anyHost: true as const };
+    const { verdict } = await judge({ risk, phases: [[1, three]] });
+    expect(verdict).toMatchObject({ kind: 'refused', allowName: 'quorum-lost' });
+  });
+
+  test.each(['remove', 'update'] as const)('a member that it does not name is a healthy voter: %s', async change => {
+    const { verdict } = await judge({
+      risk: { kind: 'membership', change, member: {}, access: {} },
+      phases: [[1, three]],
+    });
+    expect(verdict.after).toMatchObject({ healthy: 2 });
+  });
+});
+
+describe('a package that restarts etcd', () => {
+  const risk = { ...service('restart', 'node002'), ifRunning: true as const };
+  const on = (code: number) => ({ node002: { answers: { ...withoutEtcd.answers, 'pgrep -x etcd': { code } } } });
+
+  test('is safe on a host without etcd, also if no cluster can be seen', async () => {
+    const { verdict } = await judge({ risk, phases: [], others: { ...silent, ...on(1) } });
+    expect(verdict).toMatchObject({ kind: 'safe', reason: 'no etcd runs on node002' });
+  });
+
+  test.each([
+    ['where etcd runs', 0, []],
+    ['where that cannot be told', 127, []],
+    ['where the run will have started it', 1, [{ kind: 'start', hosts: ['node002'] }]],
+  ] as const)('counts %s', async (_, code, assumed) => {
+    const { verdict } = await judge({ risk, phases: [], others: { ...silent, ...on(code) }, assumed });
+    expect(verdict).toMatchObject({ kind: 'refused', allowName: 'unseen' });
+  });
+});
+
+describe('an add', () => {
+  test('to one healthy voter is safe, and nothing is waited for', async () => {
+    const { verdict, sleptMs } = await judge({ risk: add, phases: [[1, one]] });
+    expect(verdict).toMatchObject({ kind: 'safe', before: { voters: 1 }, after: { learners: 1, spareVoters: 0 } });
+    expect(sleptMs).toBe(0);
+  });
+
+  test('to several waits until they were connected for 6 s', async () => {
+    const { verdict, sleptMs } = await judge({ risk: add, phases: [[1, { members: [NODE1, NODE2] }]] });
+    expect([verdict.kind, sleptMs]).toEqual(['safe', 6000]);
+  });
+
+  test('is refused where one of them goes away meanwhile', async () => {
+    const down = { members: [NODE1, { ...NODE2, down: true }, { id: 'aa', name: 'node004' }] };
+    const up = { members: [NODE1, NODE2, { id: 'aa', name: 'node004' }] };
+    const { verdict } = await judge({
+      risk: add,
+      phases: [
+        [3, up],
+        [1, down],
+      ],
+    });
+    expect(verdict).toMatchObject({ kind: 'refused', allowName: 'voters-down' });
+    expect(verdict.reason).toBe('every voter must be healthy before this, and node002 is not');
+  });
+
+  test('waits for nothing in check mode', async () => {
+    const { verdict, sleptMs } = await judge({ risk: add, phases: [[1, { members: [NODE1, NODE2] }]], check: true });
+    expect([verdict.kind, sleptMs]).toEqual(['safe', 0]);
+  });
+
+  test('is refused with a voter down, and says to remove it first', async () => {
+    const risk = { ...add, member: { name: 'node004', peerUrl: 'https://10.141.0.4:2380' } };
+    const { verdict } = await judge({ risk, phases: [[1, oneDown]] });
+    expect(verdict).toMatchObject({ kind: 'refused', allowName: 'voters-down' });
+    expect(verdict.next).toBe('bring node003 back, or remove it before you add another: quorate status');
+  });
+
+  test('is refused during an alarm', async () => {
+    const alarmed = { ...one, alarms: [{ member: 'node001', kind: 1 }] };
+    const { verdict } = await judge({ risk: add, phases: [[1, alarmed]] });
+    expect(verdict).toMatchObject({
+      kind: 'refused',
+      allowName: 'alarm',
+      reason: 'node001 has raised the alarm NOSPACE',
+    });
+  });
+
+  test('of a voter to one is refused', async () => {
+    const { verdict } = await judge({ risk: { ...add, change: 'add-voter' }, phases: [[1, one]] });
+    expect(verdict).toMatchObject({ kind: 'refused', allowName: 'quorum-lost' });
+    expect(verdict.reason).toBe('1 of 2 voters would be healthy, and 2 must');
+  });
+});
+
+describe('a promotion', () => {
+  test('of a learner that is in sync is safe', async () => {
+    const { verdict } = await judge({ risk: promote, phases: [[1, twoAndLearner]] });
+    expect(verdict).toMatchObject({ kind: 'safe', before: { spareVoters: 0 }, after: { voters: 3, spareVoters: 1 } });
+    expect(verdict.reason).toBe('one voter may fail afterwards');
+  });
+
+  test('of one that is behind is refused', async () => {
+    const behind = { ...twoAndLearner, progress: { node003: { match: 500 } } };
+    const { verdict } = await judge({ risk: promote, phases: [[9, behind]] });
+    expect(verdict).toMatchObject({ kind: 'refused', allowName: 'not-in-sync' });
+    expect(verdict.reason).toMatch(/node003 is 500 entries behind/);
+  });
+
+  test('of one that the leader has no connection with is refused', async () => {
+    const cut = { ...twoAndLearner, progress: { node003: { match: 1000, peers: 0 } } };
+    const { verdict } = await judge({ risk: promote, phases: [[9, cut]] });
+    expect(verdict).toMatchObject({ kind: 'refused', allowName: 'not-in-sync' });
+    expect(verdict.reason).toMatch(/node003 has no connection with the leader/);
+  });
+
+  test('of one that is dead is refused, though the server would do it', async () => {
+    const dead = { members: [NODE1, NODE2, { ...NODE3, learner: true, down: true }] };
+    const { verdict } = await judge({ risk: promote, phases: [[1, dead]] });
+    expect(verdict).toMatchObject({ kind: 'refused', allowName: 'learner-down' });
+  });
+
+  test('of one that is dead is refused in a real run, whatever was guarded before it', async () => {
+    const dead = { members: [NODE1, NODE2, { ...NODE3, learner: true, down: true }] };
+    const { verdict } = await judge({
+      risk: promote,
+      phases: [[1, dead]],
+      assumed: [service('restart', 'node003')],
+      check: false,
+    });
+    expect(verdict).toMatchObject({ kind: 'refused', allowName: 'learner-down' });
+  });
+
+  test('in check mode takes a learner that is still behind to have been waited for', async () => {
+    const behind = { ...twoAndLearner, progress: { node003: { match: 500 } } };
+    const { verdict } = await judge({ risk: promote, phases: [[9, behind]], check: true });
+    expect(verdict.kind).toBe('safe');
+  });
+
+  test('of one that an earlier part of the same change would add is refused', async () => {
+    const { verdict } = await judge({ risk: promote, phases: [[1, { members: [NODE1, NODE2] }]], assumed: [add] });
+    expect(verdict).toMatchObject({ kind: 'refused', allowName: 'learner-down' });
+  });
+
+  test('in check mode takes a learner that was assumed to be in sync', async () => {
+    const { verdict } = await judge({
+      risk: promote,
+      phases: [[1, { members: [NODE1, NODE2] }]],
+      assumed: [add],
+      check: true,
+    });
+    expect(verdict).toMatchObject({ kind: 'safe', after: { voters: 3, spareVoters: 1 } });
+  });
+});
+
+describe('a stop', () => {
+  test('of all voters at once, with a fresh snapshot, interrupts', async () => {
+    const { verdict } = await judge({
+      risk: service('restart', 'node001'),
+      phases: [[1, one]],
+      evidence: [snapshot(OF_ONE)],
+    });
+    expect(verdict).toMatchObject({ kind: 'interrupts', before: { spareVoters: 0 }, after: { spareVoters: -1 } });
+    expect(verdict.reason).toBe('node001 restarts: no quorum until then, a few seconds');
+  });
+
+  test('that would cost the quorum is refused, and it says who is down already', async () => {
+    const { verdict } = await judge({ risk: service('stop', 'node001'), phases: [[1, oneDown]] });
+    expect(verdict).toMatchObject({ kind: 'refused', allowName: 'quorum-lost' });
+    expect(verdict.reason).toBe('1 of 3 voters would be healthy, and 2 must; down already: node003');
+    expect(verdict.next).toBe('bring node003 back first: quorate status');
+  });
+
+  test.each([
+    ['none at all', []],
+    ['one that is too old', [snapshot(OF_ONE, 601_000)]],
+    ['one of other members', [snapshot(`${OF_ONE} abc:learner`)]],
+  ])('without a fresh snapshot is refused: %s', async (_, evidence) => {
+    const { verdict } = await judge({ risk: service('restart', 'node001'), phases: [[1, one]], evidence });
+    expect(verdict).toMatchObject({ kind: 'refused', allowName: 'no-snapshot' });
+    expect(verdict.next).toMatch(/etcd_snapshot/);
+  });
+
+  test.each([
+    ['since the assumed change', 1, 'interrupts'],
+    ['before the assumed change', 0, 'refused'],
+  ])('in check mode a snapshot that would be taken %s', async (_, assumedAfter, kind) => {
+    const { verdict } = await judge({
+      risk: service('restart', 'node001'),
+      phases: [[1, one]],
+      assumed: [add],
+      evidence: [{ kind: 'snapshot', takenAtMs: NOW_MS, path: '', membership: '', assumedAfter }],
+      check: true,
+    });
+    expect(verdict.kind).toBe(kind);
+  });
+
+  test('of one of three is fragile', async () => {
+    const { verdict } = await judge({ risk: service('stop', 'node003'), phases: [[1, three]] });
+    expect(verdict).toMatchObject({ kind: 'fragile', before: { spareVoters: 1 }, after: { spareVoters: 0 } });
+  });
+
+  test('of a learner is safe', async () => {
+    const { verdict } = await judge({ risk: service('restart', 'node003'), phases: [[1, twoAndLearner]] });
+    expect(verdict).toMatchObject({ kind: 'safe', reason: 'it touches no member with a vote' });
+  });
+
+  test('of a host that is no member is safe', async () => {
+    const { verdict } = await judge({
+      risk: service('restart', 'node003'),
+      phases: [[1, { members: [NODE1, NODE2] }]],
+    });
+    expect(verdict).toMatchObject({ kind: 'safe', reason: 'it touches no member of the cluster' });
+  });
+
+  test.each([
+    ['of another cluster is unseen', 'other=https://10.141.0.9:2380', { kind: 'refused', allowName: 'unseen' }],
+    ['that was removed from this cluster is safe', `node001=${peerUrlOf('node001')}`, { kind: 'safe' }],
+  ])('of an etcd %s', async (_, peers, expected) => {
+    const { verdict } = await judge({
+      risk: service('stop', 'node003'),
+      phases: [[1, { members: [NODE1, NODE2] }]],
+      others: {
+        node003: { answers: { [SETTINGS_COMMAND]: settingsPrinted({ flags: [`--initial-cluster=${peers}`] }) } },
+      },
+    });
+    expect(verdict).toMatchObject(expected);
+  });
+
+  test('of a voter that is called otherwise than its host is found by its address', async () => {
+    const named = { members: [NODE1, { id: 'aa', name: 'etcd-002' }] };
+    const { verdict } = await judge({
+      risk: service('stop', 'node002'),
+      phases: [[1, named]],
+      others: { node002: { answers: { 'hostname -I': '10.141.0.2 fe80::1 \n' } } },
+    });
+    expect(verdict).toMatchObject({ kind: 'refused', allowName: 'quorum-lost' });
+  });
+
+  test.each([
+    ['node002', '10.141.0.2'],
+    ['node003', '10.141.0.3'],
+  ])('of a voter whose name another has too is found by the address of its host: %s', async (node, address) => {
+    const sameName = { members: [NODE1, NODE2, { ...NODE3, name: 'node002', on: 'node003' }] };
+    const { verdict } = await judge({
+      risk: service('stop', node),
+      phases: [[1, sameName]],
+      others: { [node]: { answers: { 'hostname -I': `${address} \n` } } },
+    });
+    expect(verdict).toMatchObject({ kind: 'fragile', after: { healthy: 2 } });
+  });
+});
+
+describe('the leader', () => {
+  test('is not stopped while another voter could lead', async () => {
+    const { verdict } = await judge({ risk: service('stop', 'node001'), phases: [[1, three]] });
+    expect(verdict).toMatchObject({ kind: 'refused', allowName: 'leader' });
+    expect(verdict.next).toMatch(/^move leadership first: etcd_move_leader with away_from: node001/);
+  });
+
+  test('is stopped after its lead was moved, in check mode too', async () => {
+    const { verdict } = await judge({
+      risk: service('stop', 'node001'),
+      phases: [[1, three]],
+      assumed: [{ kind: 'leadership', to: NODE2.id }],
+      check: true,
+    });
+    expect(verdict.kind).toBe('fragile');
+  });
+
+  test.each([
+    [1, { kind: 'fragile' }],
+    [2, { kind: 'refused', allowName: 'alarm' }],
+  ])('may restart under the alarm NOSPACE, and not under CORRUPT (%i)', async (kind, expected) => {
+    const alarmed = { ...three, alarms: [{ member: 'node003', kind }] };
+    const { verdict } = await judge({ risk: service('restart', 'node002'), phases: [[1, alarmed]] });
+    expect(verdict).toMatchObject(expected);
+  });
+
+  test('restarts with all others, where nobody is left to lead', async () => {
+    const members = [NODE1, NODE2, NODE3].map(({ id }) => `${id}:voter`).sort();
+    const { verdict } = await judge({
+      risk: service('restart', 'node001', 'node002', 'node003'),
+      phases: [[1, three]],
+      evidence: [snapshot(members.join(' '))],
+    });
+    expect(verdict.kind).toBe('interrupts');
+  });
+});
+
+describe('a change by somebody else', () => {
+  const known = async (cluster: FakeCluster, ...since: readonly MembershipRisk[]): Promise<KnownMembership> => {
+    const { seen } = await judge({ risk: service('restart', 'node009'), phases: [[1, cluster]] });
+    if (!seen) throw new Error('nothing was seen');
+    return { view: seen, since };
+  };
+
+  test('since the last look is refused, and told', async () => {
+    const { verdict } = await judge({
+      risk: service('stop', 'node002'),
+      phases: [[1, twoAndLearner]],
+      known: await known(three),
+    });
+    expect(verdict).toMatchObject({ kind: 'refused', allowName: 'cluster-changed' });
+    expect(verdict.refusals[0].reason).toBe(
+      'somebody else is changing this cluster: node003 became a learner since this run last looked',
+    );
+  });
+
+  test.each([
+    ['was made', twoAndLearner],
+    ['was not made', { members: [NODE1, NODE2] }],
+    ['was made, and has not started', { members: [NODE1, NODE2, { ...NODE3, name: '', learner: true }] }],
+  ])("is told from the run's own, whose outcome need not be known: it %s", async (_, now) => {
+    const { verdict } = await judge({
+      risk: service('stop', 'node002'),
+      phases: [[1, now]],
+      known: await known({ members: [NODE1, NODE2] }, add),
+    });
+    expect(verdict.allowName).not.toBe('cluster-changed');
+  });
+
+  test("is seen beside the run's own", async () => {
+    const { verdict } = await judge({
+      risk: service('stop', 'node002'),
+      phases: [[1, { members: [NODE1, { ...NODE3, learner: true }] }]],
+      known: await known({ members: [NODE1, NODE2] }, add),
+    });
+    expect(verdict.reason).toMatch(/: node002 was removed since/);
+  });
+
+  test('another cluster in its place is one', async () => {
+    const { verdict } = await judge({
+      risk: service('stop', 'node002'),
+      phases: [[1, { ...three, id: 'abcd' }]],
+      known: await known(three),
+    });
+    expect(verdict.reason).toMatch(/it is the cluster abcd now, and was eef6e88516650e5b/);
+  });
+
+  test('is not looked for in check mode', async () => {
+    const { verdict, seen } = await judge({
+      risk: service('stop', 'node002'),
+      phases: [[1, twoAndLearner]],
+      known: await known(three),
+      check: true,
+    });
+    expect([verdict.allowName, seen]).toEqual(['quorum-lost', undefined]);
+  });
+});
+
+describe('a change with several risks', () => {
+  const names = ({ verdict }) => verdict.refusals.map(({ name }) => name);
+  const NODE4 = { id: 'aa', name: 'node004' };
+  const NODE5 = { id: 'bb', name: 'node005' };
+
+  test('a change by somebody else does not hide a lost quorum', async () => {
+    const withLearner = { members: [...oneDown.members, { ...NODE4, learner: true }] };
+    const { seen } = await judge({ risk: service('restart', 'node003'), phases: [[1, withLearner]] });
+    const known = { view: seen, since: [] };
+    expect(names(await judge({ risk: service('stop', 'node002'), phases: [[1, oneDown]], known }))).toEqual([
+      'cluster-changed',
+      'quorum-lost',
+    ]);
+  });
+
+  test.each([
+    [
+      'a promotion of a learner that is behind, under an alarm',
+      promote,
+      { ...twoAndLearner, alarms: [{ member: 'node001', kind: 1 }], progress: { node003: { match: 1 } } },
+      ['alarm', 'not-in-sync'],
+    ],
+    [
+      'a restart of two while the third is down',
+      service('restart', 'node001', 'node002'),
+      oneDown,
+      ['voters-down', 'no-snapshot'],
+    ],
+    [
+      'a promotion of a dead learner beside a single voter',
+      promote,
+      { members: [NODE1, { ...NODE3, learner: true, down: true }] },
+      ['learner-down', 'quorum-lost'],
+    ],
+    [
+      'a stop of the leader of five while one is down',
+      service('stop', 'node001'),
+      { members: [...oneDown.members, NODE4, NODE5] },
+      ['voters-down', 'leader'],
+    ],
+    [
+      'a stop of all under an alarm',
+      service('stop', 'node001', 'node002', 'node003'),
+      { ...three, alarms: [{ member: 'node001', kind: 2 }] },
+      ['quorum-lost', 'alarm'],
+    ],
+    ['a restore of a second voter', service('restore', 'node002'), oneDown, ['has-quorum', 'quorum-lost']],
+    [
+      'a stop of the last survivor, which implies the others',
+      service('stop', 'node001'),
+      { members: [NODE1, { ...NODE2, down: true }, { ...NODE3, down: true }] },
+      ['quorum-lost'],
+    ],
+  ])('%s', async (_, risk, cluster, expected) => {
+    expect(names(await judge({ risk, phases: [[9, cluster]] }))).toEqual(expected);
+  });
+});
+
+describe('a restore from a snapshot', () => {
+  test('of a member of a cluster with quorum is refused', async () => {
+    const { verdict } = await judge({ risk: service('restore', 'node003'), phases: [[1, oneDown]] });
+    expect(verdict).toMatchObject({ kind: 'refused', allowName: 'has-quorum' });
+    expect(verdict.reason).toMatch(/^the cluster has a quorum, and a snapshot is older than what node003 can have/);
+  });
+
+  test('is safe where nobody knows of a quorum: all of etcd is stopped then', async () => {
+    const { verdict } = await judge({ risk: service('restore', 'node001'), phases: [], others: silent });
+    expect(verdict).toMatchObject({ kind: 'safe', reason: expect.stringMatching(/^there is no quorum: no member/) });
+  });
+
+  test.each([
+    ['refused where so many hosts are silent that they may have one', [], { kind: 'refused', allowName: 'unseen' }],
+    ['safe where those are known to be lost', ['node002', 'node003'], { kind: 'safe' }],
+    ['safe where one of them is, and the other is no quorum', ['node002'], { kind: 'safe' }],
+  ])('where nobody knows of a quorum is %s', async (_, lost, expected) => {
+    const { verdict } = await judge({
+      risk: { ...service('restore', 'node001'), lost },
+      phases: [],
+      others: silent,
+      etcd: ['node001', 'node002', 'node003'],
+      unreachable: ['node002', 'node003'],
+    });
+    expect(verdict).toMatchObject(expected);
+  });
+
+  test.each([
+    [service('restore', 'node001'), 'has-quorum'],
+    [{ ...promote, change: 'remove' as const, member: { name: 'node003' } }, 'unseen'],
+    [service('stop', 'node002'), 'unseen'],
+  ])(
+    'and any change, where a read proves a quorum of voters that cannot be seen, is refused',
+    async (risk, allowName) => {
+      const blind = { members: [NODE1, { ...NODE2, down: true }, { ...NODE3, down: true }] };
+      const read = { [etcdctl(['node001'], 'get health --write-out=json', 3)]: '{}' };
+      const { verdict } = await judge({
+        risk,
+        phases: [],
+        others: { node001: { answers: { ...answersOn('node001', blind), ...read } } },
+      });
+      expect(verdict).toMatchObject({ kind: 'refused', allowName });
+    },
+  );
+
+  test('is refused where nobody can be asked', async () => {
+    const { verdict } = await judge({
+      risk: service('restore', 'node001'),
+      phases: [],
+      others: { node001: { answers: { [Object.keys(answersOn('node001', one))[0] ?? '']: { code: 1 } } } },
+    });
+    expect(verdict).toMatchObject({ kind: 'refused', allowName: 'unseen' });
+  });
+});
+
+describe('blindness', () => {
+  test('is a refusal', async () => {
+    const { verdict } = await judge({
+      risk: add,
+      phases: [[1, { members: [NODE1, { ...NODE2, down: true }] }]],
+      others: silent,
+    });
+    expect(verdict).toMatchObject({ kind: 'refused', allowName: 'unseen' });
+    expect(verdict.reason).toMatch(/^the cluster cannot be seen: no member of etcd answers: node001: deadline/);
+  });
+
+  test('gives no view of the members', async () => {
+    const { host } = scriptedHost({ name: '', params: {}, hosts: { headnode: {} }, expect: {} });
+    const closed = { ...host, memo: () => Promise.reject(new Error('a defect')) };
+    await expect(membershipGuard().membership(closed, access)).rejects.toThrow('a defect');
+  });
+});
+
+test('the view of the members, for people', async () => {
+  const { host } = scriptedHost({
+    name: '',
+    params: {},
+    hosts: { headnode: {}, node001: { answers: answersOn('node001', twoAndLearner) } },
+    groups: { etcd: ['node001'] },
+    expect: {},
+  });
+  expect(await membershipGuard().membership(host, access)).toMatchObject({
+    clusterId: 'eef6e88516650e5b',
+    members: [
+      { id: NODE1.id, name: 'node001', role: 'voter', health: 'healthy', leader: true, peerUrl: peerUrlOf('node001') },
+      { name: 'node002', leader: false },
+      { name: 'node003', role: 'learner', health: 'healthy' },
+    ],
+    quorumStatus: { voters: 2, healthy: 2, learners: 1, quorum: 2, spareVoters: 0 },
+  });
+});
+
+test('opaque commands and configurations by themselves cost nothing', async () => {
+  const opaque = await judge({ risk: { kind: 'opaque', command: 'make' }, phases: [[1, one]] });
+  expect(opaque.verdict.kind).toBe('safe');
+});

@@ -1,0 +1,67 @@
+import { expect, test } from 'vitest';
+import type { Risk } from '../../../src/core/guard.ts';
+import { startRefusals } from '../../../src/etcd/guards/start.ts';
+import { PATTERN_MATCHES } from '../../../src/host/read-command.ts';
+import type { ScriptedHost } from '../../../src/sdk/testing/module-case.ts';
+import { scriptedHost } from '../../../src/sdk/testing/scripted-host.ts';
+import { type EtcdOnHost, SETTINGS_COMMAND, settingsPrinted, UNIT_FILE } from '../../support/settings-printed.ts';
+
+const ALL = '--initial-cluster=one=https://10.141.0.1:2380,three=https://10.141.0.3:2380';
+const ALONE = ['--data-dir=/data', '--initial-cluster=three=https://10.141.0.3:2380'];
+const LOG = `sh -c ${PATTERN_MATCHES} sh /data/member/wal/*.wal`;
+
+const start: Risk = { kind: 'start', hosts: ['node003'] };
+const restart = { kind: 'service', effect: 'restart', hosts: ['node003'], together: false, access: {} } as const;
+const byBcm = (...options: string[]) => ({ roleOptions: { node003: options } });
+const newRole = { kind: 'configuration', overlay: 'kube-default-etcd', starts: ['node003'] } as const;
+
+const host = (etcd: EtcdOnHost, hasLog = true): ScriptedHost => ({
+  answers: { [SETTINGS_COMMAND]: settingsPrinted(etcd), [LOG]: { code: hasLog ? 0 : 1 } },
+});
+const inDropIn = (value: string) => host({ flags: [ALL], variables: [`ETCD_FORCE_NEW_CLUSTER=${value}`] });
+const inUnit = host({ flags: [ALL, '--force-new-cluster'] });
+
+async function refusalsOn(risk: Risk, node003: ScriptedHost, node001 = host({ flags: [ALL] })) {
+  const scene = {
+    name: '',
+    params: {},
+    hosts: { node001, node003 },
+    groups: { etcd: ['node001', 'node003'] },
+    expect: {},
+  };
+  return await startRefusals(risk, scriptedHost(scene).host);
+}
+
+test.each<[string, Risk, ScriptedHost, string]>([
+  ['a start', start, inDropIn('true'), `ETCD_FORCE_NEW_CLUSTER in ${UNIT_FILE}.d/recovery.conf`],
+  ['a restart', restart, inUnit, `--force-new-cluster in ${UNIT_FILE}`],
+  ['a start on hosts that are not named', { ...start, hosts: [], anyHost: true }, inDropIn('1'), 'recovery.conf'],
+  ['a new role, because BCM leaves drop-ins alone', { ...newRole, ...byBcm() }, inDropIn('true'), 'recovery.conf'],
+  ['a role with the option', { ...newRole, ...byBcm('--force-new-cluster') }, host({}), 'its role has the option'],
+  ['a member that would begin alone and with nothing', start, host({ flags: ALONE }, false), 'without node001'],
+])('refused: %s', async (_, risk, node003, cause) => {
+  expect(await refusalsOn(risk, node003)).toEqual([
+    {
+      name: 'new-cluster',
+      reason: expect.stringContaining(cause),
+      next: expect.stringMatching(/--allow new-cluster$/),
+    },
+  ]);
+});
+
+test.each<[string, Risk, ScriptedHost, ScriptedHost?]>([
+  ['the setting is false', start, inDropIn('false')],
+  ['a stop', { ...restart, effect: 'stop' }, inUnit],
+  ['a defragmentation', { ...restart, keepsProcess: true }, inUnit],
+  ['the option is taken out of the role', { ...restart, ...byBcm() }, inUnit],
+  ['a member that has its data', start, host({ flags: ALONE })],
+  ['the first start of a new installation', start, host({ flags: ALONE }, false), host({})],
+])('permitted: %s', async (_, risk, node003, node001) => {
+  expect(await refusalsOn(risk, node003, node001)).toEqual([]);
+});
+
+test('settings that cannot be read are not taken for harmless', async () => {
+  expect(await refusalsOn(start, { answers: { [SETTINGS_COMMAND]: { code: 127 } } })).toMatchObject([
+    { name: 'unseen' },
+  ]);
+});

@@ -1,0 +1,36 @@
+// When a carrier gives up, with a `clush` that never answers.
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { afterAll, expect, test, vi } from 'vitest';
+import { Carrier } from '../../../../src/host/transports/clustershell/carrier.ts';
+import { HandClock } from '../../../support/hand-clock.ts';
+
+const bin = mkdtempSync('/tmp/quorate-test-clush-');
+writeFileSync(`${bin}/clush`, '#!/bin/sh\ncat > /dev/null\n', { mode: 0o755 });
+afterAll(() => rmSync(bin, { recursive: true }));
+
+function start(isGatewayAnswering: boolean) {
+  const [clock, onBreak] = [new HandClock(0), vi.fn()];
+  const carrier = new Carrier({
+    ...{ topology: '', addresses: ['node001'], user: undefined, driver: { command: '', text: '' }, command: '' },
+    ...{ clock, onBreak, environment: { PATH: `${bin}:/usr/bin:/bin` }, isGatewayAnswering: () => isGatewayAnswering },
+  });
+  return { carrier, clock, onBreak };
+}
+
+test('one that no host uses ends, so that quorate can', async () => {
+  const { carrier, onBreak } = start(false);
+  await carrier.ended;
+  expect(onBreak).not.toHaveBeenCalled();
+});
+
+test.each([
+  [false, [['it does not answer']]],
+  [true, []],
+])('silence, while other connections through the gateway answer: %s', async (isGatewayAnswering, breaks) => {
+  const { carrier, clock, onBreak } = start(isGatewayAnswering);
+  const shell = carrier.take('node001');
+  for (let pings = 0; pings < 4; pings += 1) await clock.advance(5_000);
+  expect(onBreak.mock.calls).toEqual(breaks);
+  shell?.kill();
+  await carrier.ended;
+});

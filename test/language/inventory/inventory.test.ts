@@ -1,0 +1,108 @@
+import { describe, expect, test } from 'vitest';
+import type { Inventory } from '../../../src/core/inventory.ts';
+import { inventoryFromDevices } from '../../../src/language/inventory/devices.ts';
+import { readInventory } from '../../../src/language/inventory/inventory.ts';
+import { mergeVars } from '../../../src/language/inventory/merge-vars.ts';
+import { Findings } from '../../../src/language/syntax/findings.ts';
+import { validators } from '../../support/playbook-world.ts';
+
+function read(text: string): Inventory {
+  const { value, diagnostics } = readInventory({ name: 'hosts.yml', text }, validators.inventory);
+  expect(diagnostics).toEqual([]);
+  if (!value) throw new Error('no inventory');
+  return value;
+}
+
+const groupsOf = ({ groups }: Inventory) =>
+  Object.fromEntries([...groups].map(([name, hosts]) => [name, hosts.join(' ')]));
+
+describe('a file', () => {
+  const inventory = read(`
+all:
+  vars: { site: north, rack: none }
+  hosts:
+    headnode: { connection: local }
+  children:
+    members:
+      vars: { rack: a, role: member }
+      children:
+        etcd:
+    spare:
+      hosts: { node004: }
+etcd:
+  vars: { role: voter, ports: [2379, 2380] }
+  hosts:
+    node[001:002]:
+    node003: { address: 10.141.0.3, user: root, port: 2222, vars: { rack: b } }
+more:
+  hosts:
+    node003: { vars: { disk: sda } }
+empty:
+`);
+
+  test('gives groups, with the hosts of the groups below them, level by level', () => {
+    expect(groupsOf(inventory)).toEqual({
+      all: 'headnode node004 node003 node001 node002',
+      members: 'node001 node002 node003',
+      spare: 'node004',
+      etcd: 'node001 node002 node003',
+      more: 'node003',
+      empty: '',
+      ungrouped: 'headnode',
+    });
+    expect(inventory.origin).toBe('hosts.yml');
+  });
+
+  test('gives hosts with the vars of their groups, the nearer ones first', () => {
+    expect(inventory.hosts.get('node003')).toEqual({
+      name: 'node003',
+      connection: 'ssh',
+      address: '10.141.0.3',
+      user: 'root',
+      port: 2222,
+      vars: { site: 'north', rack: 'b', role: 'voter', ports: [2379, 2380], disk: 'sda' },
+    });
+    expect(inventory.hosts.get('node001')?.vars).toMatchObject({ rack: 'a', role: 'voter' });
+    expect(inventory.hosts.get('headnode')).toMatchObject({
+      connection: 'local',
+      address: 'headnode',
+      vars: { rack: 'none' },
+    });
+  });
+});
+
+test('an inner group that is written first is an inner group all the same', () => {
+  const { hosts } = read(
+    'inner: { hosts: { a: }, vars: { x: 1 } }\nouter: { vars: { x: 2, y: 2 }, children: { inner: } }\n',
+  );
+  expect(hosts.get('a')?.vars).toEqual({ x: 1, y: 2 });
+});
+
+test('of BCM, groups are the head node, the categories, and where etcd is in effect', () => {
+  const written = inventoryFromDevices(
+    [
+      { name: 'headnode', ip: '10.141.255.254', category: '', kind: 'head' },
+      { name: 'node001', ip: '10.141.0.1', category: 'default', kind: 'node' },
+      { name: 'node002', ip: '', category: 'gpu', kind: 'node' },
+    ],
+    new Map([
+      ['node001', ''],
+      ['gone', ''],
+    ]),
+    { origin: 'cmsh on headnode', local: 'headnode.cm.cluster' },
+  );
+  const inventory = mergeVars(written, [], new Findings());
+  expect(groupsOf(inventory)).toEqual({
+    default: 'node001',
+    gpu: 'node002',
+    all: 'headnode node001 node002',
+    headnode: 'headnode',
+    passive_headnode: '',
+    etcd: 'node001',
+  });
+  expect([...inventory.hosts.values()].map(h => `${h.name} ${h.connection} ${h.address}`)).toEqual([
+    'headnode local 10.141.255.254',
+    'node001 ssh 10.141.0.1',
+    'node002 ssh node002',
+  ]);
+});
