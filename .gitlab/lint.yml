@@ -1,4 +1,4 @@
-# include: it, with quorate on the PATH of the runner or of its image; docs/ci.md shows it at work.
+# include: it, with quorate on the PATH of the runner or of its image; docs/lint/ci.md shows it at work.
 quorate-lint:
   stage: test
   script:

@@ -2,7 +2,7 @@
 # a snapshot. Refuses updates that etcd does not support: to an older version, or past a minor version.
 #
 # BCM brings the new version to the nodes, in its package cm-etcd; a running etcd keeps its version until it is restarted, which this playbook
-# does. docs/operations.md has the commands.
+# does. docs/operate/maintenance.md has the commands.
 #
 #   quorate run update-etcd
 - name: Update the members of an etcd cluster

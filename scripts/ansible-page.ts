@@ -33,7 +33,7 @@ const blocks: Readonly<Record<string, () => string>> = {
     ),
 };
 
-/** Fills what stands between `<!-- NAME -->` and `<!-- end -->` in docs/ansible.md. */
+/** Fills what stands between `<!-- NAME -->` and `<!-- end -->` in docs/write/ansible.md. */
 export function ansiblePage(text: string): string {
   return text.replaceAll(
     /(<!-- ([\w-]+) -->\n)[\s\S]*?(<!-- end -->)/g,

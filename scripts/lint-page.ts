@@ -1,4 +1,4 @@
-// docs/lint.md: every code that lint can report, with the examples of test/cases/lint, which run as tests.
+// docs/reference/lint.md: every code that lint can report, with the examples of test/cases/lint, which run as tests.
 import { readdir, readFile } from 'node:fs/promises';
 import { type Code, codes } from '../src/core/codes.ts';
 
@@ -68,7 +68,7 @@ export function lintPage(cases: readonly LintCase[], notice: string): string {
   const about = [
     '`quorate lint` finds what can be known before a run, without contacting any host. This page lists its codes: what each means, why it matters, a wrong',
     'example and a right one. Errors are certain to fail or do harm, and end lint with 3; warnings need a look. [errors.md](errors.md) lists all codes, including',
-    'those of runs, and [linting.md](linting.md) describes how to run and configure lint.',
+    'those of runs, and [linting.md](../lint/linting.md) describes how to run and configure lint.',
   ].join('\n');
   const byName = new Map(cases.map(one => [one.name, one]));
   const known = lintCodes.flatMap(code => byName.get(code) ?? []);

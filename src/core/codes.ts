@@ -1,5 +1,5 @@
 /**
- * The catalogue of error codes, each with its meaning in one sentence; `docs/errors.md` is generated from it. Codes are
+ * The catalogue of error codes, each with its meaning in one sentence; `docs/reference/errors.md` is generated from it. Codes are
  * stable, because scripts match on them.
  */
 export const codes = {
@@ -39,7 +39,7 @@ export const codes = {
   'unmasked-secret': 'A secret is read in a way that does not mark it as secret, so it would not be masked.',
   'hidden-name': 'A value is never used, because another value with the same name has precedence.',
   'unused-name': 'A param, variable or registered result is never used, or a handler is never notified.',
-  // Rules about changing etcd under BCM (docs/lint.md)
+  // Rules about changing etcd under BCM (docs/reference/lint.md)
   'voter-added': 'A member is added as a voter instead of a learner.',
   'unwatched-promotion': 'A learner is promoted without waiting until it is in sync.',
   'unverified-change': 'The membership is changed twice without checking the cluster in between.',

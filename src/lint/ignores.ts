@@ -70,7 +70,7 @@ function ignoresIn(source: Source, own: Findings): readonly Ignore[] {
         didYouMean(
           code,
           adjustableCodes.map(([known]) => known),
-        ) ?? 'docs/errors.md lists the codes';
+        ) ?? 'docs/reference/errors.md lists the codes';
       own.error('invalid-ignore', place, `there is no code \`${code}\``, { hint });
       return [];
     });

@@ -11,7 +11,7 @@ export interface LintedTasks {
   readonly inventory: Inventory | undefined;
 }
 
-/** A known mistake in changing etcd under BCM. `core/codes.ts` says what its code means, `docs/lint.md` why it matters and what to do instead. */
+/** A known mistake in changing etcd under BCM. `core/codes.ts` says what its code means, `docs/reference/lint.md` why it matters and what to do instead. */
 export interface Rule {
   readonly code: Code;
   /** `error` if the playbook is wrong on any cluster. */

@@ -118,13 +118,13 @@ test('where a minority lost its data and nobody tells the members yet, they are 
   expect(findCauses(unseen, NOW_MS)).toEqual([{ kind: 'no-leader' }]);
 });
 
-test('docs/status.md has a row for each cause', async () => {
+test('docs/operate/status.md has a row for each cause', async () => {
   const rows = causeCases.map(one => {
     const [first] = causesOf(broken(one.members ?? 3, [one])).map(cause => explain(cause, {}));
     const next = [first?.command && `\`${first.command}\``, first?.hint].filter(Boolean).join('. ');
     return `| ${one.title} | ${first?.text.replaceAll('|', '\\|')} | ${next} |`;
   });
-  const page = await readFile(new URL('../../docs/status.md', import.meta.url), 'utf8');
+  const page = await readFile(new URL('../../docs/operate/status.md', import.meta.url), 'utf8');
   const table = ['| what is wrong | what it says | what to type or do |', '|---|---|---|', ...rows].join('\n');
   expect(page.slice(page.indexOf('| what is wrong |')).trim()).toBe(table);
 });

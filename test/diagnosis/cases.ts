@@ -1,7 +1,7 @@
 import type { Cause } from '../../src/diagnosis/cause.ts';
 import { type FakeSite, idOf, NOW_MS, nodeIn, REMOVE_LOCK } from './world.ts';
 
-/** One thing that is wrong. The cases are the table of `docs/status.md`, too. */
+/** One thing that is wrong. The cases are the table of `docs/operate/status.md`, too. */
 export interface CauseCase {
   /** As it is called there. */
   readonly title: string;

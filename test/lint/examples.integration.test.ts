@@ -1,4 +1,4 @@
-// The examples of docs/lint.md, linted by the real command: the bad one has its code and no other, the good one none.
+// The examples of docs/reference/lint.md, linted by the real command: the bad one has its code and no other, the good one none.
 import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -66,7 +66,7 @@ async function here(words: readonly string[], cwd: string) {
   return { exitCode: await program(words, io), printed };
 }
 
-describe('the examples of docs/lint.md', () => {
+describe('the examples of docs/reference/lint.md', () => {
   test('every code that lint can report has one, and nothing else has', () => {
     expect(cases.map(one => one.name).toSorted()).toEqual(lintCodes.toSorted());
   });

@@ -1,4 +1,4 @@
-// What docs/linting.md and docs/ci.md show is what is printed; the files for CI are run as their makers run them.
+// What docs/lint/linting.md and docs/lint/ci.md show is what is printed; the files for CI are run as their makers run them.
 import { copyFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
@@ -103,7 +103,7 @@ async function run(said: string, cwd: string): Promise<Printed> {
 const runners = { action, hook, gitlab, run };
 const isRunner = (kind: string): kind is keyof typeof runners => Object.hasOwn(runners, kind);
 
-describe.each(['docs/linting.md', 'docs/ci.md'])('%s', async page => {
+describe.each(['docs/lint/linting.md', 'docs/lint/ci.md'])('%s', async page => {
   const blocks = await blocksOf(page);
   const folder = await mkdtemp(join(tmpdir(), 'quorate-page-'));
   folders.push(folder);
@@ -165,7 +165,7 @@ test('the GitLab job lints the paths that the project names, and by default ever
 });
 
 test('the page names the codes that a team decides', async () => {
-  const text = await readFile('docs/linting.md', 'utf8');
+  const text = await readFile('docs/lint/linting.md', 'utf8');
   const [, table = ''] = /<!-- adjustable -->\n([\s\S]*?)<!-- end -->/.exec(text) ?? [];
   expect([...table.matchAll(/`([\w-]+)`/g)].map(([, code]) => code)).toEqual(adjustableCodes.map(([code]) => code));
 });

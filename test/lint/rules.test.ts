@@ -23,7 +23,7 @@ describe('what rules find, with the modules there are', () => {
     expect(renderDiagnostics(findings, { colour: false })).toBe(given.expected);
   });
 
-  test('every rule has an example in docs/lint.md, which runs as a test too', async () => {
+  test('every rule has an example in docs/reference/lint.md, which runs as a test too', async () => {
     const examples = (await readLintCases()).map(({ name }) => name);
     expect([...rules.map(rule => rule.code), ...procedureCodes].filter(code => !examples.includes(code))).toEqual([]);
   });

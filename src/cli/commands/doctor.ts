@@ -74,7 +74,7 @@ async function heading(io: Io, names: true | undefined): Promise<readonly string
     names
       ? 'Names and addresses are those of the site.'
       : 'Names and addresses of hosts are replaced. Read it before you share it.',
-    "✔ as quorate assumes · ✖ not so · ? can't be told here. The letters are those of docs/bcm.md.",
+    "✔ as quorate assumes · ✖ not so · ? can't be told here. The letters are those of docs/operate/bcm.md.",
   ];
 }
 

@@ -26,7 +26,7 @@ export interface Answer {
 export interface Assumption {
   /** One sentence in the present tense. */
   readonly text: string;
-  /** Where it is known from, by the letters of docs/bcm.md. */
+  /** Where it is known from, by the letters of docs/operate/bcm.md. */
   readonly source: 'S' | 'D' | 'C' | 'I';
   check(site: Site): Promise<Answer>;
 }

@@ -103,7 +103,7 @@ export function moduleEntry(module: Module): DocEntry {
 /** An error code; for findings of lint, the reference has the reason and examples. */
 function codeEntry(io: Io, name: string, meaning: string): DocEntry {
   const inLint = async (): Promise<string | undefined> => {
-    const page = await readFile(join(io.packageRoot, 'docs', 'lint.md'), 'utf8');
+    const page = await readFile(join(io.packageRoot, 'docs', 'reference', 'lint.md'), 'utf8');
     const section = page.split(/^## /m).find(text => text.startsWith(`${name}\n`));
     return section?.replace(/^.*/, `## ${name} (code)`);
   };

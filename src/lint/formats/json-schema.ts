@@ -15,7 +15,7 @@ const closed = { additionalProperties: false };
 
 const finding = Type.Object(
   {
-    code: Type.Enum(Object.keys(codes), { description: 'The codes are explained in docs/errors.md.' }),
+    code: Type.Enum(Object.keys(codes), { description: 'The codes are explained in docs/reference/errors.md.' }),
     severity: Type.Enum(['error', 'warning']),
     message: Type.String(),
     ...place,

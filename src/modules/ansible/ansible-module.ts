@@ -39,7 +39,7 @@ export function ansibleModule(foreign: Foreign): Module {
   const common = {
     name,
     summary: `Runs Ansible's module ${traits?.name ?? name}.`,
-    description: `All about it: \`ansible-doc ${name}\`. How quorate runs it: [ansible-modules.md](ansible-modules.md).`,
+    description: `All about it: \`ansible-doc ${name}\`. How quorate runs it: [ansible-modules.md](../write/ansible-modules.md).`,
     params: paramsSchema(parameters),
     returns: Type.Object({}, { additionalProperties: true }),
     examples: [],

@@ -1,4 +1,4 @@
-// A short choice of the campaigns (docs/campaigns.md), by the functions that those use: faults, each judged as a scenario of a soak.
+// A short choice of the campaigns (docs/develop/campaigns.md), by the functions that those use: faults, each judged as a scenario of a soak.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

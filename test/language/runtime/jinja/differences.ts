@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { JinjaCase, Outcome } from './python.ts';
 
-/** A row of the table in docs/expressions.md. */
+/** A row of the table in docs/write/expressions.md. */
 export interface Row {
   readonly what: string;
   readonly example: string;
@@ -10,7 +10,7 @@ export interface Row {
 }
 
 export function documentedRows(): readonly Row[] {
-  const text = readFileSync('docs/expressions.md', 'utf8');
+  const text = readFileSync('docs/write/expressions.md', 'utf8');
   const [, table = ''] = text.split('## Where it differs from Jinja and Ansible');
   const rows = table.split('\n').filter(line => line.startsWith('| ') && !line.startsWith('| ---'));
   let what = '';

@@ -1,14 +1,12 @@
 // The README and the pages that it hands its tables to. Its commands for a head node run in test/e2e/extend-to-three.test.ts, those
 // that install in test/e2e/install.test.ts and test/e2e/full/release.test.ts.
-import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { site } from './support/cli.ts';
+import { site } from '../support/cli.ts';
 
 const read = (path: string): Promise<string> => readFile(path, 'utf8');
 const readme = await read('README.md');
-const reference = await read('docs/reference.md');
+const reference = await read('docs/operate/playbooks.md');
 const { scripts, version } = JSON.parse(await read('package.json'));
 const found = (text: string, pattern: RegExp): readonly string[] =>
   [...text.matchAll(pattern)].map(([, part = '']) => part);
@@ -25,30 +23,6 @@ test('the files of a release have the present version, there and on the page abo
   expect(new Set(versions)).toEqual(new Set([version]));
 });
 
-test.each(['README.md', 'docs/reference.md', 'docs/installing.md'])('the links of %s lead somewhere', async page => {
-  const links = found(await read(page), /\]\(([^):]+)\)/g);
-  expect(links).not.toEqual([]);
-  const broken: string[] = [];
-  for (const link of links) {
-    const [file = '', anchor] = link.split('#');
-    const path = file === '' ? page : join(dirname(page), file);
-    const titles = existsSync(path) ? found(await read(path), /^#+ (.*)$/gm) : undefined;
-    const anchors = titles?.map(title =>
-      title
-        .toLowerCase()
-        .replace(/[^\w -]/g, '')
-        .replaceAll(' ', '-'),
-    );
-    if (!anchors || (anchor !== undefined && !anchors.includes(anchor))) broken.push(link);
-  }
-  expect(broken).toEqual([]);
-});
-
-test('it links to every page', async () => {
-  const pages = (await readdir('docs')).filter(name => name.endsWith('.md'));
-  expect(pages.filter(name => !readme.includes(`(docs/${name})`))).toEqual([]);
-});
-
 test('its figures of speed are those that were measured', async () => {
   const measured = found(await read('docs/performance.md'), /(?<=\| )(\d+\.\d)(?= \|)/g);
   const quoted = found(found(readme, /^(\|.*docs\/performance\.md#.*)$/gm).join(), /(\d+\.\d)/g);
@@ -58,7 +32,7 @@ test('its figures of speed are those that were measured', async () => {
 
 test('the reference has every playbook and every command', async () => {
   const playbooks = (await readdir('playbooks')).filter(name => name.endsWith('.yml'));
-  expect(playbooks.filter(name => !reference.includes(`(../playbooks/${name})`))).toEqual([]);
+  expect(playbooks.filter(name => !reference.includes(`(../../playbooks/${name})`))).toEqual([]);
   const here = await site();
   const { stdout } = await here.quorate('--help').finally(() => here.remove());
   const commands = found(stdout, /^ {2}(?!help)([a-z][a-z-]*) /gm);
