@@ -22,8 +22,13 @@ export type Status =
   | 'stopped'
   | 'unknown';
 
+export interface InPhase {
+  /** The part of a shipped procedure that a step belongs to: `Add node002`. Absent for the steps that users write. */
+  readonly phase?: string;
+}
+
 /** Identifies one execution of a task: the task, the host, and the items of the surrounding loops. */
-export interface Where {
+export interface Where extends InPhase {
   readonly task: string;
   /** The rendered name, without the names of the surrounding includes and their items. */
   readonly name: string;
@@ -160,6 +165,7 @@ export type RunEvent =
       readonly hosts: readonly string[];
       /** Set for a handler that was notified. */
       readonly handler?: true;
+      readonly phase?: string;
     }
   | {
       readonly type: 'include-entered';
@@ -167,6 +173,7 @@ export type RunEvent =
       readonly name: string;
       readonly within: readonly string[];
       readonly hosts: readonly string[];
+      readonly phase?: string;
     }
   | { readonly type: 'progress'; readonly where: Where; readonly progress: Progress }
   | {

@@ -7,6 +7,7 @@ import type { MembershipLock } from '../core/lock.ts';
 import type { Module } from '../core/module.ts';
 import type { RecordedRun } from '../core/recorded-run.ts';
 import type { ResumeCommandOptions, RunCommandOptions } from '../core/run-options.ts';
+import type { Source } from '../core/source.ts';
 import type { Derived, Machine } from '../core/template.ts';
 import type { Connection } from '../core/transport.ts';
 import type { Json } from '../core/value.ts';
@@ -61,6 +62,8 @@ export interface RunDeps {
   localFile(name: string, folders: readonly string[], decrypts: boolean): Promise<LocalFile>;
   /** As `Probe.localPath`, for a task with these folders. */
   localPath(path: string, folders: readonly string[]): string;
+  /** True for the files of the playbooks that come with quorate. Absent: none is. */
+  isShipped?(source: Source): boolean;
   /** Validates parameters and adds defaults. Throws Failure `invalid-value` and the like. */
   validate(module: Module, params: Json): Readonly<Record<string, Json>>;
   /** Emits an event (`event-sink.ts`). Throws Failure `journal-failed`. */

@@ -59,10 +59,14 @@ export function readOptions(
   };
 }
 
+/** True for the playbooks that come with quorate, and for the files that they include. */
+export function isShippedFile(io: Io, path: string): boolean {
+  return resolve(io.cwd, path).startsWith(join(io.packageRoot, 'playbooks/'));
+}
+
 /** Shipped playbooks always use the built-in modules. */
 export function unlessShipped(io: Io, find: FindModule): FindModule {
-  const shipped = join(io.packageRoot, 'playbooks/');
-  return async (name, playbook) => (resolve(io.cwd, playbook).startsWith(shipped) ? undefined : find(name, playbook));
+  return async (name, playbook) => (isShippedFile(io, playbook) ? undefined : find(name, playbook));
 }
 
 /** Ansible's setting `error_on_missing_handler`, which is true by default. */

@@ -25,6 +25,7 @@ import { withRunDefaults } from './conventions.ts';
 import { loadInventory } from './hosts.ts';
 import { localPath, readLocalFile } from './local-file.ts';
 import { machineOf } from './machine.ts';
+import { isShippedFile } from './playbook.ts';
 
 type Shared = 'inventory' | 'options' | 'prompts' | 'suggestions' | 'resume' | 'recordedRun' | 'repeated';
 
@@ -71,6 +72,7 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
     }),
     localFile: (name, folders, decrypts) => readLocalFile(io, name, folders, decrypts),
     localPath: (path, folders) => localPath(io, path, folders),
+    isShipped: source => isShippedFile(io, source.name),
     validate,
     emit,
     persisted,

@@ -40,6 +40,9 @@ const login = object(
   },
   'The user and the connection, where they differ from the inventory.',
 );
+const phase = optional(
+  Type.String({ description: 'The part of a shipped procedure that the step belongs to. Absent in other playbooks.' }),
+);
 const where = object(
   {
     task: own('The position of the task in the playbook: `p0.t3`.'),
@@ -50,6 +53,7 @@ const where = object(
     as: optional(login),
     within: Type.Array(Type.String(), { description: 'The items of the enclosing includes, outermost first.' }),
     item: optional(Type.String({ description: 'The label of the loop item; absent for the loop as a whole.' })),
+    phase,
   },
   'One execution of a task.',
 );
@@ -191,8 +195,9 @@ export const events = {
     within: texts,
     hosts,
     handler: optional(Type.Literal(true, { description: 'The task is a handler.' })),
+    phase,
   },
-  'include-entered': { step: own(), name: Type.String(), within: texts, hosts },
+  'include-entered': { step: own(), name: Type.String(), within: texts, hosts, phase },
   progress: { where, progress: object({ text: Type.String(), fraction: optional(Type.Number()) }) },
   retry: {
     where,
@@ -292,9 +297,11 @@ const recordedOptions = Object.fromEntries(
   ),
 );
 
+const versions = Array.from({ length: VERSION - OLDEST_VERSION + 1 }, (_, i) => OLDEST_VERSION + i);
+
 const header = object(
   {
-    journal: Type.Enum([OLDEST_VERSION, VERSION], { description: 'The version of the format.' }),
+    journal: Type.Enum(versions, { description: 'The version of the format.' }),
     run: Type.String(),
     about: object({
       version: Type.String(),

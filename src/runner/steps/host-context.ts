@@ -25,6 +25,8 @@ export interface StepContext {
   readonly cleaning: boolean;
   /** Inside a role: the hosts for which `end_role` has ended it. */
   readonly endedRole?: Set<string>;
+  /** The name of the outermost named block of a shipped procedure around it. */
+  readonly phase?: string;
   /** The list of steps that is being run. */
   readonly siblings?: readonly Step[];
   readonly play: Play;

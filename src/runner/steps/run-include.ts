@@ -11,6 +11,7 @@ import { allHold, isSurelyTrue, jsonOf, numberIfKnown } from '../values.ts';
 import type { HostContext, StepContext } from './host-context.ts';
 import { type Iteration, iterationsOf } from './loop.ts';
 import { enteringHosts } from './once.ts';
+import { phaseOf } from './phase.ts';
 import type { runSteps } from './run-steps.ts';
 import { stepName } from './step-name.ts';
 
@@ -202,10 +203,12 @@ async function runIteration(
   if (halted) return new Map(contexts.map(({ host }) => [host, halted]));
   exportRole(include, stepContext);
   const within = label === undefined ? stepContext.within : [...stepContext.within, label];
+  const name = stepName(include, include.file, contexts[0]?.names);
   runState.emit({
     type: 'include-entered',
     step: include.id,
-    name: stepName(include, include.file, contexts[0]?.names),
+    name,
+    ...phaseOf(include, name, stepContext),
     within,
     hosts: contexts.map(({ host }) => host),
   });
@@ -316,9 +319,11 @@ function reportFailure(
 }
 
 function whereOf(include: Include, context: HostContext, stepContext: StepContext, label?: string): Where {
+  const name = stepName(include, include.file, context.names);
   return {
     task: include.id,
-    name: stepName(include, include.file, context.names),
+    name,
+    ...phaseOf(include, name, stepContext),
     module: include.role ? 'include_role' : 'include_tasks',
     host: context.host,
     on: context.host,

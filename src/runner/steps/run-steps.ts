@@ -7,8 +7,10 @@ import { runTask } from '../tasks/run-task.ts';
 import { allHold } from '../values.ts';
 import { countFailures } from './batch.ts';
 import type { HostContext, StepContext } from './host-context.ts';
+import { phaseOf } from './phase.ts';
 import { runHandlers } from './run-handlers.ts';
 import { runImport, runInclude } from './run-include.ts';
+import { stepName } from './step-name.ts';
 
 /**
  * Runs steps on hosts: all hosts finish a step before the next one starts (Ansible's linear strategy). A host that
@@ -119,7 +121,8 @@ async function runClear(
 
 async function runBlock(block: Block, contexts: readonly HostContext[], stepContext: StepContext): Promise<Faults> {
   const inner = contexts.map(context => ({ ...context, names: context.names.with(...varsLayer('block', block.vars)) }));
-  const inside = { ...stepContext, conditions: [...stepContext.conditions, ...block.when] };
+  const phase = block.name && phaseOf(block, stepName(block, '', inner[0]?.names), stepContext);
+  const inside = { ...stepContext, ...phase, conditions: [...stepContext.conditions, ...block.when] };
   const rescues = block.rescue.length > 0;
 
   const faults = await runSteps(block.body, inner, { ...inside, rescued: rescues || stepContext.rescued });

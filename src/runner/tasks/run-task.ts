@@ -5,6 +5,7 @@ import type { RunState } from '../run-state.ts';
 import { varsLayer } from '../scope.ts';
 import type { HostContext, StepContext } from '../steps/host-context.ts';
 import { isOnce } from '../steps/once.ts';
+import { phaseOf } from '../steps/phase.ts';
 import { restartOrder } from '../steps/rolling-restart.ts';
 import { handlerName, notifiedBy } from '../steps/run-handlers.ts';
 import { taskName } from '../steps/step-name.ts';
@@ -45,13 +46,16 @@ export async function runTask(
   return faults;
 }
 
-function announceTask(task: Task, contexts: readonly HostContext[], { runState, within, play }: StepContext): void {
+function announceTask(task: Task, contexts: readonly HostContext[], stepContext: StepContext): void {
+  const { runState, within, play } = stepContext;
+  const name = taskName(task, contexts[0]?.names.with(...varsLayer('task', task.vars)));
   if (task.noLog) runState.noLogTasks.add(task.id);
   if (task.diff === false) runState.noDiffTasks.add(task.id);
   runState.emit({
     type: 'task-started',
     task: task.id,
-    name: taskName(task, contexts[0]?.names.with(...varsLayer('task', task.vars))),
+    name,
+    ...phaseOf(task, name, stepContext),
     module: task.module.name,
     within,
     hosts: contexts.map(context => context.host),
@@ -122,7 +126,9 @@ async function runOnHost(
     if (runState.halted(cleaning)) return undefined;
     await runState.readAhead.start(task, { host, names: hostNames }, stepContext);
     const names = hostNames.with(...varsLayer('task', task.vars));
-    const where = { task: task.id, name: taskName(task, names), module: task.module.name, host, on: host, within };
+    const name = taskName(task, names);
+    const phase = phaseOf(task, name, stepContext);
+    const where = { task: task.id, name, module: task.module.name, host, on: host, within, ...phase };
     const execution: Execution = { ...stepContext, task, names, where };
     const result = task.loop ? await runLoopItems(execution, task.loop) : await runTaskOnHost(execution);
     registerResult(task, host, result, runState);
