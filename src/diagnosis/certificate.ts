@@ -5,7 +5,11 @@ const crypto = () => process.getBuiltinModule('node:crypto');
 
 /** The certificate that a member shows to clients and other members, as far as it decides whether they accept it. */
 export interface Certificate {
+  readonly file?: string | undefined;
+  readonly authorityFile?: string | undefined;
   readonly issuer: string;
+  /** When the trusted authority that issued it expires; of several, the last. */
+  readonly authorityValidToMs?: number;
   /** The authority that the members trust, where it is another one than the issuer. */
   readonly wanted?: string;
   readonly validFromMs: number;
@@ -23,10 +27,12 @@ export function readCertificate(own: string, authorities: string, publicKey: str
   const trusted = certificatesIn(authorities);
   const [authority] = trusted;
   const issued = [...trusted, ...between].some(one => isIssuedBy(certificate, one));
+  const issuers = trusted.filter(one => [certificate, ...between].some(issued => isIssuedBy(issued, one)));
   const keyFits = fits(certificate, publicKey);
   return {
     issuer: nameOf(certificate.issuer),
     ...(authority && !issued ? { wanted: nameOf(authority.subject) } : {}),
+    ...(issuers.length > 0 && { authorityValidToMs: Math.max(...issuers.map(one => Date.parse(one.validTo))) }),
     validFromMs: Date.parse(certificate.validFrom),
     validToMs: Date.parse(certificate.validTo),
     names: (certificate.subjectAltName ?? '').split(', ').map(name => name.replace(/^(DNS|IP Address):/, '')),
@@ -95,4 +101,4 @@ export const expiryText = ({ validToMs }: Certificate, nowMs: number): string =>
 export const daysLeft = ({ validToMs }: Pick<Certificate, 'validToMs'>, nowMs: number): number =>
   Math.floor((validToMs - nowMs) / DAY_MS);
 
-const dayOf = (atMs: number): string => new Date(atMs).toISOString().slice(0, 10);
+export const dayOf = (atMs: number): string => new Date(atMs).toISOString().slice(0, 10);

@@ -1,12 +1,13 @@
 import { forcingSettings } from '../etcd/model/new-cluster.ts';
-import type { HostSettings, Setting } from '../etcd/model/settings.ts';
+import type { CertificateFiles, HostSettings, Setting } from '../etcd/model/settings.ts';
 import { type DataOwner, ownerOfWal } from '../etcd/model/wal.ts';
-import { LOG_SIGNS, type LogSign } from '../host/scripts/examine-node.ts';
+import { COMPARED_PROPERTIES } from '../host/scripts/examine-node.ts';
 import { DEFAULT_DATA_DIRECTORY } from '../host/shell-analysis/data-directory.ts';
 import { type Certificate, readCertificate } from './certificate.ts';
+import { type NodeLog, readLog } from './node-log.ts';
 
 /** What an examination found on a node, whatever of it there was. Times are the node's own, in ms since the epoch. */
-export interface NodeReport {
+export interface NodeReport extends NodeLog {
   readonly clockMs: number;
   readonly unit: {
     /** False where there is no etcd.service: BCM never started etcd here, or took it away. */
@@ -21,6 +22,8 @@ export interface NodeReport {
     readonly failedNeeds: readonly string[];
     /** systemd's word: `active`, `activating`, `inactive`, `failed` … */
     readonly state: string;
+    /** False also while systemd waits to start it again. */
+    readonly hasProcess: boolean;
     /** How it ended last: `exit status 1`, `signal 9`; absent where it runs or never ran. */
     readonly lastExit?: string;
     /** Since when it is in this state. */
@@ -30,18 +33,11 @@ export interface NodeReport {
   readonly addresses: readonly string[];
   /** The TCP ports on which something listens. */
   readonly ports: ReadonlySet<number>;
-  /** How often etcd was started in the last ten minutes, by the log. */
-  readonly recentStarts: number;
-  /** How often etcd failed in the last ten minutes, according to systemd. */
-  readonly recentFailures: number;
-  /** What its log tells since the last start. */
-  readonly signs: ReadonlySet<LogSign>;
-  /** The line that tells most of why it does not run; absent where none does. */
-  readonly lastWords?: string;
-  /** The peer URLs of all members that it has heard of, by their IDs. */
-  readonly peers: ReadonlyMap<string, string>;
-  /** The IDs of members that were removed, as its log tells: since its last start, and ever. */
-  readonly removed: { readonly sinceStart: ReadonlySet<string>; readonly ever: ReadonlySet<string> };
+  readonly mountPoints: readonly string[];
+  /** What members usually have in common, by a name for people: settings, drop-ins, limits, the program, owners of files. */
+  readonly traits: ReadonlyMap<string, string>;
+  /** When the node booted, or its unit, settings, program, certificates or data last changed. */
+  readonly changedMs: number;
   /** `--name`, `--data-dir` and others, without their dashes. */
   readonly settings: ReadonlyMap<string, string>;
   /** The setting that would make its next start found a new cluster. */
@@ -68,9 +64,9 @@ export interface NodeReport {
   readonly disk: { readonly sizeBytes: number; readonly freeBytes: number; readonly freeInodes: number };
   /** Null: it is missing, or can't be read. Absent: etcd is started without any. */
   readonly certificate?: Certificate | null;
+  /** The same for what it shows to other members. Absent also if its files are the same. */
+  readonly peerCertificate?: Certificate | null;
 }
-
-const RECENT_MS = 10 * 60_000;
 
 /** Those that explain something; others may be long or secret. */
 const REPORTED_SETTINGS = [
@@ -82,8 +78,9 @@ const REPORTED_SETTINGS = [
 export function examinedPaths({ nextStart, unit }: HostSettings): readonly string[] {
   const dataDir = nextStart?.values.has('data-dir') ? nextStart.dataDir : DEFAULT_DATA_DIRECTORY;
   const walDir = nextStart?.values.has('wal-dir') ? nextStart.walDir : `${dataDir}/member/wal`;
-  const { cert, authority, key } = nextStart?.serverCertificate ?? {};
-  return [dataDir, walDir, cert, authority, key, unit.file].map(path => path ?? '');
+  const files = [nextStart?.serverCertificate, nextStart?.peerCertificate];
+  const certificates = files.flatMap(one => [one?.cert, one?.authority, one?.key]);
+  return [dataDir, walDir, unit.file, nextStart?.program, ...certificates].map(path => path ?? '');
 }
 
 /** Reads what `EXAMINE_NODE` printed; undefined where that was not it, or cut off before the end. */
@@ -100,8 +97,9 @@ export function readNodeReport(output: string, host: HostSettings): NodeReport |
   );
   const data = fieldsOf(sections.get('data'));
   const owner = ownerOfWal(Buffer.from(data.get('wal') ?? '', 'hex'));
-  const pem = (name: string): string => sections.get(name) ?? '';
-  const upMs = Number.parseFloat(uptime) * 1000;
+  const bootMs = clockMs - Number.parseFloat(uptime) * 1000;
+  const changes = [...unit].flatMap(([name, micros]) => (name.endsWith('Monotonic') ? Number(micros) / 1000 : []));
+  const changedMs = Date.parse(`${sections.get('changed')?.slice(0, 23)}Z`) || 0;
   const lastExit = exitOf(unit);
   const file = unit.get('file');
   const unmounted = data.get('unmounted');
@@ -116,10 +114,14 @@ export function readNodeReport(output: string, host: HostSettings): NodeReport |
       dropIns: valuesOf(sections.get('unit'), 'drop-in'),
       failedNeeds: valuesOf(sections.get('unit'), 'failed-need'),
       state: unit.get('ActiveState') ?? 'unknown',
+      hasProcess: Number(unit.get('MainPID')) > 0 || host.running !== undefined,
       ...(lastExit === undefined ? {} : { lastExit }),
-      sinceMs: clockMs - Math.max(0, upMs - Number(unit.get('StateChangeTimestampMonotonic') ?? 0) / 1000),
+      sinceMs: Math.min(clockMs, bootMs + Math.max(0, ...changes)),
     },
-    ...readLog(sections.get('log') ?? '', sections.get('errors') ?? '', clockMs),
+    ...readLog(sections, clockMs),
+    mountPoints: (sections.get('mounts') ?? '').split('\n'),
+    traits: traitsOf(sections, host),
+    changedMs: Math.max(bootMs, changedMs),
     settings,
     forcesNewCluster: forcingSettings(host)[0],
     addresses: (sections.get('addresses') ?? '').split(' '),
@@ -141,13 +143,44 @@ export function readNodeReport(output: string, host: HostSettings): NodeReport |
       freeBytes: bytes('free-kib'),
       freeInodes: Number(data.get('free-inodes') ?? Number.POSITIVE_INFINITY),
     },
-    ...(sections.has('cert-file')
-      ? { certificate: readCertificate(pem('cert-file'), pem('trusted-ca-file'), pem('key')) ?? null }
-      : {}),
+    ...certificatesOf(sections, host),
   };
 }
 
-function sectionsOf(output: string): ReadonlyMap<string, string> {
+type Sections = ReadonlyMap<string, string>;
+
+function certificatesOf(
+  sections: Sections,
+  { nextStart }: HostSettings,
+): Pick<NodeReport, 'certificate' | 'peerCertificate'> {
+  const read = (kind: string, files: CertificateFiles | undefined): Certificate | null => {
+    const pem = (part: string): string => sections.get(`${kind}-${part}`) ?? '';
+    const found = readCertificate(pem('certificate'), pem('authority'), pem('key'));
+    return found ? { ...found, file: files?.cert, authorityFile: files?.authority } : null;
+  };
+  const { serverCertificate: server, peerCertificate: peer } = nextStart ?? {};
+  const isSeparate = sections.has('peer-certificate') && JSON.stringify(server) !== JSON.stringify(peer);
+  return {
+    ...(sections.has('server-certificate') && { certificate: read('server', server) }),
+    ...(isSeparate && { peerCertificate: read('peer', peer) }),
+  };
+}
+
+/** Settings that are meant to differ, or that count only at the first start. */
+const OWN_SETTING = /^(name|initial-.*|.*-urls|auth-token|discovery.*)$/;
+
+function traitsOf(sections: Sections, { nextStart }: HostSettings): ReadonlyMap<string, string> {
+  const settings = [...(nextStart?.values ?? [])].filter(([name]) => !OWN_SETTING.test(name));
+  const limits = [...fieldsOf(sections.get('unit'))].filter(([name]) => COMPARED_PROPERTIES.includes(name));
+  return new Map([
+    ...[...fieldsOf(sections.get('drop-ins'))].map(([file, text]) => [`the drop-in ${file}`, text.trim()] as const),
+    ...settings.map(([name, { value }]) => [`--${name}`, value] as const),
+    ...limits,
+    ...fieldsOf(sections.get('files')),
+  ]);
+}
+
+function sectionsOf(output: string): Sections {
   const parts = output.split(/^== ([a-z-]+)$/m);
   const pairs = parts.flatMap((name, i): [string, string][] =>
     i % 2 === 1 ? [[name, (parts[i + 1] ?? '').trim()]] : [],
@@ -190,77 +223,4 @@ function exitOf(unit: ReadonlyMap<string, string>): string | undefined {
     default:
       return undefined;
   }
-}
-
-interface LogLine {
-  readonly atMs: number;
-  readonly bySystemd: boolean;
-  readonly text: string;
-}
-
-/** `1792000000.123456 node003 etcd[12]: TEXT`. */
-function linesOf(section: string): readonly LogLine[] {
-  return section.split('\n').flatMap(line => {
-    const [, seconds, program, text] = /^(\d+\.\d+) \S+ ([^\s:]+): (.*)$/.exec(line) ?? [];
-    if (seconds === undefined || program === undefined || text === undefined) return [];
-    return [{ atMs: Number(seconds) * 1000, bySystemd: program === 'systemd[1]', text }];
-  });
-}
-
-const isStart = ({ bySystemd, text }: LogLine): boolean => bySystemd && /^Starting /.test(text);
-/** Older versions of systemd say the latter. */
-const isFailure = ({ bySystemd, text }: LogLine): boolean =>
-  bySystemd && /Failed with result|entered failed state/.test(text);
-const PATTERNS = LOG_SIGNS.map(({ sign, pattern }) => ({ sign, pattern: new RegExp(pattern, 'i') }));
-
-function readLog(log: string, errors: string, clockMs: number) {
-  const lines = linesOf(log);
-  const starts = lines.filter(isStart);
-  const own = lines.filter(line => !line.bySystemd);
-  const isRecent = ({ atMs }: LogLine) => clockMs - atMs < RECENT_MS;
-  // What an earlier start ended with may have been put right since.
-  const isSinceStart = (line: LogLine) => line.atMs >= (starts.at(-1)?.atMs ?? 0);
-  const counts = (line: LogLine) => !line.bySystemd && isSinceStart(line) && !isMember(line);
-  const since = lines.filter(counts);
-  const last = linesOf(errors).findLast(counts) ?? since.at(-1);
-  return {
-    recentStarts: starts.filter(isRecent).length,
-    recentFailures: lines.filter(line => isFailure(line) && isRecent(line)).length,
-    signs: new Set(since.flatMap(({ text }) => PATTERNS.flatMap(one => (one.pattern.test(text) ? [one.sign] : [])))),
-    ...(last ? { lastWords: plainText(last.text) } : {}),
-    peers: peersIn(own),
-    removed: { sinceStart: removedAmong(own.filter(isSinceStart)), ever: removedAmong(own) },
-  };
-}
-
-const isMember = ({ text }: LogLine): boolean => /(added|removed) member/.test(text);
-
-/** `added member ID [URL] to cluster ID`, `removed member ID from cluster ID`, or the same as JSON. */
-function peersIn(lines: readonly LogLine[]): ReadonlyMap<string, string> {
-  const peers = new Map<string, string>();
-  for (const { text } of lines) {
-    const added =
-      /added member ([0-9a-f]+) \[([^\]\s]+)/.exec(text) ??
-      /"added-peer-id":"([0-9a-f]+)","added-peer-peer-urls":\["([^"]+)"/.exec(text);
-    if (added?.[1] !== undefined && added[2] !== undefined) peers.set(added[1], added[2]);
-    peers.delete(removedIn(text) ?? '');
-  }
-  return peers;
-}
-
-const removedAmong = (lines: readonly LogLine[]): ReadonlySet<string> =>
-  new Set(lines.flatMap(({ text }) => removedIn(text) ?? []));
-
-function removedIn(text: string): string | undefined {
-  const removed = /removed member ([0-9a-f]+) |"removed-remote-peer-id":"([0-9a-f]+)"/.exec(text);
-  return removed?.[1] ?? removed?.[2];
-}
-
-/** Without time, level and source; from JSON the message with its error. */
-function plainText(text: string): string {
-  const json = /"msg":"((?:[^"\\]|\\.)*)"/.exec(text)?.[1];
-  const error = /"error":"((?:[^"\\]|\\.)*)"/.exec(text)?.[1];
-  const plain =
-    json === undefined ? text.replace(/^[-\d]+ [\d:.]+ [A-Z] \| /, '') : [json, error].filter(Boolean).join(': ');
-  return plain.replace(/\p{Cc}/gu, ' ').slice(0, 300);
 }

@@ -26,7 +26,7 @@ const ruled: Readonly<Record<string, (argv: readonly string[], options: RunOptio
       (argv[2] === PATTERN_MATCHES && argv.length === 5) ||
       (argv[2] === FILE_DETAILS && argv.length === 8 && /^((md5|sha\d+)sum)?$/.test(argv[5] ?? '')) ||
       (argv[2] === SNAPSHOT_SUMS && argv.length === 5) ||
-      (argv[2] === EXAMINE_NODE && argv.length === 10) ||
+      (argv[2] === EXAMINE_NODE && argv.length === 14) ||
       (argv[2] === FIND_API_SERVER && argv.length === 3) ||
       (argv[2] === READ_SETTINGS && argv.length === 5) ||
       (argv[2] === GATHER_FACTS && argv.length === 3) ||

@@ -1,5 +1,5 @@
 // The script that looks at a node, in a real shell; systemd and its journal are stood in for.
-import { mkdir, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -21,9 +21,10 @@ beforeAll(async () => {
   await mkdir(at('bin'));
   await mkdir(at('data/member/wal'), { recursive: true });
   await writeFile(at('data/member/wal/0000000000000000-0000000000000000.wal'), Buffer.from(WAL, 'base64'));
-  await writeFile(at('bin/journalctl'), '#!/bin/sh\necho "1797534900.5 node003 systemd[1]: Starting etcd..."\n', {
-    mode: 0o755,
-  });
+  // Like systemd 219.
+  const journal = `case "$*" in *short-unix* | *--grep*) exit 1 ;; esac
+date -u '+%b %d %T.000000 node003 systemd[1]: Starting etcd...'`;
+  await writeFile(at('bin/journalctl'), `#!/bin/sh\n${journal}\n`, { mode: 0o755 });
   const make = `
 new='-newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes'
 openssl req -x509 $new -days 900 -keyout ca.key -out ca.pem -subj "/CN=etcd CA"
@@ -70,7 +71,7 @@ test('settings, data and disk, and nothing is changed', async () => {
   const report = await examine(['--name=node003', `--data-dir=${at('data')}`, '--quota-backend-bytes', '16777216']);
   expect(report).toMatchObject({
     unit: { exists: true, state: 'active' },
-    recentStarts: 0,
+    recentStarts: 1,
     data: {
       directory: at('data'),
       exists: true,
@@ -113,6 +114,9 @@ test('a drop-in with another data directory', async () => {
     ].join('\n'),
   );
   expect(report?.unit.dropIns).toEqual([at('units/data.conf')]);
+  expect(report?.traits.get(`the drop-in ${at('units/limits.conf')}`)).toBe('LimitNOFILE=9');
+  expect(report?.traits.get(`the drop-in ${at('units/data.conf')}`)).toBe('Environment=ETCD_DATA_DIR');
+  expect(report?.changedMs).toBeCloseTo((await stat(at('units/limits.conf'))).ctimeMs, -1);
   expect(report?.data.directory).toBe(at('new'));
   expect(report?.data.elsewhere.get(at('data'))).toMatchObject({ memberId: 'bd786940e5446229' });
 });
@@ -143,4 +147,13 @@ test.each([
 
 test('a certificate that is missing', async () => {
   expect((await examine(certificateOptions('none')))?.certificate).toBeNull();
+});
+
+test('the certificate for peers, if it is another file', async () => {
+  const ofPeers = (name: string) => certificateOptions(name).map(word => word.replace(/^--/, '--peer-'));
+  expect(await examine([...certificateOptions('good'), ...ofPeers('good')])).not.toHaveProperty('peerCertificate');
+  expect(await examine([...certificateOptions('good'), ...ofPeers('wrong')])).toMatchObject({
+    certificate: { file: at('good.pem'), authorityFile: at('ca.pem'), authorityValidToMs: expect.any(Number) },
+    peerCertificate: { file: at('wrong.pem'), wanted: 'CN=etcd CA' },
+  });
 });

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { readNodeReport } from '../../src/diagnosis/node-report.ts';
 import type { HostSettings } from '../../src/etcd/model/settings.ts';
+import { journalLine } from '../support/node-examined.ts';
 
 const NO_SETTINGS: HostSettings = {
   unit: { load: 'loaded', state: 'failed', file: undefined },
@@ -8,8 +9,8 @@ const NO_SETTINGS: HostSettings = {
 };
 const read = (text: string) => readNodeReport(text, NO_SETTINGS);
 
-const START = '1797534900.000000 node003 systemd[1]: Starting etcd of kube-default...';
-const line = (text: string, second = 1): string => `179753490${second}.5 node003 etcd[12]: ${text}`;
+const START = 'Dec 17 19:15:00.000000 node003 systemd[1]: Starting etcd of kube-default...';
+const line = (text: string, second = 1): string => `Dec 17 19:15:0${second}.500000 node003 etcd[12]: ${text}`;
 
 const output = (log: readonly string[], errors = ''): string =>
   `
@@ -26,7 +27,8 @@ LoadState=loaded
 ActiveState=failed
 ExecMainCode=2
 ExecMainStatus=9
-StateChangeTimestampMonotonic=990000000
+ActiveEnterTimestampMonotonic=5000000
+InactiveEnterTimestampMonotonic=990000000
 
 == data
 directory=/data/etcd
@@ -76,7 +78,7 @@ describe('the log', () => {
   });
 
   test('failures of the last ten minutes', () => {
-    const systemd = (second: number, text: string) => `${second}.0 node003 systemd[1]: ${text}`;
+    const systemd = (second: number, text: string) => journalLine(second * 1000, `systemd[1]: ${text}`);
     const log = [
       systemd(1797530000, "etcd.service: Failed with result 'exit-code'."),
       systemd(1797534700, "etcd.service: Failed with result 'core-dump'."),
@@ -87,7 +89,7 @@ describe('the log', () => {
   });
 
   test('what an earlier start ended with counts no more', () => {
-    const later = START.replace('900.0', '905.0');
+    const later = START.replace(':00.0', ':05.0');
     expect(reportOf(START, line('no space left on device'), later)?.signs).toEqual(new Set());
   });
 
@@ -104,6 +106,24 @@ describe('the log', () => {
     expect(read(output([START], line('listen tcp: no such address')))?.lastWords).toBe('listen tcp: no such address');
   });
 
+  test('of a crash, the first line has the reason', () => {
+    const crash = ['runtime/cgo: pthread_create failed: Resource temporarily unavailable', 'fatal error: abort'];
+    expect(reportOf(START, ...crash.map(text => line(text)))?.lastWords).toBe(crash[0]);
+  });
+
+  test('lines of the last year come before those of this one', () => {
+    const newYear = output([line('no space left on device'), START.replace('Dec 17', 'Jan 01')]);
+    expect(read(newYear.replace('1797534913.5', `${Date.UTC(2027, 0, 2) / 1000}.0`))?.signs).toEqual(new Set());
+  });
+
+  test('elections count unless they follow a start or a handover', () => {
+    const at = (agoS: number, text: string): string => journalLine((1797534913 - agoS) * 1000, text);
+    const won = (agoS: number): string => at(agoS, 'etcd[12]: a1 became leader at term 7');
+    const elections = [won(700), won(195), at(100, 'etcd[12]: received MsgTimeoutNow'), won(99), won(50), won(20)];
+    const text = output([at(200, 'systemd[1]: Starting etcd...')]);
+    expect(read(text.replace('== end', `== elections\n${elections.join('\n')}\n== end`))?.recentElections).toBe(2);
+  });
+
   test('the members that it heard of', () => {
     const plain = 'membership: added member a1 [https://10.141.0.1:2380] to cluster c1';
     const json = '{"msg":"added member","added-peer-id":"a2","added-peer-peer-urls":["https://10.141.0.2:2380"]}';
@@ -115,7 +135,7 @@ describe('the log', () => {
       ]),
     );
     expect(reportOf(line(plain), line(gone, 2))?.peers).toEqual(new Map());
-    const later = START.replace('900.0', '905.0');
+    const later = START.replace(':00.0', ':05.0');
     const other =
       '{"msg":"removed member","removed-remote-peer-id":"a2","removed-remote-peer-urls":["https://x:2380"]}';
     expect(reportOf(line(gone), later, line(other, 6))?.removed).toEqual({

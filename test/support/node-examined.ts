@@ -3,6 +3,12 @@ import { parseSettings } from '../../src/etcd/client/read-settings.ts';
 import { EXAMINE_NODE } from '../../src/host/scripts/examine-node.ts';
 import { SETTINGS_COMMAND, settingsPrinted } from './settings-printed.ts';
 
+/** A line of `journalctl --output=short-precise` in UTC. */
+export function journalLine(atMs: number, text: string): string {
+  const [, day, month] = new Date(atMs).toUTCString().split(' ');
+  return `${month} ${day} ${new Date(atMs).toISOString().slice(11, 23)}000 node ${text}`;
+}
+
 /** What a node answers to its examination, by command, as far as it matters. PEM texts. */
 export function nodeExamined(o: {
   readonly atMs?: number;
@@ -26,10 +32,10 @@ export function nodeExamined(o: {
     unit: (o.unit ?? ['LoadState=loaded', 'ActiveState=failed', 'file=/etc/systemd/system/etcd.service']).join('\n'),
     data: ['directory=/var/lib/etcd', 'there=yes', ...(o.data ?? [])].join('\n'),
     elsewhere: o.elsewhere ?? '',
-    ...(o.certificate === undefined ? {} : { 'cert-file': o.certificate }),
-    ...(o.authority === undefined ? {} : { 'trusted-ca-file': o.authority }),
-    ...(o.publicKey === undefined ? {} : { key: o.publicKey }),
-    errors: o.errors === undefined ? '' : `${seconds}.0 node002 etcd[12]: ${o.errors}`,
+    ...(o.certificate === undefined ? {} : { 'server-certificate': o.certificate }),
+    ...(o.authority === undefined ? {} : { 'server-authority': o.authority }),
+    ...(o.publicKey === undefined ? {} : { 'server-key': o.publicKey }),
+    errors: o.errors === undefined ? '' : journalLine(seconds * 1000, `etcd[12]: ${o.errors}`),
     end: '',
   };
   const printed = Object.entries(sections)

@@ -13,32 +13,51 @@ export const LOG_SIGNS = [
   { sign: 'corrupt', pattern: 'wal: (file not found|max entry|slice bounds)|find database snapshot' },
   { sign: 'corrupt', pattern: 'invalid database|failed to recover v3 backend|page .*already freed' },
   { sign: 'corrupt', pattern: 'assertion failed|unexpected fault address' },
+  { sign: 'corrupt', pattern: 'freepages: failed|invalid freelist page|invalid page type|checksum error' },
+  { sign: 'address-in-use', pattern: 'address already in use' },
   { sign: 'bad-option', pattern: 'flag provided but not defined|invalid value .* for flag|error verifying flags' },
+  { sign: 'bad-option', pattern: 'failed to verify flags|conflicting environment variable' },
+  /** The data are intact, and not for this version of etcd. */
+  {
+    sign: 'wrong-version',
+    pattern: 'invalid downgrade|cannot be downgraded|custom content in v2store|illegal v2store',
+  },
   /** Another member, with its peer URL, or a removed one. */
   { sign: 'member', pattern: '(added|removed) member' },
-  { sign: 'fatal', pattern: 'panic: |"level":"(error|fatal|panic)"' },
+  /** Go's runtime ends the process. The first such line has the reason. */
+  { sign: 'crash', pattern: 'panic: |fatal error: |runtime/cgo: ' },
+  { sign: 'fatal', pattern: '"level":"(error|fatal|panic)"' },
 ] as const;
 
 export type LogSign = (typeof LOG_SIGNS)[number]['sign'];
 
+/** The properties of the unit that limit the process, and in which members are compared. */
+export const COMPARED_PROPERTIES = [
+  ...['User', 'Group', 'Nice', 'MemoryMax', 'MemoryLimit', 'TasksMax', 'CPUQuotaPerSecUSec', 'TimeoutStartUSec'],
+  ...['LimitAS', 'LimitDATA', 'LimitFSIZE', 'LimitNOFILE', 'ProtectSystem', 'PrivateNetwork'],
+];
+
 /**
- * Prints, on the host where it runs, everything that may explain why etcd does not run: unit, data directory, disk,
- * certificates, clock, and the telling lines of the log. Its arguments come from the settings of etcd: the data directory, that of the
- * write-ahead log, certificate, authority and key, and the unit file, which for a masked unit is the one behind the mask. It changes nothing, uses the private key only to derive its public key, and prints some tens
- * of kilobytes at most. `src/diagnosis/node-report.ts` parses the output: sections that begin with `== NAME`.
+ * Prints, on the host where it runs, everything that may explain why etcd does not run: unit, data directory, disk, certificates, clock,
+ * and the telling lines of the log. `examinedPaths` gives its arguments. It changes nothing, uses private keys only to derive their public
+ * keys, prints some tens of kilobytes at most, and needs nothing newer than RHEL 7 (systemd 219). `src/diagnosis/node-report.ts` parses the
+ * output: sections that begin with `== NAME`.
  */
 export const EXAMINE_NODE = String.raw`
-LC_ALL=C; export LC_ALL
-data=$1 wal=$2 certificate=$3 authority=$4 key=$5 file=$6
+LC_ALL=C TZ=UTC; export LC_ALL TZ
+data=$1 wal=$2 file=$3 program=$4
+shift 4
 section() { printf '\n== %s\n' "$1"; }
 section clock; date +%s.%N; cat /proc/uptime
 section addresses; hostname -I 2>/dev/null
 # TCP ports that listen (state 0A), in hexadecimal.
 section ports; cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '$4 == "0A" { print substr($2, length($2) - 3) }' | sort -u | head -n 500
-unit=$(systemctl show etcd --property=LoadState,ActiveState,SubState,Result,ExecMainCode,ExecMainStatus,MainPID,NRestarts,StateChangeTimestampMonotonic,DropInPaths,Requires,BindsTo,Requisite)
+unit=$(systemctl show etcd --property=LoadState,ActiveState,SubState,Result,ExecMainCode,ExecMainStatus,MainPID,DropInPaths,EnvironmentFiles,Requires,BindsTo,Requisite \
+  --property=ActiveEnterTimestampMonotonic,ActiveExitTimestampMonotonic,InactiveEnterTimestampMonotonic,InactiveExitTimestampMonotonic \
+  --property=${COMPARED_PROPERTIES.join(',')})
 property() { printf '%s\n' "$unit" | sed -n "s/^$1=//p"; }
 load=$(property LoadState) state=$(property ActiveState) changed=$(property DropInPaths)
-section unit; printf '%s\n' "$unit" | grep -v -E '^(DropInPaths|Requires|BindsTo|Requisite)'
+section unit; printf '%s\n' "$unit" | grep -v -E '^(DropInPaths|EnvironmentFile|Requires|BindsTo|Requisite)'
 echo "file=$file"
 [ -n "$changed" ] && grep -lE 'data-dir|DATA_DIR|config-file' -- $changed | sed 's/^/drop-in=/'
 if [ "$state" != active ]; then
@@ -47,6 +66,20 @@ if [ "$state" != active ]; then
     $1 == "Id" { id = $2 } $1 == "ActiveState" { state = $2 } $0 == "" { if (state == "failed") print "failed-need=" id; state = "" }
     END { if (state == "failed") print "failed-need=" id }'
 fi
+
+# Values of variables may be secret.
+section drop-ins
+for path in $changed; do
+  printf '%s=%s\n' "$path" "$(grep -E '^ *[A-Za-z]+=' -- "$path" | sed -E 's/^( *(Environment="?[^=]*|Exec[A-Za-z]*))=.*/\1/' | tr '\n' ' ' | cut -c 1-200)"
+done 2>/dev/null
+section files
+stat -L -c '%n=%s bytes, mode %a' -- "$program" 2>/dev/null
+stat -L -c '%n=owner %U, mode %a' -- "$data" "$data/member/snap/db" "$wal" "$@" 2>/dev/null
+# When anything that a repair would touch was last changed. Removing a file changes its directory.
+section changed
+stat -L -c %z -- /etc/systemd/system /etc/systemd/system/etcd.service.d "$file" $changed $(printf '%s\n' "$unit" | sed -n 's/^EnvironmentFiles\{0,1\}=\([^ ]*\).*/\1/p') \
+  "$program" "$data" "$data/member" "$data/member/snap/db" "$wal" "$@" 2>/dev/null | sort | tail -n 1
+section mounts; awk '$2 !~ /^\/(proc|sys|dev|run|var\/lib)\// { print $2 }' /proc/mounts 2>/dev/null | head -n 200
 
 section data
 echo "directory=$data"
@@ -80,7 +113,7 @@ df -Pi -- "$on" | awk 'NR == 2 && $2 > 0 { print "free-inodes=" $4 }'
 done
 
 # Data of a member in another directory: that of the unit's file without its drop-ins, that of an earlier start, and etcd's usual one.
-journal() { timeout 1 journalctl --unit=etcd --no-pager --output=short-unix "$@" 2>/dev/null; }
+journal() { timeout 1 journalctl --unit=etcd --no-pager --output=short-precise "$@" 2>/dev/null; }
 lines=$(journal --lines=1500)
 section elsewhere
 [ -n "$begun" ] && [ "$load$state" = loadedactive ] || {
@@ -88,7 +121,7 @@ section elsewhere
   {
     printf '%s\n' "$lines"
     # Without a unit, the last start is all that tells, however long ago it was.
-    [ "$load" = loaded ] || journal --reverse --lines=1 --grep='data dir = |"data-dir":"'
+    [ "$load" = loaded ] || journal --reverse | grep -m 1 -E 'data dir = |"data-dir":"'
   } | sed -n -e 's/.*data dir = \(\/[^ ]*\).*/\1/p' -e 's/.*"data-dir":"\(\/[^"]*\)".*/\1/p' | tail -n 20
   echo /var/lib/etcd
 } | sort -u | while read -r other; do
@@ -98,13 +131,17 @@ done
 
 # Only certificates: a key may stand in the same file.
 certificates() { [ -n "$2" ] && section "$1" && sed -n '/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/p' "$2" 2>/dev/null | head -c 20000; }
-certificates cert-file "$certificate"
-certificates trusted-ca-file "$authority"
-[ -n "$key" ] && command -v openssl >/dev/null && section key && openssl pkey -in "$key" -pubout 2>/dev/null </dev/null
+for kind in server peer; do
+  certificates "$kind-certificate" "$1"
+  certificates "$kind-authority" "$2"
+  [ -n "$3" ] && command -v openssl >/dev/null && section "$kind-key" && openssl pkey -in "$3" -pubout 2>/dev/null </dev/null
+  shift 3
+done
 
 section log
 printf '%s\n' "$lines" | grep -iE 'systemd\[1\]|${LOG_SIGNS.map(({ pattern }) => pattern).join('|')}' | cut -c 1-400 | tail -n 60
 # 3.4 tells the journal how grave a line is, and not its text.
 section errors; journal --lines=10 --priority=err | cut -c 1-400
+section elections; printf '%s\n' "$lines" | grep -E 'became leader at term|received MsgTimeoutNow' | cut -c 1-250 | tail -n 30
 section end
 `;

@@ -15,6 +15,7 @@ import { READ_SETTINGS } from '../../../../src/host/scripts/read-settings.ts';
 import { MODULE_DIRECTORY } from '../../../../src/lab/standin/cmdaemon/environment-module.ts';
 import { UNIT_PATH } from '../../../../src/lab/standin/cmdaemon/etcd-unit.ts';
 import { PUT_IN_PLACE } from '../../../../src/modules/etcd/restore/restore-target.ts';
+import { journalLine } from '../../node-examined.ts';
 import { API_SERVER_UNIT } from '../bcm.ts';
 import type { Entry } from '../disk.ts';
 import { dataPaths, ETCD_UNIT } from '../machine.ts';
@@ -81,10 +82,9 @@ const examineNode: Program = (_, { machine, cluster }) => {
       `written=${(disk.find(`${snap}/db`)?.modifiedAtMs ?? 0) / 1000}`,
       'size-kib=50000000\nfree-kib=40000000',
     ]),
-    'cert-file': disk.text(flags.get('cert-file') ?? '') ?? '',
-    'trusted-ca-file': disk.text(flags.get('trusted-ca-file') ?? '') ?? '',
-    log:
-      machine.etcdFailure === undefined ? '' : `${seconds.toFixed(6)} ${machine.name} etcd[1]: ${machine.etcdFailure}`,
+    'server-certificate': disk.text(flags.get('cert-file') ?? '') ?? '',
+    'server-authority': disk.text(flags.get('trusted-ca-file') ?? '') ?? '',
+    log: machine.etcdFailure === undefined ? '' : journalLine(seconds * 1000, `etcd[1]: ${machine.etcdFailure}`),
     end: '',
   };
   return lines(Object.entries(sections).map(([name, text]) => `\n== ${name}\n${text}`));
