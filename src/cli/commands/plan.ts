@@ -5,6 +5,7 @@ import type { Plan } from '../../core/plan.ts';
 import type { PlaybookOptions, RunCommandOptions } from '../../core/run-options.ts';
 import { createEventSink } from '../../runner/event-sink.ts';
 import { exitCode, simulationExitCode } from '../../runner/exit-code.ts';
+import { isRepeated } from '../../runner/history/repeated-run.ts';
 import { readJournal } from '../../runner/journal/read.ts';
 import { type StepTimes, stepTimes } from '../../runner/journal/step-times.ts';
 import { run } from '../../runner/run.ts';
@@ -14,13 +15,12 @@ import { maskSimulation } from '../../runner/simulation/mask-simulation.ts';
 import { simulate } from '../../runner/simulation/simulate.ts';
 import { checkProcedure } from '../check-procedure.ts';
 import { suggestionsFor } from '../command-line.ts';
-import { listRecordedRuns } from '../history/recorded-runs.ts';
-import { isRepeated } from '../history/repeated-run.ts';
+import { earlierRuns, listRecordedRuns } from '../history/recorded-runs.ts';
 import { stateDirectory } from '../history/state.ts';
 import { exit, type Io, wantsColour } from '../io.ts';
 import { prepareRun } from '../load/read-conventions.ts';
 import { runDeps } from '../load/run-deps.ts';
-import { aboutRun } from '../load/run-origin.ts';
+import { aboutRun, maskOf } from '../load/run-origin.ts';
 import { manualStepLines } from '../output/manual-steps.ts';
 import { manualTasksOf, type PlanReport, planView } from '../output/plan.ts';
 import { renderPlan } from '../output/plan-text.ts';
@@ -61,7 +61,7 @@ export async function planCommand(process: Io, name: string, given: PlanCommandO
     prompts: {},
     options: { ...options, check: true },
     suggestions: await suggestionsFor(io, id, await aboutRun(io, name, options, loaded), options),
-    repeated: await isRepeated({ state: stateDirectory(io), cwd: io.cwd }, loaded),
+    repeated: await isRepeated({ plan, cwd: io.cwd, mask: maskOf(loaded) }, earlierRuns(stateDirectory(io))),
   });
   const { outcome, simulation } = options.simulate
     ? await runAndSimulate(io, plan, deps, options)

@@ -13,13 +13,14 @@ import { hidesNames } from '../../language/syntax/vault.ts';
 import { needsConfirmation } from '../../runner/dry-run/dry-run.ts';
 import { createEventSink } from '../../runner/event-sink.ts';
 import { exitCode } from '../../runner/exit-code.ts';
+import { isRepeated } from '../../runner/history/repeated-run.ts';
 import { openJournal } from '../../runner/journal/write.ts';
 import { run } from '../../runner/run.ts';
 import { checkProcedure } from '../check-procedure.ts';
 import { commandLine, suggestionsFor } from '../command-line.ts';
 import { readInputsFor } from '../former-inputs.ts';
 import { playbookSlug, tellPendingHandlers } from '../history/pending-handlers.ts';
-import { isRepeated } from '../history/repeated-run.ts';
+import { earlierRuns } from '../history/recorded-runs.ts';
 import { shareState } from '../history/shared-state.ts';
 import { type FileLock, takeLock, trustedStateDirectory, withStateDirectory } from '../history/state.ts';
 import { exit, type Io } from '../io.ts';
@@ -31,7 +32,7 @@ import { promptForInputs } from '../load/missing-inputs.ts';
 import { type LoadOptions, loadPlaybook, playbookPath } from '../load/playbook.ts';
 import { prepareRun } from '../load/read-conventions.ts';
 import { runDeps } from '../load/run-deps.ts';
-import { aboutRun, type LoadedPlan } from '../load/run-origin.ts';
+import { aboutRun, type LoadedPlan, maskOf } from '../load/run-origin.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
 import { terminalPrompts } from '../terminal-prompts.ts';
 import { chooseView } from '../views.ts';
@@ -66,7 +67,7 @@ export async function runCommand(process: Io, name: string, given: RunCommandOpt
       ...{ id, plan, inventory, eventSink, interrupts, options },
       prompts: terminalPrompts(io, quiet, interrupts.stop),
       suggestions: await suggestionsFor(io, id, about, given),
-      repeated: await isRepeated({ state, cwd: io.cwd }, loaded),
+      repeated: await isRepeated({ plan, cwd: io.cwd, mask: maskOf(loaded) }, earlierRuns(state)),
       ...(journal ? { resume: commandLine(io, ['resume', id]) } : {}),
     });
     const { outcome } = await run(plan, deps).finally(() => eventSink.close());

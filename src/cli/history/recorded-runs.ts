@@ -2,6 +2,7 @@ import { type FileHandle, open, readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { RunResult, StampedEvent } from '../../core/event.ts';
 import { Failure } from '../../core/failure.ts';
+import type { EarlierRuns } from '../../runner/history/earlier-run.ts';
 import { type Header, JOURNAL_FILE } from '../../runner/journal/format.ts';
 import { headerIn, type JournalContents, readJournal } from '../../runner/journal/read.ts';
 import type { Io } from '../io.ts';
@@ -30,6 +31,15 @@ export async function listRecordedRuns(state: string): Promise<readonly Recorded
   const names = await readdir(join(state, 'runs')).catch(() => []);
   const runs = await Promise.all(names.map(async name => await pastRun(state, name)));
   return runs.filter(run => run !== undefined).sort((a, b) => b.begunAtMs - a.begunAtMs || (a.run < b.run ? 1 : -1));
+}
+
+/** The runs of a state directory with their journals. */
+export async function* earlierRuns(state: string): EarlierRuns {
+  for (const { run, outcome } of await listRecordedRuns(state)) {
+    if (outcome === 'unreadable') continue;
+    const journal = await readableJournal(state, run);
+    if (journal) yield { ...journal, run, outcome };
+  }
 }
 
 /** Reads a journal like `readJournal`. Throws Failure `untrusted-file` if another user could have written it. */

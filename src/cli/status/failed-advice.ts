@@ -1,7 +1,7 @@
 import { adviceFor } from '../../diagnosis/advice.ts';
+import { changedMembers } from '../../runner/history/unfinished-run.ts';
 import type { JournalContents } from '../../runner/journal/read.ts';
 import { listRecordedRuns, readableJournal } from '../history/recorded-runs.ts';
-import { changedMembers } from '../history/unfinished-run.ts';
 import type { StatusReport } from './status-report.ts';
 
 /** For this time, a failure predicts the result of the same command. */

@@ -11,13 +11,15 @@ import type { Situation } from '../../diagnosis/situation.ts';
 import { readSchedule } from '../../diagnosis/snapshot-schedule.ts';
 import type { Client } from '../../etcd/client/client.ts';
 import { isCompacted } from '../../etcd/client/space.ts';
+import { drift } from '../../etcd/guards/drift.ts';
 import { viewOf } from '../../etcd/guards/view.ts';
 import type { Cluster, ObservedMember } from '../../etcd/model/cluster.ts';
 import { takesSshConnections } from '../../host/transports/ssh-port.ts';
 import { hostsOfAnyEtcd } from '../../language/inventory/etcd-cluster.ts';
-import { stoppedForBackup } from '../history/backed-up.ts';
+import { stoppedForBackup } from '../../runner/history/backed-up.ts';
+import { unfinishedRun } from '../../runner/history/unfinished-run.ts';
+import { earlierRuns } from '../history/recorded-runs.ts';
 import { isAbandoned, runningRun, stateDirectory } from '../history/state.ts';
-import { unfinishedRun } from '../history/unfinished-run.ts';
 import type { Io } from '../io.ts';
 import { findCmsh, type Roles } from '../load/hosts.ts';
 import { foldersWithKeys } from './exposed-keys.ts';
@@ -126,7 +128,7 @@ export async function readSituation(
     foldersGiven(state, 'backup_dir', SNAPSHOTS).then(newestSnapshot),
     'client' in seen ? lacksHistory(seen.client, seen.cluster, first.found) : undefined,
     cluster?.linearizable === true ? hangingApiServers : [],
-    lock ? undefined : unfinishedRun(state, cluster && viewOf(cluster)),
+    lock ? undefined : unfinishedRun(earlierRuns(state), cluster && viewOf(cluster), drift),
     head === undefined ? undefined : readSchedule(probeOf(head), etcdCluster),
     second.wait(others, NODES_MS),
     ...[first, second].map(async one => await one.wait(down.filter(maybeOn), SLOW_NODES_MS)),
@@ -141,7 +143,7 @@ export async function readSituation(
     ...(lock ? { lock } : {}),
     ...('brokenLock' in seen && seen.brokenLock ? { brokenLock: seen.brokenLock } : {}),
     ...(run ? { unfinishedRun: run } : {}),
-    ...(down.length > 0 ? { stoppedForBackup: await stoppedForBackup(state) } : {}),
+    ...(down.length > 0 ? { stoppedForBackup: await stoppedForBackup(earlierRuns(state)) } : {}),
     ...('hashes' in seen && seen.hashes ? { hashes: seen.hashes } : {}),
     ...(compacted === undefined ? {} : { isCompacted: compacted }),
     hangingApiServers: hangs,

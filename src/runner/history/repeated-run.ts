@@ -1,30 +1,33 @@
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Risk } from '../../core/guard.ts';
+import type { Plan } from '../../core/plan.ts';
 import type { Json } from '../../core/value.ts';
-import { needsConfirmation } from '../../runner/dry-run/dry-run.ts';
-import type { JournalContents } from '../../runner/journal/read.ts';
-import { type LoadedPlan, maskOf } from '../load/run-origin.ts';
-import { listRecordedRuns, readableJournal } from './recorded-runs.ts';
+import { needsConfirmation } from '../dry-run/dry-run.ts';
+import type { JournalContents } from '../journal/read.ts';
+import type { Mask } from '../masking/mask.ts';
+import type { EarlierRuns } from './earlier-run.ts';
+
+/** A run that is about to start. */
+interface NewRun {
+  readonly plan: Plan;
+  readonly cwd: string;
+  /** Journals have masked inputs. */
+  readonly mask: Mask;
+}
 
 /**
  * Returns true if an earlier run of this playbook with these inputs changed a membership or stopped etcd, whether it succeeded or not, and no
  * other run has changed a membership since. Its unfinished changes are then not mistaken for those of somebody else.
  */
-export async function isRepeated(
-  { state, cwd }: { readonly state: string; readonly cwd: string },
-  planned: Pick<LoadedPlan, 'plan' | 'inventory'>,
-): Promise<boolean> {
-  const { plan } = planned;
+export async function isRepeated({ plan, cwd, mask }: NewRun, runs: EarlierRuns): Promise<boolean> {
   if (!needsConfirmation(plan)) return false;
-  const mask = maskOf(planned);
-  for (const { run, outcome } of await listRecordedRuns(state)) {
-    const journal = outcome === 'unreadable' || outcome === 'running' ? undefined : await readableJournal(state, run);
-    const risks = journal?.events.flatMap(riskTaken) ?? [];
-    const begun = journal?.events.find(event => event.type === 'run-started');
-    if (!journal || !begun || risks.length === 0) continue;
+  for await (const { outcome, header, events } of runs) {
+    const risks = events.flatMap(riskTaken);
+    const begun = events.find(event => event.type === 'run-started');
+    if (outcome === 'running' || !begun || risks.length === 0) continue;
     const isSame =
-      resolve(journal.header.about.cwd, begun.playbook) === resolve(cwd, plan.source.name) &&
+      resolve(header.about.cwd, begun.playbook) === resolve(cwd, plan.source.name) &&
       plan.plays.every(({ params }) => isSameJob(begun.inputs, mask.apply(params)));
     if (isSame || risks.includes('membership')) return isSame;
   }

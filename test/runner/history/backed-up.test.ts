@@ -3,8 +3,9 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { stoppedForBackup } from '../../../src/cli/history/backed-up.ts';
+import { earlierRuns } from '../../../src/cli/history/recorded-runs.ts';
 import type { RunResult } from '../../../src/core/event.ts';
+import { stoppedForBackup } from '../../../src/runner/history/backed-up.ts';
 import { type About, JOURNAL_FILE, VERSION } from '../../../src/runner/journal/format.ts';
 
 type Run = readonly [playbook: string, inputs: About['inputs'], outcome: RunResult];
@@ -43,7 +44,7 @@ test.each<[string, readonly Run[], unknown]>([
       await mkdir(folder, { recursive: true });
       await writeFile(join(folder, JOURNAL_FILE), journal(run, i));
     }
-    expect(await stoppedForBackup(state)).toEqual(found);
+    expect(await stoppedForBackup(earlierRuns(state))).toEqual(found);
   } finally {
     await rm(state, { recursive: true, force: true });
   }

@@ -1,8 +1,6 @@
 import { executionKey, type StampedEvent } from '../../core/event.ts';
-import type { MembershipRisk, MembershipView } from '../../core/guard.ts';
-import type { UnfinishedRun } from '../../diagnosis/situation.ts';
-import { drift } from '../../etcd/guards/drift.ts';
-import { listRecordedRuns, readableJournal } from './recorded-runs.ts';
+import type { Guard, MembershipRisk, MembershipView } from '../../core/guard.ts';
+import { type EarlierRuns, nodesOf } from './earlier-run.ts';
 
 /** The number of earlier runs to search for one that changed members. */
 const RECENT = 10;
@@ -13,16 +11,18 @@ const RECENT = 10;
  * any progress.
  */
 export async function unfinishedRun(
-  state: string,
+  runs: EarlierRuns,
   now: MembershipView | undefined,
-): Promise<UnfinishedRun | undefined> {
-  for (const { run, outcome, playbook } of (await listRecordedRuns(state)).slice(0, RECENT)) {
-    if (outcome === 'running' || outcome === 'unreadable') continue;
-    const journal = await readableJournal(state, run);
-    if (!journal || !changedMembers(journal.events)) continue;
-    const { header, events } = journal;
-    if (outcome === 'done' || wasResumedInVain(events) || isOutdated(events, now)) return undefined;
-    return { run, playbook, nodes: Object.values(header.about.inputs).flatMap(value => namesIn(value)) };
+  drift: Guard['drift'],
+): Promise<{ readonly run: string; readonly playbook: string; readonly nodes: readonly string[] } | undefined> {
+  let searched = 0;
+  for await (const earlier of runs) {
+    const { run, outcome, header, events } = earlier;
+    if (outcome !== 'running' && changedMembers(events)) {
+      if (outcome === 'done' || wasResumedInVain(events) || isOutdated(events, now, drift)) return undefined;
+      return { run, playbook: header.about.playbook, nodes: nodesOf(earlier) };
+    }
+    if (++searched === RECENT) break;
   }
   return undefined;
 }
@@ -42,7 +42,7 @@ function wasResumedInVain(events: readonly StampedEvent[]): boolean {
   return resumed >= 0 && ended && !last.some(event => event.type === 'changing');
 }
 
-function isOutdated(events: readonly StampedEvent[], now: MembershipView | undefined): boolean {
+function isOutdated(events: readonly StampedEvent[], now: MembershipView | undefined, drift: Guard['drift']): boolean {
   const at = events.findLastIndex(event => event.type === 'membership');
   const seen = events[at];
   if (!now || seen?.type !== 'membership') return false;
@@ -50,10 +50,4 @@ function isOutdated(events: readonly StampedEvent[], now: MembershipView | undef
     return event.type === 'judged' && event.verdict.risk.kind === 'membership' ? [event.verdict.risk] : [];
   });
   return drift({ view: seen.view, since }, now).length > 0;
-}
-
-/** Inputs can name nodes individually, in lists, or separated by commas. */
-export function namesIn(value: unknown): readonly string[] {
-  if (typeof value === 'string') return value.split(',').map(name => name.trim());
-  return Array.isArray(value) ? value.flatMap(one => namesIn(one)) : [];
 }

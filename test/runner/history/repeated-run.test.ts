@@ -3,10 +3,12 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { isRepeated } from '../../../src/cli/history/repeated-run.ts';
+import { earlierRuns } from '../../../src/cli/history/recorded-runs.ts';
 import type { Risk } from '../../../src/core/guard.ts';
 import type { Json } from '../../../src/core/value.ts';
+import { isRepeated } from '../../../src/runner/history/repeated-run.ts';
 import { type About, JOURNAL_FILE, VERSION } from '../../../src/runner/journal/format.ts';
+import { Mask } from '../../../src/runner/masking/mask.ts';
 import { checkOn } from '../../support/memory-cluster/runs.ts';
 import { clusterOf } from '../../support/memory-cluster/states.ts';
 import { goodRun, stamped } from '../../support/run-events.ts';
@@ -56,8 +58,7 @@ async function remember(
 
 async function repeated(inputs: Record<string, Json> = MOVE) {
   const { plan } = await checkOn(await clusterOf('one'), 'migrate-member', inputs);
-  const inventory = { origin: '', hosts: new Map(), groups: new Map() };
-  return await isRepeated({ state, cwd }, { plan, inventory });
+  return await isRepeated({ plan, cwd, mask: new Mask() }, earlierRuns(state));
 }
 
 test('the same playbook with the same inputs, as long as no other run changed a membership', async () => {

@@ -1,0 +1,29 @@
+import { type EarlierRun, type EarlierRuns, nodesOf } from './earlier-run.ts';
+
+/** The number of earlier runs to search for backups. */
+const RECENT = 10;
+
+/** Runs that came to nothing say nothing of a member. */
+const WITHOUT_EFFECT: ReadonlySet<EarlierRun['outcome']> = new Set(['refused', 'locked', 'interrupted']);
+
+interface StoppedMember {
+  readonly node: string;
+  readonly copiesDir?: string;
+}
+
+/** The members that `backup-member` stopped, so that `restore-member` is to bring them back: no other run has been about them since. */
+export async function stoppedForBackup(runs: EarlierRuns): Promise<readonly StoppedMember[]> {
+  const seen = new Set<string>();
+  const found: StoppedMember[] = [];
+  let searched = 0;
+  for await (const run of runs) {
+    if (WITHOUT_EFFECT.has(run.outcome)) continue;
+    const { playbook, inputs } = run.header.about;
+    const { node, copies_dir: copiesDir } = inputs;
+    if (playbook === 'backup-member' && run.outcome === 'done' && typeof node === 'string' && !seen.has(node))
+      found.push({ node, ...(typeof copiesDir === 'string' && { copiesDir }) });
+    for (const name of nodesOf(run)) seen.add(name);
+    if (++searched === RECENT) break;
+  }
+  return found;
+}
