@@ -5,6 +5,7 @@ import { packageVersion } from './package.ts';
 import { positiveInteger, withOptions } from './run-options.ts';
 
 const { inventory, modules } = playbookOptions;
+const RUN = 'the name of a run, the end of its name, or `last`';
 const shells = ['bash', 'zsh', 'fish'] as const;
 
 /** Parses a whole number that may be 0, as in `--keep 0`. */
@@ -73,7 +74,7 @@ export async function program(argv: readonly string[], io: Io): Promise<number> 
 
   withOptions(top.command('resume'), resumeOptions)
     .description('continue an interrupted or failed run; without RUN, offer the latest unfinished one')
-    .argument('[run]')
+    .argument('[run]', RUN)
     .action(async (name, options) => {
       const { resumeCommand } = await import('./commands/resume.ts');
       code = await resumeCommand(io, name, options);
@@ -93,7 +94,7 @@ export async function program(argv: readonly string[], io: Io): Promise<number> 
   runs
     .command('show')
     .description('show a run task by task: who ran it, when, how long each task took, what it changed')
-    .argument('<run>')
+    .argument('<run>', RUN)
     .option('--json', 'print JSON')
     .action(async (name, options) => {
       const { showRun } = await import('./commands/runs.ts');

@@ -191,6 +191,8 @@ export type RunEvent =
       readonly type: 'changing';
       readonly where: Where;
       readonly changes: readonly Change[];
+      /** The equivalent commands, for a change to a cluster. */
+      readonly commands?: readonly ManualStep[];
       /** For a command that must run only once: where a resume finds its outcome. */
       readonly job?: JobRecord;
       /** The state before the change, if the module needs it to detect whether the change was made. */

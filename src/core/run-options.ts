@@ -271,6 +271,13 @@ export const runOptions = {
     // A confirmation applies only to the planned changes of one run.
     suggested: 'never',
   },
+  note: {
+    flags: '--note <text>',
+    help: 'say why, such as the number of a ticket; the journal and the report keep it',
+    type: 'text',
+    recorded: true,
+    suggested: 'long',
+  },
   json: {
     flags: '--json',
     help: 'print events as JSON lines',
@@ -345,7 +352,7 @@ type Recorded<Table extends RunOptionTable> = {
 export type RecordedOptions = OptionValues<Recorded<typeof runOptions>>;
 
 /** Selects the options that the journal keeps. */
-export function recordedOptions(options: PlaybookOptions): RecordedOptions {
+export function recordedOptions(options: RunCommandOptions): RecordedOptions {
   const rows: RunOptionTable = runOptions;
   const recorded = Object.entries(options).filter(([name]) => rows[name]?.recorded);
   // The type selects the same rows.

@@ -77,7 +77,7 @@ describeOnLab('a run that is killed again and again', () => {
     expect(report.acknowledged).toBeGreaterThan(100);
   }, 900_000);
 
-  test('what is done is nothing to resume; it can be shown and forgotten', async () => {
+  test('what is done is nothing to resume; it can be shown and deleted', async () => {
     const { run } = await newestRun(lab);
     expect(await lab.exec('headnode', ['quorate', 'resume'])).toMatchObject({
       exitCode: 2,
@@ -85,7 +85,7 @@ describeOnLab('a run that is killed again and again', () => {
     });
     expect(await resume(lab)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('is complete') });
     const gone = await lab.must('headnode', ['quorate', 'runs', 'prune', '--keep', '0']);
-    expect(gone).toBe(`${run}\n1 forgotten`);
+    expect(gone).toBe(`${run}\ndeleted 1 run`);
     expect(await lab.must('headnode', ['quorate', 'runs'])).toContain('there are no runs in');
   });
 });

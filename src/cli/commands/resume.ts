@@ -44,13 +44,14 @@ export async function resumeCommand(
   options: ResumeCommandOptions,
 ): Promise<number> {
   const state = trustedStateDirectory(process);
-  const id = name ?? (await chosenRun(process, state, options));
-  if (typeof id === 'number') return id;
-  const before = await journalOf(process, state, id);
+  const chosen = name ?? (await chosenRun(process, state, options));
+  if (typeof chosen === 'number') return chosen;
+  const before = await journalOf(process, state, chosen);
   if (!before) {
     await tellIfPassive(process);
     return exit.invalid;
   }
+  const id = before.run;
   const { about } = before.header;
   // Relative paths of password files are those of the run.
   const { vault } = await withVault(asBegunIn(process, about), about.options);

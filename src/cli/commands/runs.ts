@@ -8,6 +8,7 @@ import { exit, type Io, wantsColour } from '../io.ts';
 import { tellIfPassive } from '../load/passive-head.ts';
 import { historyOf } from '../output/history.ts';
 import { renderHistory, renderRuns } from '../output/runs.ts';
+import { countOf } from '../output/text/format.ts';
 import { painter } from '../output/text/paint.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
 
@@ -28,14 +29,15 @@ export async function listRuns(io: Io, { json }: AsJson): Promise<number> {
 }
 
 /** Implements `quorate runs show RUN`. */
-export async function showRun(io: Io, run: string, { json }: AsJson): Promise<number> {
+export async function showRun(io: Io, name: string, { json }: AsJson): Promise<number> {
   const state = trustedStateDirectory(io);
-  const journal = await journalOf(io, state, run);
+  const journal = await journalOf(io, state, name);
   if (!journal) return exit.invalid;
-  const { header, events, torn } = journal;
+  const { run, header, events, torn } = journal;
   const running = await isLocked(join(state, 'runs', run));
-  const { version, user, host, playbook, inputs } = header.about;
-  const history = { run, playbook, user, host, version, inputs, running, torn, ...historyOf(events) };
+  const { version, user, host, playbook, inputs, options } = header.about;
+  const { note } = options;
+  const history = { run, playbook, user, host, version, note, inputs, running, torn, ...historyOf(events) };
   if (json) io.out.write(`${JSON.stringify(withBothNames(history, jsonFields.history), undefined, 2)}\n`);
   else io.out.write(renderHistory(withVisibleText(history), painter(wantsColour(io.out, io.env))));
   return exit.done;
@@ -64,7 +66,7 @@ export async function pruneRuns(io: Io, options: PruneOptions): Promise<number> 
         2,
       )}\n`,
     );
-  else io.out.write(`${gone.map(({ run }) => `${run}\n`).join('')}${gone.length} forgotten\n`);
+  else io.out.write(`${gone.map(({ run }) => `${run}\n`).join('')}deleted ${countOf(gone.length, 'run')}\n`);
   return exit.done;
 }
 

@@ -53,10 +53,28 @@ async function readTrusted(state: string, run: string): Promise<JournalContents>
 
 const journalPath = (state: string, run: string): string => resolve(state, 'runs', run, JOURNAL_FILE);
 
-/** Reads the journal of a run. If that fails, prints why and returns undefined. */
-export async function journalOf(io: Io, state: string, run: string): Promise<JournalContents | undefined> {
+/** The run that a user means by its name, the end of its name, or `last`. Throws Failure if that names several. */
+async function runNamed(state: string, name: string): Promise<string> {
+  const names = await readdir(join(state, 'runs')).catch((): string[] => []);
+  if (name === '' || names.includes(name)) return name;
+  const runs = (await listRecordedRuns(state)).map(({ run }) => run);
+  if (name === 'last' && runs.length === 0) throw new Failure('file-not-found', `there are no runs in ${state}`);
+  const [meant = name, ...others] = name === 'last' ? runs.slice(0, 1) : runs.filter(run => run.endsWith(name));
+  if (others.length === 0) return meant;
+  throw new Failure('invalid-value', `the names of ${others.length + 1} runs end in ${name}`, {
+    hint: `type more of the name; the latest two are ${meant} and ${others[0]}`,
+  });
+}
+
+/** Reads the journal of the run that a user names. If that fails, prints why and returns undefined. */
+export async function journalOf(
+  io: Io,
+  state: string,
+  name: string,
+): Promise<(JournalContents & { readonly run: string }) | undefined> {
   try {
-    return await readTrusted(state, run);
+    const run = await runNamed(state, name);
+    return { ...(await readTrusted(state, run)), run };
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
     printFailure(io, error);

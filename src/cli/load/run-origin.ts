@@ -3,7 +3,7 @@ import { relative, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Inventory } from '../../core/inventory.ts';
 import type { Plan } from '../../core/plan.ts';
-import { type PlaybookOptions, recordedOptions } from '../../core/run-options.ts';
+import { type RunCommandOptions, recordedOptions } from '../../core/run-options.ts';
 import type { Json } from '../../core/value.ts';
 import type { Playbook } from '../../language/analysis/analyze-playbook.ts';
 import type { Inputs } from '../../language/analysis/inputs.ts';
@@ -27,7 +27,7 @@ export interface LoadedPlan {
 export async function aboutRun(
   io: Io,
   playbook: string,
-  options: PlaybookOptions,
+  options: RunCommandOptions,
   { plan, inventory, inputs, files }: LoadedPlan,
 ): Promise<About> {
   const mask = maskOf({ plan, inventory }, io);
@@ -42,7 +42,7 @@ export async function aboutRun(
     host: hostname(),
     cwd: io.cwd,
     playbook,
-    options: recordedOptions(options),
+    options: { ...recordedOptions(options), ...(options.note !== undefined && { note: mask.text(options.note) }) },
     semantics: io.conventions?.semantics ?? 'quorate',
     ...(Object.keys(settings).length > 0 ? { settings } : {}),
     ...(io.seed ? { seed: io.seed() } : {}),

@@ -53,6 +53,7 @@ interface RunHistory extends History {
   readonly user: string;
   readonly host: string;
   readonly version: string;
+  readonly note?: string | undefined;
   readonly inputs: Readonly<Record<string, Json>>;
   /** True while a process of the run is active. */
   readonly running: boolean;
@@ -70,6 +71,7 @@ export function renderHistory(history: RunHistory, paint: Paint = unpainted): st
     ['playbook', playbook],
     ...Object.entries(inputs).map(([name, value]) => [`  ${name}`, oneLine(JSON.stringify(value))]),
     ['by', `${user} on ${host}, quorate ${version}`],
+    ...(history.note === undefined ? [] : [['note', history.note]]),
     ['begun', begun === undefined ? 'not seen' : timeOf(begun)],
     ...resumed.map(atMs => ['resumed', timeOf(atMs)]),
     ['outcome', outcomeOf(history)],

@@ -210,6 +210,7 @@ export const events = {
   changing: {
     where,
     changes,
+    commands: optional(handSteps),
     state: optional(anything),
     starts: optional(Type.Array(Type.String(), { description: 'The hosts on which the change may start etcd.' })),
     mayStop: optional(Type.Literal(true, { description: 'The change may stop the member on its host.' })),

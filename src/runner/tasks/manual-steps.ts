@@ -1,6 +1,8 @@
 import type { Where } from '../../core/event.ts';
 import { Failure } from '../../core/failure.ts';
+import type { Risk } from '../../core/guard.ts';
 import { type ManualStep, type ManualStepContext, shellCommand } from '../../core/manual-steps.ts';
+import type { ActModule, ConvergeModule } from '../../core/module.ts';
 import { isMap, unknownIn, type Value } from '../../core/value.ts';
 import type { ConnectionOptions } from '../host.ts';
 import { ownCluster } from '../membership.ts';
@@ -23,6 +25,21 @@ export function manualStepContext({
   const isHealthy = (host: string) => voters.has(host);
   const etcdHosts = [...hosts.filter(isHealthy), ...hosts.filter(host => !isHealthy(host))];
   return { host: where.on, etcdHosts: etcdHosts.length === 0 ? [where.on] : etcdHosts, unknown: [] };
+}
+
+/**
+ * The commands of a change for the journal, if it concerns a cluster. Those of other modules stay out: they may contain
+ * the text of a file, or the input of a command.
+ */
+export function recordedCommands(
+  module: ActModule | ConvergeModule,
+  risks: readonly Risk[],
+  steps: () => readonly ManualStep[] | undefined,
+): { readonly commands?: readonly ManualStep[] } {
+  const takesSnapshot = module.kind === 'act' && module.proves !== undefined;
+  const maintains = risks.some(({ kind }) => kind === 'leadership' || kind === 'compaction');
+  const commands = module.guarded || takesSnapshot || maintains ? steps() : undefined;
+  return commands ? { commands } : {};
 }
 
 /** The names of the healthy voters; in check mode, as they would be by then. */

@@ -12,7 +12,7 @@ export function withoutDetails(event: RunEvent): RunEvent | undefined {
     case 'retry':
       return { ...event, because: HIDDEN };
     case 'changing': {
-      const { state: _state, ...rest } = event;
+      const { state: _state, commands: _commands, ...rest } = event;
       return { ...rest, changes: [{ what: HIDDEN }] };
     }
     case 'ended': {

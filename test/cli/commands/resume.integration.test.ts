@@ -315,7 +315,7 @@ test('hosts that are others than before are shown first; so are runs that go on,
   });
 });
 
-test('runs are listed, shown step by step, and forgotten: those that are not done only when that is said', async () => {
+test('runs are listed, shown step by step, and deleted: those that are not done only when that is said', async () => {
   await playbook(`- hosts: all\n  tasks:\n    - name: count\n      command: sh -c 'echo x >> ${folder}/log'\n`);
   expect((await quorate('runs')).stdout).toContain('there are no runs in');
   await quorate('run', 'site.yml', '-i', 'hosts.yml');
@@ -335,8 +335,8 @@ test('runs are listed, shown step by step, and forgotten: those that are not don
     stderr: expect.stringContaining('there is no journal of run none'),
   });
 
-  expect((await quorate('runs', 'prune', '--older-than', '1')).stdout).toBe('0 forgotten');
-  expect((await quorate('runs', 'prune', '--keep', '1')).stdout).toBe(`${done?.run}\n1 forgotten`);
+  expect((await quorate('runs', 'prune', '--older-than', '1')).stdout).toBe('deleted 0 runs');
+  expect((await quorate('runs', 'prune', '--keep', '1')).stdout).toBe(`${done?.run}\ndeleted 1 run`);
   await quorate('runs', 'prune', '--keep', '0');
   expect((await runs()).map(({ run }) => run)).toEqual([failed?.run]);
   await quorate('runs', 'prune', '--keep', '0', '--unfinished');

@@ -14,7 +14,7 @@ import { changesInDiff } from '../ansible-diff.ts';
 import { type AttemptContext, describeResult, type Retry } from '../attempt-context.ts';
 import { checkGuards, hostForChange, locateRisks, predictVerdicts, recordMembership } from '../check-guards.ts';
 import { addFacts } from '../facts.ts';
-import { manualStepContext, withTaskUser } from '../manual-steps.ts';
+import { manualStepContext, recordedCommands, withTaskUser } from '../manual-steps.ts';
 import type { Done, ModuleOutcome } from '../result.ts';
 import { isRisky, predictCommand, turnIfRisky, unjudgedEffects, watchCommand } from '../unknown-effects.ts';
 
@@ -195,7 +195,9 @@ async function beginAction(
   // If it may have harmed a member, its exit status does not say enough: the user checks the cluster.
   const job = isOnce && module.isOneJob && !isRisky(risks, attempt) ? await reserveJob(attempt) : undefined;
   const onlyReads = module.changes?.(params) === 'no';
-  const intent = { type: 'changing', where, changes, ...unjudgedEffects(risks, attempt), ...(job && { job }) } as const;
+  const commands = recordedCommands(module, risks, () => module.byHand?.(params, manualStepContext(attempt)));
+  const details = { ...commands, ...unjudgedEffects(risks, attempt), ...(job && { job }) };
+  const intent = { type: 'changing', where, changes, ...details } as const;
   // If a power failure loses the record of a read, the resume just reads again.
   if (onlyReads && !isOnce) runState.emit(intent);
   else await runState.recordChange(intent);

@@ -6,7 +6,7 @@ import { faultOf } from '../../fault.ts';
 import { jsonOf, resultMap } from '../../values.ts';
 import { type AttemptContext, describeResult } from '../attempt-context.ts';
 import { checkGuards, hostForChange, locateRisks, predictVerdicts, recordMembership } from '../check-guards.ts';
-import { manualStepContext } from '../manual-steps.ts';
+import { manualStepContext, recordedCommands } from '../manual-steps.ts';
 import { type Done, type ModuleOutcome, unknownRegister } from '../result.ts';
 import { predictCommand, turnIfRisky, unjudgedEffects, watchCommand } from '../unknown-effects.ts';
 
@@ -116,7 +116,9 @@ async function beginChange(
   const { runState, where, params } = attempt;
   await checkGuards(risks, attempt);
   const recorded = module.remembersState?.(params) ? { state: jsonOf(resultMap(state)) } : {};
-  await runState.recordChange({ type: 'changing', where, changes, ...unjudgedEffects(risks, attempt), ...recorded });
+  const commands = recordedCommands(module, risks, () => module.byHand?.(params, manualStepContext(attempt), state));
+  const details = { ...commands, ...unjudgedEffects(risks, attempt), ...recorded };
+  await runState.recordChange({ type: 'changing', where, changes, ...details });
   runState.beginChange(where);
 }
 
