@@ -259,6 +259,25 @@ export interface Include extends StepBase {
   readonly body: readonly Step[];
   /** For a file or role whose name is only known when the step is reached. */
   readonly late?: LateSteps;
+  /** For the step of a platform: `body` has one import for each platform, and this renders to the `file` of the one to enter. */
+  readonly choice?: Template;
+  /** For a call of a shipped procedure, whose tasks are the `body`. */
+  readonly procedure?: Procedure;
+}
+
+/** The play of a shipped playbook, as another playbook calls it. */
+export interface Procedure {
+  readonly name: string;
+  /** The pattern of the hosts that the calling play must have. */
+  readonly hosts: string;
+  readonly lowersFaultTolerance: boolean;
+  readonly vars: ReadonlyMap<string, Template>;
+  readonly params: {
+    /** The `inputs` of the call. */
+    readonly given: ReadonlyMap<string, Template>;
+    /** Checks their values, and adds the caller's common params and the defaults. Throws Failure. */
+    complete(values: Play['params'], ofCaller: Play['params'], inventory: Inventory): Play['params'];
+  };
 }
 
 export interface LateSteps {
@@ -344,6 +363,19 @@ export function* stepsOf(
     if (step.kind === 'block') yield* stepsOf([...step.body, ...step.rescue, ...step.always], isConditional);
     if (step.kind === 'include') yield* stepsOf(step.body, isConditional);
   }
+}
+
+/** The keyword of an include that is entered when it is reached. */
+export function keywordOf({ role, procedure }: Include): string {
+  if (procedure) return 'include_procedure';
+  return role ? 'include_role' : 'include_tasks';
+}
+
+/** The calls of shipped procedures among the steps. */
+export function callsIn(steps: readonly Step[]): readonly { readonly span: Span; readonly procedure: Procedure }[] {
+  return [...stepsOf(steps)].flatMap(({ step }) =>
+    step.kind === 'include' && step.procedure ? [{ span: step.span, procedure: step.procedure }] : [],
+  );
 }
 
 /** True if the playbook declares that a task never changes anything: `changed_when: false`. */

@@ -8,7 +8,7 @@ import { rules } from './rules.ts';
 
 const inOrder = [...rules.filter(rule => !rule.afterOthers), ...rules.filter(rule => rule.afterOthers)];
 
-/** The findings about the procedure, and those of all rules. */
+/** The findings about the procedure, and those of all rules. A shipped procedure that the playbook calls has none. */
 export function checkRules(sequences: TaskSequences, inventory: Inventory | undefined): readonly Diagnostic[] {
   const inProcedures = checkProcedures(sequences);
   const reported = new Set(
@@ -16,7 +16,7 @@ export function checkRules(sequences: TaskSequences, inventory: Inventory | unde
   );
   const ofRules = inOrder.flatMap(rule => {
     const found = [...rule.check({ sequences, inventory })].filter(
-      ({ occurrence }) => !(rule.afterOthers && reported.has(occurrence.task)),
+      ({ occurrence }) => !occurrence.isCalled && !(rule.afterOthers && reported.has(occurrence.task)),
     );
     for (const { occurrence } of found) reported.add(occurrence.task);
     return found.map(finding => diagnosticOf(rule, finding));

@@ -28,6 +28,7 @@ const steps = [
   'block',
   'include_tasks',
   'import_tasks',
+  'include_procedure',
   'include_role',
   'import_role',
   'include',

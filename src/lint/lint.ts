@@ -123,6 +123,7 @@ export class Linter {
     const read = new Set([posix.normalize(path)]);
     const files: Files = {
       rolesPath: this.#files.rolesPath,
+      shipped: this.#files.shipped,
       knowsPlugin: this.#files.knowsPlugin,
       namesIn: folder => this.#files.namesIn(folder),
       get: file => {

@@ -86,6 +86,12 @@ export class Names implements Scope {
     return new Names(this.#fixed, this.#layers.toReversed(), { ...this.#options, machine: undefined });
   }
 
+  /** Without the variables and params of the playbook. Results and facts stay. */
+  withoutPlaybook(): Names {
+    const kept = this.#layers.filter(({ level }) => level === 'found' || byLevel(level, 'play') > 0);
+    return new Names(this.#fixed, kept.toReversed(), { ...this.#options, extraVars: undefined });
+  }
+
   /** The names inside a role. */
   inRole({ params, blockVars, vars, defaults }: RoleScope): Names {
     return this.with(

@@ -31,7 +31,9 @@ const instead = (from: RegExp | string, to: string) => (text: string) => text.re
 const WAIT = /wait_for_learner:\n( +)environment_module: (.*)\n +peer_url: .*\n +stall: .*\n/g;
 
 describe('shipped playbooks', () => {
-  test.each(paths)('%s', async path => expect(await found(path)).toEqual([]));
+  test.each(paths.filter(path => !path.startsWith('common/')))('%s', async path =>
+    expect(await found(path)).toEqual([]),
+  );
 
   test.each<[playbook: string, file: string, by: (text: string) => string, finding: string]>([
     ['extend-to-three.yml', add, instead(WAIT, 'etcd_status:\n$1environment_module: $2\n'), 'unwatched-promotion'],

@@ -24,6 +24,8 @@
       required: [memory]
       additionalProperties: false
       default: { memory: 512 }
+  common_params: [backup_dir]
   tasks:
     - debug: { msg: "{{ node }}, a {{ role }}: {{ tries }} tries, {{ seconds }} s, {{ ports }}, {{ limits.memory }}" }
     - debug: { msg: "{{ password }}" }
+    - debug: { msg: "{{ backup_dir }}" }

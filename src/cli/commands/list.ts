@@ -1,5 +1,5 @@
 import { type Diagnostic, hasErrors } from '../../core/diagnostic.ts';
-import { type Step, type Task, tasksOf } from '../../core/plan.ts';
+import { keywordOf, type Step, type Task, tasksOf } from '../../core/plan.ts';
 import type { RunCommandOptions } from '../../core/run-options.ts';
 import type { Scope } from '../../core/template.ts';
 import type { CheckedPlay } from '../../language/analysis/analyze-play.ts';
@@ -127,7 +127,7 @@ function* linesOf(steps: readonly Step[], params: Scope, depth: number, role?: s
         const { mode, file, name, loop, tags, body } = step;
         const inside = step.role?.name ?? role;
         if (mode === 'include') {
-          const what = step.role ? `include_role ${step.role.name}` : `include_tasks ${file}`;
+          const what = `${keywordOf(step)} ${step.role?.name ?? file}`;
           const called = name ? `${stepName(step, '', params)}: ${what}` : what;
           yield { text: loop ? `${called}, for each item` : called, depth, tags };
         }

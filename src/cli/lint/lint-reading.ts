@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import type { ReadOptions } from '../../language/analysis/analyze-playbook.ts';
 import type { VarsFolders } from '../../language/inventory/vars-beside.ts';
 import { projectPlugins } from '../../language/syntax/project-plugins.ts';
@@ -20,7 +20,7 @@ export interface ModuleFolders {
 }
 
 /**
- * Reads playbooks as for a run, but only files in `tree`, because the files are untrusted. Lookups return nothing, not
+ * Reads playbooks as for a run, but only shipped files and those in `tree`, because the files are untrusted. Lookups return nothing, not
  * even the environment, and no code from the files runs.
  */
 export function lintReading(
@@ -29,7 +29,14 @@ export function lintReading(
   { trusted, named }: ModuleFolders,
 ): ReadOptions & Required<Pick<ReadOptions, 'isOutside'>> {
   const { machine: _, ...reading } = readOptions(io);
-  const folders = foldersIn(io, tree);
+  const inTree = foldersIn(io, tree);
+  const shipped = join(io.packageRoot, 'playbooks');
+  const isShipped = (path: string): boolean => isInside(resolve(io.cwd, path), shipped);
+  const foldersOf = (path: string): VarsFolders => (isShipped(path) ? reading.varsFolders : inTree);
+  const folders: VarsFolders = {
+    readFile: path => foldersOf(path).readFile(path),
+    list: path => foldersOf(path).list(path),
+  };
   const findCustom = findModules(io, [...trusted, ...named], undefined, path =>
     trusted.some(folder => isInside(path, resolve(io.cwd, folder))),
   );

@@ -1,5 +1,5 @@
 import { readdir } from 'node:fs/promises';
-import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { closestMatch } from 'leven';
 import { withFormerResults } from '../../compatibility/modules.ts';
 import { switchOf } from '../../core/ansible/connection-vars.ts';
@@ -49,6 +49,7 @@ export function readOptions(
     knowsPlugin: runnablePlugins(io),
     varsFolders: varsFolders(io),
     rolesPath: rolesPathOf(io),
+    shipped: displayPath(io, join(io.packageRoot, 'playbooks')) || '.',
     gathering: gatheringOf(io),
     needsHandlers: needsHandlers(io),
     modules: new Map(modules.map(module => [module.name, withFormerResults(module)])),
@@ -123,6 +124,13 @@ export function inventoryOptions(
   return { ...(read.value ? { inventory: read.value } : {}), ...(isInventoryBroken ? { isInventoryBroken } : {}) };
 }
 
+/** True for a step of a platform that was added after these texts were recorded: it need not fit them. */
+function isOfNewPlatform(path: string, texts: LoadOptions['texts']): boolean {
+  const folders = [...(texts?.keys() ?? [])].map(dirname);
+  const platforms = folders.filter(folder => basename(dirname(folder)) === 'platforms');
+  return !platforms.includes(dirname(path)) && platforms.some(folder => dirname(folder) === dirname(dirname(path)));
+}
+
 /** Reads a playbook by its path or by the name of a shipped one. */
 export async function loadPlaybook(
   io: Io,
@@ -133,6 +141,7 @@ export async function loadPlaybook(
   if (wrong.length > 0) return { diagnostics: wrong };
   const reading = readOptions(io, folders, files);
   const readFile = (path: string) => {
+    if (isOfNewPlatform(resolve(io.cwd, path), texts)) return undefined;
     const text = texts?.get(resolve(io.cwd, path)) ?? reading.readFile(path);
     if (text !== undefined) files.set(path, text);
     return text;

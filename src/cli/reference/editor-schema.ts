@@ -21,6 +21,7 @@ import {
   metaActions,
   metaKeywords,
   playKeywords,
+  procedureKeywords,
   roleEntryKeywords,
   type Shape,
   varsPromptKeywords,
@@ -161,6 +162,7 @@ const loops: Schema = { '^with_[\\w.]+$': {} };
 const kinds: Readonly<Record<string, readonly [Keywords, Schema]>> = {
   include_tasks: [includeKeywords, loops],
   import_tasks: [importKeywords, {}],
+  include_procedure: [procedureKeywords, loops],
   include_role: [includeRoleKeywords, loops],
   import_role: [importRoleKeywords, {}],
   // Ansible accepts all keywords of tasks here.

@@ -103,6 +103,11 @@ export class Analysis extends Findings {
     }
   }
 
+  /** The modules without the custom ones, which never replace those of a shipped procedure. */
+  get builtInModules(): ReadonlyMap<string, Module> {
+    return this.#options.modules;
+  }
+
   /** The same, for something that is analyzed later. */
   withoutFindings(): Analysis {
     const customModules = { ...this.#options.customModules, broken: new Map(), unread: [] };

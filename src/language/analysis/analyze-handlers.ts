@@ -16,7 +16,7 @@ export function analyzeHandlers(context: Context, steps: readonly StepSyntax[], 
   const { analysis, names, handlers } = context;
   const earlier = new Map<string, Located<string>>();
   return steps.flatMap((step, i): readonly Handler[] | Handler => {
-    if (step.kind === 'block' || step.kind === 'role') {
+    if (step.kind === 'block' || step.kind === 'role' || step.kind === 'procedure') {
       reportNoTask(analysis, step);
       return [];
     }
@@ -56,7 +56,9 @@ function analyzeMetaHandler(context: Context, step: MetaSyntax, id: string): Inc
 
 /** Ansible refuses these too. */
 function reportNoTask(analysis: Analysis, step: StepSyntax): void {
-  const action = step.map.entries.find(({ key }) => /^(block|(include|import)_role)$/.test(withoutPrefix(key)));
+  const action = step.map.entries.find(({ key }) =>
+    /^(block|include_procedure|(include|import)_role)$/.test(withoutPrefix(key)),
+  );
   analysis.error(
     'invalid-value',
     action?.keySpan ?? step.map.span,

@@ -1,5 +1,5 @@
 import { loweringPlays } from '../../compatibility/former-names.ts';
-import { type Flush, type Handler, type LateVarsFile, type Step, tasksOfPlay } from '../../core/plan.ts';
+import { callsIn, type Flush, type Handler, type LateVarsFile, type Step, tasksOfPlay } from '../../core/plan.ts';
 import type { Span } from '../../core/source.ts';
 import type { Json } from '../../core/value.ts';
 import { type Entry, entry } from '../syntax/document.ts';
@@ -36,7 +36,8 @@ import { moduleDefaultsIn } from './modules/module-defaults.ts';
 import type { PlacedLayer } from './names/layers.ts';
 import { Names, noResults, type Results } from './names/names.ts';
 import { namesOfRoles } from './names/role-names.ts';
-import { analyzeParams, type Param } from './params.ts';
+import type { Param } from './params.ts';
+import { paramsOfPlay } from './shipped/common-params.ts';
 import { varsOfFiles } from './vars-files.ts';
 import { analyzeVarsPrompt } from './vars-prompt.ts';
 
@@ -121,7 +122,7 @@ export function analyzePlay(
   const play = withDefaults(analysis, written, state.playDefaults);
   const { map, values } = play;
   const params = [
-    ...(values.params ? analyzeParams(analysis, values.params, state.used) : []),
+    ...paramsOfPlay(analysis, play, state.used),
     ...(values.vars_prompt ? analyzeVarsPrompt(analysis, values.vars_prompt) : []),
   ];
   const roots = rootsOfPlay(path, values.collections, analysis.files);
@@ -191,6 +192,8 @@ export function analyzePlay(
     id,
     span: map.span,
     ...settings,
+    lowersFaultTolerance:
+      settings.lowersFaultTolerance || callsIn(tasks).some(call => call.procedure.lowersFaultTolerance),
     params,
     extraVars,
     vars,

@@ -55,6 +55,8 @@ export interface ReadOptions {
   readonly knowsPlugin?: KnowsPlugin;
   /** Folders with roles, besides those near the playbook. */
   readonly rolesPath?: readonly string[];
+  /** The folder of the shipped playbooks, for `include_procedure` and `common_params`. By default, there are none. */
+  readonly shipped?: string;
   /** Limits the time of synchronous work that could take forever. By default, there is no limit. */
   readonly limited?: <T>(work: () => T) => T;
   readonly modules: ReadonlyMap<string, Module>;
@@ -199,7 +201,10 @@ export function namesBesideIn(varsFolders: VarsFolders): (folder: string) => rea
 
 function declaresParams(files: Files, items: readonly PlaybookItem[], path: string): boolean {
   let found = false;
-  new IncludeWalker(files, { play: ({ values }) => (found ||= values.params !== undefined) }).playbook(items, path);
+  const play: Visitor['play'] = ({ values }) => {
+    found ||= (values.params ?? values.common_params) !== undefined;
+  };
+  new IncludeWalker(files, { play }).playbook(items, path);
   return found;
 }
 

@@ -17,6 +17,8 @@ import { inherit, settingsOfInclude } from './inherited.ts';
 import { moduleDefaultsIn } from './modules/module-defaults.ts';
 import { canWait } from './modules/optional.ts';
 import { rescueNames } from './names/layers.ts';
+import { platformFiles } from './shipped/platform-files.ts';
+import { analyzeProcedureCall } from './shipped/procedure-call.ts';
 
 /** Analyzes steps in their order. Prefix and position make the ID of each: `p0.t3`, `p0.t3.b0`. */
 export function analyzeSteps(context: Context, steps: readonly StepSyntax[], prefix: string): readonly Step[] {
@@ -36,6 +38,8 @@ function analyzeStep(context: Context, step: StepSyntax, id: string): Step | rea
       return analyzeBlock(context, step, id);
     case 'meta':
       return analyzeMeta(context, step, id);
+    case 'procedure':
+      return analyzeProcedureCall(context, step, id, analyzeSteps);
     case 'tasks':
       return analyzeTasksInclude(context, step, id);
     case 'role':
@@ -156,8 +160,11 @@ function analyzeMeta(context: Context, { map, values, action }: MetaSyntax, id: 
 
 /** Analyzes `include_tasks` and `import_tasks`, with the file that they enter. */
 export function analyzeTasksInclude(context: Context, include: TasksInclude, id: string): Include {
-  const { analysis, names } = context;
+  const { analysis, names, path } = context;
   const { mode, vars, apply, map } = include;
+  const isByPlatform = mode === 'include' && include.file !== undefined;
+  const ofPlatforms = isByPlatform ? platformFiles(analysis.files, include.file, path.at(-1) ?? '', path[0] ?? '') : [];
+  const choice = ofPlatforms.length > 0 ? include.file : undefined;
   const { name: label, when = [], tags: own, module_defaults, register } = include.values;
   const tags = tagsOf(context, own);
   const name = include.file && literalText(include.file);
@@ -178,10 +185,36 @@ export function analyzeTasksInclude(context: Context, include: TasksInclude, id:
       inherited,
       moduleDefaults: moduleDefaultsIn(context, module_defaults),
     };
-    const enterFile = (outer: Context, { path, tree = [] }: ParsedTree<readonly StepSyntax[]>) =>
-      withApply({ ...outer, path: [...outer.path, path] }, apply, id, applied =>
-        analyzeSteps(applied, tree, `${id}.i`),
+    const enterFile = (outer: Context, { path, tree = [] }: ParsedTree<readonly StepSyntax[]>, within = id) =>
+      withApply({ ...outer, path: [...outer.path, path] }, apply, within, applied =>
+        analyzeSteps(applied, tree, `${within}.i`),
       );
+    const enterPlatform = (file: string): Include => {
+      const parsed = openTasksFile(inside, file, include, false);
+      // By name: a release with more platforms must not give another ID to the tasks of a recorded run.
+      const ofPlatform = `${id}.${posix.basename(posix.dirname(file))}`;
+      const body = parsed ? enterFile(inside, parsed, ofPlatform) : [];
+      return {
+        kind: 'include',
+        mode: 'import',
+        id: ofPlatform,
+        span: map.span,
+        when: [],
+        vars: new Map(),
+        tags,
+        file,
+        body,
+      };
+    };
+    if (choice) {
+      names.check(choice);
+      // A run enters one of them. Lint follows the procedure through the first, and checks each of the others by itself.
+      return ofPlatforms.map(({ name: file }, i) =>
+        i === 0
+          ? analysis.order.inLoop(include.loop, () => enterPlatform(file))
+          : analysis.order.aside(() => enterPlatform(file)),
+      );
+    }
     // A file that includes itself under a condition or after a failure, as for another attempt, is read again when it gets there.
     if (include.file && isLate) {
       late = lateSteps(inside, include.file, (outer, value) => {
@@ -216,7 +249,7 @@ export function analyzeTasksInclude(context: Context, include: TasksInclude, id:
       ...(late ? { mode: 'include' } : {}),
       ...(mode === 'include' ? ofInclude : {}),
       ...(include.passesVars ? { passesVars: true } : {}),
-      ...defined({ name: label, loop, late, register: registerOf(context, register, loop) }),
+      ...defined({ name: label, loop, late, choice, register: registerOf(context, register, loop) }),
     };
   });
 }

@@ -258,10 +258,11 @@ function checkCheckMode(analysis: Analysis, module: Module, checkMode: TypedTemp
 /** The one key of a task that names a module. All others must be keywords. */
 function findModule(context: Context, { map, values }: TaskSyntax, keywords: Keywords): ModuleCall | undefined {
   const { analysis } = context;
+  const modules = context.isCalled ? analysis.builtInModules : analysis.modules;
   const calls: ModuleCall[] = [];
   const unknown: Entry[] = [];
   for (const entry of map.entries) {
-    const module = analysis.modules.get(withoutPrefix(entry.key));
+    const module = modules.get(withoutPrefix(entry.key));
     if (module) calls.push({ module, entry });
     else if (!Object.hasOwn(keywords, entry.key) && loopLookup(entry.key) === undefined) unknown.push(entry);
   }

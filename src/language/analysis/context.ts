@@ -46,6 +46,8 @@ export interface Context {
   readonly rolesOfPlay: RolesOfPlay;
   /** True inside a block with a `rescue` after which the run continues. */
   readonly isRescued?: boolean;
+  /** True inside a shipped procedure that a playbook calls. */
+  readonly isCalled?: true;
 }
 
 /** The variables that a role adds, with their types. */

@@ -7,6 +7,7 @@ import { findRole, type Role, rootsOfPlay } from '../syntax/role.ts';
 import type { RoleUse } from '../syntax/role-use.ts';
 import type { PlaybookItem, PlaySyntax, RoleEntry, StepSyntax } from '../syntax/tree.ts';
 import type { TypedTemplate } from '../templates/template.ts';
+import { platformFiles } from './shipped/platform-files.ts';
 
 /** What is found on the way through a playbook. */
 export interface Visitor {
@@ -85,7 +86,11 @@ export class IncludeWalker {
           const paths = includedTasksPaths(position.path, position.playbook, file);
           const found = paths.find(path => this.#files.get(path) !== undefined);
           if (found !== undefined) this.#file(found, within(position, step));
-        } else if (step.file) this.#possibleFiles(step.file, position);
+        } else if (step.file) {
+          const ofPlatforms = platformFiles(this.#files, step.file, position.path, position.playbook);
+          for (const { path } of ofPlatforms) this.#file(path, within(position, step));
+          if (ofPlatforms.length === 0) this.#possibleFiles(step.file, position);
+        }
       } else if (step.kind === 'role' && step.use) {
         const vars = step.mode === 'import' ? step.values.vars : undefined;
         this.#role(step.use, vars, within(position, step));

@@ -4,7 +4,15 @@ import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
 import { hasErrors } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import { groupsVariable, type Inventory } from '../../core/inventory.ts';
-import { type BatchSize, changesInventory, type Plan, type Play, type Step, tasksOf } from '../../core/plan.ts';
+import {
+  type BatchSize,
+  callsIn,
+  changesInventory,
+  type Plan,
+  type Play,
+  type Step,
+  tasksOf,
+} from '../../core/plan.ts';
 import type { Scope, Template } from '../../core/template.ts';
 import { type Json, OMIT, type Unknown, unknownIn, type Value } from '../../core/value.ts';
 import { isSecretName } from '../analysis/analysis.ts';
@@ -194,6 +202,7 @@ function resolvePlay(
   const strategy = render(play.strategy) ?? 'linear';
   const tasks = selectSteps(play.tasks, selection);
   diagnostics.push(...unknownDelegates([...tasks, ...play.handlers], inventory));
+  if (hosts.length > 0) diagnostics.push(...misplacedCalls(tasks, hosts, inventory));
   if (expected !== undefined && hosts.length !== expected) {
     diagnostics.push({
       code: 'host-count',
@@ -331,6 +340,17 @@ function noHosts(
     message: `${by}: nothing in the inventory (${inventory.origin}) is called \`${part}\``,
     hint: hint ?? 'see `quorate inventory` for the hosts and groups there are',
   }));
+}
+
+/** A procedure is written for certain hosts, so the play that calls it must have exactly these. */
+function misplacedCalls(steps: readonly Step[], hosts: readonly string[], inventory: Inventory): readonly Diagnostic[] {
+  return callsIn(steps).flatMap(({ span, procedure }): readonly Diagnostic[] => {
+    const wanted = selectHosts([procedure.hosts], inventory).hosts;
+    if (wanted.length === hosts.length && wanted.every(host => hosts.includes(host))) return [];
+    const message = `${procedure.name} runs on ${procedure.hosts}, and this play on ${hosts.join(', ')}`;
+    const hint = `call it from a play with \`hosts: ${procedure.hosts}\`; other tasks can use \`delegate_to\``;
+    return [{ code: 'host-count', severity: 'error', message, span, hint }];
+  });
 }
 
 /** Where a task is delegated to a name that is written out, the host must be there. */

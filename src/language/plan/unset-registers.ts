@@ -30,7 +30,8 @@ function* usesIn(steps: readonly Step[]): Generator<NameUse> {
     yield* usesOf([step.name, ...step.when, ...step.vars.values()]);
     if ('loop' in step && step.loop) yield* usesOf([step.loop.list, step.loop.label, step.loop.pause]);
     if (step.kind === 'block') yield* usesIn([...step.body, ...step.rescue, ...step.always]);
-    if (step.kind === 'include') yield* usesIn(step.body);
+    if (step.kind === 'include')
+      yield* step.procedure ? usesOf([...step.procedure.params.given.values()]) : usesIn(step.body);
     if (step.kind !== 'task') continue;
     const { args, until, poll, changedWhen = [], failedWhen = [], environment = [], login = {} } = step;
     yield* usesOf([args, ...until, poll, ...changedWhen, ...failedWhen, ...environment, ...templatesOf(login)]);

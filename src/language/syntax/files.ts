@@ -26,6 +26,8 @@ export interface Files {
   readonly knowsPlugin?: KnowsPlugin | undefined;
   /** Folders with roles, besides those near the playbook. */
   readonly rolesPath?: readonly string[] | undefined;
+  /** The folder of the shipped playbooks; absent: there are none. */
+  readonly shipped?: string | undefined;
   /** The names of the files in a folder; empty if there is no such folder. */
   namesIn?(folder: string): readonly string[];
   get(path: string): ParsedFile | undefined;
@@ -46,6 +48,8 @@ export interface FileSource {
   readonly knowsPlugin?: KnowsPlugin | undefined;
   /** Folders with roles, besides those near the playbook, such as `roles_path` of an ansible.cfg. */
   readonly rolesPath?: readonly string[] | undefined;
+  /** The folder of the shipped playbooks. By default, there are none. */
+  readonly shipped?: string | undefined;
   /** By default, folders cannot be listed. */
   readonly varsFolders?:
     | { readonly list: (path: string) => readonly { readonly name: string }[] | undefined }
@@ -57,6 +61,7 @@ export class FileLoader implements Files {
   readonly machine: Machine | undefined;
   readonly knowsPlugin: KnowsPlugin | undefined;
   readonly rolesPath: readonly string[] | undefined;
+  readonly shipped: string | undefined;
   readonly #source: FileSource;
   readonly #parsed = new Map<string, ParsedFile | undefined>();
   readonly #texts = new Map<string, string | undefined>();
@@ -66,6 +71,7 @@ export class FileLoader implements Files {
     this.machine = source.machine;
     this.knowsPlugin = source.knowsPlugin;
     this.rolesPath = source.rolesPath;
+    this.shipped = source.shipped;
   }
 
   namesIn(folder: string): readonly string[] {

@@ -136,6 +136,10 @@ export const playKeywords = {
     about: 'Files of names and values: a list; of an item that is a list itself, the first file that there is.',
   },
   params: { shape: 'params', about: 'The typed inputs: a map from name to a schema.' },
+  common_params: {
+    shape: 'texts',
+    about: 'Inputs of the shipped playbooks that the play takes too, by name, such as `etcd_cluster` and `backup_dir`.',
+  },
   vars_prompt: {
     shape: 'vars-prompt',
     about: 'Inputs that are asked for at a terminal if `-e` does not give them. `params` has types, too.',
@@ -296,6 +300,13 @@ export const includeKeywords = {
   ...includePassesOn,
   ...listening,
   include_tasks: { shape: 'included', about: 'A file of tasks, entered when reached.' },
+} as const satisfies Keywords;
+
+export const procedureKeywords = {
+  ...everyStep,
+  ...looping,
+  include_procedure: { shape: 'text', about: 'A shipped playbook, such as `add-member`, whose tasks run here.' },
+  inputs: { shape: 'args', about: 'The inputs of the procedure, by name: what `-e` would give it.' },
 } as const satisfies Keywords;
 
 export const importKeywords = {

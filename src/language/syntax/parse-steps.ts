@@ -17,6 +17,7 @@ import {
   includeRoleKeywords,
   loopControlKeywords,
   metaKeywords,
+  procedureKeywords,
 } from './keywords.ts';
 import { parseKeywords } from './parse-keywords.ts';
 import {
@@ -36,6 +37,7 @@ import type {
   IncludeMode,
   Looping,
   MetaSyntax,
+  ProcedureCall,
   RoleInclude,
   StepSyntax,
   TaskSyntax,
@@ -66,6 +68,8 @@ function parseStep(parser: Parser, written: MapNode): StepSyntax {
         return parseTasksInclude(parser, map, action, 'include');
       case 'import_tasks':
         return parseTasksInclude(parser, map, action, 'import');
+      case 'include_procedure':
+        return parseProcedureCall(parser, map);
       case 'include_role':
         return parseRoleInclude(parser, map, action, 'include');
       case 'import_role':
@@ -194,6 +198,15 @@ function parseRoleInclude(parser: Parser, written: MapNode, action: Entry, mode:
     isChecked: option('rolespec_validate') ?? true,
     ...(mode === 'include' ? { ...parseApply(parser, value), ...parseLoop(parser, map, loop) } : {}),
   };
+}
+
+function parseProcedureCall(parser: Parser, map: MapNode): ProcedureCall {
+  checkKeywords(parser, map, procedureKeywords, 'a call of a procedure', other => isLoop('include', other));
+  const call = parseKeywords(parser, map, procedureKeywords);
+  const { inputs: node, loop } = call.values;
+  const given = node && parseMap(parser, node, '`inputs`', 'a map from names to values');
+  const inputs = (given?.entries ?? []).map(input => ({ ...input, template: parseTemplate(parser, input.value) }));
+  return { kind: 'procedure', ...call, inputs, ...parseLoop(parser, map, loop) };
 }
 
 const hasName = (map: MapNode): boolean => entry(map, 'name') !== undefined || entry(map, 'role') !== undefined;

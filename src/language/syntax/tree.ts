@@ -12,6 +12,7 @@ import type {
   loopControlKeywords,
   metaKeywords,
   playKeywords,
+  procedureKeywords,
   roleEntryKeywords,
 } from './keywords.ts';
 import type { Keyworded } from './parse-keywords.ts';
@@ -42,7 +43,7 @@ export interface PlaybookImport extends Keyworded<typeof importPlaybookKeywords>
   readonly lateFile?: TypedTemplate;
 }
 
-export type StepSyntax = TaskSyntax | BlockSyntax | MetaSyntax | TasksInclude | RoleInclude;
+export type StepSyntax = TaskSyntax | BlockSyntax | MetaSyntax | TasksInclude | RoleInclude | ProcedureCall;
 
 /** A task or a handler. Keys that are not keywords name its module. */
 export interface TaskSyntax extends Keyworded<typeof handlerKeywords>, Looping {
@@ -92,6 +93,12 @@ export interface RoleInclude extends Keyworded<typeof importRoleKeywords & typeo
   readonly runsOnce: boolean;
   /** False: its `argument_specs` are not checked. */
   readonly isChecked: boolean;
+}
+
+/** `include_procedure`. */
+export interface ProcedureCall extends Keyworded<typeof procedureKeywords>, Looping {
+  readonly kind: 'procedure';
+  readonly inputs: readonly (Entry & { readonly template: TypedTemplate })[];
 }
 
 export interface Looping {

@@ -39,9 +39,11 @@ export interface Procedure {
 
 export function procedureOf(occurrences: readonly TaskOccurrence[]): Procedure {
   const done = occurrences.filter(isDone);
-  const nodes = new Nodes(done);
-  const overlays = new OverlayReader(done, nodes);
+  const own = done.filter(({ isCalled }) => !isCalled);
+  const nodes = new Nodes(own);
+  const overlays = new OverlayReader(own, nodes);
   const steps = done.flatMap((at): readonly Step[] => {
+    if (at.isCalled) return [{ kind: 'unknown', aboutEtcd: true, at }];
     const actions = [...actionsOf(at, nodes, overlays)];
     if (at.task.notify.length > 0) actions.push({ kind: 'unknown', aboutEtcd: true });
     return actions.map(action => ({ ...action, at }));

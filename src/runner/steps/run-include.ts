@@ -1,6 +1,6 @@
 import type { Where } from '../../core/event.ts';
 import { Failure } from '../../core/failure.ts';
-import { type Include, type LateSteps, type Loop, type Step, tasksOf } from '../../core/plan.ts';
+import { type Include, keywordOf, type LateSteps, type Loop, type Step, tasksOf } from '../../core/plan.ts';
 import type { Template } from '../../core/template.ts';
 import { Unknown, unknownIn, type Value } from '../../core/value.ts';
 import { type Fault, type Faults, faultOf, isCatchable, reportOf } from '../fault.ts';
@@ -12,6 +12,7 @@ import type { HostContext, StepContext } from './host-context.ts';
 import { type Iteration, iterationsOf } from './loop.ts';
 import { enteringHosts } from './once.ts';
 import { phaseOf } from './phase.ts';
+import { namesInProcedure, runApart } from './run-procedure.ts';
 import type { runSteps } from './run-steps.ts';
 import { stepName } from './step-name.ts';
 
@@ -118,7 +119,7 @@ export async function runInclude(
           ),
         ]);
         if (!inner) continue;
-        const late = include.late && lateSteps(include.late, inner.names, known);
+        const late = include.late ? lateSteps(include.late, inner.names, known) : chosenSteps(include, inner.names);
         if (late instanceof Unknown) reportSkipped(include, inner, stepContext, late, iteration.label);
         else entries.push({ context: inner, iteration, ...(late ? { late } : {}) });
       } catch (error) {
@@ -191,6 +192,21 @@ function lateSteps(late: LateSteps, names: Names, known: Map<string, Late>): Lat
   return read;
 }
 
+/** The steps of the cluster's platform, if the include has some for each. */
+function chosenSteps({ choice, body }: Include, names: Names): Late | Unknown | undefined {
+  if (!choice) return undefined;
+  const value = choice.render(names);
+  const unknown = unknownIn(value);
+  if (unknown) return unknown;
+  const name = String(value);
+  const steps = body.filter(step => step.kind === 'include' && step.file === name);
+  if (steps.length > 0) return { name, steps };
+  const [step = '', platform] = name.split('/').toReversed();
+  throw new Failure('file-not-found', `the platform ${platform} has no step ${step.replace(/\.yml$/, '')}`, {
+    hint: 'this procedure cannot be run on it',
+  });
+}
+
 async function runIteration(
   include: Include,
   label: string | undefined,
@@ -212,7 +228,9 @@ async function runIteration(
     within,
     hosts: contexts.map(({ host }) => host),
   });
-  const faults = await enter(include.body, contexts, { ...stepContext, within, ...endOfRole(include) });
+  const inside = { ...stepContext, within, ...endOfRole(include) };
+  const run = (context: StepContext): Promise<Faults> => enter(include.body, contexts, context);
+  const faults = await (include.procedure ? runApart(contexts, inside, run) : run(inside));
   noteRoleDone(include, contexts, faults, stepContext);
   return faults;
 }
@@ -232,6 +250,12 @@ function enteredContext(
   if (holds === true && isRoleDone(include, context, stepContext)) return undefined;
   if (holds !== true) {
     reportSkipped(include, { ...context, names }, stepContext, holds, iteration.label);
+    return undefined;
+  }
+  if (include.procedure) {
+    const inside = namesInProcedure(include.procedure, names, stepContext);
+    if (!(inside instanceof Unknown)) return { ...context, names: inside };
+    reportSkipped(include, { ...context, names }, stepContext, inside, iteration.label);
     return undefined;
   }
   if (stepContext.play.extraVars) return { ...context, names: inRole(include, names, stepContext.runState) };
@@ -276,7 +300,7 @@ function reportSkipped(
 ): void {
   const { runState } = stepContext;
   const hostVars = runState.hostVarsOf(context.host);
-  for (const task of tasksOf(include.body)) {
+  for (const task of tasksOf(include.procedure ? [] : include.body)) {
     if (task.register === undefined) continue;
     if (reason !== false) hostVars.set(task.register, reason);
     else if (!hostVars.has(task.register)) hostVars.set(task.register, skippedRegister());
@@ -324,7 +348,7 @@ function whereOf(include: Include, context: HostContext, stepContext: StepContex
     task: include.id,
     name,
     ...phaseOf(include, name, stepContext),
-    module: include.role ? 'include_role' : 'include_tasks',
+    module: keywordOf(include),
     host: context.host,
     on: context.host,
     within: label === undefined ? stepContext.within : [...stepContext.within, label],

@@ -28,6 +28,8 @@ const cmsh: Program = async (words, { cluster, input, wait }) => {
 const programs: Readonly<Record<string, Program>> = {
   ...filePrograms,
   ...{ bash: sh, cmsh, curl, etcdctl, etcdutl, journalctl, sh, ssh, systemctl, timeout },
+  // What a user's own tasks run around a procedure.
+  ...{ kubectl: ([verb]) => (verb === 'drain' ? '' : unknown('command')), wall: () => '' },
   date: (_, { cluster }) => `${Math.floor(cluster.clock.now() / 1000)}\n`,
   etcd: (words, { machine }) =>
     words.join() === '--version' ? `etcd Version: ${machine.installedVersion}\n` : unknown('option'),

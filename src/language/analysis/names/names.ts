@@ -185,6 +185,11 @@ export class Names implements TypeScope {
     return type;
   }
 
+  /** For names that are used without a template. */
+  noteUsed(names: readonly string[]): void {
+    for (const name of names) this.start.used.add(name);
+  }
+
   /** Checks the name of a step, which is only shown. */
   checkTitle(title: TypedTemplate): void {
     const handled = handledExpressions('the name is shown as it is written');

@@ -3,6 +3,7 @@ import type { Source } from '../../../core/source.ts';
 import { EVERY_NAME, type Template } from '../../../core/template.ts';
 import type { Analysis } from '../analysis.ts';
 import type { CheckedPlay, PlaybookState } from '../analyze-play.ts';
+import { CLUSTER_PARAM } from '../shipped/common-params.ts';
 
 /**
  * Warns of handlers that no task notifies, and of unused params, vars and registers of the playbook's own file; those of a
@@ -21,7 +22,8 @@ export function warnOfUnused(
   if (used.has(EVERY_NAME)) return;
   const isUnused = (name: string, at: Source) => at === source && !used.has(name) && !name.startsWith('ansible_');
   for (const { name, span } of plays.flatMap(play => play.params)) {
-    if (!used.has(name)) analysis.warning('unused-name', span, `the param \`${name}\` is never used`);
+    if (used.has(name) || name === CLUSTER_PARAM) continue;
+    analysis.warning('unused-name', span, `the param \`${name}\` is never used`);
   }
   for (const [name, { span }] of plays.flatMap(varsIn)) {
     if (!isUnused(name, span.source)) continue;

@@ -20,6 +20,8 @@ export class TaskOccurrence {
   readonly play: CheckedPlay | undefined;
   /** The includes around the task, outermost first. */
   readonly entered: readonly Span[];
+  /** True for a task of a shipped procedure that the playbook calls. */
+  readonly isCalled: boolean;
   readonly #when: readonly Template[];
   readonly #scope: StaticScope;
   #conditions: ReadonlySet<string> | undefined;
@@ -27,10 +29,11 @@ export class TaskOccurrence {
   #risks: readonly Risk[] | undefined;
   #commands: readonly (readonly string[])[] | undefined;
 
-  constructor({ task, around, entered, iterations }: NotedTask, play: CheckedPlay | undefined) {
+  constructor({ task, around, entered, iterations, isCalled = false }: NotedTask, play: CheckedPlay | undefined) {
     this.task = task;
     this.play = play;
     this.entered = entered;
+    this.isCalled = isCalled;
     this.#when = around.when;
     this.#scope = new StaticScope(around.layers, iterations);
   }
@@ -74,6 +77,7 @@ export interface NotedTask {
   readonly around: Surroundings;
   readonly entered: readonly Span[];
   readonly iterations: Iterations;
+  readonly isCalled?: boolean;
 }
 
 /** The parameters as the module receives them, as far as they are known. */

@@ -46,6 +46,15 @@ export class TaskOrder {
     return result;
   }
 
+  /** Notes the tasks of a shipped procedure as such. Those that run only after a failure are its own business. */
+  called<T>(inside: () => T): T {
+    const [start, startAside] = [this.#main.length, this.#aside.length];
+    const result = inside();
+    this.#main = this.#main.map((noted, i) => (i < start ? noted : { ...noted, isCalled: true }));
+    this.#aside.length = startAside;
+    return result;
+  }
+
   /** Notes what is inside a loop twice, because two iterations show how one affects the next. */
   inLoop<T>(list: TypedTemplate | undefined, inside: () => T): T {
     if (!list) return inside();

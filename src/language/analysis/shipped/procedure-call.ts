@@ -1,0 +1,90 @@
+// `include_procedure`: the play of a shipped playbook as one step of another playbook.
+import { posix } from 'node:path';
+import type { Include, Step } from '../../../core/plan.ts';
+import { didYouMean } from '../../hints/did-you-mean.ts';
+import type { Located } from '../../syntax/document.ts';
+import { playbookIn } from '../../syntax/parsed-files.ts';
+import type { PlaySyntax, ProcedureCall, StepSyntax } from '../../syntax/tree.ts';
+import type { Analysis } from '../analysis.ts';
+import { type Context, outermostContext, tagsOf, withLoopOfInclude } from '../context.ts';
+import { defined } from '../defined.ts';
+import { notHandled } from '../handled-failures.ts';
+import { Handlers } from '../handlers.ts';
+import { literalText } from '../include-walker.ts';
+import type { PlacedLayer } from '../names/layers.ts';
+import { Names, noResults } from '../names/names.ts';
+import type { Param } from '../params.ts';
+import { paramsOfPlay } from './common-params.ts';
+import { analyzeInputs } from './procedure-inputs.ts';
+
+type AnalyzeSteps = (context: Context, steps: readonly StepSyntax[], prefix: string) => readonly Step[];
+
+/** Analyzes a call with the tasks of its procedure. Empty, and reported, if there is no such procedure. */
+export function analyzeProcedureCall(
+  context: Context,
+  call: ProcedureCall,
+  id: string,
+  analyzeSteps: AnalyzeSteps,
+): readonly Include[] {
+  const { analysis, names } = context;
+  const { include_procedure: named, name: title, when = [], vars = new Map() } = call.values;
+  const play = named && openProcedure(analysis, named);
+  if (!named || !play) return [];
+  const params = paramsOfPlay(analysis, play, new Set());
+  const tags = tagsOf(context, call.values.tags);
+  return withLoopOfInclude(context, call, vars, loop =>
+    names.within('handed', vars, () => {
+      if (title) names.checkTitle(title);
+      names.checkConditions(when);
+      const procedure = {
+        name: named.value,
+        hosts: (play.values.hosts && literalText(play.values.hosts)) ?? '',
+        lowersFaultTolerance: play.values.lowers_fault_tolerance?.value === true,
+        vars: play.values.vars ?? new Map(),
+        params: analyzeInputs(context, call, named, params),
+      };
+      const steps = play.sections.flatMap(section => (section.kind === 'steps' ? section.steps : []));
+      const inside = contextInside({ ...context, tags }, call, play, params);
+      const body = analysis.handling(notHandled, () =>
+        analysis.order.called(() => analyzeSteps(inside, steps, `${id}.i`)),
+      );
+      const step = { id, span: call.map.span, when, vars, tags, file: named.value, body, procedure };
+      return [{ kind: 'include', mode: 'include', ...step, ...defined({ name: title, loop }) }];
+    }),
+  );
+}
+
+function openProcedure(analysis: Analysis, { value: name, span }: Located<string>): PlaySyntax | undefined {
+  const { files } = analysis;
+  const { shipped } = files;
+  const file =
+    shipped !== undefined && /^[\w-]+$/.test(name) ? playbookIn(files, posix.join(shipped, `${name}.yml`)) : undefined;
+  const [play] = file?.tree ?? [];
+  if (play?.kind === 'play') return play;
+  const inFolder = shipped === undefined ? [] : (files.namesIn?.(shipped) ?? []);
+  const known = inFolder.filter(one => one.endsWith('.yml')).map(one => posix.basename(one, '.yml'));
+  const hint =
+    didYouMean(name, known) ?? 'to list them: quorate doc playbooks; for a file of your own, use `include_tasks`';
+  analysis.error('file-not-found', span, `there is no shipped procedure ${name}`, { hint });
+  return undefined;
+}
+
+/** A procedure sees none of its caller's names, and takes over no setting that could switch off one of its checks. */
+function contextInside(caller: Context, call: ProcedureCall, play: PlaySyntax, params: readonly Param[]): Context {
+  const { analysis } = caller;
+  const outer: readonly PlacedLayer[] = [
+    { level: 'play', names: play.values.vars ?? new Map() },
+    { level: 'params', names: new Map(params.map(({ name, type }) => [name, type])) },
+  ];
+  const start = { outer, results: noResults, registers: new Map(), used: new Set<string>() };
+  const names = new Names(analysis, { ...start, isOpen: false, isStrict: true });
+  const { login, noLog, checkMode } = caller.inherited;
+  const handlers = new Handlers({ isOpen: false });
+  return {
+    ...outermostContext({ analysis, names, handlers, path: [play.map.span.source.name], roots: [] }),
+    entered: [...caller.entered, call.map.span],
+    tags: caller.tags,
+    inherited: defined({ login, noLog, checkMode }),
+    isCalled: true,
+  };
+}

@@ -1,0 +1,43 @@
+import type { Procedure } from '../../core/plan.ts';
+import { type Json, OMIT, Unknown, unknownIn } from '../../core/value.ts';
+import type { Faults } from '../fault.ts';
+import { type Names, valuesLayer, varsLayer } from '../scope.ts';
+import { jsonOf } from '../values.ts';
+import type { HostContext, StepContext } from './host-context.ts';
+
+/** The names inside a procedure: its own params and vars instead of the caller's. Throws Failure if an input is not valid. */
+export function namesInProcedure(
+  { params, vars }: Procedure,
+  caller: Names,
+  stepContext: StepContext,
+): Names | Unknown {
+  const given: Record<string, Json> = {};
+  for (const [name, template] of params.given) {
+    const value = template.render(caller);
+    const unknown = unknownIn(value);
+    if (unknown instanceof Unknown) return unknown;
+    if (value !== OMIT) given[name] = jsonOf(value);
+  }
+  const values = params.complete(given, stepContext.play.params, stepContext.runState.inventory);
+  return caller.withoutPlaybook().with(...varsLayer('play', vars), valuesLayer('params', values));
+}
+
+/** Runs the steps of a procedure apart from its caller: neither sees the other's results, and the caller's conditions are decided. */
+export async function runApart(
+  contexts: readonly HostContext[],
+  stepContext: StepContext,
+  run: (inside: StepContext) => Promise<Faults>,
+): Promise<Faults> {
+  const { extraVars: _, ...play } = stepContext.play;
+  const results = contexts.map(({ host }) => stepContext.runState.hostVarsOf(host));
+  const ofCaller = results.map(live => ({ live, saved: new Map(live) }));
+  for (const live of results) live.clear();
+  try {
+    return await run({ ...stepContext, play, conditions: [] });
+  } finally {
+    for (const { live, saved } of ofCaller) {
+      live.clear();
+      for (const [name, value] of saved) live.set(name, value);
+    }
+  }
+}
