@@ -23,7 +23,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   'language/analysis': ['core', 'compatibility', 'language/inventory', ...before('analysis')],
   'language/plan': ['core', 'language/inventory', ...before('plan')],
   'etcd/model': [],
-  'etcd/client': ['core', 'host', 'etcd/model'],
+  'etcd/client': ['core', 'compatibility', 'host', 'etcd/model'],
   'etcd/guards': ['core', 'host', 'etcd/model', 'etcd/client'],
   platforms: ['core', 'host', 'etcd/model', 'etcd/client'],
   diagnosis: ['core', 'host', ...etcd, 'platforms'],
@@ -32,7 +32,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   'runner/journal': ['core', 'compatibility'],
   runner: ['core', 'host', 'runner/journal'],
   'runner/simulation': ['core', 'runner'],
-  sdk: ['core', 'compatibility', 'host'],
+  sdk: ['core', 'compatibility', 'host', 'platforms'],
   lab: ['core', 'host', 'platforms'],
   'cli/output': ['core'],
   cli: [

@@ -52,7 +52,7 @@ export async function suggestionsFor(
   const cluster = inputs.etcd_cluster;
   const site = [
     ...(options.inventory === undefined ? [] : ['-i', options.inventory]),
-    ...(typeof cluster === 'string' ? ['--etcd-cluster', cluster] : []),
+    ...(typeof cluster === 'string' && cluster !== '' ? ['--etcd-cluster', cluster] : []),
   ];
   return {
     again: commandLine(io, ['run', playbook], { ...asked, extraVars }, runOptions),

@@ -1,25 +1,8 @@
+import type { ClusterAccess } from './cluster.ts';
 import type { Probe } from './host.ts';
 import type { Change } from './module.ts';
 
-/** How to reach etcdctl on a host: through its environment module, as the article does, or with explicit flags. */
-export interface ClusterAccess {
-  /** The environment module: `etcd/kube-default` (its newest version) or `etcd/kube-default/3.4.13`. */
-  readonly module?: string;
-  readonly endpoints?: readonly string[];
-  readonly cacert?: string;
-  readonly cert?: string;
-  readonly key?: string;
-  /** The path of etcdctl, if it is not on the PATH. */
-  readonly etcdctl?: string;
-  /** Hosts on which etcdctl may be run. Default: the hosts of the group `etcd`, else the host of the task. */
-  readonly via?: readonly string[];
-}
-
-/** An etcd cluster as the inventory has it. */
-export interface EtcdCluster {
-  readonly access: ClusterAccess;
-  readonly hosts: readonly string[];
-}
+export type { ClusterAccess };
 
 /**
  * A change of an etcd cluster's membership. `member` has the name, URL or ID, as far as known; it is empty if a command
@@ -251,10 +234,9 @@ export interface Guard {
   /** What somebody else has changed about the identity or the members of a cluster, a clause each. Pure. */
   drift(known: KnownMembership, now: MembershipView): readonly string[];
   /**
-   * Directs a risk at the cluster of each host that it affects; none is left if it affects no member's data. `clusters` are
-   * those of the inventory, the run's own first.
+   * Directs a risk at the cluster of each host that it affects; none is left if it affects no member's data.
    */
-  locate(risk: Risk, probe: Probe, clusters: readonly EtcdCluster[]): Promise<readonly Risk[]>;
+  locate(risk: Risk, probe: Probe): Promise<readonly Risk[]>;
 }
 
 export function describeDrift(drift: readonly string[]): string {

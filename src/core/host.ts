@@ -1,3 +1,4 @@
+import type { Clusters, EtcdCluster } from './cluster.ts';
 import type { Risk } from './guard.ts';
 import type { InventoryHost } from './inventory.ts';
 
@@ -143,6 +144,10 @@ export interface Probe {
   holdsSecret?(text: string): boolean;
   /** Caches, for each host, a value that cannot change during the run (the environment of a module, a version). */
   memo<T>(key: string, compute: () => Promise<T>): Promise<T>;
+  /** The etcd cluster that the command is about. */
+  readonly cluster: EtcdCluster;
+  /** That one, and the others of the site. */
+  readonly clusters: Clusters;
   readonly clusterCache: ClusterCache;
   readonly files: LocalFiles;
   /**

@@ -1,3 +1,4 @@
+import type { EtcdCluster } from './cluster.ts';
 import type { Template } from './template.ts';
 import type { Json } from './value.ts';
 
@@ -69,6 +70,8 @@ export interface Inventory {
   readonly hosts: ReadonlyMap<string, InventoryHost>;
   /** Host names in order. `all` is always present. */
   readonly groups: ReadonlyMap<string, readonly string[]>;
+  /** The etcd clusters that a platform has reported. Absent: only the groups tell. */
+  readonly clusters?: readonly EtcdCluster[];
   /** The variables of a group, also of one without hosts: a run can add hosts to it. */
   readonly varsOfGroup?: (group: string) => Pick<InventoryHost, 'vars' | 'templates'>;
   /** The groups that a group is directly below. */

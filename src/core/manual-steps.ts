@@ -1,3 +1,5 @@
+import type { EtcdCluster } from './cluster.ts';
+
 /** A command to run by hand, in a login shell of root on `host`. */
 export interface ManualStep {
   readonly host: string;
@@ -10,6 +12,7 @@ export interface ManualStep {
 export interface ManualStepContext {
   /** The task's host, or the one it is delegated to. */
   readonly host: string;
+  readonly cluster: EtcdCluster;
   /** Hosts that can run etcdctl, healthy voters first; never empty. */
   readonly etcdHosts: readonly string[];
   /** Parameters that are set but whose value is unknown before the run; they are left out. */

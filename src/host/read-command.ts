@@ -14,7 +14,7 @@ import { readCommandLine } from './shell-analysis/read-command-line.ts';
  */
 const ruled: Readonly<Record<string, (argv: readonly string[], options: RunOptions) => boolean>> = {
   // Only the script that prints the environment of a module, with the module as its argument.
-  bash: argv => argv[1] === '-lc' && argv[2] === MODULE_ENVIRONMENT && argv.length <= 5,
+  bash: argv => argv[1] === '-lc' && argv[2] === MODULE_ENVIRONMENT && argv.length <= 6,
   // Only these scripts: the checksums of a snapshot, what is known of a host, the status of a small database, a search for
   // paths, what `stat` tells of a file, all that a look at a cluster needs, and modules of Ansible in check mode.
   sh: (argv, { input }) =>
@@ -48,11 +48,10 @@ const ruled: Readonly<Record<string, (argv: readonly string[], options: RunOptio
 
 /**
  * Prints, NUL-separated, the environment after `module load $1`, with the path of etcdctl as QUORATE_ETCDCTL. It needs
- * a login shell, because `module` does not exist elsewhere. On a host without the default module, that name stands for the
- * module of the host's own cluster.
+ * a login shell, because `module` does not exist elsewhere. On a host without that module, it loads `$2`, if given.
  */
 export const MODULE_ENVIRONMENT =
-  '{ module load "$1" || { [ "$1" = etcd/kube-default ] && module load etcd 2>/dev/null; }; } >&2 && ' +
+  '{ module load "$1" || { [ -n "$2" ] && module load "$2" 2>/dev/null; }; } >&2 && ' +
   'exec env -0 "QUORATE_ETCDCTL=$(command -v etcdctl || true)"';
 
 /**

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { ClusterHosts } from '../core/cluster.ts';
 import type { WatchedVoter, Where } from '../core/event.ts';
-import type { ClusterAccess, EtcdCluster, MembershipView } from '../core/guard.ts';
+import type { ClusterAccess, MembershipView } from '../core/guard.ts';
 import { clusterOn, ownCluster, readMembership, watchMembership } from './membership.ts';
 import { membersText } from './membership-tracker.ts';
 import { Semaphore } from './parallel.ts';
@@ -92,7 +93,7 @@ export class CommandWatch {
   }
 
   /** Forgets the stops of voters that are healthy again, so that their next stop is noticed. */
-  release(view: MembershipView, { access }: EtcdCluster): void {
+  release(view: MembershipView, { access }: ClusterHosts): void {
     const { membership } = this.#runState;
     const recovered = healthyVoters(view).intersection(this.stoppedVoters);
     for (const id of recovered) this.stoppedVoters.delete(id);
@@ -102,7 +103,7 @@ export class CommandWatch {
   }
 
   /** The members as they are, or were a moment ago. Undefined if they cannot be read. */
-  async recentView(cluster: EtcdCluster): Promise<MembershipView | undefined> {
+  async recentView(cluster: ClusterHosts): Promise<MembershipView | undefined> {
     const { membership, deps } = this.#runState;
     const { access } = cluster;
     const last = membership.lastReading(access);
@@ -113,11 +114,11 @@ export class CommandWatch {
   }
 
   /** A command on a host without etcd can still reach the run's own cluster. */
-  #clusterOf(host: string): EtcdCluster {
+  #clusterOf(host: string): ClusterHosts {
     return clusterOn(host, this.#runState) ?? ownCluster(this.#runState);
   }
 
-  #clustersOf(hosts: Iterable<string>): readonly EtcdCluster[] {
+  #clustersOf(hosts: Iterable<string>): readonly ClusterHosts[] {
     const clusters = [...hosts].map(host => this.#clusterOf(host));
     return [...new Map(clusters.map(cluster => [cluster.access, cluster])).values()];
   }
@@ -146,12 +147,12 @@ export class CommandWatch {
   }
 
   /** The healthy voters, each with its own host. */
-  #withHosts(view: MembershipView, { hosts }: EtcdCluster): readonly WatchedVoter[] {
+  #withHosts(view: MembershipView, { hosts }: ClusterHosts): readonly WatchedVoter[] {
     const hostOf = new Map(hosts.map(host => [memberOn(host, view, this.#runState)?.id, host]));
     return [...healthyVoters(view)].map(id => ({ id, on: hostOf.get(id) ?? 'another host' }));
   }
 
-  async #baseline(cluster: EtcdCluster): Promise<MembershipView | undefined> {
+  async #baseline(cluster: ClusterHosts): Promise<MembershipView | undefined> {
     const { access } = cluster;
     const known = this.#runState.membership.get(access)?.view;
     if (known) return known;
@@ -159,7 +160,7 @@ export class CommandWatch {
     return this.#firstViews.get(access);
   }
 
-  #report({ names, hosts }: Series, { access }: EtcdCluster, before: MembershipView, after?: MembershipView): void {
+  #report({ names, hosts }: Series, { access }: ClusterHosts, before: MembershipView, after?: MembershipView): void {
     const runState = this.#runState;
     const [name, on] = [anyOf(names), anyOf(hosts)];
     const hasChanged = after !== undefined && membersText(before) !== membersText(after);

@@ -1,3 +1,4 @@
+import type { Clusters } from '../core/cluster.ts';
 import { Failure } from '../core/failure.ts';
 import { newClusterCache } from '../core/host.ts';
 import type { Inventory, InventoryHost, Login } from '../core/inventory.ts';
@@ -6,6 +7,7 @@ import type { Connection } from '../core/transport.ts';
 /** The hosts of a run: one connection for each host and user, opened at first use, and cached facts about each host. */
 export class Connections {
   readonly inventory: Inventory;
+  readonly clusters: Clusters;
   readonly clusterCache = newClusterCache();
   /** As in `Probe`: cached facts remain valid for the whole run. */
   readonly frozen: boolean;
@@ -30,7 +32,7 @@ export class Connections {
    * of other processes of the run; it must be safe as a part of a file name.
    */
   constructor(
-    inventory: Inventory,
+    { inventory, clusters }: { readonly inventory: Inventory; readonly clusters: Clusters },
     process: string,
     connect: (host: InventoryHost, signal: AbortSignal) => Promise<Connection>,
     still = false,
@@ -38,6 +40,7 @@ export class Connections {
     this.frozen = still;
     this.#process = process;
     this.inventory = inventory;
+    this.clusters = clusters;
     this.#connect = connect;
     this.#usesGateways = inventory.hosts.values().some(({ via }) => via !== undefined);
   }

@@ -43,7 +43,10 @@ export async function endRun(
 async function addLikelyCause(summary: RunSummary, { deps, membership }: RunState): Promise<RunSummary> {
   if (!canBeCausedByMachine(summary.outcome)) return summary;
   const trouble = await deps.ownTrouble?.();
-  return withoutQuorum(trouble ? withTrouble(summary, trouble) : summary, membership.get(deps.access)?.view);
+  return withoutQuorum(
+    trouble ? withTrouble(summary, trouble) : summary,
+    membership.get(deps.clusters[0].access)?.view,
+  );
 }
 
 /**

@@ -38,7 +38,8 @@ export async function judgeResult(
   lastView?: MembershipView,
 ): Promise<void> {
   if (!before || !needsConfirmation(plan) || pass.halted(false) || pass.failedHosts.size > 0) return;
-  const { clock, abort, access } = pass.deps;
+  const { clock, abort, clusters } = pass.deps;
+  const [{ access }] = clusters;
   const isWorse = (view?: MembershipView) =>
     !mayLower(plan) && (view ? isLower(view, before) : before.quorumStatus.spareVoters >= 0);
   const deadlineMs = clock.now() + SETTLE_MS;

@@ -79,6 +79,8 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     progress: progress => connectionOptions.progress(progress),
     ...(connectionOptions.holdsSecret ? { holdsSecret: connectionOptions.holdsSecret } : {}),
     memo: async (key, compute) => await connections.memo(name, `${key}${nearKey(connectionOptions)}`, compute),
+    cluster: connections.clusters[0],
+    clusters: connections.clusters,
     clusterCache: connections.clusterCache,
     files: connectionOptions.files ?? new Map(),
     ...(ofTask ? { taskHost: ofTask.host } : {}),

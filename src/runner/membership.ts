@@ -1,12 +1,10 @@
+import type { ClusterHosts, EtcdCluster } from '../core/cluster.ts';
 import { Failure } from '../core/failure.ts';
-import type { ClusterAccess, EtcdCluster, MembershipView, Risk } from '../core/guard.ts';
+import type { ClusterAccess, MembershipView, Risk } from '../core/guard.ts';
 import type { Inventory } from '../core/inventory.ts';
 import { probeOf, withoutGateways } from './host.ts';
 import type { RunDeps } from './run-deps.ts';
 import type { RunState } from './run-state.ts';
-
-/** The inventory group of the hosts on which BCM runs etcd. */
-const ETCD_GROUP = 'etcd';
 
 interface Site {
   readonly deps: RunDeps;
@@ -14,22 +12,26 @@ interface Site {
 }
 
 /** The cluster that the run is about: its members are shown before and after it. */
-export function ownCluster({ deps, inventory }: Site): EtcdCluster {
-  return { access: deps.access, hosts: inventory.groups.get(deps.group ?? ETCD_GROUP) ?? [] };
+export function ownCluster(site: Site): ClusterHosts {
+  return withHosts(site.deps.clusters[0], site);
 }
 
 /** All etcd clusters of the inventory, the run's own first. */
-export function clustersOf(site: Site): readonly EtcdCluster[] {
-  return [ownCluster(site), ...(site.deps.otherClusters ?? [])];
+export function clustersOf(site: Site): readonly ClusterHosts[] {
+  return site.deps.clusters.map(cluster => withHosts(cluster, site));
+}
+
+function withHosts({ access, group }: EtcdCluster, { inventory }: Site): ClusterHosts {
+  return { access, hosts: inventory.groups.get(group) ?? [] };
 }
 
 /** The cluster that the inventory has this host in; undefined if it is not a host of etcd. */
-export function clusterOn(host: string, site: Site): EtcdCluster | undefined {
+export function clusterOn(host: string, site: Site): ClusterHosts | undefined {
   return clustersOf(site).findLast(({ hosts }) => hosts.includes(host));
 }
 
 /** The cluster that an access leads to, with the hosts from which it can be read. */
-export function clusterAt(access: ClusterAccess, site: Site): EtcdCluster {
+export function clusterAt(access: ClusterAccess, site: Site): ClusterHosts {
   const named = clustersOf(site).find(cluster => cluster.access.module === access.module);
   return { access, hosts: access.via ?? (named ?? ownCluster(site)).hosts };
 }
@@ -41,7 +43,7 @@ export function clusterAt(access: ClusterAccess, site: Site): EtcdCluster {
 export async function readMembership(
   runState: RunState,
   assumed?: readonly Risk[],
-  { access, hosts }: EtcdCluster = ownCluster(runState),
+  { access, hosts }: ClusterHosts = ownCluster(runState),
 ): Promise<MembershipView | undefined> {
   const { deps, connections } = runState;
   // Through an environment module, one reading asks all hosts of the cluster.
@@ -69,7 +71,7 @@ export async function readMembership(
 }
 
 /** Reads the members, and tells the run's history what it saw, even if that is nothing. */
-export async function watchMembership(runState: RunState, cluster: EtcdCluster): Promise<MembershipView | undefined> {
+export async function watchMembership(runState: RunState, cluster: ClusterHosts): Promise<MembershipView | undefined> {
   if (cluster.hosts.length === 0) return undefined;
   const view = await readMembership(runState, undefined, cluster);
   runState.membership.report(cluster.access, view);

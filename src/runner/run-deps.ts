@@ -1,6 +1,7 @@
+import type { Clusters } from '../core/cluster.ts';
 import type { RunEvent, RunResult, Where } from '../core/event.ts';
 import type { Trouble } from '../core/failure.ts';
-import type { ClusterAccess, EtcdCluster, Guard, MembershipView, OwnChange, PlannedChange } from '../core/guard.ts';
+import type { ClusterAccess, Guard, MembershipView, OwnChange, PlannedChange } from '../core/guard.ts';
 import type { Clock, Host, LocalFile } from '../core/host.ts';
 import type { Inventory, InventoryHost } from '../core/inventory.ts';
 import type { MembershipLock } from '../core/lock.ts';
@@ -53,11 +54,8 @@ export interface RunDeps {
    * the transfer fails.
    */
   transferLeadership(host: Host, access: ClusterAccess, to: string): Promise<void>;
-  /** How to reach etcdctl, for the members shown before and after the run. */
-  readonly access: ClusterAccess;
-  /** The inventory group with the hosts of that cluster. Absent: `etcd`. */
-  readonly group?: string;
-  readonly otherClusters?: readonly EtcdCluster[];
+  /** The members of the first are shown before and after the run. */
+  readonly clusters: Clusters;
   /** Reads a local file from the first folder that has it, and `decrypts` it if Ansible Vault encrypted it. Throws Failure `file-not-found`. */
   localFile(name: string, folders: readonly string[], decrypts: boolean): Promise<LocalFile>;
   /** As `Probe.localPath`, for a task with these folders. */

@@ -143,7 +143,7 @@ export class RunState {
     this.#recorder = pass.recorder;
     this.allowed = pass.allowed ?? [...(deps.options.allow ?? []), ...(deps.recordedRun?.allowed ?? [])];
     this.completed = pass.completed && new Map(pass.completed.map(record => [executionKey(record.where), record]));
-    this.history = new ClusterHistory(deps.access, {
+    this.history = new ClusterHistory(deps.clusters[0].access, {
       drift: (known, now) => deps.guard.drift(known, now),
       hostAt: name => pass.connections.hostAt(name),
     });

@@ -55,7 +55,7 @@ export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
 function startRun(plan: Plan, deps: RunDeps, startMs: number): RunState {
   for (const secret of secretsOfPlan(plan, deps.inventory)) deps.hide(secret);
   const hosts = hostsOf(plan);
-  const connections = new Connections(deps.inventory, startMs.toString(36), deps.connect);
+  const connections = new Connections(deps, startMs.toString(36), deps.connect);
   connections.defaultLogin = loginOfRun(plan.plays.flatMap(play => [...tasksOfPlay(play)]));
   const check = deps.options.check === true;
   const runState = new RunState(deps, { check, hosts, connections, emit: deps.emit });
@@ -80,6 +80,6 @@ async function checkResult(plan: Plan, runState: RunState, before: MembershipVie
     await predictLoss(plan, runState, before);
   } else if (!runState.deps.abort.aborted) {
     const after = await showMembership(plan, runState, 'after');
-    await judgeResult(plan, runState, runState.history.at(runState.deps.access)?.first ?? before, after);
+    await judgeResult(plan, runState, runState.history.at(runState.deps.clusters[0].access)?.first ?? before, after);
   }
 }

@@ -12,6 +12,7 @@ import type { Scope, Template } from '../../src/core/template.ts';
 import type { Connection, Job } from '../../src/core/transport.ts';
 import type { Json, Value } from '../../src/core/value.ts';
 import { Unknown } from '../../src/core/value.ts';
+import { bcmCluster } from '../../src/platforms/bcm/cluster.ts';
 import { run } from '../../src/runner/run.ts';
 import type { RunDeps, RunOptions } from '../../src/runner/run-deps.ts';
 
@@ -302,7 +303,7 @@ export function world(more: WorldMore = {}): World {
     guard: more.guard ?? guardOf('safe'),
     transferLeadership: async () => {},
     lock: more.lock ?? freeLock(),
-    access,
+    clusters: [bcmCluster('kube-default')],
     localFile: async (name, folders) => {
       const path = [...folders.map(folder => `${folder}/${name}`), name].find(
         at => more.localFiles?.[at] !== undefined,

@@ -6,6 +6,7 @@ import type { Inventory } from '../../core/inventory.ts';
 import { readBcmSite } from '../../diagnosis/bcm-site.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { invocation, scriptText } from '../../platforms/bcm/script.ts';
+import { clustersOf } from '../../platforms/clusters.ts';
 import { Connections } from '../../runner/connections.ts';
 import { probeOf } from '../../runner/host.ts';
 import { anonymizer } from '../doctor/anonymous.ts';
@@ -37,7 +38,11 @@ export async function doctorCommand(io: Io, { output, names }: DoctorOptions): P
   // Without a list of devices, cmsh itself can still be examined.
   const inventory = (await loadInventory(io, undefined)).value ?? onlyThisHost();
   const local = [...inventory.hosts.values()].find(({ connection }) => connection === 'local')?.name ?? hostname();
-  const connections = new Connections(inventory, 'doctor', connector(io, `doctor-${io.random(4)}`));
+  const connections = new Connections(
+    { inventory, clusters: clustersOf(inventory) },
+    'doctor',
+    connector(io, `doctor-${io.random(4)}`),
+  );
   const { stop } = io.catchInterrupts();
   const head = probeOf(local, {
     ...{ connections, task: 'doctor', signal: stop, clock: io.clock, check: false, assumed: [] },

@@ -3,7 +3,7 @@ import { hasErrors } from '../../core/diagnostic.ts';
 import { Cancelled, Failure, Unreachable } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import type { Inventory } from '../../core/inventory.ts';
-import { inventoryForCluster } from '../../language/inventory/etcd-cluster.ts';
+import { clustersOf, inventoryForCluster } from '../../platforms/clusters.ts';
 import { Connections } from '../../runner/connections.ts';
 import { probeOf } from '../../runner/host.ts';
 import { stateDirectory } from '../history/state.ts';
@@ -40,8 +40,9 @@ export async function statusCommand(io: Io, options: StatusOptions): Promise<num
   await printDiagnostics(io, diagnostics);
   if (!hosts || hasErrors(diagnostics)) return exit.invalid;
   const inventory = inventoryForCluster(hosts, options.etcdCluster);
+  const clusters = clustersOf(inventory, { name: options.etcdCluster });
   const run = `status-${io.random(4)}`;
-  const connections = new Connections(inventory, 'status', connector(io, run));
+  const connections = new Connections({ inventory, clusters }, 'status', connector(io, run));
   const { stop } = io.catchInterrupts();
   // Any host works: from it, the readers reach the etcd hosts.
   const from = [...(inventory.groups.get('etcd') ?? []), ...inventory.hosts.keys()][0] ?? '';

@@ -78,7 +78,5 @@ export const aboutEtcd: readonly Assumption[] = [
   },
 ];
 
-const cluster = ({ bcm }: Site): string => {
-  const names = [...bcm.clusters.values()];
-  return names.includes('kube-default') ? 'kube-default' : (names[0] ?? 'kube-default');
-};
+/** Of several without a default, the first. */
+const cluster = ({ head }: Site): string => head.clusters.find(({ name }) => name !== '')?.name ?? '';

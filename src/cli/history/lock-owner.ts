@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
-import type { LockOwner } from '../../etcd/client/lock.ts';
+import type { LockOwner } from '../../etcd/client/lock/lock.ts';
 import type { Io } from '../io.ts';
 
 /** Describes this process as the holder of a lock. */

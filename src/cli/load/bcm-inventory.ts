@@ -1,9 +1,11 @@
+import type { EtcdCluster } from '../../core/cluster.ts';
 import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
 import { INPUT_FILE } from '../../core/host.ts';
 import type { Connection } from '../../core/transport.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { inventoryFromDevices } from '../../language/inventory/devices.ts';
 import type { ParsedInventory } from '../../language/inventory/parsed-inventory.ts';
+import { bcmClusters } from '../../platforms/bcm/cluster.ts';
 import {
   type Device,
   deviceQuestions,
@@ -12,7 +14,7 @@ import {
   type Question,
   winningRole,
 } from '../../platforms/bcm/devices.ts';
-import { etcdClusterQuestion } from '../../platforms/bcm/etcd-role.ts';
+import { etcdClusterNamesQuestion, etcdClusterQuestion } from '../../platforms/bcm/etcd-role.ts';
 import { activeHead, CMHA_PATHS } from '../../platforms/bcm/head-nodes.ts';
 import { problemIn } from '../../platforms/bcm/output.ts';
 import { invocation, scriptText } from '../../platforms/bcm/script.ts';
@@ -28,6 +30,11 @@ export interface BcmInventoryOptions {
   readonly forChanges: boolean;
 }
 
+export interface BcmInventory extends Outcome<ParsedInventory> {
+  readonly roles?: ReadonlyMap<string, readonly EffectiveRole[]>;
+  readonly clusters?: readonly EtcdCluster[];
+}
+
 /**
  * Reads the inventory from BCM on this machine, to which `connection` leads. Diagnostics: `bcm-refused`,
  * `passive-head-node`.
@@ -35,26 +42,35 @@ export interface BcmInventoryOptions {
 export async function readBcmInventory(
   connection: Connection,
   { cmsh, local, forChanges }: BcmInventoryOptions,
-): Promise<Outcome<ParsedInventory> & { readonly roles?: ReadonlyMap<string, readonly EffectiveRole[]> }> {
+): Promise<BcmInventory> {
   const signal = new AbortController().signal;
   const asking = { connection, cmsh, signal };
   const devices = await ask('devices', asking, deviceQuestions);
   if (typeof devices === 'string') return refused(`cmsh does not list the devices: ${devices}`);
-  const nodes = devices.filter(device => device.kind === 'node').map(device => device.name);
-  const [roles, active] = await Promise.all([
-    ask('roles', asking, [effectiveRolesQuestion(nodes)]),
+  const [roles, listed, active] = await Promise.all([
+    ask('roles', asking, [effectiveRolesQuestion(devices.map(({ name }) => name))]),
+    ask('clusters', asking, [etcdClusterNamesQuestion]),
     findActiveHead(devices, local, asking),
   ]);
   if (typeof roles === 'string') return refused(`cmsh does not list the roles: ${roles}`);
-  const etcd = await etcdClusters(roles, asking);
-  if (typeof etcd === 'string') return refused(`cmsh does not list the etcd clusters: ${etcd}`);
-  const written = inventoryFromDevices(devices, etcd, {
-    origin: `cmsh on ${local}`,
-    local,
-    ...(active === undefined ? {} : { activeHead: active }),
-  });
+  // The list also has a cluster without members, as during a restore. Without it, the roles tell.
+  const known = typeof listed === 'string' ? [] : listed;
+  const members = await clusterOfEachNode(roles, known, asking);
+  if (typeof members === 'string') return refused(`cmsh does not list the etcd clusters: ${members}`);
+  const names = [...new Set([...known, ...members.values()])];
+  const clusters = bcmClusters(names);
+  const written = inventoryFromDevices(
+    devices,
+    { members, clusters },
+    {
+      origin: `cmsh on ${local}`,
+      local,
+      ...(active === undefined ? {} : { activeHead: active }),
+    },
+  );
   const passive = active !== undefined && !isSameHost(active, local);
-  return { value: written, diagnostics: passive ? [passiveHere(local, active, forChanges)] : [], roles };
+  const diagnostics = passive ? [passiveHere(local, active, forChanges)] : [];
+  return { value: written, diagnostics, roles, ...(clusters.length > 0 && { clusters }) };
 }
 
 const refused = (message: string): Outcome<ParsedInventory> => ({
@@ -106,12 +122,10 @@ async function findActiveHead(
   return own;
 }
 
-/**
- * Returns the etcd cluster of each node. If all nodes have the role from the same source, there is only one cluster,
- * and its name is ''.
- */
-async function etcdClusters(
+/** The name of the etcd cluster of each node that has the role; a string says why that is unknown. */
+async function clusterOfEachNode(
   roles: ReadonlyMap<string, readonly EffectiveRole[]>,
+  [only, ...others]: readonly string[],
   asking: Asking,
 ): Promise<ReadonlyMap<string, string> | string> {
   const winning = [...roles].flatMap(([node, all]) => {
@@ -119,7 +133,7 @@ async function etcdClusters(
     return role ? [{ node, source: `${role.from} ${role.source}`, from: role.from, name: role.source }] : [];
   });
   const sources = [...new Map(winning.map(one => [one.source, one])).values()];
-  if (sources.length < 2) return new Map(winning.map(({ node }) => [node, '']));
+  if (only !== undefined && others.length === 0) return new Map(winning.map(({ node }) => [node, only]));
   const names = new Map<string, string>();
   const asked = sources.map(async (one, i) => {
     const answer = await ask(`cluster-${i}`, asking, [etcdClusterQuestion(one)]);
@@ -129,8 +143,7 @@ async function etcdClusters(
   });
   const why = (await Promise.all(asked)).find(answer => answer !== undefined);
   if (why !== undefined) return why;
-  const several = new Set(names.values()).size > 1;
-  return new Map(winning.map(({ node, source }) => [node, several ? (names.get(source) ?? '') : '']));
+  return new Map(winning.map(({ node, source }) => [node, names.get(source) ?? '']));
 }
 
 /** Returns the first answer that can be parsed; a string says why there is none. */

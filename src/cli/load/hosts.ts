@@ -5,13 +5,13 @@ import { type Diagnostic, hasErrors, type Outcome } from '../../core/diagnostic.
 import type { Inventory } from '../../core/inventory.ts';
 import { emptyInventory, runsOnlyHere } from '../../language/inventory/localhost.ts';
 import { mergeVars } from '../../language/inventory/merge-vars.ts';
-import type { ParsedInventory } from '../../language/inventory/parsed-inventory.ts';
 import { varsBeside } from '../../language/inventory/vars-beside.ts';
 import { Findings } from '../../language/syntax/findings.ts';
 import type { EffectiveRole } from '../../platforms/bcm/devices.ts';
 import type { Io } from '../io.ts';
 import { whyDistrusted } from '../trust.ts';
 import { ansibleConfig } from './ansible-config.ts';
+import type { BcmInventory } from './bcm-inventory.ts';
 import { inventorySources, listedBy } from './inventory-sources.ts';
 import { machineOf } from './machine.ts';
 import { untrustedNeighbours } from './untrusted-neighbours.ts';
@@ -53,8 +53,9 @@ export async function loadInventory(io: Io, file: string | undefined, playbook?:
   }
   const cmsh = await findCmsh(io);
   if (cmsh !== undefined) {
-    const { value: written, diagnostics, roles } = await writtenByCmsh(io, cmsh, playbook !== undefined);
-    const inventory = written && mergeVars(written, given, found, machineOf(io));
+    const { value: written, diagnostics, roles, clusters } = await writtenByCmsh(io, cmsh, playbook !== undefined);
+    const merged = written && mergeVars(written, given, found, machineOf(io));
+    const inventory = merged && clusters ? { ...merged, clusters } : merged;
     return { ...outcome(inventory, [...diagnostics, ...found.diagnostics]), ...(roles ? { roles } : {}) };
   }
   const configured = ansibleConfig(io).reading('inventory');
@@ -94,11 +95,7 @@ export async function findCmsh(io: Io): Promise<string | undefined> {
   return undefined;
 }
 
-async function writtenByCmsh(
-  io: Io,
-  cmsh: string,
-  forChanges: boolean,
-): Promise<Outcome<ParsedInventory> & { readonly roles?: Roles }> {
+async function writtenByCmsh(io: Io, cmsh: string, forChanges: boolean): Promise<BcmInventory> {
   // Lint never gets here, so it does not load the code that starts processes.
   const [{ openLocal }, { readBcmInventory }] = await Promise.all([
     import('../../host/transports/local.ts'),

@@ -1,17 +1,18 @@
+import { runClusterDefaults } from '../../compatibility/cluster-defaults.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import type { Module } from '../../core/module.ts';
 import { hostsOf, type Plan } from '../../core/plan.ts';
 import type { PlaybookOptions } from '../../core/run-options.ts';
 import { paramsValidator } from '../../core/validate.ts';
-import type { Json } from '../../core/value.ts';
+import { isMap, type Json } from '../../core/value.ts';
 import { transferLeadership } from '../../etcd/client/change.ts';
-import { etcdLock } from '../../etcd/client/lock.ts';
+import { etcdLock } from '../../etcd/client/lock/lock.ts';
 import { membershipGuard } from '../../etcd/guards/membership.ts';
 import { validators } from '../../generated/validators.js';
 import { EarlierJobs } from '../../host/transports/earlier-jobs.ts';
-import { clustersOfRun, DEFAULT_CLUSTER, inventoryForCluster } from '../../language/inventory/etcd-cluster.ts';
 import { withLocalhost } from '../../language/inventory/localhost.ts';
+import { clustersOf, inventoryForCluster } from '../../platforms/clusters.ts';
 import type { EventSink } from '../../runner/event-sink.ts';
 import type { RunDeps } from '../../runner/run-deps.ts';
 import { jsonOf } from '../../runner/values.ts';
@@ -49,12 +50,8 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
     warn: tell,
     ...(shared.recordedRun ? { earlier: new EarlierJobs({ clock: io.clock, signal: interrupts.stop, tell }) } : {}),
   };
-  const isFromBcm = shared.options.inventory === undefined;
-  const { name: cluster, ...reached } = clustersOfRun(shared.inventory, {
-    named: clusterIn(plan),
-    hosts: hostsOf(plan),
-    isFromBcm,
-  });
+  const clusters = clustersOf(shared.inventory, { name: clusterIn(plan), hosts: hostsOf(plan) });
+  const [cluster] = clusters;
   return {
     ...shared,
     ...interrupts,
@@ -65,10 +62,10 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
     transferLeadership,
     lock: etcdLock(lockOwner(io, id)),
     ownTrouble: async () => await fullDisk(stateDirectory(io), io.clock),
-    ...reached,
+    clusters,
     undo: undoCommands(io, {
       inventory: shared.options.inventory,
-      cluster: cluster === DEFAULT_CLUSTER ? undefined : cluster,
+      cluster: cluster.isDefault ? undefined : cluster.name,
     }),
     localFile: (name, folders, decrypts) => readLocalFile(io, name, folders, decrypts),
     localPath: (path, folders) => localPath(io, path, folders),
@@ -100,14 +97,18 @@ export function inventoryReader(
   };
 }
 
-/** All shipped playbooks have the cluster's name in BCM as an input. */
+/** All shipped playbooks have the cluster's name as an input. */
 function clusterIn({ plays }: Plan): string | undefined {
-  return plays.map(play => play.params.etcd_cluster).find(value => typeof value === 'string');
+  return plays
+    .map(play => play.params.etcd_cluster)
+    .find(value => typeof value === 'string' && value !== '')
+    ?.toString();
 }
 
 function validate(module: Module, params: Json): Readonly<Record<string, Json>> {
   // A copy, because the validator converts what it checks.
-  const filled = jsonOf(params);
+  const given = jsonOf(params);
+  const filled = isMap(given) ? { ...runClusterDefaults(module), ...given } : given;
   const [error] = paramsValidator(module, validators)(filled);
   if (error && !module.checksItself) {
     const place = error.path.length > 0 ? `${module.name}: ${error.path.join('.')}` : module.name;

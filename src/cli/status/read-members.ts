@@ -3,7 +3,7 @@ import type { Probe } from '../../core/host.ts';
 import type { MemberHash } from '../../diagnosis/situation.ts';
 import { type Client, openClient, otherHost } from '../../etcd/client/client.ts';
 import { readHashes } from '../../etcd/client/hashes.ts';
-import { type BrokenLock, type ObservedLock, observeLocks } from '../../etcd/client/lock.ts';
+import { type BrokenLock, type ObservedLock, observeLocks } from '../../etcd/client/lock/lock.ts';
 import { readCluster, readThrough } from '../../etcd/client/read-cluster.ts';
 import { listMembers, readStatus } from '../../etcd/client/reads.ts';
 import type { Cluster } from '../../etcd/model/cluster.ts';

@@ -15,7 +15,7 @@ import { drift } from '../../etcd/guards/drift.ts';
 import { viewOf } from '../../etcd/guards/view.ts';
 import type { Cluster, ObservedMember } from '../../etcd/model/cluster.ts';
 import { takesSshConnections } from '../../host/transports/ssh-port.ts';
-import { hostsOfAnyEtcd } from '../../language/inventory/etcd-cluster.ts';
+import { hostsOfAnyEtcd } from '../../platforms/clusters.ts';
 import { stoppedForBackup } from '../../runner/history/backed-up.ts';
 import { unfinishedRun } from '../../runner/history/unfinished-run.ts';
 import { earlierRuns } from '../history/recorded-runs.ts';

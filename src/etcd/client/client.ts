@@ -1,8 +1,11 @@
+import { ETCD_GROUP } from '../../core/cluster.ts';
 import { Cancelled, Failure, Unreachable } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Host, Out, Probe } from '../../core/host.ts';
 import { MODULE_ENVIRONMENT, readCommand } from '../../host/read-command.ts';
 import type { Member } from '../model/cluster.ts';
+import { clusterAt, undecidedCluster } from './access.ts';
+import { nodeOf } from './find-member.ts';
 
 /** How etcdctl is called on one host: everything by flags, because a variable and its flag together are an error. */
 export interface Client {
@@ -13,45 +16,28 @@ export interface Client {
   readonly tls: { readonly cacert?: string; readonly cert?: string; readonly key?: string };
 }
 
-/** What modules take from their user (`accessParams`), as contracts have it. */
-export interface AccessParams {
-  readonly environment_module: string;
-  readonly endpoints?: readonly string[];
-  readonly cacert?: string;
-  readonly cert?: string;
-  readonly key?: string;
-  readonly etcdctl?: string;
-  readonly via?: readonly string[];
-}
-
-export function accessOf(p: AccessParams): ClusterAccess {
-  return {
-    ...(p.endpoints ? { endpoints: p.endpoints } : { module: p.environment_module }),
-    ...(p.cacert === undefined ? {} : { cacert: p.cacert }),
-    ...(p.cert === undefined ? {} : { cert: p.cert }),
-    ...(p.key === undefined ? {} : { key: p.key }),
-    ...(p.etcdctl === undefined ? {} : { etcdctl: p.etcdctl }),
-    ...(p.via === undefined ? {} : { via: p.via }),
-  };
-}
-
 /**
  * How etcdctl is called on `probe`'s host. The environment module is loaded once a host and run, in a login shell, which
  * costs about 110 ms. Throws Failure `task-failed` where the module or etcdctl is not there, and what `read` throws.
  */
-export function openClient(probe: Probe, access: ClusterAccess): Promise<Client> {
+export async function openClient(probe: Probe, access: ClusterAccess): Promise<Client> {
   if (access.endpoints) {
     const { endpoints, etcdctl = 'etcdctl' } = access;
-    return Promise.resolve({ probe, etcdctl, endpoints, tls: tlsOf(access) });
+    return { probe, etcdctl, endpoints, tls: tlsOf(access) };
   }
-  const module = moduleOf(access);
-  return probe
-    .memo(`environment ${module}`, () => loadModule(probe, module))
-    .then(environment => fromEnvironment(probe, access, module, environment));
+  const { module } = access;
+  if (module === undefined) throw undecidedCluster(probe);
+  const environment = await probe.memo(`environment ${module}`, () => loadModule(probe, module));
+  return fromEnvironment(probe, access, module, environment);
 }
 
 async function loadModule(probe: Probe, module: string): Promise<ReadonlyMap<string, string>> {
-  const out = await probe.read(readCommand(['bash', '-lc', MODULE_ENVIRONMENT, 'bash', module], { timeoutMs: 30_000 }));
+  // Where the usual name is only assumed, the host's own module serves.
+  const { access, isAssumed, isDefault } = probe.cluster;
+  const modules = isAssumed && isDefault && module === access.module ? [module, 'etcd'] : [module];
+  const out = await probe.read(
+    readCommand(['bash', '-lc', MODULE_ENVIRONMENT, 'bash', ...modules], { timeoutMs: 30_000 }),
+  );
   if (out.code !== 0) throw noModule(probe.name, module, lastLine(out.stderr));
   const pairs = out.stdout.split('\0').flatMap((line): [string, string][] => {
     const at = line.indexOf('=');
@@ -136,8 +122,8 @@ export function readEtcdctl(
 export function etcdctlHosts(probe: Probe, access: ClusterAccess): readonly string[] {
   if (access.via) return access.via;
   if (access.endpoints) return [probe.name];
-  const [, cluster] = moduleOf(access).split('/');
-  const group = [probe.group(`etcd_${cluster}`), probe.group('etcd')].find(hosts => hosts.length > 0);
+  const groups = [clusterAt(probe, access)?.group ?? ETCD_GROUP, ETCD_GROUP];
+  const group = groups.map(name => probe.group(name)).find(hosts => hosts.length > 0);
   return [...new Set([...(group ?? [probe.name]), ...seenHosts(probe, access)])];
 }
 
@@ -148,16 +134,11 @@ export function seenHosts({ clusterCache }: Probe, access: ClusterAccess): reado
 
 /** Where a cluster was seen, for `candidates`. A member that is on no host of the inventory is left out. */
 export function rememberMembers(probe: Probe, access: ClusterAccess, members: readonly Member[]): void {
-  const hosts = members.flatMap(m => {
-    const names = [m.name, ...[...m.clientUrls, ...m.peerUrls].map(url => URL.parse(url)?.hostname ?? '')];
-    return names.map(name => probe.hostAt(name)).find(host => host !== undefined) ?? [];
-  });
+  const hosts = members.flatMap(member => nodeOf(probe, member) ?? []);
   probe.clusterCache.members.set(cacheKey(access), hosts);
 }
 
-const cacheKey = (access: ClusterAccess): string => access.endpoints?.join() ?? moduleOf(access);
-
-const moduleOf = ({ module = 'etcd/kube-default' }: ClusterAccess): string => module;
+const cacheKey = ({ endpoints, module = '' }: ClusterAccess): string => endpoints?.join() ?? module;
 
 /** `probe` itself for its own name: a host that is not in an inventory can still be looked at from itself. */
 export function otherHost(probe: Host, host: string): Host;

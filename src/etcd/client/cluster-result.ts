@@ -2,6 +2,7 @@ import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
 import type { Cluster, Member, ObservedMember } from '../model/cluster.ts';
 import { isStarted, learnersOf, votersOf } from '../model/cluster.ts';
+import { quorumStatusOf } from '../model/quorum-status.ts';
 import { knownFaults, versionsOf } from '../model/version.ts';
 import { nodeOf } from './find-member.ts';
 import type { ClusterView } from './read-cluster.ts';
@@ -16,6 +17,7 @@ export async function toClusterResult({ cluster, client }: ClusterView): Promise
   const etcdctl = await readEtcdctlVersion(client);
   const voters = votersOf(cluster.members);
   const learners = learnersOf(cluster.members);
+  const nodesOf = (members: readonly Member[]): string[] => members.flatMap(m => nodeOf(client.probe, m) ?? []);
   const versions = [...versionsOf(cluster)];
   return {
     cluster_id: cluster.id,
@@ -25,6 +27,10 @@ export async function toClusterResult({ cluster, client }: ClusterView): Promise
     voter_names: namesOf(voters),
     learner_names: namesOf(learners),
     member_names: namesOf(cluster.members),
+    member_nodes: nodesOf(cluster.members),
+    voter_nodes: nodesOf(voters),
+    healthy_voter_nodes: nodesOf(voters.filter(m => m.health === 'healthy')),
+    has_quorum: quorumStatusOf(cluster.members).spareVoters >= 0,
     peer_urls: cluster.members.flatMap(m => m.peerUrls),
     unstarted: cluster.members.some(m => !isStarted(m)),
     versions,

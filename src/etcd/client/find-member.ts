@@ -66,6 +66,12 @@ export function findMemberOrNode<M extends Member>(
   return findMemberByName(members, wanted, parameter) ?? members.find(member => nodeOf(probe, member) === wanted);
 }
 
+/** The name of the member that `wanted` stands for: that of the member on this host, unless a member has it as its name. */
+export function memberName(probe: Pick<Probe, 'hostAt'>, members: readonly Member[], wanted: string): string {
+  if (members.some(({ name }) => name === wanted)) return wanted;
+  return members.find(member => nodeOf(probe, member) === wanted)?.name || wanted;
+}
+
 function ambiguous(name: string, members: readonly Member[], parameter: string): Failure {
   const places = members.map(({ id, peerUrls }) => `${peerUrls.join(', ')} (ID ${id})`);
   const choices = members.map(({ peerUrls: [url = ''] }) => `${parameter}: ${url}`);

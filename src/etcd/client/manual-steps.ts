@@ -13,10 +13,13 @@ export function etcdctlWord(access: ClusterAccess): string {
   ]);
 }
 
-/** A command of etcdctl as the article types it: the environment module first. */
-export function etcdctlLine(access: ClusterAccess, words: string): string {
-  const line = `${etcdctlWord(access)} ${words}`;
-  return access.endpoints ? line : `module load ${shellCommand([access.module ?? 'etcd/kube-default'])}; ${line}`;
+/** A command of etcdctl as the article types it. */
+export const etcdctlLine = (access: ClusterAccess, words: string): string =>
+  withModule(access, `${etcdctlWord(access)} ${words}`);
+
+/** A command line, after the environment module that it needs. */
+export function withModule({ module }: ClusterAccess, line: string): string {
+  return module === undefined ? line : `module load ${shellCommand([module])}; ${line}`;
 }
 
 /** The same from any other machine, as one line. Holds only what is quoted or needs no quotes. */
@@ -28,6 +31,3 @@ export function etcdctlOverSsh(host: string, access: ClusterAccess, words: strin
     ? `ssh ${shellCommand([host])} "bash -lc '${line}'"`
     : shellCommand(['ssh', host, shellCommand(['bash', '-lc', line])]);
 }
-/** What a command of quorate says of an etcd cluster, by BCM's name of it, that is not the usual one. */
-export const clusterInput = (etcdCluster: string): string =>
-  etcdCluster === 'kube-default' ? '' : ` -e ${shellCommand([`etcd_cluster=${etcdCluster}`])}`;

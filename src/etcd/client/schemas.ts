@@ -1,12 +1,22 @@
+import { CLUSTER_MODULE_DEFAULT, CLUSTER_NAME_DEFAULT } from '../../compatibility/cluster-defaults.ts';
 import { Type } from '../../core/schema.ts';
+
+/** Of all modules that reach etcd, or whose guards do. */
+export const ENVIRONMENT_MODULE = Type.String({
+  ...CLUSTER_MODULE_DEFAULT,
+  description:
+    'The environment module that provides etcdctl, its endpoint and its certificates. If omitted or empty, etcd is reached as the cluster of the run is, whatever its name.',
+});
+
+export const ETCD_CLUSTER = Type.String({
+  ...CLUSTER_NAME_DEFAULT,
+  pattern: '^([A-Za-z0-9_.:][A-Za-z0-9_.:-]*)?$',
+  description: 'The name of the etcd cluster. If omitted or empty, it is the cluster of the run, whatever its name.',
+});
 
 /** The parameters of all etcd modules that say how to reach etcd; `accessOf` reads them. */
 export const accessParams = {
-  environment_module: Type.String({
-    default: 'etcd/kube-default',
-    description:
-      'The environment module that brings etcdctl, its endpoint and its certificates. Not used where `endpoints` is given.',
-  }),
+  environment_module: ENVIRONMENT_MODULE,
   endpoints: Type.Optional(
     Type.Array(Type.String({ pattern: '^https?://' }), {
       minItems: 1,
@@ -74,6 +84,12 @@ export const clusterResultProperties = {
   voter_names: Type.Array(Type.String(), { description: 'Unstarted members, which have no name, are left out.' }),
   learner_names: Type.Array(Type.String(), { description: 'Unstarted members, which have no name, are left out.' }),
   member_names: Type.Array(Type.String(), { description: 'Unstarted members, which have no name, are left out.' }),
+  member_nodes: Type.Array(Type.String(), {
+    description: 'The hosts of the inventory on which members run, or are to run.',
+  }),
+  voter_nodes: Type.Array(Type.String(), { description: 'Those of `member_nodes` that have a voter.' }),
+  healthy_voter_nodes: Type.Array(Type.String(), { description: 'Those of `voter_nodes` whose voter is healthy.' }),
+  has_quorum: Type.Boolean({ description: 'True if a majority of the voters is healthy.' }),
   peer_urls: Type.Array(Type.String(), { description: 'Of all members, unstarted ones included.' }),
   unstarted: Type.Boolean({ description: 'True where a member was added that never started.' }),
   versions: Type.Array(Type.String(), { description: 'The versions of etcd that run, each once, oldest first.' }),

@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
+import { accessTo, namesCluster } from '../../core/cluster.ts';
 import { Failure } from '../../core/failure.ts';
-import type { ClusterAccess, EtcdCluster, Refusal, Risk, ServiceRisk } from '../../core/guard.ts';
+import type { ClusterAccess, Refusal, Risk, ServiceRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { overlapsDirectory, touchesDataDirectory } from '../../host/shell-analysis/data-directory.ts';
@@ -11,20 +12,17 @@ import type { EtcdSettings, HostSettings } from '../model/settings.ts';
 
 /**
  * Directs a risk at the cluster of the host that it affects, whatever cluster the task has in mind. Returns one risk for each
- * cluster, and none for data that belong to no member. `clusters` are those of the inventory, the run's own first.
+ * cluster, and none for data that belong to no member.
  */
-export async function locate(risk: Risk, probe: Probe, clusters: readonly EtcdCluster[]): Promise<readonly Risk[]> {
+export async function locate(risk: Risk, probe: Probe): Promise<readonly Risk[]> {
   if (risk.kind !== 'membership' && risk.kind !== 'service') return [risk];
-  const isNamed = risk.access.module !== undefined || risk.access.endpoints !== undefined;
-  const given = isNamed ? risk.access : { ...clusters[0]?.access, ...risk.access };
+  const given = accessTo(probe.cluster, risk.access);
   if (risk.kind === 'membership' || risk.anyHost || risk.hosts.length === 0) {
     // etcdctl without endpoints talks to the cluster of the host on which it runs.
-    return [{ ...risk, access: isNamed ? given : await accessOn(probe.name, given, probe, clusters) }];
+    return [{ ...risk, access: namesCluster(risk.access) ? given : await accessOn(probe.name, given, probe) }];
   }
   if (await isCopy(risk, probe)) return [];
-  const found = await Promise.all(
-    risk.hosts.map(async host => ({ host, access: await accessOn(host, given, probe, clusters) })),
-  );
+  const found = await Promise.all(risk.hosts.map(async host => ({ host, access: await accessOn(host, given, probe) })));
   return [...Map.groupBy(found, ({ access }) => JSON.stringify(access)).values()].map(group => ({
     ...risk,
     hosts: group.map(({ host }) => host),
@@ -32,14 +30,9 @@ export async function locate(risk: Risk, probe: Probe, clusters: readonly EtcdCl
   }));
 }
 
-async function accessOn(
-  host: string,
-  given: ClusterAccess,
-  probe: Probe,
-  clusters: readonly EtcdCluster[],
-): Promise<ClusterAccess> {
+async function accessOn(host: string, given: ClusterAccess, probe: Probe): Promise<ClusterAccess> {
   if (given.via?.includes(host) || seenHosts(probe, given).includes(host)) return given;
-  const listed = clusters.findLast(({ hosts }) => hosts.includes(host));
+  const listed = probe.clusters.findLast(({ group }) => probe.group(group).includes(host));
   const isOther = listed !== undefined && listed.access.module !== given.module && !given.endpoints;
   if (isOther && (await mayHaveModule(host, listed.access, probe))) return listed.access;
   if (etcdctlHosts(probe, given).includes(host)) return given;

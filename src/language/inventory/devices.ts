@@ -1,5 +1,5 @@
+import type { EtcdCluster } from '../../core/cluster.ts';
 import { Findings } from '../syntax/findings.ts';
-import { etcdGroupOf } from './etcd-cluster.ts';
 import { InventoryBuilder, type ParsedInventory } from './parsed-inventory.ts';
 
 /** A device of BCM's, as far as an inventory needs it. */
@@ -12,6 +12,12 @@ export interface InventoryDevice {
   readonly kind: 'head' | 'node';
 }
 
+interface EtcdOfBcm {
+  /** The name of its cluster, for each device on which the role is in effect. */
+  readonly members: ReadonlyMap<string, string>;
+  readonly clusters: readonly EtcdCluster[];
+}
+
 interface BcmOrigin {
   readonly origin: string;
   readonly local: string;
@@ -21,12 +27,12 @@ interface BcmOrigin {
 
 /**
  * The inventory of a BCM cluster: groups `headnode` (the active one), `etcd` (the nodes on which the role is in effect) and one for each
- * category; with several etcd clusters, also one for each of them. `etcd` has the name of its etcd cluster by node, '' where there is
- * only one. `local` is the name of the machine that quorate runs on; it is not reached by ssh.
+ * category; with several etcd clusters, also one for each of them. `local`
+ * is the name of the machine that quorate runs on; it is not reached by ssh.
  */
 export function inventoryFromDevices(
   devices: readonly InventoryDevice[],
-  etcd: ReadonlyMap<string, string>,
+  { members, clusters }: EtcdOfBcm,
   { origin, local, activeHead }: BcmOrigin,
 ): ParsedInventory {
   const short = (name: string): string => name.replace(/\..*/s, '');
@@ -36,13 +42,14 @@ export function inventoryFromDevices(
     writing.host('all', name, { connection, address: ip || name }, []);
     if (category !== '') writing.group(category).hosts.add(name);
     if (kind === 'head') writing.group((activeHead ?? name) === name ? 'headnode' : 'passive_headnode').hosts.add(name);
-    const cluster = etcd.get(name);
-    if (cluster !== undefined) writing.group('etcd').hosts.add(name);
-    if (cluster) writing.group(etcdGroupOf(cluster)).hosts.add(name);
+    if (members.has(name)) writing.group('etcd').hosts.add(name);
+    const cluster = clusters.find(known => known.name === members.get(name));
+    if (cluster) writing.group(cluster.group).hosts.add(name);
   }
   // Playbooks may name them where they are empty.
   writing.group('headnode');
   writing.group('passive_headnode');
   writing.group('etcd');
+  for (const { group } of clusters) writing.group(group);
   return writing;
 }

@@ -1,4 +1,5 @@
 import { type Static, Type } from '../../core/schema.ts';
+import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 
 const MODES = ['AUTO', 'FULL', 'NOSYNC', 'SKIP', 'MAIN'] as const;
 
@@ -38,10 +39,7 @@ export const params = Type.Object(
       Type.Enum(['up', 'down'], { description: 'Wait until BCM reports this status for the node.' }),
     ),
     timeout: Type.Number({ minimum: 0, default: 3600, description: 'Timeout in seconds for the node.' }),
-    environment_module: Type.String({
-      default: 'etcd/kube-default',
-      description: 'The environment module with which the guards reach etcd, if the node runs a member.',
-    }),
+    environment_module: ENVIRONMENT_MODULE,
     cmsh: Type.String({ default: 'cmsh', pattern: '(^|/)cmsh$', description: 'The path of cmsh.' }),
   },
   { additionalProperties: false },

@@ -4,11 +4,12 @@ import type { Host, Probe } from '../../core/host.ts';
 import { type ManualStep, shellCommand } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
+import { givenAccess } from '../../etcd/client/access.ts';
 import { readCommand } from '../../host/read-command.ts';
 import type { Provisioning } from '../../platforms/bcm/devices.ts';
 import { command } from '../../platforms/bcm/script.ts';
+import { change, readProvisioning, Unreadable } from '../../platforms/bcm/session.ts';
 import { type Params, params, type Result, returns } from './cmsh_device-schema.ts';
-import { change, readProvisioning, Unreadable } from './cmsh-session.ts';
 
 interface State {
   readonly device: Provisioning;
@@ -91,7 +92,7 @@ export const cmshDevice = converge<typeof params, typeof returns, State>({
   risks(given, { provision }): readonly Risk[] {
     if (provision === undefined) return [];
     const effect = given.provision === 'FULL' ? 'wipe' : 'restart';
-    const access = { module: given.environment_module };
+    const access = givenAccess(given);
     return [{ kind: 'service', effect, hosts: [given.node], together: false, access }];
   },
   async apply(host, given, { sets, provision }) {

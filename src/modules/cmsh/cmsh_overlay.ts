@@ -5,8 +5,10 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import type { Change, NotSeen } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
+import { bcmCluster } from '../../platforms/bcm/cluster.ts';
 import { type Overlay, sameName, wantedOverlay } from '../../platforms/bcm/overlay.ts';
 import { changeCommands, differences, type OverlayStep, overlayText } from '../../platforms/bcm/overlay-change.ts';
+import { change, readDevices, readEffectiveRoles, readOverlay, Unreadable } from '../../platforms/bcm/session.ts';
 import {
   contradictions,
   type DesiredOverlay,
@@ -15,7 +17,6 @@ import {
   isReadOnly,
 } from './cmsh_overlay-desired.ts';
 import { type Effects, effectRisks, effectsOf, type KnownOverlays, type NodeRoles } from './cmsh_overlay-effects.ts';
-import { change, readDevices, readEffectiveRoles, readOverlay, Unreadable } from './cmsh-session.ts';
 
 const params = Type.Object(
   {
@@ -274,7 +275,7 @@ function knownOf(found: KnownOverlays): Map<string, Overlay> {
 function accessOf(steps: readonly OverlayStep[], etcdRole: string): ClusterAccess {
   const roles = steps.flatMap(({ before, after }) => [...(after?.roles ?? []), ...(before?.roles ?? [])]);
   const cluster = roles.find(role => sameName(role.name, etcdRole) && role.etcdCluster !== undefined)?.etcdCluster;
-  return { module: `etcd/${cluster ?? 'kube-default'}` };
+  return cluster === undefined ? {} : bcmCluster(cluster).access;
 }
 
 function resultOf(overlays: readonly (readonly [string, Overlay | undefined])[]): Result {

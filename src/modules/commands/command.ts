@@ -1,3 +1,4 @@
+import type { ClusterAccess } from '../../core/cluster.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Risk } from '../../core/guard.ts';
 import type { Out, Probe } from '../../core/host.ts';
@@ -179,7 +180,7 @@ export const command = act({
     });
     const result = { ...resultOf(argv, out, given), ...timesOf(startMs, out) };
     if (out.code === 0) return result;
-    const hint = hintFor(argv, out);
+    const hint = hintFor(argv, out, host.cluster.access);
     const more = hint === undefined ? {} : { hint };
     const notStarted = whyNotStarted(words, out);
     if (notStarted !== undefined)
@@ -252,12 +253,12 @@ function wordsOf({ cmd, argv }: Params): readonly string[] {
 }
 
 /** Under BCM, etcdctl is in the PATH only after its environment module is loaded, which needs a login shell. */
-function hintFor(argv: readonly string[], { code, stderr }: Out): string | undefined {
-  if (code !== 127) return undefined;
+function hintFor(argv: readonly string[], { code, stderr }: Out, { module }: ClusterAccess): string | undefined {
+  if (code !== 127 || module === undefined) return undefined;
   const line = /^(\S*\/)?(ba|da)?sh$/.test(argv[0] ?? '') ? (argv.at(-1) ?? '') : shellCommand(argv);
   if (!/\betcdctl\b/.test(line) && !/\bmodule: (command )?not found/.test(stderr)) return undefined;
   const inner = line.replace(/^\s*module load \S+\s*(&&|;)\s*/, '');
-  return `etcdctl is in an environment module: argv: [bash, -lc, ${JSON.stringify(`module load etcd/kube-default && ${inner}`)}]`;
+  return `etcdctl is in an environment module: argv: [bash, -lc, ${JSON.stringify(`module load ${module} && ${inner}`)}]`;
 }
 
 function inputOf(stdin: string, addNewline: boolean): string {

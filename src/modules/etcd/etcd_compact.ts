@@ -1,7 +1,8 @@
 import { AnswerLost, Failure } from '../../core/failure.ts';
 import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import { accessOf, etcdctlArgv, lastLine, otherHost, readEtcdctl } from '../../etcd/client/client.ts';
+import { accessOf } from '../../etcd/client/access.ts';
+import { etcdctlArgv, lastLine, otherHost, readEtcdctl } from '../../etcd/client/client.ts';
 import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
@@ -51,7 +52,7 @@ export const etcdCompact = converge<typeof params, typeof returns, History>({
   returns,
   examples: [{ title: 'Before a defragmentation', yaml: '- etcd_compact:\n    history: 0' }],
   async observe(probe, p, applied) {
-    const { client, cluster } = await readCluster(probe, accessOf(p));
+    const { client, cluster } = await readCluster(probe, accessOf(probe, p));
     const revisions = votersOf(cluster.members).flatMap(m =>
       m.health === 'healthy' && m.status ? [m.status.revision] : [],
     );
@@ -69,7 +70,7 @@ export const etcdCompact = converge<typeof params, typeof returns, History>({
   },
   risks: (_given, { revision }) => [{ kind: 'compaction', revision }],
   async apply(host, p, { revision }) {
-    const { client } = await readCluster(host, accessOf(p));
+    const { client } = await readCluster(host, accessOf(host, p));
     const argv = etcdctlArgv(client, ['compact', String(revision), '--physical'], { timeoutS: TIMEOUT_S });
     host.progress({ text: `compacting the history before revision ${revision}` });
     const out = await otherHost(host, client.probe.name).run(argv, { timeoutMs: (TIMEOUT_S + 10) * 1000 });
@@ -80,8 +81,8 @@ export const etcdCompact = converge<typeof params, typeof returns, History>({
       hint: 'to see the state of the cluster: quorate status',
     });
   },
-  byHand(p, { etcdHosts: [first = ''] }, { revision }) {
-    return [{ host: first, command: etcdctlLine(accessOf(p), `compact ${revision} --physical`) }];
+  byHand(p, { cluster, etcdHosts: [first = ''] }, { revision }) {
+    return [{ host: first, command: etcdctlLine(accessOf({ cluster }, p), `compact ${revision} --physical`) }];
   },
   settleMs: () => 10_000,
 });

@@ -3,9 +3,11 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import { accessOf, type Client, describeFailure, openClient } from '../../etcd/client/client.ts';
-import { readLock } from '../../etcd/client/lock-key.ts';
+import { accessOf } from '../../etcd/client/access.ts';
+import { type Client, describeFailure, openClient } from '../../etcd/client/client.ts';
+import { readLock } from '../../etcd/client/lock/key.ts';
 import { readStatus } from '../../etcd/client/reads.ts';
+import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { databaseStatus } from '../../etcd/client/snapshot-check.ts';
 import type { MemberStatus } from '../../etcd/model/cluster.ts';
 import { COPY_STATUS, readCommand } from '../../host/read-command.ts';
@@ -15,10 +17,7 @@ import { modifiedAt } from './written-at.ts';
 const params = Type.Object(
   {
     data_dir: Type.String({ ...PATH, default: '/var/lib/etcd', description: "etcd's data directory." }),
-    environment_module: Type.String({
-      default: 'etcd/kube-default',
-      description: 'The environment module that provides etcdctl.',
-    }),
+    environment_module: ENVIRONMENT_MODULE,
   },
   { additionalProperties: false },
 );
@@ -64,7 +63,7 @@ export const etcdDataCheck = observe<typeof params, typeof returns>({
 
 async function revisionOf(probe: Probe, environment_module: string, path: string): Promise<number> {
   try {
-    const client = await openClient(probe, accessOf({ environment_module }));
+    const client = await openClient(probe, accessOf(probe, { environment_module }));
     const status = await readStatus(client, client.endpoints);
     if ('value' in status) return await withoutLock(client, status.value);
     const read = (argv: readonly string[]) => probe.read(readCommand(argv, { timeoutMs: READ_LIMIT_MS }));

@@ -1,9 +1,10 @@
 import { AnswerLost, Failure } from '../../core/failure.ts';
 import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import { accessOf, etcdctlArgv, lastLine, otherHost } from '../../etcd/client/client.ts';
-import { findMemberByName, MEMBER_PATTERN } from '../../etcd/client/find-member.ts';
-import { etcdctlWord } from '../../etcd/client/manual-steps.ts';
+import { accessOf, givenAccess } from '../../etcd/client/access.ts';
+import { etcdctlArgv, lastLine, otherHost } from '../../etcd/client/client.ts';
+import { findMemberOrNode, MEMBER_PATTERN } from '../../etcd/client/find-member.ts';
+import { etcdctlWord, withModule } from '../../etcd/client/manual-steps.ts';
 import type { ClusterView } from '../../etcd/client/read-cluster.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
@@ -54,7 +55,7 @@ export const etcdDefragment = converge<typeof params, typeof returns, MemberData
   returns,
   examples: [{ title: 'A follower', yaml: '- etcd_defragment:\n    member: node002' }],
   async observe(probe, p, applied) {
-    const seen = await readCluster(probe, accessOf(p));
+    const seen = await readCluster(probe, accessOf(probe, p));
     const member = memberNamed(seen, p.member);
     const space = await readSpace(seen.client, member);
     if ('why' in space) return { kind: 'unknown', why: `${p.member}: ${space.why}` };
@@ -65,10 +66,17 @@ export const etcdDefragment = converge<typeof params, typeof returns, MemberData
     return { kind: 'differs', state, changes: [changeOf(p.member, space.value)], foreseen: result };
   },
   risks: (p, { member }) => [
-    { kind: 'service', effect: 'restart', hosts: [member], together: false, keepsProcess: true, access: accessOf(p) },
+    {
+      kind: 'service',
+      effect: 'restart',
+      hosts: [member],
+      together: false,
+      keepsProcess: true,
+      access: givenAccess(p),
+    },
   ],
   async apply(host, p, { urls, size }) {
-    const { client } = await readCluster(host, accessOf(p));
+    const { client } = await readCluster(host, accessOf(host, p));
     const argv = etcdctlArgv(client, ['defrag'], { endpoints: urls.slice(0, 1), timeoutS: TIMEOUT_S });
     host.progress({ text: `${p.member} rewrites its database of ${inMib(size)}` });
     const out = await otherHost(host, client.probe.name).run(argv, { timeoutMs: (TIMEOUT_S + 10) * 1000 });
@@ -79,17 +87,17 @@ export const etcdDefragment = converge<typeof params, typeof returns, MemberData
       hint: `check that there is space for a second copy of its database: ssh ${p.member} df -h`,
     });
   },
-  byHand(p, { etcdHosts: [first = ''] }, { urls }) {
-    const access = accessOf(p);
+  byHand(p, { cluster, etcdHosts: [first = ''] }, { urls }) {
+    const access = accessOf({ cluster }, p);
     if (access.endpoints) return [{ host: first, command: `${etcdctlWord({ ...access, endpoints: urls })} defrag` }];
     const etcdctl = `ETCDCTL_ENDPOINTS=${urls[0]} ${etcdctlWord(access)} --command-timeout=${TIMEOUT_S}s defrag`;
-    return [{ host: first, command: `module load ${p.environment_module}; ${etcdctl}` }];
+    return [{ host: first, command: withModule(access, etcdctl) }];
   },
   settleMs: () => 60_000,
 });
 
-function memberNamed({ cluster }: ClusterView, name: string): ObservedMember {
-  const member = findMemberByName(cluster.members, name, 'member');
+function memberNamed({ cluster, client }: ClusterView, name: string): ObservedMember {
+  const member = findMemberOrNode(client.probe, cluster.members, name, 'member');
   if (member) return member;
   throw new Failure('task-failed', `${name} is not a member`, { hint: 'to see the members: quorate status' });
 }

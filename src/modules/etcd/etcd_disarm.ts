@@ -2,8 +2,8 @@ import { Failure } from '../../core/failure.ts';
 import { noRisks } from '../../core/guard.ts';
 import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
+import { accessOf } from '../../etcd/client/access.ts';
 import { leaderEndpoints, runChange } from '../../etcd/client/change.ts';
-import { accessOf } from '../../etcd/client/client.ts';
 import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
@@ -26,7 +26,7 @@ export const etcdDisarm = converge<typeof params, typeof returns, undefined>({
   returns,
   examples: [{ title: 'After freeing space', yaml: '- etcd_disarm:' }],
   async observe(probe, p) {
-    const { cluster } = await readCluster(probe, accessOf(p));
+    const { cluster } = await readCluster(probe, accessOf(probe, p));
     const { alarms, members } = cluster;
     const who = (id: string): string => {
       const member = members.find(m => m.id === id);
@@ -48,13 +48,13 @@ export const etcdDisarm = converge<typeof params, typeof returns, undefined>({
   },
   risks: noRisks,
   async apply(host, p) {
-    const { client, cluster } = await readCluster(host, accessOf(p));
+    const { client, cluster } = await readCluster(host, accessOf(host, p));
     const outcome = await runChange(host, client, ['alarm', 'disarm'], leaderEndpoints(cluster));
     if (outcome.kind !== 'refused') return undefined;
     throw new Failure('command-failed', `etcd did not clear the alarm: ${outcome.why}`, { hint: 'quorate status' });
   },
-  byHand: (p, { etcdHosts: [first = ''] }) => [
-    { host: first, command: etcdctlLine(accessOf(p), 'alarm disarm'), until: 'alarm list prints nothing' },
+  byHand: (p, { cluster, etcdHosts: [first = ''] }) => [
+    { host: first, command: etcdctlLine(accessOf({ cluster }, p), 'alarm disarm'), until: 'alarm list prints nothing' },
   ],
   settleMs: () => 10_000,
 });

@@ -1,6 +1,8 @@
 import { shellCommand } from '../../core/manual-steps.ts';
 import { act } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
+import { givenAccess } from '../../etcd/client/access.ts';
+import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { PATH } from '../paths.ts';
 import { runChecked } from '../run-checked.ts';
@@ -9,10 +11,7 @@ const params = Type.Object(
   {
     certificate: Type.String({ ...PATH, description: 'The certificate of the member, from `etcd_certificate`.' }),
     key: Type.String({ ...PATH, description: 'Its private key.' }),
-    environment_module: Type.String({
-      default: 'etcd/kube-default',
-      description: 'The environment module with which the guards reach etcd.',
-    }),
+    environment_module: ENVIRONMENT_MODULE,
   },
   { additionalProperties: false },
 );
@@ -47,7 +46,13 @@ export const etcdDiscardCertificate = act<typeof params, typeof returns>({
   ],
   repeat: () => 'safe',
   risks: (given, host) => [
-    { kind: 'service', effect: 'stop', hosts: [host], together: false, access: { module: given.environment_module } },
+    {
+      kind: 'service',
+      effect: 'stop',
+      hosts: [host],
+      together: false,
+      access: givenAccess({ environment_module: given.environment_module }),
+    },
   ],
   async apply(host, { certificate, key }) {
     const moved: string[] = [];

@@ -3,7 +3,7 @@ import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
-import { accessOf } from '../../etcd/client/client.ts';
+import { accessOf } from '../../etcd/client/access.ts';
 import { toClusterResult } from '../../etcd/client/cluster-result.ts';
 import { readEqualHash } from '../../etcd/client/hashes.ts';
 import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
@@ -67,14 +67,14 @@ export const etcdHealth = observe<typeof params, typeof returns>({
   name: 'etcd_health',
   foresees: true,
   members: 'judged',
-  byHand(p, { etcdHosts: [first = ''] }) {
+  byHand(p, { cluster, etcdHosts: [first = ''] }) {
     // Not `endpoint health --cluster`, which reports learners as unhealthy.
     const host = p.via?.[0] ?? first;
     return [
-      { host, command: etcdctlLine(accessOf(p), 'endpoint health'), until: 'it is healthy' },
+      { host, command: etcdctlLine(accessOf({ cluster }, p), 'endpoint health'), until: 'it is healthy' },
       {
         host,
-        command: etcdctlLine(accessOf(p), 'endpoint status --cluster -w table'),
+        command: etcdctlLine(accessOf({ cluster }, p), 'endpoint status --cluster -w table'),
         until: 'every voter is in the table, and none has ERRORS',
       },
     ];
@@ -134,7 +134,7 @@ type Look =
 
 async function lookAt(probe: Probe, p: Params): Promise<Look> {
   try {
-    const seen = await readCluster(probe, accessOf(p));
+    const seen = await readCluster(probe, accessOf(probe, p));
     return whatIsWrong(seen.cluster, p) ?? { wrong: undefined, seen };
   } catch (error) {
     if (error instanceof Failure && error.code === 'no-quorum') return { wrong: error, final: false };

@@ -4,11 +4,11 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
+import { accessOf } from '../../etcd/client/access.ts';
 import { ASSUMED_ID } from '../../etcd/client/assumed.ts';
 import { moveLeader } from '../../etcd/client/change.ts';
-import { accessOf } from '../../etcd/client/client.ts';
 import { findMemberOrNode, MEMBER_PATTERN } from '../../etcd/client/find-member.ts';
-import { etcdctlWord } from '../../etcd/client/manual-steps.ts';
+import { etcdctlWord, withModule } from '../../etcd/client/manual-steps.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
 import type { Cluster, ObservedMember } from '../../etcd/model/cluster.ts';
@@ -75,7 +75,7 @@ export const etcdMoveLeader = converge<typeof params, typeof returns, Move>({
   async observe(probe, p) {
     if (p.to === undefined && p.away_from === undefined)
       throw new Failure('invalid-value', 'etcd_move_leader needs to or away_from', { hint: 'add one of them' });
-    const { cluster } = await readCluster(probe, accessOf(p));
+    const { cluster } = await readCluster(probe, accessOf(probe, p));
     const leader = cluster.members.find(m => m.id === cluster.leaderId);
     if (!leader) return { kind: 'unknown', why: 'the members do not agree on a leader' };
     if (isWanted(probe, leader, cluster, p))
@@ -94,15 +94,15 @@ export const etcdMoveLeader = converge<typeof params, typeof returns, Move>({
   },
   risks: (_given, { from, to }) => (from.id === to.id ? [] : [{ kind: 'leadership', to: to.id }]),
   async apply(host, p, move) {
-    const access = accessOf(p);
+    const access = accessOf(host, p);
     const { client, cluster } = await readCluster(host, access);
     const from = cluster.members.find(m => m.id === move.from.id);
     const to = cluster.members.find(m => m.id === move.to.id);
     if (from && to && cluster.leaderId === from.id) await moveLeader(host, access, client, { from, to });
     return undefined;
   },
-  byHand(p, { etcdHosts }, { from, to }) {
-    const access = accessOf(p);
+  byHand(p, { cluster, etcdHosts }, { from, to }) {
+    const access = accessOf({ cluster }, p);
     const any = etcdctlWord(access);
     // Only the leader accepts the command. On its own host, the environment module sets the endpoint.
     const own = access.endpoints ? undefined : etcdHosts.find(name => name === from.name);
@@ -116,7 +116,7 @@ export const etcdMoveLeader = converge<typeof params, typeof returns, Move>({
       : to.id;
     // Do nothing if the member no longer leads, because a previous step may have moved leadership.
     const line = `! ${leader} endpoint status | grep -q ', true, ' || ${leader} move-leader ${id}`;
-    const command = access.endpoints ? line : `module load ${shellCommand([p.environment_module])}; ${line}`;
+    const command = withModule(access, line);
     return [{ host: own ?? p.via?.[0] ?? etcdHosts[0] ?? '', command }];
   },
   // Followers learn of the new leader with its next heartbeat; an election takes longer.

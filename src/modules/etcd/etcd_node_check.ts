@@ -5,11 +5,13 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { certificateFault, readCertificate } from '../../diagnosis/certificate.ts';
-import { clusterInput } from '../../etcd/client/manual-steps.ts';
+import { clusterInput } from '../../etcd/client/access.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
+import { ETCD_CLUSTER } from '../../etcd/client/schemas.ts';
 import { type CertificateFiles, separateWalDir } from '../../etcd/model/settings.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { LOG_SIGNS, type LogSign } from '../../host/scripts/examine-node.ts';
+import { clusterNamed } from '../../platforms/clusters.ts';
 import { PATH } from '../paths.ts';
 
 const params = Type.Object(
@@ -25,11 +27,7 @@ const params = Type.Object(
       description:
         'The size in bytes of the database that the member will receive. The disk needs space for two copies and the logs.',
     }),
-    etcd_cluster: Type.String({
-      default: 'kube-default',
-      pattern: '^[A-Za-z0-9_.:][A-Za-z0-9_.:-]*$',
-      description: 'The name of the etcd cluster in BCM, for the command in an error message about the certificate.',
-    }),
+    etcd_cluster: ETCD_CLUSTER,
     unit: Type.String({
       default: 'etcd',
       pattern: '^[A-Za-z0-9@:._\\\\-]+$',
@@ -88,7 +86,7 @@ export const etcdNodeCheck = observe<typeof params, typeof returns>({
     const fault = files && (await certificateProblem(probe, given, files));
     if (fault !== undefined) {
       const renewed = unit.state !== 'inactive' && !fault.foreign;
-      const renew = `quorate run renew-certificate -e node=${probe.name}${clusterInput(given.etcd_cluster)}`;
+      const renew = `quorate run renew-certificate -e node=${probe.name}${clusterInput(clusterNamed(probe, given.etcd_cluster))}`;
       throw new Failure('task-failed', `the certificate of etcd on ${probe.name} ${fault.why}`, {
         hint: renewed ? renew : moveAside(probe.name, files?.cert ?? ''),
       });

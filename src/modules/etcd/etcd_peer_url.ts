@@ -4,8 +4,9 @@ import type { Change } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
+import { accessOf, givenAccess } from '../../etcd/client/access.ts';
 import { leaderEndpoints, runChange } from '../../etcd/client/change.ts';
-import { accessOf, type Client, lastLine } from '../../etcd/client/client.ts';
+import { type Client, lastLine } from '../../etcd/client/client.ts';
 import { findMemberOrNode } from '../../etcd/client/find-member.ts';
 import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
 import { curlArgv } from '../../etcd/client/progress.ts';
@@ -53,7 +54,7 @@ export const etcdPeerUrl = converge<typeof params, typeof returns, Member>({
     },
   ],
   async observe(probe, p) {
-    const { cluster, client } = await readCluster(probe, accessOf(p));
+    const { cluster, client } = await readCluster(probe, accessOf(probe, p));
     const member = findMemberOrNode(probe, cluster.members, p.name, 'name');
     if (!member)
       throw new Failure('task-failed', `${p.name} is not a member`, { hint: 'to see the members: quorate status' });
@@ -78,7 +79,7 @@ export const etcdPeerUrl = converge<typeof params, typeof returns, Member>({
       change: 'update',
       member: { id: member.id, name: member.name, peerUrl: p.peer_url },
       answers: true,
-      access: accessOf(p),
+      access: givenAccess(p),
     },
   ],
   expectedRisks: ({ name }) => [
@@ -91,7 +92,7 @@ export const etcdPeerUrl = converge<typeof params, typeof returns, Member>({
     },
   ],
   async apply(host, p, { id }) {
-    const { client, cluster } = await readCluster(host, accessOf(p));
+    const { client, cluster } = await readCluster(host, accessOf(host, p));
     const outcome = await runChange(host, client, updateCommand(id, p), leaderEndpoints(cluster));
     // If the answer was lost, the member list tells whether the change was made.
     if (outcome.kind === 'refused')
@@ -100,8 +101,11 @@ export const etcdPeerUrl = converge<typeof params, typeof returns, Member>({
       });
     return undefined;
   },
-  byHand: (p, { etcdHosts }, { id }) => [
-    { host: p.via?.[0] ?? etcdHosts[0] ?? '', command: etcdctlLine(accessOf(p), shellCommand(updateCommand(id, p))) },
+  byHand: (p, { cluster, etcdHosts }, { id }) => [
+    {
+      host: p.via?.[0] ?? etcdHosts[0] ?? '',
+      command: etcdctlLine(accessOf({ cluster }, p), shellCommand(updateCommand(id, p))),
+    },
   ],
   settleMs: () => 10_000,
 });

@@ -1,22 +1,8 @@
-import { posix } from 'node:path';
-import { Failure } from '../../core/failure.ts';
-import type { Probe } from '../../core/host.ts';
-import { shellCommand } from '../../core/manual-steps.ts';
 import { observe } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
-import { parseOptions } from '../../etcd/model/settings.ts';
-import { type Device, type EffectiveRole, winningRole } from '../../platforms/bcm/devices.ts';
-import { type EtcdRole, type RoleSource, urlOn } from '../../platforms/bcm/etcd-role.ts';
-import { sameName } from '../../platforms/bcm/overlay.ts';
-import {
-  readDevices,
-  readEffectiveRoles,
-  readEtcdRoleOf,
-  readNodesWithApiServer,
-  readOverlay,
-  readOverlayNames,
-  Unreadable,
-} from '../cmsh/cmsh-session.ts';
+import { Type } from '../../core/schema.ts';
+import { ETCD_CLUSTER } from '../../etcd/client/schemas.ts';
+import { describeCluster } from '../../platforms/describe.ts';
+import { clusterDescription } from '../../platforms/description.ts';
 
 const optionalName = (description: string) =>
   Type.String({ default: '', pattern: '^([A-Za-z0-9_.:][A-Za-z0-9_.:-]*)?$', description });
@@ -24,11 +10,7 @@ const optionalPath = (description: string) => Type.String({ default: '', pattern
 
 const params = Type.Object(
   {
-    etcd_cluster: Type.String({
-      default: 'kube-default',
-      pattern: '^[A-Za-z0-9_.:][A-Za-z0-9_.:-]*$',
-      description: 'The name of the etcd cluster in BCM.',
-    }),
+    etcd_cluster: ETCD_CLUSTER,
     overlay: optionalName('The overlay that starts the members. Default: the one whose role names this etcd cluster.'),
     learners_overlay: optionalName(
       'The overlay that starts a learner. Default: the name of `overlay` with `-learners` appended.',
@@ -46,267 +28,23 @@ const params = Type.Object(
   { additionalProperties: false },
 );
 
-const returns = Type.Object({
-  etcd_cluster: Type.String(),
-  overlay: Type.String(),
-  learners_overlay: Type.String(),
-  data_dir: Type.String(),
-  wal_dir: Type.String({ description: 'The `--wal-dir` among the options of the role; empty if there is none.' }),
-  certificate_dir: Type.String(),
-  options: Type.Array(Type.String(), { description: 'The options that the role passes to etcd.' }),
-  inputs: Type.String({
-    description:
-      'The inputs that a command about the same etcd cluster must repeat, such as ` -e etcd_cluster=…`; empty for the default.',
-  }),
-  peer_urls: Type.Record(Type.String(), Type.String(), {
-    description: 'For every node, member or not: the peer URL that BCM configures for its etcd.',
-  }),
-  all_peer_urls: Type.Record(Type.String(), Type.Array(Type.String()), {
-    description: 'Likewise, all peer URLs; `peer_urls` has the first.',
-  }),
-  client_urls: Type.Record(Type.String(), Type.String(), {
-    description: 'For every node: the URL at which clients reach its etcd.',
-  }),
-  api_hosts: Type.Array(Type.String(), {
-    description:
-      'Where an API server of Kubernetes may run, of whatever etcd cluster: the host of the task, and the hosts that BCM names; if it names none, `nodes`.',
-  }),
-  nodes: Type.Array(Type.String(), { description: 'Nodes on which BCM runs a member of this etcd cluster.' }),
-  free_nodes: Type.Array(Type.String(), { description: 'Nodes on which BCM runs no etcd, without head nodes.' }),
-  taken_nodes: Type.Array(Type.String(), {
-    description: 'Nodes on which BCM runs a member of another etcd cluster. A node can have only one.',
-  }),
-  taken_urls: Type.Array(Type.String(), {
-    description:
-      'Prefixes of the URLs on `taken_nodes`, such as `https://10.141.0.5:`. A client with such a URL uses another etcd cluster.',
-  }),
-  bound_nodes: Type.Array(Type.String(), {
-    description:
-      'Those of `nodes` that no overlay names directly: their role comes from a category, from being a head node, or from the node itself.',
-  }),
-  other_role_nodes: Type.Array(Type.String(), {
-    description:
-      'Those of `nodes` that would still run etcd if the two overlays were empty: the role also has another source.',
-  }),
-});
-
-type Params = Static<typeof params>;
-
-/** BCM's default directory for certificates, from public notes and the article. */
-const CERTIFICATE_DIR = '/cm/local/apps/etcd/var/etc';
-
-export const etcdSite = observe<typeof params, typeof returns>({
+export const etcdSite = observe<typeof params, typeof clusterDescription>({
   name: 'etcd_site',
   foresees: true,
-  summary: 'Reads how BCM runs an etcd cluster: overlays, data directory, peer URLs, nodes.',
+  summary: 'Reads how its platform runs an etcd cluster: nodes, URLs, directories, API servers, overlays.',
   description: [
-    'Reads the role Etcd::Host from its source, on the active head node. Parameters override the values from BCM.',
+    'On BCM, it reads the role Etcd::Host from its source, on the active head node. Parameters override the values from BCM.',
     '',
     'Fails if no overlay starts members of this etcd cluster, or if several do. Also fails if the overlay for learners exists, but would start a member',
     'with another data directory or other URLs.',
   ].join('\n'),
   params,
-  returns,
+  returns: clusterDescription,
   examples: [
     {
       title: "Show etcd's data directory",
       yaml: ['- etcd_site:', '  register: site', '- debug:', '    var: site.data_dir'].join('\n'),
     },
   ],
-  async observe(probe, given) {
-    try {
-      return await look(probe, given);
-    } catch (error) {
-      if (!(error instanceof Unreadable)) throw error;
-      throw new Failure('bcm-refused', error.message, {
-        hint: 'to see the overlays: cmsh -c "configurationoverlay; list"',
-      });
-    }
-  },
+  observe: describeCluster,
 });
-
-async function look(probe: Probe, given: Params): Promise<Static<typeof returns>> {
-  const devices = await readDevices(probe, given.cmsh);
-  const roles = await readEffectiveRoles(
-    probe,
-    given.cmsh,
-    devices.map(device => device.name),
-  );
-  const reader = new RoleReader(probe, given.cmsh);
-  const nodeRoles = await Promise.all(
-    devices.map(async device => await roleOn(device, roles.get(device.name) ?? [], reader)),
-  );
-  const members = nodeRoles.filter(({ role }) => role?.etcdCluster === given.etcd_cluster);
-  const overlay = given.overlay || (await findOverlay(given.etcd_cluster, members, reader));
-  const role = await reader.read({ from: 'overlay', name: overlay });
-  if (role?.etcdCluster !== given.etcd_cluster) throw await noOverlay(given, role, reader);
-  const learners = given.learners_overlay || `${overlay}-learners`;
-  refuseOtherSettings(learners, await reader.read({ from: 'overlay', name: learners }), { name: overlay, role });
-  const named = await Promise.all([overlay, learners].map(async name => await reader.nodesNamedBy(name)));
-  const urlsOf = (urls: (of: EtcdRole) => readonly string[]): Record<string, string[]> =>
-    Object.fromEntries(
-      nodeRoles.map(({ device, role: own }) => {
-        const from = own?.etcdCluster === given.etcd_cluster ? own : role;
-        return [device.name, urls(from).map(url => urlOn(url, device))];
-      }),
-    );
-  const peerUrls = urlsOf(({ advertisePeerUrls }) => advertisePeerUrls);
-  const isOtherSource = ({ role: name, from, source }: EffectiveRole): boolean =>
-    sameName(name, 'Etcd::Host') && !(from === 'overlay' && [overlay, learners].includes(source));
-  const nodes = members.map(({ device }) => device.name);
-  const taken = nodeRoles.filter(({ role: own }) => own && own.etcdCluster !== given.etcd_cluster);
-  return {
-    etcd_cluster: given.etcd_cluster,
-    overlay,
-    learners_overlay: learners,
-    data_dir: given.data_dir || role.dataDir,
-    wal_dir: parseOptions(role.options).get('wal-dir') ?? '',
-    certificate_dir: given.certificate_dir || (role.certificate ? posix.dirname(role.certificate) : CERTIFICATE_DIR),
-    options: [...role.options],
-    inputs: inputsOf(given),
-    peer_urls: firstOfEach(peerUrls),
-    all_peer_urls: peerUrls,
-    client_urls: firstOfEach(urlsOf(({ advertiseClientUrls }) => advertiseClientUrls)),
-    api_hosts: await apiHosts(probe, given, roles, nodes),
-    nodes,
-    free_nodes: nodeRoles.flatMap(({ device, source }) => (source || device.kind === 'head' ? [] : [device.name])),
-    taken_nodes: taken.map(({ device }) => device.name),
-    taken_urls: taken.flatMap(({ device, role: own }) =>
-      (own?.advertisePeerUrls ?? []).map(url => urlOn(url, device).replace(/(?<!\d)\d+$/, '')),
-    ),
-    bound_nodes: nodes.filter(node => !named.flat().includes(node)),
-    other_role_nodes: nodes.filter(node => roles.get(node)?.some(isOtherSource)),
-  };
-}
-
-const firstOfEach = (urls: Readonly<Record<string, readonly string[]>>): Record<string, string> =>
-  Object.fromEntries(Object.entries(urls).map(([node, [first = '']]) => [node, first]));
-
-async function apiHosts(
-  probe: Probe,
-  { api_hosts: given, cmsh }: Params,
-  roles: ReadonlyMap<string, readonly EffectiveRole[]>,
-  members: readonly string[],
-): Promise<string[]> {
-  if (given.length > 0) return given.filter(host => host !== 'none');
-  const named = await readNodesWithApiServer(probe, cmsh, roles);
-  // Of two head nodes, BCM may name the one that is passive now.
-  return [...new Set([probe.name, ...(named.length > 0 ? named : members)])];
-}
-
-/** With the names of inputs in the built-in playbooks. */
-function inputsOf({ etcd_cluster, overlay, learners_overlay, data_dir }: Params): string {
-  const given = {
-    etcd_cluster: etcd_cluster === 'kube-default' ? '' : etcd_cluster,
-    overlay,
-    learners_overlay,
-    spool: data_dir,
-  };
-  const words = Object.entries(given).flatMap(([name, value]) =>
-    value === '' ? [] : [` -e ${shellCommand([`${name}=${value}`])}`],
-  );
-  return words.join('');
-}
-
-/** A node with its etcd role, if it has one. */
-interface NodeRole {
-  readonly device: Device;
-  readonly source?: RoleSource;
-  readonly role?: EtcdRole;
-}
-
-async function roleOn(device: Device, roles: readonly EffectiveRole[], reader: RoleReader): Promise<NodeRole> {
-  const winner = winningRole(roles, 'Etcd::Host');
-  if (!winner) return { device };
-  const source = { from: winner.from, name: winner.source };
-  const role = await reader.read(source);
-  return { device, source, ...(role ? { role } : {}) };
-}
-
-/** Reads and caches roles. */
-class RoleReader {
-  readonly #probe: Probe;
-  readonly #cmsh: string;
-  readonly #roles = new Map<string, Promise<EtcdRole | undefined>>();
-
-  constructor(probe: Probe, cmsh: string) {
-    this.#probe = probe;
-    this.#cmsh = cmsh;
-  }
-
-  read(source: RoleSource): Promise<EtcdRole | undefined> {
-    const key = JSON.stringify(source);
-    const known = this.#roles.get(key) ?? readEtcdRoleOf(this.#probe, this.#cmsh, source);
-    this.#roles.set(key, known);
-    return known;
-  }
-
-  /** All overlays with the role, even without nodes. */
-  async overlays(): Promise<readonly { readonly name: string; readonly role: EtcdRole }[]> {
-    const names = await readOverlayNames(this.#probe, this.#cmsh);
-    const found = await Promise.all(
-      names.map(async name => ({ name, role: await this.read({ from: 'overlay', name }) })),
-    );
-    return found.flatMap(({ name, role }) => (role ? [{ name, role }] : []));
-  }
-
-  async nodesNamedBy(overlay: string): Promise<readonly string[]> {
-    return (await readOverlay(this.#probe, this.#cmsh, overlay, [], 'Etcd::Host'))?.nodes ?? [];
-  }
-}
-
-/** The overlay that starts the members. If there are no members (during a restore), the one that would start them. */
-async function findOverlay(cluster: string, members: readonly NodeRole[], reader: RoleReader): Promise<string> {
-  const starting = members.flatMap(({ source, role }) =>
-    source?.from === 'overlay' && role && !role.joinsExisting ? [source.name] : [],
-  );
-  const empty = async () =>
-    (await reader.overlays()).flatMap(({ name, role }) =>
-      role.etcdCluster === cluster && !role.joinsExisting ? [name] : [],
-    );
-  const names = starting.length > 0 ? [...new Set(starting)] : await empty();
-  const [first, second] = names;
-  if (first === undefined) return `${cluster}-etcd`;
-  if (second === undefined) return first;
-  throw new Failure(
-    'bcm-refused',
-    `several overlays start members of the etcd cluster ${cluster}: ${names.join(', ')}`,
-    {
-      hint: `choose the one for new members: -e overlay=${first}`,
-    },
-  );
-}
-
-/** Explains why the overlay cannot be used, and suggests another. */
-async function noOverlay(
-  { etcd_cluster, overlay }: Params,
-  role: EtcdRole | undefined,
-  reader: RoleReader,
-): Promise<Failure> {
-  const others = (await reader.overlays()).filter(other => !other.role.joinsExisting);
-  const fitting = others.find(other => other.role.etcdCluster === etcd_cluster);
-  const shown = others.map(other => `${other.name} (etcd cluster ${other.role.etcdCluster})`).join(', ');
-  const why =
-    overlay === ''
-      ? `no overlay of BCM starts members of an etcd cluster ${etcd_cluster}`
-      : role
-        ? `the overlay ${overlay} starts members of the etcd cluster ${role.etcdCluster}, not of ${etcd_cluster}`
-        : `BCM has no overlay ${overlay} that starts etcd`;
-  const say = fitting ? `-e overlay=${fitting.name}` : `-e etcd_cluster=${others[0]?.role.etcdCluster}`;
-  return new Failure('bcm-refused', `${why}; overlays with etcd: ${shown || 'none'}`, {
-    hint: others.length === 0 ? 'to see the overlays: cmsh -c "configurationoverlay; list"' : `use ${say}`,
-  });
-}
-
-/** The overlay for learners was cloned when the first learner was added. The original may have changed since. */
-function refuseOtherSettings(learners: string, role: EtcdRole | undefined, of: { name: string; role: EtcdRole }): void {
-  const same =
-    !role ||
-    (role.etcdCluster === of.role.etcdCluster &&
-      role.dataDir === of.role.dataDir &&
-      role.advertisePeerUrls.join() === of.role.advertisePeerUrls.join());
-  if (same) return;
-  throw new Failure('bcm-refused', `the overlay ${learners} would start etcd with other settings than ${of.name}`, {
-    hint: `remove it, so that quorate clones it again: cmsh -c "configurationoverlay; remove ${learners}; commit"`,
-  });
-}

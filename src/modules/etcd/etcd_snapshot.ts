@@ -6,8 +6,9 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import { act } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
+import { accessOf } from '../../etcd/client/access.ts';
 import type { Client } from '../../etcd/client/client.ts';
-import { accessOf, etcdctlHosts, openClient, otherHost } from '../../etcd/client/client.ts';
+import { etcdctlHosts, openClient, otherHost } from '../../etcd/client/client.ts';
 import { findMemberOrNode, MEMBER_PATTERN, nodeOf } from '../../etcd/client/find-member.ts';
 import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
@@ -101,10 +102,15 @@ export const etcdSnapshot = act<typeof params, typeof returns>({
     });
     return { ...taken, deleted: [...deleted] };
   },
-  byHand(p, { etcdHosts: [first = ''] }) {
+  byHand(p, { cluster, etcdHosts: [first = ''] }) {
     const directory = shellCommand([p.directory]);
     const save = `snapshot save ${directory}/etcd-$(hostname -s)-$(date -u +%Y%m%d%H%M%S)`;
-    return [{ host: p.member ?? first, command: `mkdir -p -m 0700 ${directory}; ${etcdctlLine(accessOf(p), save)}` }];
+    return [
+      {
+        host: p.member ?? first,
+        command: `mkdir -p -m 0700 ${directory}; ${etcdctlLine(accessOf({ cluster }, p), save)}`,
+      },
+    ];
   },
   proves: result =>
     result.membership === ''
@@ -116,7 +122,7 @@ type Taken = Omit<Static<typeof returns>, 'deleted'>;
 
 /** Tries another voter if one fails, because it can be the one with the problem. `failed` are the IDs of those that did. */
 async function take(host: Host, p: Static<typeof params>, failed: readonly string[]): Promise<Taken> {
-  const { cluster, client } = await readCluster(host, accessOf(p));
+  const { cluster, client } = await readCluster(host, accessOf(host, p));
   const member = selectMember(host, cluster, p, failed);
   const asked = await clientFor(host, p, { member, client });
   const takenAtMs = host.clock.now();
@@ -150,7 +156,7 @@ async function take(host: Host, p: Static<typeof params>, failed: readonly strin
 /** Saves the data of one member without a quorum. The guards do not accept this as a snapshot before a change. */
 async function takeAlone(host: Host, { member = host.name, ...p }: Static<typeof params>): Promise<Taken> {
   const on = otherHost(host, member);
-  const client = await openClient(on, accessOf(p));
+  const client = await openClient(on, accessOf(on, p));
   const status = await readStatus(client, client.endpoints);
   const takenAtMs = host.clock.now();
   const from =
@@ -192,7 +198,7 @@ async function clientFor(
   p: Static<typeof params>,
   { member, client }: { readonly member: ObservedMember; readonly client: Client },
 ): Promise<Client> {
-  const access = accessOf(p);
+  const access = accessOf(host, p);
   const node = nodeOf(host, member) ?? member.name;
   if (client.probe.name === node || !etcdctlHosts(host, access).includes(node)) return client;
   try {

@@ -2,7 +2,9 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
+import { accessOf } from '../../etcd/client/access.ts';
 import { openClient } from '../../etcd/client/client.ts';
+import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { checkSnapshot, SAVE_TIMEOUT_MS, snapshotContents } from '../../etcd/client/snapshot-check.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { timeName } from '../paths.ts';
@@ -23,10 +25,7 @@ const params = Type.Object(
       default: false,
       description: 'Also accept a bare copy of `member/snap/db`, if etcdctl can read it.',
     }),
-    environment_module: Type.String({
-      default: 'etcd/kube-default',
-      description: 'The environment module that provides etcdctl, which reads the revision of the snapshot.',
-    }),
+    environment_module: ENVIRONMENT_MODULE,
   },
   { additionalProperties: false },
 );
@@ -76,7 +75,7 @@ export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
         hint: await newestSnapshots(probe, directory),
       });
     const { size, sha256, hasChecksum } = await checkSnapshot(probe, path, without_checksum);
-    const client = await openClient(probe, { module: environment_module });
+    const client = await openClient(probe, accessOf(probe, { environment_module }));
     const { size: needed, ...contents } = await snapshotContents(client, path, argv =>
       probe.read(readCommand(argv, { timeoutMs: SAVE_TIMEOUT_MS })),
     );

@@ -2,7 +2,7 @@ import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
-import { accessOf } from '../../etcd/client/client.ts';
+import { accessOf } from '../../etcd/client/access.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
 import { inMib, isFragmented, readSpace } from '../../etcd/client/space.ts';
@@ -44,7 +44,7 @@ export const etcdSpace = observe<typeof params, typeof returns>({
     },
   ],
   async observe(probe, p) {
-    const { client, cluster } = await readCluster(probe, accessOf(p));
+    const { client, cluster } = await readCluster(probe, accessOf(probe, p));
     const leads = (id: string): number => (id === cluster.leaderId ? 1 : 0);
     const answering = cluster.members.filter(m => m.status).sort((a, b) => leads(a.id) - leads(b.id));
     const answers = await Promise.all(answering.map(member => readSpace(client, member)));

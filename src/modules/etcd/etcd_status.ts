@@ -1,7 +1,7 @@
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import { accessOf } from '../../etcd/client/client.ts';
+import { accessOf } from '../../etcd/client/access.ts';
 import { toClusterResult } from '../../etcd/client/cluster-result.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams, alarmSchema, clusterResultProperties } from '../../etcd/client/schemas.ts';
@@ -53,7 +53,7 @@ export const etcdStatus = observe<typeof params, typeof returns>({
     },
   ],
   async observe(probe, p) {
-    const seen = await readCluster(probe, accessOf(p)).catch(catchNoQuorum(p.without_quorum));
+    const seen = await readCluster(probe, accessOf(probe, p)).catch(catchNoQuorum(p.without_quorum));
     if (typeof seen === 'string') return { ...NO_MEMBERS, unseen: seen };
     const { cluster } = seen;
     const quorumStatus = observedQuorumStatus(cluster);
@@ -78,6 +78,7 @@ function catchNoQuorum(without: 'fail' | 'tell') {
 const NO_MEMBERS = {
   ...{ cluster_id: '', leader: '', voters: 0, learners: 0, unstarted: false, etcdctl_version: '' },
   ...{ voter_names: [], learner_names: [], member_names: [], peer_urls: [], members: [] },
+  ...{ member_nodes: [], voter_nodes: [], healthy_voter_nodes: [], has_quorum: false },
   ...{ versions: [], warnings: [], etcdctl_warnings: [], alarms: [] },
   quorum_status: { voters: 0, healthy: 0, learners: 0, quorum: 1, spare_voters: -1, fault_tolerance: 0 },
 };

@@ -1,11 +1,13 @@
+import type { ClusterAccess } from '../../core/cluster.ts';
 import type { MembershipRisk } from '../../core/guard.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
+import { accessOf, givenAccess } from '../../etcd/client/access.ts';
 import { ASSUMED_ID } from '../../etcd/client/assumed.ts';
 import { addLearner, removeMember } from '../../etcd/client/change.ts';
-import { accessOf } from '../../etcd/client/client.ts';
+import { memberName } from '../../etcd/client/find-member.ts';
 import { etcdctlLine, etcdctlWord } from '../../etcd/client/manual-steps.ts';
 import { promote } from '../../etcd/client/promote.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
@@ -94,8 +96,9 @@ export const etcdctlMember = converge<typeof params, typeof returns, Action>({
     return [];
   },
   async observe(probe, p) {
-    const { cluster } = await readCluster(probe, accessOf(p));
-    const seen = compareMembership(cluster, p);
+    const { cluster } = await readCluster(probe, accessOf(probe, p));
+    const wanted = p.name === undefined ? p : { ...p, name: memberName(probe, cluster.members, p.name) };
+    const seen = compareMembership(cluster, wanted);
     return probe.diff && seen.kind === 'differs' ? withMembers(seen, cluster) : seen;
   },
   risks(p, action) {
@@ -111,7 +114,7 @@ export const etcdctlMember = converge<typeof params, typeof returns, Action>({
         ...(name === '' ? {} : { name }),
         ...(peerUrl === '' ? {} : { peerUrl }),
       },
-      access: accessOf(p),
+      access: givenAccess(p),
     };
     return [risk];
   },
@@ -129,22 +132,23 @@ export const etcdctlMember = converge<typeof params, typeof returns, Action>({
       case 'none':
         break;
       case 'add':
-        await addLearner(host, accessOf(p), { ...action, otherPeerUrls: p.other_peer_urls });
+        await addLearner(host, accessOf(host, p), { ...action, otherPeerUrls: p.other_peer_urls });
         break;
       case 'promote':
-        await promote(host, accessOf(p), action.id);
+        await promote(host, accessOf(host, p), action.id);
         break;
       case 'remove':
-        await removeMember(host, accessOf(p), action.id);
+        await removeMember(host, accessOf(host, p), action.id);
         break;
     }
     return undefined;
   },
-  byHand(p, { etcdHosts }, action) {
+  byHand(p, { cluster, etcdHosts }, action) {
     if (action.do === 'none') return [];
     // A removed member cannot answer, so send the command through another one.
     const host = p.via?.[0] ?? etcdHosts.find(name => name !== action.name) ?? etcdHosts[0] ?? '';
-    const command = etcdctlLine(accessOf(p), manualCommand(p, action));
+    const access = accessOf({ cluster }, p);
+    const command = etcdctlLine(access, manualCommand(access, p, action));
     const until = waitByHand[action.do];
     return [until === undefined ? { host, command } : { host, command, until }];
   },
@@ -152,7 +156,7 @@ export const etcdctlMember = converge<typeof params, typeof returns, Action>({
 });
 
 /** If the member does not exist yet, the command looks up its ID later. */
-function manualCommand(p: Params, action: Exclude<Action, { readonly do: 'none' }>): string {
+function manualCommand(access: ClusterAccess, p: Params, action: Exclude<Action, { readonly do: 'none' }>): string {
   if (action.do === 'add')
     return shellCommand([
       'member',
@@ -162,7 +166,7 @@ function manualCommand(p: Params, action: Exclude<Action, { readonly do: 'none' 
       `--peer-urls=${[action.peerUrl, ...p.other_peer_urls].join(',')}`,
     ]);
   if (!action.id.startsWith(ASSUMED_ID)) return `member ${action.do} ${action.id}`;
-  return `member ${action.do} "$(${etcdctlWord(accessOf(p))} member list | awk -F', ' '$4 == "${[action.peerUrl, ...p.other_peer_urls].sort().join(',')}" {print $1}')"`;
+  return `member ${action.do} "$(${etcdctlWord(access)} member list | awk -F', ' '$4 == "${[action.peerUrl, ...p.other_peer_urls].sort().join(',')}" {print $1}')"`;
 }
 
 const waitByHand: Readonly<Record<Exclude<Action['do'], 'none'>, string | undefined>> = {

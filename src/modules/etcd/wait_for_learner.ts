@@ -3,8 +3,8 @@ import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
-import { accessOf } from '../../etcd/client/client.ts';
-import { findMember } from '../../etcd/client/find-member.ts';
+import { accessOf } from '../../etcd/client/access.ts';
+import { findMember, memberName } from '../../etcd/client/find-member.ts';
 import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
 import type { LearnerProgress } from '../../etcd/client/progress.ts';
 import { inSync, readProgress, whyNotInSync } from '../../etcd/client/progress.ts';
@@ -62,9 +62,9 @@ export const waitForLearner = observe<typeof params, typeof returns>({
   foresees: true,
   members: 'judged',
   awaitsStart: true,
-  byHand(p, { etcdHosts }) {
+  byHand(p, { cluster, etcdHosts }) {
     const host = p.via?.[0] ?? etcdHosts.find(name => name !== p.name) ?? '';
-    const command = etcdctlLine(accessOf(p), 'endpoint status --cluster -w table');
+    const command = etcdctlLine(accessOf({ cluster }, p), 'endpoint status --cluster -w table');
     const who = p.name ?? `the learner of the peer URL ${p.peer_url}`;
     return [
       { host, command, until: `${who} is in the table, its RAFT INDEX at most ${p.max_lag} behind the leader's` },
@@ -148,7 +148,7 @@ async function lookAt(probe: Probe, p: Params, known: Found | undefined): Promis
 async function find(probe: Probe, p: Params): Promise<Found | { readonly why: string }> {
   let seen: ClusterView;
   try {
-    seen = await readCluster(probe, accessOf(p));
+    seen = await readCluster(probe, accessOf(probe, p));
   } catch (error) {
     // BCM restarts the voters when an overlay gains a node.
     if (error instanceof Failure && error.code === 'no-quorum') return { why: error.message };
@@ -156,7 +156,7 @@ async function find(probe: Probe, p: Params): Promise<Found | { readonly why: st
   }
   const { members } = seen.cluster;
   const member = findMember(members, {
-    ...(p.name === undefined ? {} : { name: p.name }),
+    ...(p.name === undefined ? {} : { name: memberName(probe, members, p.name) }),
     ...(p.peer_url === undefined ? {} : { peerUrl: p.peer_url }),
   });
   if (member) return { ...seen, member };

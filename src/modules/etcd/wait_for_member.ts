@@ -4,9 +4,10 @@ import { observe } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
 import { examineNode } from '../../diagnosis/examine.ts';
-import { accessOf, describeFailure, otherHost } from '../../etcd/client/client.ts';
+import { accessOf, clusterAt, clusterInput } from '../../etcd/client/access.ts';
+import { describeFailure, otherHost } from '../../etcd/client/client.ts';
 import { findMemberOrNode, nodeOf } from '../../etcd/client/find-member.ts';
-import { clusterInput, etcdctlLine } from '../../etcd/client/manual-steps.ts';
+import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
 import type { ObservedMember } from '../../etcd/model/cluster.ts';
@@ -57,9 +58,9 @@ export const waitForMember = observe<typeof params, typeof returns>({
   params,
   returns,
   examples: [{ title: 'After a restart', yaml: '- wait_for_member:\n    name: node002\n    stable_for: 6' }],
-  byHand(p, { etcdHosts }) {
+  byHand(p, { cluster, etcdHosts }) {
     const host = etcdHosts.find(name => name === p.name) ?? etcdHosts[0] ?? '';
-    return [{ host, command: etcdctlLine(accessOf(p), 'endpoint health'), until: `${p.name} is healthy` }];
+    return [{ host, command: etcdctlLine(accessOf({ cluster }, p), 'endpoint health'), until: `${p.name} is healthy` }];
   },
   async observe(probe, p) {
     const startMs = probe.clock.now();
@@ -93,13 +94,13 @@ export const waitForMember = observe<typeof params, typeof returns>({
 /** Undefined without quorum. Throws Failure `task-failed` if the host has no member. */
 async function readMember(probe: Probe, p: Params): Promise<ObservedMember | undefined> {
   try {
-    const { cluster } = await readCluster(probe, accessOf(p));
+    const { cluster } = await readCluster(probe, accessOf(probe, p));
     // Of several members with one name, the one on the host with that name is meant.
     const onHost = cluster.members.filter(m => m.name === p.name && nodeOf(probe, m) === p.name);
     const member = onHost.length === 1 ? onHost[0] : findMemberOrNode(probe, cluster.members, p.name, 'peer_url');
     if (member === undefined && cluster.linearizable)
       throw new Failure('task-failed', `${p.name} is not a member`, {
-        hint: `to add it: quorate run add-member -e node=${p.name}${clusterInput(p.environment_module.replace(/^etcd\//, ''))}`,
+        hint: `to add it: quorate run add-member -e node=${p.name}${clusterInput(clusterAt(probe, accessOf(probe, p)) ?? probe.cluster)}`,
       });
     return cluster.linearizable ? member : undefined;
   } catch (error) {

@@ -5,8 +5,8 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
-import { accessOf } from '../../etcd/client/client.ts';
-import { accessParams } from '../../etcd/client/schemas.ts';
+import { givenAccess } from '../../etcd/client/access.ts';
+import { accessParams, ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { MODE, OWNER, octal, PATH, pathRefusal, plainPath, timeName } from '../paths.ts';
 import { deleteOlder, keepParam } from '../retention.ts';
@@ -36,11 +36,7 @@ const params = Type.Object(
         description: 'A systemd unit that must not run while contents are moved.',
       }),
     ),
-    environment_module: Type.String({
-      default: 'etcd/kube-default',
-      description:
-        'The environment module with which the guards reach etcd, if the directory holds the data of a member.',
-    }),
+    environment_module: ENVIRONMENT_MODULE,
     via: accessParams.via,
   },
   { additionalProperties: false },
@@ -108,7 +104,7 @@ export const directory = converge<typeof params, typeof returns, DirectoryState>
   },
   risks(given, found): readonly Risk[] {
     if (!movesContents(found, given) || !found.contents.includes('member')) return [];
-    const access = accessOf(given);
+    const access = givenAccess(given);
     return [{ kind: 'service', effect: 'wipe', hosts: [found.host], path: given.path, together: false, access }];
   },
   async apply(host, given, found) {

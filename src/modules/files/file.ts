@@ -5,6 +5,8 @@ import type { Change, ModuleFinding } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
+import { givenAccess } from '../../etcd/client/access.ts';
+import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { touchesDataDirectory } from '../../host/shell-analysis/data-directory.ts';
 import { HOST_PATH, isSystemDirectory, plainPath } from '../paths.ts';
 import { runChecked } from '../run-checked.ts';
@@ -52,10 +54,7 @@ const params = Type.Object(
     modification_time: time('modification'),
     access_time_format: timeFormat,
     modification_time_format: timeFormat,
-    environment_module: Type.String({
-      default: 'etcd/kube-default',
-      description: 'The environment module with which the guards reach etcd, if the data of a member would be deleted.',
-    }),
+    environment_module: ENVIRONMENT_MODULE,
   },
   { additionalProperties: false },
 );
@@ -110,12 +109,12 @@ export const file = converge<typeof params, typeof returns, PathState>({
   },
   risks(given, found): readonly Risk[] {
     if (given.state !== 'absent' || !found.holdsMember) return [];
-    const access = { module: given.environment_module };
+    const access = givenAccess(given);
     return [{ kind: 'service', effect: 'wipe', hosts: [found.host], path: given.path, together: false, access }];
   },
   expectedRisks: ({ path, state, environment_module: module }) => {
     if (state !== 'absent' || typeof path !== 'string' || !touchesDataDirectory(path)) return [];
-    const access = typeof module === 'string' ? { module } : {};
+    const access = typeof module === 'string' ? givenAccess({ environment_module: module }) : {};
     return [{ kind: 'service', effect: 'wipe', hosts: [], together: false, access }];
   },
   async apply(host, given, found) {

@@ -5,7 +5,7 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
-import { accessOf } from '../../etcd/client/client.ts';
+import { accessOf, givenAccess } from '../../etcd/client/access.ts';
 import { readWalDir } from '../../etcd/client/read-settings.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
 import { walDirParam } from '../etcd/wal-dir-param.ts';
@@ -144,7 +144,7 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
     if (log && given.marker === 'check') refuseLogDirectory(probe, walDir, log);
     if (given.marker !== 'none') await refuseInUse(probe, { src, source, dest, target }, given);
     await refuseTarget(probe, { dest, source, target }, given);
-    const stale = given.marker === 'check' ? await whyStale(probe, src, source, accessOf(given)) : undefined;
+    const stale = given.marker === 'check' ? await whyStale(probe, src, source, accessOf(probe, given)) : undefined;
     if (stale !== undefined && given.on_stale === 'fail') throw staleCopy(probe, src, stale);
     const hasLog = !log || (given.marker === 'write' ? isMemberData(target) : log.exists);
     const isComparable = target.exists && hasLog && stale === undefined;
@@ -164,7 +164,16 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
   },
   risks: (given, { host }) =>
     given.marker === 'check'
-      ? [{ kind: 'service', effect: 'wipe', hosts: [host], replaced: true, together: false, access: accessOf(given) }]
+      ? [
+          {
+            kind: 'service',
+            effect: 'wipe',
+            hosts: [host],
+            replaced: true,
+            together: false,
+            access: givenAccess(given),
+          },
+        ]
       : [],
   byHand: (given, { host }, state) =>
     transfersOf(given, state).flatMap(transfer => {

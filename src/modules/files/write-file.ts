@@ -7,6 +7,8 @@ import { type Host, INPUT_FILE, PRIVATE_KEY, type Probe } from '../../core/host.
 import { type ManualStep, shellCommand } from '../../core/manual-steps.ts';
 import type { Change, Observation } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
+import { givenAccess } from '../../etcd/client/access.ts';
+import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { touchesDataDirectory } from '../../host/shell-analysis/data-directory.ts';
 import { splitWords } from '../commands/command-words.ts';
@@ -45,11 +47,7 @@ export const writeParams = {
     }),
   ),
   ...permissionParams,
-  environment_module: Type.String({
-    default: 'etcd/kube-default',
-    description:
-      'The environment module with which the guards reach etcd, if the data of a member would be overwritten.',
-  }),
+  environment_module: ENVIRONMENT_MODULE,
 };
 
 export const writeResult = Type.Object({
@@ -147,7 +145,14 @@ export function risksOfWriting(
 ): readonly Risk[] {
   if (same || !(touchesDataDirectory(path) || /\/member\/(wal|snap)\//.test(path))) return [];
   return [
-    { kind: 'service', effect: 'wipe', hosts: [host], path, together: false, access: { module: environment_module } },
+    {
+      kind: 'service',
+      effect: 'wipe',
+      hosts: [host],
+      path,
+      together: false,
+      access: givenAccess({ environment_module }),
+    },
   ];
 }
 

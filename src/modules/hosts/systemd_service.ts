@@ -5,7 +5,9 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
+import { givenAccess } from '../../etcd/client/access.ts';
 import { isAssumedStopped } from '../../etcd/client/assumed.ts';
+import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { hasNewDropIns } from './new-drop-ins.ts';
 
@@ -50,10 +52,7 @@ const params = Type.Object(
       description:
         'Do not wait until the unit has started or stopped. Useful for etcd, which waits for a quorum when it starts.',
     }),
-    environment_module: Type.String({
-      default: 'etcd/kube-default',
-      description: 'The environment module with which the guards reach etcd, if the unit runs etcd.',
-    }),
+    environment_module: ENVIRONMENT_MODULE,
   },
   { additionalProperties: false },
 );
@@ -152,7 +151,7 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
     if (unit.etcd && isStopped(unit) && verbFor(unit, given) !== undefined)
       return [{ kind: 'start', hosts: [unit.host] }];
     if (!unit.etcd || effect === undefined) return [];
-    const access = { module: given.environment_module };
+    const access = givenAccess(given);
     return [{ kind: 'service', effect, hosts: [unit.host], together: false, access }];
   },
   expectedRisks: ({ name, state, environment_module: module }) => {
@@ -160,7 +159,13 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
     if (!isEtcd || (state !== 'stopped' && state !== 'restarted')) return [];
     const effect = state === 'stopped' ? 'stop' : 'restart';
     return [
-      { kind: 'service', effect, hosts: [], together: false, access: typeof module === 'string' ? { module } : {} },
+      {
+        kind: 'service',
+        effect,
+        hosts: [],
+        together: false,
+        access: typeof module === 'string' ? givenAccess({ environment_module: module }) : {},
+      },
     ];
   },
   async apply(host, given, unit) {

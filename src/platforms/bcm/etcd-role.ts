@@ -78,16 +78,20 @@ export function etcdClusterQuestion(source: RoleSource): Question<Pick<EtcdRole,
   };
 }
 
-/** The names of all overlays. */
-export const overlayNamesQuestion: Question<readonly string[]> = {
-  commands: ['configurationoverlay', 'list -f name:128'],
+/** Asks for the names of all objects of a mode. */
+const namesQuestion = (mode: string): Question<readonly string[]> => ({
+  commands: [mode, 'list -f name:128'],
   parse: stdout => {
     const names = cleanLines(stdout)
-      .filter(line => !isRule(line) && !/^name\b/i.test(line))
+      .filter(line => !isRule(line) && !/^name\b(?![-.])/i.test(line))
       .map(line => line.trim());
     return names.every(isName) ? names : undefined;
   },
-};
+});
+
+export const overlayNamesQuestion = namesQuestion('configurationoverlay');
+
+export const etcdClusterNamesQuestion = namesQuestion('etcd');
 
 /** A URL of a role on one node. */
 export function urlOn(pattern: string, { name, ip }: { readonly name: string; readonly ip: string }): string {

@@ -34,7 +34,7 @@ export function compareData(
   const revision = Math.max(liveRevision, ...found.map(([, ofHost]) => ofHost));
   const expected = history.expectedRevision(Math.max(0, ...recorded.values()));
   // A journal of format 2 has no revision of a cluster that took writes.
-  const hadQuorum = (history.at(deps.access)?.first?.quorumStatus.spareVoters ?? -1) >= 0;
+  const hadQuorum = (history.at(deps.clusters[0].access)?.first?.quorumStatus.spareVoters ?? -1) >= 0;
   if (expected === undefined && hadQuorum)
     return { revision, differences: ['it may have newer data, because the journal does not say how new they were'] };
   if (expected !== undefined && revision > expected)

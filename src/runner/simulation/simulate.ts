@@ -36,12 +36,7 @@ export async function simulate(
   { chains, stopwatch }: SimulateOptions,
 ): Promise<SimulationReport | undefined> {
   const hosts = hostsOf(plan);
-  const connections = new Connections(
-    deps.inventory,
-    'simulation',
-    (host, signal) => cache.connect(host, signal),
-    true,
-  );
+  const connections = new Connections(deps, 'simulation', (host, signal) => cache.connect(host, signal), true);
   connections.defaultLogin = loginOfRun(plan.plays.flatMap(play => [...tasksOfPlay(play)]));
   const stage: Stage = { plan, hosts, deps, connections, cache };
   cache.freeze();

@@ -15,7 +15,6 @@ import { describeChange, isAllowed, plannedChange } from '../dry-run/planned-cha
 import { faultOf } from '../fault.ts';
 import { hostOf, probeOf, withoutGateways, withoutTaskOptions } from '../host.ts';
 import type { LockClient } from '../locks.ts';
-import { clustersOf } from '../membership.ts';
 import type { RunState } from '../run-state.ts';
 import { isSingleRestart, planLeadershipTransfer, waitForHealthyMembers } from '../steps/rolling-restart.ts';
 import type { AttemptContext } from './attempt-context.ts';
@@ -82,7 +81,7 @@ export async function locateRisks(
 ): Promise<readonly Risk[]> {
   if (!needsGuard(risks)) return risks;
   const probe = probeOf(where.on, withoutTaskOptions(connectionOptions));
-  const located = risks.map(risk => runState.deps.guard.locate(risk, probe, clustersOf(runState)));
+  const located = risks.map(risk => runState.deps.guard.locate(risk, probe));
   return (await Promise.all(located)).flat();
 }
 

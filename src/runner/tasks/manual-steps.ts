@@ -24,7 +24,12 @@ export function manualStepContext({
   const hosts = [...known].filter(host => inventory.hosts.has(host));
   const isHealthy = (host: string) => voters.has(host);
   const etcdHosts = [...hosts.filter(isHealthy), ...hosts.filter(host => !isHealthy(host))];
-  return { host: where.on, etcdHosts: etcdHosts.length === 0 ? [where.on] : etcdHosts, unknown: [] };
+  return {
+    host: where.on,
+    cluster: runState.deps.clusters[0],
+    etcdHosts: etcdHosts.length === 0 ? [where.on] : etcdHosts,
+    unknown: [],
+  };
 }
 
 /**
@@ -44,7 +49,7 @@ export function recordedCommands(
 
 /** The names of the healthy voters; in check mode, as they would be by then. */
 function healthyVoters({ membership: known, deps, assumed }: RunState): ReadonlySet<string> {
-  const members = known.get(deps.access)?.view.members ?? [];
+  const members = known.get(deps.clusters[0].access)?.view.members ?? [];
   const healthy = members.filter(m => m.role === 'voter' && m.health === 'healthy');
   const names = new Set(healthy.map(m => m.name));
   for (const risk of assumed) {

@@ -1,13 +1,7 @@
+import type { ClusterHosts } from '../../core/cluster.ts';
 import type { RunEvent } from '../../core/event.ts';
 import { Cancelled, Refused } from '../../core/failure.ts';
-import {
-  type EtcdCluster,
-  type MembershipView,
-  type Risk,
-  refusedVerdict,
-  type ServiceRisk,
-  type Verdict,
-} from '../../core/guard.ts';
+import { type MembershipView, type Risk, refusedVerdict, type ServiceRisk, type Verdict } from '../../core/guard.ts';
 import { saysNoChange } from '../../core/plan.ts';
 import { healthyVoters } from '../command-watch.ts';
 import { CLUSTER_CHANGED, describeDifferences } from '../dry-run/confirm.ts';
@@ -49,7 +43,10 @@ export function isRisky(risks: readonly Risk[], attempt: AttemptContext): boolea
 }
 
 /** For a command of unknown effect on an etcd host, its cluster: it may stop the member there, and on several hosts all. */
-function endangeredCluster(risks: readonly Risk[], { runState, task, where }: AttemptContext): EtcdCluster | undefined {
+function endangeredCluster(
+  risks: readonly Risk[],
+  { runState, task, where }: AttemptContext,
+): ClusterHosts | undefined {
   return risks.some(({ kind }) => kind === 'opaque') && !saysNoChange(task) ? clusterOn(where.on, runState) : undefined;
 }
 
@@ -66,7 +63,7 @@ export function unjudgedEffects(risks: readonly Risk[], attempt: AttemptContext)
 type Changing = Extract<RunEvent, { type: 'changing' }>;
 
 /** Throws Failure `guard-refused` if the cluster could not lose the member on the host of a command of unknown effect. */
-async function guardCommand(risks: readonly Risk[], cluster: EtcdCluster, attempt: AttemptContext): Promise<void> {
+async function guardCommand(risks: readonly Risk[], cluster: ClusterHosts, attempt: AttemptContext): Promise<void> {
   const { runState, task, where } = attempt;
   const stopped = await waitForStopped(cluster, attempt);
   if (stopped) return await guardNextStop(stopped, cluster, attempt);
@@ -110,7 +107,7 @@ function verdictOnCommand(
 }
 
 /** Waits for voters that such a command has stopped on other hosts. If one stays down, returns what has stopped it. */
-async function waitForStopped(cluster: EtcdCluster, attempt: AttemptContext): Promise<string | undefined> {
+async function waitForStopped(cluster: ClusterHosts, attempt: AttemptContext): Promise<string | undefined> {
   const { runState, where, connectionOptions } = attempt;
   const { commandWatch } = runState;
   const isOfCluster = (host: string) => (clusterOn(host, runState) ?? cluster).access === cluster.access;
@@ -125,7 +122,7 @@ async function waitForStopped(cluster: EtcdCluster, attempt: AttemptContext): Pr
 }
 
 /** After a command has stopped a voter, the next one counts as a stop of the member on its host. */
-async function guardNextStop(cause: string, { access }: EtcdCluster, attempt: AttemptContext): Promise<void> {
+async function guardNextStop(cause: string, { access }: ClusterHosts, attempt: AttemptContext): Promise<void> {
   const { runState, task, where, connectionOptions } = attempt;
   const risk: ServiceRisk = { kind: 'service', effect: 'stop', hosts: [where.on], together: false, access };
   const { verdict } = await runState.deps.guard.judge(risk, {

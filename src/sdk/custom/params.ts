@@ -38,6 +38,7 @@ export function schemaCompiler(): Ajv2020 {
       'deprecationMessage',
       'x-quorate-expression',
       'x-quorate-made',
+      'x-quorate-run-cluster',
       'x-quorate-undefined',
       'x-quorate-written-to',
       'secret',

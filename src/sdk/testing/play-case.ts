@@ -117,8 +117,8 @@ async function converge(
   }
 }
 
-function placeIn({ groups = {} }: ModuleCase, { name }: Host): ManualStepContext {
-  return { host: name, etcdHosts: groups.etcd ?? [name], unknown: [] };
+function placeIn({ groups = {} }: ModuleCase, { name, cluster }: Host): ManualStepContext {
+  return { host: name, cluster, etcdHosts: groups.etcd ?? [name], unknown: [] };
 }
 
 /** Fails where the schema doesn't accept the value; fills defaults in. */

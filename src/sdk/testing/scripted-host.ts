@@ -2,6 +2,7 @@ import { AnswerLost, Cancelled, Failure } from '../../core/failure.ts';
 import type { Clock, Host, LocalFile, LocalFiles, Out, RunOptions } from '../../core/host.ts';
 import { INPUT_FILE, newClusterCache } from '../../core/host.ts';
 import { CLUSTER_LOOK, MODULE_ENVIRONMENT } from '../../host/read-command.ts';
+import { bcmCluster, USUAL_NAME } from '../../platforms/bcm/cluster.ts';
 import type { Answer, ModuleCase } from './module-case.ts';
 
 /** What happened on the hosts of a case. */
@@ -18,6 +19,7 @@ export function scriptedHost(scene: ModuleCase): { host: Host; recording: Record
   const hosts = scene.hosts ?? { headnode: {} };
   const asked = new Map<string, number>();
   const memos = new Map<string, Promise<unknown>>();
+  const cluster = bcmCluster(USUAL_NAME);
   const clusterCache = newClusterCache();
   const signal = new AbortController().signal;
   const startMs = scene.nowMs ?? Date.UTC(2026, 0, 1);
@@ -73,7 +75,9 @@ export function scriptedHost(scene: ModuleCase): { host: Host; recording: Record
       return make(other);
     },
     hostAt: nameOrAddress => (nameOrAddress in hosts ? nameOrAddress : nodeAt(nameOrAddress, hosts)),
-    clusterCache: clusterCache,
+    cluster,
+    clusters: [cluster],
+    clusterCache,
     files: filesOf(scene),
     localPath: path => `/site/${path}`,
     setting: () => undefined,

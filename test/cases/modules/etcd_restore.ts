@@ -85,7 +85,7 @@ const risk = {
 const runs = (tool: string, flags = '', walDir = '') =>
   [make, clean, restore(tool) + flags, place(walDir)].map(line => `node001: ${line}`);
 
-const byHand = (tool: string): string => `module load etcd/kube-default && ${restore(tool).replace(FRESH, SPOOL)}`;
+const byHand = (tool: string): string => `module load etcd/kube-default; ${restore(tool).replace(FRESH, SPOOL)}`;
 const filled = { [list(SPOOL)]: { ...absent, later: [{ stdout: tree(SPOOL), code: 0 }] } };
 const intoEmpty = [{ what: SPOOL, before: 'empty', after: toMember }];
 const BUMP = ' --bump-revision=1000000000 --mark-compacted';

@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { readBcmInventory } from '../../../src/cli/load/bcm-inventory.ts';
 import type { Connection } from '../../../src/core/transport.ts';
 import { etcdHostRole, type State } from '../../../src/lab/standin/state.ts';
-import { inventoryForCluster } from '../../../src/language/inventory/etcd-cluster.ts';
 import { mergeVars } from '../../../src/language/inventory/merge-vars.ts';
 import { Findings } from '../../../src/language/syntax/findings.ts';
+import { inventoryForCluster } from '../../../src/platforms/clusters.ts';
 import { runCmsh } from '../../support/cmsh-host.ts';
 import { memoryStore } from '../../support/memory-store.ts';
 import { clusterState } from '../../support/standin.ts';
@@ -49,8 +49,21 @@ describe('several etcd clusters', () => {
     expect(hosts('etcd', inventoryForCluster(inventory, 'third'))).toBe('');
   });
 
+  test('one without members, as during a restore, still counts', async () => {
+    const state = twoClusters();
+    state.objects.configurationoverlay[0].values.nodes = [];
+    const { inventory } = await inventoryOf(state);
+    expect(inventoryForCluster(inventory, undefined).groups.get('etcd')).toEqual([]);
+  });
+
+  test('a head node may run a member', async () => {
+    const { inventory } = await inventoryOf(clusterState(['headnode', 'node001']));
+    expect(inventory?.groups.get('etcd')).toEqual(['headnode', 'node001']);
+  });
+
   test('the overlay of learners makes no second cluster', async () => {
     const state = twoClusters();
+    state.objects.etcd.pop();
     const [, other] = state.objects.configurationoverlay;
     if (other?.roles[0]) other.roles[0].values.etcdcluster = 'kube-default';
     const { inventory } = await inventoryOf(state);

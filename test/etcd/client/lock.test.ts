@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Host, Out } from '../../../src/core/host.ts';
 import { openClient } from '../../../src/etcd/client/client.ts';
-import { etcdLock, type LockOwner, observeLocks } from '../../../src/etcd/client/lock.ts';
+import { etcdLock, type LockOwner, observeLocks } from '../../../src/etcd/client/lock/lock.ts';
 import { scriptedHost } from '../../../src/sdk/testing/scripted-host.ts';
 import { answersOn, CLUSTER_ID, type FakeCluster, NODE1, NODE2 } from '../../support/etcd-answers.ts';
 import { HandClock } from '../../support/hand-clock.ts';

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { locate } from '../../../src/etcd/guards/locate.ts';
 import { MODULE_ENVIRONMENT } from '../../../src/host/read-command.ts';
+import { bcmCluster } from '../../../src/platforms/bcm/cluster.ts';
 import { scriptedHost } from '../../../src/sdk/testing/scripted-host.ts';
 import { SETTINGS_COMMAND, settingsPrinted } from '../../support/settings-printed.ts';
 
-const first = { access: { module: 'etcd/kube-default' }, hosts: ['node001'] };
-const second = { access: { module: 'etcd/second' }, hosts: ['node004'] };
+const [first, second] = [bcmCluster('kube-default'), bcmCluster('second', 'etcd_second')];
 const stop = (hosts, access = {}) => ({ kind: 'service', effect: 'stop', hosts, together: true, access });
 const etcdWith = (...flags) => ({ [SETTINGS_COMMAND]: settingsPrinted({ flags }) });
 const noEtcd = { [SETTINGS_COMMAND]: settingsPrinted({}) };
@@ -17,8 +17,14 @@ const secondModule = {
 function located(risk, answers, on = 'headnode') {
   const others = Object.fromEntries(Object.entries(answers).map(([name, ofHost]) => [name, { answers: ofHost }]));
   const hosts = { headnode: {}, node001: {}, ...others };
-  const { host } = scriptedHost({ name: '', params: {}, hosts, groups: { etcd: first.hosts }, expect: {} });
-  return locate(risk, host.peer(on), [first, second]);
+  const { host } = scriptedHost({
+    name: '',
+    params: {},
+    hosts,
+    groups: { etcd: ['node001'], etcd_second: ['node004'] },
+    expect: {},
+  });
+  return locate(risk, { ...host.peer(on), clusters: [first, second] });
 }
 
 describe('the cluster of a change', () => {

@@ -124,7 +124,7 @@ describe('what a command says only in part', () => {
 
   test.each(['remove', 'update'] as const)('a member that it does not name is a healthy voter: %s', async change => {
     const { verdict } = await judge({
-      risk: { kind: 'membership', change, member: {}, access: {} },
+      risk: { kind: 'membership', change, member: {}, access: { module: 'etcd/kube-default' } },
       phases: [[1, three]],
     });
     expect(verdict.after).toMatchObject({ healthy: 2 });

@@ -186,7 +186,7 @@ test('a restore despite a quorum is not trusted if its journal has no revision, 
   const history = new ClusterHistory(access, { drift: () => [], hostAt: () => undefined });
   const quorumStatus = { voters: 1, healthy: 1, learners: 0, quorum: 1, spareVoters: 0 };
   history.add({ type: 'membership', moment: 'before', view: { clusterId: 'c', members: [], quorumStatus } });
-  expect(compareData({ plays: [] }, [], 7, { deps: { access }, history }).differences).toEqual([
+  expect(compareData({ plays: [] }, [], 7, { deps: { clusters: [{ access }] }, history }).differences).toEqual([
     'it may have newer data, because the journal does not say how new they were',
   ]);
 });

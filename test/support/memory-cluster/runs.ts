@@ -1,4 +1,5 @@
 // Runs playbooks on the in-memory cluster as `quorate run` and `quorate resume` do, with the real engine, modules and guard.
+
 import { fileURLToPath } from 'node:url';
 import type { Io } from '../../../src/cli/io.ts';
 import { readOptions } from '../../../src/cli/load/playbook.ts';
@@ -11,6 +12,7 @@ import type { Json } from '../../../src/core/value.ts';
 import { desiredUnits } from '../../../src/lab/standin/cmdaemon/etcd-unit.ts';
 import { analyzePlaybook } from '../../../src/language/analysis/analyze-playbook.ts';
 import { resolve } from '../../../src/language/plan/resolve.ts';
+import { bcmClusters } from '../../../src/platforms/bcm/cluster.ts';
 import { createEventSink } from '../../../src/runner/event-sink.ts';
 import { recordedRunOf } from '../../../src/runner/journal/recorded-run.ts';
 import { run } from '../../../src/runner/run.ts';
@@ -132,6 +134,7 @@ function inventoryOf({ machines, bcm }: MemoryCluster): Inventory {
     origin: 'a test',
     hosts: new Map(hosts.map(host => [host.name, host])),
     groups: new Map(Object.entries(groups)),
+    clusters: bcmClusters(bcm.state.objects.etcd.map(({ name }) => name)),
   };
 }
 

@@ -4,8 +4,9 @@ import type { Probe } from '../../../core/host.ts';
 import { shellCommand } from '../../../core/manual-steps.ts';
 import { type Change, converge } from '../../../core/module.ts';
 import { type Static, Type } from '../../../core/schema.ts';
+import { accessOf, givenAccess } from '../../../etcd/client/access.ts';
 import { isAssumedStopped } from '../../../etcd/client/assumed.ts';
-import { accessOf } from '../../../etcd/client/client.ts';
+import { withModule } from '../../../etcd/client/manual-steps.ts';
 import { readWalDir } from '../../../etcd/client/read-settings.ts';
 import { initialIds, initialMember } from '../../../etcd/client/restored-ids.ts';
 import { accessParams } from '../../../etcd/client/schemas.ts';
@@ -145,7 +146,7 @@ export const etcdRestore = converge<typeof params, typeof returns, State>({
 
     const { snapshot, sha256, without_checksum: withoutChecksum } = given;
     const { hasChecksum } = await checkSameSnapshot(probe, snapshot, { sha256, withoutChecksum });
-    const tool = await findRestoreTool(probe, accessOf(given));
+    const tool = await findRestoreTool(probe, accessOf(probe, given));
     if (given.bump_revision > 0 && !tool.canBump)
       throw new Failure('task-failed', `etcd ${tool.version} on ${probe.name} cannot bump the revision`, {
         hint: `only ${BUMP_VERSIONS} can; leave out bump_revision for all members, and restart the watchers afterwards`,
@@ -169,7 +170,7 @@ export const etcdRestore = converge<typeof params, typeof returns, State>({
       effect: 'restore',
       hosts: [host],
       together: false,
-      access: accessOf(given),
+      access: givenAccess(given),
       ...(given.lost.length > 0 ? { lost: given.lost } : {}),
     },
   ],
@@ -201,7 +202,7 @@ export const etcdRestore = converge<typeof params, typeof returns, State>({
     await runChecked(host, ['sh', '-c', PUT_IN_PLACE, 'sh', dest, TEMPORARY, time, walDir]);
     return { moved_to: occupied.includes(dest) ? `${asideOf(dest)}/${time}` : '' };
   },
-  byHand(given, { host }, { walDir, occupied, tool, hasChecksum }) {
+  byHand(given, { host, cluster }, { walDir, occupied, tool, hasChecksum }) {
     const { dest, peerUrls } = newIdentity(given);
     const moves = occupied.map(path => {
       const aside = shellCommand([asideOf(path)]);
@@ -209,7 +210,7 @@ export const etcdRestore = converge<typeof params, typeof returns, State>({
     });
     const words = [posix.basename(tool), ...restoreWords(given, { peerUrls, dataDir: dest, hasChecksum })];
     if (walDir !== '') words.push(`--wal-dir=${walDir}`);
-    const restore = `module load ${shellCommand([given.environment_module])} && ${shellCommand(words)}`;
+    const restore = withModule(accessOf({ cluster }, given), shellCommand(words));
     return [...moves, restore].map(command => ({ host, command }));
   },
   settleMs: () => 0,

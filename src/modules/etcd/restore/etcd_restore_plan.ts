@@ -1,6 +1,7 @@
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { observe } from '../../../core/module.ts';
+import { accessOf } from '../../../etcd/client/access.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { readSettings } from '../../../etcd/client/read-settings.ts';
 import { initialIds, initialMember } from '../../../etcd/client/restored-ids.ts';
@@ -175,7 +176,7 @@ async function checkNode(node: Probe, { snapshot, site, environment_module }: Pa
     );
   await checkSameSnapshot(node, snapshot.path, { sha256: snapshot.sha256, withoutChecksum: !snapshot.has_checksum });
   await readTarget(node, dataDir, plainPath(site.wal_dir) || separateWalDir(nextStart, dataDir));
-  return await findRestoreTool(node, { module: environment_module });
+  return await findRestoreTool(node, accessOf(node, { environment_module }));
 }
 
 /** A cluster in which no key was ever written is at this revision, while its database says 0. */

@@ -1,4 +1,5 @@
 import { type Static, Type } from '../../../core/schema.ts';
+import { ENVIRONMENT_MODULE } from '../../../etcd/client/schemas.ts';
 import { recordSchema, refillSchema } from './restore-record.ts';
 
 /** Results of other modules have more fields than are read here. */
@@ -61,10 +62,7 @@ export const params = Type.Object(
       },
     ),
     old_nodes: Type.Array(Type.String(), { description: 'All nodes that run the old cluster, or were configured to.' }),
-    environment_module: Type.String({
-      default: 'etcd/kube-default',
-      description: 'The environment module that provides etcdctl.',
-    }),
+    environment_module: ENVIRONMENT_MODULE,
   },
   { additionalProperties: false },
 );

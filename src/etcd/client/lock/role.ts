@@ -1,9 +1,9 @@
-import type { Host } from '../../core/host.ts';
-import type { Client } from './client.ts';
-import { readEtcdctl } from './client.ts';
-import { listIn, mapIn, parseEtcdJson, textIn } from './json.ts';
-import { type ClusterLockHolder, lockHolder } from './lock-holder.ts';
-import { runEtcdctl } from './lock-key.ts';
+import type { Host } from '../../../core/host.ts';
+import type { Client } from '../client.ts';
+import { readEtcdctl } from '../client.ts';
+import { listIn, mapIn, parseEtcdJson, textIn } from '../json.ts';
+import { type ClusterLockHolder, lockHolder } from './holder.ts';
+import { runEtcdctl } from './key.ts';
 
 /**
  * Under the alarm NOSPACE etcd refuses keys and leases, but it still adds roles (measured on 3.4.23 and 3.5.16), each name once. So the

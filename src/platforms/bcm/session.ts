@@ -4,7 +4,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Host, Probe, RunOptions } from '../../core/host.ts';
 import { INPUT_FILE } from '../../core/host.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { nodesWithApiServer } from '../../platforms/bcm/control-plane.ts';
+import { nodesWithApiServer } from './control-plane.ts';
 import {
   type Device,
   deviceQuestions,
@@ -13,7 +13,7 @@ import {
   type Provisioning,
   type Question,
   statusQuestion,
-} from '../../platforms/bcm/devices.ts';
+} from './devices.ts';
 import {
   type EtcdRole,
   etcdRolePath,
@@ -21,9 +21,9 @@ import {
   overlayNamesQuestion,
   type RoleSource,
   readEtcdRole,
-} from '../../platforms/bcm/etcd-role.ts';
-import { type CmshOutput, cleanLines, problemIn } from '../../platforms/bcm/output.ts';
-import type { Overlay, OverlayRole } from '../../platforms/bcm/overlay.ts';
+} from './etcd-role.ts';
+import { type CmshOutput, cleanLines, problemIn } from './output.ts';
+import type { Overlay, OverlayRole } from './overlay.ts';
 import {
   devicePath,
   type ObjectPath,
@@ -33,9 +33,9 @@ import {
   readTogether,
   rolePath,
   type Values,
-} from '../../platforms/bcm/reading.ts';
-import { invocation, scriptText } from '../../platforms/bcm/script.ts';
-import { readInteger, readNames, readNodes, readYesNo } from '../../platforms/bcm/values.ts';
+} from './reading.ts';
+import { invocation, scriptText } from './script.ts';
+import { readInteger, readNames, readNodes, readYesNo } from './values.ts';
 
 /** Where BCM installs cmsh. It is not in the PATH of a shell that is not a login shell. */
 const INSTALLED = '/cm/local/apps/cmd/bin/cmsh';

@@ -1,7 +1,7 @@
-import { Failure } from '../../core/failure.ts';
-import type { ClusterAccess } from '../../core/guard.ts';
-import type { Host, Out, Probe } from '../../core/host.ts';
-import type { Json } from '../../core/value.ts';
+import { Failure } from '../../../core/failure.ts';
+import type { ClusterAccess } from '../../../core/guard.ts';
+import type { Host, Out, Probe } from '../../../core/host.ts';
+import type { Json } from '../../../core/value.ts';
 import {
   type Client,
   describeFailure,
@@ -11,9 +11,9 @@ import {
   openClient,
   otherHost,
   readEtcdctl,
-} from './client.ts';
-import { listIn, mapIn, numberIn, parseEtcdJson, textIn } from './json.ts';
-import { type ClusterLockHolder, lockHolder } from './lock-holder.ts';
+} from '../client.ts';
+import { listIn, mapIn, numberIn, parseEtcdJson, textIn } from '../json.ts';
+import { type ClusterLockHolder, lockHolder } from './holder.ts';
 
 /** Away from Kubernetes' own keys, which begin with `/registry`. */
 export const LOCK_KEY = 'quorate/lock';

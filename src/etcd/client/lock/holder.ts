@@ -1,4 +1,4 @@
-import { type LockHolder, storedHolder } from '../../core/lock.ts';
+import { type LockHolder, storedHolder } from '../../../core/lock.ts';
 
 /** Who holds the lock of which cluster. */
 export interface ClusterLockHolder extends LockHolder {

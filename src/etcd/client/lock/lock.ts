@@ -1,9 +1,11 @@
-import { Failure } from '../../core/failure.ts';
-import type { ClusterAccess } from '../../core/guard.ts';
-import type { Host } from '../../core/host.ts';
-import type { HeldLock, LockHolder, MembershipLock } from '../../core/lock.ts';
-import type { Client } from './client.ts';
-import type { ClusterLockHolder } from './lock-holder.ts';
+import { Failure } from '../../../core/failure.ts';
+import type { ClusterAccess } from '../../../core/guard.ts';
+import type { Host } from '../../../core/host.ts';
+import type { HeldLock, LockHolder, MembershipLock } from '../../../core/lock.ts';
+import type { Client } from '../client.ts';
+import { etcdctlOverSsh } from '../manual-steps.ts';
+import { type ClusterView, readCluster } from '../read-cluster.ts';
+import type { ClusterLockHolder } from './holder.ts';
 import {
   grantLease,
   keepAlive,
@@ -15,10 +17,8 @@ import {
   readThroughAny,
   readTtl,
   revokeLease,
-} from './lock-key.ts';
-import { addLockRole, deleteLockRole, type LockRole, readLockRoles } from './lock-role.ts';
-import { etcdctlOverSsh } from './manual-steps.ts';
-import { type ClusterView, readCluster } from './read-cluster.ts';
+} from './key.ts';
+import { addLockRole, deleteLockRole, type LockRole, readLockRoles } from './role.ts';
 
 /** Four times in the lock's life, so that one outage of etcd does not cost it. */
 const RENEW_EVERY_MS = (LOCK_TTL_S * 1000) / 4;

@@ -1,0 +1,55 @@
+// Which cluster a task means, and on which hosts it can be reached.
+import { accessTo, type ClusterAccess, type EtcdCluster } from '../../core/cluster.ts';
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { shellCommand } from '../../core/manual-steps.ts';
+
+/** The parameters of a module that say how to reach etcd (`accessParams`). */
+export interface AccessParams {
+  readonly environment_module?: string;
+  readonly endpoints?: readonly string[];
+  readonly cacert?: string;
+  readonly cert?: string;
+  readonly key?: string;
+  readonly etcdctl?: string;
+  readonly via?: readonly string[];
+}
+
+/** What the parameters say by themselves. For risks, which the guard directs at the cluster of the host that they affect. */
+export function givenAccess(params: AccessParams): ClusterAccess {
+  const { environment_module: module, endpoints, cacert, cert, key, etcdctl, via } = params;
+  return {
+    ...(endpoints ? { endpoints } : module && { module }),
+    ...(cacert !== undefined && { cacert }),
+    ...(cert !== undefined && { cert }),
+    ...(key !== undefined && { key }),
+    ...(etcdctl !== undefined && { etcdctl }),
+    ...(via !== undefined && { via }),
+  };
+}
+
+/** How a task reaches etcd: as its parameters say, or else as the run's cluster is reached. */
+export function accessOf({ cluster }: Pick<Probe, 'cluster'>, params: AccessParams = {}): ClusterAccess {
+  return accessTo(cluster, givenAccess(params));
+}
+
+/** The cluster of the site that an access leads to, with whichever version of its environment module. */
+export function clusterAt(
+  { clusters }: Pick<Probe, 'clusters'>,
+  { module = '' }: ClusterAccess,
+): EtcdCluster | undefined {
+  return clusters.find(({ access }) => access.module !== undefined && `${module}/`.startsWith(`${access.module}/`));
+}
+
+/** The input that a command about this cluster needs, with a space in front; empty for the default. */
+export function clusterInput({ name, isDefault }: EtcdCluster): string {
+  return isDefault ? '' : ` -e ${shellCommand([`etcd_cluster=${name}`])}`;
+}
+
+/** For a command that names no cluster, on a site that has several. */
+export function undecidedCluster({ clusters }: Pick<Probe, 'clusters'>): Failure {
+  const names = clusters.flatMap(({ name }) => name || []);
+  return new Failure('wrong-cluster', `this site has several etcd clusters: ${names.join(', ')}`, {
+    hint: `name the one that you mean: -e ${shellCommand([`etcd_cluster=${names[0]}`])}`,
+  });
+}

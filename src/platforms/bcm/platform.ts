@@ -1,0 +1,239 @@
+import { posix } from 'node:path';
+import type { EtcdCluster } from '../../core/cluster.ts';
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { shellCommand } from '../../core/manual-steps.ts';
+import { parseOptions } from '../../etcd/model/settings.ts';
+import type { ClusterDescription, Overrides } from '../description.ts';
+import type { Platform } from '../platform.ts';
+import { type Device, type EffectiveRole, winningRole } from './devices.ts';
+import { type EtcdRole, type RoleSource, urlOn } from './etcd-role.ts';
+import { sameName } from './overlay.ts';
+import {
+  readDevices,
+  readEffectiveRoles,
+  readEtcdRoleOf,
+  readNodesWithApiServer,
+  readOverlay,
+  readOverlayNames,
+  Unreadable,
+} from './session.ts';
+
+type Params = Required<Overrides>;
+
+const NO_OVERRIDES = {
+  overlay: '',
+  learners_overlay: '',
+  data_dir: '',
+  certificate_dir: '',
+  api_hosts: [],
+  cmsh: 'cmsh',
+};
+
+/** BCM's default directory for certificates, from public notes and the article. */
+const CERTIFICATE_DIR = '/cm/local/apps/etcd/var/etc';
+
+/** Bright Cluster Manager runs etcd on the nodes that have the role Etcd::Host. It is asked on the active head node. */
+export const bcm: Platform = {
+  async describe(probe, cluster, overrides) {
+    try {
+      return await describe(probe, cluster, { ...NO_OVERRIDES, ...overrides, etcd_cluster: cluster.name });
+    } catch (error) {
+      if (!(error instanceof Unreadable)) throw error;
+      throw new Failure('bcm-refused', error.message, {
+        hint: 'to see the overlays: cmsh -c "configurationoverlay; list"',
+      });
+    }
+  },
+};
+
+async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Promise<ClusterDescription> {
+  const devices = await readDevices(probe, given.cmsh);
+  const roles = await readEffectiveRoles(
+    probe,
+    given.cmsh,
+    devices.map(device => device.name),
+  );
+  const reader = new RoleReader(probe, given.cmsh);
+  const nodeRoles = await Promise.all(
+    devices.map(async device => await roleOn(device, roles.get(device.name) ?? [], reader)),
+  );
+  const members = nodeRoles.filter(({ role }) => role?.etcdCluster === given.etcd_cluster);
+  const overlay = given.overlay || (await findOverlay(given.etcd_cluster, members, reader));
+  const role = await reader.read({ from: 'overlay', name: overlay });
+  if (role?.etcdCluster !== given.etcd_cluster) throw await noOverlay(given, role, reader);
+  const learners = given.learners_overlay || `${overlay}-learners`;
+  refuseOtherSettings(learners, await reader.read({ from: 'overlay', name: learners }), { name: overlay, role });
+  const [voting = [], joining = []] = await Promise.all(
+    [overlay, learners].map(async name => await reader.nodesNamedBy(name)),
+  );
+  const urlsOf = (urls: (of: EtcdRole) => readonly string[]): Record<string, string[]> =>
+    Object.fromEntries(
+      nodeRoles.map(({ device, role: own }) => {
+        const from = own?.etcdCluster === given.etcd_cluster ? own : role;
+        return [device.name, urls(from).map(url => urlOn(url, device))];
+      }),
+    );
+  const peerUrls = urlsOf(({ advertisePeerUrls }) => advertisePeerUrls);
+  const isOtherSource = ({ role: name, from, source }: EffectiveRole): boolean =>
+    sameName(name, 'Etcd::Host') && !(from === 'overlay' && [overlay, learners].includes(source));
+  const nodes = members.map(({ device }) => device.name);
+  const taken = nodeRoles.filter(({ role: own }) => own && own.etcdCluster !== given.etcd_cluster);
+  return {
+    etcd_cluster: given.etcd_cluster,
+    platform: 'bcm',
+    overlay,
+    learners_overlay: learners,
+    data_dir: given.data_dir || role.dataDir,
+    wal_dir: parseOptions(role.options).get('wal-dir') ?? '',
+    certificate_dir: given.certificate_dir || (role.certificate ? posix.dirname(role.certificate) : CERTIFICATE_DIR),
+    options: [...role.options],
+    inputs: inputsOf(cluster, given),
+    peer_urls: firstOfEach(peerUrls),
+    all_peer_urls: peerUrls,
+    client_urls: firstOfEach(urlsOf(({ advertiseClientUrls }) => advertiseClientUrls)),
+    api_hosts: await apiHosts(probe, given, roles, nodes),
+    nodes,
+    configured_nodes: nodes.filter(node => voting.includes(node) || !joining.includes(node)),
+    joining_nodes: [...joining],
+    free_nodes: nodeRoles.flatMap(({ device, source }) => (source || device.kind === 'head' ? [] : [device.name])),
+    taken_nodes: taken.map(({ device }) => device.name),
+    taken_urls: taken.flatMap(({ device, role: own }) =>
+      (own?.advertisePeerUrls ?? []).map(url => urlOn(url, device).replace(/(?<!\d)\d+$/, '')),
+    ),
+    bound_nodes: nodes.filter(node => !voting.includes(node) && !joining.includes(node)),
+    other_role_nodes: nodes.filter(node => roles.get(node)?.some(isOtherSource)),
+  };
+}
+
+const firstOfEach = (urls: Readonly<Record<string, readonly string[]>>): Record<string, string> =>
+  Object.fromEntries(Object.entries(urls).map(([node, [first = '']]) => [node, first]));
+
+async function apiHosts(
+  probe: Probe,
+  { api_hosts: given, cmsh }: Params,
+  roles: ReadonlyMap<string, readonly EffectiveRole[]>,
+  members: readonly string[],
+): Promise<string[]> {
+  if (given.length > 0) return given.filter(host => host !== 'none');
+  const named = await readNodesWithApiServer(probe, cmsh, roles);
+  // Of two head nodes, BCM may name the one that is passive now.
+  return [...new Set([probe.name, ...(named.length > 0 ? named : members)])];
+}
+
+/** With the names of inputs in the built-in playbooks. */
+function inputsOf({ name: cluster, isDefault }: EtcdCluster, { overlay, learners_overlay, data_dir }: Params): string {
+  const given = {
+    etcd_cluster: isDefault ? '' : cluster,
+    overlay,
+    learners_overlay,
+    spool: data_dir,
+  };
+  const words = Object.entries(given).flatMap(([name, value]) =>
+    value === '' ? [] : [` -e ${shellCommand([`${name}=${value}`])}`],
+  );
+  return words.join('');
+}
+
+/** A node with its etcd role, if it has one. */
+interface NodeRole {
+  readonly device: Device;
+  readonly source?: RoleSource;
+  readonly role?: EtcdRole;
+}
+
+async function roleOn(device: Device, roles: readonly EffectiveRole[], reader: RoleReader): Promise<NodeRole> {
+  const winner = winningRole(roles, 'Etcd::Host');
+  if (!winner) return { device };
+  const source = { from: winner.from, name: winner.source };
+  const role = await reader.read(source);
+  return { device, source, ...(role ? { role } : {}) };
+}
+
+/** Reads and caches roles. */
+class RoleReader {
+  readonly #probe: Probe;
+  readonly #cmsh: string;
+  readonly #roles = new Map<string, Promise<EtcdRole | undefined>>();
+
+  constructor(probe: Probe, cmsh: string) {
+    this.#probe = probe;
+    this.#cmsh = cmsh;
+  }
+
+  read(source: RoleSource): Promise<EtcdRole | undefined> {
+    const key = JSON.stringify(source);
+    const known = this.#roles.get(key) ?? readEtcdRoleOf(this.#probe, this.#cmsh, source);
+    this.#roles.set(key, known);
+    return known;
+  }
+
+  /** All overlays with the role, even without nodes. */
+  async overlays(): Promise<readonly { readonly name: string; readonly role: EtcdRole }[]> {
+    const names = await readOverlayNames(this.#probe, this.#cmsh);
+    const found = await Promise.all(
+      names.map(async name => ({ name, role: await this.read({ from: 'overlay', name }) })),
+    );
+    return found.flatMap(({ name, role }) => (role ? [{ name, role }] : []));
+  }
+
+  async nodesNamedBy(overlay: string): Promise<readonly string[]> {
+    return (await readOverlay(this.#probe, this.#cmsh, overlay, [], 'Etcd::Host'))?.nodes ?? [];
+  }
+}
+
+/** The overlay that starts the members. If there are no members (during a restore), the one that would start them. */
+async function findOverlay(cluster: string, members: readonly NodeRole[], reader: RoleReader): Promise<string> {
+  const starting = members.flatMap(({ source, role }) =>
+    source?.from === 'overlay' && role && !role.joinsExisting ? [source.name] : [],
+  );
+  const empty = async () =>
+    (await reader.overlays()).flatMap(({ name, role }) =>
+      role.etcdCluster === cluster && !role.joinsExisting ? [name] : [],
+    );
+  const names = starting.length > 0 ? [...new Set(starting)] : await empty();
+  const [first, second] = names;
+  if (first === undefined) return `${cluster}-etcd`;
+  if (second === undefined) return first;
+  throw new Failure(
+    'bcm-refused',
+    `several overlays start members of the etcd cluster ${cluster}: ${names.join(', ')}`,
+    {
+      hint: `choose the one for new members: -e overlay=${first}`,
+    },
+  );
+}
+
+/** Explains why the overlay cannot be used, and suggests another. */
+async function noOverlay(
+  { etcd_cluster, overlay }: Params,
+  role: EtcdRole | undefined,
+  reader: RoleReader,
+): Promise<Failure> {
+  const others = (await reader.overlays()).filter(other => !other.role.joinsExisting);
+  const fitting = others.find(other => other.role.etcdCluster === etcd_cluster);
+  const shown = others.map(other => `${other.name} (etcd cluster ${other.role.etcdCluster})`).join(', ');
+  const why =
+    overlay === ''
+      ? `no overlay of BCM starts members of an etcd cluster ${etcd_cluster}`
+      : role
+        ? `the overlay ${overlay} starts members of the etcd cluster ${role.etcdCluster}, not of ${etcd_cluster}`
+        : `BCM has no overlay ${overlay} that starts etcd`;
+  const say = fitting ? `-e overlay=${fitting.name}` : `-e etcd_cluster=${others[0]?.role.etcdCluster}`;
+  return new Failure('bcm-refused', `${why}; overlays with etcd: ${shown || 'none'}`, {
+    hint: others.length === 0 ? 'to see the overlays: cmsh -c "configurationoverlay; list"' : `use ${say}`,
+  });
+}
+
+/** The overlay for learners was cloned when the first learner was added. The original may have changed since. */
+function refuseOtherSettings(learners: string, role: EtcdRole | undefined, of: { name: string; role: EtcdRole }): void {
+  const same =
+    !role ||
+    (role.etcdCluster === of.role.etcdCluster &&
+      role.dataDir === of.role.dataDir &&
+      role.advertisePeerUrls.join() === of.role.advertisePeerUrls.join());
+  if (same) return;
+  throw new Failure('bcm-refused', `the overlay ${learners} would start etcd with other settings than ${of.name}`, {
+    hint: `remove it, so that quorate clones it again: cmsh -c "configurationoverlay; remove ${learners}; commit"`,
+  });
+}

@@ -1,0 +1,77 @@
+// Which etcd clusters a site has, and which of them a command is about.
+
+import { CLUSTER_GROUP_PREFIX, type Clusters, ETCD_GROUP, type EtcdCluster } from '../core/cluster.ts';
+import type { Probe } from '../core/host.ts';
+import type { Inventory } from '../core/inventory.ts';
+import { bcmCluster, USUAL_NAME } from './bcm/cluster.ts';
+
+type Site = Pick<Inventory, 'groups' | 'clusters'>;
+
+/** No etcd cluster has more members: a larger group only has a similar name. */
+const MOST_MEMBERS = 9;
+
+/** Stands for the cluster of a command that names none, on a site that has several. Whatever tries to reach it fails. */
+const UNDECIDED: EtcdCluster = { name: '', platform: 'bcm', group: ETCD_GROUP, access: {}, isDefault: true };
+
+interface Wanted {
+  /** Empty or absent if the user has named none. */
+  readonly name?: string | undefined;
+  /** The hosts that the command works on. */
+  readonly hosts?: readonly string[];
+}
+
+/**
+ * The clusters of a site. The first is the one that is named, else the only one that the hosts belong to, else the default.
+ */
+export function clustersOf(site: Site, { name, hosts = [] }: Wanted = {}): Clusters {
+  const known = site.clusters ?? clustersInGroups(site);
+  const own = name ? namedCluster(name, known, site) : unnamedCluster(hosts, known, site);
+  return [own, ...known.filter(other => other.name !== own.name && other.group !== own.group)];
+}
+
+function namedCluster(name: string, known: readonly EtcdCluster[], site: Site): EtcdCluster {
+  const found = known.find(cluster => cluster.name === name);
+  if (found) return found;
+  // No group has the hosts of a cluster that is not among several.
+  const isAmongSeveral = site.clusters !== undefined && known.length > 1;
+  return assumedCluster(name, isAmongSeveral ? `${CLUSTER_GROUP_PREFIX}${name}` : ETCD_GROUP);
+}
+
+function unnamedCluster(hosts: readonly string[], known: readonly EtcdCluster[], site: Site): EtcdCluster {
+  const [used, ...alsoUsed] = known.filter(({ group }) => sharesHosts(hosts, site.groups.get(group)));
+  if (used && alsoUsed.length === 0 && site.clusters) return used;
+  return known.find(({ isDefault }) => isDefault) ?? UNDECIDED;
+}
+
+/** Without a platform to ask. A group that shares hosts with the group `etcd` is taken for a part of that cluster. */
+function clustersInGroups({ groups }: Site): readonly EtcdCluster[] {
+  const others = [...groups]
+    .filter(([group, hosts]) => group.startsWith(CLUSTER_GROUP_PREFIX) && hosts.length <= MOST_MEMBERS)
+    .filter(([, hosts]) => !sharesHosts(hosts, groups.get(ETCD_GROUP)))
+    .map(([group]) => bcmCluster(group.slice(CLUSTER_GROUP_PREFIX.length), group));
+  return others.some(({ isDefault }) => isDefault) ? others : [assumedCluster(USUAL_NAME, ETCD_GROUP), ...others];
+}
+
+const assumedCluster = (name: string, group: string): EtcdCluster => ({ ...bcmCluster(name, group), isAssumed: true });
+
+const sharesHosts = (hosts: readonly string[], others: readonly string[] = []): boolean =>
+  hosts.some(host => others.includes(host));
+
+/** The cluster that a task names; that of the run if it names none. */
+export function clusterNamed({ cluster, clusters }: Pick<Probe, 'cluster' | 'clusters'>, name = ''): EtcdCluster {
+  if (name === '') return cluster;
+  return clusters.find(known => known.name === name) ?? bcmCluster(name);
+}
+
+/** The inventory as work on one cluster sees it: where there are groups for several, `etcd` is that of the one that is meant. */
+export function inventoryForCluster(inventory: Inventory, name: string | undefined): Inventory {
+  const hosts = inventory.groups.get(`${CLUSTER_GROUP_PREFIX}${name || USUAL_NAME}`);
+  const hasSeveral = inventory.groups.keys().some(group => group.startsWith(CLUSTER_GROUP_PREFIX));
+  if (!hasSeveral || (!hosts && !name)) return inventory;
+  return { ...inventory, groups: new Map([...inventory.groups, [ETCD_GROUP, hosts ?? []]]) };
+}
+
+/** The hosts that run a member of any of several clusters. */
+export function hostsOfAnyEtcd({ groups }: Inventory): readonly string[] {
+  return [...groups].flatMap(([name, hosts]) => (name.startsWith(CLUSTER_GROUP_PREFIX) ? hosts : []));
+}

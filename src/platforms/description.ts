@@ -1,0 +1,64 @@
+import { type Static, Type } from '../core/schema.ts';
+
+/** How its platform runs a cluster. The live members come from `readCluster`, what each runs with from `readSettings`. */
+export const clusterDescription = Type.Object({
+  etcd_cluster: Type.String(),
+  platform: Type.String({ description: 'What starts and stops the members, such as `bcm`.' }),
+  overlay: Type.String(),
+  learners_overlay: Type.String(),
+  data_dir: Type.String(),
+  wal_dir: Type.String({ description: 'The `--wal-dir` among the options of the role; empty if there is none.' }),
+  certificate_dir: Type.String(),
+  options: Type.Array(Type.String(), { description: 'The options that the role passes to etcd.' }),
+  inputs: Type.String({
+    description:
+      'The inputs that a command about the same etcd cluster must repeat, such as ` -e etcd_cluster=…`; empty for the default.',
+  }),
+  peer_urls: Type.Record(Type.String(), Type.String(), {
+    description: 'For every node, member or not: the peer URL that BCM configures for its etcd.',
+  }),
+  all_peer_urls: Type.Record(Type.String(), Type.Array(Type.String()), {
+    description: 'Likewise, all peer URLs; `peer_urls` has the first.',
+  }),
+  client_urls: Type.Record(Type.String(), Type.String(), {
+    description: 'For every node: the URL at which clients reach its etcd.',
+  }),
+  api_hosts: Type.Array(Type.String(), {
+    description:
+      'Where an API server of Kubernetes may run, of whatever etcd cluster: the host of the task, and the hosts that BCM names; if it names none, `nodes`.',
+  }),
+  nodes: Type.Array(Type.String(), { description: 'Nodes on which BCM runs a member of this etcd cluster.' }),
+  configured_nodes: Type.Array(Type.String(), { description: 'Those of `nodes` that are set up as voters.' }),
+  joining_nodes: Type.Array(Type.String(), {
+    description: 'Nodes that are still set up to join the cluster; on BCM, those in the overlay for learners.',
+  }),
+  free_nodes: Type.Array(Type.String(), { description: 'Nodes on which BCM runs no etcd, without head nodes.' }),
+  taken_nodes: Type.Array(Type.String(), {
+    description: 'Nodes on which BCM runs a member of another etcd cluster. A node can have only one.',
+  }),
+  taken_urls: Type.Array(Type.String(), {
+    description:
+      'Prefixes of the URLs on `taken_nodes`, such as `https://10.141.0.5:`. A client with such a URL uses another etcd cluster.',
+  }),
+  bound_nodes: Type.Array(Type.String(), {
+    description:
+      'Those of `nodes` that no overlay names directly: their role comes from a category, from being a head node, or from the node itself.',
+  }),
+  other_role_nodes: Type.Array(Type.String(), {
+    description:
+      'Those of `nodes` that would still run etcd if the two overlays were empty: the role also has another source.',
+  }),
+});
+
+export type ClusterDescription = Static<typeof clusterDescription>;
+
+/** What a user knows better than the platform. An empty value counts as absent. */
+export interface Overrides {
+  readonly etcd_cluster?: string;
+  readonly overlay?: string;
+  readonly learners_overlay?: string;
+  readonly data_dir?: string;
+  readonly certificate_dir?: string;
+  readonly api_hosts?: readonly string[];
+  readonly cmsh?: string;
+}
