@@ -11,6 +11,8 @@ const testPackages = {
   clustershell: '/usr/bin/clush',
   'busybox-static': '/bin/busybox',
   shellcheck: '/usr/bin/shellcheck',
+  // Shows and prints the report of a run.
+  chromium: '/usr/bin/chromium',
   // Expressions, templates and filters are compared with the originals.
   'python3-jinja2': '/usr/lib/python3/dist-packages/jinja2',
   'ansible-core': '/usr/lib/python3/dist-packages/ansible',

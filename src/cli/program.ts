@@ -112,6 +112,22 @@ export async function program(argv: readonly string[], io: Io): Promise<number> 
       code = await pruneRuns(io, options);
     });
 
+  top
+    .command('report')
+    .description('write the report of a run for a change ticket: who, when, why, the members, and each change')
+    .argument('<run>', RUN)
+    .option('-o, --output <file>', 'write it to this file instead of printing it')
+    .addOption(
+      new Option(
+        '--format <format>',
+        'one self-contained page, or the short form (default: html for a file, unless its name ends in .md)',
+      ).choices(['html', 'markdown'] as const),
+    )
+    .action(async (name, options) => {
+      const { reportCommand } = await import('./commands/report.ts');
+      code = await reportCommand(io, name, options);
+    });
+
   withOptions(top.command('plan'), playbookOptions)
     .description('show what a run would do: each task, and the membership after each change; changes nothing')
     .argument('<playbook>')

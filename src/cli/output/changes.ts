@@ -2,7 +2,7 @@ import type { RunProgress } from './run-progress.ts';
 import { countOf } from './text/format.ts';
 
 /** Modules whose tasks are called commands in messages. */
-const COMMANDS: ReadonlySet<string> = new Set(['command', 'shell', 'script', 'raw']);
+export const COMMANDS: ReadonlySet<string> = new Set(['command', 'shell', 'script', 'raw']);
 
 /** Summarizes the changes of a run: `2 changes were made; 1 command failed partway; what it did is unknown`. */
 export function describeChanges({

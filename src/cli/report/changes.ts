@@ -1,0 +1,89 @@
+import { executionKey, type StampedEvent, type Status, type Where } from '../../core/event.ts';
+import type { Verdict } from '../../core/guard.ts';
+import type { ManualStep } from '../../core/manual-steps.ts';
+import type { Change } from '../../core/module.ts';
+import { COMMANDS } from '../output/changes.ts';
+import { titleWithItem } from '../output/text/format.ts';
+
+/** A change that a run has begun. */
+export interface ReportedChange {
+  readonly title: string;
+  readonly host: string;
+  readonly begunAtMs: number;
+  /** Absent if the process that began it did not see its end. */
+  readonly durationMs?: number;
+  readonly outcome: 'made' | 'made, as the resume found' | 'failed' | 'interrupted, outcome unknown';
+  readonly verdicts: readonly Verdict[];
+  readonly commands: readonly ManualStep[];
+  readonly diff: readonly Change[];
+  /** Why it failed. */
+  readonly message?: string;
+}
+
+type Changing = Extract<StampedEvent, { type: 'changing' }>;
+type Ended = Extract<StampedEvent, { type: 'ended' }>;
+
+interface Execution {
+  readonly begun: Changing;
+  readonly verdicts: readonly Verdict[];
+  isInterrupted: boolean;
+  ended?: Ended;
+}
+
+const FAILED: ReadonlySet<Status> = new Set(['failed', 'ignored', 'rescued', 'unreachable']);
+
+/** The changes of a run in the order in which they began. One that a resume made again appears twice. */
+export function changesOf(events: readonly StampedEvent[]): readonly ReportedChange[] {
+  const executions: Execution[] = [];
+  const open = new Map<string, Execution>();
+  /** By execution, then by risk: after a prompt, the guard judges the same risk again. */
+  const judged = new Map<string, Map<string, Verdict>>();
+  for (const event of events) {
+    if (event.type === 'resumed') {
+      for (const execution of open.values()) execution.isInterrupted = true;
+      judged.clear();
+    }
+    if (!('where' in event)) continue;
+    const key = executionKey(event.where);
+    const current = open.get(key);
+    if (event.type === 'judged') {
+      const verdicts = judged.get(key) ?? new Map<string, Verdict>();
+      judged.set(key, verdicts.set(JSON.stringify(event.verdict.risk), event.verdict));
+    } else if (event.type === 'changing' && (!current || current.isInterrupted)) {
+      const execution = { begun: event, verdicts: [...(judged.get(key)?.values() ?? [])], isInterrupted: false };
+      executions.push(execution);
+      open.set(key, execution);
+    } else if (event.type === 'ended' && event.status !== 'stopped') {
+      if (current) current.ended = event;
+      open.delete(key);
+      judged.delete(key);
+    }
+  }
+  // A command that ends as `ok` has only read something.
+  return executions.filter(({ ended }) => ended?.status !== 'ok').map(reported);
+}
+
+export const stepTitle = ({ name, within, item }: Where): string => titleWithItem(name, within, item);
+
+function reported(execution: Execution): ReportedChange {
+  const { begun, ended, verdicts, isInterrupted } = execution;
+  const { where, atMs } = begun;
+  const changes = ended && ended.changes.length > 0 ? ended.changes : begun.changes;
+  const isCommand = COMMANDS.has(where.module);
+  return {
+    title: stepTitle(where),
+    host: where.on,
+    begunAtMs: atMs,
+    ...(ended && !isInterrupted && { durationMs: ended.atMs - atMs }),
+    outcome: outcomeOf(execution),
+    verdicts,
+    commands: isCommand ? changes.map(({ what }) => ({ host: where.on, command: what })) : (begun.commands ?? []),
+    diff: isCommand ? [] : changes,
+    ...(ended?.error && { message: ended.error.message }),
+  };
+}
+
+function outcomeOf({ ended, isInterrupted }: Execution): ReportedChange['outcome'] {
+  if (ended?.status === 'changed') return isInterrupted ? 'made, as the resume found' : 'made';
+  return ended && !isInterrupted && FAILED.has(ended.status) ? 'failed' : 'interrupted, outcome unknown';
+}

@@ -1,0 +1,60 @@
+import { changeLine, formatBytes, formatDuration } from '../output/text/format.ts';
+import type { ReportedChange } from './changes.ts';
+import { dateAndTime, type RunReport } from './report.ts';
+
+/** The short form of a report, for a ticket. */
+export function markdownReport(report: RunReport): string {
+  const { playbook, outcome, message, facts, changes, decisions, snapshots, timeline, warnings } = report;
+  const interruptions = timeline.filter(({ kind }) => kind === 'interruption');
+  const paragraphs = [
+    markdown`## ${playbook}: ${outcome}`,
+    message === undefined ? '' : markdown`> ${message}`,
+    facts.map(({ label, text }) => markdown`- **${label}:** ${text}`).join('\n'),
+    changes.length === 0 ? 'Nothing was changed.' : section('Changes', [...CHANGES_HEAD, ...changes.map(changeRow)]),
+    section(
+      'Overrides and refusals',
+      decisions.map(({ atMs, kind, text }) => markdown`- ${dateAndTime(atMs)}, ${kind}: ${text}`),
+    ),
+    section(
+      'Interruptions',
+      interruptions.map(({ atMs, title }) => markdown`- ${dateAndTime(atMs)}: ${title}`),
+    ),
+    section(
+      'Snapshots',
+      snapshots.map(
+        ({ path, host, use, bytes, sha256 }) =>
+          markdown`- ${path}, ${use} on ${host}, ${formatBytes(bytes)}, SHA-256 of the database ${sha256}`,
+      ),
+    ),
+    section(
+      'Warnings',
+      warnings.map(warning => markdown`- Warning: ${warning}`),
+    ),
+  ];
+  return `${paragraphs.filter(paragraph => paragraph !== '').join('\n\n')}\n`;
+}
+
+const CHANGES_HEAD = ['| UTC | step | verdict | outcome | change |', '|---|---|---|---|---|'];
+
+function changeRow({ begunAtMs, title, host, verdicts, outcome, durationMs, diff, commands }: ReportedChange): string {
+  const time = dateAndTime(begunAtMs).slice(11, 19);
+  const verdict = [...new Set(verdicts.map(({ kind }) => (kind === 'refused' ? 'overridden' : kind)))].join(', ');
+  const took = durationMs === undefined ? '' : `, ${formatDuration(durationMs)}`;
+  const what = diff.length > 0 ? diff.map(changeLine) : commands.map(({ command }) => command);
+  return markdown`| ${time} | ${title}, on ${host} | ${verdict} | ${outcome}${took} | ${what.join('; ')} |`;
+}
+
+function section(title: string, lines: readonly string[]): string {
+  return lines.length === 0 ? '' : `### ${title}\n\n${lines.join('\n')}`;
+}
+
+/** A template whose values stay text: they can't begin a line, end a cell, or form a tag, a link or an emphasis. */
+function markdown(parts: TemplateStringsArray, ...values: readonly string[]): string {
+  const escaped = values.map(value =>
+    value
+      .replace(/[\\`*_[\]<>|&~$#]/g, '\\$&')
+      .split('\n')
+      .join(' ⏎ '),
+  );
+  return String.raw({ raw: parts }, ...escaped);
+}

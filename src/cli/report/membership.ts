@@ -1,0 +1,133 @@
+import { type StampedEvent, unreachable } from '../../core/event.ts';
+import type { MembershipView } from '../../core/guard.ts';
+import type { ReportedChange } from './changes.ts';
+
+type Member = MembershipView['members'][number];
+
+export type MemberState = 'leader' | 'voter' | 'learner' | 'not started' | 'down' | 'restarts' | 'stops' | 'absent';
+
+/** The cluster at one moment. */
+export interface ClusterState {
+  readonly atMs: number;
+  /** In the order of `MembershipHistory.members`. */
+  readonly members: readonly MemberState[];
+  /** Negative without a quorum. */
+  readonly faultTolerance: number;
+  /** What differs from the state before. */
+  readonly caption: string;
+  /** It was not read from the cluster: the guard expected it during a change. */
+  readonly isExpected: boolean;
+}
+
+export interface MembershipHistory {
+  readonly members: readonly string[];
+  readonly states: readonly ClusterState[];
+}
+
+interface Sample {
+  readonly atMs: number;
+  readonly view: MembershipView;
+  /** The hosts on which etcd is expected to restart or stop. */
+  readonly outage?: { readonly hosts: readonly string[]; readonly state: 'restarts' | 'stops' };
+  readonly isExpected?: true;
+}
+
+/** Each state of the run's cluster that differs from the one before. */
+export function membershipOf(events: readonly StampedEvent[], changes: readonly ReportedChange[]): MembershipHistory {
+  const readings = readingsOf(events);
+  const nameOf = namer(readings.flatMap(({ view }) => view.members));
+  const members = [...new Set(readings.flatMap(({ view }) => view.members.map(nameOf)))].toSorted();
+  const samples = [...readings, ...changes.flatMap(change => expectedDuring(change, readings))];
+  const states: ClusterState[] = [];
+  for (const { atMs, view, outage, isExpected = false } of samples.toSorted((a, b) => a.atMs - b.atMs)) {
+    const byName = new Map(view.members.map(member => [nameOf(member), member]));
+    const now = members.map(name => stateOf(byName.get(name), outage));
+    const caption = states.length === 0 ? 'first reading' : describeDifferences(members, states, now);
+    if (caption === '') continue;
+    states.push({ atMs, members: now, faultTolerance: view.quorumStatus.spareVoters, caption, isExpected });
+  }
+  return { members, states };
+}
+
+/** A playbook may look at other clusters too. The run's own is read first, and a restore keeps its addresses. */
+function readingsOf(events: readonly StampedEvent[]): readonly Sample[] {
+  const readings: Sample[] = [];
+  const peerUrls = new Set<string>();
+  for (const event of events) {
+    if ((event.type !== 'membership' && event.type !== 'seen') || !event.view) continue;
+    const { atMs, view } = event;
+    if (readings.length > 0 && !view.members.some(({ peerUrl }) => peerUrls.has(peerUrl))) continue;
+    for (const { peerUrl } of view.members) peerUrls.add(peerUrl);
+    readings.push({ atMs, view });
+  }
+  return readings;
+}
+
+/** A member has no name until it has started, so it goes by the name that it has later. */
+function namer(all: readonly Member[]): (member: Member) => string {
+  const named = all.filter(({ name }) => name !== '');
+  return ({ name, id, peerUrl }) =>
+    name || (named.find(other => other.id === id || other.peerUrl === peerUrl)?.name ?? peerUrl);
+}
+
+/** The cluster is not read in the middle of a change, which is when it is weakest. The verdicts say how weak. */
+function expectedDuring({ begunAtMs: atMs, verdicts }: ReportedChange, readings: readonly Sample[]): readonly Sample[] {
+  let view = readings.findLast(reading => reading.atMs <= atMs)?.view;
+  const samples: Sample[] = [];
+  for (const { risk, after } of verdicts) {
+    if (view && risk.kind === 'leadership') {
+      view = { ...view, members: view.members.map(member => ({ ...member, leader: member.id === risk.to })) };
+      samples.push({ atMs, view, isExpected: true });
+    } else if (view && after && risk.kind === 'service' && risk.effect !== 'restore') {
+      const outage = { hosts: risk.hosts, state: risk.effect === 'restart' ? 'restarts' : 'stops' } as const;
+      samples.push({ atMs, view: { ...view, quorumStatus: after }, outage, isExpected: true });
+    }
+  }
+  return samples;
+}
+
+function stateOf(member: Member | undefined, outage: Sample['outage']): MemberState {
+  if (!member) return 'absent';
+  if (member.name === '') return 'not started';
+  if (member.health !== 'healthy') return 'down';
+  if (outage?.hosts.includes(member.name)) return outage.state;
+  return member.leader ? 'leader' : member.role;
+}
+
+function describeDifferences(
+  names: readonly string[],
+  earlier: readonly ClusterState[],
+  now: readonly MemberState[],
+): string {
+  const clauses = names.flatMap((name, i) => {
+    const past = earlier.map(({ members }) => members[i]);
+    const to = now[i] ?? 'absent';
+    if (past.at(-1) === to) return [];
+    const from = past.findLast(state => state !== 'restarts' && state !== 'stops') ?? 'absent';
+    return [`${name} ${transition(from, to)}`];
+  });
+  return clauses.join('; ');
+}
+
+function transition(from: MemberState, to: MemberState): string {
+  if (from === to) return to === 'down' ? 'is down' : 'is back';
+  if (to === 'absent') return 'is removed';
+  if (from === 'absent') return 'is added';
+  switch (to) {
+    case 'leader':
+      return 'becomes the leader';
+    case 'voter':
+      if (from === 'leader') return 'is a follower';
+      return from === 'learner' ? 'is promoted' : 'is up';
+    case 'learner':
+      return 'is up';
+    case 'down':
+    case 'not started':
+      return `is ${to}`;
+    case 'restarts':
+    case 'stops':
+      return to;
+    default:
+      return unreachable(to);
+  }
+}

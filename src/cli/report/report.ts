@@ -1,0 +1,125 @@
+// What the report of a run says. html.ts and markdown.ts only decide how it looks.
+import type { RunResult, StampedEvent } from '../../core/event.ts';
+import { refusalsOf } from '../../core/guard.ts';
+import { isMap } from '../../core/value.ts';
+import type { Header } from '../../runner/journal/format.ts';
+import type { JournalContents } from '../../runner/journal/read.ts';
+import { MASK } from '../../runner/masking/mask.ts';
+import { memberNames, quorumLine } from '../output/membership.ts';
+import { formatDuration } from '../output/text/format.ts';
+import { withVisibleText } from '../output/text/visible-events.ts';
+import { changesOf, type ReportedChange, stepTitle } from './changes.ts';
+import { type MembershipHistory, membershipOf } from './membership.ts';
+import { killedAt, type TimelineEntry, timelineOf } from './timeline.ts';
+
+export interface RunReport {
+  readonly playbook: string;
+  readonly outcome: RunResult | 'running' | 'killed';
+  /** Why it did not succeed. */
+  readonly message?: string;
+  /** Who, when and why. */
+  readonly facts: readonly { readonly label: string; readonly text: string }[];
+  readonly membership: MembershipHistory;
+  readonly timeline: readonly TimelineEntry[];
+  readonly changes: readonly ReportedChange[];
+  readonly decisions: readonly Decision[];
+  readonly snapshots: readonly Snapshot[];
+  readonly warnings: readonly string[];
+}
+
+/** A refusal, or a decision of the user against a check. */
+interface Decision {
+  readonly atMs: number;
+  readonly kind: 'override' | 'refusal';
+  readonly text: string;
+}
+
+interface Snapshot {
+  readonly atMs: number;
+  readonly use: 'taken' | 'checked';
+  readonly host: string;
+  readonly path: string;
+  readonly sha256: string;
+  readonly bytes: number;
+  /** 0 if it is unknown. */
+  readonly revision: number;
+}
+
+/** The journal holds no secrets, so neither does the report. */
+export function reportOf({ header, events }: JournalContents, isRunning: boolean): RunReport {
+  const last = events.at(-1);
+  const end = last?.type === 'run-ended' && !isRunning ? last : undefined;
+  const changes = changesOf(events);
+  const decisions = [...events.flatMap(decisionIn), ...changes.flatMap(overridesOf)];
+  const snapshots = Map.groupBy(events.flatMap(snapshotIn), ({ path, sha256 }) => `${sha256} ${path}`);
+  return withVisibleText({
+    playbook: header.about.playbook,
+    outcome: end?.outcome ?? (isRunning ? 'running' : 'killed'),
+    ...(end?.error && { message: end.error.message }),
+    facts: factsOf(header, events, end !== undefined),
+    membership: membershipOf(events, changes),
+    timeline: [...timelineOf(events), ...(isRunning ? [] : killedAt(last))],
+    changes,
+    decisions: decisions.toSorted((a, b) => a.atMs - b.atMs),
+    snapshots: [...snapshots.values()].flatMap(same => same.slice(0, 1)),
+    warnings: events.flatMap(event => (event.type === 'warning' ? [event.message] : [])),
+  });
+}
+
+/** `2026-04-01 08:30:00 UTC`. */
+export function dateAndTime(atMs: number): string {
+  return `${new Date(atMs).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
+}
+
+function factsOf({ run, about }: Header, events: readonly StampedEvent[], hasEnded: boolean): RunReport['facts'] {
+  const [first, last] = [events[0], events.at(-1)];
+  const inputs = [
+    ...Object.entries(about.inputs).map(
+      ([name, value]) => `${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`,
+    ),
+    ...about.secrets.map(name => `${name}=${MASK}`),
+  ];
+  const readings = events.filter(event => event.type === 'membership');
+  const [before, after] = [readings[0], readings.at(-1)].map(
+    reading => reading && `${memberNames(reading.view)}: ${quorumLine(reading.view.quorumStatus)}`,
+  );
+  const texts = {
+    Note: about.options.note,
+    Run: run,
+    By: `${about.user} on ${about.host}, with quorate ${about.version}`,
+    Inputs: inputs.join('\n'),
+    Started: first && dateAndTime(first.atMs),
+    [hasEnded ? 'Ended' : 'Last record']:
+      first && last && `${dateAndTime(last.atMs)}, after ${formatDuration(last.atMs - first.atMs)}`,
+    'Members before': before,
+    [readings.at(-1)?.moment === 'after' && hasEnded ? 'Members after' : 'Members last seen']: after,
+  };
+  return Object.entries(texts).flatMap(([label, text]) => (text ? [{ label, text }] : []));
+}
+
+/** A refused change is begun only if the user has allowed each of its risks. */
+function overridesOf({ begunAtMs: atMs, title, verdicts }: ReportedChange): readonly Decision[] {
+  return verdicts
+    .flatMap(refusalsOf)
+    .map(({ name, reason }) => ({ atMs, kind: 'override', text: `--allow ${name} for “${title}”: ${reason}` }));
+}
+
+function decisionIn(event: StampedEvent): readonly Decision[] {
+  const { atMs } = event;
+  if (event.type === 'run-ended' && event.outcome === 'refused')
+    return [{ atMs, kind: 'refusal', text: event.error?.message ?? 'the run was refused' }];
+  if (event.type === 'rechecked' && !event.holds)
+    return [{ atMs, kind: 'override', text: '--allow cluster-changed: resumed although its checks no longer held' }];
+  if (event.type !== 'decided' || event.how === 'record') return [];
+  const decided = event.decision === 'done' ? 'declared done' : 'run again';
+  const how = event.how === 'typed' ? 'at the prompt' : `with ${event.how}`;
+  return [{ atMs, kind: 'override', text: `the interrupted task “${stepTitle(event.where)}” was ${decided} ${how}` }];
+}
+
+function snapshotIn(event: StampedEvent): readonly Snapshot[] {
+  if (event.type !== 'ended' || !event.where.module.startsWith('etcd_snapshot') || !isMap(event.result)) return [];
+  const { path, sha256, size, revision, host = event.where.on } = event.result;
+  if (typeof path !== 'string' || typeof sha256 !== 'string' || typeof host !== 'string') return [];
+  const use = event.status === 'changed' ? 'taken' : 'checked';
+  return [{ atMs: event.atMs, use, host, path, sha256, bytes: Number(size), revision: Number(revision) }];
+}

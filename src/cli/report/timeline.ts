@@ -1,0 +1,67 @@
+import type { StampedEvent } from '../../core/event.ts';
+import { countOf, titleWithItem } from '../output/text/format.ts';
+
+/** A phase or a task, or a moment of the run if it has no duration. */
+export interface TimelineEntry {
+  readonly atMs: number;
+  readonly title: string;
+  readonly durationMs?: number;
+  readonly kind: 'moment' | 'interruption' | 'checked' | 'changed' | 'failed';
+}
+
+type Ended = Extract<StampedEvent, { type: 'ended' }>;
+
+const CONFIRMATIONS = { '--yes': 'Confirmed with --yes', typed: 'Confirmed at the prompt' };
+
+/** The phases of a run, or its tasks where it has no phases, between its start, its interruptions and its end. */
+export function timelineOf(events: readonly StampedEvent[]): readonly TimelineEntry[] {
+  const entries: TimelineEntry[] = [];
+  for (const [i, event] of events.entries()) {
+    if (event.type !== 'ended') entries.push(...momentsOf(event, events[i - 1], i === events.length - 1));
+    else if (event.status !== 'skipped') addStep(entries, event);
+  }
+  return entries;
+}
+
+/** Neighbours of the same title become one entry. */
+function addStep(entries: TimelineEntry[], event: Ended): void {
+  const { phase, name, within } = event.where;
+  const title = phase ?? titleWithItem(name, within);
+  const last = entries.at(-1);
+  const same = last?.title === title && last.durationMs !== undefined ? entries.pop() : undefined;
+  const atMs = same?.atMs ?? event.atMs - event.durationMs;
+  const kind = kindOf(event);
+  const isGraver = kind === 'failed' || same?.kind === 'checked';
+  entries.push({ atMs, title, durationMs: event.atMs - atMs, kind: same && !isGraver ? same.kind : kind });
+}
+
+function kindOf({ status }: Ended): TimelineEntry['kind'] {
+  if (status === 'failed' || status === 'unreachable') return 'failed';
+  return status === 'changed' ? 'changed' : 'checked';
+}
+
+function momentsOf(event: StampedEvent, before: StampedEvent | undefined, isLast: boolean): readonly TimelineEntry[] {
+  const { atMs } = event;
+  switch (event.type) {
+    case 'run-started':
+      return [{ atMs, title: 'Started', kind: 'moment' }];
+    case 'confirmed':
+      return event.how === '--allow' ? [] : [{ atMs, title: CONFIRMATIONS[event.how], kind: 'moment' }];
+    case 'resumed': {
+      const title = `Resumed, with ${countOf(event.done, 'task')} done`;
+      return [...killedAt(before), { atMs, title, kind: 'interruption' }];
+    }
+    case 'cluster-changed':
+      return [{ atMs, title: `The cluster has changed: ${event.differences.join('; ')}`, kind: 'interruption' }];
+    case 'run-ended':
+      return [{ atMs, title: `Ended: ${event.outcome}`, kind: isLast ? 'moment' : 'interruption' }];
+    default:
+      return [];
+  }
+}
+
+/** `last` is the last event of a process. */
+export function killedAt(last: StampedEvent | undefined): readonly TimelineEntry[] {
+  if (!last || last.type === 'run-ended') return [];
+  return [{ atMs: last.atMs, title: 'Killed: its process recorded nothing after this', kind: 'interruption' }];
+}

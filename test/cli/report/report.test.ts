@@ -1,0 +1,91 @@
+import { globSync, readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { markdownReport } from '../../../src/cli/report/markdown.ts';
+import { site } from '../../support/cli.ts';
+import { memoryCluster } from '../../support/memory-cluster/cluster.ts';
+import { runOn } from '../../support/memory-cluster/runs.ts';
+import { extendedWithKill, reportFrom, reportFullOf } from './runs.ts';
+
+describe('a run that was killed and resumed', async () => {
+  const { killed, all } = await extendedWithKill();
+  const report = reportFrom(all);
+
+  test('has the membership from one voter to three, with the restart that costs the quorum', () => {
+    const { members, states } = report.membership;
+    expect(members).toEqual(['node001', 'node002', 'node003']);
+    expect(states[0]).toMatchObject({ members: ['leader', 'absent', 'absent'], faultTolerance: 0 });
+    expect(states.at(-1)).toMatchObject({ faultTolerance: 1, isExpected: false });
+    expect(states.find(({ faultTolerance }) => faultTolerance < 0)).toMatchObject({
+      members: ['restarts', 'not started', 'absent'],
+      isExpected: true,
+    });
+    expect(states.map(({ caption }) => caption)).toContain('node003 is promoted');
+  });
+
+  test('lists the interrupted change once, with its verdict and its command', () => {
+    const adding = report.changes.filter(({ commands }) => commands.some(it => it.command.includes('add node002')));
+    expect(adding).toMatchObject([{ outcome: 'made, as the resume found', verdicts: [{ kind: 'safe' }] }]);
+  });
+
+  test('tells of the kill and the resume', () => {
+    const interruptions = report.timeline.filter(({ kind }) => kind === 'interruption');
+    expect(interruptions.map(({ title }) => title.slice(0, 6))).toEqual(['Killed', 'Resume']);
+  });
+
+  test('claims nothing about the interrupted change before the resume', () => {
+    const { outcome, changes, facts } = reportFrom(killed);
+    expect([outcome, changes.at(-1)?.outcome]).toEqual(['killed', 'interrupted, outcome unknown']);
+    expect(facts.map(({ label }) => label)).toEqual(expect.arrayContaining(['Last record', 'Members last seen']));
+  });
+
+  test('has the checksum of each snapshot', () => {
+    expect(report.snapshots[0]).toMatchObject({ use: 'taken', sha256: expect.stringMatching(/^[0-9a-f]{64}$/) });
+  });
+});
+
+describe('stopping the only voter', () => {
+  const STOP = '- hosts: node001\n  tasks:\n    - systemd_service: { name: etcd, state: stopped }\n';
+  const reportWith = async (allow: readonly string[]) =>
+    reportFrom((await runOn(await memoryCluster({ voters: 1 }), STOP, {}, { allow })).events);
+
+  test('is a refusal', async () => {
+    expect(await reportWith([])).toMatchObject({ outcome: 'refused', changes: [], decisions: [{ kind: 'refusal' }] });
+  });
+
+  test('is an override with --allow', async () => {
+    const { decisions } = await reportWith(['quorum-lost']);
+    expect(decisions).toMatchObject([{ kind: 'override', text: expect.stringContaining('--allow quorum-lost') }]);
+  });
+});
+
+test('a task with no_log leaves no command', async () => {
+  const playbook =
+    '- hosts: headnode\n  tasks:\n    - etcd_snapshot: { directory: /cm/shared/backup }\n      no_log: true\n';
+  const { events } = await runOn(await memoryCluster({ voters: 3 }), playbook);
+  expect(reportFrom(events).changes).toMatchObject([{ commands: [], outcome: 'made' }]);
+});
+
+test('in Markdown, text forms no link, tag, cell or heading', async () => {
+  const text = markdownReport(await reportFullOf('[a](b) <img> | *c* `d`\n# e'));
+  expect(text).toContain('\\[a\\](b) \\<img\\> \\| \\*c\\* \\`d\\`');
+  expect(text).not.toMatch(/\[a\]|<img>|\*c\*|`d`|^\\?# e/m);
+});
+
+test.each(globSync('test/compatibility/releases/*/runs/*/journal.jsonl'))('%s gives a report', async path => {
+  const journal = readFileSync(path, 'utf8');
+  const here = await site({ 'state/runs/old/journal.jsonl': journal });
+  try {
+    expect((await here.quorate('report', 'last', '--output', 'report.html')).exitCode).toBe(0);
+    const page = readFileSync(`${here.folder}/report.html`, 'utf8');
+    const { stdout } = await here.quorate('report', 'old');
+    expect(page).toMatch(/^<!doctype html>/);
+    expect(stdout).toMatch(/^## /);
+    for (const text of [page, stdout]) {
+      expect(text).not.toMatch(/undefined|NaN|\[object/);
+      for (const [, sha256 = ''] of journal.matchAll(/"sha256":"(\w+)"/g)) expect(text).toContain(sha256);
+    }
+    expect((await here.quorate('report', 'old', '--output', 'no/such/folder')).exitCode).toBe(4);
+  } finally {
+    await here.remove();
+  }
+});
