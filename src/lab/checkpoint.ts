@@ -2,11 +2,10 @@ import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promise
 import { join } from 'node:path';
 import { type Lab, powerOff, powerOn } from './hosts.ts';
 import { must } from './machine.ts';
-import { isHeadNode } from './names.ts';
 import { hostPaths, type LabPaths } from './paths.ts';
 import { LabProblem } from './problem.ts';
 import { servesEtcd, waitForEtcd, waitForSsh } from './readiness.ts';
-import { nameOption } from './record.ts';
+import { mayRunEtcd, nameOption } from './record.ts';
 
 /** The description of a checkpoint, stored beside its copies. */
 interface CheckpointNote {
@@ -70,7 +69,7 @@ export async function checkpointNames(paths: LabPaths): Promise<string[]> {
 }
 
 async function hostsServing(lab: Lab): Promise<string[]> {
-  const nodes = lab.record.hosts.filter(host => host.power === 'on' && !isHeadNode(host));
+  const nodes = lab.record.hosts.filter(host => host.power === 'on' && mayRunEtcd(lab.record, host));
   const serving = await Promise.all(nodes.map(async host => ((await servesEtcd(lab, host)) ? [host.name] : [])));
   return serving.flat();
 }

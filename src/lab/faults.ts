@@ -26,13 +26,14 @@ export const faults = [
 ] as const;
 export type Fault = (typeof faults)[number];
 
-/** Of these the head node has none: it runs no etcd, and its disk is what makes the lab one. */
-const nodesOnly: readonly Fault[] = ['wipe', 'kill-etcd', 'freeze-etcd', 'thaw-etcd'];
+const faultsOfEtcd: readonly Fault[] = ['kill-etcd', 'freeze-etcd', 'thaw-etcd'];
 
 /** Applies the fault and returns a line about the new state. */
 export async function inflict(lab: Lab, fault: Fault, hostName: string): Promise<string> {
   const { machine, record, paths } = lab;
-  const host = nodesOnly.includes(fault) ? nodeOf(record, hostName) : hostOf(record, hostName);
+  // The disk of the head node is what makes the lab one.
+  const isForNodes = fault === 'wipe' || (faultsOfEtcd.includes(fault) && !record.members.includes(hostName));
+  const host = isForNodes ? nodeOf(record, hostName) : hostOf(record, hostName);
   const { name } = host;
   const powerOnCommand = `quorate lab fault power-on ${name}${nameOption(record.name)}`;
   switch (fault) {

@@ -1,8 +1,10 @@
 import { mkdir, rm } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { hostProcesses } from './cleanup.ts';
 import { commonDirectories, headNodes } from './head-nodes.ts';
 import { boot, findLeader, isAlive } from './host-process.ts';
 import { readIdentities } from './identity.ts';
+import { etcdHome } from './image/files.ts';
 import { inHostArgv } from './in-host.ts';
 import { type Finished, type Machine, must, type RunOptions } from './machine.ts';
 import { connectHost, disconnectHost } from './network.ts';
@@ -10,6 +12,7 @@ import { hostPaths, type LabPaths } from './paths.ts';
 import { LabProblem } from './problem.ts';
 import { hostFiles, provision } from './provision.ts';
 import { type HostRecord, type LabRecord, nameOption, writeRecord } from './record.ts';
+import { lacksEtcd } from './site/traits.ts';
 
 /** One lab, and the machine it is on. */
 export interface Lab {
@@ -28,6 +31,13 @@ export async function provisionHost(lab: Lab, host: HostRecord): Promise<void> {
     hosts.map(one => one.name),
   );
   await provision(paths.upper, hostFiles({ ...lab.record, lab: name, host, hosts, identities }));
+  if (lacksEtcd(lab.record, host)) await hideFromImage(lab, join(paths.upper, etcdHome));
+}
+
+/** In the upper directory of an overlay, the device 0:0 hides what the image has at that path. */
+async function hideFromImage({ machine, record }: Lab, path: string): Promise<void> {
+  await mkdir(dirname(path), { recursive: true });
+  await must(machine, ['mknod', path, 'c', '0', '0'], { lab: record.name });
 }
 
 /** Switches hosts on; they answer some time later. */
@@ -43,7 +53,7 @@ export async function powerOn(lab: Lab, hosts: readonly HostRecord[]): Promise<v
       image: {
         root: record.imageRoot,
         etcdVersion: record.etcdVersion,
-        ...(record.etcdPrograms === undefined ? {} : { etcdPrograms: record.etcdPrograms }),
+        ...(record.etcdPrograms === undefined || lacksEtcd(record, host) ? {} : { etcdPrograms: record.etcdPrograms }),
       },
       paths: hostPaths(paths, host.name),
       common: commonDirectories(paths, host.name, headNodes(record.hosts).length),

@@ -6,9 +6,11 @@ import { API_SERVER_PROGRAM } from './host-process.ts';
 import { type Identities, machineId } from './identity.ts';
 import { bashrc, CURRENT_ETCD, etcdConfigDirectory } from './image/files.ts';
 import { type HostName, isHeadNode } from './names.ts';
+import { loginSettings, olderPrograms, proxySettings } from './site/files.ts';
+import { etcdClusterOf, lacksEtcd, type Site } from './site/traits.ts';
 import { environmentModules, MODULE_DIRECTORY } from './standin/cmdaemon/environment-module.ts';
 import { DATABASE } from './standin/head-role.ts';
-import { ETCD_CLUSTER, type EtcdPorts } from './standin/state.ts';
+import type { EtcdPorts } from './standin/state.ts';
 
 /** A file of a host's own; `mode` is that of the file, directories are 0755 unless they are named. */
 export type HostFile =
@@ -20,6 +22,8 @@ export interface HostPlan {
   readonly lab: string;
   readonly host: HostName;
   readonly hosts: readonly HostName[];
+  readonly members: readonly string[];
+  readonly site: Site;
   readonly identities: Identities;
   readonly etcdVersion: string;
   readonly bcmVersion: string;
@@ -37,13 +41,14 @@ export function hostFiles(plan: HostPlan): HostFile[] {
     { path: '/etc/hostname', text: `${host.name}\n` },
     { path: '/etc/machine-id', text: `${machineId(lab, host.name)}\n`, mode: 0o444 },
     { path: '/etc/hosts', text: hostsFile(hosts) },
-    { path: CURRENT_ETCD, linkTo: plan.etcdVersion },
+    ...(lacksEtcd(plan, host) ? [] : [{ path: CURRENT_ETCD, linkTo: plan.etcdVersion }]),
+    ...olderPrograms(plan.site),
     // Dozens of etcd share the machine's few cores; each would keep a thread a core busy looking for work.
     { path: '/etc/systemd/system.conf.d/practice.conf', text: '[Manager]\nDefaultEnvironment=GOMAXPROCS=1\n' },
     { path: '/etc/ssh/ssh_host_ed25519_key', text: key.privateKey, mode: 0o600 },
     { path: '/etc/ssh/ssh_host_ed25519_key.pub', text: `${key.publicKey}\n` },
     { path: '/root', directory: 0o700 },
-    { path: '/root/.bashrc', text: `${bashrc}${moduleOverSsh}` },
+    { path: '/root/.bashrc', text: `${bashrc}${moduleOverSsh}${loginSettings(plan.site)}` },
     { path: '/root/.ssh', directory: 0o700 },
     { path: '/root/.ssh/authorized_keys', text: `${identities.root.publicKey}\n`, mode: 0o600 },
     { path: RELEASE_FILE, text: `Cluster Manager ${plan.bcmVersion}\n` },
@@ -102,19 +107,23 @@ function knownHosts(hosts: readonly HostName[], identities: Identities): string 
   return [...lines, ''].join('\n');
 }
 
-function moduleFiles({ host, etcdVersion: version, etcdPorts }: HostPlan): HostFile[] {
+function moduleFiles(plan: HostPlan): HostFile[] {
+  const { host, site, etcdVersion: version, etcdPorts } = plan;
+  // There CMDaemon writes the module when it gives a host the role.
+  if (site.includes('cluster-name') || lacksEtcd(plan, host)) return [];
+  const cluster = etcdClusterOf(site);
   // On the head node there is no local member to point at.
   const endpoints = isHeadNode(host) ? [] : [`https://${host.ip}:${etcdPorts.client}`];
   return [
     {
       path: `${MODULE_DIRECTORY}/.modulerc`,
-      text: `#%Module1.0\nmodule-version etcd/${ETCD_CLUSTER}/${version} default\n`,
+      text: `#%Module1.0\nmodule-version etcd/${cluster}/${version} default\n`,
     },
-    ...environmentModules({ cluster: ETCD_CLUSTER, version, endpoints }),
+    ...environmentModules({ cluster, version, endpoints }),
   ];
 }
 
-function headNodeFiles({ hosts, identities, controlPlane }: HostPlan): HostFile[] {
+function headNodeFiles({ hosts, identities, controlPlane, site }: HostPlan): HostFile[] {
   return [
     { path: '/root/.ssh/id_ed25519', text: identities.root.privateKey, mode: 0o600 },
     { path: '/root/.ssh/id_ed25519.pub', text: `${identities.root.publicKey}\n` },
@@ -126,24 +135,34 @@ function headNodeFiles({ hosts, identities, controlPlane }: HostPlan): HostFile[
           { path: etcdConfigDirectory, linkTo: `${DATABASE}/etcd` },
         ]),
     { path: '/etc/pdsh/rcmd_default', text: 'ssh\n' },
-    { path: '/usr/local/bin/quorate', text: wrapper('/opt/quorate/dist/quorate.js'), mode: 0o755 },
+    { path: '/usr/local/bin/quorate', text: wrapper('/opt/quorate/dist/quorate.js', proxySettings(site)), mode: 0o755 },
     { path: '/cm/local/apps/cmd/bin/cmsh', text: wrapper('--no-warnings /opt/quorate/dist/cmsh.js'), mode: 0o755 },
     { path: '/usr/local/bin/cmsh', linkTo: '/cm/local/apps/cmd/bin/cmsh' },
     { path: CMHA, text: wrapper('--no-warnings /opt/quorate/dist/cmha.js'), mode: 0o755 },
     { path: '/usr/local/bin/cmha', linkTo: CMHA },
     ...service('cmd', 'CMDaemon', '/opt/quorate/dist/cmdaemon.js'),
-    ...(controlPlane.length === 0 ? [] : kubernetesFiles(hosts.filter(({ name }) => controlPlane.includes(name)))),
+    ...(controlPlane.length === 0
+      ? []
+      : kubernetesFiles(
+          hosts.filter(({ name }) => controlPlane.includes(name)),
+          site,
+        )),
   ];
 }
 
 /** As a site's public notes have it. */
 const CMHA = '/cm/local/apps/cluster-tools/bin/cmha';
 
-const wrapper = (program: string): string => `#!/bin/sh\nexec /opt/quorate-node ${program} "$@"\n`;
+const wrapper = (program: string, settings = ''): string =>
+  `#!/bin/sh\n${settings}exec /opt/quorate-node ${program} "$@"\n`;
 
 /** Of the head node with BCM 10 and 11. */
-const kubernetesFiles = (controlPlane: readonly HostName[]): HostFile[] => [
-  { path: KUBEADM_MANAGE, text: wrapper('--no-warnings /opt/quorate/dist/cm-kubeadm-manage.js'), mode: 0o755 },
+const kubernetesFiles = (controlPlane: readonly HostName[], site: Site): HostFile[] => [
+  {
+    path: site.includes('no-kubeadm-manage') ? '/root/cm-kubeadm-manage' : KUBEADM_MANAGE,
+    text: wrapper('--no-warnings /opt/quorate/dist/cm-kubeadm-manage.js'),
+    mode: 0o755,
+  },
   ...service('nginx', 'NGINX', `/opt/quorate/dist/api-server-proxy.js ${controlPlane.map(({ ip }) => ip).join(' ')}`),
 ];
 

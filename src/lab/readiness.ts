@@ -3,6 +3,8 @@ import { type Lab, runIn } from './hosts.ts';
 import { etcdBinDirectory, etcdConfigDirectory } from './image/files.ts';
 import { LabProblem } from './problem.ts';
 import { type HostRecord, type LabRecord, nameOption } from './record.ts';
+import { etcdClusterOf } from './site/traits.ts';
+import { clientCertificate } from './standin/cmdaemon/environment-module.ts';
 import { STATE_FILE } from './standin/state.ts';
 
 const pollMs = 100;
@@ -53,7 +55,8 @@ export function servesEtcd(lab: Lab, host: HostRecord): Promise<boolean> {
 }
 
 /** etcdctl of the host's own etcd with all it needs said on the command line. */
-function etcdctlArgv({ etcdVersion, etcdPorts }: LabRecord, ip: string, command: readonly string[]): string[] {
+function etcdctlArgv({ etcdVersion, etcdPorts, site }: LabRecord, ip: string, command: readonly string[]): string[] {
+  const cluster = etcdClusterOf(site);
   return [
     ...[
       'env',
@@ -61,9 +64,9 @@ function etcdctlArgv({ etcdVersion, etcdPorts }: LabRecord, ip: string, command:
       `${etcdBinDirectory(etcdVersion)}/etcdctl`,
       `--endpoints=https://${ip}:${etcdPorts.client}`,
     ],
-    `--cacert=${etcdConfigDirectory}/etcdca-kube-default.pem`,
-    `--cert=${etcdConfigDirectory}/client.pem`,
-    `--key=${etcdConfigDirectory}/client.key`,
+    `--cacert=${etcdConfigDirectory}/etcdca-${cluster}.pem`,
+    `--cert=${clientCertificate(cluster)}.pem`,
+    `--key=${clientCertificate(cluster)}.key`,
     ...['--dial-timeout=1s', '--command-timeout=2s', ...command],
   ];
 }

@@ -4,6 +4,7 @@ import { type HostName, isHeadNode } from './names.ts';
 import { type LabPaths, labsDirectory } from './paths.ts';
 import { LabProblem } from './problem.ts';
 import { releases } from './releases.ts';
+import type { Site } from './site/traits.ts';
 import type { EtcdPorts, Profile } from './standin/state.ts';
 
 export interface HostRecord extends HostName {
@@ -24,6 +25,7 @@ export interface LabRecord {
   readonly hosts: HostRecord[];
   /** The nodes that are etcd members at first. */
   readonly members: readonly string[];
+  readonly site: Site;
   readonly profile: Profile;
   /** Factor on the delays that the vendor's article shows. */
   readonly scale: number;
@@ -46,7 +48,7 @@ export async function writeRecord(paths: LabPaths, record: LabRecord): Promise<v
 }
 
 /** What a lab is that was made before its record told. */
-const asBefore = { bcmVersion: releases['9'].version, etcdPorts: releases['9'].ports, controlPlane: [] };
+const asBefore = { bcmVersion: releases['9'].version, etcdPorts: releases['9'].ports, controlPlane: [], site: [] };
 
 export async function readRecord(paths: LabPaths): Promise<LabRecord | undefined> {
   const text = await readFile(paths.record, 'utf8').catch(() => undefined);
@@ -74,6 +76,10 @@ export function hostOf(record: LabRecord, host: string): HostRecord {
   const names = record.hosts.map(one => one.name).join(', ');
   throw new LabProblem('usage', `lab "${record.name}" has no host "${host}": it has ${names}`);
 }
+
+/** Nodes may, and a head node that was a member at first. */
+export const mayRunEtcd = ({ members }: LabRecord, host: HostName): boolean =>
+  !isHeadNode(host) || members.includes(host.name);
 
 export function nodeOf(record: LabRecord, host: string): HostRecord {
   const found = hostOf(record, host);

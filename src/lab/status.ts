@@ -1,8 +1,7 @@
 import { checkpointNames } from './checkpoint.ts';
 import { isOn, type Lab, runIn } from './hosts.ts';
-import { isHeadNode } from './names.ts';
 import { servesEtcd } from './readiness.ts';
-import type { HostRecord } from './record.ts';
+import { type HostRecord, mayRunEtcd } from './record.ts';
 
 /** A host as it is now. */
 interface HostStatus {
@@ -46,7 +45,7 @@ export function unfinishedStatus(name: string): LabStatus {
 async function hostStatus(lab: Lab, host: HostRecord): Promise<HostStatus> {
   const { name, ip, cut } = host;
   if (!(await isOn(host))) return { name, ip, power: 'off', cut };
-  if (isHeadNode(host)) return { name, ip, power: 'on', cut };
+  if (!mayRunEtcd(lab.record, host)) return { name, ip, power: 'on', cut };
   const etcd = await etcdState(lab, host).catch(async error => {
     if (await isOn(host)) throw error;
     // It went off while it was asked.
@@ -57,7 +56,7 @@ async function hostStatus(lab: Lab, host: HostRecord): Promise<HostStatus> {
 
 async function etcdState(lab: Lab, host: HostRecord): Promise<string> {
   const unit = await runIn(lab, host, [
-    'systemctl',
+    '/usr/bin/systemctl',
     'show',
     '--property=ActiveState,LoadState',
     '--value',

@@ -14,6 +14,7 @@ import { LabProblem } from './problem.ts';
 import { waitForBcm, waitForEtcd, waitForSsh } from './readiness.ts';
 import { type LabRecord, nameOption, readRecord, writeRecord } from './record.ts';
 import { type ReleaseName, releases } from './releases.ts';
+import { firstMembers, type Site } from './site/traits.ts';
 import { initialState, type Profile, STATE_FILE } from './standin/state.ts';
 import { readWatchers, watchersProblem } from './watchers.ts';
 
@@ -29,6 +30,7 @@ export interface UpOptions {
   /** Another etcd than that of the machine's own Debian. */
   readonly etcd?: EtcdChoice;
   readonly bcm: ReleaseName;
+  readonly site: Site;
   /** A real kube-apiserver, instead of the stand-in. */
   readonly apiServerProgram?: string;
 }
@@ -118,7 +120,7 @@ async function make(machine: Machine, options: UpOptions): Promise<void> {
   const paths = labPaths(machine.stateDir, options.name);
   const { nodes } = options;
   const heads = [headNode, secondHeadNode].slice(0, options.heads);
-  const members = nodes.slice(0, options.members).map(node => node.name);
+  const members = firstMembers(options.site, nodes, options.members);
   const release = releases[options.bcm];
   const record: LabRecord = {
     format: 1,
@@ -126,6 +128,7 @@ async function make(machine: Machine, options: UpOptions): Promise<void> {
     phase: 'making',
     hosts: [...heads, ...nodes].map(host => ({ ...host, power: 'off', cut: false })),
     members,
+    site: options.site,
     profile: options.profile,
     scale: options.scale,
     etcdVersion: image.etcdVersion,
@@ -164,10 +167,11 @@ async function make(machine: Machine, options: UpOptions): Promise<void> {
   await waitForBcm(lab, 60_000);
   await phase('BCM');
   phase.report();
+  if (options.site.length > 0) machine.say(`the site has these traits: ${options.site.join(', ')}`);
 }
 
 async function writeStandinState(lab: Lab, heads: readonly HostName[], nodes: readonly HostName[]): Promise<void> {
-  const { members, profile, scale, etcdVersion, bcmVersion, etcdPorts: ports, controlPlane } = lab.record;
+  const { members, site, profile, scale, etcdVersion, bcmVersion, etcdPorts: ports, controlPlane } = lab.record;
   const [, secondHeadnode] = heads;
   const second = secondHeadnode === undefined ? {} : { secondHeadnode };
   const state = initialState({
@@ -175,6 +179,7 @@ async function writeStandinState(lab: Lab, heads: readonly HostName[], nodes: re
     headnode: headNode,
     ...second,
     members,
+    site,
     profile,
     scale,
     etcdVersion,

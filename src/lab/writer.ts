@@ -6,6 +6,8 @@ import { readFile } from 'node:fs/promises';
 import process from 'node:process';
 import { parseArgs, promisify } from 'node:util';
 import { after } from '../core/timer.ts';
+import { etcdConfigDirectory } from './image/files.ts';
+import { clientCertificate } from './standin/cmdaemon/environment-module.ts';
 import { hashOf, type Voter } from './writer/answers.ts';
 import { check, readAcknowledgements } from './writer/check.ts';
 import { openGateway } from './writer/gateway.ts';
@@ -15,7 +17,7 @@ const { positionals, values } = parseArgs({
   allowPositionals: true,
   options: {
     endpoints: { type: 'string' },
-    certs: { type: 'string', default: '/cm/local/apps/etcd/var/etc' },
+    cluster: { type: 'string', default: 'kube-default' },
     etcdctl: { type: 'string', default: 'etcdctl' },
     log: { type: 'string' },
     prefix: { type: 'string', default: 'quorate-writer' },
@@ -24,20 +26,21 @@ const { positionals, values } = parseArgs({
     seconds: { type: 'string' },
   },
 });
-const { endpoints: list, log, prefix, certs } = values;
+const { endpoints: list, log, prefix, cluster } = values;
 const [verb] = positionals;
 if (list === undefined || log === undefined || (verb !== 'run' && verb !== 'check')) {
   process.stderr.write(
-    'usage: writer run|check --endpoints URL,URL --log FILE [--certs DIRECTORY] [--etcdctl PROGRAM] [--seconds N]\n',
+    'usage: writer run|check --endpoints URL,URL --log FILE [--cluster NAME] [--etcdctl PROGRAM] [--seconds N]\n',
   );
   process.exit(2);
 }
 const endpoints = list.split(',');
-const gateway = await openGateway({
-  ca: `${certs}/etcdca-kube-default.pem`,
-  cert: `${certs}/client.pem`,
-  key: `${certs}/client.key`,
-});
+const tls = {
+  ca: `${etcdConfigDirectory}/etcdca-${cluster}.pem`,
+  cert: `${clientCertificate(cluster)}.pem`,
+  key: `${clientCertificate(cluster)}.key`,
+};
+const gateway = await openGateway(tls);
 process.exitCode = verb === 'run' ? await run(log) : await verify(log);
 gateway.close();
 
@@ -75,9 +78,9 @@ async function verify(file: string): Promise<number> {
 async function hashAt(voter: Voter, revision: string): Promise<string> {
   const options = [
     `--endpoints=${voter.endpoint}`,
-    `--cacert=${certs}/etcdca-kube-default.pem`,
-    `--cert=${certs}/client.pem`,
-    `--key=${certs}/client.key`,
+    `--cacert=${tls.ca}`,
+    `--cert=${tls.cert}`,
+    `--key=${tls.key}`,
     '--write-out=json',
   ];
   const argv = [...options, 'endpoint', 'hashkv', `--rev=${revision}`];

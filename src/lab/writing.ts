@@ -1,9 +1,9 @@
 import { headNodes, headOf } from './head-nodes.ts';
 import { type Lab, mustIn, runIn } from './hosts.ts';
 import { etcdBinDirectory } from './image/files.ts';
-import { isHeadNode } from './names.ts';
 import { LabProblem } from './problem.ts';
-import { type HostRecord, nameOption } from './record.ts';
+import { type HostRecord, mayRunEtcd, nameOption } from './record.ts';
+import { etcdClusterOf } from './site/traits.ts';
 import type { CheckReport } from './writer/check.ts';
 import type { WriteReport } from './writer/write.ts';
 
@@ -94,8 +94,9 @@ async function isWriting(lab: Lab): Promise<boolean> {
 
 async function writerArguments(lab: Lab): Promise<string[]> {
   const prefix = await mustIn(lab, writingHost(lab), ['cat', `${directory}/prefix`]);
-  const nodes = lab.record.hosts.filter(host => !isHeadNode(host));
+  const nodes = lab.record.hosts.filter(host => mayRunEtcd(lab.record, host));
   const endpoints = nodes.map(host => `https://${host.ip}:${lab.record.etcdPorts.client}`);
   const etcdctl = `${etcdBinDirectory(lab.record.etcdVersion)}/etcdctl`;
-  return ['--endpoints', endpoints.join(','), '--log', log, '--prefix', prefix.trim(), '--etcdctl', etcdctl];
+  const cluster = ['--endpoints', endpoints.join(','), '--cluster', etcdClusterOf(lab.record.site)];
+  return [...cluster, '--log', log, '--prefix', prefix.trim(), '--etcdctl', etcdctl];
 }

@@ -17,6 +17,8 @@ function fileOn(name: string, path: string): HostFile | undefined {
     lab: 'one',
     host,
     hosts,
+    members: ['node001'],
+    site: [],
     identities,
     etcdVersion: '3.4.23',
     bcmVersion: '9.2',

@@ -76,7 +76,7 @@ export function labNamed(name: string): TestLab {
     exec,
     must,
     lab: (verb, ...words) => quorate(['lab', verb, '--name', name, ...words]),
-    etcdctl: (host, words) => must(host, ['bash', '--login', '-c', `module load etcd && etcdctl ${words}`]),
+    etcdctl: (host, words) => must(host, ['bash', '-c', `. /etc/profile && module load etcd && etcdctl ${words}`]),
   };
 }
 

@@ -13,6 +13,7 @@ import { LabProblem } from '../../lab/problem.ts';
 import { hostOf, labNames, mustReadRecord, readRecord } from '../../lab/record.ts';
 import { type ReleaseName, releases } from '../../lab/releases.ts';
 import { installMissing, labRequirements, requirementsProblem } from '../../lab/requirements.ts';
+import { readSite } from '../../lab/site/traits.ts';
 import type { Profile } from '../../lab/standin/state.ts';
 import { type LabStatus, labStatus, statusText, unfinishedStatus } from '../../lab/status.ts';
 import { down, up, withLabLock } from '../../lab/up.ts';
@@ -103,6 +104,7 @@ export function labProgram(io: Io, stop: AbortSignal) {
         .choices(['9', '10', '11'] as const)
         .default('9' as const),
     )
+    .option('--site <site>', "how the site differs from the article's: a seed such as 7, or traits: head-member,rhel7")
     .option('--kube-apiserver <path>', 'with --bcm 10 or 11: a real kube-apiserver to run, instead of a stand-in')
     .option('--install', 'install the Debian packages that are missing')
     .action(async ({ etcd, headNodes, kubeApiserver, ...options }) => {
@@ -116,6 +118,7 @@ export function labProgram(io: Io, stop: AbortSignal) {
         heads: headNodes === '2' ? 2 : 1,
         members: Number(options.members),
         scale,
+        site: options.site === undefined ? [] : readSite(options.site, releases[options.bcm]),
         ...(etcd === '3.5' ? { etcd } : {}),
         ...(kubeApiserver === undefined ? {} : { apiServerProgram: await programAt(kubeApiserver, options.bcm) }),
       });

@@ -63,7 +63,7 @@ export const bashrc = `[ -z "$PS1" ] || PS1='[\\u@\\h \\W]\\$ '
 const profile = `[ -n "$BASH" ] && [ -f ~/.bashrc ] && . ~/.bashrc
 `;
 
-const etcdHome = '/cm/local/apps/etcd';
+export const etcdHome = '/cm/local/apps/etcd';
 
 /** Where BCM keeps an etcd's programs; apart from /usr/bin, so that etcdctl needs its environment module. */
 /** What the package cm-etcd points to the version that is installed; etcd's unit and its environment module use it (public notes of sites). */

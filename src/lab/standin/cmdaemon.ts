@@ -1,6 +1,7 @@
 // The entry point of the practice cluster's CMDaemon. A process of its own: it may use `process`.
 import { mkdirSync } from 'node:fs';
 import { after } from '../../core/timer.ts';
+import { etcdClusterOf } from '../site/traits.ts';
 import { localApiServer } from './cmdaemon/api-server.ts';
 import { openAuthority } from './cmdaemon/certificates.ts';
 import { CERTIFICATE_DIR } from './cmdaemon/etcd-unit.ts';
@@ -10,7 +11,7 @@ import { applySetting, formatSettings } from './cmdaemon/settings.ts';
 import { sshNode } from './cmdaemon/ssh-node.ts';
 import { becomeActive, passiveHost } from './head-role.ts';
 import { controlPlaneHosts, staticApiServers } from './kubernetes/control-plane.ts';
-import { ETCD_CLUSTER, STATE_FILE } from './state.ts';
+import { STATE_FILE } from './state.ts';
 import { openStore, type Store } from './store.ts';
 
 const USAGE = `Usage: cmdaemon [--state <file>] [--get | --set <name>=<value> ...]
@@ -61,7 +62,7 @@ async function serve(store: Store): Promise<void> {
     for (const device of state.objects.device) device.values.status = device.name === state.headNode ? 'UP' : 'DOWN';
     return true;
   });
-  const { objects, headNode, etcdVersion } = state;
+  const { objects, headNode, etcdVersion, site } = state;
   const authority = openAuthority(CERTIFICATE_DIR, etcdVersion);
   const nodes = objects.device.map(device => sshNode(device.name));
   const clock = {
@@ -72,11 +73,11 @@ async function serve(store: Store): Promise<void> {
   const controlPlane = controlPlaneHosts(state).map(host => ({ ...host, node: sshNode(host.name) }));
   const apiServer =
     controlPlane.length > 0
-      ? staticApiServers(controlPlane)
-      : localApiServer(authority, { name: headNode, ip: String(head?.values.ip ?? '127.0.0.1') });
+      ? staticApiServers(controlPlane, site)
+      : localApiServer(authority, { name: headNode, ip: String(head?.values.ip ?? '127.0.0.1') }, site);
   const reconciler = new Reconciler(store, nodes, authority, apiServer, clock);
   const attempt = (work: Promise<void>): void => void work.catch(error => process.stderr.write(`${error}\n`));
-  attempt(authority.prepare(ETCD_CLUSTER));
+  attempt(authority.prepare(etcdClusterOf(site)));
   attempt(reconciler.stateChanged());
   for (const { name } of nodes) monitor(name, news => attempt(reconciler.heard(name, news)), ending.signal);
   const { promise, resolve } = Promise.withResolvers<void>();

@@ -1,5 +1,6 @@
 // What the stand-in for CMDaemon knows, in one JSON file. cmsh changes the objects, CMDaemon the rest; both go through
 // store.ts, which locks.
+import { etcdClusterOf, type Site } from '../site/traits.ts';
 
 /** On the head node. */
 export const STATE_FILE = '/var/spool/cmd/state.json';
@@ -76,6 +77,7 @@ export interface State {
   format: 1;
   /** True once CMDaemon has started the etcd clusters for the first time. */
   bootstrapped: boolean;
+  site: Site;
   profile: Profile;
   /** Factor on the delays that the vendor's article shows; 1 is as it was. */
   scale: number;
@@ -95,10 +97,10 @@ export interface State {
   faults: Faults;
 }
 
-export const ETCD_CLUSTER = 'kube-default';
-const MEMBERS_OVERLAY = 'kube-default-etcd';
+/** As in the article. */
+export const ETCD_CLUSTER = etcdClusterOf([]);
 /** The hosts with API servers, with BCM 10 and 11. */
-export const CONTROL_PLANE_OVERLAY = 'kube-default-master';
+export const controlPlaneOverlayOf = (site: Site): string => `${etcdClusterOf(site)}-master`;
 
 const NO_FAULTS: Faults = {
   notConnected: false,
@@ -116,13 +118,14 @@ const NO_FAULTS: Faults = {
 
 /**
  * The state of a cluster that was just installed: `members` carry the role Etcd::Host through the overlay
- * kube-default-etcd, and nothing runs yet.
+ * of their cluster, and nothing runs yet.
  */
 export function initialState(options: {
   nodes: readonly { name: string; ip: string }[];
   headnode: { name: string; ip: string };
   secondHeadnode?: { name: string; ip: string };
   members: readonly string[];
+  site?: Site;
   profile: Profile;
   scale: number;
   etcdVersion: string;
@@ -131,37 +134,50 @@ export function initialState(options: {
   controlPlane?: readonly string[];
   ports?: EtcdPorts;
 }): State {
-  const { headnode, secondHeadnode, nodes } = options;
+  const { headnode, secondHeadnode, nodes, members, site = [] } = options;
+  const cluster = etcdClusterOf(site);
+  const role = etcdHostRole(options.ports, site);
+  const withOwnRole = site.includes('device-role') ? members[0] : undefined;
+  const devices = [
+    withApiServer(device(headnode, 'HeadNode', ''), options.controlPlane === undefined),
+    ...(secondHeadnode === undefined ? [] : [device(secondHeadnode, 'HeadNode', '')]),
+    ...nodes.map(node => device(node, 'PhysicalNode', 'default', members.includes(node.name))),
+  ];
+  devices.find(({ name }) => name === withOwnRole)?.roles.push(structuredClone(role));
+  const hasOtherForms = site.includes('cmsh-forms');
   return {
     format: 1,
     bootstrapped: false,
+    site,
     profile: options.profile,
     scale: options.scale,
     etcdVersion: options.etcdVersion,
     bcmVersion: options.bcmVersion,
     headNode: headnode.name,
     objects: {
-      device: [
-        withApiServer(device(headnode, 'HeadNode', ''), options.controlPlane === undefined),
-        ...(secondHeadnode === undefined ? [] : [device(secondHeadnode, 'HeadNode', '')]),
-        ...nodes.map(node => device(node, 'PhysicalNode', 'default', options.members.includes(node.name))),
-      ],
+      device: devices,
       category: [{ name: 'default', values: { installmode: 'AUTO' }, roles: [] }],
       configurationoverlay: [
         {
-          name: MEMBERS_OVERLAY,
-          values: { revision: '', allheadnodes: false, priority: 500, nodes: [...options.members], categories: [] },
-          roles: [etcdHostRole(options.ports)],
+          name: `${cluster}-etcd`,
+          values: {
+            revision: '',
+            allheadnodes: false,
+            priority: 500,
+            nodes: members.filter(name => name !== withOwnRole),
+            categories: [],
+          },
+          roles: [role],
         },
-        ...(options.controlPlane === undefined ? [] : [controlPlaneOverlay(options.controlPlane)]),
+        ...(options.controlPlane === undefined ? [] : [controlPlaneOverlay(options.controlPlane, site)]),
       ],
-      etcd: [{ name: ETCD_CLUSTER, values: { revision: '' }, roles: [] }],
+      etcd: [{ name: cluster, values: { revision: '' }, roles: [] }],
     },
     boots: {},
     events: [],
     commits: 0,
     nextRequest: 48,
-    faults: { ...NO_FAULTS },
+    faults: { ...NO_FAULTS, collapsedRanges: hasOtherForms, eventsInOutput: hasOtherForms },
   };
 }
 
@@ -193,9 +209,9 @@ export function macFor(ip: string): string {
 const withApiServer = (host: CmObject, has: boolean): CmObject =>
   has ? { ...host, roles: [{ name: 'Kubernetes::ApiServer', values: { revision: '' } }] } : host;
 
-function controlPlaneOverlay(nodes: readonly string[]): CmObject {
+function controlPlaneOverlay(nodes: readonly string[], site: Site): CmObject {
   return {
-    name: CONTROL_PLANE_OVERLAY,
+    name: controlPlaneOverlayOf(site),
     values: { revision: '', allheadnodes: false, priority: 510, nodes: [...nodes], categories: [] },
     roles: [{ name: 'Kubelet', values: { revision: '', controlplane: true } }],
   };
@@ -208,7 +224,7 @@ export interface EtcdPorts {
 }
 
 /** The role with the defaults that section 7 of the article shows. */
-export function etcdHostRole({ client, peer }: EtcdPorts = { client: 2379, peer: 2380 }): Role {
+export function etcdHostRole({ client, peer }: EtcdPorts = { client: 2379, peer: 2380 }, site: Site = []): Role {
   return {
     name: 'Etcd::Host',
     values: {
@@ -217,8 +233,8 @@ export function etcdHostRole({ client, peer }: EtcdPorts = { client: 2379, peer:
       addservices: true,
       membercertificate: '',
       membercertificatekey: '',
-      etcdcluster: ETCD_CLUSTER,
-      membername: '$hostname',
+      etcdcluster: etcdClusterOf(site),
+      membername: site.includes('member-names') ? 'etcd-$hostname' : '$hostname',
       spool: '/var/lib/etcd',
       listenclienturls: [`https://0.0.0.0:${client}`],
       listenpeerurls: [`https://0.0.0.0:${peer}`],

@@ -24,7 +24,8 @@ export interface Store {
 /** The state kept in the file `path`; nothing is read yet. */
 export function openStore(path: string): Store {
   const load = async (): Promise<State> => {
-    const state: State = JSON.parse(await readFile(path, 'utf8'));
+    // A lab that an earlier release made names no site.
+    const state: State = { site: [], ...JSON.parse(await readFile(path, 'utf8')) };
     if (state.format !== 1) throw new Error(`${path}: not a state of format 1`);
     return state;
   };

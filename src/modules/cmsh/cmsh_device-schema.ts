@@ -12,6 +12,12 @@ export const params = Type.Object(
     next_install_mode: Type.Optional(
       Type.Enum([...MODES, ''], { description: "The install mode of only the next boot; '' uses `install_mode`." }),
     ),
+    data_node: Type.Optional(
+      Type.Boolean({
+        description:
+          "Whether a FULL install waits for a confirmation, as BCM's setup has it for the nodes of etcd. Ignored for a head node.",
+      }),
+    ),
     provision: Type.Optional(
       Type.Enum(['FULL', 'AUTO', 'NOSYNC'], {
         description: 'Reboot the node with this install mode, and wait until it is up.',

@@ -8,7 +8,7 @@ import { givenAccess } from '../../etcd/client/access.ts';
 import { readCommand } from '../../host/read-command.ts';
 import type { Provisioning } from '../../platforms/bcm/devices.ts';
 import { command } from '../../platforms/bcm/script.ts';
-import { change, readProvisioning, Unreadable } from '../../platforms/bcm/session.ts';
+import { change, readDevices, readProvisioning, Unreadable } from '../../platforms/bcm/session.ts';
 import { type Params, params, type Result, returns } from './cmsh_device-schema.ts';
 
 interface State {
@@ -22,8 +22,6 @@ interface State {
 }
 
 const POLL_MS = 2_000;
-/** How long one `installerinteractions -w` may wait for the installer before the status is checked again. */
-const INTERACTION_MS = 15_000;
 
 export const cmshDevice = converge<typeof params, typeof returns, State>({
   name: 'cmsh_device',
@@ -83,6 +81,7 @@ export const cmshDevice = converge<typeof params, typeof returns, State>({
       );
     }
     try {
+      if (await isOnlyForNodes(probe, given)) return unchangedHeadNode(given.node);
       return await look(probe, given, applied);
     } catch (error) {
       if (error instanceof Unreadable) return { kind: 'unknown', why: error.message };
@@ -115,7 +114,11 @@ export const cmshDevice = converge<typeof params, typeof returns, State>({
     if (begun.length > 0) steps.push({ host, command: cmsh(['device', `use ${node}`, ...begun]) });
     if (provision === undefined) return steps;
     if (given.provision === 'FULL' && given.confirm) {
-      steps.push({ host, command: cmsh(['device', `installerinteractions -w -n ${node} --confirm`]) });
+      steps.push({
+        host,
+        command: cmsh(['device', confirmation(node)]),
+        until: 'the installer has asked and is answered',
+      });
     }
     const status = `${cmsh(['device', `status -n ${node}`])} | grep -w UP`;
     return [...steps, { host, command: status, until: `${node} has been installed and is up` }];
@@ -124,11 +127,37 @@ export const cmshDevice = converge<typeof params, typeof returns, State>({
   settleMs: given => (given.provision === undefined ? 30_000 : given.timeout * 1000),
 });
 
+/** True if nothing but `data_node` is asked of a head node, which no installer provisions. */
+async function isOnlyForNodes(probe: Probe, given: Params): Promise<boolean> {
+  const hasOthers = (given.install_mode ?? given.next_install_mode ?? given.provision ?? given.status) !== undefined;
+  if (given.data_node === undefined || hasOthers) return false;
+  return (await readDevices(probe, given.cmsh)).some(({ name, kind }) => name === given.node && kind === 'head');
+}
+
+function unchangedHeadNode(node: string) {
+  const device = { status: '', installMode: '', inheritedInstallMode: '', nextInstallMode: '', dataNode: false };
+  const state: State = { device, bootId: '', sets: [], provision: undefined };
+  return { kind: 'same', state, result: resultOf(node, state) } as const;
+}
+
+const resultOf = (node: string, { device, bootId }: State): Result => ({
+  node,
+  status: device.status,
+  install_mode: device.installMode,
+  next_install_mode: device.nextInstallMode,
+  data_node: device.dataNode,
+  boot_id: bootId,
+});
+
+const yesOrNo = (value: boolean): string => (value ? 'yes' : 'no');
+
 async function look(probe: Probe, given: Params, applied: State | undefined) {
   const device = await waitForStatus(probe, given);
   const { bootId, left } = await readNode(probe, given);
+  const isInherited = device.installMode === '' && device.inheritedInstallMode === given.install_mode;
   const wanted = [
-    setting('installmode', device.installMode, given.install_mode),
+    setting('installmode', device.installMode, isInherited ? undefined : given.install_mode),
+    setting('datanode', yesOrNo(device.dataNode), yesOrNo(given.data_node ?? device.dataNode)),
     setting('nextinstallmode', device.nextInstallMode, given.next_install_mode),
   ].filter(one => one !== undefined);
   const provision = remainingSteps(given, device, bootId, left, applied);
@@ -143,17 +172,9 @@ async function look(probe: Probe, given: Params, applied: State | undefined) {
     const after = given.provision === 'FULL' ? 'FULL install, which wipes its disk' : `boot in mode ${given.provision}`;
     changes.push({ what: `${given.node}: provisioning`, before: device.status || 'status unknown', after });
   }
-  const result: Result = {
-    node: given.node,
-    status: device.status,
-    install_mode: device.installMode,
-    next_install_mode: device.nextInstallMode,
-    data_node: device.dataNode,
-    boot_id: bootId,
-  };
   const state: State = { device, bootId, sets: settings.map(one => one.command), provision };
   return changes.length === 0
-    ? ({ kind: 'same', state, result } as const)
+    ? ({ kind: 'same', state, result: resultOf(given.node, state) } as const)
     : ({ kind: 'differs', state, changes } as const);
 }
 
@@ -219,7 +240,7 @@ function remainingSteps(
   return modeIsSet ? 'reboot' : 'whole';
 }
 
-function setting(property: 'installmode' | 'nextinstallmode', before: string, after: string | undefined) {
+function setting(property: 'installmode' | 'nextinstallmode' | 'datanode', before: string, after: string | undefined) {
   if (after === undefined || after === before) return undefined;
   return { property, before, after, command: after === '' ? `clear ${property}` : command(['set', property, after]) };
 }
@@ -238,27 +259,31 @@ async function verifyInstallMode(host: Host, given: Params): Promise<void> {
   );
 }
 
-/** Confirms the install once. Returns when that is done, or when the node is up without a confirmation. */
+const confirmation = (node: string): string => `installerinteractions -w -n ${node} --confirm`;
+
+/**
+ * Confirms the install until it is over. `-w` writes an answer only to a question that is open, and the installer asks some time after the
+ * status has changed. A node also waits if only its category is one of data nodes.
+ */
 async function confirmInstall(host: Host, given: Params): Promise<void> {
   const startedMs = host.clock.now();
-  const ask = ['device', `installerinteractions -w -n ${given.node} --confirm`];
+  let refusal = '';
   while (host.clock.now() - startedMs < given.timeout * 1000) {
-    const device = await read(host, given);
-    if (!device.dataNode || (device.status === 'UP' && device.nextInstallMode !== given.provision)) return;
-    host.progress({ text: `${given.node} is ${device.status}; waiting to confirm its FULL install` });
-    if (device.status.startsWith('INSTALL')) {
-      try {
-        return await change(host, given.cmsh, ask, INTERACTION_MS);
-      } catch (error) {
-        // The installer has not asked yet.
-        if (!(error instanceof Failure) || error.code !== 'timed-out') throw error;
-      }
+    const { status, nextInstallMode } = await read(host, given);
+    if (status === 'INSTALLER_CALLINGINIT' || (status === 'UP' && nextInstallMode !== given.provision)) return;
+    host.progress({ text: `${given.node} is ${status}; waiting to confirm its FULL install` });
+    try {
+      if (status.startsWith('INSTALL')) await change(host, given.cmsh, ['device', confirmation(given.node)]);
+    } catch (error) {
+      // cmsh may complain when no question is open.
+      if (!(error instanceof Failure) || error.code !== 'bcm-refused') throw error;
+      refusal = ` (${error.message})`;
     }
     await host.clock.sleep(POLL_MS, host.signal);
   }
   throw new Failure(
     'timed-out',
-    `the installer of ${given.node} did not ask for a confirmation within ${given.timeout} s`,
+    `the FULL install of ${given.node} has not ended within ${given.timeout} s${refusal}`,
     {
       hint: `cmsh -c "device; status -n ${given.node}"; the console of the node shows what it waits for`,
     },

@@ -92,6 +92,8 @@ export interface Provisioning {
   /** In cmsh's word: `UP`, `DOWN`, `INSTALLING`, `INSTALLER_CALLINGINIT`, `CLOSED` …; '' where it can't be read. */
   readonly status: string;
   readonly installMode: string;
+  /** That of its category, where it holds and cmsh names it. */
+  readonly inheritedInstallMode: string;
   /** Of the next boot alone. */
   readonly nextInstallMode: string;
   /** True: a FULL install waits for a confirmation. */
@@ -142,7 +144,10 @@ export function effectiveRolesQuestion(
   };
 }
 
-/** A node's name stands before its roles, which begin with a bracket: `[overlay:kube-default-etcd:500] Etcd::Host`. */
+/**
+ * A node's name stands before its roles, which begin with a bracket: `[overlay:kube-default-etcd:500] Etcd::Host`. A role of the node itself
+ * has only its priority there.
+ */
 function parseEffectiveRoles(
   nodes: readonly string[],
   stdout: string,
@@ -161,12 +166,15 @@ function parseEffectiveRoles(
     if (row === null) continue;
     const [, from = '', source = '', priority, role = ''] = row;
     if (current === undefined || role.endsWith('+')) return undefined;
-    current.push({
-      role,
-      from: from.toLowerCase(),
-      source,
-      priority: priority === undefined ? undefined : Number(priority),
-    });
+    if (from === '' && /^-?\d+$/.test(source))
+      current.push({ role, from: 'node', source: nodes[next - 1] ?? '', priority: Number(source) });
+    else
+      current.push({
+        role,
+        from: from.toLowerCase(),
+        source,
+        priority: priority === undefined ? undefined : Number(priority),
+      });
   }
   return next === nodes.length ? found : undefined;
 }

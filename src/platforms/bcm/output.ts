@@ -21,7 +21,7 @@ const EVENT = /(Mon|Tue|Wed|Thu|Fri|Sat|Sun) [A-Z][a-z]{2} +\d{1,2} \d\d:\d\d:\d
 const ERRORS: readonly (readonly [CmshProblem['kind'], RegExp])[] = [
   ['not-connected', /Not connected|CMMain::/],
   ['missing', /Unable to find/],
-  ['refused', /Command not found|Illegal option|No such property|^Code\s+Field\s+Message/],
+  ['refused', /Command not found|Illegal option|No such property/],
 ];
 
 /** The lines that carry something: without colours, events and blanks at their end; empty ones are left out. */
@@ -40,28 +40,27 @@ export function cleanLines(text: string): string[] {
 export function problemIn({ code, stdout, stderr }: CmshOutput): CmshProblem | undefined {
   const lines = [...cleanLines(stderr), ...cleanLines(stdout)];
   for (const [kind, pattern] of ERRORS) {
-    const at = lines.findIndex(line => pattern.test(line));
-    if (at >= 0) return { kind, message: messageAt(lines, at) };
+    const message = lines.find(line => pattern.test(line));
+    if (message !== undefined) return { kind, message };
   }
+  const rows = validationRows(lines);
+  const faults = code === 0 ? rows.filter(row => !/\bwarning:/i.test(row)) : rows;
+  if (faults.length > 0) return { kind: 'refused', message: faults.join('; ') };
   if (code === 0) return undefined;
   if (code === 126 || code === 127) return { kind: 'no-cmsh', message: lines[0] ?? 'there is no cmsh here' };
   return { kind: 'refused', message: lines[0] ?? `cmsh ended with status ${code} and said nothing` };
 }
 
-/** The line, or, where it is the header of a table of faults, the rows below it. */
-function messageAt(lines: readonly string[], at: number): string {
-  const line = lines[at] ?? '';
-  if (!line.startsWith('Code')) return line;
-  const rows = lines.slice(at + 1).filter(row => !isRule(row));
-  return (
-    rows
-      .map(row =>
-        row
-          .trim()
-          .replace(/^\d+\s+/, '')
-          .replace(/\s{2,}/g, ': '),
-      )
-      .join('; ') || line
+/** The rows of the table with which cmsh answers a commit that it finds fault with, as `FIELD: MESSAGE`. */
+function validationRows(lines: readonly string[]): readonly string[] {
+  const header = lines.findIndex(line => /^(Code\s+)?Field\s+Message/.test(line));
+  if (header < 0) return [];
+  const rows = lines.slice(header + 1).filter(row => !isRule(row) && !row.startsWith('Successfully '));
+  return rows.map(row =>
+    row
+      .trim()
+      .replace(/^\d+\s+/, '')
+      .replace(/\s{2,}/g, ': '),
   );
 }
 

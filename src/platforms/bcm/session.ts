@@ -35,7 +35,7 @@ import {
   type Values,
 } from './reading.ts';
 import { invocation, scriptText } from './script.ts';
-import { readInteger, readNames, readNodes, readYesNo } from './values.ts';
+import { readInherited, readInteger, readNames, readNodes, readYesNo } from './values.ts';
 
 /** Where BCM installs cmsh. It is not in the PATH of a shell that is not a login shell. */
 const INSTALLED = '/cm/local/apps/cmd/bin/cmsh';
@@ -59,14 +59,9 @@ async function ask(probe: Probe, cmsh: string, commands: readonly string[]): Pro
 }
 
 /** Runs commands that change something. If it throws Failure `bcm-refused`, nothing was committed. */
-export async function change(
-  host: Host,
-  cmsh: string,
-  commands: readonly string[],
-  timeoutMs = COMMIT_LIMIT_MS,
-): Promise<void> {
+export async function change(host: Host, cmsh: string, commands: readonly string[]): Promise<void> {
   const path = await pathOf(host, cmsh);
-  const out = await host.run(invocation(INPUT_FILE, path), { input: scriptText(commands), timeoutMs });
+  const out = await host.run(invocation(INPUT_FILE, path), { input: scriptText(commands), timeoutMs: COMMIT_LIMIT_MS });
   const problem = problemIn(out);
   if (problem === undefined) return;
   throw new Failure('bcm-refused', complaint(host.name, problem), {
@@ -181,14 +176,15 @@ export async function readProvisioning(probe: Probe, cmsh: string, node: string)
   const values = await readObject(probe, cmsh, devicePath(node), ['installmode', 'nextinstallmode', 'datanode']);
   if (values === undefined) return undefined;
   const dataNode = readYesNo(values.get('datanode') ?? []);
-  const mode = (property: string): string => (values.get(property) ?? []).join(' ').trim();
   if (dataNode === undefined) {
     const shown = JSON.stringify(Object.fromEntries(values));
     throw new Unreadable(`cannot parse what cmsh on ${probe.name} prints for ${node}: ${shown}`);
   }
   const question = statusQuestion(node);
   const status = question.parse((await ask(probe, cmsh, question.commands)) ?? '') ?? '';
-  return { status, installMode: mode('installmode'), nextInstallMode: mode('nextinstallmode'), dataNode };
+  const { own: installMode, inherited: inheritedInstallMode } = readInherited(values.get('installmode') ?? []);
+  const nextInstallMode = readInherited(values.get('nextinstallmode') ?? []).own;
+  return { status, installMode, inheritedInstallMode, nextInstallMode, dataNode };
 }
 
 /** Reads all head nodes and nodes that BCM knows. */

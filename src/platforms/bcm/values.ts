@@ -11,9 +11,19 @@ export function readNames(lines: readonly string[]): readonly string[] {
   return lines.flatMap(line => line.split(/[\s,]+/)).filter(name => name !== '');
 }
 
+/** A value that is inherited has its origin behind it: `AUTO (default)`. */
+export function readInherited(lines: readonly string[]): { readonly own: string; readonly inherited: string } {
+  const text = lines.join(' ').trim();
+  const origin = text.indexOf(' (');
+  return origin >= 0 && text.endsWith(')')
+    ? { own: '', inherited: text.slice(0, origin) }
+    : { own: text, inherited: '' };
+}
+
 /** cmsh's yes and no, and what it takes for them. */
 export function readYesNo(lines: readonly string[]): boolean | undefined {
-  const word = lines.length === 1 ? (lines[0] ?? '').trim().toLowerCase() : '';
+  const { own, inherited } = readInherited(lines);
+  const word = (own || inherited).toLowerCase();
   if (/^(yes|y|1|on|true)$/.test(word)) return true;
   return /^(no|n|0|off|false)$/.test(word) ? false : undefined;
 }

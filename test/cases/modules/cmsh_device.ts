@@ -192,7 +192,7 @@ export const cases: readonly ModuleCase[] = [
     expect: {
       changes: [{ ...FULL, before: 'INSTALLING' }],
       runs: [],
-      failure: { code: 'timed-out', message: /did not ask for a confirmation/ },
+      failure: { code: 'timed-out', message: /the FULL install of node003 has not ended within 0 s/ },
     },
   },
   {

@@ -52,12 +52,36 @@ describe.each(settings)('under %s', setting => {
     expect((await module.observe(host, params as never)).kind).toBe('same');
   });
 
-  it('answers the installer of a node that is on its way, and reboots it no more', async () => {
+  it.each(['AUTO', ''])('takes the mode that a node has from its category for %j', async install_mode => {
+    const { host } = cmshHost(newStore());
+    expect((await module.observe(host, { ...given, install_mode } as never)).kind).toBe('same');
+  });
+
+  it('makes a node a data node, and leaves a head node alone', async () => {
+    const store = newStore();
+    const { host } = cmshHost(store);
+    const params = { ...given, node: 'node004', data_node: true };
+    const first = await module.observe(host, params as never);
+    expect(first).toMatchObject({ kind: 'differs', changes: [{ what: 'node004: datanode', after: 'yes' }] });
+    if (first.kind === 'differs') await module.apply(host, params as never, first.state);
+    expect(await module.observe(host, params as never)).toMatchObject({ kind: 'same', result: { data_node: true } });
+    expect((await module.observe(host, { ...params, node: 'headnode' } as never)).kind).toBe('same');
+  });
+
+  it('answers an installer that asks late, and reboots the node no more', async () => {
     const store = newStore();
     const at = device(store.state);
     if (at !== undefined) Object.assign(at.values, { status: 'INSTALLING', nextinstallmode: 'FULL' });
-    bootOf(store.state, 'node003').installer = 'waiting';
-    const { host, scripts } = cmshHost(store);
+    const { host: head, scripts } = cmshHost(store);
+    let pauses = 0;
+    const install = async (): Promise<void> => {
+      const boot = bootOf(store.state, 'node003');
+      pauses += 1;
+      if (pauses === 5) boot.installer = 'waiting';
+      if (boot.installer === 'confirmed')
+        Object.assign(device(store.state)?.values ?? {}, { status: 'INSTALLER_CALLINGINIT' });
+    };
+    const host = { ...head, clock: { ...head.clock, now: () => pauses * 2000, sleep: install } };
     const params = { ...given, provision: 'FULL', other_than_boot: BOOT };
     // The node itself does not answer while it is installed.
     const asking = { ...host, peer: () => ({ ...host, name: 'node003', readFile: async () => undefined }) };

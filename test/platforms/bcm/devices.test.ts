@@ -82,8 +82,7 @@ describe('the roles in effect', () => {
   });
 
   it('are read from other forms of the same', () => {
-    const text =
-      'node001\nName (key)\n-----------\n[node:node001:750] Etcd::Host\n[category:default:250] Storage\nnode003\n';
+    const text = 'node001\nName (key)\n-----------\n[750] Etcd::Host\n[category:default:250] Storage\nnode003\n';
     expect(question.parse(text)?.get('node001')).toEqual([
       { role: 'Etcd::Host', from: 'node', source: 'node001', priority: 750 },
       { role: 'Storage', from: 'category', source: 'default', priority: 250 },

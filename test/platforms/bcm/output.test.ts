@@ -61,6 +61,22 @@ describe('problemIn', () => {
     });
   });
 
+  describe('a validation table without the column Code', () => {
+    const table = (...rows: string[]) => ['Field     Message', '--------- --------', ...rows].join('\n');
+
+    it.each([0, 1])('is a refusal with status %i', code => {
+      expect(said(table('priority  Error: this value is taken'), code)).toEqual({
+        kind: 'refused',
+        message: 'priority: Error: this value is taken',
+      });
+    });
+
+    it('is none if it has only warnings', () => {
+      expect(said(table('nodes     Warning: node004 is down'))).toBeUndefined();
+      expect(said(table('nodes     Warning: node004 is down'), 1)?.message).toBe('nodes: Warning: node004 is down');
+    });
+  });
+
   it.each([
     [1, 'refused', 'cmsh ended with status 1 and said nothing'],
     [127, 'no-cmsh', 'there is no cmsh here'],

@@ -18,12 +18,8 @@ import type { Machine } from './machine.ts';
 /** How long ssh takes to find out that there is no route to a host. */
 const CONNECT_MS = 3000;
 
-const cmsh: Program = async (words, { cluster, input, wait }) => {
-  // The stand-in would wait for the installer in real time.
-  const [, node] = /^installerinteractions -w -n (\S+)/m.exec(input) ?? [];
-  while (node !== undefined && cluster.bcm.state.boots[node]?.installer !== 'waiting') await wait(1);
-  return await runCmsh(cluster.bcm, words, words.at(-2) === '-c' ? (words.at(-1) ?? '') : input);
-};
+const cmsh: Program = (words, { cluster, input }) =>
+  runCmsh(cluster.bcm, words, words.at(-2) === '-c' ? (words.at(-1) ?? '') : input);
 
 const programs: Readonly<Record<string, Program>> = {
   ...filePrograms,

@@ -1,7 +1,8 @@
 // kube-apiserver on the head node, as CMDaemon keeps it: its unit names the etcd servers.
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { ETCD_CLUSTER } from '../state.ts';
+import { etcdClusterOf, kubeClusterOf, type Site } from '../../site/traits.ts';
+import { clientCertificate } from './environment-module.ts';
 import { CERTIFICATE_DIR } from './etcd-unit.ts';
 import type { CertificateAuthority } from './managed-node.ts';
 import { runScript } from './remote-shell.ts';
@@ -9,7 +10,8 @@ import { runScript } from './remote-shell.ts';
 const SYSTEMCTL_MS = 30_000;
 const UNIT = '/etc/systemd/system/kube-apiserver.service';
 const DIRECTORY = '/cm/local/apps/kubernetes/var/etc';
-const AUTHORITY = `${CERTIFICATE_DIR}/etcdca-${ETCD_CLUSTER}.pem`;
+const etcdAuthority = (site: Site): string => `${CERTIFICATE_DIR}/etcdca-${etcdClusterOf(site)}.pem`;
+const ownAuthority = (site: Site): string => `${DIRECTORY}/kubeca-${kubeClusterOf(site)}.pem`;
 const PROGRAM = '/opt/quorate-node /opt/quorate/dist/kube-apiserver.js';
 
 export interface ApiServer {
@@ -24,15 +26,19 @@ export interface ApiServer {
 }
 
 /** The API server of this host, the head node; `ip` is its address. */
-export function localApiServer(authority: CertificateAuthority, host: { name: string; ip: string }): ApiServer {
+export function localApiServer(
+  authority: CertificateAuthority,
+  host: { name: string; ip: string },
+  site: Site,
+): ApiServer {
   const unit = (): Promise<string> => readFile(UNIT, 'utf8').catch(() => '');
   return {
     followsMembers: true,
     etcdServers: async () => (/--etcd-servers=(\S+)/.exec(await unit())?.[1] ?? '').split(',').filter(Boolean),
     setEtcdServers: async urls => {
-      const wanted = unitText(urls);
+      const wanted = unitText(urls, site);
       if ((await unit()) === wanted) return false;
-      await writeCertificates(authority, host);
+      await writeCertificates(authority, host, site);
       await replaceFile(UNIT, wanted, 0o644);
       await systemctl('systemctl daemon-reload');
       return true;
@@ -43,24 +49,29 @@ export function localApiServer(authority: CertificateAuthority, host: { name: st
 }
 
 /** It serves with a certificate of etcd's authority, under the name that BCM gives to that of Kubernetes. */
-async function writeCertificates(authority: CertificateAuthority, host: { name: string; ip: string }): Promise<void> {
+async function writeCertificates(
+  authority: CertificateAuthority,
+  host: { name: string; ip: string },
+  site: Site,
+): Promise<void> {
   const there = await readFile(`${DIRECTORY}/apiserver.key`).catch(() => undefined);
   if (there !== undefined) return;
   const serving = { certificate: `${DIRECTORY}/apiserver.pem`, key: `${DIRECTORY}/apiserver.key` };
-  const files = await authority.issue({ node: host.name, ip: host.ip, cluster: ETCD_CLUSTER, ...serving });
+  const files = await authority.issue({ node: host.name, ip: host.ip, cluster: etcdClusterOf(site), ...serving });
   for (const { path, text, mode } of files) {
-    const target = path === AUTHORITY ? `${DIRECTORY}/kubeca-default.pem` : path;
+    const target = path === etcdAuthority(site) ? ownAuthority(site) : path;
     if (target.startsWith(DIRECTORY)) await replaceFile(target, text, mode);
   }
 }
 
-function unitText(etcdServers: readonly string[]): string {
+function unitText(etcdServers: readonly string[], site: Site): string {
+  const client = clientCertificate(etcdClusterOf(site));
   const flags = [
     `--etcd-servers=${etcdServers.join(',')}`,
-    `--etcd-cafile=${AUTHORITY}`,
-    `--etcd-certfile=${CERTIFICATE_DIR}/client.pem`,
-    `--etcd-keyfile=${CERTIFICATE_DIR}/client.key`,
-    `--client-ca-file=${DIRECTORY}/kubeca-default.pem`,
+    `--etcd-cafile=${etcdAuthority(site)}`,
+    `--etcd-certfile=${client}.pem`,
+    `--etcd-keyfile=${client}.key`,
+    `--client-ca-file=${ownAuthority(site)}`,
     `--tls-cert-file=${DIRECTORY}/apiserver.pem`,
     `--tls-private-key-file=${DIRECTORY}/apiserver.key`,
     '--secure-port=6443',

@@ -1,5 +1,6 @@
-// Certificates for etcd, made by openssl on the head node: one authority and one client certificate an etcd cluster, one
-// certificate a member for clients and peers alike.
+// Certificates for etcd, made by openssl on the head node: one authority and one client certificate an etcd cluster, and for each
+// member one for its peers, which serves clients too unless the site has a second one for them.
+import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -20,7 +21,7 @@ export function openAuthority(directory: string, etcdVersion: string): Certifica
   };
   return {
     prepare,
-    issue: async ({ node, ip, cluster, certificate, key }) => {
+    issue: async ({ node, ip, cluster, certificate, key, server }) => {
       await prepare(cluster);
       const authority = `${directory}/etcdca-${cluster}`;
       const client = clientCertificate(cluster);
@@ -33,7 +34,16 @@ export function openAuthority(directory: string, etcdVersion: string): Certifica
           text: await readFile(from, 'utf8'),
           mode,
         });
+        const serverFiles: NodeFile[] = [];
+        if (server) {
+          await openssl(
+            `umask 077\n${sign(authority, { into: `${work}/server`, subject: node, alternatives: names })}`,
+          );
+          serverFiles.push(await file(`${work}/server.key`, server.key, 0o600));
+          serverFiles.push(await file(`${work}/server.pem`, server.certificate, 0o644));
+        }
         return await Promise.all([
+          ...serverFiles.map((one): NodeFile => ({ ...one, ifMissing: true })),
           file(`${authority}.pem`, `${authority}.pem`, 0o644),
           file(`${client}.pem`, `${client}.pem`, 0o644),
           file(`${client}.key`, `${client}.key`, 0o600),
@@ -61,7 +71,8 @@ chmod 644 '${authority}.pem' '${client}.pem'
 `);
   for (const { path, text, mode } of environmentModules({ cluster, version, endpoints: [] })) {
     await mkdir(dirname(path), { recursive: true });
-    await writeFile(path, text, { mode });
+    // A head node that is a member has the module with its endpoint.
+    if (!existsSync(path)) await writeFile(path, text, { mode });
   }
 }
 

@@ -1,6 +1,7 @@
 // From roles to etcd.service: what CMDaemon wants on each node, and how two versions of it differ.
 
 import { CURRENT_ETCD } from '../../image/files.ts';
+import type { Site } from '../../site/traits.ts';
 import type { CmObject, Role, State, Value } from '../state.ts';
 import { effectiveRoles } from './effective-roles.ts';
 import { environmentModules } from './environment-module.ts';
@@ -9,6 +10,11 @@ import type { NodeFile } from './managed-node.ts';
 /** Where the environment module and the article have certificates. */
 export const CERTIFICATE_DIR = '/cm/local/apps/etcd/var/etc';
 export const UNIT_PATH = '/etc/systemd/system/etcd.service';
+/** The manual names the file and not its form; here it is an environment file. */
+const SETTINGS_FILE = '/cm/local/apps/etcd/var/cm-etcd.conf';
+/** Where the settings are in a file, CMDaemon keeps the unit that has them as flags here, to compare with. */
+export const UNIT_RECORD = '/var/lib/cmd/etcd.service';
+const SERVER_FILES = { certificate: `${CERTIFICATE_DIR}/server.pem`, key: `${CERTIFICATE_DIR}/server.key` };
 
 /** Whom a certificate is for, and where it goes. */
 export interface CertificateOwner {
@@ -18,14 +24,18 @@ export interface CertificateOwner {
   readonly cluster: string;
   readonly certificate: string;
   readonly key: string;
+  /** The certificate for clients, where that is another one. */
+  readonly server?: typeof SERVER_FILES;
 }
 
 export interface EtcdUnit extends CertificateOwner {
   readonly spool: string;
   readonly clientUrls: readonly string[];
   readonly environmentModules: readonly NodeFile[];
-  /** The contents of etcd.service. */
+  /** etcd.service with all settings as flags. */
   readonly text: string;
+  /** The unit, and what it reads. */
+  readonly files: readonly NodeFile[];
 }
 
 interface Member {
@@ -45,15 +55,19 @@ export function desiredUnits(state: State): Map<string, EtcdUnit> {
     const cluster = text(member.role.values.etcdcluster);
     const peers = members.filter(peer => text(peer.role.values.etcdcluster) === cluster);
     const clientUrls = urls(member.role.values.advertiseclienturls, member.device);
+    const server = state.site.includes('peer-certificate') ? { server: SERVER_FILES } : {};
+    const owner = { ...certificateFiles(member.role), ...server };
+    const flags = etcdFlags(member, cluster, peers, owner);
     return {
       node: member.device.name,
       ip: text(member.device.values.ip),
       cluster,
-      ...certificateFiles(member.role),
+      ...owner,
       spool: text(member.role.values.spool),
       clientUrls,
       environmentModules: environmentModules({ cluster, version: state.etcdVersion, endpoints: clientUrls }),
-      text: formatUnit(cluster, etcdFlags(member, cluster, peers)),
+      text: formatUnit(cluster, flags),
+      files: unitFiles(state.site, cluster, flags),
     };
   });
   return new Map(units.map(unit => [unit.node, unit]));
@@ -71,9 +85,14 @@ const certificateFiles = ({ values }: Role) => ({
   key: text(values.membercertificatekey) || `${CERTIFICATE_DIR}/member.key`,
 });
 
-function etcdFlags({ device, role, name, peerUrls }: Member, cluster: string, peers: readonly Member[]): string[] {
+function etcdFlags(
+  { device, role, name, peerUrls }: Member,
+  cluster: string,
+  peers: readonly Member[],
+  files: Pick<CertificateOwner, 'certificate' | 'key' | 'server'>,
+): string[] {
   const { values } = role;
-  const { certificate, key } = certificateFiles(role);
+  const { certificate, key, server = files } = files;
   const authority = `${CERTIFICATE_DIR}/etcdca-${cluster}.pem`;
   const initialCluster = peers.flatMap(peer => peer.peerUrls.map(url => `${peer.name}=${url}`)).sort();
   return [
@@ -83,8 +102,8 @@ function etcdFlags({ device, role, name, peerUrls }: Member, cluster: string, pe
     `--advertise-client-urls=${urls(values.advertiseclienturls, device).join(',')}`,
     `--listen-peer-urls=${urls(values.listenpeerurls, device).join(',')}`,
     `--initial-advertise-peer-urls=${peerUrls.join(',')}`,
-    `--cert-file=${certificate}`,
-    `--key-file=${key}`,
+    `--cert-file=${server.certificate}`,
+    `--key-file=${server.key}`,
     '--client-cert-auth',
     `--trusted-ca-file=${authority}`,
     `--peer-cert-file=${certificate}`,
@@ -100,8 +119,22 @@ function etcdFlags({ device, role, name, peerUrls }: Member, cluster: string, pe
   ];
 }
 
+function unitFiles(site: Site, cluster: string, flags: readonly string[]): readonly NodeFile[] {
+  const file = (path: string, text: string): NodeFile => ({ path, text, mode: 0o644 });
+  if (!site.includes('settings-file')) return [file(UNIT_PATH, formatUnit(cluster, flags))];
+  const variables = flags.map(flag => {
+    const [name = '', ...value] = flag.replace(/^-+/, '').split('=');
+    return `ETCD_${name.toUpperCase().replaceAll('-', '_')}=${JSON.stringify(value.length > 0 ? value.join('=') : 'true')}\n`;
+  });
+  return [
+    file(SETTINGS_FILE, variables.join('')),
+    file(UNIT_PATH, formatUnit(cluster, [], `EnvironmentFile=${SETTINGS_FILE}\n`)),
+    file(UNIT_RECORD, formatUnit(cluster, flags)),
+  ];
+}
+
 /** CMDaemon starts etcd, restarts it and gives up: systemd does none of that, and doesn't count starts either. */
-function formatUnit(cluster: string, flags: readonly string[]): string {
+function formatUnit(cluster: string, flags: readonly string[], environment = ''): string {
   return `[Unit]
 Description=etcd of ${cluster}, run by CMDaemon
 After=network.target
@@ -109,8 +142,7 @@ StartLimitIntervalSec=0
 
 [Service]
 Type=notify
-ExecStart=${CURRENT_ETCD}/bin/etcd \\
-${flags.map(flag => `  ${quoteForSystemd(flag)}`).join(' \\\n')}
+${environment}ExecStart=${[`${CURRENT_ETCD}/bin/etcd`, ...flags.map(quoteForSystemd)].join(' \\\n  ')}
 Restart=no
 TimeoutStartSec=infinity
 LimitNOFILE=65536

@@ -1,6 +1,6 @@
 // A node boots: the node installer provisions it as its install mode says. Only FULL changes anything here: it empties the
 // node's disk of what the node made itself. Where the node is a data node it waits for a confirmation first. Times in
-// seconds, chosen (the article has none), times the lab's scale: 5 until it asks, 20 for the disk, 5 until init is called.
+// seconds, chosen (the article has none), times the lab's scale: 5 until it asks (10 real ones at a site with a late installer, as in the manual), 20 for the disk, 5 until init is called.
 
 import type { BootRecord, CmObject, State } from '../state.ts';
 import { desiredUnits } from './etcd-unit.ts';
@@ -10,6 +10,7 @@ const NEVER_BOOTED: BootRecord = { provisionedBoot: '', wanted: '', installer: '
 
 /** How often an installer looks whether it was confirmed. */
 const ASK_MS = 200;
+const LATE_QUESTION_MS = 10_000;
 
 export interface ProvisioningContext {
   load(): Promise<State>;
@@ -25,9 +26,15 @@ export function bootOf(state: State, node: string): BootRecord {
   return found;
 }
 
+export const categoryOf = (state: State, device: CmObject): CmObject | undefined =>
+  state.objects.category.find(candidate => candidate.name === device.values.category);
+
+const isDataNode = (state: State, device: CmObject): boolean =>
+  device.values.datanode === true || categoryOf(state, device)?.values.datanode === true;
+
 /** The mode of the next boot: once, else the node's own, else its category's. */
 function installModeOf(state: State, device: CmObject): string {
-  const category = state.objects.category.find(candidate => candidate.name === device.values.category);
+  const category = categoryOf(state, device);
   const modes = [device.values.nextinstallmode, device.values.installmode, category?.values.installmode];
   return modes.map(String).find(mode => mode !== '' && mode !== 'undefined') ?? 'AUTO';
 }
@@ -65,7 +72,7 @@ export class Provisioning {
     if (device === undefined || before === bootId) return current();
     // A lab's first boot comes after its disks were made: there is nothing to provision.
     const install = before !== '' && installModeOf(state, device) === 'FULL';
-    if (install && !(await this.#install(record, device.values.datanode === true, current))) return false;
+    if (install && !(await this.#install(record, isDataNode(state, device), current))) return false;
     await this.#change(record, (boot, booted) => {
       boot.provisionedBoot = bootId;
       boot.installer = '';
@@ -77,7 +84,8 @@ export class Provisioning {
   async #install(record: NodeRecord, asks: boolean, current: () => boolean): Promise<boolean> {
     const { pause } = this.#context;
     await this.#setStatus(record, 'INSTALLING');
-    await pause(5);
+    const { site } = await this.#context.load();
+    await pause(5, site.includes('late-installer') ? LATE_QUESTION_MS : 0);
     if (!current()) return false;
     const answer = asks ? await this.#ask(record, current) : 'confirmed';
     if (answer === 'gone') return false;

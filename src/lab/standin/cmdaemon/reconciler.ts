@@ -5,8 +5,9 @@
 // is over when the event says so: a leader whose followers stop with it tries for 7 s to hand over (etcd 3.4.23, measured).
 // Past 300 lines, as it is one loop over one set of records; a new member and a provisioning have files of their own.
 
+import { etcdClusterOf } from '../../site/traits.ts';
 import { logEvent, type NewEvent } from '../events.ts';
-import { ETCD_CLUSTER, type State } from '../state.ts';
+import type { State } from '../state.ts';
 import type { Store } from '../store.ts';
 import type { ApiServer } from './api-server.ts';
 import type { Clock } from './clock.ts';
@@ -127,13 +128,13 @@ export class Reconciler {
     const state = await this.#store.load();
     if (state.faults.slowdown === 0) return;
     const desired = desiredUnits(state);
-    if (!state.bootstrapped) return this.#bootstrap(desired);
+    if (!state.bootstrapped) return this.#bootstrap(state, desired);
     const grown: NodeRecord[] = [];
     for (const record of this.#records.values()) {
       if (record.up && this.#settle(state, record, desired.get(record.node.name)) === 'peers-grew') grown.push(record);
     }
     if (grown.length > 0) this.#restartTogether(grown);
-    else await this.#followMembers(desired);
+    else await this.#followMembers(state);
   }
 
   /** Schedules what one node needs, and tells if it should be restarted together with its peers. */
@@ -187,7 +188,7 @@ export class Reconciler {
       );
       await due;
       await this.#log(...outcomes.flatMap(({ events }) => events));
-      const served = ofApiServer(desired).map(unit => unit.node);
+      const served = ofApiServer(state).map(unit => unit.node);
       if (outcomes.some(({ record }) => served.includes(record.node.name)))
         await this.#afterSeconds(2, () => this.#restartApiServer());
     })
@@ -198,7 +199,7 @@ export class Reconciler {
   async #restartApiServer(): Promise<void> {
     if (!this.#apiServer.followsMembers) return;
     const state = await this.#store.load();
-    await this.#apiServer.setEtcdServers(clientUrls(desiredUnits(state)));
+    await this.#apiServer.setEtcdServers(clientUrls(state));
     await this.#apiServer.restart();
     await this.#log(apiServerEvent(state.headNode));
   }
@@ -207,17 +208,17 @@ export class Reconciler {
    * A list that only became shorter is written and, like the peers' units, used from the next restart on. Where members were started
    * without peers that had to restart for them, the API server is restarted once all of them run.
    */
-  async #followMembers(desired: ReadonlyMap<string, EtcdUnit>): Promise<void> {
+  async #followMembers(state: State): Promise<void> {
     if (!this.#apiServer.followsMembers) return;
-    const wanted = clientUrls(desired);
+    const wanted = clientUrls(state);
     const present = await this.#apiServer.etcdServers();
     if (wanted.length === 0) return;
     if (wanted.every(url => present.includes(url))) await this.#apiServer.setEtcdServers(wanted);
-    else if (this.#allRun(desired)) await this.#afterSeconds(2, () => this.#restartApiServer());
+    else if (this.#allRun(state)) await this.#afterSeconds(2, () => this.#restartApiServer());
   }
 
-  #allRun(desired: ReadonlyMap<string, EtcdUnit>): boolean {
-    const records = ofApiServer(desired).map(unit => this.#records.get(unit.node));
+  #allRun(state: State): boolean {
+    const records = ofApiServer(state).map(unit => this.#records.get(unit.node));
     return records.every(record => record?.hasRole === true && record.pending === undefined);
   }
 
@@ -301,7 +302,7 @@ export class Reconciler {
   }
 
   /** The first start of a new lab: everything at once, silently, as soon as all its members are up. */
-  async #bootstrap(desired: ReadonlyMap<string, EtcdUnit>): Promise<void> {
+  async #bootstrap(state: State, desired: ReadonlyMap<string, EtcdUnit>): Promise<void> {
     const issued = [...desired.values()].map(async unit => {
       const files = this.#firstFiles.get(unit.node) ?? this.#authority.issue(unit);
       this.#firstFiles.set(unit.node, files);
@@ -318,7 +319,7 @@ export class Reconciler {
         Object.assign(record, { certificate: true, hasRole: outcome === 'running' });
       }),
     );
-    await this.#apiServer.setEtcdServers(clientUrls(desired));
+    await this.#apiServer.setEtcdServers(clientUrls(state));
     await this.#apiServer.restart();
     await this.#update(state => {
       state.bootstrapped = true;
@@ -366,8 +367,7 @@ export class Reconciler {
 }
 
 /** The members of the etcd cluster that the API server uses. */
-const ofApiServer = (desired: ReadonlyMap<string, EtcdUnit>): readonly EtcdUnit[] =>
-  [...desired.values()].filter(unit => unit.cluster === ETCD_CLUSTER);
+const ofApiServer = (state: State): readonly EtcdUnit[] =>
+  [...desiredUnits(state).values()].filter(unit => unit.cluster === etcdClusterOf(state.site));
 
-const clientUrls = (desired: ReadonlyMap<string, EtcdUnit>): readonly string[] =>
-  ofApiServer(desired).flatMap(unit => unit.clientUrls);
+const clientUrls = (state: State): readonly string[] => ofApiServer(state).flatMap(unit => unit.clientUrls);

@@ -10,6 +10,10 @@ const RUN_DIR = '/run/cmd';
 const SILENCE_MS = 4_000;
 const RECONNECT_MS = 300;
 
+/** The real CMDaemon needs no login. So what a login prints is dropped, and the programs that a site puts first are passed over. */
+const BEGIN = '== cmd\n';
+const PREAMBLE = `PATH=/usr/sbin:/usr/bin; printf '${BEGIN}'\n`;
+
 const OPTIONS = [
   'BatchMode=yes',
   'ConnectTimeout=2',
@@ -34,13 +38,13 @@ export async function runScript(host: string | undefined, script: string, timeou
     output += chunk;
   });
   child.stdin.on('error', () => undefined);
-  child.stdin.end(script);
+  child.stdin.end(`${PREAMBLE}${script}`);
   const { promise, resolve } = Promise.withResolvers<number | undefined>();
   child.on('error', () => resolve(undefined));
   child.on('close', code => resolve(code === null || (host !== undefined && code === 255) ? undefined : code));
   const status = await promise;
   ended();
-  return { status, output };
+  return { status, output: output.slice(output.indexOf(BEGIN) + BEGIN.length) };
 }
 
 /**
@@ -49,6 +53,7 @@ export async function runScript(host: string | undefined, script: string, timeou
  * on a lab of five nodes.
  */
 const MONITOR = `
+echo
 exec 3<> <(:)
 while :; do
   if [ -L /run/systemd/units/invocation:etcd.service ]; then echo running; else echo stopped; fi
@@ -67,11 +72,12 @@ export function monitor(host: string, heard: (news: News) => void, signal: Abort
   const stop = (): boolean => child.kill('SIGKILL');
   signal.addEventListener('abort', stop);
   createInterface({ input: child.stdout }).on('line', line => {
+    if (line !== 'running' && line !== 'stopped') return;
     spoke();
     spoke = silence();
     if (!up) heard('up');
     up = true;
-    heard(line === 'running' ? 'running' : 'stopped');
+    heard(line);
   });
   child.stdin.on('error', () => undefined);
   child.stdin.end(MONITOR);

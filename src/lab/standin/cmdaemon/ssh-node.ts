@@ -1,4 +1,4 @@
-import { CERTIFICATE_DIR, type EtcdUnit, UNIT_PATH } from './etcd-unit.ts';
+import { CERTIFICATE_DIR, type EtcdUnit, UNIT_PATH, UNIT_RECORD } from './etcd-unit.ts';
 import type { ManagedNode, NodeFile } from './managed-node.ts';
 import { runScript } from './remote-shell.ts';
 
@@ -41,10 +41,14 @@ export function sshNode(name: string): ManagedNode {
 
 const INSPECT = `
 systemctl show --property=ActiveState --value etcd
-file=$(sed -n 's/^ *--cert-file=\\([^ ]*\\).*/\\1/p' ${UNIT_PATH} 2>/dev/null)
-[ -s "\${file:-${CERTIFICATE_DIR}/member.pem}" ] && echo certificate || echo none
+unit=${UNIT_PATH}
+[ -f $unit ] && [ -f ${UNIT_RECORD} ] && unit=${UNIT_RECORD}
+files=$(sed -n 's/^ *--\\(peer-\\)*cert-file=\\([^ ]*\\).*/\\2/p' $unit 2>/dev/null)
+found=certificate
+for file in \${files:-${CERTIFICATE_DIR}/member.pem}; do [ -s "$file" ] || found=none; done
+echo $found
 cat /proc/sys/kernel/random/boot_id
-if [ -f ${UNIT_PATH} ]; then cat ${UNIT_PATH}; fi
+if [ -f $unit ]; then cat $unit; fi
 `;
 
 // A start that waits for a quorum goes on after \`timeout\` has ended the waiting.
@@ -60,7 +64,7 @@ exit $status
 function wipeScript(spool: string): string {
   return `set -e
 systemctl stop etcd 2>/dev/null || true
-rm -rf ${CERTIFICATE_DIR} ${UNIT_PATH} ${SPOOL} ${SPOOL}.* '${spool}' '${spool}'.*
+rm -rf ${CERTIFICATE_DIR} ${UNIT_PATH} ${UNIT_RECORD} ${SPOOL} ${SPOOL}.* '${spool}' '${spool}'.*
 rm -rf /root/[!.]* /home/* /srv/* /tmp/* /var/tmp/* /var/lib/quorate*
 install -d -m 0700 ${SPOOL}
 systemctl daemon-reload
@@ -68,24 +72,24 @@ systemctl daemon-reload
 }
 
 function installScript(unit: EtcdUnit): string {
-  const file = { path: UNIT_PATH, text: unit.text, mode: 0o644 };
   return `set -e
 [ -d '${unit.spool}' ] || install -d -m 0700 '${unit.spool}'
-${writeScript([file, ...unit.environmentModules])}
+${writeScript([...unit.files, ...unit.environmentModules])}
 systemctl daemon-reload
 `;
 }
 
 /** Each file appears whole, with its mode, or not at all. */
 function writeScript(files: readonly NodeFile[]): string {
-  const writes = files.map(({ path, text, mode }) => {
+  const writes = files.map(({ path, text, mode, ifMissing }) => {
     const directory = path.slice(0, path.lastIndexOf('/'));
     const encoded = Buffer.from(text).toString('base64');
-    return `mkdir -p '${directory}'
+    const write = `mkdir -p '${directory}'
 : > '${path}.new'
 chmod ${mode.toString(8)} '${path}.new'
 echo ${encoded} | base64 -d > '${path}.new'
 mv '${path}.new' '${path}'`;
+    return ifMissing ? `if [ ! -e '${path}' ]; then\n${write}\nfi` : write;
   });
   return ['set -e', ...writes].join('\n');
 }

@@ -65,7 +65,7 @@ export const KINDS: Record<Kind, KindDescription> = {
   category: {
     typeName: 'Category',
     nameLabel: 'Name',
-    properties: [text('Install mode', 'AUTO'), fixed('Roles', '<submode>')],
+    properties: [text('Install mode', 'AUTO'), yesno('Data node', false), fixed('Roles', '<submode>')],
     columns: [['installmode', 16]],
   },
   configurationoverlay: {

@@ -43,10 +43,16 @@ export function delimitedList(
   return JSON.stringify(objects, null, 2);
 }
 
-/** cmsh's answer to a commit of something invalid. */
-export function problemTable(problems: readonly { field: string; message: string }[]): string {
-  const rows = problems.map(problem => ['1', problem.field, problem.message]);
-  return columns([5, 24, 48], ['Code', 'Field', 'Message'], rows, true);
+/** cmsh's answer to a commit of something invalid. The manual shows it with and without the column `Code`. */
+export function problemTable(problems: readonly { field: string; message: string }[], hasCodes = true): string {
+  const rows = problems.map(({ field, message }) => [field, `${hasCodes ? '' : 'Error: '}${message}`]);
+  if (!hasCodes) return columns([24, 48], ['Field', 'Message'], rows, true);
+  return columns(
+    [5, 24, 48],
+    ['Code', 'Field', 'Message'],
+    rows.map(row => ['1', ...row]),
+    true,
+  );
 }
 
 function columns(

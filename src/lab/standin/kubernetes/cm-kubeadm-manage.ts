@@ -1,19 +1,13 @@
 // The entry point of BCM's script cm-kubeadm-manage, as far as the members of etcd concern it. A process of its own: it may use `process`.
+import { etcdClusterOf, kubeClusterOf } from '../../site/traits.ts';
 import { desiredUnits } from '../cmdaemon/etcd-unit.ts';
 import { runScript } from '../cmdaemon/remote-shell.ts';
 import { sshNode } from '../cmdaemon/ssh-node.ts';
-import { ETCD_CLUSTER, STATE_FILE, type State } from '../state.ts';
+import { STATE_FILE, type State } from '../state.ts';
 import { openStore } from '../store.ts';
 import { controlPlaneHosts } from './control-plane.ts';
 import { writeKubeadmConfig } from './kubeadm-config.ts';
-import {
-  clusterConfiguration,
-  INIT_FILE,
-  initConfiguration,
-  KUBE_CLUSTER,
-  MANIFEST,
-  manifestFrom,
-} from './manifest.ts';
+import { clusterConfiguration, initConfiguration, initFileOf, MANIFEST, manifestFrom, pkiOf } from './manifest.ts';
 
 const USAGE = 'usage: cm-kubeadm-manage --kube-cluster KUBE_CLUSTER {update_configmap | update_apiserver NODE}';
 const SSH_MS = 20_000;
@@ -31,31 +25,35 @@ async function main([option, cluster, command, node, ...more]: readonly string[]
     process.stderr.write(`${USAGE}\n`);
     return 2;
   }
-  if (cluster !== KUBE_CLUSTER) throw new Error(`no such Kubernetes cluster: ${cluster}`);
   const state = await openStore(STATE_FILE).load();
+  if (cluster !== kubeClusterOf(state.site)) throw new Error(`no such Kubernetes cluster: ${cluster}`);
   if (node === undefined) await updateConfigMap(state);
-  else await updateApiServer(node);
+  else await updateApiServer(node, initFileOf(state.site));
   return 0;
 }
 
 /** The endpoints come from the overlays, not from etcd; learners are left out. */
 async function updateConfigMap(state: State): Promise<void> {
+  const { site } = state;
   const members = [...desiredUnits(state).values()].filter(
-    ({ cluster, text }) => cluster === ETCD_CLUSTER && !text.includes('--initial-cluster-state=existing'),
+    ({ cluster, text }) => cluster === etcdClusterOf(site) && !text.includes('--initial-cluster-state=existing'),
   );
-  const configuration = clusterConfiguration(members.flatMap(({ clientUrls }) => clientUrls));
-  await writeKubeadmConfig(configuration);
+  const configuration = clusterConfiguration(
+    members.flatMap(({ clientUrls }) => clientUrls),
+    pkiOf(site),
+  );
+  await writeKubeadmConfig(configuration, pkiOf(site));
   for (const host of controlPlaneHosts(state)) {
-    const file = { path: INIT_FILE, text: initConfiguration(host, configuration), mode: 0o600 };
+    const file = { path: initFileOf(site), text: initConfiguration(host, configuration), mode: 0o600 };
     if (!(await sshNode(host.name).writeFiles([file]))) process.stderr.write(`WARNING: ${host.name} does not answer\n`);
   }
 }
 
 /** Makes the manifest again from what is on the host, and has the kubelet start the pod anew. */
-async function updateApiServer(node: string): Promise<void> {
-  const { status, output } = await runScript(node, `cat ${INIT_FILE}`, SSH_MS);
+async function updateApiServer(node: string, initFile: string): Promise<void> {
+  const { status, output } = await runScript(node, `cat ${initFile}`, SSH_MS);
   const manifest = status === 0 ? manifestFrom(output) : undefined;
-  if (manifest === undefined) throw new Error(`${node}: ${INIT_FILE} cannot be read`);
+  if (manifest === undefined) throw new Error(`${node}: ${initFile} cannot be read`);
   await sshNode(node).writeFiles([{ path: MANIFEST, text: manifest, mode: 0o600 }]);
   await runScript(node, 'pkill -x kube-apiserver', SSH_MS);
 }

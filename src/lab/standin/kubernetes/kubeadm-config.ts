@@ -1,29 +1,29 @@
 // The map `kubeadm-config` in Kubernetes, written through the API as any client does it.
 import { readFile } from 'node:fs/promises';
 import { request } from 'node:https';
-import { PKI, PROXY_PORT } from './manifest.ts';
+import { PROXY_PORT } from './manifest.ts';
 
 export const CONFIG_MAPS = '/api/v1/namespaces/kube-system/configmaps';
 export const KUBEADM_CONFIG = `${CONFIG_MAPS}/kubeadm-config`;
 const LIMIT_MS = 10_000;
 
 /** Replaces it, or makes it. Rejects where no API server does that. */
-export async function writeKubeadmConfig(clusterConfiguration: string): Promise<void> {
+export async function writeKubeadmConfig(clusterConfiguration: string, pki: string): Promise<void> {
   const body = JSON.stringify({
     apiVersion: 'v1',
     kind: 'ConfigMap',
     metadata: { name: 'kubeadm-config', namespace: 'kube-system' },
     data: { ClusterConfiguration: clusterConfiguration },
   });
-  const replaced = await send('PUT', KUBEADM_CONFIG, body);
-  const status = replaced === 404 ? await send('POST', CONFIG_MAPS, body) : replaced;
+  const replaced = await send('PUT', KUBEADM_CONFIG, body, pki);
+  const status = replaced === 404 ? await send('POST', CONFIG_MAPS, body, pki) : replaced;
   if (status >= 300) throw new Error(`the API server answers ${status}`);
 }
 
 /** Resolves to the status of the answer. */
-async function send(method: 'PUT' | 'POST', path: string, body: string): Promise<number> {
+async function send(method: 'PUT' | 'POST', path: string, body: string, pki: string): Promise<number> {
   const files = ['ca.crt', 'apiserver-kubelet-client.crt', 'apiserver-kubelet-client.key'];
-  const [ca, cert, key] = await Promise.all(files.map(file => readFile(`${PKI}/${file}`)));
+  const [ca, cert, key] = await Promise.all(files.map(file => readFile(`${pki}/${file}`)));
   const { promise, resolve, reject } = Promise.withResolvers<number>();
   const headers = { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) };
   const to = { host: '127.0.0.1', port: PROXY_PORT, path, method, ca, cert, key, headers, timeout: LIMIT_MS };

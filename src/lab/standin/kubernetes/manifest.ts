@@ -1,49 +1,54 @@
 // What kubeadm writes for a control plane that uses an etcd of its own: the manifest of the API server, and the configuration from which
 // the manifest is made again.
 import { parseAllDocuments } from 'yaml';
+import { kubeClusterOf, type Site } from '../../site/traits.ts';
 
-/** BCM's name of the Kubernetes cluster whose etcd cluster is kube-default. */
-export const KUBE_CLUSTER = 'default';
 export const MANIFESTS = '/etc/kubernetes/manifests';
 export const MANIFEST = `${MANIFESTS}/kube-apiserver.yaml`;
-export const PKI = `/etc/kubernetes/pki/${KUBE_CLUSTER}`;
+export const pkiOf = (site: Site): string => `/etc/kubernetes/pki/${kubeClusterOf(site)}`;
 /** On each host of the control plane. */
-export const INIT_FILE = `/root/.kube/kubeadm-init-${KUBE_CLUSTER}.yaml`;
+export const initFileOf = (site: Site): string => `/root/.kube/kubeadm-init-${kubeClusterOf(site)}.yaml`;
 export const SECURE_PORT = 6443;
 export const PROXY_PORT = 10443;
 
 const SERVICES = '10.150.0.0/16';
 const VERSION = 'v1.34.0';
 
-/** The manifest of the API server on the host with this address. */
-export function apiServerManifest(ip: string, etcdServers: readonly string[]): string {
+/** The manifest of the API server on the host with this address; `edits` are options that kubeadm does not know of. */
+export function apiServerManifest(
+  ip: string,
+  etcdServers: readonly string[],
+  pki: string,
+  edits: Readonly<Record<string, string>> = {},
+): string {
   const flags = {
     'advertise-address': ip,
     'allow-privileged': 'true',
     'authorization-mode': 'Node,RBAC',
-    'client-ca-file': `${PKI}/ca.crt`,
+    'client-ca-file': `${pki}/ca.crt`,
     'enable-admission-plugins': 'NodeRestriction',
     'enable-bootstrap-token-auth': 'true',
-    'etcd-cafile': `${PKI}/etcd/ca.crt`,
-    'etcd-certfile': `${PKI}/apiserver-etcd-client.crt`,
-    'etcd-keyfile': `${PKI}/apiserver-etcd-client.key`,
+    'etcd-cafile': `${pki}/etcd/ca.crt`,
+    'etcd-certfile': `${pki}/apiserver-etcd-client.crt`,
+    'etcd-keyfile': `${pki}/apiserver-etcd-client.key`,
     'etcd-servers': etcdServers.join(','),
-    'kubelet-client-certificate': `${PKI}/apiserver-kubelet-client.crt`,
-    'kubelet-client-key': `${PKI}/apiserver-kubelet-client.key`,
-    'proxy-client-cert-file': `${PKI}/front-proxy-client.crt`,
-    'proxy-client-key-file': `${PKI}/front-proxy-client.key`,
+    'kubelet-client-certificate': `${pki}/apiserver-kubelet-client.crt`,
+    'kubelet-client-key': `${pki}/apiserver-kubelet-client.key`,
+    'proxy-client-cert-file': `${pki}/front-proxy-client.crt`,
+    'proxy-client-key-file': `${pki}/front-proxy-client.key`,
     'requestheader-allowed-names': 'front-proxy-client',
-    'requestheader-client-ca-file': `${PKI}/front-proxy-ca.crt`,
+    'requestheader-client-ca-file': `${pki}/front-proxy-ca.crt`,
     'requestheader-extra-headers-prefix': 'X-Remote-Extra-',
     'requestheader-group-headers': 'X-Remote-Group',
     'requestheader-username-headers': 'X-Remote-User',
     'secure-port': String(SECURE_PORT),
     'service-account-issuer': 'https://kubernetes.default.svc.cluster.local',
-    'service-account-key-file': `${PKI}/sa.pub`,
-    'service-account-signing-key-file': `${PKI}/sa.key`,
+    'service-account-key-file': `${pki}/sa.pub`,
+    'service-account-signing-key-file': `${pki}/sa.key`,
     'service-cluster-ip-range': SERVICES,
-    'tls-cert-file': `${PKI}/apiserver.crt`,
-    'tls-private-key-file': `${PKI}/apiserver.key`,
+    'tls-cert-file': `${pki}/apiserver.crt`,
+    'tls-private-key-file': `${pki}/apiserver.key`,
+    ...edits,
   };
   return `apiVersion: v1
 kind: Pod
@@ -65,31 +70,31 @@ ${Object.entries(flags)
     image: registry.k8s.io/kube-apiserver:${VERSION}
     name: kube-apiserver
     volumeMounts:
-    - mountPath: ${PKI}
+    - mountPath: ${pki}
       name: k8s-certs
       readOnly: true
   hostNetwork: true
   priorityClassName: system-node-critical
   volumes:
   - hostPath:
-      path: ${PKI}
+      path: ${pki}
       type: DirectoryOrCreate
     name: k8s-certs
 `;
 }
 
 /** What the map `kubeadm-config` holds. */
-export function clusterConfiguration(etcdServers: readonly string[]): string {
+export function clusterConfiguration(etcdServers: readonly string[], pki: string): string {
   return `apiVersion: kubeadm.k8s.io/v1beta4
-certificatesDir: ${PKI}
+certificatesDir: ${pki}
 controlPlaneEndpoint: 127.0.0.1:${PROXY_PORT}
 etcd:
   external:
-    caFile: ${PKI}/etcd/ca.crt
-    certFile: ${PKI}/apiserver-etcd-client.crt
+    caFile: ${pki}/etcd/ca.crt
+    certFile: ${pki}/apiserver-etcd-client.crt
     endpoints:
 ${etcdServers.map(url => `    - ${url}`).join('\n')}
-    keyFile: ${PKI}/apiserver-etcd-client.key
+    keyFile: ${pki}/apiserver-etcd-client.key
 kind: ClusterConfiguration
 kubernetesVersion: ${VERSION}
 networking:
@@ -97,7 +102,7 @@ networking:
 `;
 }
 
-/** The contents of `INIT_FILE` on the host with this address. */
+/** The contents of kubeadm's init file on the host with this address. */
 export function initConfiguration({ name, ip }: { name: string; ip: string }, cluster: string): string {
   return `apiVersion: kubeadm.k8s.io/v1beta4
 kind: InitConfiguration
@@ -110,10 +115,12 @@ nodeRegistration:
 ${cluster}`;
 }
 
-/** The manifest that kubeadm makes of `INIT_FILE`; undefined where that is not whole. */
+/** The manifest that kubeadm makes of kubeadm's init file; undefined where that is not whole. */
 export function manifestFrom(init: string): string | undefined {
   const [host, cluster] = parseAllDocuments(init).map(document => document.toJS());
   const ip = host?.localAPIEndpoint?.advertiseAddress;
   const endpoints = cluster?.etcd?.external?.endpoints;
-  return typeof ip === 'string' && Array.isArray(endpoints) ? apiServerManifest(ip, endpoints) : undefined;
+  return typeof ip === 'string' && Array.isArray(endpoints)
+    ? apiServerManifest(ip, endpoints, cluster.certificatesDir)
+    : undefined;
 }

@@ -1,18 +1,19 @@
 // The certificates of a control plane, named as kubeadm names them. The real ones differ from host to host; here all have the same.
 import { readFile, rm } from 'node:fs/promises';
+import { etcdClusterOf, type Site } from '../../site/traits.ts';
 import { NEW_KEY, openssl, sign } from '../cmdaemon/certificates.ts';
 import { CERTIFICATE_DIR } from '../cmdaemon/etcd-unit.ts';
 import type { NodeFile } from '../cmdaemon/managed-node.ts';
-import { ETCD_CLUSTER } from '../state.ts';
-import { PKI } from './manifest.ts';
+import { pkiOf } from './manifest.ts';
 
 const SIGNED = ['apiserver', 'apiserver-kubelet-client', 'front-proxy-client', 'apiserver-etcd-client'];
 const AUTHORITIES = ['ca', 'front-proxy-ca'];
 
 /** Makes the certificates on this host, the head node, for API servers at these addresses; resolves to what each host of the control plane needs. */
-export async function makeCertificates(addresses: readonly string[]): Promise<readonly NodeFile[]> {
-  const made = `${PKI}.new`;
-  const etcd = `${CERTIFICATE_DIR}/etcdca-${ETCD_CLUSTER}`;
+export async function makeCertificates(addresses: readonly string[], site: Site): Promise<readonly NodeFile[]> {
+  const pki = pkiOf(site);
+  const made = `${pki}.new`;
+  const etcd = `${CERTIFICATE_DIR}/etcdca-${etcdClusterOf(site)}`;
   const names = ['kubernetes.default.svc', 'localhost'].map(name => `DNS:${name}`);
   const alternatives = `subjectAltName=${[...names, ...['127.0.0.1', '10.150.0.1', ...addresses].map(ip => `IP:${ip}`)].join()}`;
   await openssl(`
@@ -28,7 +29,7 @@ openssl genrsa -out sa.key 2048
 openssl rsa -in sa.key -pubout -out sa.pub
 `);
   const file = async (path: string, from: string): Promise<NodeFile> => ({
-    path: `${PKI}/${path}`,
+    path: `${pki}/${path}`,
     text: await readFile(from, 'utf8'),
     mode: from.endsWith('.key') ? 0o600 : 0o644,
   });

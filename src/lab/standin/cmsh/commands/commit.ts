@@ -91,7 +91,7 @@ function mergeAndValidate(state: State, drafts: readonly Draft[], loseOne: boole
   const problems: Problem[] = drafts
     .filter(draft => !draft.removed)
     .flatMap(draft => validateObject(state, draft.kind, draft.object));
-  return problems.length === 0 ? answer() : failure(problemTable(problems));
+  return problems.length === 0 ? answer() : failure(problemTable(problems, !state.site.includes('cmsh-forms')));
 }
 
 /** `Successfully committed 2 ConfigurationOverlays`, by kind. */

@@ -79,7 +79,7 @@ function listEffective(session: Session): Answer {
   const device = mode === 'device' && name !== undefined ? session.drafts.find(session.state, mode, name) : undefined;
   if (device === undefined) return failure('Illegal option: p');
   const rows = effectiveRoles(session.state, device).map(({ role, from, name: source, priority }) => [
-    `[${from}:${source}:${priority}] ${role.name}`,
+    `[${from === 'node' ? '' : `${from}:${source}:`}${priority}] ${role.name}`,
   ]);
   const { noHeaders } = session.state.faults;
   return answer(listTable([{ header: 'Name (key)', width: 0 }], rows, { headers: !noHeaders, cellWidth: 0 }));

@@ -1,14 +1,10 @@
 // What cmsh does to nodes rather than to objects: reboots, and answers to an installer that waits.
 
-import { after } from '../../../../core/timer.ts';
 import { parseNodeList } from '../../../../host/node-list.ts';
 import { bootOf } from '../../cmdaemon/provisioning.ts';
 import type { BootRecord } from '../../state.ts';
 import { type Answer, answer, failure, notFound, type Session } from '../session.ts';
 import { type CommandDescription, takeOptions, texts } from './command.ts';
-
-/** How often `installerinteractions -w` looks. */
-const LOOK_MS = 200;
 
 export const powerCommands: readonly CommandDescription[] = [
   {
@@ -41,23 +37,19 @@ export const powerCommands: readonly CommandDescription[] = [
   },
   {
     names: ['installerinteractions'],
-    usage: 'installerinteractions [-w] [-n nodes] [--confirm | --deny]',
-    summary: 'Show installers that wait, or answer them; -w waits until one does',
+    usage: 'installerinteractions [-n nodes] [-w|--write --confirm|--deny]',
+    summary: 'Show installers that wait, or write an answer for those that wait now',
     levels: ['mode', 'object'],
     modes: ['device'],
     run: async (session, words) => {
       const given = texts(words);
       const verdict = given.includes('--confirm') ? 'confirmed' : given.includes('--deny') ? 'denied' : undefined;
-      const rest = given.filter(word => !/^(-w|--wait|--confirm|--deny)$/.test(word));
+      const rest = given.filter(word => !/^(-w|--write|--confirm|--deny)$/.test(word));
       const everywhere = rest.length === 0 && session.location.object === undefined;
       const all = session.state.objects.device.map(device => device.name);
       const nodes = everywhere ? { names: all } : nodesOf(session, rest);
       if ('failed' in nodes) return nodes;
-      let waiting = await waitingAmong(session, nodes.names);
-      while (given.some(word => word === '-w' || word === '--wait') && waiting.length === 0) {
-        await new Promise<void>(resolve => void after(LOOK_MS, resolve));
-        waiting = await waitingAmong(session, nodes.names);
-      }
+      const waiting = await waitingAmong(session, nodes.names);
       if (verdict !== undefined) {
         await changeBoots(session, waiting, boot => {
           boot.installer = verdict;

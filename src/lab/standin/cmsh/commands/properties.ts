@@ -1,3 +1,4 @@
+import { categoryOf } from '../../cmdaemon/provisioning.ts';
 import type { Value } from '../../state.ts';
 import {
   findProperty,
@@ -47,6 +48,9 @@ export const propertyCommands: readonly CommandDescription[] = [
       const property = findProperty(target.kind, key);
       if (property === undefined) return noProperty(key);
       const lines = valueLines(shown, property, session.state.faults.collapsedRanges);
+      const category = categoryOf(session.state, target.object);
+      if (lines.length === 0 && propertyKey(property) === 'installmode' && category)
+        return answer(`${valueLines(category, property, false).join()} (${category.name})`);
       // How the real one prints a list of nodes isn't known: one a line as with options, or as `show` does.
       return answer(lines.join(property.refersTo === 'device' && session.state.profile === 'strict' ? ',' : '\n'));
     },

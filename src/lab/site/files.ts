@@ -1,0 +1,50 @@
+// What the traits of a site put on every host: root's shell, and programs that behave as older releases do.
+import type { HostFile } from '../provision.ts';
+import type { Site } from './traits.ts';
+
+/** Shell text for root's environment. Nothing listens at the proxy's port. */
+export const proxySettings = (site: Site): string =>
+  site.includes('https-proxy') ? 'export https_proxy=http://127.0.0.1:3128 no_proxy=localhost,127.0.0.1\n' : '';
+
+const GREETING = String.raw`printf 'Authorized use only.\n\033[1mwelcome\033[0m'; printf 'quota: 93%% used' >&2`;
+
+/** Shell text for root's .bashrc. */
+export const loginSettings = (site: Site): string =>
+  `${proxySettings(site)}${site.includes('noisy-login') ? `${GREETING}\n` : ''}`;
+
+/** OpenSSH 7.4, systemd 219 and coreutils 8.22: what each does before it passes its arguments to Debian's program. */
+const RHEL_7 = {
+  ssh: `for word; do
+  case $word in RemoteCommand[=\\ ]* | -oRemoteCommand* | SetEnv[=\\ ]* | -oSetEnv*)
+    option=\${word#-o}; option=\${option%%[= ]*}
+    echo "command-line: line 0: Bad configuration option: \${option,,}" >&2; exit 255 ;;
+  esac
+done`,
+  systemctl: `refuse --value --wait --timestamp
+case " $* " in *" show "*)
+  /usr/bin/systemctl "$@" | sed -E '/^(InvocationID|NRestarts|StateChangeTimestamp[A-Za-z]*)=/d'
+  exit "\${PIPESTATUS[0]}" ;;
+esac`,
+  journalctl: `refuse --grep -g --no-hostname --output-fields
+case "$*" in *short-unix* | *short-full* | *short-iso-precise*) echo 'Unknown output format.' >&2; exit 1 ;; esac`,
+  sync: `refuse -f -d --file-system --data
+set --`,
+};
+
+const olderProgram = (name: string, differences: string): HostFile => ({
+  path: `/usr/local/bin/${name}`,
+  mode: 0o755,
+  text: `#!/bin/bash
+words=" $* "
+refuse() {
+  for option; do
+    case $words in *" $option"[\\ =]*) echo "${name}: unrecognized option '$option'" >&2; exit 1 ;; esac
+  done
+}
+${differences}
+exec /usr/bin/${name} "$@"
+`,
+});
+
+export const olderPrograms = (site: Site): readonly HostFile[] =>
+  site.includes('rhel7') ? Object.entries(RHEL_7).map(([name, differences]) => olderProgram(name, differences)) : [];

@@ -1,0 +1,64 @@
+// The ways in which real BCM sites differ from the one of the vendor's article. A lab has any set of them.
+import { digest } from '../../core/digest.ts';
+import { type HostName, headNode } from '../names.ts';
+import { LabProblem } from '../problem.ts';
+
+export const traits = {
+  'head-member': 'the head node is the first member, in place of the first node',
+  'cluster-name': 'the etcd cluster is `kube-research`, and only its members and the head node have its module',
+  'member-names': 'members are called `etcd-HOST`',
+  'peer-certificate': 'a member has one certificate for its peers and another for clients',
+  'settings-file': 'etcd has its settings from `cm-etcd.conf`, an environment file',
+  'device-role': 'the first member has its role on the device, not from the overlay',
+  'bare-node': 'the last node lacks the package cm-etcd, unless it is a member',
+  'no-kubeadm-manage': '`cm-kubeadm-manage` is not installed; a copy lies in `/root`',
+  'edited-api-server': 'the manifests of the API servers have options that kubeadm does not know of',
+  'late-installer': 'the node installer asks for its confirmation ten seconds after it has begun',
+  'https-proxy': 'root has `https_proxy` set to a proxy that does not answer',
+  'noisy-login': "root's shell prints at each login, with escape codes and without a line break",
+  rhel7: 'ssh, systemctl, journalctl and sync refuse what those of RHEL 7 do not know',
+  'cmsh-forms': 'cmsh prints ranges of nodes, events amid its answers, and faults without the column `Code`',
+} as const;
+
+export type Trait = keyof typeof traits;
+
+/** Empty for the site of the article. */
+export type Site = readonly Trait[];
+
+const isTrait = (word: string): word is Trait => Object.hasOwn(traits, word);
+const allTraits: Site = Object.keys(traits).filter(isTrait);
+const traitsOfStaticPods: Site = ['no-kubeadm-manage', 'edited-api-server'];
+
+/** Reads `--site`: seeds and names of traits, separated by commas. */
+export function readSite(text: string, { staticPods }: { readonly staticPods: boolean }): Site {
+  const possible = allTraits.filter(trait => staticPods || !traitsOfStaticPods.includes(trait));
+  const chosen = text.split(',').flatMap((word): Site => {
+    if (/^\d+$/.test(word)) return possible.filter(trait => isDrawn(Number(word), trait));
+    if (!isTrait(word))
+      throw new LabProblem('usage', `"${word}" is neither a seed nor a trait of a site: ${allTraits.join(', ')}`);
+    if (!possible.includes(word)) throw new LabProblem('usage', `--site ${word} needs --bcm 10 or 11`);
+    return [word];
+  });
+  return allTraits.filter(trait => chosen.includes(trait));
+}
+
+/** Each trait is drawn by itself, so that a new one does not change which of the others a seed has. */
+const isDrawn = (seed: number, trait: Trait): boolean => digest('sha256', `${seed} ${trait}`).readUInt8(0) < 128;
+
+/** BCM's name of the Kubernetes cluster, from which its setup derives the other names. */
+export const kubeClusterOf = (site: Site): string => (site.includes('cluster-name') ? 'research' : 'default');
+export const etcdClusterOf = (site: Site): string => `kube-${kubeClusterOf(site)}`;
+
+/** The hosts that are members in a new lab. */
+export function firstMembers(site: Site, nodes: readonly HostName[], count: number): readonly string[] {
+  const hosts = site.includes('head-member') ? nodes.with(0, headNode) : nodes;
+  return hosts.slice(0, count).map(({ name }) => name);
+}
+
+/** Whether the software image of a host lacks the package cm-etcd. */
+export function lacksEtcd(
+  lab: { readonly site: Site; readonly hosts: readonly HostName[]; readonly members: readonly string[] },
+  { name }: HostName,
+): boolean {
+  return lab.site.includes('bare-node') && lab.hosts.at(-1)?.name === name && !lab.members.includes(name);
+}

@@ -1,0 +1,37 @@
+import { expect, test } from 'vitest';
+import { headNode, nodeNames } from '../../src/lab/names.ts';
+import { firstMembers, lacksEtcd, readSite, traits } from '../../src/lab/site/traits.ts';
+
+const bcm9 = { staticPods: false };
+const bcm11 = { staticPods: true };
+
+test('traits can be named in any order, and added to a seed', () => {
+  expect(readSite('rhel7,head-member,rhel7', bcm9)).toEqual(['head-member', 'rhel7']);
+  expect(new Set(readSite('7,rhel7', bcm9))).toEqual(new Set([...readSite('7', bcm9), 'rhel7']));
+});
+
+test('the first ten seeds give ten sites, with and without each trait', () => {
+  const sites = Array.from({ length: 10 }, (_, index) => readSite(`${index + 1}`, bcm11).join());
+  expect(new Set(sites).size).toBe(10);
+  for (const trait of Object.keys(traits))
+    expect(new Set(sites.map(site => site.includes(trait))), trait).toEqual(new Set([true, false]));
+});
+
+test.each([
+  ['rhel8', /"rhel8" is neither a seed nor a trait of a site: head-member, /],
+  ['', /"" is neither/],
+  ['constructor', /is neither/],
+  ['edited-api-server', /needs --bcm 10 or 11/],
+])('--site %j is refused', (text, message) => expect(() => readSite(text, bcm9)).toThrow(message));
+
+test('the head node takes the place of the first node', () => {
+  expect(firstMembers(['head-member'], nodeNames(4), 3)).toEqual(['headnode', 'node002', 'node003']);
+});
+
+test('only the last node lacks etcd, and never a member', () => {
+  const hosts = [headNode, ...nodeNames(3)];
+  const bare = (members: readonly string[]) =>
+    hosts.filter(host => lacksEtcd({ site: ['bare-node'], hosts, members }, host)).map(({ name }) => name);
+  expect(bare(['node001'])).toEqual(['node003']);
+  expect(bare(['node001', 'node002', 'node003'])).toEqual([]);
+});
