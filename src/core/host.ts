@@ -47,6 +47,8 @@ export const VARIABLE_NAME = /^[A-Za-z_][A-Za-z0-9_]*$/;
 export const INPUT_FILE = '\u0001input-file';
 
 export interface Clock {
+  /** Set if its time is that of the process, so that libraries may wait with their own timers. */
+  readonly isReal?: true;
   /** Milliseconds since the epoch. */
   now(): number;
   /** Resolves after `ms`, or rejects with `Cancelled` as soon as the signal fires. */

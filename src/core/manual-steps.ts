@@ -19,7 +19,11 @@ export interface ManualStepContext {
   readonly unknown: readonly string[];
 }
 
-/** Joins words to a shell command line, quoting where necessary. */
-export function shellCommand(words: readonly string[]): string {
-  return words.map(word => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)).join(' ');
+/** A text as one word of a POSIX shell, quoted if necessary. `newline` stands for a newline inside the quotes. */
+export function shellQuote(word: string, newline = '\n'): string {
+  if (/^[\w@%+=:,./-]+$/.test(word)) return word;
+  return `'${word.replaceAll("'", String.raw`'\''`).replaceAll('\n', () => newline)}'`;
 }
+
+/** Joins words to a shell command line. */
+export const shellCommand = (words: readonly string[]): string => words.map(word => shellQuote(word)).join(' ');

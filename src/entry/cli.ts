@@ -61,6 +61,7 @@ const io: Io = {
   packageRoot: fileURLToPath(new URL('..', import.meta.url)),
   user: process.env.SUDO_USER ?? userName(),
   clock: {
+    isReal: true,
     now: () => Date.now(),
     sleep: (ms, signal) =>
       new Promise((resolve, reject) => {

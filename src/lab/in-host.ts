@@ -1,3 +1,5 @@
+import { shellCommand } from '../core/manual-steps.ts';
+
 /** The environment of a command in a host: root's, with nothing of the caller's but the kind of its terminal. */
 function hostEnvironment(terminal: string | undefined): string[] {
   return [
@@ -17,18 +19,11 @@ function hostEnvironment(terminal: string | undefined): string[] {
  */
 export function inHostArgv(leader: number, argv: readonly string[], terminal?: string): string[] {
   const program =
-    terminal === undefined
-      ? argv
-      : ['script', '--quiet', '--return', '--command', argv.map(quoted).join(' '), '/dev/null'];
+    terminal === undefined ? argv : ['script', '--quiet', '--return', '--command', shellCommand(argv), '/dev/null'];
   return [
     ...['nsenter', `--target=${leader}`, '--mount', '--uts', '--ipc', '--net', '--pid', '--'],
     ...['env', '--ignore-environment', '--chdir=/root', ...hostEnvironment(terminal)],
     ...['setpriv', '--pdeathsig', 'TERM', '--'],
     ...program,
   ];
-}
-
-/** A word of sh. */
-export function quoted(word: string): string {
-  return /^[A-Za-z0-9_@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }

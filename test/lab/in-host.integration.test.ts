@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { inHostArgv, quoted } from '../../src/lab/in-host.ts';
+import { shellQuote } from '../../src/core/manual-steps.ts';
+import { inHostArgv } from '../../src/lab/in-host.ts';
 
 test('a command gets root’s environment and nothing of the caller’s', () => {
   expect(inHostArgv(42, ['ls', '-l', 'a b'])).toEqual([
@@ -20,6 +21,6 @@ test('a terminal brings its kind, and one of the host’s own', () => {
 test.each(['', 'a', 'a b', "it's", '$HOME', 'a\nb', '`x`', '\\', '*', '"', '--name=x', "''", 'ü'])(
   'sh reads %j as one word',
   word => {
-    expect(execFileSync('sh', ['-c', `printf %s ${quoted(word)}`], { encoding: 'utf8' })).toBe(word);
+    expect(execFileSync('sh', ['-c', `printf %s ${shellQuote(word)}`], { encoding: 'utf8' })).toBe(word);
   },
 );

@@ -5,42 +5,53 @@ export interface Word {
   readonly end: number;
 }
 
-/**
- * Splits a line as a POSIX shell does, as Ansible does with the lines of hosts in an INI inventory: quotes and backslashes are
- * taken away, and an unquoted `#` begins a comment, in the middle of a word too. Undefined where a quote is not closed.
- */
+/** Splits a line of an INI inventory or a list of options, in which an unquoted `#` begins a comment. Undefined if it is incomplete. */
 export function shellWords(line: string): readonly Word[] | undefined {
+  const split = splitLine(line, { hasComments: true });
+  return 'words' in split ? split.words : undefined;
+}
+
+/**
+ * Splits a line as Ansible does: POSIX shell quoting without expansion. '…' is literal. A backslash escapes " and itself in "…",
+ * and any character outside of quotes.
+ */
+export function splitLine(
+  line: string,
+  { hasComments }: { readonly hasComments: boolean },
+): { readonly words: readonly Word[] } | { readonly problem: string } {
   const words: Word[] = [];
-  let text = '';
-  let start = -1;
-  let quote = '';
-  const finish = (end: number): void => {
-    if (start >= 0) words.push({ text, start, end });
-    text = '';
-    start = -1;
-  };
-  for (let at = 0; at < line.length; at += 1) {
-    const character = line.charAt(at);
-    if (quote === '' && /\s/.test(character)) {
-      finish(at);
-      continue;
-    }
-    if (quote === '' && character === '#') {
-      finish(at);
-      return words;
-    }
-    if (start < 0) start = at;
-    if (character === quote) quote = '';
-    else if (quote === '' && (character === '"' || character === "'")) quote = character;
-    else if (character === '\\' && quote !== "'") {
-      at += 1;
-      if (at >= line.length) return undefined;
-      const next = line.charAt(at);
-      // Between double quotes it stands for itself but before a quote or another one.
-      text += quote === '"' && next !== '"' && next !== '\\' ? `\\${next}` : next;
-    } else text += character;
+  for (let at = 0; at < line.length && !(hasComments && line[at] === '#'); ) {
+    const piece = pieceAt(line, at);
+    if ('problem' in piece) return piece;
+    const begun = words.at(-1)?.end === at && piece.text !== undefined ? words.pop() : undefined;
+    if (piece.text !== undefined)
+      words.push({ text: (begun?.text ?? '') + piece.text, start: begun?.start ?? at, end: piece.end });
+    at = piece.end;
   }
-  if (quote !== '') return undefined;
-  finish(line.length);
-  return words;
+  return { words };
+}
+
+/** A character or a quotation. White space has no text. */
+function pieceAt(
+  line: string,
+  at: number,
+): { readonly text?: string; readonly end: number } | { readonly problem: string } {
+  const character = line.charAt(at);
+  if (/\s/.test(character)) return { end: at + 1 };
+  if (character === '\\')
+    return at + 1 < line.length ? { text: line.charAt(at + 1), end: at + 2 } : { problem: 'it ends in a backslash' };
+  if (character !== "'" && character !== '"') return { text: character, end: at + 1 };
+  const closing = closingQuote(line, at);
+  if (closing < 0) return { problem: `the quote ${character} at column ${at + 1} is not closed` };
+  const inside = line.slice(at + 1, closing);
+  return { text: character === '"' ? inside.replace(/\\(["\\])/g, '$1') : inside, end: closing + 1 };
+}
+
+function closingQuote(line: string, open: number): number {
+  const quote = line[open];
+  for (let at = open + 1; at < line.length; at += 1) {
+    if (line[at] === '\\' && quote === '"') at += 1;
+    else if (line[at] === quote) return at;
+  }
+  return -1;
 }

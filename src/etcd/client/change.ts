@@ -1,6 +1,7 @@
 import { AnswerLost, Failure } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Host } from '../../core/host.ts';
+import { AGAIN, poll, retry } from '../../host/retry.ts';
 import type { Cluster, Member, ObservedMember } from '../model/cluster.ts';
 import { displayName, hasPeerUrl, votersOf } from '../model/cluster.ts';
 import type { Client } from './client.ts';
@@ -34,26 +35,26 @@ export async function addLearner(
     otherPeerUrls = [],
   }: { readonly name: string; readonly peerUrl: string; readonly otherPeerUrls?: readonly string[] },
 ): Promise<void> {
-  for (let attempt = 0; ; attempt += 1) {
+  let retries = 0;
+  await poll(host, UNHEALTHY_PAUSE_MS, async () => {
     const { client, cluster } = await readCluster(host, access);
-    if (cluster.members.some(m => hasPeerUrl(m, peerUrl))) return;
+    if (cluster.members.some(m => hasPeerUrl(m, peerUrl))) return undefined;
     const words = ['member', 'add', name, '--learner', `--peer-urls=${[peerUrl, ...otherPeerUrls].join(',')}`];
     const outcome = await runChange(host, client, words, leaderEndpoints(cluster));
-    if (outcome.kind === 'done') return;
+    if (outcome.kind === 'done') return undefined;
     const added = (await membersAfter(host, access)).some(m => hasPeerUrl(m, peerUrl));
-    if (added) return;
+    if (added) return undefined;
     const again = outcome.kind === 'unknown' || /unhealthy cluster|leader changed/.test(outcome.why);
-    if (!again || attempt >= UNHEALTHY_RETRIES) throw refusedAdd(peerUrl, outcome.why);
-    await host.clock.sleep(UNHEALTHY_PAUSE_MS, host.signal);
-  }
+    if (!again || retries >= UNHEALTHY_RETRIES) throw refusedAdd(peerUrl, outcome.why);
+    retries += 1;
+    return AGAIN;
+  });
 }
 
 function refusedAdd(peerUrl: string, why: string): Failure {
-  const hint = /too many learner/.test(why)
-    ? 'finish or remove the learner that is there first: quorate status'
-    : /unhealthy cluster/.test(why)
-      ? 'every voter must have been connected for 5 s: quorate status'
-      : 'look at the cluster: quorate status';
+  let hint = 'look at the cluster: quorate status';
+  if (/too many learner/.test(why)) hint = 'finish or remove the learner that is there first: quorate status';
+  if (/unhealthy cluster/.test(why)) hint = 'every voter must have been connected for 5 s: quorate status';
   return new Failure('task-failed', `etcd did not add ${peerUrl}: ${why}`, { hint });
 }
 
@@ -137,14 +138,9 @@ export async function runChange(
 
 /** The members after a change whose outcome is not known; retried while the cluster elects a leader. */
 export async function membersAfter(host: Host, access: ClusterAccess): Promise<readonly Member[]> {
-  for (let attempt = 0; ; attempt += 1) {
-    try {
-      return (await readCluster(host, access)).cluster.members;
-    } catch (error) {
-      if (attempt >= 5 || !(error instanceof Failure) || error.code !== 'no-quorum') throw error;
-      await host.clock.sleep(1000, host.signal);
-    }
-  }
+  const shouldRetry = (error: Error): boolean => error instanceof Failure && error.code === 'no-quorum';
+  const { cluster } = await retry(host, { retries: 5, delayMs: 1000, shouldRetry }, () => readCluster(host, access));
+  return cluster.members;
 }
 
 /** The leader's URLs: what it is asked needs no forwarding, which 3.4 to 3.6 get wrong with authentication (etcd-io/etcd #20757). */

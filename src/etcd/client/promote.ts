@@ -1,12 +1,14 @@
 import { Failure } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Host } from '../../core/host.ts';
-import type { Cluster, Member, ObservedMember } from '../model/cluster.ts';
+import { lastObjection } from '../../host/retry.ts';
+import type { Cluster, Member } from '../model/cluster.ts';
 import { displayName, votersOf } from '../model/cluster.ts';
 import { leaderEndpoints, membersAfter, runChange } from './change.ts';
 import type { Client } from './client.ts';
+import { nodeOf } from './find-member.ts';
 import { PROMOTE_MAX_LAG, readProgress, whyNotInSync } from './progress.ts';
-import { votersByLog } from './raft-log.ts';
+import { isVoterByLog } from './raft-log.ts';
 import { readCluster } from './read-cluster.ts';
 import { listMembers } from './reads.ts';
 
@@ -23,27 +25,27 @@ export async function promote(host: Host, access: ClusterAccess, id: string): Pr
   const learner = cluster.members.find(m => m.id === id);
   if (!learner) throw new Failure('task-failed', `there is no member ${id} any more`, { hint: 'quorate status' });
   if (learner.role === 'voter') return;
-  await seenInSync(client, cluster, learner);
+  const objection = await whyNotPromotable(client, cluster, learner);
+  if (objection !== undefined)
+    throw new Failure('task-failed', `${displayName(learner)} is not in sync, so it is not promoted: ${objection}`, {
+      hint: 'wait for it with the module wait_for_learner first',
+    });
   // Never --write-out=json: etcdctl 3.4.23 and 3.5.16 crash then, after the promotion was made.
   const outcome = await runChange(host, client, ['member', 'promote', id], leaderEndpoints(cluster));
   if (outcome.kind !== 'done' && roleAmong(await membersAfter(host, access), id) !== 'voter')
     throw new Failure('task-failed', `etcd did not promote ${displayName(learner)}: ${outcome.why}`, {
       hint: 'run the playbook again: it waits until the learner is in sync before it promotes it',
     });
-  await worksAsVoter(host, access, learner);
+  await waitUntilVoter(host, access, learner);
 }
 
-async function seenInSync(client: Client, cluster: Cluster, learner: Member): Promise<void> {
-  let why = '';
-  for (let poll = 0; poll < 3; poll += 1) {
-    if (poll > 0) await client.probe.clock.sleep(500, client.probe.signal);
+/** Why a learner must not be promoted now; undefined if it is alive and in sync. It looks several times, because indexes move. */
+export async function whyNotPromotable(client: Client, cluster: Cluster, learner: Member): Promise<string | undefined> {
+  return await lastObjection(client.probe, { times: 3, everyMs: 500 }, async () => {
     const progress = await readProgress(client, cluster, learner);
-    const lacking = 'why' in progress ? progress.why : whyNotInSync(progress.value, PROMOTE_MAX_LAG);
-    if (lacking === undefined) return;
-    why = 'why' in progress ? lacking : `it ${lacking}`;
-  }
-  throw new Failure('task-failed', `${displayName(learner)} is not in sync, so it is not promoted: ${why}`, {
-    hint: 'wait for it with the module wait_for_learner first',
+    if ('why' in progress) return progress.why;
+    const lag = whyNotInSync(progress.value, PROMOTE_MAX_LAG);
+    return lag === undefined ? undefined : `${displayName(learner)} ${lag}`;
   });
 }
 
@@ -51,34 +53,28 @@ async function seenInSync(client: Client, cluster: Cluster, learner: Member): Pr
  * Waits until each healthy voter lists the member as a voter and the member itself works as one, at most 10 s.
  * etcd-io/etcd #18347: a list can differ from what another member has, and from what raft has.
  */
-async function worksAsVoter(host: Host, access: ClusterAccess, member: Member): Promise<void> {
-  let doubts: readonly string[] = [];
-  for (let poll = 0; poll < 10; poll += 1) {
-    if (poll > 0) await host.clock.sleep(1000, host.signal);
-    const { client, cluster } = await readCluster(host, access);
-    const voters = votersOf(cluster.members).filter(m => m.health === 'healthy');
-    const lists = await Promise.all(voters.map(v => listMembers(client, { endpoints: v.clientUrls })));
-    doubts = voters
-      .filter((_, i) => !saysVoter(lists[i], member.id))
-      .map(v => `${displayName(v)} does not list it as a voter`);
-    const itself = voters.find(v => v.id === member.id);
-    if (!itself) doubts = [...doubts, 'it does not answer as a voter'];
-    if (doubts.length > 0 || !itself) continue;
-    const doubt = await doubtAbout(host, client, itself);
-    if (doubt === undefined) return;
-    doubts = [doubt];
-  }
-  throw new Failure('not-settled', `${displayName(member)} was promoted, and ${doubts.join(', ')}`, {
+async function waitUntilVoter(host: Host, access: ClusterAccess, member: Member): Promise<void> {
+  const objection = await lastObjection(host, { times: 10, everyMs: 1000 }, () => whyNoVoter(host, access, member));
+  if (objection === undefined) return;
+  throw new Failure('not-settled', `${displayName(member)} was promoted, and ${objection}`, {
     hint: 'look at the cluster: quorate status',
   });
 }
 
-/** Why a new voter is none yet, though all lists say so. */
-async function doubtAbout(host: Host, client: Client, voter: ObservedMember): Promise<string | undefined> {
+async function whyNoVoter(host: Host, access: ClusterAccess, { id }: Member): Promise<string | undefined> {
+  const { client, cluster } = await readCluster(host, access);
+  const voters = votersOf(cluster.members).filter(m => m.health === 'healthy');
+  const lists = await Promise.all(voters.map(v => listMembers(client, { endpoints: v.clientUrls })));
+  const denials = voters
+    .filter((_, i) => !saysVoter(lists[i], id))
+    .map(v => `${displayName(v)} does not list it as a voter`);
+  const voter = voters.find(v => v.id === id);
+  if (!voter) return [...denials, 'it does not answer as a voter'].join(', ');
+  if (denials.length > 0) return denials.join(', ');
   const written = await runChange(host, client, ['del', WRITTEN_THROUGH], voter.clientUrls);
   if (written.kind !== 'done') return `nothing can be written through it: ${written.why}`;
-  const byLog = await votersByLog(host, displayName(voter));
-  return byLog === undefined || byLog.includes(voter.id) ? undefined : 'its own log still has it as a learner';
+  const isVoter = await isVoterByLog(host, nodeOf(host, voter) ?? voter.name, id);
+  return isVoter === false ? 'its own log still has it as a learner' : undefined;
 }
 
 const saysVoter = (list: Awaited<ReturnType<typeof listMembers>> | undefined, id: string): boolean =>

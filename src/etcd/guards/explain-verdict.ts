@@ -1,7 +1,7 @@
 import { type Cluster, displayName } from '../model/cluster.ts';
 import { downVoters } from '../model/problems.ts';
 import type { Assessment, MemberChange, Reason, RefusalReason } from '../model/quorum-impact.ts';
-import type { QuorumStatus } from '../model/quorum-status.ts';
+import { faultTolerance, type QuorumStatus } from '../model/quorum-status.ts';
 
 /** A change of a cluster, with what it costs. */
 export interface AssessedChange {
@@ -19,15 +19,15 @@ export function explainReason(reason: Reason, { cluster, step, assessment }: Ass
     case 'no-vote':
       return step.kind === 'add-learner' ? 'a learner has no vote' : 'it touches no member with a vote';
     case 'no-loss':
-      return `${tolerance(after)} afterwards`;
+      return describeTolerance(before, after);
     case 'lost-already':
-      return 'the quorum is lost already, and this costs no more of it';
+      return 'the quorum is already lost, and this does not make it worse';
     case 'falls-to-zero':
       return `fault tolerance falls from ${before.spareVoters} to ${after.spareVoters}: one more failure would cost the quorum`;
     case 'heals-by-itself':
-      return `${restarts(names)}: no quorum until then, a few seconds`;
+      return `${restarts(names)}: writes pause for a few seconds`;
     case 'no-snapshot':
-      return `${names} would be without quorum during the restart, and there is no snapshot of these members of the last ten minutes`;
+      return `${names} would be without quorum during the restart, and no snapshot of these members was taken in the last ten minutes`;
     case 'voters-down':
       return `every voter must be healthy before this, and ${down} is not`;
     case 'learner-down':
@@ -50,7 +50,7 @@ export function adviseInstead(reason: RefusalReason, { cluster, step }: Assessed
   const down = downVoters(cluster).join(', ');
   switch (reason) {
     case 'no-snapshot':
-      return 'take one right before it, with the module etcd_snapshot';
+      return 'take a snapshot right before it, with the module etcd_snapshot';
     case 'voters-down':
       return step.kind === 'add-learner' || step.kind === 'add-voter'
         ? `bring ${down} back, or remove it before you add another: quorate status`
@@ -82,5 +82,8 @@ function namesIn(step: MemberChange, cluster: Cluster): string {
 const restarts = (names: string): string =>
   names.includes(', ') ? `${names} restart at the same moment` : `${names} restarts`;
 
-const tolerance = ({ spareVoters }: QuorumStatus): string =>
-  spareVoters <= 1 ? `${spareVoters === 1 ? 'one' : 'no'} voter may fail` : `${spareVoters} voters may fail`;
+function describeTolerance(before: QuorumStatus, after: QuorumStatus): string {
+  const [from, to] = [faultTolerance(before), faultTolerance(after)];
+  if (from === to) return `fault tolerance stays at ${to}`;
+  return `fault tolerance ${to > from ? 'rises' : 'falls'} from ${from} to ${to}`;
+}

@@ -43,15 +43,15 @@ async function judge(risk: Risk, context: GuardContext): Promise<Judgement> {
   const safe = (reason: string): Judgement => ({ verdict: { kind: 'safe', risk, reason } });
   switch (risk.kind) {
     case 'configuration':
-      return await withStartRefusals(safe('by itself it touches no member'), context);
+      return await withStartRefusals(safe('by itself it affects no member'), context);
     case 'leadership':
-      return safe('no vote is gained or lost by it');
+      return safe('the voters stay the same');
     case 'start':
-      return await withStartRefusals(safe('a start costs no member'), context);
+      return await withStartRefusals(safe('starting a member puts nothing at risk'), context);
     case 'compaction':
       return safe(`the old values of keys before revision ${risk.revision} are deleted`);
     case 'opaque':
-      return safe('what it does is not known; the members are compared before and after it');
+      return safe('its effect is unknown, so the members are compared before and after it');
     case 'membership':
     case 'service':
       if (risk.kind === 'service' && risk.ifRunning && !(await mayRunEtcd(context.probe, risk.hosts))) {

@@ -1,26 +1,18 @@
 import type { GuardContext, MembershipRisk, ServiceRisk } from '../../core/guard.ts';
-import { PROMOTE_MAX_LAG, readProgress, whyNotInSync } from '../client/progress.ts';
+import { AGAIN, poll } from '../../host/retry.ts';
+import { whyNotPromotable } from '../client/promote.ts';
 import { type ClusterView, healthyForMs, readCluster } from '../client/read-cluster.ts';
-import { displayName, votersOf } from '../model/cluster.ts';
+import { votersOf } from '../model/cluster.ts';
 import { problemsOf } from '../model/problems.ts';
 
 /** etcd looks back 5 s for connections between its voters; before an add they must have held a little longer. */
 const CONNECTED_MS = 6000;
 const POLL_MS = 1000;
 
-/** Why the learner must not be promoted now; undefined where it is alive and in sync. Twice, because indexes move. */
+/** Why the learner must not be promoted now; undefined if it is alive and in sync, or is no learner. */
 export async function outOfSync(id: string, { cluster, client }: ClusterView): Promise<string | undefined> {
   const learner = cluster.members.find(m => m.id === id);
-  if (!learner || learner.role === 'voter') return undefined;
-  let why: string | undefined;
-  for (let poll = 0; poll < 2; poll += 1) {
-    const progress = await readProgress(client, cluster, learner);
-    const lacking = 'why' in progress ? progress.why : whyNotInSync(progress.value, PROMOTE_MAX_LAG);
-    if (lacking === undefined) return undefined;
-    why = 'why' in progress ? lacking : `${displayName(learner)} ${lacking}`;
-    await client.probe.clock.sleep(500, client.probe.signal);
-  }
-  return why;
+  return learner?.role === 'learner' ? await whyNotPromotable(client, cluster, learner) : undefined;
 }
 
 /**
@@ -35,12 +27,11 @@ export async function connectedLongEnough(
 ): Promise<ClusterView> {
   const adds = risk.kind === 'membership' && (risk.change === 'add-learner' || risk.change === 'add-voter');
   if (!adds || probe.check || votersOf(first.cluster.members).length < 2) return first;
-  let last = first;
-  const until = probe.clock.now() + CONNECTED_MS;
-  const provenHealthy = () => probe.clock.now() >= until || healthyForMs(probe, last.cluster.id) >= CONNECTED_MS;
-  while (problemsOf(last.cluster).length === 0 && !provenHealthy()) {
-    await probe.clock.sleep(POLL_MS, probe.signal);
-    last = await readCluster(probe, risk.access);
-  }
-  return last;
+  const untilMs = probe.clock.now() + CONNECTED_MS;
+  let seen: ClusterView | undefined;
+  return await poll(probe, POLL_MS, async () => {
+    seen = seen ? await readCluster(probe, risk.access) : first;
+    const isProven = probe.clock.now() >= untilMs || healthyForMs(probe, seen.cluster.id) >= CONNECTED_MS;
+    return isProven || problemsOf(seen.cluster).length > 0 ? seen : AGAIN;
+  });
 }

@@ -12,10 +12,10 @@ export interface Problem {
 
 /** What is wrong with a cluster, the worst first; nothing where all voters are healthy. */
 export function problemsOf(cluster: Cluster): readonly Problem[] {
-  const standing = quorumStatusOf(cluster.members);
+  const status = quorumStatusOf(cluster.members);
   const problems: Problem[] = [];
   if (!cluster.linearizable) {
-    const { healthy, voters, quorum } = standing;
+    const { healthy, voters, quorum } = status;
     const numbers = `${healthy} of ${voters} voters ${healthy === 1 ? 'answers' : 'answer'}, ${quorum} must`;
     problems.push({ kind: 'no-quorum', text: `the cluster has no quorum: ${numbers}` });
   }
@@ -25,7 +25,7 @@ export function problemsOf(cluster: Cluster): readonly Problem[] {
     else if (member.role === 'voter' && member.health !== 'healthy')
       problems.push({ kind: 'voter-down', id: member.id, text: whyDown(member) });
   }
-  if (cluster.leaderId === undefined && standing.spareVoters >= 0)
+  if (cluster.leaderId === undefined && status.spareVoters >= 0)
     problems.push({ kind: 'no-leader', text: 'the voters do not agree on a leader' });
   for (const { memberId, kind } of cluster.alarms) {
     const member = cluster.members.find(m => m.id === memberId);

@@ -10,7 +10,7 @@ export interface QuorumStatus {
   readonly spareVoters: number;
 }
 
-/** As much of a member as its weight depends on. */
+/** The part of a member that the quorum depends on. */
 export interface MemberState {
   readonly id: string;
   readonly role: Role;

@@ -1,12 +1,12 @@
 import { shellWords } from '../../core/ansible/shell-words.ts';
 import type { Source, Span } from '../../core/source.ts';
 import { isList, isMap, type Json } from '../../core/value.ts';
+import { readIniLiteral } from '../runtime/python/literal.ts';
 import type { Entry, Node } from '../syntax/document.ts';
 import type { Findings } from '../syntax/findings.ts';
 import { isEncrypted, vaultDiagnostic } from '../syntax/vault.ts';
 import { portEntry } from './host-names.ts';
 import { InventoryBuilder, type ParsedInventory } from './parsed-inventory.ts';
-import { pythonLiteral } from './python-literal.ts';
 
 /** A line, less its indentation, and where it stands. */
 interface Line {
@@ -18,7 +18,7 @@ type Part = 'hosts' | 'children' | 'vars';
 
 /**
  * Reads an INI inventory of Ansible's: `[group]` with hosts and their vars, `[group:children]`, `[group:vars]`; hosts before
- * all sections belong to no group. Values are read as Ansible reads them (`pythonLiteral`); lines that begin with `#` or `;`
+ * all sections belong to no group. Values are read as Ansible reads them (`readIniLiteral`); lines that begin with `#` or `;`
  * are comments.
  */
 export function readIni(source: Source, found: Findings): ParsedInventory {
@@ -144,7 +144,7 @@ class IniReading {
   /** `span` is that of `name=value`. */
   #entry(name: string, text: string, span: Span): Entry {
     const keySpan = { ...span, end: Math.min(span.end, span.start + name.length) };
-    const literal = pythonLiteral(text);
+    const literal = readIniLiteral(text);
     if (isEncrypted(text)) this.#found.report(vaultDiagnostic(keySpan));
     const value = nodeOf(literal === undefined ? text : literal, span);
     const isWholeFloat = value.kind === 'scalar' && Number.isInteger(literal) && text.includes('.');

@@ -1,3 +1,5 @@
+import ipaddr from 'ipaddr.js';
+
 /** An address of IPv4 or IPv6 with the length of its network's prefix. */
 export interface IpNetwork {
   readonly version: 4 | 6;
@@ -8,24 +10,19 @@ export interface IpNetwork {
 
 export const bitsOf = (version: 4 | 6): number => (version === 4 ? 32 : 128);
 
+const numberOf = (address: ipaddr.IPv4 | ipaddr.IPv6): bigint =>
+  BigInt(`0x${Buffer.from(address.toByteArray()).toString('hex')}`);
+
+/** Only four decimal numbers: the library also takes the octal, hexadecimal and short forms of C. */
 function readIpv4(text: string): bigint | undefined {
-  const parts = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})$/.exec(text)?.slice(1).map(Number);
-  if (!parts || parts.some(part => part > 255)) return undefined;
-  return parts.reduce((all, part) => (all << 8n) | BigInt(part), 0n);
+  const decimal = text.replaceAll(/(?<=^|\.)0{1,2}(?=\d)/g, '');
+  return ipaddr.IPv4.isValidFourPartDecimal(decimal) ? numberOf(ipaddr.IPv4.parse(decimal)) : undefined;
 }
 
 function readIpv6(text: string): bigint | undefined {
-  const [, before = text, tail = ''] = /^(.*:)(\d+\.\d+\.\d+\.\d+)$/.exec(text) ?? [];
-  const last = tail === '' ? undefined : readIpv4(tail);
-  if (tail !== '' && last === undefined) return undefined;
-  const whole = last === undefined ? text : `${before}${(last >> 16n).toString(16)}:${(last & 0xffffn).toString(16)}`;
-  const halves = whole.split('::').map(half => (half === '' ? [] : half.split(':')));
-  const [head = [], rest] = halves;
-  const count = head.length + (rest?.length ?? 0);
-  if (halves.length > 2 || (rest ? count > 7 : count !== 8)) return undefined;
-  const groups = [...head, ...Array.from({ length: 8 - count }, () => '0'), ...(rest ?? [])];
-  if (groups.some(group => !/^[0-9a-f]{1,4}$/i.test(group))) return undefined;
-  return groups.reduce((all, group) => (all << 16n) | BigInt(`0x${group}`), 0n);
+  // The library takes `::1.2.3.4` for `::ffff:1.2.3.4`, and accepts a zone.
+  const explicit = text.replace(/^::(?=\d+\.)/, '0::');
+  return !text.includes('%') && ipaddr.IPv6.isValid(explicit) ? numberOf(ipaddr.IPv6.parse(explicit)) : undefined;
 }
 
 /** `24`, or a mask such as `255.255.255.0` or `0.0.0.255`. */
@@ -55,18 +52,10 @@ export function readNetwork(text: string): IpNetwork | undefined {
 
 /** The text of an address: of IPv6 the short one. */
 export function addressText(address: bigint, version: 4 | 6): string {
-  if (version === 4) return [24n, 16n, 8n, 0n].map(shift => (address >> shift) & 255n).join('.');
-  if (address >> 32n === 0xffffn) return `::ffff:${addressText(address & 0xffffffffn, 4)}`;
-  const groups = Array.from({ length: 8 }, (_, i) => ((address >> BigInt(112 - 16 * i)) & 0xffffn).toString(16));
-  const runs = [...groups.join(':').matchAll(/(?<![0-9a-f])0(?::0)+(?![0-9a-f])/g)];
-  const longest = runs.reduce<string | undefined>(
-    (best, [run]) => (run.length > (best?.length ?? 0) ? run : best),
-    undefined,
-  );
-  const text = groups.join(':');
-  if (longest === undefined) return text;
-  const at = runs.find(([run]) => run === longest)?.index ?? 0;
-  return `${text.slice(0, at).replace(/:$/, '')}::${text.slice(at + longest.length).replace(/^:/, '')}`;
+  const bytes = Buffer.from(address.toString(16).padStart(bitsOf(version) / 4, '0'), 'hex');
+  const parsed = ipaddr.fromByteArray([...bytes]);
+  if (parsed instanceof ipaddr.IPv4) return parsed.toString();
+  return parsed.isIPv4MappedAddress() ? `::ffff:${parsed.toIPv4Address()}` : parsed.toRFC5952String();
 }
 
 export const networkText = ({ address, version, prefix }: IpNetwork): string =>

@@ -6,6 +6,7 @@ import type { Change } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
 import { givenAccess } from '../../etcd/client/access.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { AGAIN, poll } from '../../host/retry.ts';
 import type { Provisioning } from '../../platforms/bcm/devices.ts';
 import { command } from '../../platforms/bcm/script.ts';
 import { change, readDevices, readProvisioning, Unreadable } from '../../platforms/bcm/session.ts';
@@ -189,7 +190,7 @@ async function read(probe: Probe, given: Params): Promise<Provisioning> {
 /** Waits for the requested status. In check mode, returns the device as it is. */
 async function waitForStatus(probe: Probe, given: Params): Promise<Provisioning> {
   const startedMs = probe.clock.now();
-  for (;;) {
+  return await poll(probe, POLL_MS, async () => {
     const device = await read(probe, given);
     const wanted = given.status?.toUpperCase();
     if (wanted === undefined || device.status === wanted || probe.check || given.provision !== undefined) return device;
@@ -200,8 +201,8 @@ async function waitForStatus(probe: Probe, given: Params): Promise<Provisioning>
       });
     }
     probe.progress({ text: `${given.node} is ${device.status}` });
-    await probe.clock.sleep(POLL_MS, probe.signal);
-  }
+    return AGAIN;
+  });
 }
 
 /** Asks the node itself. `left` are the files of `gone` that still exist; undefined if the node does not answer. */

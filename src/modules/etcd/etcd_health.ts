@@ -15,6 +15,7 @@ import { displayName, learnersOf, votersOf } from '../../etcd/model/cluster.ts';
 import { describeAlone, problemsOf } from '../../etcd/model/problems.ts';
 import { faultTolerance, quorumStatusOf } from '../../etcd/model/quorum-status.ts';
 import { compareVersions, versionsOf } from '../../etcd/model/version.ts';
+import { AGAIN, poll } from '../../host/retry.ts';
 
 const params = Type.Object(
   {
@@ -105,7 +106,7 @@ export const etcdHealth = observe<typeof params, typeof returns>({
   async observe(probe, p) {
     const deadlineMs = probe.clock.now() + p.timeout * 1000;
     let healthySinceMs: number | undefined;
-    for (;;) {
+    return await poll(probe, POLL_MS, async () => {
       const look = await lookAt(probe, p);
       const nowMs = probe.clock.now();
       if (look.wrong === undefined) {
@@ -122,8 +123,8 @@ export const etcdHealth = observe<typeof params, typeof returns>({
         probe.progress({ text: look.wrong.message });
         if (look.final || nowMs >= deadlineMs || probe.assumed.length > 0) throw look.wrong;
       }
-      await probe.clock.sleep(POLL_MS, probe.signal);
-    }
+      return AGAIN;
+    });
   },
 });
 

@@ -14,6 +14,7 @@ import type { Answer } from '../../etcd/client/reads.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
 import type { ObservedMember } from '../../etcd/model/cluster.ts';
 import { displayName, isStarted } from '../../etcd/model/cluster.ts';
+import { AGAIN, poll } from '../../host/retry.ts';
 
 const params = Type.Object(
   {
@@ -97,7 +98,7 @@ export const waitForLearner = observe<typeof params, typeof returns>({
     const startMs = probe.clock.now();
     const wait: Wait = { movedMs: startMs, best: -1, inARow: 0 };
     let found: Found | undefined;
-    for (;;) {
+    return await poll(probe, POLL_MS, async () => {
       const look = await lookAt(probe, p, found);
       if (look.kind === 'found') {
         const { member } = look.found;
@@ -114,8 +115,8 @@ export const waitForLearner = observe<typeof params, typeof returns>({
       // List the members again only if the leader stops reporting the progress of this learner.
       const isUnchanged = progress?.answers === true && progress.source === 'debug/vars';
       found = look.kind === 'found' && isUnchanged ? look.found : undefined;
-      await probe.clock.sleep(POLL_MS, probe.signal);
-    }
+      return AGAIN;
+    });
   },
 });
 

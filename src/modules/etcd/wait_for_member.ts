@@ -12,6 +12,7 @@ import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
 import type { ObservedMember } from '../../etcd/model/cluster.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { AGAIN, poll } from '../../host/retry.ts';
 
 const params = Type.Object(
   {
@@ -66,7 +67,7 @@ export const waitForMember = observe<typeof params, typeof returns>({
     const startMs = probe.clock.now();
     let healthySinceMs: number | undefined;
     let runsAtMs = startMs;
-    for (;;) {
+    return await poll(probe, POLL_MS, async () => {
       const member = await readMember(probe, p);
       const nowMs = probe.clock.now();
       if (member?.health === 'healthy') {
@@ -86,8 +87,8 @@ export const waitForMember = observe<typeof params, typeof returns>({
         if (isOver) throw await failure(probe, p, runs);
         probe.progress({ text: runs ? `${p.name} runs, but is not healthy yet` : `etcd does not run on ${p.name}` });
       }
-      await probe.clock.sleep(POLL_MS, probe.signal);
-    }
+      return AGAIN;
+    });
   },
 });
 

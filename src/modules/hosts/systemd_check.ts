@@ -4,6 +4,7 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { AGAIN, poll } from '../../host/retry.ts';
 
 const seconds = (fallback: number, description: string) => Type.Number({ minimum: 0, default: fallback, description });
 
@@ -89,7 +90,7 @@ export const systemdCheck = observe({
     const startedMs = probe.clock.now();
     let since = startedMs;
     let before: Unit | undefined;
-    for (;;) {
+    return await poll(probe, POLL_MS, async () => {
       const unit = await look(probe, given.unit);
       const nowMs = probe.clock.now();
       if (before === undefined || !sameRun(before, unit)) since = nowMs;
@@ -111,8 +112,8 @@ export const systemdCheck = observe({
                 : `${given.unit}: ${missing}`,
             },
       );
-      await probe.clock.sleep(POLL_MS, probe.signal);
-    }
+      return AGAIN;
+    });
   },
 });
 

@@ -5,6 +5,7 @@ import { type ModuleFinding, observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
 import { PORT_OPEN, PORT_TEXT, readCommand } from '../../host/read-command.ts';
+import { AGAIN, poll } from '../../host/retry.ts';
 import { fileStatus } from '../files/file-status.ts';
 import { HOST_PATH } from '../paths.ts';
 import { ACTIVE_STATES, countConnections } from './tcp-connections.ts';
@@ -101,7 +102,7 @@ export const waitFor = observe<typeof params, typeof returns>({
     const elapsed = (): number => (probe.clock.now() - startedMs) / 1000;
     const what = describeGoal(given);
     if (given.delay > 0) await probe.clock.sleep(given.delay * 1000, probe.signal);
-    for (;;) {
+    const check = async (): Promise<Static<typeof returns> | typeof AGAIN> => {
       const match = await look(probe, given);
       const isOnlyTime = given.port === undefined && given.path === undefined;
       if (match !== undefined || (isOnlyTime && elapsed() >= given.timeout)) {
@@ -117,9 +118,12 @@ export const waitFor = observe<typeof params, typeof returns>({
         });
       }
       probe.progress({ text: `waiting until ${what}`, fraction: Math.min(elapsed() / given.timeout, 1) });
-      const leftMs = (given.timeout - elapsed()) * 1000;
-      await probe.clock.sleep(Math.min(given.sleep * 1000, leftMs), probe.signal);
-    }
+      const leftS = given.timeout - elapsed();
+      if (leftS >= given.sleep) return AGAIN;
+      await probe.clock.sleep(leftS * 1000, probe.signal);
+      return await check();
+    };
+    return await poll(probe, given.sleep * 1000, check);
   },
 });
 

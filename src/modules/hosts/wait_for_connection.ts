@@ -3,6 +3,7 @@ import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { AGAIN, poll } from '../../host/retry.ts';
 
 const seconds = (fallback: number, description: string) => Type.Number({ minimum: 0, default: fallback, description });
 
@@ -45,7 +46,7 @@ export async function untilReachable(
   look: () => Promise<boolean>,
 ): Promise<void> {
   const startedMs = probe.clock.now();
-  for (;;) {
+  return await poll(probe, sleepS * 1000, async () => {
     const why = await look().then(
       isDone => (isDone ? undefined : 'it has not restarted'),
       (error: unknown) => {
@@ -53,7 +54,7 @@ export async function untilReachable(
         throw error;
       },
     );
-    if (why === undefined) return;
+    if (why === undefined) return undefined;
     const elapsedS = (probe.clock.now() - startedMs) / 1000;
     if (elapsedS >= timeoutS) {
       throw new Failure('timed-out', `${probe.name} did not come back within ${timeoutS} s: ${why}`, {
@@ -61,6 +62,6 @@ export async function untilReachable(
       });
     }
     probe.progress({ text: `waiting until ${probe.name} is back`, fraction: Math.min(elapsedS / timeoutS, 1) });
-    await probe.clock.sleep(sleepS * 1000, probe.signal);
-  }
+    return AGAIN;
+  });
 }

@@ -2,6 +2,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Host } from '../../core/host.ts';
 import { type Change, converge } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
+import { AGAIN, poll } from '../../host/retry.ts';
 import {
   type ApiServer,
   commandsToSwitch,
@@ -101,11 +102,13 @@ function changesOf(server: ApiServer, { state }: Params, applied: State | undefi
 /** Waits until it has ended: its manifest must not come back before. */
 async function stop(host: Host, { timeout }: Params): Promise<void> {
   const deadlineMs = host.clock.now() + timeout * 1000;
-  for (let server = await readApiServer(host); server !== undefined; server = await readApiServer(host)) {
+  await poll(host, POLL_MS, async () => {
+    const server = await readApiServer(host);
+    if (server === undefined) return undefined;
     for (const command of commandsToSwitch(server, 'stopped')) await runChecked(host, command);
-    if (server.pid === undefined) return;
+    if (server.pid === undefined) return undefined;
     if (host.clock.now() > deadlineMs)
       throw new Failure('timed-out', `the API server on ${host.name} still runs after ${timeout} s`);
-    await host.clock.sleep(POLL_MS, host.signal);
-  }
+    return AGAIN;
+  });
 }

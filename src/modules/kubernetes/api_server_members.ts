@@ -3,6 +3,7 @@ import type { Host, Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
+import { AGAIN, poll } from '../../host/retry.ts';
 import {
   type ApiServer,
   askIfReady,
@@ -168,12 +169,13 @@ async function waitUntil(
   isReady: () => Promise<boolean>,
 ): Promise<void> {
   const deadlineMs = host.clock.now() + timeout * 1000;
-  while (!(await isReady())) {
+  await poll(host, POLL_MS, async () => {
+    if (await isReady()) return undefined;
     if (host.clock.now() > deadlineMs)
       throw new Failure('timed-out', `${who} is not ready after ${timeout} s`, { hint: next });
     host.progress({ text: `${who} is not ready yet` });
-    await host.clock.sleep(POLL_MS, host.signal);
-  }
+    return AGAIN;
+  });
 }
 
 async function manage(host: Host, kubeCluster: string, words: readonly string[]): Promise<void> {

@@ -2,6 +2,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
+import { AGAIN, poll } from '../../host/retry.ts';
 import { askIfReady, etcdServersOf, listsAll, readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { findApiServers } from '../../platforms/kubernetes/find-api-servers.ts';
 
@@ -98,7 +99,7 @@ export const apiServerStatus = observe<typeof params, typeof returns>({
 
 /** The API server of a host, as soon as it is ready, or when the time is over. */
 async function untilReady(probe: Probe, deadlineMs: number): Promise<Server> {
-  for (;;) {
+  return await poll(probe, POLL_MS, async () => {
     const server = await readApiServer(probe);
     const ready = server?.pid !== undefined && (await askIfReady(probe, server)) === 'ready';
     if (ready || probe.clock.now() >= deadlineMs)
@@ -110,6 +111,6 @@ async function untilReady(probe: Probe, deadlineMs: number): Promise<Server> {
         etcd_servers: server ? [...etcdServersOf(server)] : [],
       };
     probe.progress({ text: `the API server on ${probe.name} is not ready yet` });
-    await probe.clock.sleep(POLL_MS, probe.signal);
-  }
+    return AGAIN;
+  });
 }

@@ -1,6 +1,7 @@
 import type { ClusterAccess, LeadershipRisk, MembershipView, Risk, ServiceRisk, Verdict } from '../../core/guard.ts';
 import type { Task } from '../../core/plan.ts';
 import { Unknown, unknownIn } from '../../core/value.ts';
+import { AGAIN, poll } from '../../host/retry.ts';
 import { type ConnectionOptions, probeOf, withoutTaskOptions } from '../host.ts';
 import { clusterOn, readMembership } from '../membership.ts';
 import type { RunState } from '../run-state.ts';
@@ -138,11 +139,12 @@ export async function waitForMembers(
   { clock, signal, progress }: ConnectionOptions,
 ): Promise<MembershipView | undefined> {
   const until = clock.now() + BACK_MS;
-  for (;;) {
+  const look = async () => {
     const view = await readMembers();
     if ((view && isBack(view)) || clock.now() >= until || signal.aborted) return view;
     progress({ text: 'waiting until the members are healthy again' });
-    // The change is complete, so a cancelled wait is not an error.
-    await clock.sleep(1000, signal).catch(() => undefined);
-  }
+    return AGAIN;
+  };
+  // The change is complete, so a stop only ends the polling at its next look.
+  return await poll({ clock, signal: new AbortController().signal }, 1000, look);
 }

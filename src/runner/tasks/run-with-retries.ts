@@ -1,6 +1,6 @@
-import pRetry from 'p-retry';
 import { Failure } from '../../core/failure.ts';
 import type { Template } from '../../core/template.ts';
+import { type RetryOptions, retry } from '../../host/retry.ts';
 import { type Fault, faultOf, isCatchable } from '../fault.ts';
 import { allHold, numberIfKnown, withRegister } from '../values.ts';
 import type { Retry } from './attempt-context.ts';
@@ -24,8 +24,8 @@ export async function runWithRetries(execution: Execution): Promise<ModuleOutcom
   let started: Retry | undefined;
   let current = 0;
   const once: OnceOnly = {
-    begin: retry => {
-      started = retry;
+    begin: repeat => {
+      started = repeat;
     },
     isFinal: () => started === 'never',
     isLast: () => started === 'never' || current === attempts,
@@ -37,27 +37,22 @@ export async function runWithRetries(execution: Execution): Promise<ModuleOutcom
   };
   const isCounted = task.until.length > 0 || task.retries !== undefined;
 
+  const waiter = { clock: runState.deps.clock, signal: runState.waitSignal(cleaning) };
+  const options: RetryOptions = {
+    retries: attempts - 1,
+    delayMs,
+    factor: backoff,
+    shouldRetry: mayRepeat,
+    onWait: (error, attempt, waitMs) =>
+      runState.emit({ type: 'retry', where, attempt, attempts, waitMs, because: error.message }),
+  };
   let count: { readonly attempts?: number } = {};
   try {
-    // p-retry counts the attempts; the clock does the waiting, so that tests can control it and a stop can interrupt it.
-    return await pRetry(
-      attempt => {
-        current = attempt;
-        if (isCounted) count = { attempts: attempt };
-        return runAttempt(execution, once, count);
-      },
-      {
-        retries: attempts - 1,
-        minTimeout: 0,
-        shouldRetry: ({ error }) => mayRepeat(error),
-        onFailedAttempt: async ({ error, attemptNumber: attempt, retriesLeft }) => {
-          if (retriesLeft === 0 || !mayRepeat(error)) return;
-          const waitMs = delayMs * backoff ** (attempt - 1);
-          runState.emit({ type: 'retry', where, attempt, attempts, waitMs, because: error.message });
-          await runState.deps.clock.sleep(waitMs, runState.waitSignal(cleaning));
-        },
-      },
-    );
+    return await retry(waiter, options, attempt => {
+      current = attempt;
+      if (isCounted) count = { attempts: attempt };
+      return runAttempt(execution, once, count);
+    });
   } catch (error) {
     throw withFields(error, count);
   }

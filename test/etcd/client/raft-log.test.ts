@@ -11,6 +11,16 @@ test('the last change of the configuration counts, and its IDs are decimals', ()
   expect(votersInLog(log)).toEqual(['4a336cbcb0bafdc0', 'bd786940e5446229']);
 });
 
+test('from 3.7 on they are in hex', () => {
+  const log = [
+    'switched to configuration voters=()',
+    'switched to configuration voters=(9c8d7e6f5a4b3c2d) learners=(1a2b3c4d5e6f7a8b)',
+    'switched to configuration voters=(1a2b3c4d5e6f7a8b 9c8d7e6f5a4b3c2d)',
+  ].join('\n');
+  expect(votersInLog(log)).toEqual(['1a2b3c4d5e6f7a8b', '9c8d7e6f5a4b3c2d']);
+  expect(votersInLog('switched to configuration voters=(1234567890123456)')).toContain('1234567890123456');
+});
+
 test('a log that tells of none tells nothing', () => {
   expect(votersInLog('ready to serve client requests\n')).toBeUndefined();
 });

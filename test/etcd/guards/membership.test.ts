@@ -209,7 +209,7 @@ describe('a promotion', () => {
   test('of a learner that is in sync is safe', async () => {
     const { verdict } = await judge({ risk: promote, phases: [[1, twoAndLearner]] });
     expect(verdict).toMatchObject({ kind: 'safe', before: { spareVoters: 0 }, after: { voters: 3, spareVoters: 1 } });
-    expect(verdict.reason).toBe('one voter may fail afterwards');
+    expect(verdict.reason).toBe('fault tolerance rises from 0 to 1');
   });
 
   test('of one that is behind is refused', async () => {
@@ -273,7 +273,7 @@ describe('a stop', () => {
       evidence: [snapshot(OF_ONE)],
     });
     expect(verdict).toMatchObject({ kind: 'interrupts', before: { spareVoters: 0 }, after: { spareVoters: -1 } });
-    expect(verdict.reason).toBe('node001 restarts: no quorum until then, a few seconds');
+    expect(verdict.reason).toBe('node001 restarts: writes pause for a few seconds');
   });
 
   test('that would cost the quorum is refused, and it says who is down already', async () => {

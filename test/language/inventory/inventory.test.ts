@@ -85,10 +85,13 @@ test('of BCM, groups are the head node, the categories, and where etcd is in eff
       { name: 'node001', ip: '10.141.0.1', category: 'default', kind: 'node' },
       { name: 'node002', ip: '', category: 'gpu', kind: 'node' },
     ],
-    new Map([
-      ['node001', ''],
-      ['gone', ''],
-    ]),
+    {
+      members: new Map([
+        ['node001', 'only'],
+        ['gone', 'only'],
+      ]),
+      clusters: [],
+    },
     { origin: 'cmsh on headnode', local: 'headnode.cm.cluster' },
   );
   const inventory = mergeVars(written, [], new Findings());

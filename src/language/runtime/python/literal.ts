@@ -1,97 +1,142 @@
-import type { Value } from '../../../core/value.ts';
-import { mapFrom } from '../../../core/value.ts';
+// Python's literals: numbers, quoted texts, `True`, `False`, `None`, and lists, tuples and maps of these.
+import { type Json, mapFrom, type Value } from '../../../core/value.ts';
 import { unquoted } from '../../syntax/expressions/tokens.ts';
 import { integerOf } from '../numbers.ts';
 
 /** Deeper nesting than anyone writes: keeps the stack small. */
 const DEEPEST = 100;
 
-const words: ReadonlyMap<string, null | boolean> = new Map([
-  ['True', true],
-  ['False', false],
-  ['None', null],
-  ['true', true],
-  ['false', false],
-  ['null', null],
-]);
+const PYTHON_WORDS = { True: true, False: false, None: null };
+const ALL_WORDS = { ...PYTHON_WORDS, true: true, false: false, null: null };
 
-/** One word, number, text or bracket, with the white space before it. */
-const token =
-  /\s*(?:([[\](){},:])|('(?:[^'\\]|\\[\s\S])*'|"(?:[^"\\]|\\[\s\S])*")|([-+]?\d+(?:\.\d*)?(?:[eE][-+]?\d+)?)|([A-Za-z]+))/y;
-const rest = /\s*$/y;
+const NUMBER =
+  /[+-]?\s*(?:0[xX](?:_?[0-9a-fA-F])+|0[oO](?:_?[0-7])+|0[bB](?:_?[01])+|(?:\d(?:_?\d)*\.?(?:\d(?:_?\d)*)?|\.\d(?:_?\d)*)(?:[eE][+-]?\d(?:_?\d)*)?)/y;
+const QUOTED = /"(?:\\[\s\S]|[^"\\])*"|'(?:\\[\s\S]|[^'\\])*'/y;
 
 /**
- * The list or map, or the boolean, that a text is in Python's or JSON's notation; undefined where it is none. This is how
- * Ansible makes a value of what a template with several parts writes.
+ * The value of a variable in an INI inventory. Undefined if the text is no literal, and so is itself the value, as `true`, `yes`,
+ * `0644` and `10.141.0.1` are.
+ */
+export function readIniLiteral(text: string): Json | undefined {
+  // Digits of a longer number would be lost.
+  return new Reader<never>(text, PYTHON_WORDS, () => undefined).commaSeparated();
+}
+
+/**
+ * The list, map or boolean that a text is in Python's or JSON's notation; undefined if it is none. This is how Ansible makes a value
+ * of what a template with several parts writes.
  */
 export function readLiteral(text: string): Value | undefined {
   if (text === 'True' || text === 'False') return text === 'True';
   if (!/^[[{]/.test(text)) return undefined;
-  const reader = new Reader(text);
+  const reader = new Reader(text, ALL_WORDS, integerOf);
   const value = reader.value(0);
-  return value !== undefined && reader.atEnd() ? value : undefined;
+  return reader.atEnd() ? value : undefined;
 }
 
+/** `Long` stands for an integer that a number can't hold. */
+type Literal<Long> = Long | null | boolean | number | string | Literal<Long>[] | { [key: string]: Literal<Long> };
+
 /** Each method gives undefined where the text is no literal. */
-class Reader {
+class Reader<Long> {
   readonly #text: string;
+  readonly #words: ReadonlyMap<string, boolean | null>;
+  readonly #long: (integer: bigint) => Long | undefined;
   #at = 0;
 
-  constructor(text: string) {
+  constructor(text: string, words: Record<string, boolean | null>, long: (integer: bigint) => Long | undefined) {
     this.#text = text;
+    this.#words = new Map(Object.entries(words));
+    this.#long = long;
+  }
+
+  /** The whole text: one value, or several with commas between them, which are a tuple. A comment may follow. */
+  commaSeparated(): Literal<Long> | undefined {
+    const endsHere = (): boolean => this.#take(/(?:#.*)?$/y) !== undefined;
+    const items: Literal<Long>[] = [];
+    do {
+      if (items.length > 0 && endsHere()) return items;
+      const item = this.value(0);
+      if (item === undefined) return undefined;
+      items.push(item);
+      if (endsHere()) return items.length === 1 ? item : items;
+    } while (this.#take(/,/y));
+    return undefined;
   }
 
   atEnd(): boolean {
-    rest.lastIndex = this.#at;
-    return rest.test(this.#text);
+    return this.#take(/$/y) !== undefined;
   }
 
-  #next(): RegExpExecArray | null {
-    token.lastIndex = this.#at;
-    const found = token.exec(this.#text);
-    if (found) this.#at = token.lastIndex;
-    return found;
-  }
-
-  #skip(sign: string): boolean {
-    const before = this.#at;
-    if (this.#next()?.[1] === sign) return true;
-    this.#at = before;
-    return false;
-  }
-
-  value(depth: number): Value | undefined {
-    const [, sign, quoted, number, word] = this.#next() ?? [];
+  value(depth: number): Literal<Long> | undefined {
     if (depth > DEEPEST) return undefined;
-    if (quoted !== undefined) return unquoted(quoted.slice(1, -1));
-    if (number !== undefined && /^-?\d{16,40}$/.test(number)) return integerOf(BigInt(number));
-    if (number !== undefined) return Number.isFinite(Number(number)) ? Number(number) : undefined;
-    if (word !== undefined) return words.get(word);
-    if (sign === '[') return this.#list(']', depth + 1);
-    if (sign === '(') return this.#list(')', depth + 1);
-    return sign === '{' ? this.#map(depth + 1) : undefined;
+    if (this.#take(/\[/y)) return this.#items(/\]/y, () => this.value(depth + 1));
+    if (this.#take(/\(/y)) return this.#tuple(depth + 1);
+    if (this.#take(/\{/y)) return this.#map(depth + 1);
+    const word = this.#take(/[A-Za-z]\w*/y);
+    if (word !== undefined) return this.#words.get(word);
+    return this.#quoted() ?? this.#number();
   }
 
-  #list(closing: string, depth: number): Value | undefined {
-    const items: Value[] = [];
-    while (!this.#skip(closing)) {
-      const item = this.value(depth);
+  #number(): number | Long | undefined {
+    const written = this.#take(NUMBER)?.replaceAll(/[_\s]/g, '');
+    if (written === undefined || /[\w.]/.test(this.#text.charAt(this.#at))) return undefined;
+    const digits = written.replace(/^[+-]/, '');
+    // Python refuses `0644`, but not `00`.
+    if (/^0+[1-9]\d*$/.test(digits)) return undefined;
+    const size = Number(digits);
+    if (!Number.isFinite(size)) return undefined;
+    const isNegative = written.startsWith('-') && size !== 0;
+    const isInteger = /^(0[xob]|\d+$)/i.test(digits);
+    if (isInteger && !Number.isSafeInteger(size)) return this.#long(isNegative ? -BigInt(digits) : BigInt(digits));
+    return isNegative ? -size : size;
+  }
+
+  /** Literals that follow each other are one text. */
+  #quoted(): string | undefined {
+    const parts: string[] = [];
+    for (let part = this.#take(QUOTED); part !== undefined; part = this.#take(QUOTED))
+      parts.push(unquoted(part.slice(1, -1)));
+    return parts.length === 0 ? undefined : parts.join('');
+  }
+
+  #items<Item>(closing: RegExp, readItem: () => Item | undefined): Item[] | undefined {
+    const items: Item[] = [];
+    while (!this.#take(closing)) {
+      const item = readItem();
       if (item === undefined) return undefined;
       items.push(item);
-      if (!this.#skip(',')) return this.#skip(closing) ? items : undefined;
+      if (!this.#take(/,/y)) return this.#take(closing) ? items : undefined;
     }
     return items;
   }
 
-  #map(depth: number): Value | undefined {
-    const entries: [string, Value][] = [];
-    while (!this.#skip('}')) {
+  /** One value in parentheses without a comma is that value. */
+  #tuple(depth: number): Literal<Long> | undefined {
+    const items = this.#items(/\)/y, () => this.value(depth));
+    const hasLastComma = this.#text
+      .slice(0, this.#at - 1)
+      .trimEnd()
+      .endsWith(',');
+    return items?.length === 1 && !hasLastComma ? items[0] : items;
+  }
+
+  #map(depth: number): Literal<Long> | undefined {
+    const entries = this.#items(/\}/y, (): [string, Literal<Long>] | undefined => {
       const key = this.value(depth);
-      const value = this.#skip(':') ? this.value(depth) : undefined;
-      if (value === undefined || (typeof key !== 'string' && typeof key !== 'number')) return undefined;
-      entries.push([String(key), value]);
-      if (!this.#skip(',')) return this.#skip('}') ? mapFrom(entries) : undefined;
-    }
-    return mapFrom(entries);
+      if (key === undefined || typeof key === 'object' || !this.#take(/:/y)) return undefined;
+      const value = this.value(depth);
+      return value === undefined ? undefined : [String(key), value];
+    });
+    return entries && mapFrom(entries);
+  }
+
+  /** What the pattern matches after any white space. */
+  #take(pattern: RegExp): string | undefined {
+    while (/\s/.test(this.#text.charAt(this.#at))) this.#at += 1;
+    pattern.lastIndex = this.#at;
+    const found = pattern.exec(this.#text)?.[0];
+    if (found !== undefined) this.#at += found.length;
+    return found;
   }
 }

@@ -2,6 +2,7 @@ import { AnswerLost, Cancelled, Failure } from '../../../core/failure.ts';
 import type { Risk } from '../../../core/guard.ts';
 import type { ConvergeModule, Differs, Same } from '../../../core/module.ts';
 import { Unknown } from '../../../core/value.ts';
+import { AGAIN, poll } from '../../../host/retry.ts';
 import { faultOf } from '../../fault.ts';
 import { jsonOf, resultMap } from '../../values.ts';
 import { type AttemptContext, describeResult } from '../attempt-context.ts';
@@ -137,7 +138,7 @@ async function settle(
   const limitMs = module.settleMs(params);
   const startMs = clock.now();
   if (limitMs > 0) runState.emit({ type: 'settling', where, limitMs });
-  for (;;) {
+  return await poll(probe, SETTLE_POLL_MS, async () => {
     const { reached, still, cause } = await checkSettled(module, attempt, before);
     if (reached) return reached;
     if (clock.now() - startMs + SETTLE_POLL_MS > limitMs) {
@@ -148,8 +149,8 @@ async function settle(
         hint: 'run the playbook again: it checks the current state before it changes anything',
       });
     }
-    await clock.sleep(SETTLE_POLL_MS, probe.signal);
-  }
+    return AGAIN;
+  });
 }
 
 async function checkSettled(

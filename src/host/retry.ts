@@ -1,0 +1,78 @@
+// Repeating what fails and waiting for what takes time, both with p-retry.
+import pRetry from 'p-retry';
+import { Cancelled } from '../core/failure.ts';
+import type { Clock } from '../core/host.ts';
+
+interface Waiter {
+  readonly clock: Clock;
+  /** Ends a wait between two attempts with `Cancelled`. It never discards the result of an attempt. */
+  readonly signal: AbortSignal;
+}
+
+export interface RetryOptions {
+  readonly retries: number;
+  /** The first wait; each further one is `factor` times as long. */
+  readonly delayMs: number;
+  readonly factor?: number;
+  shouldRetry(error: Error): boolean;
+  onWait?(error: Error, attempt: number, waitMs: number): void;
+}
+
+/** Repeats `attempt`, which gets its number from 1, until it succeeds. Throws its last error. */
+export async function retry<T>(
+  { clock, signal }: Waiter,
+  { retries, delayMs, factor = 1, shouldRetry, onWait }: RetryOptions,
+  attempt: (number: number) => Promise<T>,
+): Promise<T> {
+  const waiting = new AbortController();
+  const cancel = (): void => waiting.abort(new Cancelled('the wait was ended'));
+  const run = (number: number): Promise<T> => {
+    signal.removeEventListener('abort', cancel);
+    return attempt(number);
+  };
+  return await pRetry(run, {
+    retries,
+    factor,
+    minTimeout: clock.isReal ? Math.max(0, delayMs) : 0,
+    signal: waiting.signal,
+    async shouldRetry({ error, attemptNumber, retryDelay }) {
+      if (!shouldRetry(error)) return false;
+      // p-retry knows only the timers of the process. The time of a simulation has to be moved on by hand.
+      const waitMs = clock.isReal ? retryDelay : delayMs * factor ** (attemptNumber - 1);
+      onWait?.(error, attemptNumber, waitMs);
+      if (!clock.isReal) await clock.sleep(waitMs, signal);
+      else if (signal.aborted) cancel();
+      else signal.addEventListener('abort', cancel, { once: true });
+      return true;
+    },
+  });
+}
+
+/** What a look of `poll` returns if it has to be repeated. */
+export const AGAIN = Symbol('again');
+
+const NOT_YET = new Error('the awaited state is not reached yet');
+
+/** Looks every `everyMs` until `look` returns something other than `AGAIN`, or throws, as it must when its time is over. */
+export async function poll<T>(waiter: Waiter, everyMs: number, look: () => Promise<T | typeof AGAIN>): Promise<T> {
+  const options = { retries: Infinity, delayMs: everyMs, shouldRetry: (error: Error) => error === NOT_YET };
+  return await retry(waiter, options, async () => {
+    const found = await look();
+    if (found === AGAIN) throw NOT_YET;
+    return found;
+  });
+}
+
+/** Asks up to `times` times what stands in the way. Returns the last answer, or undefined as soon as there is none. */
+export async function lastObjection(
+  waiter: Waiter,
+  { times, everyMs }: { readonly times: number; readonly everyMs: number },
+  ask: () => Promise<string | undefined>,
+): Promise<string | undefined> {
+  let asked = 0;
+  return await poll(waiter, everyMs, async () => {
+    const objection = await ask();
+    asked += 1;
+    return objection === undefined || asked === times ? objection : AGAIN;
+  });
+}

@@ -1,0 +1,55 @@
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { Cancelled } from '../../src/core/failure.ts';
+import { AGAIN, poll, retry } from '../../src/host/retry.ts';
+
+describe('with the clock of the process', () => {
+  beforeEach(() => vi.useFakeTimers({ now: 0 }));
+  afterEach(() => vi.useRealTimers());
+  const clock = { isReal: true, now: () => Date.now(), sleep: () => Promise.reject(new Error('p-retry has to wait')) };
+
+  test('each wait is longer by the factor, and is announced', async () => {
+    const times = [];
+    const waits = [];
+    const options = {
+      retries: 3,
+      delayMs: 100,
+      factor: 3,
+      shouldRetry: () => true,
+      onWait: (_, __, ms) => waits.push(ms),
+    };
+    const failed = retry({ clock, signal: new AbortController().signal }, options, async number => {
+      times.push(clock.now());
+      throw new Error(`attempt ${number}`);
+    }).catch(error => error.message);
+    await vi.runAllTimersAsync();
+    expect([await failed, times, waits]).toEqual(['attempt 4', [0, 100, 400, 1300], [100, 300, 900]]);
+  });
+
+  test('a stop ends a wait', async () => {
+    const stop = new AbortController();
+    const ended = poll({ clock, signal: stop.signal }, 1000, async () => AGAIN).catch(error => error);
+    await vi.advanceTimersByTimeAsync(1500);
+    stop.abort();
+    expect(await ended).toBeInstanceOf(Cancelled);
+  });
+
+  test.each([
+    ['keeps the result of the attempt that runs', 'done', 'done'],
+    ['begins no further wait', AGAIN, expect.any(Cancelled)],
+  ])('a stop %s', async (_, answer, expected) => {
+    const stop = new AbortController();
+    const ended = poll({ clock, signal: stop.signal }, 1000, async () => {
+      if (clock.now() === 0) return AGAIN;
+      stop.abort();
+      return answer;
+    }).catch(error => error);
+    await vi.advanceTimersByTimeAsync(1000);
+    expect(await ended).toEqual(expected);
+  });
+
+  test('an error of a look ends the polling', async () => {
+    const look = vi.fn().mockRejectedValue(new Error('too late'));
+    await expect(poll({ clock, signal: new AbortController().signal }, 1000, look)).rejects.toThrow('too late');
+    expect(look).toHaveBeenCalledTimes(1);
+  });
+});
