@@ -28,7 +28,9 @@ export const clusterDescription = Type.Object({
       'Where an API server of Kubernetes may run, of whatever etcd cluster: the host of the task, and the hosts that BCM names; if it names none, `nodes`.',
   }),
   nodes: Type.Array(Type.String(), { description: 'Nodes on which BCM runs a member of this etcd cluster.' }),
-  configured_nodes: Type.Array(Type.String(), { description: 'Those of `nodes` that are set up as voters.' }),
+  configured_nodes: Type.Array(Type.String(), {
+    description: 'The nodes that are set up as voters; in check mode, after the planned changes.',
+  }),
   joining_nodes: Type.Array(Type.String(), {
     description: 'Nodes that are still set up to join the cluster; on BCM, those in the overlay for learners.',
   }),

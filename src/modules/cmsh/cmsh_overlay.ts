@@ -6,7 +6,7 @@ import type { Change, NotSeen } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { bcmCluster } from '../../platforms/bcm/cluster.ts';
-import { type Overlay, sameName, wantedOverlay } from '../../platforms/bcm/overlay.ts';
+import { assumedOverlays, type Overlay, sameName, wantedOverlay } from '../../platforms/bcm/overlay.ts';
 import { changeCommands, differences, type OverlayStep, overlayText } from '../../platforms/bcm/overlay-change.ts';
 import { change, readDevices, readEffectiveRoles, readOverlay, Unreadable } from '../../platforms/bcm/session.ts';
 import {
@@ -206,12 +206,6 @@ async function readOverlays(probe: Probe, given: Params): Promise<Map<string, Ov
   );
   for (const [name, overlay] of await Promise.all([...new Set(sources)].map(read))) found.set(name, overlay);
   return found;
-}
-
-/** In check mode: the overlays after the changes that were assumed so far. */
-function assumedOverlays(probe: Probe): Map<string, Overlay | undefined> {
-  const risks = probe.assumed.filter(risk => risk.kind === 'configuration');
-  return new Map(risks.map(({ overlay, becomes }) => [overlay, becomes]));
 }
 
 function stepOf(entry: DesiredOverlay, found: KnownOverlays, probe: Probe): OverlayStep {

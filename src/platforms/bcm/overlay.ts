@@ -1,3 +1,5 @@
+import type { Probe } from '../../core/host.ts';
+
 /** A role of an overlay, as far as it was read. */
 export interface OverlayRole {
   /** As the playbook writes it; cmsh takes any case. */
@@ -92,4 +94,10 @@ function wantedRoles(wanted: readonly WantedRole[], now: readonly OverlayRole[])
     if (asked === undefined) return role;
     return { ...role, options: wantedList(role.options, asked.options, asked.options_present, asked.options_absent) };
   });
+}
+
+/** In check mode: the overlays after the changes that were assumed so far. */
+export function assumedOverlays(probe: Pick<Probe, 'assumed'>): Map<string, Overlay | undefined> {
+  const risks = probe.assumed.filter(risk => risk.kind === 'configuration');
+  return new Map(risks.map(({ overlay, becomes }) => [overlay, becomes]));
 }

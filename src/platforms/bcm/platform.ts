@@ -8,7 +8,7 @@ import type { ClusterDescription, Overrides } from '../description.ts';
 import type { Platform } from '../platform.ts';
 import { type Device, type EffectiveRole, winningRole } from './devices.ts';
 import { type EtcdRole, type RoleSource, urlOn } from './etcd-role.ts';
-import { sameName } from './overlay.ts';
+import { assumedOverlays, sameName } from './overlay.ts';
 import {
   readDevices,
   readEffectiveRoles,
@@ -79,6 +79,11 @@ async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Prom
     sameName(name, 'Etcd::Host') && !(from === 'overlay' && [overlay, learners].includes(source));
   const nodes = members.map(({ device }) => device.name);
   const taken = nodeRoles.filter(({ role: own }) => own && own.etcdCluster !== given.etcd_cluster);
+  const bound = nodes.filter(node => !voting.includes(node) && !joining.includes(node));
+  const assumed = assumedOverlays(probe);
+  const nodesBy = (name: string, now: readonly string[]) =>
+    assumed.has(name) ? (assumed.get(name)?.nodes ?? []) : now;
+  const joiningNodes = nodesBy(learners, joining);
   return {
     etcd_cluster: given.etcd_cluster,
     platform: 'bcm',
@@ -94,14 +99,14 @@ async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Prom
     client_urls: firstOfEach(urlsOf(({ advertiseClientUrls }) => advertiseClientUrls)),
     api_hosts: await apiHosts(probe, given, roles, nodes),
     nodes,
-    configured_nodes: nodes.filter(node => voting.includes(node) || !joining.includes(node)),
-    joining_nodes: [...joining],
+    configured_nodes: [...nodesBy(overlay, voting), ...bound].filter(node => !joiningNodes.includes(node)),
+    joining_nodes: [...joiningNodes],
     free_nodes: nodeRoles.flatMap(({ device, source }) => (source || device.kind === 'head' ? [] : [device.name])),
     taken_nodes: taken.map(({ device }) => device.name),
     taken_urls: taken.flatMap(({ device, role: own }) =>
       (own?.advertisePeerUrls ?? []).map(url => urlOn(url, device).replace(/(?<!\d)\d+$/, '')),
     ),
-    bound_nodes: nodes.filter(node => !voting.includes(node) && !joining.includes(node)),
+    bound_nodes: bound,
     other_role_nodes: nodes.filter(node => roles.get(node)?.some(isOtherSource)),
   };
 }
