@@ -48,11 +48,12 @@ const ruled: Readonly<Record<string, (argv: readonly string[], options: RunOptio
 
 /**
  * Prints, NUL-separated, the environment after `module load $1`, with the path of etcdctl as QUORATE_ETCDCTL. It needs
- * a login shell, because `module` does not exist elsewhere. On a host without that module, it loads `$2`, if given.
+ * a login shell, because `module` does not exist elsewhere. On a host without that module, it loads `$2`, if given. The first NUL ends
+ * what the login has printed.
  */
 export const MODULE_ENVIRONMENT =
   '{ module load "$1" || { [ -n "$2" ] && module load "$2" 2>/dev/null; }; } >&2 && ' +
-  'exec env -0 "QUORATE_ETCDCTL=$(command -v etcdctl || true)"';
+  'printf "\\0" && exec env -0 "QUORATE_ETCDCTL=$(command -v etcdctl || true)"';
 
 /**
  * Prints the size of `$1`, the SHA-256 of all but its last 32 bytes, and these 32 bytes in hex. `snapshot status` does
@@ -142,6 +143,9 @@ function isPlainGet(words: readonly string[]): boolean {
   return words[0] === '--disable' && urls.length === 1 && /^https?:\/\//.test(urls[0] ?? '');
 }
 
+/** For etcdctl and curl. A proxy for the Internet in root's environment does not lead to members and API servers. */
+export const WITHOUT_PROXY = { no_proxy: '*', NO_PROXY: '*' };
+
 /** Marks an argv as read-only. Throws if that is not certain: this is a bug in quorate, not an error of the user. */
 export function readCommand(argv: readonly string[], options: RunOptions = {}): ReadCommand {
   const [path = '', ...words] = argv;
@@ -150,5 +154,6 @@ export function readCommand(argv: readonly string[], options: RunOptions = {}): 
   const rule = ruled[program];
   if (!(rule ? rule(argv, options) : readCommandLine([program, ...words]).looks))
     throw new Error(`not known to only look: ${argv.join(' ')}`);
-  return { ...options, argv } as ReadCommand;
+  const asksServer = program === 'curl' || argv.some(word => word === 'etcdctl' || word.endsWith('/etcdctl'));
+  return { ...(asksServer && { environment: WITHOUT_PROXY }), ...options, argv } as ReadCommand;
 }

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import type { InventoryHost } from '../../src/core/inventory.ts';
 
 const SSHD = '/usr/sbin/sshd';
+const GREETING = 'echo Welcome; printf "\\033[1mto node001"; printf warning >&2';
 export const sshdMissing = !existsSync(SSHD);
 
 /** An sshd on 127.0.0.1 with keys and a configuration of its own; nothing of the user's is read or written. */
@@ -17,7 +18,7 @@ export interface Sshd {
     readonly ordinary: readonly string[];
     /** A login whose shell prints a greeting first. */
     readonly greeted: readonly string[];
-    /** A login that cannot load a driver. */
+    /** A login that greets, and cannot load a driver. */
     readonly bare: readonly string[];
     /** A key that sshd does not know. */
     readonly stranger: readonly string[];
@@ -43,8 +44,8 @@ export async function startSshd(): Promise<Sshd> {
   const forced = (command: string) => `command="${command.replaceAll('"', '\\"')}" `;
   const keys = [
     publicKey('ordinary'),
-    forced('echo Welcome; eval "$SSH_ORIGINAL_COMMAND"') + publicKey('greeted'),
-    forced('case "$SSH_ORIGINAL_COMMAND" in *fullblock*) exit 127 ;; esac; eval "$SSH_ORIGINAL_COMMAND"') +
+    forced(`${GREETING}; eval "$SSH_ORIGINAL_COMMAND"`) + publicKey('greeted'),
+    forced(`${GREETING}; case "$SSH_ORIGINAL_COMMAND" in *fullblock*) exit 127 ;; esac; eval "$SSH_ORIGINAL_COMMAND"`) +
       publicKey('bare'),
   ];
   publicKey('stranger');

@@ -1,6 +1,7 @@
 import { AnswerLost, Failure } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Host } from '../../core/host.ts';
+import { WITHOUT_PROXY } from '../../host/read-command.ts';
 import { AGAIN, poll, retry } from '../../host/retry.ts';
 import type { Cluster, Member, ObservedMember } from '../model/cluster.ts';
 import { displayName, hasPeerUrl, votersOf } from '../model/cluster.ts';
@@ -124,7 +125,10 @@ export async function runChange(
 ): Promise<Outcome> {
   const argv = etcdctlArgv(client, words, { endpoints, timeoutS: CHANGE_TIMEOUT_S });
   try {
-    const out = await otherHost(host, client.probe.name).run(argv, { timeoutMs: (CHANGE_TIMEOUT_S + 10) * 1000 });
+    const out = await otherHost(host, client.probe.name).run(argv, {
+      timeoutMs: (CHANGE_TIMEOUT_S + 10) * 1000,
+      environment: WITHOUT_PROXY,
+    });
     if (out.code === 0) return { kind: 'done' };
     const why = lastLine(out.stderr);
     const unknown = out.code !== 1 || /timed out|deadline exceeded|server stopped|connection|transport/i.test(why);

@@ -1,6 +1,6 @@
 import { Failure } from '../../core/failure.ts';
 import type { Host } from '../../core/host.ts';
-import { SNAPSHOT_SUMS } from '../../host/read-command.ts';
+import { SNAPSHOT_SUMS, WITHOUT_PROXY } from '../../host/read-command.ts';
 import type { Client } from './client.ts';
 import { etcdctlArgv, lastLine } from './client.ts';
 import { parseSnapshotSums, SAVE_TIMEOUT_MS, snapshotContents } from './snapshot-check.ts';
@@ -77,6 +77,7 @@ export async function saveSnapshot(
       : ['bash', '-c', COPY_DATABASE, 'bash', o.from.database];
   const out = await host.run(['sh', '-c', SAVE_SNAPSHOT, 'sh', directory, o.name, ...save], {
     timeoutMs: SAVE_TIMEOUT_MS,
+    environment: WITHOUT_PROXY,
   });
   const [sums = '', path = ''] = out.stdout.split('\n');
   if (out.code !== 0)

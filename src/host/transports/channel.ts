@@ -84,11 +84,12 @@ export class Channel {
       const most = { lineBytes: HELLO_BYTES };
       const lines = linesOf(child, clock, over.signal, most);
       let bytes = 0;
-      // A profile at the far end may print whatever it likes before the driver speaks.
+      // A profile at the far end may print whatever it likes before the driver speaks, also without a line break.
       for (let line = await lines.next(); !line.done && bytes < HELLO_BYTES; line = await lines.next()) {
         bytes += line.value.length + 1;
-        const [mark, word, name = '', ...others] = line.value.toString().split(' ', MOST_OTHERS + 3);
-        if (mark !== 'quorate-channel') continue;
+        const start = line.value.indexOf('quorate-channel ');
+        if (start < 0) continue;
+        const [, word, name = '', ...others] = line.value.toString('utf8', start).split(' ', MOST_OTHERS + 3);
         most.lineBytes = LONGEST_LINE;
         if (word === 'ready') return new Channel(child, lines, over, { records: name, others: others.filter(isRun) });
         const { code, stderr } = await child.ended;

@@ -53,7 +53,7 @@ export function openPlain(
     if (result === 'timed out') {
       throw new Failure('timed-out', `${what} took longer than ${(job.timeoutMs ?? 0) / 1000} s; it may go on there`);
     }
-    const [stdout, stderr] = [Buffer.from(result.stdout), Buffer.from(result.stderr)];
+    const [stdout, stderr] = [afterLogin(result.stdout), afterLogin(result.stderr)];
     // ssh's own failure and a command's status 255 look the same here.
     if (result.exitCode === SSH_FAILED || result.exitCode === undefined) {
       throw new AnswerLost(host, what, stderr.toString().trim().split('\n').at(-1) || 'ssh ended with 255');
@@ -77,6 +77,15 @@ export function openPlain(
   };
 }
 
+/** Divides what the login prints from the output of the command. */
+const BEGIN = 'quorate-output:';
+
+function afterLogin(output: Uint8Array): Buffer {
+  const bytes = Buffer.from(output);
+  const start = bytes.indexOf(BEGIN);
+  return start < 0 ? bytes : bytes.subarray(start + BEGIN.length);
+}
+
 /** Reads the command from the first line of stdin, and leaves it the rest: everybody on both machines can read command lines. */
 const READ_JOB = 'nl=$(printf "\\nx"); nl=${nl%x}; IFS= read -r job; eval "$job"';
 
@@ -87,6 +96,7 @@ function startOf({ become, becomePassword }: Omit<InventoryHost, 'name'>): strin
 
 function lineOf({ argv, cwd, environment }: ByteJob): string {
   return [
+    `printf ${BEGIN}; printf ${BEGIN} >&2`,
     ...(cwd === undefined ? [] : [`cd -- ${quote(cwd)} || exit 125`]),
     ...exportStatements({ LC_ALL: 'C', ...environment }),
     `exec ${argv.map(word => quote(word)).join(' ')}`,

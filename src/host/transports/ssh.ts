@@ -25,14 +25,9 @@ export interface SshOptions extends OpenOptions {
 }
 
 /** The user's configuration, keys, agent and known_hosts stay in force; these only keep ssh from asking, and its channels clean. */
-const FIXED = [
-  'BatchMode=yes',
-  'RequestTTY=no',
-  'RemoteCommand=none',
-  'ClearAllForwardings=yes',
-  'ForwardX11=no',
-  'PermitLocalCommand=no',
-];
+const FIXED = ['BatchMode=yes', 'RequestTTY=no', 'ClearAllForwardings=yes', 'ForwardX11=no', 'PermitLocalCommand=no'];
+/** Sets aside a command in the user's configuration. OpenSSH before 7.6 has no such option, and refuses to start with it. */
+const NO_REMOTE_COMMAND = 'RemoteCommand=none';
 /** These keep ssh quiet and bounded, unless options of the host say otherwise. */
 const USUAL = ['ConnectTimeout=10', 'ServerAliveInterval=5', 'ServerAliveCountMax=3', 'LogLevel=ERROR'];
 /** An unused master ends by itself, so the master of a killed run does not stay. */
@@ -66,11 +61,12 @@ export async function openSsh(host: InventoryHost, run: string, options: SshOpti
       throw error;
     }
   };
-  const open = async () => {
+  const open = async (): Promise<Channel> => {
     try {
       return await (host.via ? openThroughGateway() : openDirect());
     } catch (error) {
       if (!(error instanceof NoDriver)) throw error;
+      if (master.dropRefusedOption(error.stderr)) return await open();
       const refused = becomeFailure(host, error);
       if (refused) throw refused;
       if (error.code === SSH_FAILED) throw master.unreachable(error.stderr);
@@ -121,6 +117,7 @@ class Master {
   readonly #host: InventoryHost;
   readonly #options: SshOptions;
   readonly #directory: string;
+  #fixed: readonly string[] = [...FIXED, NO_REMOTE_COMMAND];
 
   private constructor(host: InventoryHost, options: SshOptions, directory: string) {
     this.#host = host;
@@ -140,11 +137,18 @@ class Master {
     const shared = ['ControlMaster=auto', `ControlPersist=${IDLE_S}`, `ControlPath=${socketIn(this.#directory)}`];
     return [
       ...(this.#options.sshArgs ?? []),
-      ...asOptions([...shared, ...FIXED]),
+      ...asOptions([...shared, ...this.#fixed]),
       ...optionsOf(this.#host),
       ...asOptions(USUAL),
       ...[this.#host.address, command],
     ];
+  }
+
+  /** True if ssh has complained of an option that is left out from now on. */
+  dropRefusedOption(stderr: string): boolean {
+    if (this.#fixed === FIXED || !/Bad configuration option: remotecommand/i.test(stderr)) return false;
+    this.#fixed = FIXED;
+    return true;
   }
 
   unreachable(stderr: string): Unreachable {

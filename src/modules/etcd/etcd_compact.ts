@@ -7,6 +7,7 @@ import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
 import { votersOf } from '../../etcd/model/cluster.ts';
+import { WITHOUT_PROXY } from '../../host/read-command.ts';
 
 const params = Type.Object(
   {
@@ -73,7 +74,10 @@ export const etcdCompact = converge<typeof params, typeof returns, History>({
     const { client } = await readCluster(host, accessOf(host, p));
     const argv = etcdctlArgv(client, ['compact', String(revision), '--physical'], { timeoutS: TIMEOUT_S });
     host.progress({ text: `compacting the history before revision ${revision}` });
-    const out = await otherHost(host, client.probe.name).run(argv, { timeoutMs: (TIMEOUT_S + 10) * 1000 });
+    const out = await otherHost(host, client.probe.name).run(argv, {
+      timeoutMs: (TIMEOUT_S + 10) * 1000,
+      environment: WITHOUT_PROXY,
+    });
     if (out.code === 0 || /has been compacted/.test(out.stderr)) return undefined;
     if (/timed out|deadline exceeded/.test(out.stderr))
       throw new AnswerLost(client.probe.name, 'etcdctl compact', lastLine(out.stderr));

@@ -11,6 +11,7 @@ import { accessParams } from '../../etcd/client/schemas.ts';
 import type { Space } from '../../etcd/client/space.ts';
 import { inMib, isFragmented, readSpace } from '../../etcd/client/space.ts';
 import type { ObservedMember } from '../../etcd/model/cluster.ts';
+import { WITHOUT_PROXY } from '../../host/read-command.ts';
 
 const params = Type.Object(
   {
@@ -79,7 +80,10 @@ export const etcdDefragment = converge<typeof params, typeof returns, MemberData
     const { client } = await readCluster(host, accessOf(host, p));
     const argv = etcdctlArgv(client, ['defrag'], { endpoints: urls.slice(0, 1), timeoutS: TIMEOUT_S });
     host.progress({ text: `${p.member} rewrites its database of ${inMib(size)}` });
-    const out = await otherHost(host, client.probe.name).run(argv, { timeoutMs: (TIMEOUT_S + 10) * 1000 });
+    const out = await otherHost(host, client.probe.name).run(argv, {
+      timeoutMs: (TIMEOUT_S + 10) * 1000,
+      environment: WITHOUT_PROXY,
+    });
     if (out.code === 0) return { size_before: size };
     const why = lastLine(`${out.stdout}\n${out.stderr}`);
     if (/timed out|deadline exceeded/.test(why)) throw new AnswerLost(client.probe.name, 'etcdctl defrag', why);

@@ -77,7 +77,7 @@ interface Unit {
   /** systemd's UnitFileState: enabled, disabled, static, masked … */
   readonly file: string;
   readonly pid: number;
-  /** Changes with each start. */
+  /** Changes with each start. systemd has an ID for it since 232; before, the process and the time tell. */
   readonly invocation: string;
   readonly outdated: boolean;
   /** True if the unit runs etcd. */
@@ -110,7 +110,7 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
     '`service` and `systemd` are other names of this module.',
     '',
     'Makes only the necessary changes, in this order: unmask, reload unit files, enable or disable, start or stop, mask. After a restart it checks',
-    'that the unit has a new invocation ID. After a reload it can only check that the unit still runs. A oneshot unit that ends with success counts as',
+    'that the unit was started anew. After a reload it can only check that the unit still runs. A oneshot unit that ends with success counts as',
     'started. To reload the unit files is not reported as a change, and with `name` alone the task only returns the status.',
     '',
     'Before a unit that runs etcd is stopped or restarted, the guards check the quorum; before it is started or restarted, that it would not found a new',
@@ -218,7 +218,7 @@ async function look(probe: Probe, name: string, given: Params): Promise<Unit> {
     sub: shown('SubState'),
     file: shown('UnitFileState'),
     pid: Number(shown('MainPID')) || 0,
-    invocation: shown('InvocationID'),
+    invocation: shown('InvocationID') || `${shown('ExecMainPID')} ${shown('ActiveEnterTimestamp')}`,
     outdated:
       shown('NeedDaemonReload') === 'yes' || (given.daemon_reload && (await hasNewDropIns(probe, status, given.scope))),
     etcd: /^etcd(\.service)?$/.test(name) || /(path=|argv\[\]=)([^\s=]*\/)?etcd[ ;]/.test(shown('ExecStart')),

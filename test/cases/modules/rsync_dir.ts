@@ -30,7 +30,7 @@ const compare = (from: string, to: string): string =>
 const copying = (from: string, to: string, sparse = ''): string =>
   `sh -c said=$1; shift; rsync "$@" >"$said"; code=$?; rm -f -- "$said"; exit "$code" sh ${to}.progress --archive --hard-links --acls --xattrs --delete ${sparse}--info=progress2 --no-inc-recursive -- ${from}/ ${to}/`;
 const replace = [
-  ...['sh -c set -e', 'sync -f "$1.partial"', 'if [ -e "$1" ]; then'],
+  ...['sh -c set -e', 'sync -f "$1.partial" 2>/dev/null || sync', 'if [ -e "$1" ]; then'],
   '  rm -rf -- "$1.previous" "$1.previous.marker.json"',
   '  [ ! -e "$1.marker.json" ] || mv -T -- "$1.marker.json" "$1.previous.marker.json"',
   ...['  mv -T -- "$1" "$1.previous"', 'fi', `mv -T -- "$1.partial" "$1" sh ${COPY}`],

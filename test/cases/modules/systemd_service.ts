@@ -208,6 +208,20 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
+    name: 'systemd before 232 has no invocation IDs: another main process shows the restart',
+    params: { name: 'x', state: 'restarted' },
+    hosts: on(
+      'x',
+      { 'systemctl restart -- x': '' },
+      ...[42, 42, 43].map(pid => ({ stdout: `LoadState=loaded\nActiveState=active\nExecMainPID=${pid}\n` })),
+    ),
+    expect: {
+      changes: [{ what: 'x', before: 'active', after: 'restarted' }],
+      runs: ['node001: systemctl restart -- x'],
+      sleptMs: 1000,
+    },
+  },
+  {
     name: 'a program that only begins with its name is another one',
     params: { name: 'backup', state: 'stopped' },
     hosts: on(

@@ -1,5 +1,5 @@
-import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { Unreachable } from '../../../src/core/failure.ts';
 import type { Connection, Job } from '../../../src/core/transport.ts';
 import { clearAbandoned } from '../../../src/host/transports/abandoned.ts';
@@ -72,12 +72,25 @@ describe.skipIf(sshdMissing)('ssh', () => {
     });
   });
 
+  test('an ssh older than 7.6, which knows no RemoteCommand, is used without it', async () => {
+    const directory = mkdtempSync('/tmp/quorate-test-old-ssh-');
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const refusal = 'echo "command-line: line 0: Bad configuration option: remotecommand" >&2; exit 255';
+    const script = `#!/bin/sh\ncase "$*" in *RemoteCommand*) ${refusal} ;; esac\nexec /usr/bin/ssh "$@"\n`;
+    writeFileSync(`${directory}/ssh`, script, { mode: 0o755 });
+    const environment = { ...process.env, PATH: `${directory}:${process.env.PATH}` };
+    const options = { ...common, environment, sshArgs: sshd.args.ordinary };
+    await using(await openSsh(sshd.host, `${run}-old`, options), async connection => {
+      expect((await connection.execute(job(['echo', 'x']))).stdout).toBe('x\n');
+    });
+  });
+
   test('a host whose shell cannot be driven is asked command by command', async () => {
     await using(await open('bare'), async connection => {
       const out = await connection.execute(
         job(['sh', '-c', 'echo "$1"; cat; exit 3', 'sh', "it's\n"], { input: 'in' }),
       );
-      expect(out).toMatchObject({ code: 3, stdout: "it's\n\nin" });
+      expect(out).toMatchObject({ code: 3, stdout: "it's\n\nin", stderr: '' });
       // On neither machine does a command line have what is secret.
       const processes = 'echo "$TOKEN"; cat /proc/[0-9]*/cmdline 2> /dev/null';
       const TOKEN = `${run}-secret\n1`;

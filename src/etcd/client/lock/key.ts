@@ -2,6 +2,7 @@ import { Failure } from '../../../core/failure.ts';
 import type { ClusterAccess } from '../../../core/guard.ts';
 import type { Host, Out, Probe } from '../../../core/host.ts';
 import type { Json } from '../../../core/value.ts';
+import { WITHOUT_PROXY } from '../../../host/read-command.ts';
 import {
   type Client,
   describeFailure,
@@ -126,7 +127,11 @@ async function throughAny(host: Host, access: ClusterAccess, words: readonly str
 /** Changes something with etcdctl, on the host of `client`. */
 export function runEtcdctl(host: Host, client: Client, words: readonly string[], input?: string): Promise<Out> {
   const argv = etcdctlArgv(client, words, { timeoutS: TIMEOUT_S });
-  const options = { timeoutMs: (TIMEOUT_S + 5) * 1000, ...(input === undefined ? {} : { input }) };
+  const options = {
+    timeoutMs: (TIMEOUT_S + 5) * 1000,
+    environment: WITHOUT_PROXY,
+    ...(input === undefined ? {} : { input }),
+  };
   return otherHost(host, client.probe.name).run(argv, options);
 }
 

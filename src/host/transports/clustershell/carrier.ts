@@ -127,7 +127,7 @@ export class Carrier {
   #receiveError(line: string): void {
     const [, address = '', text = line] = /^(?:clush: )?([^\s:]+): (.*)$/.exec(line) ?? [];
     const shell = this.#sender(address);
-    const [, status] = /^(?:quorate-relay ended|exited with exit code) (\d+)$/.exec(text) ?? [];
+    const [, status] = /(?:quorate-relay ended|^exited with exit code) (\d+)$/.exec(text) ?? [];
     if (!shell) this.#complaint ??= text.slice(0, 200);
     else if (status === undefined) shell.receiveError(text);
     else shell.end(Number(status));

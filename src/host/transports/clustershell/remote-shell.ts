@@ -69,8 +69,8 @@ export class RemoteShell implements Child {
       if (this.stdout.writableLength > MOST_UNREAD_BYTES) this.kill();
       return;
     }
-    // A profile may print a greeting first.
-    const token = /^quorate-relay ([0-9a-f]{8})$/.exec(line.toString())?.[1];
+    // A profile may print a greeting first, also without a line break.
+    const token = /quorate-relay ([0-9a-f]{8})$/.exec(line.toString())?.[1];
     if (token === undefined) return;
     if (!this.#options.reserve(token)) this.end(undefined, 'it claims to be another host');
     this.#token = token;

@@ -6,7 +6,7 @@ function greeted(isTokenFree: boolean) {
   const send = vi.fn();
   const shell = new RemoteShell({ send, reserve: () => isTokenFree, onEnd: () => {} });
   shell.stdin.write('request');
-  for (const line of ['Welcome', 'quorate-relay 0123abcd']) shell.receiveOutput(Buffer.from(line));
+  for (const line of ['Welcome', 'no line break: quorate-relay 0123abcd']) shell.receiveOutput(Buffer.from(line));
   return { shell, send };
 }
 
