@@ -128,7 +128,8 @@ export async function program(argv: readonly string[], io: Io): Promise<number> 
       code = await reportCommand(io, name, options);
     });
 
-  withOptions(top.command('plan'), playbookOptions)
+  const planVerbose = { ...runOptions.verbose, help: 'show every task of shipped playbooks, with its details' };
+  withOptions(top.command('plan'), { ...playbookOptions, verbose: planVerbose })
     .description('show what a run would do: each task, and the membership after each change; changes nothing')
     .argument('<playbook>')
     .option('--commands', 'print the equivalent shell commands, host by host')

@@ -1,8 +1,12 @@
+import { basename } from 'node:path';
 import { withBothNames } from '../compatibility/both-names.ts';
 import { jsonFields } from '../compatibility/former-names.ts';
 import type { View } from '../core/event.ts';
 import type { RunCommandOptions } from '../core/run-options.ts';
 import { type Io, wantsColour } from './io.ts';
+import { isShippedFile } from './load/playbook.ts';
+import type { LoadedPlan } from './load/run-origin.ts';
+import type { Detail } from './output/detail.ts';
 import { withVisibleEvents } from './output/text/visible-events.ts';
 
 /** The view of a run, and a way to pause it while a question is asked. */
@@ -15,6 +19,7 @@ export interface Shown {
 export async function chooseView(
   io: Io,
   options: Pick<RunCommandOptions, 'json' | 'diff' | 'verbose'>,
+  loaded: LoadedPlan,
 ): Promise<Shown> {
   const asIs = async <T>(ask: () => Promise<T>) => ask();
   if (options.json) {
@@ -23,20 +28,30 @@ export async function chooseView(
     return { view: { event: event => json.event(withBothNames(event, jsonFields.event)) }, quiet: asIs };
   }
   const patch = options.diff ? { patch: (await import('./output/text/patch.ts')).patchLines } : {};
-  const verbose = options.verbose ?? 0;
+  const detail = { ...detailOf(io, options, loaded), ...patch };
   if (!io.out.isTTY) {
     const { plainView } = await import('./output/plain.ts');
-    return { view: withVisibleEvents(plainView(text => io.out.write(text), { ...patch, verbose })), quiet: asIs };
+    return { view: withVisibleEvents(plainView(text => io.out.write(text), detail)), quiet: asIs };
   }
   const { terminalView } = await import('./output/terminal/terminal.ts');
   const view = terminalView(io.out, {
     colour: wantsColour(io.out, io.env),
     unicode: showsUnicode(io.env),
     clock: io.clock,
-    verbose,
-    ...patch,
+    ...detail,
   });
   return { view: withVisibleEvents(view), quiet: view.quiet };
+}
+
+/** A shipped playbook is shown briefly, unless `-v` is given. */
+export function detailOf(
+  io: Io,
+  { verbose = 0 }: Pick<RunCommandOptions, 'verbose'>,
+  { plan, inputs }: LoadedPlan,
+): Detail {
+  const { name } = plan.source;
+  if (verbose > 0 || !isShippedFile(io, name)) return { verbose };
+  return { brief: { playbook: basename(name, '.yml'), givenInputs: Object.keys(inputs.values) } };
 }
 
 /** Returns a view of the progress of a plan. It shows something only at a terminal, and clears it at the end. */

@@ -258,7 +258,7 @@ export const runOptions = {
   },
   verbose: {
     flags: '-v, --verbose',
-    help: 'show the output of commands; -vv also shows the result of every task',
+    help: 'show every task of shipped playbooks, and the output of commands; -vv also shows results',
     type: 'level',
     recorded: false,
     suggested: 'short',

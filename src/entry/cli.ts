@@ -67,7 +67,7 @@ const io: Io = {
       new Promise((resolve, reject) => {
         const cancel = () => {
           cancelTimer();
-          reject(new Cancelled('the run was stopped'));
+          reject(new Cancelled('the run was interrupted'));
         };
         const cancelTimer = after(ms, () => {
           signal.removeEventListener('abort', cancel);
@@ -100,7 +100,7 @@ async function main(): Promise<void> {
   } catch (error) {
     if (error instanceof Cancelled) {
       // A run that has started prints its own last lines, so this was before the start.
-      io.err.write('Stopped by you. Nothing was changed.\n');
+      io.err.write('Interrupted. Nothing was changed.\n');
       process.exitCode = 130;
     } else if (error instanceof Failure) {
       const hint = error.hint === undefined ? '' : `  → ${visibleLine(error.hint)}\n`;

@@ -285,8 +285,8 @@ export class RunState {
 
   /** Why no new task may start. `always` sections (`cleaning`) still run after most faults. */
   halted(cleaning: boolean): Fault | undefined {
-    if (this.deps.abort.aborted) this.halt(faultOf(new Cancelled('ended at once by its user')));
-    else if (this.deps.stop.aborted) this.halt(faultOf(new Cancelled('stopped by its user')));
+    if (this.deps.abort.aborted) this.halt(faultOf(new Cancelled('interrupted at once by the user')));
+    else if (this.deps.stop.aborted) this.halt(faultOf(new Cancelled('interrupted by the user')));
     const fault = this.#halted;
     if (!fault || !cleaning) return fault;
     const final = this.deps.abort.aborted || fault.kind === 'defect' || fault.failure.code === 'journal-failed';

@@ -98,10 +98,12 @@ function nextCommands({ kind, failure }: Fault, { deps, changed, unfinishedChang
   const run = (hasStarted ? deps.resume : undefined) ?? again;
   if (kind === 'interrupted') return hasStarted ? [run] : [];
   if (failure instanceof Refused && failure.next) return failure.next;
-  if (failure.code === 'not-confirmed') return [`${run} --yes`];
+  const isSameCommand = !hasStarted || deps.recordedRun !== undefined;
+  if (failure.code === 'not-confirmed' && !(deps.options.yes && isSameCommand)) return [`${run} --yes`];
   // The same command would be refused again.
   if (failure instanceof Refused && failure.acceptedBy.length > 0)
     return [status, [run, ...failure.acceptedBy.map(name => `--allow ${name}`)].join(' ')];
+  if (kind === 'refused' && isSameCommand) return [status];
   // An initial check that failed will fail again, unless the user sets other inputs or follows the advice in the message, or of `status`.
   if (!hasStarted && INPUT_CODES.has(failure.code)) return failure.message.includes('quorate ') ? [] : [status];
   return [status, run];

@@ -43,10 +43,10 @@ test.each<[string, Answers]>([
   ['the end of the input', [[first, '\u0004']]],
 ])('%s changes nothing, and says so', async (_, answers) => {
   const { exitCode, shown } = await run(answers);
-  expect(shown.endsWith('\nStopped by you. Nothing was changed.\n')).toBe(true);
+  expect(shown.endsWith('\nInterrupted. Nothing was changed.\n')).toBe(true);
   expect(shown.match(/^Planned changes$/gm)).toHaveLength(1);
   expect(exitCode).toBe(130);
-  expect((await here.quorate('runs')).stdout.split('\n')[1]).toMatch(/stopped$/);
+  expect((await here.quorate('runs')).stdout.split('\n')[1]).toMatch(/interrupted$/);
 });
 
 test('yes goes ahead, also after other answers', async () => {

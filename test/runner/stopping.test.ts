@@ -56,7 +56,7 @@ describe('stop', () => {
     expect(eventsOf(outside.events, 'run-ended')[0]).toMatchObject({
       error: {
         code: 'interrupted',
-        message: 'stopped by its user; 2 changed, last: always on a; no change was interrupted',
+        message: 'interrupted by the user; 2 changed, last: always on a; no change was interrupted',
       },
       next: ['quorate run site.yml'],
     });
@@ -157,7 +157,7 @@ test('what was lost sight of is under way, too', async () => {
   });
   await run(plan(play([task(module, { name: 't' }), task(says)], { hosts: ['a', 'b'] })), outside.deps);
   expect(eventsOf(outside.events, 'run-ended')[0]?.error?.message).toBe(
-    'stopped by its user; 1 changed, last: t on b; interrupted, outcome unknown: t on a',
+    'interrupted by the user; 1 changed, last: t on b; interrupted, outcome unknown: t on a',
   );
 });
 

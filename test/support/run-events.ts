@@ -166,7 +166,7 @@ export const stoppedRun: readonly RunEvent[] = [
     outcome: 'interrupted',
     durationMs: 12_000,
     totals: { headnode: { ok: 1, changed: 1, skipped: 0, ...none } },
-    error: { code: 'interrupted', message: 'stopped by its user' },
+    error: { code: 'interrupted', message: 'interrupted by the user' },
     next: ['quorate resume 20261123-104215-extend-to-three-9f3c'],
     details: 'quorate runs show 20261123-104215-extend-to-three-9f3c',
     waiting: [{ handler: 'restart the monitor', hosts: ['headnode'] }],

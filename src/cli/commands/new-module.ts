@@ -19,7 +19,7 @@ export async function newModule(io: Io, name: string, folder: string): Promise<n
     [join(folder, `${name}.cases.ts`), casesText(name)],
     [join(folder, `${name}.test.ts`), testText(name)],
   ]);
-  const next = `quorate test ${folder}    runs its cases\nquorate doc ${name}    its reference, where ${folder} lies\n`;
+  const next = `quorate test ${folder}    runs its cases\nquorate doc ${name}    shows its reference (from the folder that contains ${folder})\n`;
   const taken = ['mts', 'js', 'mjs'].map(ending => join(folder, `${name}.${ending}`));
   return await writeNew(io, files, next, taken);
 }
@@ -37,7 +37,7 @@ export default defineModule({
   params: Type.Object(
     {
       path: Type.String({ pattern: '^/', description: 'The file, from the root.' }),
-      text: Type.String({ description: 'All that is to stand in it.' }),
+      text: Type.String({ description: 'The complete contents of the file.' }),
     },
     { additionalProperties: false },
   ),

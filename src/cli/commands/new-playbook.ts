@@ -56,7 +56,7 @@ const playbookText = (
   hosts: all
   params:
     folder:
-      description: The folder that there is to be
+      description: The folder to create
       type: string
       pattern: ^/
       default: /tmp/${name}

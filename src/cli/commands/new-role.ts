@@ -63,5 +63,5 @@ const specsText = (name: string, path: string): string => `argument_specs:
     options:
       ${path}:
         type: path
-        description: The folder that there is to be
+        description: The folder to create
 `;

@@ -21,16 +21,18 @@ import { exit, type Io, wantsColour } from '../io.ts';
 import { prepareRun } from '../load/read-conventions.ts';
 import { runDeps } from '../load/run-deps.ts';
 import { aboutRun, maskOf } from '../load/run-origin.ts';
+import type { Detail } from '../output/detail.ts';
 import { manualStepLines } from '../output/manual-steps.ts';
 import { manualTasksOf, type PlanReport, planView } from '../output/plan.ts';
 import { renderPlan } from '../output/plan-text.ts';
 import { runTimeOf } from '../output/run-time.ts';
+import { fitLines } from '../output/text/columns.ts';
 import { painter } from '../output/text/paint.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
-import { planProgress } from '../views.ts';
+import { detailOf, planProgress } from '../views.ts';
 import { planOf, runId } from './run.ts';
 
-export interface PlanCommandOptions extends PlaybookOptions, Pick<RunCommandOptions, 'json'> {
+export interface PlanCommandOptions extends PlaybookOptions, Pick<RunCommandOptions, 'json' | 'verbose'> {
   readonly commands?: true;
   readonly simulate?: true;
   /** The number of random kills to simulate as well; `seed` repeats them. */
@@ -74,7 +76,7 @@ export async function planCommand(process: Io, name: string, given: PlanCommandO
     ...(runTime ? { runTime } : {}),
     ...(simulation ? { simulation: maskSimulation(simulation, eventSink.mask) } : {}),
   };
-  show(io, { ...rest, steps, ...optional }, options);
+  show(io, { ...rest, steps, ...optional }, options, detailOf(io, options, loaded));
   if (simulation) return simulationExitCode(simulation.findings);
   return options.simulate && outcome === 'done' ? exit.interrupted : exitCode(outcome);
 }
@@ -108,12 +110,14 @@ async function earlierTimes(io: Io, { hosts }: Inventory): Promise<StepTimes> {
   );
 }
 
-function show(io: Io, report: PlanReport, { json, commands }: PlanCommandOptions): void {
+function show(io: Io, report: PlanReport, { json, commands }: PlanCommandOptions, detail: Detail): void {
   const paint = painter(wantsColour(io.out, io.env));
   if (json) io.out.write(`${JSON.stringify(withBothNames(report, jsonFields.plan), undefined, 2)}\n`);
-  else if (!commands)
-    io.out.write(renderPlan(withVisibleText(report), { paint, columns: io.out.isTTY ? io.out.columns : 120 }));
-  else if (report.outcome === 'done') {
+  else if (!commands) {
+    const columns = io.out.isTTY ? io.out.columns || 80 : 120;
+    const text = renderPlan(withVisibleText(report), { ...detail, paint, columns });
+    io.out.write(io.out.isTTY ? fitLines(text, columns) : text);
+  } else if (report.outcome === 'done') {
     const lines = manualStepLines(manualTasksOf(withVisibleText(report)), report.home, paint);
     io.out.write(lines.length === 0 ? '# nothing to change\n' : `${lines.join('\n')}\n`);
   } else {

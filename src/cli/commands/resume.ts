@@ -80,7 +80,7 @@ export async function resumeCommand(
         `quorate runs show ${id} shows what it did`,
       );
     }
-    const { view, quiet } = await chooseView(io, options);
+    const { view, quiet } = await chooseView(io, options, loaded);
     const journal = await withStateDirectory(state, async () => continueJournal(state, id));
     const eventSink = createEventSink(io.clock, journal, [view], events.length);
     const deps = runDeps(io, {

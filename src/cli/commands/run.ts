@@ -58,7 +58,7 @@ export async function runCommand(process: Io, name: string, given: RunCommandOpt
   if (!locks) return exit.locked;
   try {
     const interrupts = io.catchInterrupts();
-    const { view, quiet } = await chooseView(io, options);
+    const { view, quiet } = await chooseView(io, options, loaded);
     const journal = options.check
       ? undefined
       : await withStateDirectory(state, async () => openJournal(state, id, about));

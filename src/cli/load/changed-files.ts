@@ -71,6 +71,6 @@ export async function confirmChangedFiles(
   for (const { patch } of found) io.err.write(`${visibleText(patch).trimEnd()}\n`);
   if (accepted) return true;
   const answer = await askYesNo(io, 'Resume with the current version?', stop);
-  if (answer === false) throw new Cancelled('stopped by its user');
+  if (answer === false) throw new Cancelled('interrupted by the user');
   return answer === true;
 }

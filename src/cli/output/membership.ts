@@ -1,16 +1,19 @@
 import type { MembershipView, QuorumStatus } from '../../core/guard.ts';
-import { table } from './text/columns.ts';
+import type { Layout } from './detail.ts';
+import { fittedTable, labelledRows } from './text/columns.ts';
 import { countOf, oneLine } from './text/format.ts';
 import { type Paint, unpainted } from './text/paint.ts';
 
 /**
  * Renders a table of the members and a line about quorum. Ends with a newline. `lags` has the number of entries that
- * each member, by ID, is behind the leader; without it, the column is left out.
+ * each member, by ID, is behind the leader; without it, the column is left out. The peer URLs are left out if the
+ * table would be wider than `columns`.
  */
 export function renderMembership(
   view: MembershipView,
   paint: Paint = unpainted,
   lags?: ReadonlyMap<string, number>,
+  columns = Number.POSITIVE_INFINITY,
 ): string {
   const lag = (text: string) => (lags ? [text] : []);
   const rows = inOrder(view).map(member => [
@@ -23,7 +26,22 @@ export function renderMembership(
     oneLine(member.peerUrl),
   ]);
   const head = ['NAME', 'ROLE', 'HEALTH', 'LEADER', ...lag('LAG'), 'ID', 'PEER URL'].map(title => paint('dim', title));
-  return `${[...table([head, ...rows], lags ? [4] : []), quorumLine(view.quorumStatus, paint)].join('\n')}\n`;
+  const lines = fittedTable([head, ...rows], { columns, right: lags ? [4] : [], optional: [head.length - 1] });
+  return `${[...lines, quorumLine(view.quorumStatus, paint)].join('\n')}\n`;
+}
+
+/** The members at the beginning of a run or a plan. Ends with a newline. */
+export function renderMembers(view: MembershipView, { paint, columns, isBrief }: Layout): string {
+  if (!isBrief) return renderMembership(view, paint, undefined, columns);
+  return `${labelledRows(memberRows('members', view, paint), columns).join('\n')}\n`;
+}
+
+/** The members in two rows, for `labelledRows`. */
+export function memberRows(label: string, view: MembershipView, paint: Paint): (readonly [string, string])[] {
+  return [
+    [label, memberNames(view)],
+    ['', quorumLine(view.quorumStatus, paint)],
+  ];
 }
 
 /** `3 voters, 0 learners; quorum 2; fault tolerance 1`, with the number of healthy voters if some are not. */

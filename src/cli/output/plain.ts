@@ -1,8 +1,10 @@
-import { executionKey, type StampedEvent, unreachable, type View } from '../../core/event.ts';
+import { executionKey, type InPhase, type StampedEvent, unreachable, type View, type Where } from '../../core/event.ts';
 import type { Change } from '../../core/module.ts';
+import { type Detail, foldedInto, shownInputs } from './detail.ts';
 import { HostFolding } from './fold-hosts.ts';
 import { memberNames, quorumLine } from './membership.ts';
 import { outputOf } from './output.ts';
+import { PhaseFilter } from './phase-filter.ts';
 import { renderPlannedChanges } from './planned-changes.ts';
 import { decisionText, recheckText, resumedLines } from './resume.ts';
 import { RunProgress } from './run-progress.ts';
@@ -17,17 +19,13 @@ import {
   isQuestion,
   oneLine,
   shownStatus,
+  statusWord,
+  titled,
+  titleOf,
   titleWithItem,
   visible,
 } from './text/format.ts';
 import { hostList } from './text/host-ranges.ts';
-
-export interface PlainOptions {
-  /** The number of `-v` options. */
-  readonly verbose?: number;
-  /** Renders the differences of a change; absent without `--diff`. */
-  readonly patch?: (change: Change) => readonly string[];
-}
 
 /** The minimum time between two progress lines of the same execution. */
 const PROGRESS_EVERY_MS = 10_000;
@@ -36,7 +34,9 @@ const PROGRESS_EVERY_MS = 10_000;
  * Writes a log: one line per event with the time (UTC), a keyword to search for, the host and the subject. Details
  * follow, indented. The log ends with the same summary as at a terminal.
  */
-export function plainView(write: (text: string) => void, { patch, verbose = 0 }: PlainOptions = {}): View {
+export function plainView(write: (text: string) => void, detail: Detail = {}): View {
+  const { patch, brief, verbose = 0 } = detail;
+  const isBrief = brief !== undefined;
   const changeLines = (change: Change) => [changeLine(change), ...(patch?.(change) ?? [])];
   const story = new RunProgress();
   const toldMs = new Map<string, number>();
@@ -45,22 +45,28 @@ export function plainView(write: (text: string) => void, { patch, verbose = 0 }:
     return [`${time} ${word.padEnd(11)} ${text}`, ...more.map(m => `${' '.repeat(21)}${m}`)].join('\n') + '\n';
   };
 
+  const isFolded = (step: InPhase) => foldedInto(step, detail) !== undefined;
+  /** No line has announced a folded step, so the lines about it name it. */
+  const subject = (where: Where) => (isFolded(where) ? titleOf(where) : hostOf(where));
+
   const show = (event: StampedEvent): string => {
     switch (event.type) {
       case 'run-started': {
-        const inputs = Object.entries(event.inputs).map(([name, value]) => `${name}=${oneLine(JSON.stringify(value))}`);
+        const inputs = shownInputs(event.inputs, detail).map(([name, value]) => `${name}=${value}`);
         const how = event.check ? ' (check mode)' : '';
-        return line(event, 'run', `${event.playbook} on ${hostList(event.hosts)}${how}`, [
+        return line(event, 'run', `${brief?.playbook ?? event.playbook} on ${hostList(event.hosts)}${how}`, [
           `run ${event.run}`,
           ...inputs,
         ]);
       }
       case 'resumed': {
         const begun = new Date(event.begunAtMs).toISOString().slice(0, 19).replace('T', ' ');
-        return line(event, 'resume', `${event.playbook} on ${hostList(event.hosts)}, begun ${begun}`, [
-          `run ${event.run}`,
-          ...resumedLines(event),
-        ]);
+        return line(
+          event,
+          'resume',
+          `${brief?.playbook ?? event.playbook} on ${hostList(event.hosts)}, begun ${begun}`,
+          [`run ${event.run}`, ...resumedLines(event)],
+        );
       }
       case 'recalled': {
         const { where, status, again } = event;
@@ -72,6 +78,7 @@ export function plainView(write: (text: string) => void, { patch, verbose = 0 }:
       case 'dry-run':
         return event.at === undefined ? line(event, 'dry run', 'nothing is changed') : '';
       case 'membership':
+        if (isBrief && event.moment !== 'before') return '';
         return line(
           event,
           event.moment === 'between' ? 'members' : event.moment,
@@ -82,10 +89,11 @@ export function plainView(write: (text: string) => void, { patch, verbose = 0 }:
         return line(
           event,
           'planned',
-          countOf(event.steps.length, 'change'),
-          renderPlannedChanges(event.steps).trimEnd().split('\n'),
+          countOf(event.steps.length, 'step'),
+          renderPlannedChanges(event.steps, { isBrief }).trimEnd().split('\n'),
         );
       case 'confirmed':
+        if (isBrief && event.to.length > 1) return line(event, 'confirmed', `${event.how}: ${event.to.length} steps`);
         return line(event, 'confirmed', `${event.how}: ${event.to.map(oneLine).join('; ')}`);
       case 'play-started':
         return line(event, 'play', `${oneLine(event.name)} [${hostList(event.hosts)}]`);
@@ -101,23 +109,23 @@ export function plainView(write: (text: string) => void, { patch, verbose = 0 }:
         const key = executionKey(event.where);
         if (event.atMs - (toldMs.get(key) ?? Number.NEGATIVE_INFINITY) < PROGRESS_EVERY_MS) return '';
         toldMs.set(key, event.atMs);
-        return line(event, 'waiting', `${hostOf(event.where)}: ${oneLine(event.progress.text)}`);
+        return line(event, 'waiting', titled(subject(event.where), oneLine(event.progress.text)));
       }
       case 'retry': {
         const { attempt, attempts, waitMs, because } = event;
         const text = `try ${attempt} of ${attempts} failed; the next one in ${formatDuration(waitMs)}: ${oneLine(because)}`;
-        return line(event, 'retry', `${hostOf(event.where)}: ${text}`);
+        return line(event, 'retry', titled(subject(event.where), text));
       }
       case 'judged': {
         const { kind, reason, risk } = event.verdict;
         if (kind === 'safe' && risk.kind === 'configuration') return '';
-        return line(event, kind, `${hostOf(event.where)}: ${oneLine(reason)}`);
+        return line(event, kind, titled(subject(event.where), oneLine(reason)));
       }
       case 'changing':
         return line(
           event,
           isQuestion(event.where.name) ? 'running' : 'changing',
-          hostOf(event.where),
+          subject(event.where),
           event.changes.flatMap(changeLines),
         );
       case 'cluster-changed':
@@ -134,11 +142,12 @@ export function plainView(write: (text: string) => void, { patch, verbose = 0 }:
         );
       case 'ended': {
         const { where, durationMs, changes, text, error, condition } = event;
+        const withHost = `${hostOf(where)}: ${titleWithItem(where.name, where.within, where.item)}`;
         const report = error === undefined ? { message: [] } : errorLines(error);
         return line(
           event,
-          shownStatus(where.name, event),
-          `${hostOf(where)}: ${titleWithItem(where.name, where.within, where.item)} (${formatDuration(durationMs)})`,
+          statusWord(shownStatus(where.name, event)),
+          `${isFolded(where) ? titleOf(where) : withHost} (${formatDuration(durationMs)})`,
           [
             // In a real run, the `changing` event has already listed them.
             ...(story.check ? changes.flatMap(changeLines) : []),
@@ -153,17 +162,20 @@ export function plainView(write: (text: string) => void, { patch, verbose = 0 }:
       case 'warning':
         return line(event, 'warning', oneLine(event.message));
       case 'run-ended':
-        return `\n${renderSummary(story, event)}`;
+        return `\n${renderSummary(story, event, { isBrief })}`;
       default:
         return unreachable(event);
     }
   };
 
+  const phases = new PhaseFilter(detail);
   const folding = new HostFolding(show, write);
   return {
     event(event) {
       story.update(event);
-      folding.event(event);
+      const phase = phases.begunBy(event);
+      if (phase !== undefined) write(line(event, 'phase', oneLine(phase)));
+      if (phases.shows(event)) folding.event(event);
     },
   };
 }

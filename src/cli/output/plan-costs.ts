@@ -58,8 +58,8 @@ export function expectedInterruption({ kind, risk, before, after }: Verdict): st
       if (before === undefined || before.healthy === after?.healthy) return undefined;
       if (kind !== 'interrupts') return 'at most 0.2 s, if it is the leader';
       return risk.hosts.length > 1
-        ? `${risk.hosts.join(', ')} restart at the same moment: 1.4 to 6.6 s were measured`
-        : `${risk.hosts.join(', ')} restarts: 1.4 to 2.9 s were measured`;
+        ? `${risk.hosts.join(', ')} restart together; measured: 1.4 to 6.6 s`
+        : `${risk.hosts.join(', ')} restarts; measured: 1.4 to 2.9 s`;
     case 'opaque':
     case 'compaction':
     case 'configuration':

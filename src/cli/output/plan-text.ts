@@ -1,7 +1,7 @@
-import type { PlannedChange } from '../../core/guard.ts';
-import { quorumLine, renderMembership } from './membership.ts';
+import { type Detail, foldedInto, isChange, type Layout, needsAttention, shownInputs } from './detail.ts';
+import { quorumLine, renderMembers } from './membership.ts';
 import type { PlannedStep, PlanReport } from './plan.ts';
-import { type PlannedChangesOptions, renderPlannedChanges } from './planned-changes.ts';
+import { renderPlannedChanges } from './planned-changes.ts';
 import { runTimeText } from './run-time.ts';
 import { simulationLines } from './simulation.ts';
 import { wrap } from './text/columns.ts';
@@ -23,26 +23,30 @@ const WORD = 14;
 /**
  * Renders a plan for people: the cluster, the tasks, the planned changes and their consequences. Ends with a newline.
  */
-export function renderPlan(report: PlanReport, options: PlannedChangesOptions = {}): string {
-  const { paint = unpainted, columns = 120 } = options;
-  const { playbook, inputs, members, steps, warnings } = report;
+export function renderPlan(report: PlanReport, options: Detail & Partial<Omit<Layout, 'isBrief'>> = {}): string {
+  const { paint = unpainted, columns = 120, brief } = options;
+  const layout = { paint, columns, isBrief: brief !== undefined };
+  const { playbook, inputs, members, steps, plannedChanges, warnings } = report;
   const shown = steps.filter(step => step.status !== 'skipped');
-  const changes = plannedChangesOf(steps);
-  const skipped = steps.length - shown.length;
+  const skipped = brief ? 0 : steps.length - shown.length;
   const sections = [
     [
-      `${paint('bold', playbook)}  ${paint('cyan', 'plan: changes nothing')}`,
-      ...Object.entries(inputs).map(([name, value]) => paint('dim', `  ${name} = ${oneLine(JSON.stringify(value))}`)),
+      `${paint('bold', brief?.playbook ?? playbook)}  ${paint('cyan', 'plan: changes nothing')}`,
+      ...shownInputs(inputs, options).map(([name, value]) => paint('dim', `  ${name} = ${value}`)),
     ],
-    members ? [renderMembership(members, paint).trimEnd()] : [],
+    members ? [renderMembers(members, layout).trimEnd()] : [],
     [
-      paint('bold', 'The steps'),
-      ...shown.flatMap(step => stepLines(step, paint, columns)),
-      ...(skipped > 0 ? [paint('dim', `${countOf(skipped, 'step')} not needed`)] : []),
+      paint('bold', 'The tasks'),
+      ...byPhase(shown, options).flatMap(({ phase, steps }) =>
+        phase === undefined ? steps.flatMap(step => stepLines(step, paint, columns)) : phaseLines(phase, steps, layout),
+      ),
+      ...(skipped > 0 ? [paint('dim', `${countOf(skipped, 'task')} not needed`)] : []),
     ],
-    changes.length > 0 ? [paint('bold', 'Planned changes'), renderPlannedChanges(changes, options).trimEnd()] : [],
-    costs(steps, 'noReturn', 'No way back from', paint, columns),
-    costs(steps, 'interruption', 'Writes stop', paint, columns),
+    plannedChanges.length > 0
+      ? [paint('bold', 'Planned changes'), renderPlannedChanges(plannedChanges, layout).trimEnd()]
+      : [],
+    costs(steps, 'noReturn', 'Cannot be undone', paint, columns),
+    costs(steps, 'interruption', 'Writes pause', paint, columns),
     warnings.map(warning => paint('yellow', `warning: ${oneLine(warning)}`)),
     ending(report, paint),
     report.simulation ? simulationLines(report.simulation, paint, columns) : [],
@@ -51,16 +55,26 @@ export function renderPlan(report: PlanReport, options: PlannedChangesOptions = 
   return `${texts.join('\n\n')}\n`;
 }
 
-function plannedChangesOf(steps: readonly PlannedStep[]): readonly PlannedChange[] {
-  return steps.flatMap(({ where, verdicts }) =>
-    verdicts.map(verdict => ({
-      task: where.task,
-      name: where.name,
-      within: where.item === undefined ? where.within : [...where.within, where.item],
-      host: where.host,
-      verdict,
-    })),
-  );
+/** Groups neighbours that are folded into the same phase, or into none. */
+function byPhase(steps: readonly PlannedStep[], detail: Detail) {
+  const groups: { readonly phase: string | undefined; readonly steps: PlannedStep[] }[] = [];
+  for (const step of steps) {
+    const phase = foldedInto(step.where, detail);
+    const last = groups.at(-1);
+    if (last && last.phase === phase) last.steps.push(step);
+    else groups.push({ phase, steps: [step] });
+  }
+  return groups;
+}
+
+/** A phase with the names of its changes, and whatever else its steps have to tell. */
+function phaseLines(phase: string, steps: readonly PlannedStep[], { paint, columns }: Layout): string[] {
+  const below = steps.flatMap(step => {
+    if (step.error && needsAttention(step)) return stepLines(step, paint, columns - 2);
+    if (isChange(step)) return [`${paint('yellow', 'would change'.padEnd(WORD))}${titleOf(step.where)}`];
+    return needsAttention(step) && step.text !== undefined ? visible(step.text).trimEnd().split('\n') : [];
+  });
+  return [oneLine(phase), ...below.map(line => `  ${line}`)];
 }
 
 function stepLines(step: PlannedStep, paint: Paint, columns: number): string[] {
@@ -73,7 +87,7 @@ function stepLines(step: PlannedStep, paint: Paint, columns: number): string[] {
     ...(report.hint === undefined ? [] : [`→ ${report.hint}`]),
     ...verdicts.flatMap(({ kind, reason, after }) => [
       paint(verdictStyle[kind], `${kind}: ${oneLine(reason)}`),
-      ...(after ? [`${kind === 'interrupts' ? 'meanwhile' : 'then'} ${quorumLine(after)}`] : []),
+      ...(after ? [`${kind === 'interrupts' ? 'meanwhile' : 'afterwards'}: ${quorumLine(after)}`] : []),
     ]),
   ];
   const room = Math.max(30, columns - WORD - 2);
@@ -89,7 +103,7 @@ function wordOf(step: PlannedStep): string {
     case 'changed':
       return 'would change';
     case 'unknown':
-      return changes.length > 0 ? 'would do' : 'then';
+      return changes.length > 0 ? 'would do' : 'not known yet';
     default:
       return shownStatus(step.where.name, step);
   }
@@ -114,20 +128,20 @@ function costs(
   return lines.length === 0 ? [] : [paint('bold', title), ...wrapped];
 }
 
-function ending({ outcome, error, yes, steps, runTime }: PlanReport, paint: Paint): string[] {
+function ending({ outcome, error, yes, steps, plannedChanges, runTime }: PlanReport, paint: Paint): string[] {
   if (outcome !== 'done') {
     const report = error ? errorLines(error) : { message: [`it would end as ${outcome}`] };
     const allow = yes.allow.map(name => `--allow ${name}`).join(' ');
     return [
       ...report.message.map((line, i) => paint('red', i === 0 ? line : `  ${line}`)),
       ...(report.hint === undefined ? [] : [`→ ${report.hint}`]),
-      ...(outcome === 'refused' && allow !== '' ? [`it would take: ${allow}`] : []),
+      ...(outcome === 'refused' && allow !== '' ? [`to permit it: ${allow}`] : []),
     ];
   }
   const changes = steps.filter(({ status, changes }) => status === 'changed' || changes.length > 0).length;
   if (changes === 0) return ['nothing to change'];
-  const allow = yes.allow.map(name => ` and --allow ${name}`).join('');
-  const asked = yes.changes ? `; run asks for confirmation (or takes --yes)${allow}` : '';
+  const allow = yes.allow.map(name => `, and needs --allow ${name}`).join('');
   const time = runTime ? [`the run will take ${runTimeText(runTime)}`] : [];
-  return [`${countOf(changes, 'step')} would change something${asked}`, ...time];
+  if (!yes.changes) return [`${countOf(changes, 'task')} would change something`, ...time];
+  return [`run asks to confirm ${countOf(plannedChanges.length, 'step')} (or takes --yes)${allow}`, ...time];
 }

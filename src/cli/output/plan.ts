@@ -9,7 +9,7 @@ import {
   type View,
   type Where,
 } from '../../core/event.ts';
-import { type MembershipView, refusalsOf, type Verdict } from '../../core/guard.ts';
+import { type MembershipView, type PlannedChange, refusalsOf, type Verdict } from '../../core/guard.ts';
 import type { ManualStep } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';
 import type { SimulationReport } from '../../core/simulation.ts';
@@ -55,6 +55,8 @@ export interface PlanReport {
   /** Absent if the playbook can't change the membership, or the members can't be read. */
   readonly members?: MembershipView;
   readonly steps: readonly PlannedStep[];
+  /** What a run shows, and asks to confirm, before its first change. */
+  readonly plannedChanges: readonly PlannedChange[];
   /** Estimated duration of the run; absent if nothing is known. */
   readonly runTime?: RunTime;
   /** What `run` needs: confirmation of the planned changes, and risks for `--allow`. */
@@ -72,6 +74,7 @@ export function planView(): View & { report(): PlanReport } {
   const steps: PlannedStep[] = [];
   const warnings: string[] = [];
   let start = { playbook: '', inputs: {} as Readonly<Record<string, Json>>, home: '' };
+  let plannedChanges: readonly PlannedChange[] = [];
   let members: MembershipView | undefined;
   let end: { readonly outcome: RunResult; readonly error?: ErrorReport } = { outcome: 'defect' };
 
@@ -110,6 +113,9 @@ export function planView(): View & { report(): PlanReport } {
           judged.set(key, [...(judged.get(key) ?? []), withCosts(event.verdict)]);
           break;
         }
+        case 'planned-changes':
+          plannedChanges = event.steps;
+          break;
         case 'ended':
           ended(event);
           break;
@@ -123,7 +129,6 @@ export function planView(): View & { report(): PlanReport } {
         case 'recalled':
         case 'decided':
         case 'dry-run':
-        case 'planned-changes':
         case 'confirmed':
         case 'play-started':
         case 'task-started':
@@ -149,6 +154,7 @@ export function planView(): View & { report(): PlanReport } {
         outcome: end.outcome,
         ...(members === undefined ? {} : { members }),
         steps,
+        plannedChanges,
         yes: { changes: verdicts.length > 0, allow: [...new Set(allow)] },
         warnings,
         ...(end.error === undefined ? {} : { error: end.error }),

@@ -1,20 +1,15 @@
 import { type PlannedChange, type QuorumStatus, refusalsOf } from '../../core/guard.ts';
-import { table, width, wrap } from './text/columns.ts';
+import type { Layout } from './detail.ts';
+import { fittedTable, width, wrap } from './text/columns.ts';
 import { oneLine, titleWithItem, verdictStyle } from './text/format.ts';
-import { type Paint, unpainted } from './text/paint.ts';
-
-export interface PlannedChangesOptions {
-  readonly paint?: Paint;
-  /** Width for the reasons below each change. */
-  readonly columns?: number;
-}
+import { unpainted } from './text/paint.ts';
 
 /**
  * Renders the planned changes as a table: the cluster after each change, and the verdict with its reason. The first row
- * is the current state. Ends with a newline.
+ * is the current state. The brief form does not explain routine changes. Ends with a newline.
  */
-export function renderPlannedChanges(steps: readonly PlannedChange[], options: PlannedChangesOptions = {}): string {
-  const { paint = unpainted, columns = 120 } = options;
+export function renderPlannedChanges(steps: readonly PlannedChange[], options: Partial<Layout> = {}): string {
+  const { paint = unpainted, columns = 120, isBrief = false } = options;
   const now = steps.find(s => s.verdict.before)?.verdict.before;
   // The host column is left out if there is only one host.
   const hosts = new Set(steps.map(step => step.host));
@@ -24,7 +19,7 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: P
   const head = ['', 'STEP', ...host('HOST'), 'VOTERS', 'LEARNERS', 'QUORUM', 'TOLERANCE', 'VERDICT'];
   const rows: string[][] = [head.map(title => paint('dim', title))];
   const below = new Map<number, string[]>();
-  if (now) rows.push(['', 'as it is now', ...host(''), ...numbers(now), '']);
+  if (now) rows.push(['', 'now', ...host(''), ...numbers(now), '']);
   let after = now;
   for (const [i, step] of steps.entries()) {
     const { kind } = step.verdict;
@@ -33,18 +28,27 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: P
     const [title = '', ...rest] = wrap(titleWithItem(step.name, step.within), room);
     rows.push([`${i + 1}.`, title, ...host(step.host), ...numbers(after), paint(verdictStyle[kind], kind)]);
     for (const more of rest) rows.push(['', more]);
-    below.set(rows.length - 1, notes(step));
+    below.set(rows.length - 1, isBrief && isRoutine(step) ? [] : notes(step));
   }
-  const right = [0, ...[3, 4, 5, 6].map(column => (hosts.size > 1 ? column : column - 1))];
+  const right = ['', 'VOTERS', 'LEARNERS', 'QUORUM', 'TOLERANCE'].map(title => head.indexOf(title));
+  const optional = ['QUORUM', 'LEARNERS'].map(title => head.indexOf(title));
   const indent = ' '.repeat(String(steps.length).length + 5);
   const noteLines = (note: string) =>
     wrap(note, Math.max(30, columns - indent.length)).map(line => paint('dim', indent + line));
-  const lines = table(rows, right).flatMap((line, i) => [line, ...(below.get(i) ?? []).flatMap(noteLines)]);
+  const lines = fittedTable(rows, { columns, right, optional }).flatMap((line, i) => [
+    line,
+    ...(below.get(i) ?? []).flatMap(noteLines),
+  ]);
   return `${lines.join('\n')}\n`;
 }
 
-/** The width of all columns except the step and the host, including separators. */
-const BESIDE_STEP = 55;
+/** The width of the columns that are always there, except the step and the host, including separators. */
+const BESIDE_STEP = 36;
+
+/** What is safe for the quorum can still cost something else, as a compaction does. */
+function isRoutine({ verdict: { kind, risk } }: PlannedChange): boolean {
+  return kind === 'safe' && ['membership', 'service', 'leadership'].includes(risk.kind);
+}
 
 function numbers(quorumStatus: QuorumStatus | undefined): string[] {
   if (!quorumStatus) return ['?', '?', '?', '?'];

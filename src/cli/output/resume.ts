@@ -5,7 +5,7 @@ import { hostRanges, MOST_LINES } from './text/host-ranges.ts';
 /** Summarizes the run that is resumed: completed, interrupted and failed tasks. */
 export function resumedLines({ done, underWay, failed }: RunEvent & { readonly type: 'resumed' }): string[] {
   const open = foldHosts(underWay).map(where => `interrupted, outcome unknown: ${titleOf(where)}`);
-  const again = foldHosts(failed).map(where => `failed, will be retried: ${titleOf(where)}`);
+  const again = foldHosts(failed).map(where => `not completed, will run again: ${titleOf(where)}`);
   return [`${countOf(done, 'task')} completed, will not run again`, ...open, ...again];
 }
 

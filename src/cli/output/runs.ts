@@ -36,14 +36,9 @@ export function renderRuns(runs: readonly Row[], paint: Paint = unpainted): stri
     timeOf(begunAtMs),
     durationColumn(Math.max(0, lastAtMs - begunAtMs)),
     user === '' ? '' : `${user} on ${host}`,
-    paint(styles[outcome] ?? 'yellow', outcomeWord(outcome)),
+    paint(styles[outcome] ?? 'yellow', outcome),
   ]);
   return `${table([head, ...rows], [2]).join('\n')}\n`;
-}
-
-/** `stopped` says more clearly that the user did it. */
-function outcomeWord(outcome: string): string {
-  return outcome === 'interrupted' ? 'stopped' : outcome;
 }
 
 /** A run with its history. */
@@ -124,7 +119,7 @@ function stepLines(
 
 function outcomeOf({ outcome, running }: RunHistory): string {
   if (running) return 'running';
-  return outcome === undefined ? 'unfinished: its process was killed' : outcomeWord(outcome);
+  return outcome ?? 'unfinished: its process was killed';
 }
 
 function timeOf(atMs: number): string {

@@ -1,10 +1,12 @@
 import type { HostTotals } from '../../core/event.ts';
+import type { MembershipView } from '../../core/guard.ts';
 import { describeChanges } from './changes.ts';
+import type { Layout } from './detail.ts';
 import { leftFileRows } from './left-files.ts';
-import { memberNames, quorumLine } from './membership.ts';
+import { memberRows } from './membership.ts';
 import type { RunEnded, RunProgress } from './run-progress.ts';
-import { labelledRows, table } from './text/columns.ts';
-import { formatDuration } from './text/format.ts';
+import { fittedTable, labelledRows } from './text/columns.ts';
+import { formatDuration, statusWord } from './text/format.ts';
 import { hostRanges, MOST_LINES } from './text/host-ranges.ts';
 import { type Paint, type Style, unpainted } from './text/paint.ts';
 import { renderUnfinished } from './unfinished-run.ts';
@@ -21,21 +23,19 @@ const columnStyle: Readonly<Record<keyof HostTotals, Style>> = {
 };
 const columnNames = ['ok', 'changed', 'skipped', 'failed', 'ignored', 'unreachable', 'stopped', 'unknown'] as const;
 
-export interface SummaryOptions {
-  readonly paint?: Paint;
-  readonly columns?: number;
-}
-
 /** Renders the last lines of a run: the result for each host and for the cluster. Ends with a newline. */
-export function renderSummary(story: RunProgress, end: RunEnded, options: SummaryOptions = {}): string {
-  const { paint = unpainted, columns = 120 } = options;
+export function renderSummary(story: RunProgress, end: RunEnded, options: Partial<Layout> = {}): string {
+  const { paint = unpainted, columns = 120, isBrief = false } = options;
   const isDone = end.outcome === 'done';
   const several = Object.keys(end.totals).length > 1;
   const sections = [
-    isDone || several ? hosts(end.totals, paint) : [],
+    !isBrief && (isDone || several) ? hosts(end.totals, paint, columns) : [],
     ...(isDone
-      ? [labelledRows([...members(story, paint), ...leftFileRows(end.left)], columns), [lastLine(story, end, paint)]]
-      : renderUnfinished(story, end, paint, columns)),
+      ? [
+          labelledRows([...members(story, paint, isBrief), ...leftFileRows(end.left)], columns),
+          [lastLine(story, end, paint)],
+        ]
+      : renderUnfinished(story, end, { paint, columns, isBrief })),
   ];
   const texts = sections.filter(lines => lines.length > 0).map(lines => lines.join('\n'));
   return `${texts.join('\n\n')}\n`;
@@ -43,8 +43,8 @@ export function renderSummary(story: RunProgress, end: RunEnded, options: Summar
 
 const WIDEST_NAMES = 50;
 
-/** The column `stopped` appears only if a task was stopped. */
-function hosts(totals: Readonly<Record<string, HostTotals>>, paint: Paint): string[] {
+/** The column of interrupted tasks appears only if there is one; others with only zeros go if the table is too wide. */
+function hosts(totals: Readonly<Record<string, HostTotals>>, paint: Paint, columns: number): string[] {
   const each = Object.entries(totals);
   if (each.length === 0) return [];
   const all = each.length > MOST_LINES ? withSameCounts(each) : each;
@@ -53,11 +53,10 @@ function hosts(totals: Readonly<Record<string, HostTotals>>, paint: Paint): stri
     host,
     ...names.map(name => paint(counts[name] === 0 ? 'dim' : columnStyle[name], String(counts[name]))),
   ]);
-  const head = ['HOST', ...names.map(name => name.toUpperCase())].map(title => paint('dim', title));
-  return table(
-    [head, ...rows],
-    names.map((_, i) => i + 1),
-  );
+  const head = ['HOST', ...names.map(name => statusWord(name).toUpperCase())].map(title => paint('dim', title));
+  const right = names.map((_, i) => i + 1);
+  const zeros = names.flatMap((name, i) => (all.every(([, counts]) => counts[name] === 0) ? [i + 1] : []));
+  return fittedTable([head, ...rows], { columns, right, optional: zeros.toReversed() });
 }
 
 function withSameCounts(all: readonly (readonly [string, HostTotals])[]): (readonly [string, HostTotals])[] {
@@ -73,14 +72,14 @@ function withSameCounts(all: readonly (readonly [string, HostTotals])[]): (reado
   });
 }
 
-function members({ before, after }: RunProgress, paint: Paint): (readonly [string, string])[] {
-  const rows = [
-    ['members before', before],
-    ['members after', after],
-  ] as const;
-  return rows.flatMap(([label, view]) =>
-    view ? [[label, memberNames(view)] as const, ['', quorumLine(view.quorumStatus, paint)] as const] : [],
-  );
+function members(
+  { before, after, changed }: RunProgress,
+  paint: Paint,
+  isBrief: boolean,
+): (readonly [string, string])[] {
+  const rows = (label: string, view: MembershipView | undefined) => (view ? memberRows(label, view, paint) : []);
+  if (isBrief) return changed.size === 0 ? [] : rows('members now', after);
+  return [...rows('members before', before), ...rows('members after', after)];
 }
 
 function lastLine(story: RunProgress, { durationMs }: RunEnded, paint: Paint): string {

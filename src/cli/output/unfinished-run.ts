@@ -2,11 +2,12 @@
 // limited so that the cause stays on the screen; `quorate runs show` prints everything.
 import type { ErrorReport, RunResult } from '../../core/event.ts';
 import { describeChanges } from './changes.ts';
+import type { Layout } from './detail.ts';
 import { leftFileRows } from './left-files.ts';
-import { memberNames, quorumLine } from './membership.ts';
+import { memberRows } from './membership.ts';
 import type { RunEnded, RunProgress } from './run-progress.ts';
 import { labelledRows } from './text/columns.ts';
-import { errorLines, formatDuration, oneLine, titleOf } from './text/format.ts';
+import { errorLines, formatDuration, oneLine, titled, titleOf } from './text/format.ts';
 import { hostList } from './text/host-ranges.ts';
 import type { Paint } from './text/paint.ts';
 
@@ -19,25 +20,24 @@ type Row = readonly [label: string, text: string];
 export function renderUnfinished(
   story: RunProgress,
   end: RunEnded,
-  paint: Paint,
-  columns: number,
+  { paint, columns, isBrief }: Layout,
 ): readonly (readonly string[])[] {
   if (end.outcome === 'interrupted' && changedNothing(story) && story.failures.size === 0) {
     return [
-      [`${paint('yellow', 'Stopped by you.')} Nothing${story.resumed ? ' more' : ''} was changed.`],
+      [`${paint('yellow', 'Interrupted.')} Nothing${story.resumed ? ' more' : ''} was changed.`],
       next(end, paint),
     ];
   }
   const details = [
     ...changes(story),
-    ...cluster(story, paint),
+    ...(isBrief && changedNothing(story) && !story.after ? [] : cluster(story, paint)),
     ...failures(story, end),
     ...waiting(end),
     ...leftFileRows(end.left),
     ...more(story, end),
   ];
   return [
-    [headline(story, end, paint), ...cause(story, end, paint)],
+    [headline(story, end, paint), ...cause(story, end, paint, isBrief)],
     next(end, paint),
     labelledRows(
       details.map(([label, text]) => [paint('dim', label), text]),
@@ -60,20 +60,20 @@ const outcomes: Readonly<Record<Exclude<RunResult, 'done' | 'interrupted'>, stri
 
 function headline(story: RunProgress, { outcome, durationMs }: RunEnded, paint: Paint): string {
   const text =
-    outcome === 'interrupted' || outcome === 'done'
-      ? paint('yellow', 'Stopped by you')
-      : paint('red', outcomes[outcome]);
+    outcome === 'interrupted' || outcome === 'done' ? paint('yellow', 'Interrupted') : paint('red', outcomes[outcome]);
   return `${text} after ${formatDuration(durationMs)}: ${describeChanges(story)}`;
 }
 
 /** Says what ended the run, and where. A user who stopped the run already knows. */
-function cause({ failures }: RunProgress, { error }: RunEnded, paint: Paint): string[] {
+function cause({ failures }: RunProgress, { error }: RunEnded, paint: Paint, isBrief: boolean): string[] {
   if (!error || error.code === 'interrupted') return [];
   const failure = failures.all.find(one => isOf(one.error, error));
-  const { message, hint } = errorLines({ ...failure?.error, ...error });
+  const report = { ...failure?.error, ...error };
+  const { place: _, ...withoutPlace } = report;
+  const { message, hint } = errorLines(isBrief ? withoutPlace : report);
   const [first = '', ...rest] = message;
   return [
-    paint('red', `${failure ? `${titleOf(failure.where)}: ` : ''}${first}`),
+    paint('red', failure ? titled(titleOf(failure.where), first) : first),
     ...rest.map(line => paint('red', `  ${line}`)),
     ...(hint === undefined ? [] : [`  → ${hint}`]),
   ];
@@ -91,18 +91,14 @@ function next({ next: commands }: RunEnded, paint: Paint): string[] {
 function changes({ changed, interrupted }: RunProgress): Row[] {
   return [
     ...rowsOf('changed', changed.all.slice(-MOST).map(titleOf), changed.size, 'before these'),
-    ...rowsOf('interrupted', interrupted.all.slice(0, MOST).map(titleOf), interrupted.size, 'more'),
+    ...rowsOf('outcome unknown', interrupted.all.slice(0, MOST).map(titleOf), interrupted.size, 'more'),
   ];
 }
 
 function cluster(story: RunProgress, paint: Paint): Row[] {
   const { before, after } = story;
   const seen = after ?? (changedNothing(story) ? before : undefined);
-  if (seen)
-    return [
-      ['the cluster now', memberNames(seen)],
-      ['', quorumLine(seen.quorumStatus, paint)],
-    ];
+  if (seen) return memberRows('the cluster now', seen, paint);
   return before ? [['the cluster now', 'not known; quorate status shows it']] : [];
 }
 

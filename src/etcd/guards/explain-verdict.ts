@@ -79,8 +79,7 @@ function namesIn(step: MemberChange, cluster: Cluster): string {
 }
 
 /** Several restart one after the other without a loss of quorum, so where it is lost they do so together. */
-const restarts = (names: string): string =>
-  names.includes(', ') ? `${names} restart at the same moment` : `${names} restarts`;
+const restarts = (names: string): string => (names.includes(', ') ? `${names} restart together` : `${names} restarts`);
 
 function describeTolerance(before: QuorumStatus, after: QuorumStatus): string {
   const [from, to] = [faultTolerance(before), faultTolerance(after)];

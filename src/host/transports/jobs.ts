@@ -141,7 +141,7 @@ export class Jobs implements Connection {
     const startedMs = this.#clock.now();
     const stopping = new AbortController();
     const timer = new AbortController();
-    const cancel = () => stopping.abort(new Cancelled(`${this.#host}: ${named(job)} was stopped`));
+    const cancel = () => stopping.abort(new Cancelled(`${this.#host}: ${named(job)} was interrupted`));
     if (job.signal.aborted) cancel();
     job.signal.addEventListener('abort', cancel, { once: true });
     if (job.timeoutMs !== undefined) {

@@ -25,7 +25,7 @@ export function openPlain(
   const run = async (job: ByteJob): Promise<ByteOut> => {
     const startedMs = clock.now();
     const what = '`' + (job.argv[0] ?? '') + '`';
-    if (job.signal.aborted) throw new Cancelled(`${host}: ${what} was stopped`);
+    if (job.signal.aborted) throw new Cancelled(`${host}: ${what} was interrupted`);
     if (job.argv.some(a => a.includes(INPUT_FILE))) {
       throw new Failure('command-failed', `${host}: its login shell cannot keep the input of ${what} in a file`);
     }

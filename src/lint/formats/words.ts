@@ -16,7 +16,7 @@ export function summaryText(files: number, passedOver: number, counts: Counts): 
 /** Says that there are more warnings than allowed; undefined if there are not. */
 export function excessWarningsText({ warnings }: Counts, maxWarnings: number | undefined): string | undefined {
   if (maxWarnings === undefined || warnings <= maxWarnings) return undefined;
-  return `there may be ${maxWarnings} warnings, and there are ${warnings}`;
+  return `too many warnings: ${warnings}, and the limit is ${maxWarnings}`;
 }
 
 const counted = (count: number, what: string): string => `${count} ${what}${count === 1 ? '' : 's'}`;

@@ -85,12 +85,12 @@ function notCovered({ name, verdict }: PlannedChange, differences: readonly stri
 
 async function ask(changes: readonly PlannedChange[], { deps: { prompts } }: RunState): Promise<void> {
   const only = changes.length === 1 ? changes[0] : undefined;
-  const subject = only ? describeChange(only) : 'the planned changes above';
-  const reason = only ? `: ${only.verdict.reason}` : '';
+  const subject = only ? `“${only.name}”` : `the ${changes.length} planned steps`;
+  const reason = only ? ` (${only.verdict.kind}: ${only.verdict.reason})` : '';
   if (!prompts.ask) {
-    throw new Failure('not-confirmed', `${subject} must be confirmed, and there is no terminal to ask at${reason}`, {
+    throw new Failure('not-confirmed', `there is no terminal to confirm ${subject}${reason}`, {
       hint: 'run it at a terminal, or add --yes to accept the planned changes',
     });
   }
-  if (!(await prompts.ask(changes))) throw new Cancelled(`stopped: the user did not confirm ${subject}${reason}`);
+  if (!(await prompts.ask(changes))) throw new Cancelled(`the user did not confirm ${subject}${reason}`);
 }

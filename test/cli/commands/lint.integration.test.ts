@@ -154,7 +154,7 @@ describe('quorate.yml', () => {
     const cwd = join(folder, 'repo');
     expect((await lint(['a.yml'], { cwd })).exitCode).toBe(0);
     const { exitCode, stderr } = await lint(['a.yml', '--config', 'strict.yml'], { cwd });
-    expect(stderr).toContain('quorate: there may be 0 warnings, and there are 1\n');
+    expect(stderr).toContain('quorate: too many warnings: 1, and the limit is 0\n');
     expect(exitCode).toBe(3);
     expect((await lint(['a.yml', '--config', 'strict.yml', '--max-warnings', '1'], { cwd })).exitCode).toBe(0);
     expect((await lint(['a.yml', '--config', 'gone.yml'], { cwd })).stderr).toContain(

@@ -237,7 +237,7 @@ describe('stopping', () => {
     };
     const stopped = await disturbed(/echo one/, twice, ...RUN);
     expect(stopped.exitCode).toBe(130);
-    expect(stopped.stdout).toContain('interrupted  count (one), here');
+    expect(stopped.stdout).toContain('outcome unknown  count (one), here');
     const asked = await resume('-e', `token=${SECRET}`);
     expect(asked).toMatchObject({ exitCode: 6, stdout: expect.stringContaining('outcome-unknown') });
   });
@@ -254,7 +254,7 @@ test('what failed is tried again, what was done before it is not; a playbook tha
   });
   expect(await resume()).toMatchObject({
     exitCode: 4,
-    stdout: expect.stringContaining('failed, will be retried: then, here'),
+    stdout: expect.stringContaining('not completed, will run again: then, here'),
   });
 
   await playbook(text(`sh -c 'echo then >> ${folder}/log'`));

@@ -125,7 +125,7 @@ describe('reports', () => {
     await write({ 'a.yml': WARNING });
     const { stdout } = await lint('--format', 'junit', '--max-warnings', '0', 'a.yml');
     expect(stdout).toContain('<testsuites name="quorate lint" tests="2" failures="1"');
-    expect(stdout).toContain('<failure type="max-warnings" message="there may be 0 warnings, and there are 1">');
+    expect(stdout).toContain('<failure type="max-warnings" message="too many warnings: 1, and the limit is 0">');
   });
 
   test.each(['gitlab', 'sarif', 'github', 'junit'])(

@@ -95,7 +95,7 @@ describe('at a terminal', () => {
     ['Ctrl-D', '\u0004'],
   ])('%s at a question ends it with 130, and nothing was begun', async (_key, key) => {
     const { exitCode, shown } = await typed([[/^token /, key]], ['-e', 'nodes=1']);
-    expect(shown).toContain('Stopped by you. Nothing was changed.');
+    expect(shown).toContain('Interrupted. Nothing was changed.');
     expect(shown).not.toContain('run-started');
     expect(exitCode).toBe(130);
   });

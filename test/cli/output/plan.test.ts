@@ -23,7 +23,7 @@ const events: readonly RunEvent[] = [
   judged('promote', {
     kind: 'safe',
     risk: promote,
-    reason: 'no voter may fail afterwards',
+    reason: 'fault tolerance stays at 0',
     before: quorumStatusOf(1, 1, 1),
     after: quorumStatusOf(2),
   }),
@@ -44,6 +44,10 @@ const events: readonly RunEvent[] = [
   }),
   { type: 'ended', where: where('start', { item: 'node003' }), status: 'changed', changes: [{ what: 'x' }], ...rest },
   { type: 'ended', where: where('start'), status: 'changed', changes: [{ what: 'x' }], ...rest },
+  {
+    type: 'planned-changes',
+    steps: [{ ...where('promote'), verdict: { kind: 'safe', risk: promote, reason: 'fault tolerance stays at 0' } }],
+  },
   { type: 'run-ended', outcome: 'done', durationMs: 9, totals: {}, next: [] },
 ];
 
@@ -68,10 +72,10 @@ test('a report holds every step, a loop by its items, and what the changes cost'
 test('people see the steps, the membership after each, points of no return and the yes', () => {
   const text = renderPlan(reportOf(events));
   expect(text).toContain('would change  promote, headnode\n                node002: learner → voter\n');
-  expect(text).toContain('then 2 voters, 0 learners; quorum 2; fault tolerance 0');
-  expect(text).toContain('No way back from\n  promote, headnode: from then on node002');
-  expect(text).toContain('1 step not needed');
-  expect(text).toContain('2 steps would change something; run asks for confirmation');
+  expect(text).toContain('afterwards: 2 voters, 0 learners; quorum 2; fault tolerance 0');
+  expect(text).toContain('Cannot be undone\n  promote, headnode: from then on node002');
+  expect(text).toContain('1 task not needed');
+  expect(text).toContain('run asks to confirm 1 step (or takes --yes)');
 });
 
 test('an interruption is told with its time, and a restart that stops no voter with none', () => {
@@ -83,7 +87,7 @@ test('an interruption is told with its time, and a restart that stops no voter w
     ];
     return reportOf(told).steps[0]?.verdicts[0]?.interruption;
   };
-  expect(at(quorumStatusOf(3, 0), 'interrupts')).toMatch(/same moment: 1\.4 to 6\.6 s/);
+  expect(at(quorumStatusOf(3, 0), 'interrupts')).toMatch(/together; measured: 1\.4 to 6\.6 s/);
   expect(at(quorumStatusOf(3, 2), 'safe')).toMatch(/at most 0\.2 s/);
   expect(at(quorumStatusOf(3, 1), 'refused')).toBe('for good');
   expect(at(quorumStatusOf(3), 'safe')).toBeUndefined();
@@ -115,7 +119,7 @@ test('a refusal is told with what it would take', () => {
     },
   ]);
   expect(report.yes.allow).toEqual(['voter-down']);
-  expect(renderPlan(report)).toContain('it would take: --allow voter-down');
+  expect(renderPlan(report)).toContain('to permit it: --allow voter-down');
 });
 
 test('simulated kills: a line if all runs end as they should, and each way in which they do not', () => {

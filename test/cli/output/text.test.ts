@@ -102,12 +102,12 @@ test('a change that was stopped is told as not seen, and not as a failure', () =
     { type: 'run-ended', outcome: 'interrupted', durationMs: 900, totals: {}, next: [], error },
   );
   expect(text.slice(text.indexOf('10:42:16'))).toBe(
-    `10:42:16 stopped     headnode: look (1ms)
+    `10:42:16 interrupted headnode: look (1ms)
                      it was stopped [interrupted]
 
-Stopped by you after 900ms: 1 change interrupted, its outcome unknown
+Interrupted after 900ms: 1 change interrupted, its outcome unknown
 
-interrupted  look, headnode
+outcome unknown  look, headnode
 `,
   );
 });
@@ -115,7 +115,7 @@ interrupted  look, headnode
 const counts = { ok: 0, changed: 1, skipped: 0, failed: 1, ignored: 0, unreachable: 0, stopped: 0, unknown: 0 };
 
 test.each<[string, RunEvent[], string]>([
-  ['a run', [], '\nStopped by you. Nothing was changed.\n'],
+  ['a run', [], '\nInterrupted. Nothing was changed.\n'],
   [
     'a resume',
     [
@@ -131,11 +131,11 @@ test.each<[string, RunEvent[], string]>([
         failed: [],
       },
     ],
-    '\nStopped by you. Nothing more was changed.\n\nnext:\n  quorate resume r\n',
+    '\nInterrupted. Nothing more was changed.\n\nnext:\n  quorate resume r\n',
   ],
 ])('%s that is stopped before a change says so, and no more', (_, begun, said) => {
   const next = begun.length > 0 ? ['quorate resume r'] : [];
-  const error = { code: 'interrupted', message: 'stopped by its user' } as const;
+  const error = { code: 'interrupted', message: 'interrupted by the user' } as const;
   const end = { type: 'run-ended', outcome: 'interrupted', durationMs: 9, totals: {}, next, error } as const;
   expect(plain(...begun, end).slice(-said.length)).toBe(said);
 });
@@ -266,7 +266,7 @@ describe('the planned changes', () => {
   test('of a cluster that could not be seen shows no numbers', () => {
     const { before: _, after: __, ...unseen } = refuses;
     const text = renderPlannedChanges([{ ...step, verdict: unseen }]);
-    expect(text).not.toContain('as it is now');
+    expect(text).not.toMatch(/^ +now /m);
     expect(text).toMatch(/node002 +\? +\? +\? +\? {2}refused\n/);
   });
 });

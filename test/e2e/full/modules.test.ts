@@ -18,7 +18,7 @@ describeOnLab('the only member moves to another node in one run', () => {
   test('nothing is lost, the new one is seen from the head node, and again nothing is changed', async () => {
     succeeded(await lab.lab('writer', 'start'));
     const first = succeeded(await run('run', ...MIGRATE, '--yes'));
-    expect(first.stdout).toMatch(/^members after +node002 \(leader\)$/m);
+    expect(first.stdout).toMatch(/^members now +node002 \(leader\)$/m);
     const again = succeeded(await run('run', ...MIGRATE, '--yes'));
     expect(again.stdout).toContain('nothing was changed');
     expect(JSON.parse((await lab.lab('writer', 'check', '--json')).stdout)).toMatchObject({

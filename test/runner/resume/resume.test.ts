@@ -436,7 +436,7 @@ describe('what is recalled', () => {
       expect(outcome).toBe('refused');
       expect(journal.at(-1)).toMatchObject({
         error: { code: 'outcome-unknown' },
-        next: ['quorate status', 'quorate resume r1'],
+        next: ['quorate status'],
       });
     }
     // Nothing is known of its result, so no condition is asked of it.

@@ -1,91 +1,89 @@
-import { Listr, type ListrTask } from 'listr2';
-import type { Where } from '../../../core/event.ts';
+import { Listr, type ListrTaskObject } from 'listr2';
 import { ScreenRenderer } from './renderer.ts';
-import type { Board, Screen } from './screen.ts';
-import { type Ended, newRow, type RowState, type TaskState, type Wait } from './task-state.ts';
+import type { Drawing, Screen } from './screen.ts';
+import type { TaskStyle } from './task-lines.ts';
+import { type Ended, newRow, type RowState, type Wait } from './task-state.ts';
 
-interface Slot {
-  readonly row: RowState;
-  readonly finished: PromiseWithResolvers<void>;
-  /** Set when listr2 starts the task; until then, its output is buffered. */
-  task: { output: string } | undefined;
-  output: string;
+type Renderer = typeof ScreenRenderer;
+type Task = ListrTaskObject<undefined, Renderer, Renderer>;
+
+export interface BoardOptions {
+  readonly screen: Screen;
+  readonly title: string;
+  readonly hosts: readonly string[];
+  readonly nowMs: number;
 }
 
-/** A task of the run as a set of listr2 tasks: one per host, each waiting for the event that ends it. */
-export class TaskBoard {
-  readonly #slots = new Map<string, Slot>();
-  readonly #state: TaskState & { readonly rows: RowState[] };
+/**
+ * A branch of the run as a listr2 task, with a subtask for each host. A subtask's title is the step that its host is
+ * at, and its output is what the step waits for. listr2 runs nothing: its tasks wait until events end them.
+ */
+export abstract class Board implements Drawing {
   /** Resolves when listr2, and with it the renderer, has finished. */
-  readonly run: Promise<unknown>;
+  run: Promise<unknown> = Promise.resolve();
+  readonly #list: Listr<undefined, Renderer, Renderer>;
+  readonly #subtasks: ReadonlyMap<string, Task>;
+  readonly #closed = Promise.withResolvers<void>();
+  #isOpen = true;
 
-  constructor(screen: Screen, title: string, depth: number, alone: boolean, hosts: readonly string[], nowMs: number) {
-    const rows = hosts.map(host => newRow(host, nowMs));
-    this.#state = { title, depth, alone, rows };
-    const board: Board = { task: this.#state, rows: [], done: false };
-    const tasks = rows.map(row => this.#listrTask(row));
-    this.run = new Listr<undefined, typeof ScreenRenderer>(tasks, {
+  constructor({ screen, title, hosts, nowMs }: BoardOptions) {
+    const options = {
       renderer: ScreenRenderer,
-      rendererOptions: { screen, board },
+      rendererOptions: { screen, drawing: this },
       concurrent: true,
-      exitOnError: false,
       registerSignalListeners: false,
-    }).run();
+    };
+    const task = () => this.#closed.promise;
+    const subtasks = new Listr<undefined, Renderer, Renderer>(
+      hosts.map(host => ({ title, task, rendererOptions: newRow(host, nowMs) })),
+      options,
+    );
+    this.#subtasks = new Map(subtasks.tasks.map(subtask => [subtask.rendererTaskOptions.host, subtask]));
+    this.#list = new Listr<undefined, Renderer, Renderer>([{ title, task: () => subtasks }], options);
   }
 
-  has(host: string): boolean {
-    return this.#slots.has(host);
+  abstract readonly holdsBackText: boolean;
+  abstract liveLines(nowMs: number, look: TaskStyle): readonly string[];
+  abstract endedLines(look: TaskStyle): readonly string[];
+  /** A step, or an item of its loop, has ended on a host. */
+  abstract end(host: string, on: string, ended: Ended): void;
+
+  /** Puts the board on the screen. */
+  start(): this {
+    this.run = this.#list.run();
+    return this;
   }
 
-  get ended(): boolean {
-    return this.#state.rows.every(row => row.ended);
+  /** Lets listr2 finish, so that the board becomes permanent lines. */
+  close(): void {
+    this.#isOpen = false;
+    this.#closed.resolve();
   }
 
-  row(host: string): RowState | undefined {
-    return this.#slots.get(host)?.row;
+  get isOpen(): boolean {
+    return this.#isOpen;
+  }
+
+  get title(): string {
+    return this.#list.tasks[0]?.title ?? '';
+  }
+
+  subtask(host: string): Task | undefined {
+    return this.#subtasks.get(host);
   }
 
   waits(host: string, text: string, wait: Wait): void {
-    const slot = this.#slots.get(host);
-    if (!slot) return;
-    slot.row.wait = wait;
-    slot.output = text;
-    if (slot.task) slot.task.output = text;
+    const subtask = this.subtask(host);
+    if (!subtask) return;
+    subtask.output$ = text;
+    subtask.rendererTaskOptions.wait = wait;
   }
 
-  end({ host, on, item }: Where, ended: Ended): void {
-    const slot = this.#slots.get(host);
-    if (!slot) return;
-    slot.row.on = on;
-    if (item !== undefined) {
-      slot.row.items.push(ended);
-      return;
-    }
-    slot.row.ended = ended;
-    slot.finished.resolve();
+  protected get rows(): readonly RowState[] {
+    return [...this.#subtasks.values()].map(rowOf);
   }
+}
 
-  /** Ends the tasks that no event has ended by the end of the run. */
-  stop(nowMs: number): void {
-    for (const { row, finished } of this.#slots.values()) {
-      row.ended ??= { status: 'stopped', durationMs: nowMs - row.startedMs, changes: [], output: [] };
-      finished.resolve();
-    }
-  }
-
-  #listrTask(row: RowState): ListrTask<undefined, typeof ScreenRenderer> {
-    const slot: Slot = { row, finished: Promise.withResolvers<void>(), task: undefined, output: '' };
-    this.#slots.set(row.host, slot);
-    return {
-      title: row.host,
-      task: async (_, task) => {
-        slot.task = task;
-        task.output = slot.output;
-        await slot.finished.promise;
-        const { ended } = row;
-        if (ended?.status === 'skipped') task.skip();
-        if (ended?.status === 'failed' || ended?.status === 'unreachable') throw new Error(ended.error?.message);
-      },
-    };
-  }
+export function rowOf({ title = '', output, rendererTaskOptions }: Task): RowState {
+  return { ...rendererTaskOptions, step: title, output };
 }

@@ -1,7 +1,6 @@
 import type { Clock } from '../../../core/host.ts';
-import { cut } from '../text/columns.ts';
-import { endedLines, liveLines, type TaskStyle } from './task-lines.ts';
-import type { TaskState } from './task-state.ts';
+import { cut, fitLines } from '../text/columns.ts';
+import type { TaskStyle } from './task-lines.ts';
 
 /** The terminal to draw on. */
 export interface Output {
@@ -14,19 +13,12 @@ const FRAME_MS = 80;
 /** Maximum number of lines to redraw. More could scroll off the top of a small terminal, where they can't be erased. */
 const MOST_LIVE_LINES = 16;
 
-type Entry = { readonly kind: 'text'; readonly text: string } | { readonly kind: 'task'; readonly board: Board };
-
-/** The part of a listr2 task that the renderer needs. */
-export interface ListrRow {
-  readonly output?: string | undefined;
-}
-
-/** A task on its hosts, with its listr2 tasks. */
-export interface Board {
-  readonly task: TaskState;
-  rows: readonly ListrRow[];
-  /** Set by the renderer when listr2 has finished all of them. */
-  done: boolean;
+/** Something that is redrawn while it runs, and becomes permanent lines when it has ended. */
+export interface Drawing {
+  /** True if text that comes later is only written after its permanent lines. */
+  readonly holdsBackText: boolean;
+  liveLines(nowMs: number, look: TaskStyle): readonly string[];
+  endedLines(look: TaskStyle): readonly string[];
 }
 
 /**
@@ -38,7 +30,7 @@ export class Screen {
   readonly #out: Output;
   readonly #clock: Clock;
   readonly #look: Omit<TaskStyle, 'columns'>;
-  readonly #queue: Entry[] = [];
+  readonly #queue: (string | Drawing)[] = [];
   readonly #footer: string;
   /** The text for work that belongs to no task, and the footer to show with it. */
   #busy = { text: '', footer: '' };
@@ -61,7 +53,9 @@ export class Screen {
 
   /** Writes permanent text; it ends with a newline. */
   say(text: string): void {
-    this.#queue.push({ kind: 'text', text });
+    const last = this.#queue.at(-1);
+    const isBeforeLast = typeof last === 'object' && !last.holdsBackText;
+    this.#queue.splice(this.#queue.length - Number(isBeforeLast), 0, text);
     this.#settle();
   }
 
@@ -71,14 +65,14 @@ export class Screen {
     this.#settle();
   }
 
-  add(board: Board): void {
-    this.#queue.push({ kind: 'task', board });
+  add(drawing: Drawing): void {
+    this.#queue.push(drawing);
     this.#settle();
   }
 
-  /** Turns a finished board into permanent lines. */
-  done(board: Board): void {
-    board.done = true;
+  /** Turns a finished drawing into permanent lines. */
+  done(drawing: Drawing): void {
+    this.#queue[this.#queue.indexOf(drawing)] = joined(drawing.endedLines(this.look));
     this.#settle();
   }
 
@@ -104,9 +98,8 @@ export class Screen {
   /** Writes everything that is final, and starts or stops redrawing the rest. */
   #settle(): void {
     let text = '';
-    for (let entry = this.#queue[0]; entry !== undefined; entry = this.#queue[0]) {
-      if (entry.kind === 'task' && !entry.board.done) break;
-      text += entry.kind === 'text' ? entry.text : joined(endedLines(entry.board.task, this.look));
+    for (let entry = this.#queue[0]; typeof entry === 'string'; entry = this.#queue[0]) {
+      text += fitLines(entry, this.look.columns);
       this.#queue.shift();
     }
     if (text !== '') {
@@ -143,16 +136,7 @@ export class Screen {
   #live(): string[] {
     const nowMs = this.#clock.now();
     const { look } = this;
-    const lines = this.#queue.flatMap(entry =>
-      entry.kind === 'text'
-        ? []
-        : liveLines(
-            entry.board.task,
-            entry.board.rows.map(row => row.output),
-            nowMs,
-            look,
-          ),
-    );
+    const lines = this.#queue.flatMap(entry => (typeof entry === 'string' ? [] : entry.liveLines(nowMs, look)));
     if (this.#busy.text !== '') {
       const { spinner } = look.marks;
       const mark = look.paint('cyan', spinner[Math.floor(nowMs / FRAME_MS) % spinner.length] ?? '');
@@ -162,7 +146,7 @@ export class Screen {
     const more = lines.length - MOST_LIVE_LINES;
     const shown =
       more > 0 ? [...lines.slice(0, MOST_LIVE_LINES), look.paint('dim', `    and ${more} more lines`)] : lines;
-    return [...shown, look.paint('dim', `  ${this.#busy.footer || this.#footer}`)];
+    return [...shown, look.paint('dim', cut(`  ${this.#busy.footer || this.#footer}`, look.columns - 1))];
   }
 
   #redraw(lines: readonly string[]): void {

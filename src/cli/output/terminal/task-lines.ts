@@ -9,6 +9,7 @@ import {
   errorLines,
   oneLine,
   statusStyle,
+  statusWord,
   verdictStyle,
   visible,
 } from '../text/format.ts';
@@ -113,6 +114,12 @@ export function endedLines(task: TaskState, look: TaskStyle): string[] {
   ];
 }
 
+/** Renders only what a step has to tell the user, below its phase. */
+export function textLines({ items, ended }: RowState): string[] {
+  const texts = (items.length > 0 ? items : [ended]).flatMap(end => end?.text ?? []);
+  return texts.flatMap(text => visible(text).trimEnd().split('\n')).map(text => `    ${text}`);
+}
+
 /** Hosts with the same outcome and the same details share a row, which has the time of the slowest. */
 function combined(rows: readonly RowState[], task: TaskState, look: TaskStyle): readonly RowState[] {
   const alike = Map.groupBy(rows, row =>
@@ -132,23 +139,15 @@ function combined(rows: readonly RowState[], task: TaskState, look: TaskStyle): 
   );
 }
 
-/**
- * Renders a running task: what it waits for on each host, and for how long. `outputs` are the texts of the listr2
- * tasks.
- */
-export function liveLines(
-  task: TaskState,
-  outputs: readonly (string | undefined)[],
-  nowMs: number,
-  look: TaskStyle,
-): string[] {
+/** Renders a running task: what it waits for on each host, and for how long. */
+export function liveLines(task: TaskState, nowMs: number, look: TaskStyle): string[] {
   const open = task.rows.filter(row => !row.ended);
   const [first] = open;
   if (!first) return [];
   const turn = Math.floor(nowMs / 80) % look.marks.spinner.length;
   const mark = look.paint('cyan', look.marks.spinner[turn] ?? '');
   const since = (row: RowState) => look.paint('dim', elapsed(nowMs - row.startedMs));
-  const waits = (row: RowState, of = task) => waitLines(of, row, outputs[task.rows.indexOf(row)], nowMs, look);
+  const waits = (row: RowState, of = task) => waitLines(of, row, nowMs, look);
   if (task.rows.length === 1)
     return [line(task, mark, titleOn(task, first, look), since(first), look), ...waits(first)];
   const done = task.rows.length - open.length;
@@ -160,14 +159,7 @@ export function liveLines(
   ];
 }
 
-function waitLines(
-  task: TaskState,
-  row: RowState,
-  output: string | undefined,
-  nowMs: number,
-  look: TaskStyle,
-): string[] {
-  const { wait, items } = row;
+function waitLines(task: TaskState, { wait, items, output }: RowState, nowMs: number, look: TaskStyle): string[] {
   const room = inside(task, look);
   const rest = wait?.untilMs === undefined ? '' : ` in ${elapsed(Math.max(0, wait.untilMs - nowMs)) || '0s'}`;
   const since = wait?.sinceMs === undefined ? '' : elapsed(nowMs - wait.sinceMs);
@@ -233,7 +225,7 @@ function patchStyle(line: string): Style {
 
 function outcome(end: Ended | undefined, { paint }: TaskStyle): string {
   if (!end) return '';
-  const word = end.status === 'ok' ? '' : paint(statusStyle[end.status], end.status);
+  const word = end.status === 'ok' ? '' : paint(statusStyle[end.status], statusWord(end.status));
   const time = end.status === 'skipped' || end.status === 'stopped' ? '' : durationColumn(end.durationMs);
   return `${word}  ${paint('dim', pad(end.earlier ? 'earlier' : time, 6, 'right'))}`;
 }
@@ -243,7 +235,7 @@ function counted(ends: readonly Ended[]): string {
     .toReversed()
     .map(status => ({ status, n: ends.filter(end => end.status === status).length }))
     .filter(({ n }) => n > 0)
-    .map(({ status, n }) => `${n} ${status}`)
+    .map(({ status, n }) => `${n} ${statusWord(status)}`)
     .join(', ');
 }
 

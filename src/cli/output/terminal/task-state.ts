@@ -13,8 +13,15 @@ export interface TaskState {
   readonly rows: readonly RowState[];
 }
 
-/** A task on one host. The view writes it, the renderer reads it. */
-export interface RowState {
+/** A step on one host. */
+export interface RowState extends Readonly<RowDetails> {
+  readonly step: string;
+  /** What the step waits for. */
+  readonly output: string | undefined;
+}
+
+/** What a listr2 task has no field for, and keeps as its options for the renderer. */
+export interface RowDetails {
   readonly host: string;
   on: string;
   startedMs: number;
@@ -49,8 +56,12 @@ export interface Ended {
   readonly condition?: FalseCondition;
 }
 
-export function newRow(host: string, startedMs: number): RowState {
+export function newRow(host: string, startedMs: number): RowDetails {
   return { host, on: host, startedMs, wait: undefined, items: [], verdicts: [], ended: undefined };
+}
+
+export function stoppedEnd({ startedMs }: RowState, nowMs: number): Ended {
+  return { status: 'stopped', durationMs: nowMs - startedMs, changes: [], output: [] };
 }
 
 export function recalledEnd({ status, changes, where }: RunEvent & { readonly type: 'recalled' }): Ended {

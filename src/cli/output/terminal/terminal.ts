@@ -1,29 +1,25 @@
-import { type StampedEvent, unreachable, type View, type Where } from '../../../core/event.ts';
+import { type StampedEvent, unreachable, type View } from '../../../core/event.ts';
 import type { Clock } from '../../../core/host.ts';
-import type { Change } from '../../../core/module.ts';
-import { renderMembership } from '../membership.ts';
+import { type Detail, shownInputs } from '../detail.ts';
+import { renderMembers } from '../membership.ts';
 import { renderPlannedChanges } from '../planned-changes.ts';
 import { decisionText, recheckText, resumedLines } from '../resume.ts';
 import { RunProgress } from '../run-progress.ts';
 import { renderSummary } from '../summary.ts';
-import { changeLine, countOf, formatDuration, isQuestion, oneLine, titleWithItem } from '../text/format.ts';
+import { changeLine, countOf, formatDuration, isQuestion, oneLine } from '../text/format.ts';
 import { hostList } from '../text/host-ranges.ts';
 import { painter } from '../text/paint.ts';
-import { TaskBoard } from './board.ts';
 import { showDryRun } from './dry-run.ts';
+import { RunTree } from './run-tree.ts';
 import { type Output, Screen } from './screen.ts';
 import { asciiMarks, unicodeMarks } from './task-lines.ts';
 import { endOf, recalledEnd } from './task-state.ts';
 
-export interface TerminalOptions {
+export interface TerminalOptions extends Detail {
   readonly colour: boolean;
   readonly clock: Clock;
   /** False if the terminal supports only ASCII. */
   readonly unicode?: boolean;
-  /** Renders the differences of a change; absent without `--diff`. */
-  readonly patch?: (change: Change) => readonly string[];
-  /** The number of `-v` options. */
-  readonly verbose?: number;
 }
 
 export interface TerminalView extends View {
@@ -34,13 +30,9 @@ export interface TerminalView extends View {
 
 const FOOTER = 'Ctrl-C stops after this step; a second one stops at once';
 
-/**
- * Shows a run at a terminal: completed tasks above the current ones. listr2 only displays; the events drive everything.
- */
-export function terminalView(
-  out: Output,
-  { colour, clock, unicode = true, patch, verbose = 0 }: TerminalOptions,
-): TerminalView {
+/** Shows a run at a terminal: what has ended above what is running. listr2 only displays; the events drive everything. */
+export function terminalView(out: Output, { colour, clock, unicode = true, ...detail }: TerminalOptions): TerminalView {
+  const { patch, brief, verbose = 0 } = detail;
   const paint = painter(colour);
   const screen = new Screen(
     out,
@@ -48,57 +40,28 @@ export function terminalView(
     { paint, marks: unicode ? unicodeMarks : asciiMarks, ...(patch ? { patch } : {}) },
     FOOTER,
   );
-  const boards = new Map<string, TaskBoard>();
-  const open = new Set<TaskBoard>();
   const story = new RunProgress();
-  let alone = false;
-  /** An error while listr2 was drawing. The next event throws it, so that this view is not used any more. */
-  let broken: unknown;
-
-  const begin = (key: string, name: string, within: readonly string[], hosts: readonly string[], nowMs: number) => {
-    // The items are already shown above, at the include.
-    const board = new TaskBoard(screen, oneLine(name), within.length, alone, hosts, nowMs);
-    boards.set(key, board);
-    open.add(board);
-    void board.run
-      .catch((error: unknown) => {
-        broken ??= error;
-      })
-      .then(() => {
-        open.delete(board);
-        // Otherwise each task would keep the rows of all its hosts until the end of the run.
-        if (boards.get(key) === board) boards.delete(key);
-      });
-    return board;
-  };
-  /** Returns the board of an execution, or creates one if the task was not started, as for a skipped include. */
-  const boardOf = (where: Where): TaskBoard => {
-    const board = boards.get(keyOf(where));
-    if (board?.has(where.host)) return board;
-    return begin(keyOf(where), where.name, where.within, [where.host], clock.now());
-  };
-  /** Resolves when listr2 has reported the end of all ended tasks to the renderer. */
-  const settled = () => Promise.allSettled([...open].filter(board => board.ended).map(board => board.run));
+  const tree = new RunTree(screen, clock, detail);
+  const layout = () => ({ paint, columns: screen.look.columns, isBrief: brief !== undefined });
+  const title = ({ playbook, run }: { readonly playbook: string; readonly run: string }, how: string) =>
+    `${paint('bold', brief?.playbook ?? playbook)}  ${paint('dim', run)}${paint('cyan', how)}`;
 
   const show = (event: StampedEvent): void => {
     switch (event.type) {
       case 'run-started': {
-        const inputs = Object.entries(event.inputs).map(
-          ([name, value]) => `  ${name} = ${oneLine(JSON.stringify(value))}`,
-        );
-        const how = event.check ? '  check mode' : '';
-        const title = `${paint('bold', event.playbook)}  ${paint('dim', event.run)}${paint('cyan', how)}`;
-        screen.say([title, ...inputs.map(input => paint('dim', input)), ''].join('\n'));
+        const inputs = shownInputs(event.inputs, detail).map(([name, value]) => paint('dim', `  ${name} = ${value}`));
+        tree.check = event.check;
+        screen.say([title(event, event.check ? '  check mode' : ''), ...inputs, ''].join('\n'));
         break;
       }
       case 'resumed': {
-        const title = `${paint('bold', event.playbook)}  ${paint('dim', event.run)}${paint('cyan', '  resumed')}`;
-        screen.say([title, ...resumedLines(event).map(text => paint('dim', `  ${text}`)), ''].join('\n'));
+        const lines = resumedLines(event).map(text => paint('dim', `  ${text}`));
+        screen.say([title(event, '  resumed'), ...lines, ''].join('\n'));
         break;
       }
       case 'recalled':
         // A task that runs again is shown when it ends.
-        if (!event.again) boardOf(event.where).end(event.where, recalledEnd(event));
+        if (!event.again) tree.end(event.where, recalledEnd(event));
         break;
       case 'decided':
         // What the hosts' records tell needs no attention: it shows as the result of the task.
@@ -108,48 +71,41 @@ export function terminalView(
         showDryRun(screen, event.at);
         break;
       case 'membership':
-        if (event.moment === 'before') screen.say(`\n${renderMembership(event.view, paint)}`);
+        if (event.moment === 'before') screen.say(`\n${renderMembers(event.view, layout())}`);
         break;
       case 'planned-changes':
-        screen.say(
-          `\n${paint('bold', 'Planned changes')}\n${renderPlannedChanges(event.steps, { paint, columns: screen.look.columns })}`,
-        );
+        tree.closePhase();
+        screen.say(`\n${paint('bold', 'Planned changes')}\n${renderPlannedChanges(event.steps, layout())}`);
         break;
       case 'confirmed':
         if (event.how !== 'typed') screen.say(`confirmed by ${event.how}: ${countOf(event.to.length, 'step')}\n`);
         break;
       case 'play-started':
-        alone = event.hosts.length === 1;
+        tree.beginPlay(event.hosts);
         screen.say(`\n${paint('bold', oneLine(event.name))}  ${paint('dim', hostList(event.hosts))}\n`);
         break;
-      case 'include-entered': {
-        const depth = ' '.repeat(2 * Math.max(1, event.within.length));
-        screen.say(`${depth}${paint('bold', titleWithItem(event.name, event.within))}\n`);
+      case 'include-entered':
+        tree.enterInclude(event);
         break;
-      }
       case 'task-started':
-        begin(keyOf(event), event.name, event.within, event.hosts, event.atMs);
+        tree.beginTask(event, event.hosts, event.atMs);
         break;
       case 'progress': {
         const { text, fraction } = event.progress;
-        const wait = fraction === undefined ? {} : { fraction };
-        boardOf(event.where).waits(event.where.host, text, wait);
+        tree.waits(event.where, text, fraction === undefined ? {} : { fraction });
         break;
       }
       case 'retry': {
         const { attempt, attempts, waitMs, because } = event;
-        const text = `${because}; try ${attempt + 1} of ${attempts}`;
-        const wait = { untilMs: event.atMs + waitMs };
-        boardOf(event.where).waits(event.where.host, text, wait);
+        tree.waits(event.where, `${because}; try ${attempt + 1} of ${attempts}`, { untilMs: event.atMs + waitMs });
         break;
       }
       case 'judged':
-        boardOf(event.where).row(event.where.host)?.verdicts.push(event.verdict);
+        tree.judged(event.where, event.verdict);
         break;
       case 'changing': {
         const doing = isQuestion(event.where.name) ? 'running' : 'making the change';
-        const text = `${doing}: ${event.changes.map(changeLine).join('; ')}`;
-        boardOf(event.where).waits(event.where.host, text, {});
+        tree.waits(event.where, `${doing}: ${event.changes.map(changeLine).join('; ')}`, {});
         break;
       }
       case 'cluster-changed':
@@ -161,18 +117,18 @@ export function terminalView(
         break;
       case 'settling': {
         const text = `waiting for the change to take effect, at most ${formatDuration(event.limitMs)}`;
-        boardOf(event.where).waits(event.where.host, text, { sinceMs: event.atMs });
+        tree.waits(event.where, text, { sinceMs: event.atMs });
         break;
       }
       case 'ended':
-        boardOf(event.where).end(event.where, endOf(event, verbose));
+        tree.end(event.where, endOf(event, verbose));
         break;
       case 'warning':
         screen.say(`  ${paint('yellow', `warning: ${oneLine(event.message)}`)}\n`);
         break;
       case 'run-ended':
-        for (const board of open) board.stop(event.atMs);
-        screen.say(`\n${renderSummary(story, event, { paint, columns: screen.look.columns })}`);
+        tree.stop(event.outcome, event.atMs);
+        screen.say(`\n${renderSummary(story, event, layout())}`);
         break;
       default:
         unreachable(event);
@@ -181,13 +137,13 @@ export function terminalView(
 
   return {
     event(event) {
-      if (broken !== undefined) throw broken;
+      tree.throwIfBroken();
       story.update(event);
       if (event.type !== 'dry-run') screen.busy('');
       show(event);
     },
     async quiet(ask) {
-      await settled();
+      await tree.flush();
       screen.pause();
       try {
         return await ask();
@@ -196,13 +152,9 @@ export function terminalView(
       }
     },
     async close() {
-      for (const board of open) board.stop(clock.now());
-      await settled();
+      tree.stop('interrupted', clock.now());
+      await tree.flush();
       screen.close();
     },
   };
-}
-
-function keyOf({ task, within }: Pick<Where, 'task' | 'within'>): string {
-  return JSON.stringify([task, within]);
 }

@@ -59,3 +59,58 @@ export function table(rows: readonly (readonly string[])[], right: readonly numb
       .trimEnd(),
   );
 }
+
+export interface TableFit {
+  readonly columns: number;
+  /** The columns that are aligned to the right. */
+  readonly right?: readonly number[];
+  /** The columns that are left out, in this order, until the table fits. */
+  readonly optional: readonly number[];
+}
+
+/** A table that fits a terminal, if it can do without enough of its columns. */
+export function fittedTable(
+  rows: readonly (readonly string[])[],
+  { columns, right = [], optional }: TableFit,
+): string[] {
+  const without = (left: readonly number[]): string[] => {
+    const kept = (rows[0] ?? []).map((_, i) => i).filter(i => !left.includes(i));
+    const cells = rows.map(row => kept.map(i => row[i] ?? ''));
+    return table(
+      cells,
+      right.map(i => kept.indexOf(i)),
+    );
+  };
+  const fitting = optional.findIndex((_, n) => without(optional.slice(0, n)).every(line => width(line) <= columns));
+  return without(fitting < 0 ? optional : optional.slice(0, fitting));
+}
+
+/**
+ * Breaks the lines that are too long between their words, where a terminal would break them anywhere. The rest of a line is
+ * indented below it. A command of quorate that has a line to itself can still be copied: its lines end with a backslash.
+ */
+export function fitLines(text: string, columns: number): string {
+  return text
+    .split('\n')
+    .flatMap(line => (width(line) <= columns ? line : breakLine(line, columns)))
+    .join('\n');
+}
+
+function breakLine(line: string, columns: number): string[] {
+  const plain = line.replaceAll(COLOURS, '');
+  const isCommand = plain.startsWith(' ') && plain.trimStart().startsWith('quorate ');
+  // A backslash between quotes would become part of the value.
+  if (isCommand && /['"]/.test(plain)) return [line];
+  const ending = isCommand ? ' \\' : '';
+  const indent = ' '.repeat(Math.min(plain.length - plain.trimStart().length + 2, columns / 2));
+  const lines: string[] = [];
+  let [current = '', ...words] = line.split(/(?<=[^ ] )/);
+  for (const word of words) {
+    if (width(current) + width(word.trimEnd()) + ending.length <= columns) current += word;
+    else {
+      lines.push(current.trimEnd() + ending);
+      current = indent + word.trimStart();
+    }
+  }
+  return [...lines, current];
+}

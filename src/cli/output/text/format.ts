@@ -58,17 +58,25 @@ export function hostOf(where: Where): string {
   return where.on === where.host ? where.host : `${where.host} on ${where.on}`;
 }
 
-/** Describes an execution of a task in one line: `6.2 Add node002 as a learner, headnode`. */
+/** Describes an execution of a task in one line: `Restart it, node002`. A procedure's own host is left out. */
 export function titleOf(where: Where): string {
   const title = titleWithItem(where.name, where.within, where.item);
+  if (where.phase !== undefined)
+    return where.on === where.host || title.includes(where.on) ? title : `${title} (on ${where.on})`;
   return `${title}${title.endsWith('?') ? '' : ','} ${hostOf(where)}`;
 }
 
-/** `nodes: node001 → node001,node002`. */
+/** `Promote node002: it is behind`, or `Is node002 in sync? it is behind`. */
+export function titled(title: string, text: string): string {
+  return `${title}${isQuestion(title) ? '' : ':'} ${text}`;
+}
+
+/** `nodes: node001 → node001,node002`. The ends of a script's lines stay visible. */
 export function changeLine({ what, before, after }: Change): string {
-  if (before === undefined && after === undefined) return oneLine(what);
-  if (before === undefined) return `${oneLine(what)}: ${oneLine(after ?? '')}`;
-  return `${oneLine(what)}: ${oneLine(before) || 'nothing'} → ${oneLine(after ?? '') || 'nothing'}`;
+  const subject = what.trim().split('\n').map(oneLine).join(' ⏎ ');
+  if (before === undefined && after === undefined) return subject;
+  if (before === undefined) return `${subject}: ${oneLine(after ?? '')}`;
+  return `${subject}: ${oneLine(before) || 'nothing'} → ${oneLine(after ?? '') || 'nothing'}`;
 }
 
 /** Says why a task was skipped: `` `when: x == 1` is false: x is 2 (site.yml:3:7) ``. */
@@ -96,6 +104,11 @@ export function shownStatus(name: string, { status, answer }: Pick<TaskEnded, 's
   if (status !== 'ok' || answer === undefined) return status;
   if (answer === 'no') return 'no';
   return isQuestion(name) ? 'yes' : 'ok';
+}
+
+/** The word for a status. What Ctrl-C ends is called interrupted everywhere; events keep the name `stopped`. */
+export function statusWord(status: ShownStatus): string {
+  return status === 'stopped' ? 'interrupted' : status;
 }
 
 export const statusStyle: Readonly<Record<ShownStatus, Style>> = {

@@ -2,7 +2,7 @@ import type { View } from '../../../core/event.ts';
 import { visibleLine, visibleText } from '../../../core/visible.ts';
 
 /** Properties that can have several lines, which views indent. All others become one line. */
-const LINES: ReadonlySet<string> = new Set(['text', 'message', 'command']);
+const LINES: ReadonlySet<string> = new Set(['text', 'message', 'command', 'what']);
 /** Properties that contain arbitrary JSON, or the text of files. */
 const OPEN: ReadonlySet<string> = new Set(['inputs', 'result', 'facts', 'state', 'texts']);
 

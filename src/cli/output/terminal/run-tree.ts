@@ -1,0 +1,144 @@
+import type { RunResult, Where } from '../../../core/event.ts';
+import type { Verdict } from '../../../core/guard.ts';
+import type { Clock } from '../../../core/host.ts';
+import { type Detail, foldedInto } from '../detail.ts';
+import { oneLine, titleWithItem } from '../text/format.ts';
+import type { Board } from './board.ts';
+import { PhaseBoard } from './phase-board.ts';
+import type { Screen } from './screen.ts';
+import { TaskBoard } from './task-board.ts';
+import type { Ended, Wait } from './task-state.ts';
+
+type Step = Pick<Where, 'task' | 'name' | 'within' | 'phase'>;
+
+/** The phases and tasks of a run that are on the screen. It finds the board that an event is about. */
+export class RunTree {
+  /** True in check mode. */
+  check = false;
+  readonly #screen: Screen;
+  readonly #clock: Clock;
+  readonly #detail: Detail;
+  /** Until listr2 has finished them. */
+  readonly #running = new Set<Board>();
+  readonly #tasks = new Map<string, TaskBoard>();
+  #phase: PhaseBoard | undefined;
+  /** With `-v`: the phase whose heading was written last. */
+  #heading: string | undefined;
+  #hosts: readonly string[] = [];
+  #broken: unknown;
+
+  constructor(screen: Screen, clock: Clock, detail: Detail) {
+    this.#screen = screen;
+    this.#clock = clock;
+    this.#detail = detail;
+  }
+
+  beginPlay(hosts: readonly string[]): void {
+    this.closePhase();
+    this.#hosts = hosts;
+  }
+
+  enterInclude(include: Omit<Step, 'task'>): void {
+    if (foldedInto(include, this.#detail) !== undefined) return;
+    this.closePhase();
+    this.#sayHeading(titleWithItem(include.name, include.within), Math.max(1, include.within.length));
+  }
+
+  beginTask(step: Step, hosts: readonly string[], nowMs: number): Board {
+    const phase = foldedInto(step, this.#detail);
+    if (phase === undefined) return this.#beginTaskBoard(step, hosts, nowMs);
+    const board = this.#phaseBoard(phase, hosts, nowMs);
+    for (const host of hosts) board.begin(host, oneLine(step.name), nowMs);
+    return board;
+  }
+
+  waits(where: Where, text: string, wait: Wait): void {
+    this.#boardOf(where).waits(where.host, text, wait);
+  }
+
+  judged(where: Where, verdict: Verdict): void {
+    this.#boardOf(where).subtask(where.host)?.rendererTaskOptions.verdicts.push(verdict);
+  }
+
+  end(where: Where, ended: Ended): void {
+    this.#boardOf(where).end(where.host, where.on, ended);
+  }
+
+  closePhase(): void {
+    this.#phase?.close();
+    this.#phase = undefined;
+  }
+
+  /** Ends everything that no event has ended. The phase in which a run ends early is not complete, even if its steps are. */
+  stop(outcome: RunResult, nowMs: number): void {
+    if (outcome !== 'done') this.#phase?.cutShort(outcome === 'interrupted' ? 'stopped' : 'failed');
+    this.closePhase();
+    for (const board of this.#running) if (board instanceof TaskBoard) board.stop(nowMs);
+  }
+
+  /** Writes all that has ended, including what the current phase has to tell: a question may refer to it. */
+  async flush(): Promise<void> {
+    for (const line of this.#phase?.takeKeptLines(this.#screen.look) ?? []) this.#screen.say(`${line}\n`);
+    await Promise.allSettled([...this.#running].filter(board => !board.isOpen).map(board => board.run));
+  }
+
+  /** Throws an error that occurred while listr2 was drawing, so that the view is not used any more. */
+  throwIfBroken(): void {
+    if (this.#broken !== undefined) throw this.#broken;
+  }
+
+  /** Begins the task if no event has, as for a skipped include. */
+  #boardOf(where: Where): Board {
+    const phase = foldedInto(where, this.#detail);
+    const board = phase === undefined ? this.#tasks.get(keyOf(where)) : this.#phase;
+    const row = board?.subtask(where.host)?.rendererTaskOptions;
+    const isBegun = phase === undefined || (board?.title === oneLine(phase) && !row?.ended);
+    return board && row && isBegun ? board : this.beginTask(where, [where.host], this.#clock.now());
+  }
+
+  #phaseBoard(phase: string, hosts: readonly string[], nowMs: number): PhaseBoard {
+    const title = oneLine(phase);
+    const current = this.#phase;
+    if (current?.title === title && hosts.every(host => current.subtask(host))) return current;
+    this.closePhase();
+    const options = { alone: this.#hosts.length === 1, listsChanges: this.check || this.#detail.patch !== undefined };
+    this.#phase = this.#start(new PhaseBoard({ screen: this.#screen, title, hosts, nowMs }, options));
+    return this.#phase;
+  }
+
+  #beginTaskBoard(step: Step, hosts: readonly string[], nowMs: number): TaskBoard {
+    const { name, within, phase } = step;
+    this.closePhase();
+    if (phase !== undefined && phase !== this.#heading && phase !== name) this.#sayHeading(oneLine(phase), 1);
+    this.#heading = phase;
+    // The items are already shown above, at the include.
+    const depth = Math.max(within.length, phase === undefined || phase === name ? 0 : 1);
+    const position = { depth, alone: this.#hosts.length === 1 };
+    const board = this.#start(new TaskBoard({ screen: this.#screen, title: oneLine(name), hosts, nowMs }, position));
+    const key = keyOf(step);
+    this.#tasks.set(key, board);
+    // Otherwise each task would keep the rows of all its hosts until the end of the run.
+    const forget = () => this.#tasks.get(key) === board && this.#tasks.delete(key);
+    board.run.then(forget, forget);
+    return board;
+  }
+
+  #start<B extends Board>(board: B): B {
+    this.#running.add(board);
+    void board
+      .start()
+      .run.catch((error: unknown) => {
+        this.#broken ??= error;
+      })
+      .then(() => this.#running.delete(board));
+    return board;
+  }
+
+  #sayHeading(text: string, depth: number): void {
+    this.#screen.say(`${'  '.repeat(depth)}${this.#screen.look.paint('bold', text)}\n`);
+  }
+}
+
+function keyOf({ task, within }: Step): string {
+  return JSON.stringify([task, within]);
+}
