@@ -273,6 +273,28 @@ export async function program(argv: readonly string[], io: Io): Promise<number> 
     });
 
   top
+    .command('demo')
+    .description(
+      'turn one etcd member into three while a client writes: on the practice cluster, or without root on this machine',
+    )
+    .addOption(
+      new Option('--platform <platform>', 'default: bcm where the practice cluster can run, else local').choices([
+        'bcm',
+        'systemd',
+        'local',
+      ] as const),
+    )
+    .option('--no-run', 'only start the first member')
+    .option('--install', 'install the Debian packages that the practice cluster lacks')
+    .option('--down', 'remove the cluster of the last demo')
+    .argument('[lab-options...]', 'further options of `lab up`')
+    .allowUnknownOption()
+    .action(async (labOptions, options) => {
+      const { demoCommand } = await import('./commands/demo.ts');
+      code = await demoCommand(io, { ...options, labOptions });
+    });
+
+  top
     .command('completion')
     .description('print a completion script for your shell: source <(quorate completion bash)')
     .addArgument(new Argument('<shell>').choices(shells))

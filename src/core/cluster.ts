@@ -1,10 +1,35 @@
-/** What starts and stops the members of a cluster. */
-export type PlatformName = 'bcm';
+/** What starts and stops the members of a cluster. `external`: something that quorate cannot ask to. */
+export const PLATFORM_NAMES = ['bcm', 'systemd', 'local', 'external'] as const;
+export type PlatformName = (typeof PLATFORM_NAMES)[number];
 
-/** How to reach etcdctl on a host: through an environment module, or with explicit flags. Without either, as the run's cluster is reached. */
+/** The inventory variables that say how the etcd of a host is run and reached, on other platforms than BCM. */
+export const ETCD_VARIABLES = [
+  ...[
+    'etcd_platform',
+    'etcd_member_name',
+    'etcd_address',
+    'etcd_ca_host',
+    'etcd_ca_key',
+    'etcd_backup_dir',
+    'quorate_folder',
+  ],
+  ...[
+    'etcdctl_path',
+    'etcdctl_endpoints',
+    'etcdctl_cacert',
+    'etcdctl_cert',
+    'etcdctl_key',
+    'etcdctl_user',
+    'etcdctl_password',
+  ],
+] as const;
+
+/** How to reach etcdctl on a host: through an environment module, by the settings of its etcd, or with explicit flags. Without any of these, as the run's cluster is reached. */
 export interface ClusterAccess {
   /** The environment module: `etcd/NAME` (its newest version) or `etcd/NAME/3.4.13`. */
   readonly module?: string;
+  /** Each host of this inventory group reaches its own member as the settings of its etcd say. */
+  readonly group?: string;
   readonly endpoints?: readonly string[];
   readonly cacert?: string;
   readonly cert?: string;
@@ -45,8 +70,12 @@ export const ETCD_GROUP = 'etcd';
 export const CLUSTER_GROUP_PREFIX = 'etcd_';
 
 /** True if an access says by itself which cluster it leads to. */
-export const namesCluster = ({ module, endpoints }: ClusterAccess): boolean =>
-  module !== undefined || endpoints !== undefined;
+export const namesCluster = ({ module, group, endpoints }: ClusterAccess): boolean =>
+  module !== undefined || group !== undefined || endpoints !== undefined;
+
+/** True if two accesses without endpoints lead to the same cluster in the same way. */
+export const isSameRoute = (a: ClusterAccess, b: ClusterAccess): boolean =>
+  a.module === b.module && a.group === b.group;
 
 /** Completes an access that names no cluster, so that it leads to this one. */
 export const accessTo = (cluster: EtcdCluster, given: ClusterAccess): ClusterAccess =>

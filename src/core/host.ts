@@ -89,6 +89,8 @@ export interface ClusterCache {
   readonly lastClient: Map<string, string>;
   /** The ID of the cluster last read, by `ClusterAccess`: several of these may lead to one cluster. */
   readonly clusterIds: Map<string, string>;
+  /** The hosts by the addresses that their etcd advertises, where the inventory may have others. */
+  readonly addresses: Map<string, string>;
   /** Since when a cluster has been healthy at every read, by cluster ID. Times in ms since the epoch. */
   readonly healthySince: Map<string, { readonly sinceMs: number; readonly lastSeenMs: number }>;
 }
@@ -99,6 +101,7 @@ export function newClusterCache(): ClusterCache {
     unresponsive: new Set(),
     lastClient: new Map(),
     clusterIds: new Map(),
+    addresses: new Map(),
     healthySince: new Map(),
   };
 }

@@ -53,6 +53,10 @@ export interface InventoryHost extends SshSettings {
   readonly become?: Become;
   /** For sudo. A secret: it is sent only on the stdin of a shell. */
   readonly becomePassword?: string;
+  /** Set for a host of etcd with `ansible_become`: guards, and modules that run on other hosts, reach it as root too. */
+  readonly becomesRoot?: true;
+  /** Those of `ETCD_VARIABLES` that it has, with their expressions worked out. `etcdctl_password` is a secret. */
+  readonly etcdVars?: Readonly<Record<string, string>>;
   /** As written, with expressions as text. */
   readonly vars: Readonly<Record<string, Json>>;
   /** The vars that contain expressions: rendered at each use. */

@@ -41,6 +41,10 @@ const ruled: Readonly<Record<string, (argv: readonly string[], options: RunOptio
     readCommandLine(['cmsh'], { input: options.input }).looks,
   curl: argv => isPlainGet(argv.slice(1)),
   etcd: argv => argv.length === 2 && argv[1] === '--version',
+  // Besides what the general analysis knows: the public part of a private key.
+  openssl: argv =>
+    (argv.length === 7 && argv.slice(1, 6).join(' ') === 'pkey -passin pass: -pubout -in') ||
+    readCommandLine(['openssl', ...argv.slice(1)]).looks,
   timeout: argv =>
     argv.length === 8 &&
     [PORT_OPEN, PORT_TEXT].some(script => argv.slice(2, 6).join('\0') === ['bash', '-c', script, 'port'].join('\0')),
@@ -155,5 +159,9 @@ export function readCommand(argv: readonly string[], options: RunOptions = {}): 
   if (!(rule ? rule(argv, options) : readCommandLine([program, ...words]).looks))
     throw new Error(`not known to only look: ${argv.join(' ')}`);
   const asksServer = program === 'curl' || argv.some(word => word === 'etcdctl' || word.endsWith('/etcdctl'));
-  return { ...(asksServer && { environment: WITHOUT_PROXY }), ...options, argv } as ReadCommand;
+  return {
+    ...options,
+    ...(asksServer && { environment: { ...WITHOUT_PROXY, ...options.environment } }),
+    argv,
+  } as ReadCommand;
 }

@@ -13,6 +13,7 @@ import { LabProblem } from './problem.ts';
 import { hostFiles, provision } from './provision.ts';
 import { type HostRecord, type LabRecord, nameOption, writeRecord } from './record.ts';
 import { lacksEtcd } from './site/traits.ts';
+import { hideImageUnits } from './systemd/host-files.ts';
 
 /** One lab, and the machine it is on. */
 export interface Lab {
@@ -31,6 +32,7 @@ export async function provisionHost(lab: Lab, host: HostRecord): Promise<void> {
     hosts.map(one => one.name),
   );
   await provision(paths.upper, hostFiles({ ...lab.record, lab: name, host, hosts, identities }));
+  if (lab.record.systemd) await hideImageUnits(lab.machine, lab.record.systemd, paths.upper);
   if (lacksEtcd(lab.record, host)) await hideFromImage(lab, join(paths.upper, etcdHome));
 }
 

@@ -11,6 +11,8 @@ import { etcdClusterOf, lacksEtcd, type Site } from './site/traits.ts';
 import { environmentModules, MODULE_DIRECTORY } from './standin/cmdaemon/environment-module.ts';
 import { DATABASE } from './standin/head-role.ts';
 import type { EtcdPorts } from './standin/state.ts';
+import { systemdHostFiles } from './systemd/host-files.ts';
+import type { SystemdInstallation } from './systemd/installation.ts';
 
 /** A file of a host's own; `mode` is that of the file, directories are 0755 unless they are named. */
 export type HostFile =
@@ -23,6 +25,7 @@ export interface HostPlan {
   readonly host: HostName;
   readonly hosts: readonly HostName[];
   readonly members: readonly string[];
+  readonly systemd?: SystemdInstallation;
   readonly site: Site;
   readonly identities: Identities;
   readonly etcdVersion: string;
@@ -32,7 +35,7 @@ export interface HostPlan {
   readonly apiServerProgram?: string;
 }
 
-/** What BCM's provisioning puts on a host's disk: its identity, and on the head node its software. */
+/** What provisioning puts on a host's disk: its identity, and the software of its platform. */
 export function hostFiles(plan: HostPlan): HostFile[] {
   const { host, hosts, identities, lab } = plan;
   const key = identities.hostKeys.get(host.name);
@@ -51,6 +54,14 @@ export function hostFiles(plan: HostPlan): HostFile[] {
     { path: '/root/.bashrc', text: `${bashrc}${moduleOverSsh}${loginSettings(plan.site)}` },
     { path: '/root/.ssh', directory: 0o700 },
     { path: '/root/.ssh/authorized_keys', text: `${identities.root.publicKey}\n`, mode: 0o600 },
+    ...(isHeadNode(host) ? operatorFiles(plan) : []),
+    ...(plan.systemd ? systemdHostFiles(host, hosts) : bcmFiles(plan)),
+  ];
+}
+
+function bcmFiles(plan: HostPlan): HostFile[] {
+  const { host } = plan;
+  return [
     { path: RELEASE_FILE, text: `Cluster Manager ${plan.bcmVersion}\n` },
     ...moduleFiles(plan),
     ...(plan.controlPlane.includes(host.name) ? controlPlaneFiles(plan) : []),
@@ -123,19 +134,25 @@ function moduleFiles(plan: HostPlan): HostFile[] {
   ];
 }
 
-function headNodeFiles({ hosts, identities, controlPlane, site }: HostPlan): HostFile[] {
+/** ssh to all hosts, and quorate. */
+function operatorFiles({ hosts, identities, site }: HostPlan): HostFile[] {
   return [
     { path: '/root/.ssh/id_ed25519', text: identities.root.privateKey, mode: 0o600 },
     { path: '/root/.ssh/id_ed25519.pub', text: `${identities.root.publicKey}\n` },
     { path: '/root/.ssh/known_hosts', text: knownHosts(hosts, identities), mode: 0o600 },
+    { path: '/etc/pdsh/rcmd_default', text: 'ssh\n' },
+    { path: '/usr/local/bin/quorate', text: wrapper('/opt/quorate/dist/quorate.js', proxySettings(site)), mode: 0o755 },
+  ];
+}
+
+function headNodeFiles({ hosts, controlPlane, site }: HostPlan): HostFile[] {
+  return [
     ...(headNodes(hosts).length === 1
       ? [{ path: '/var/spool/cmd', directory: 0o700 }]
       : [
           { path: '/var/spool/cmd', linkTo: DATABASE },
           { path: etcdConfigDirectory, linkTo: `${DATABASE}/etcd` },
         ]),
-    { path: '/etc/pdsh/rcmd_default', text: 'ssh\n' },
-    { path: '/usr/local/bin/quorate', text: wrapper('/opt/quorate/dist/quorate.js', proxySettings(site)), mode: 0o755 },
     { path: '/cm/local/apps/cmd/bin/cmsh', text: wrapper('--no-warnings /opt/quorate/dist/cmsh.js'), mode: 0o755 },
     { path: '/usr/local/bin/cmsh', linkTo: '/cm/local/apps/cmd/bin/cmsh' },
     { path: CMHA, text: wrapper('--no-warnings /opt/quorate/dist/cmha.js'), mode: 0o755 },

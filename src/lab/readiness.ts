@@ -1,10 +1,9 @@
+import { clientUrlOf, tlsOptions } from './client.ts';
 import { headOf } from './head-nodes.ts';
 import { type Lab, runIn } from './hosts.ts';
-import { etcdBinDirectory, etcdConfigDirectory } from './image/files.ts';
+import { etcdBinDirectory } from './image/files.ts';
 import { LabProblem } from './problem.ts';
-import { type HostRecord, type LabRecord, nameOption } from './record.ts';
-import { etcdClusterOf } from './site/traits.ts';
-import { clientCertificate } from './standin/cmdaemon/environment-module.ts';
+import { type HostRecord, nameOption } from './record.ts';
 import { STATE_FILE } from './standin/state.ts';
 
 const pollMs = 100;
@@ -32,7 +31,9 @@ export async function waitForEtcd(lab: Lab, hosts: readonly HostRecord[], timeou
     timeoutMs,
     'serve etcd',
     host => servesEtcd(lab, host),
-    () => [`quorate lab exec${nameOption(lab.record.name)} headnode -- journalctl --no-pager -u cmd`],
+    ({ name }) => [
+      `quorate lab exec${nameOption(lab.record.name)} ${lab.record.systemd ? `${name} -- journalctl --no-pager -u etcd` : 'headnode -- journalctl --no-pager -u cmd'}`,
+    ],
   );
 }
 
@@ -51,24 +52,11 @@ export async function waitForBcm(lab: Lab, timeoutMs: number): Promise<void> {
 
 /** Whether the etcd of this host answers a linearizable read. */
 export function servesEtcd(lab: Lab, host: HostRecord): Promise<boolean> {
-  return succeeds(lab, host, etcdctlArgv(lab.record, host.ip, ['get', 'quorate-lab']));
-}
-
-/** etcdctl of the host's own etcd with all it needs said on the command line. */
-function etcdctlArgv({ etcdVersion, etcdPorts, site }: LabRecord, ip: string, command: readonly string[]): string[] {
-  const cluster = etcdClusterOf(site);
-  return [
-    ...[
-      'env',
-      'ETCDCTL_API=3',
-      `${etcdBinDirectory(etcdVersion)}/etcdctl`,
-      `--endpoints=https://${ip}:${etcdPorts.client}`,
-    ],
-    `--cacert=${etcdConfigDirectory}/etcdca-${cluster}.pem`,
-    `--cert=${clientCertificate(cluster)}.pem`,
-    `--key=${clientCertificate(cluster)}.key`,
-    ...['--dial-timeout=1s', '--command-timeout=2s', ...command],
-  ];
+  const { record } = lab;
+  return succeeds(lab, host, [
+    ...[`${etcdBinDirectory(record.etcdVersion)}/etcdctl`, `--endpoints=${clientUrlOf(record, host)}`],
+    ...[...tlsOptions(record, host), '--dial-timeout=1s', '--command-timeout=2s', 'get', 'quorate-lab'],
+  ]);
 }
 
 async function succeeds(lab: Lab, host: HostRecord, argv: readonly string[]): Promise<boolean> {

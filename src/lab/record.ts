@@ -6,6 +6,7 @@ import { LabProblem } from './problem.ts';
 import { releases } from './releases.ts';
 import type { Site } from './site/traits.ts';
 import type { EtcdPorts, Profile } from './standin/state.ts';
+import type { SystemdInstallation } from './systemd/installation.ts';
 
 export interface HostRecord extends HostName {
   /** Whether it should be on. Its process tells whether it is. */
@@ -25,6 +26,8 @@ export interface LabRecord {
   readonly hosts: HostRecord[];
   /** The nodes that are etcd members at first. */
   readonly members: readonly string[];
+  /** Set if the lab has no BCM. */
+  readonly systemd?: SystemdInstallation;
   readonly site: Site;
   readonly profile: Profile;
   /** Factor on the delays that the vendor's article shows. */

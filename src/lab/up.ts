@@ -16,6 +16,8 @@ import { type LabRecord, nameOption, readRecord, writeRecord } from './record.ts
 import { type ReleaseName, releases } from './releases.ts';
 import { firstMembers, type Site } from './site/traits.ts';
 import { initialState, type Profile, STATE_FILE } from './standin/state.ts';
+import { installMembers } from './systemd/install.ts';
+import type { SystemdInstallation } from './systemd/installation.ts';
 import { readWatchers, watchersProblem } from './watchers.ts';
 
 export interface UpOptions {
@@ -31,12 +33,16 @@ export interface UpOptions {
   readonly etcd?: EtcdChoice;
   readonly bcm: ReleaseName;
   readonly site: Site;
+  /** Instead of BCM. */
+  readonly systemd?: SystemdInstallation;
+  /** Keep the hosts if the lab does not come up. */
+  readonly keepFailed?: true;
   /** A real kube-apiserver, instead of the stand-in. */
   readonly apiServerProgram?: string;
 }
 
 /**
- * Makes a lab and waits until it serves. Stopped by the machine's signal it removes what it made; killed, it leaves
+ * Makes a lab and waits until it serves. If it fails or is stopped by the machine's signal, it removes what it made; killed, it leaves
  * what `down` and the next `up` remove.
  */
 export async function up(machine: Machine, options: UpOptions): Promise<void> {
@@ -51,10 +57,7 @@ export async function up(machine: Machine, options: UpOptions): Promise<void> {
     try {
       await make(machine, options);
     } catch (error) {
-      if (!machine.signal.aborted) {
-        await leaveForInspection(machine, options.name);
-        throw error;
-      }
+      if (!machine.signal.aborted) throw await afterFailure(machine, options, error);
       machine.say('stopped; removing what was made');
       await sweep(machine, options.name);
       throw machine.signal.reason;
@@ -85,11 +88,19 @@ export async function withLabLock<T>(machine: Machine, name: string, work: () =>
   return withFileLock(lock, busy, work);
 }
 
-/** Hosts that did not start completely are kept, so that the user can find out why. */
-async function leaveForInspection(machine: Machine, name: string): Promise<void> {
+/** Removes what was made, unless the user wants to look at it. Returns the error to report. */
+async function afterFailure(machine: Machine, { name, keepFailed }: UpOptions, error: unknown): Promise<unknown> {
   const paths = labPaths(machine.stateDir, name);
   const record = await readRecord(paths);
-  if (record !== undefined && (await anyHostAlive(name))) await writeRecord(paths, { ...record, phase: 'made' });
+  if (keepFailed && record) {
+    await writeRecord(paths, { ...record, phase: 'made' });
+    return error;
+  }
+  await sweep(machine, name);
+  const isOfMachine = error instanceof LabProblem || (error instanceof Error && 'errno' in error);
+  if (!isOfMachine || (error instanceof LabProblem && error.kind !== 'failed')) return error;
+  const hint = 'nothing of the lab is left; to keep its hosts and look at them, add --keep-failed';
+  return new LabProblem('failed', error.message, record ? hint : undefined);
 }
 
 async function clearTheDead(machine: Machine, name: string): Promise<void> {
@@ -129,6 +140,7 @@ async function make(machine: Machine, options: UpOptions): Promise<void> {
     hosts: [...heads, ...nodes].map(host => ({ ...host, power: 'off', cut: false })),
     members,
     site: options.site,
+    ...(options.systemd && { systemd: options.systemd }),
     profile: options.profile,
     scale: options.scale,
     etcdVersion: image.etcdVersion,
@@ -150,7 +162,7 @@ async function make(machine: Machine, options: UpOptions): Promise<void> {
     record.hosts.map(host => host.name),
   );
   for (const host of record.hosts) await provisionHost(lab, host);
-  await writeStandinState(lab, heads, nodes);
+  if (!record.systemd) await writeStandinState(lab, heads, nodes);
   await phase('disks');
   await makeSwitch(machine, options.name);
   await powerOn(lab, record.hosts);
@@ -158,14 +170,17 @@ async function make(machine: Machine, options: UpOptions): Promise<void> {
   await waitForSsh(lab, 60_000);
   await phase('ssh');
   await writeRecord(paths, { ...record, phase: 'made' });
+  if (record.systemd) await installMembers(lab, record.systemd);
   await waitForEtcd(
     lab,
     record.hosts.filter(host => members.includes(host.name)),
     60_000,
   );
   await phase('etcd');
-  await waitForBcm(lab, 60_000);
-  await phase('BCM');
+  if (!record.systemd) {
+    await waitForBcm(lab, 60_000);
+    await phase('BCM');
+  }
   phase.report();
   if (options.site.length > 0) machine.say(`the site has these traits: ${options.site.join(', ')}`);
 }

@@ -1,4 +1,4 @@
-// A program of its own, run on the practice cluster's head node: `writer run` puts keys into etcd all the time and notes
+// A program of its own, run on the practice cluster's head node or by the demo: `writer run` puts keys into etcd all the time and notes
 // what was acknowledged, `writer check` looks whether all of that is there. Each prints one line of JSON.
 import { execFile } from 'node:child_process';
 import { createWriteStream } from 'node:fs';
@@ -6,8 +6,6 @@ import { readFile } from 'node:fs/promises';
 import process from 'node:process';
 import { parseArgs, promisify } from 'node:util';
 import { after } from '../core/timer.ts';
-import { etcdConfigDirectory } from './image/files.ts';
-import { clientCertificate } from './standin/cmdaemon/environment-module.ts';
 import { hashOf, type Voter } from './writer/answers.ts';
 import { check, readAcknowledgements } from './writer/check.ts';
 import { openGateway } from './writer/gateway.ts';
@@ -17,7 +15,9 @@ const { positionals, values } = parseArgs({
   allowPositionals: true,
   options: {
     endpoints: { type: 'string' },
-    cluster: { type: 'string', default: 'kube-default' },
+    cacert: { type: 'string' },
+    cert: { type: 'string' },
+    key: { type: 'string' },
     etcdctl: { type: 'string', default: 'etcdctl' },
     log: { type: 'string' },
     prefix: { type: 'string', default: 'quorate-writer' },
@@ -26,21 +26,17 @@ const { positionals, values } = parseArgs({
     seconds: { type: 'string' },
   },
 });
-const { endpoints: list, log, prefix, cluster } = values;
+const { endpoints: list, log, prefix, cacert, cert, key } = values;
 const [verb] = positionals;
 if (list === undefined || log === undefined || (verb !== 'run' && verb !== 'check')) {
   process.stderr.write(
-    'usage: writer run|check --endpoints URL,URL --log FILE [--cluster NAME] [--etcdctl PROGRAM] [--seconds N]\n',
+    'usage: writer run|check --endpoints URL,URL --log FILE [--cacert FILE --cert FILE --key FILE] [--etcdctl PROGRAM] [--seconds N]\n',
   );
   process.exit(2);
 }
 const endpoints = list.split(',');
-const tls = {
-  ca: `${etcdConfigDirectory}/etcdca-${cluster}.pem`,
-  cert: `${clientCertificate(cluster)}.pem`,
-  key: `${clientCertificate(cluster)}.key`,
-};
-const gateway = await openGateway(tls);
+const tls = Object.entries({ cacert, cert, key }).flatMap(([name, path]) => (path ? [`--${name}=${path}`] : []));
+const gateway = await openGateway(cacert && cert && key ? { ca: cacert, cert, key } : undefined);
 process.exitCode = verb === 'run' ? await run(log) : await verify(log);
 gateway.close();
 
@@ -76,13 +72,7 @@ async function verify(file: string): Promise<number> {
 
 // By etcdctl, because 3.4's gateway answers another hash on this path, one that the members need not have in common.
 async function hashAt(voter: Voter, revision: string): Promise<string> {
-  const options = [
-    `--endpoints=${voter.endpoint}`,
-    `--cacert=${tls.ca}`,
-    `--cert=${tls.cert}`,
-    `--key=${tls.key}`,
-    '--write-out=json',
-  ];
+  const options = [`--endpoints=${voter.endpoint}`, ...tls, '--write-out=json'];
   const argv = [...options, 'endpoint', 'hashkv', `--rev=${revision}`];
   const { stdout } = await promisify(execFile)(values.etcdctl, argv, { env: { ETCDCTL_API: '3' } });
   const hash = hashOf(JSON.parse(stdout));

@@ -1,9 +1,9 @@
+import { clientUrlOf, tlsOptions } from './client.ts';
 import { headNodes, headOf } from './head-nodes.ts';
 import { type Lab, mustIn, runIn } from './hosts.ts';
 import { etcdBinDirectory } from './image/files.ts';
 import { LabProblem } from './problem.ts';
 import { type HostRecord, mayRunEtcd, nameOption } from './record.ts';
-import { etcdClusterOf } from './site/traits.ts';
 import type { CheckReport } from './writer/check.ts';
 import type { WriteReport } from './writer/write.ts';
 
@@ -95,8 +95,8 @@ async function isWriting(lab: Lab): Promise<boolean> {
 async function writerArguments(lab: Lab): Promise<string[]> {
   const prefix = await mustIn(lab, writingHost(lab), ['cat', `${directory}/prefix`]);
   const nodes = lab.record.hosts.filter(host => mayRunEtcd(lab.record, host));
-  const endpoints = nodes.map(host => `https://${host.ip}:${lab.record.etcdPorts.client}`);
+  const endpoints = nodes.map(host => clientUrlOf(lab.record, host));
   const etcdctl = `${etcdBinDirectory(lab.record.etcdVersion)}/etcdctl`;
-  const cluster = ['--endpoints', endpoints.join(','), '--cluster', etcdClusterOf(lab.record.site)];
+  const cluster = ['--endpoints', endpoints.join(','), ...tlsOptions(lab.record, writingHost(lab))];
   return [...cluster, '--log', log, '--prefix', prefix.trim(), '--etcdctl', etcdctl];
 }

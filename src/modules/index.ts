@@ -63,6 +63,8 @@ import { waitForConnection } from './hosts/wait_for_connection.ts';
 import { apiServer } from './kubernetes/api_server.ts';
 import { apiServerMembers } from './kubernetes/api_server_members.ts';
 import { apiServerStatus } from './kubernetes/api_server_status.ts';
+import { etcdIssueCertificates } from './systemd/etcd_issue_certificates.ts';
+import { etcdUnit } from './systemd/etcd_unit.ts';
 
 /** All built-in modules. A module must be listed here to be available. */
 export const modules: readonly Module[] = [
@@ -98,6 +100,8 @@ export const modules: readonly Module[] = [
   etcdSpace,
   etcdStatus,
   etcdUnitCheck,
+  etcdUnit,
+  etcdIssueCertificates,
   etcdVersion,
   etcdctlMember,
   fail,

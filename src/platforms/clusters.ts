@@ -1,6 +1,6 @@
 // Which etcd clusters a site has, and which of them a command is about.
 
-import { CLUSTER_GROUP_PREFIX, type Clusters, ETCD_GROUP, type EtcdCluster } from '../core/cluster.ts';
+import { CLUSTER_GROUP_PREFIX, type Clusters, ETCD_GROUP, type EtcdCluster, PLATFORM_NAMES } from '../core/cluster.ts';
 import type { Probe } from '../core/host.ts';
 import type { Inventory } from '../core/inventory.ts';
 import { bcmCluster, USUAL_NAME } from './bcm/cluster.ts';
@@ -50,6 +50,28 @@ function clustersInGroups({ groups }: Site): readonly EtcdCluster[] {
     .filter(([, hosts]) => !sharesHosts(hosts, groups.get(ETCD_GROUP)))
     .map(([group]) => bcmCluster(group.slice(CLUSTER_GROUP_PREFIX.length), group));
   return others.some(({ isDefault }) => isDefault) ? others : [assumedCluster(USUAL_NAME, ETCD_GROUP), ...others];
+}
+
+/**
+ * The clusters in the groups of an inventory file, unless BCM runs them. The platform is that in `etcd_platform`; otherwise `local` for
+ * hosts that are folders, BCM if there is a head node, and else systemd.
+ */
+export function clustersWithoutBcm(inventory: Inventory, isOnHeadNode: boolean): readonly EtcdCluster[] | undefined {
+  const { hosts, groups } = inventory;
+  const variable = (name: string) => hosts.values().find(({ etcdVars }) => etcdVars?.[name])?.etcdVars?.[name];
+  const hasHeadNode = isOnHeadNode || groups.has('headnode') || hosts.has('headnode');
+  const usual = hasHeadNode ? 'bcm' : 'systemd';
+  const named = variable('etcd_platform') ?? (variable('quorate_folder') ? 'local' : usual);
+  const platform = PLATFORM_NAMES.find(name => name === named);
+  const listed = clustersInGroups(inventory).filter(({ group }) => groups.get(group)?.length);
+  if (platform === undefined || platform === 'bcm' || listed.length === 0) return undefined;
+  return listed.map(({ name, group, isDefault }) => ({
+    name: group === ETCD_GROUP ? ETCD_GROUP : name,
+    platform,
+    group,
+    access: { group },
+    isDefault: isDefault || listed.length === 1,
+  }));
 }
 
 const assumedCluster = (name: string, group: string): EtcdCluster => ({ ...bcmCluster(name, group), isAssumed: true });

@@ -8,6 +8,11 @@ export const clusterDescription = Type.Object({
   learners_overlay: Type.String(),
   data_dir: Type.String(),
   wal_dir: Type.String({ description: 'The `--wal-dir` among the options of the role; empty if there is none.' }),
+  data_dirs: Type.Record(Type.String(), Type.String(), { description: 'For every node: its data directory.' }),
+  wal_dirs: Type.Record(Type.String(), Type.String(), { description: 'For every node: its `wal_dir`.' }),
+  member_names: Type.Record(Type.String(), Type.String(), {
+    description: 'For every node: the name that its member has, or would get.',
+  }),
   certificate_dir: Type.String(),
   options: Type.Array(Type.String(), { description: 'The options that the role passes to etcd.' }),
   inputs: Type.String({

@@ -67,7 +67,8 @@ export class Connections {
   hostAt(nameOrAddress: string): string | undefined {
     const { hosts } = this.inventory;
     if (hosts.has(nameOrAddress)) return nameOrAddress;
-    return [...hosts.values()].find(host => host.address === nameOrAddress)?.name;
+    const listed = [...hosts.values()].find(host => host.address === nameOrAddress)?.name;
+    return listed ?? this.clusterCache.addresses.get(nameOrAddress);
   }
 
   /** Failed connections are not cached, so an unreachable host is tried again. */

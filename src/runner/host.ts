@@ -45,6 +45,8 @@ export interface ConnectionOptions {
   readonly folder?: { readonly host: string; readonly path: string };
   /** Absent: the task names no local files. */
   readonly files?: LocalFiles;
+  /** Set for the hosts that a module contacts besides that of its task. */
+  readonly isPeer?: true;
   /** Absent outside of tasks. */
   readonly ofTask?: TaskContext;
   progress(progress: Progress): void;
@@ -54,7 +56,7 @@ export interface ConnectionOptions {
 /** Read-only access to a host. There is no method that changes anything. */
 export function probeOf(name: string, connectionOptions: ConnectionOptions): Probe {
   const { connections, signal, ofTask } = connectionOptions;
-  const { vars } = connections.inventoryHost(name);
+  const { vars, etcdVars } = connections.inventoryHost(name);
   return {
     name,
     signal,
@@ -86,7 +88,7 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     ...(ofTask ? { taskHost: ofTask.host } : {}),
     localPath: path => ofTask?.localPath(path) ?? path,
     setting: variable => {
-      const value = name === ofTask?.host.name ? ofTask.variable(variable) : vars[variable];
+      const value = etcdVars?.[variable] ?? (name === ofTask?.host.name ? ofTask.variable(variable) : vars[variable]);
       return typeof value === 'string' ? value : undefined;
     },
   };
@@ -121,8 +123,11 @@ async function execute(name: string, connectionOptions: ConnectionOptions, job: 
 /** The connection; a signal also ends the wait for one, so that the `timeout` of a task holds for a host that does not answer. */
 export async function connectionTo(
   name: string,
-  { connections, login, signal }: ConnectionOptions,
+  { connections, login: given, signal, isPeer, ofTask }: ConnectionOptions,
 ): Promise<Connection> {
+  // The login of a task has the `ansible_become` of its own host only.
+  const asRoot = (isPeer || !ofTask) && connections.inventoryHost(name).becomesRoot;
+  const login = asRoot ? { become: { user: 'root', flags: ['-H'] }, ...given } : given;
   let stop = (): void => {};
   const stopped = new Promise<never>((_, reject) => {
     stop = () => reject(new Cancelled(`the connection to ${name} was no longer waited for`));
@@ -164,9 +169,10 @@ export function withoutTaskOptions({
 }
 
 function forPeers(connectionOptions: ConnectionOptions, options?: PeerOptions): ConnectionOptions {
-  if (!connectionOptions.login) return connectionOptions;
+  const ofPeers: ConnectionOptions = options ? connectionOptions : { ...connectionOptions, isPeer: true };
+  if (!connectionOptions.login) return ofPeers;
   const { become, ...login } = loginOfPeers(connectionOptions.login);
-  return { ...connectionOptions, login: { ...login, ...(become && !options ? { become } : {}) } };
+  return { ...ofPeers, login: { ...login, ...(become && !options ? { become } : {}) } };
 }
 
 const folderOn = (name: string, { folder }: ConnectionOptions): Pick<RunOptions, 'cwd'> =>

@@ -1,4 +1,5 @@
 import type { ClusterHosts, EtcdCluster } from '../core/cluster.ts';
+import { isSameRoute } from '../core/cluster.ts';
 import { Failure } from '../core/failure.ts';
 import type { ClusterAccess, MembershipView, Risk } from '../core/guard.ts';
 import type { Inventory } from '../core/inventory.ts';
@@ -32,7 +33,7 @@ export function clusterOn(host: string, site: Site): ClusterHosts | undefined {
 
 /** The cluster that an access leads to, with the hosts from which it can be read. */
 export function clusterAt(access: ClusterAccess, site: Site): ClusterHosts {
-  const named = clustersOf(site).find(cluster => cluster.access.module === access.module);
+  const named = clustersOf(site).find(cluster => isSameRoute(cluster.access, access));
   return { access, hosts: access.via ?? (named ?? ownCluster(site)).hosts };
 }
 

@@ -1,5 +1,12 @@
 import { realpath } from 'node:fs/promises';
-import { Argument, Command, CommanderError, InvalidArgumentError, Option } from '@commander-js/extra-typings';
+import {
+  Argument,
+  Command,
+  CommanderError,
+  type CommandUnknownOpts,
+  InvalidArgumentError,
+  Option,
+} from '@commander-js/extra-typings';
 import { execa } from 'execa';
 import { checkpoint, restore } from '../../lab/checkpoint.ts';
 import { faults, inflict, isFault, setProfile, setStandInFault } from '../../lab/faults.ts';
@@ -16,6 +23,7 @@ import { installMissing, labRequirements, requirementsProblem } from '../../lab/
 import { readSite } from '../../lab/site/traits.ts';
 import type { Profile } from '../../lab/standin/state.ts';
 import { type LabStatus, labStatus, statusText, unfinishedStatus } from '../../lab/status.ts';
+import { settingsForms } from '../../lab/systemd/installation.ts';
 import { down, up, withLabLock } from '../../lab/up.ts';
 import { checkWriter, foundText, startWriter, stopWriter, writtenText } from '../../lab/writing.ts';
 import { exit, type Io } from '../io.ts';
@@ -106,8 +114,22 @@ export function labProgram(io: Io, stop: AbortSignal) {
     )
     .option('--site <site>', "how the site differs from the article's: a seed such as 7, or traits: head-member,rhel7")
     .option('--kube-apiserver <path>', 'with --bcm 10 or 11: a real kube-apiserver to run, instead of a stand-in')
+    .addOption(
+      new Option('--platform <platform>', 'what starts etcd')
+        .choices(['bcm', 'systemd'] as const)
+        .default('bcm' as const),
+    )
+    .addOption(
+      new Option(
+        '--settings <form>',
+        'with --platform systemd: where etcd has its settings (default: environment)',
+      ).choices(settingsForms),
+    )
+    .option('--no-tls', 'with --platform systemd: etcd uses no certificates')
+    .option('--keep-failed', 'keep the hosts if the lab does not come up')
     .option('--install', 'install the Debian packages that are missing')
-    .action(async ({ etcd, headNodes, kubeApiserver, ...options }) => {
+    .action(async ({ etcd, headNodes, kubeApiserver, ...options }, command) => {
+      refuseOptionsOfOtherPlatform(options.platform, command);
       const missing = await requirements();
       const left = options.install ? await installMissing(machine, missing) : missing;
       if (left.length > 0) throw requirementsProblem(left);
@@ -118,6 +140,9 @@ export function labProgram(io: Io, stop: AbortSignal) {
         heads: headNodes === '2' ? 2 : 1,
         members: Number(options.members),
         scale,
+        ...(options.platform === 'systemd' && {
+          systemd: { settings: options.settings ?? 'environment', tls: options.tls },
+        }),
         site: options.site === undefined ? [] : readSite(options.site, releases[options.bcm]),
         ...(etcd === '3.5' ? { etcd } : {}),
         ...(kubeApiserver === undefined ? {} : { apiServerProgram: await programAt(kubeApiserver, options.bcm) }),
@@ -234,6 +259,19 @@ export function labProgram(io: Io, stop: AbortSignal) {
     });
 
   return { lab, code: () => code };
+}
+
+/** The options of `up` that only one platform has. */
+const PLATFORM_OPTIONS = {
+  bcm: ['--head-nodes', '--profile', '--realtime', '--scale', '--bcm', '--site', '--kube-apiserver'],
+  systemd: ['--settings', '--no-tls'],
+};
+
+function refuseOptionsOfOtherPlatform(platform: keyof typeof PLATFORM_OPTIONS, command: CommandUnknownOpts): void {
+  const other = platform === 'bcm' ? 'systemd' : 'bcm';
+  const given = command.options.filter(option => command.getOptionValueSource(option.attributeName()) === 'cli');
+  const wrong = given.find(({ long = '' }) => PLATFORM_OPTIONS[other].includes(long));
+  if (wrong) throw new LabProblem('usage', `${wrong.long} needs --platform ${other}`);
 }
 
 /** The absolute path of a kube-apiserver that the lab can run. */

@@ -3,11 +3,12 @@ import { hostname } from 'node:os';
 import { isAbsolute, join, posix } from 'node:path';
 import { type Diagnostic, hasErrors, type Outcome } from '../../core/diagnostic.ts';
 import type { Inventory } from '../../core/inventory.ts';
-import { emptyInventory, runsOnlyHere } from '../../language/inventory/localhost.ts';
+import { emptyInventory, runsOnlyHere, withLocalhost } from '../../language/inventory/localhost.ts';
 import { mergeVars } from '../../language/inventory/merge-vars.ts';
 import { varsBeside } from '../../language/inventory/vars-beside.ts';
 import { Findings } from '../../language/syntax/findings.ts';
 import type { EffectiveRole } from '../../platforms/bcm/devices.ts';
+import { clustersWithoutBcm } from '../../platforms/clusters.ts';
 import type { Io } from '../io.ts';
 import { whyDistrusted } from '../trust.ts';
 import { ansibleConfig } from './ansible-config.ts';
@@ -49,7 +50,8 @@ export async function loadInventory(io: Io, file: string | undefined, playbook?:
     if (strange.length > 0) return { diagnostics: strange };
     given.unshift(...besides.flatMap(folder => varsBeside(folder, 'inventory', folders, found)));
     const { value, diagnostics } = readInventories(sources, validators.inventory, given, machineOf(io));
-    return outcome(value, [...diagnostics, ...found.diagnostics]);
+    const located = value && (await withPlatform(io, value));
+    return outcome(located?.value, [...diagnostics, ...found.diagnostics, ...(located?.diagnostics ?? [])]);
   }
   const cmsh = await findCmsh(io);
   if (cmsh !== undefined) {
@@ -66,6 +68,14 @@ export async function loadInventory(io: Io, file: string | undefined, playbook?:
   return fault('invalid-inventory', 'there is no inventory, and this is not a head node, because it has no cmsh', {
     hint: 'name one with -i FILE, or run quorate on the head node',
   });
+}
+
+/** Without BCM, procedures run on this machine. No host is contacted. */
+async function withPlatform(io: Io, inventory: Inventory): Promise<Outcome<Inventory>> {
+  const { withEtcdVars } = await import('../../language/inventory/etcd-vars.ts');
+  const { value, diagnostics } = withEtcdVars(inventory, machineOf(io));
+  const clusters = value && clustersWithoutBcm(value, (await findCmsh(io)) !== undefined);
+  return outcome(clusters ? withLocalhost({ ...value, clusters }) : value, diagnostics);
 }
 
 function outcome(value: Inventory | undefined, diagnostics: readonly Diagnostic[]): Outcome<Inventory> {

@@ -36,8 +36,9 @@ export function accessOf({ cluster }: Pick<Probe, 'cluster'>, params: AccessPara
 /** The cluster of the site that an access leads to, with whichever version of its environment module. */
 export function clusterAt(
   { clusters }: Pick<Probe, 'clusters'>,
-  { module = '' }: ClusterAccess,
+  { module = '', group }: ClusterAccess,
 ): EtcdCluster | undefined {
+  if (group !== undefined) return clusters.find(({ access }) => access.group === group);
   return clusters.find(({ access }) => access.module !== undefined && `${module}/`.startsWith(`${access.module}/`));
 }
 

@@ -32,7 +32,8 @@ export async function askHost(probe: Probe, host: string, access: ClusterAccess)
 async function attemptOn(probe: Probe, host: string, access: ClusterAccess): Promise<Attempt> {
   try {
     const client = await openClient(otherHost(probe, host), access);
-    let why = 'it has no endpoint';
+    if (client.endpoints.length === 0) return { host, kind: 'no-client', why: 'it has no etcd', unreachable: false };
+    let why = '';
     let answers = false;
     for (const endpoint of client.endpoints) {
       const own = { ...client, endpoints: [endpoint] };

@@ -127,7 +127,7 @@ export async function runChange(
   try {
     const out = await otherHost(host, client.probe.name).run(argv, {
       timeoutMs: (CHANGE_TIMEOUT_S + 10) * 1000,
-      environment: WITHOUT_PROXY,
+      environment: { ...WITHOUT_PROXY, ...client.login },
     });
     if (out.code === 0) return { kind: 'done' };
     const why = lastLine(out.stderr);

@@ -6,6 +6,7 @@ import { MODULE_ENVIRONMENT, readCommand } from '../../host/read-command.ts';
 import type { Member } from '../model/cluster.ts';
 import { clusterAt, undecidedCluster } from './access.ts';
 import { nodeOf } from './find-member.ts';
+import { loginVariables, readHostAccess } from './host-access.ts';
 
 /** How etcdctl is called on one host: everything by flags, because a variable and its flag together are an error. */
 export interface Client {
@@ -14,6 +15,8 @@ export interface Client {
   /** With an environment module, the endpoint of the host's own member. */
   readonly endpoints: readonly string[];
   readonly tls: { readonly cacert?: string; readonly cert?: string; readonly key?: string };
+  /** The variables with the user and password, for every command of etcdctl that asks a member. */
+  readonly login?: Readonly<Record<string, string>>;
 }
 
 /**
@@ -21,14 +24,28 @@ export interface Client {
  * costs about 110 ms. Throws Failure `task-failed` where the module or etcdctl is not there, and what `read` throws.
  */
 export async function openClient(probe: Probe, access: ClusterAccess): Promise<Client> {
-  if (access.endpoints) {
-    const { endpoints, etcdctl = 'etcdctl' } = access;
-    return { probe, etcdctl, endpoints, tls: tlsOf(access) };
-  }
+  if (access.endpoints) return clientWith(probe, access);
+  if (access.group !== undefined) return await clientBySettings(probe, access);
   const { module } = access;
   if (module === undefined) throw undecidedCluster(probe);
   const environment = await probe.memo(`environment ${module}`, () => loadModule(probe, module));
   return fromEnvironment(probe, access, module, environment);
+}
+
+function clientWith(probe: Probe, access: ClusterAccess): Client {
+  const { endpoints = [], etcdctl = 'etcdctl' } = access;
+  const login = loginVariables(probe);
+  return { probe, etcdctl, endpoints, tls: tlsOf(access), ...(login && { login }) };
+}
+
+/** A host on which no etcd can be seen may still have an environment module for it. */
+async function clientBySettings(probe: Probe, access: ClusterAccess): Promise<Client> {
+  const own = clientWith(probe, { ...(await readHostAccess(probe)), ...access });
+  if (own.endpoints.length > 0 || probe.cluster.platform === 'local') return own;
+  const environment = await probe.memo('any environment', () =>
+    loadModule(probe, 'etcd').catch(error => void describeFailure(error)),
+  );
+  return environment ? fromEnvironment(probe, access, 'etcd', environment) : own;
 }
 
 async function loadModule(probe: Probe, module: string): Promise<ReadonlyMap<string, string>> {
@@ -111,7 +128,10 @@ export function readEtcdctl(
   const argv = etcdctlArgv(client, [...words, '--write-out=json'], { ...o, timeoutS });
   // etcdctl asks several endpoints in turn; it is ended where even that should have been over.
   return client.probe.read(
-    readCommand(argv, { timeoutMs: (timeoutS * Math.max(1, o.endpoints?.length ?? 1) + 10) * 1000 }),
+    readCommand(argv, {
+      environment: { ...client.login },
+      timeoutMs: (timeoutS * Math.max(1, o.endpoints?.length ?? 1) + 10) * 1000,
+    }),
   );
 }
 
@@ -138,7 +158,7 @@ export function rememberMembers(probe: Probe, access: ClusterAccess, members: re
   probe.clusterCache.members.set(cacheKey(access), hosts);
 }
 
-const cacheKey = ({ endpoints, module = '' }: ClusterAccess): string => endpoints?.join() ?? module;
+const cacheKey = ({ endpoints, group, module = '' }: ClusterAccess): string => endpoints?.join() ?? group ?? module;
 
 /** `probe` itself for its own name: a host that is not in an inventory can still be looked at from itself. */
 export function otherHost(probe: Host, host: string): Host;

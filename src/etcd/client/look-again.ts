@@ -41,7 +41,9 @@ async function askAll(client: Client, urls: readonly string[]): Promise<readonly
   const etcdctl = [client.etcdctl, ...tls, `--command-timeout=${TIMEOUT_S}s`, '--write-out=json'];
   const argv = ['sh', '-c', CLUSTER_LOOK, 'look', client.endpoints.join(','), urls.join(','), ...etcdctl];
   try {
-    const { stdout } = await client.probe.read(readCommand(argv, { timeoutMs: 10_000 }));
+    const { stdout } = await client.probe.read(
+      readCommand(argv, { environment: { ...client.login }, timeoutMs: 10_000 }),
+    );
     return stdout
       .split('\n')
       .flatMap(line => parseEtcdJson(line) ?? [])

@@ -1,5 +1,6 @@
 import type { ClusterAccess } from '../../core/guard.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
+import type { Client } from './client.ts';
 
 /** etcdctl and how it reaches the cluster, as it is typed; with an environment module, its name alone. */
 export function etcdctlWord(access: ClusterAccess): string {
@@ -23,8 +24,14 @@ export function withModule({ module }: ClusterAccess, line: string): string {
 }
 
 /** The same from any other machine, as one line. Holds only what is quoted or needs no quotes. */
-export function etcdctlOverSsh(host: string, access: ClusterAccess, words: string): string {
-  const line = etcdctlLine(access, words);
+export function etcdctlOverSsh(client: Client, access: ClusterAccess, words: string): string {
+  const {
+    probe: { name: host },
+    endpoints,
+    etcdctl,
+    tls,
+  } = client;
+  const line = etcdctlLine(access.group === undefined ? access : { endpoints, etcdctl, ...tls }, words);
   // Two levels of quotes are easier to read than the escapes that any text would need.
   const isPlain = !/['"$`\\!]/.test(line);
   return isPlain

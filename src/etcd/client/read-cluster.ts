@@ -10,6 +10,8 @@ import { type Answering, type Attempt, askHost, firstAnswer, settleWithin } from
 import { applyAssumedChanges } from './assumed.ts';
 import type { Client } from './client.ts';
 import { etcdctlHosts, otherHost, rememberMembers } from './client.ts';
+import { nodeOf } from './find-member.ts';
+import { learnAddresses } from './host-access.ts';
 import { lookAgain } from './look-again.ts';
 import { type Answer, listMembers, readAlarms, readHealth, readStatus } from './reads.ts';
 
@@ -152,6 +154,7 @@ export async function readThrough(
     linearizable ? readAlarms(client) : { value: [] },
     others,
   ]);
+  if (access.group !== undefined) await locateMembers(client, access, members);
   rememberMembers(probe, access, members);
   probe.clusterCache.clusterIds.set(JSON.stringify(access), clusterId);
   const leaderId = agreedLeader(observed, members);
@@ -163,6 +166,24 @@ export async function readThrough(
     linearizable,
   };
   return { client, cluster };
+}
+
+/** How long hosts are waited for to tell the address of their etcd. */
+const LOCATE_MS = 3000;
+
+/** Once in a run, and only if the inventory does not have the address of each member. */
+async function locateMembers({ probe }: Client, access: ClusterAccess, members: readonly Member[]): Promise<void> {
+  const isLocated = () => members.every(member => nodeOf(probe, member) !== undefined);
+  if (isLocated()) return;
+  await probe.memo(`addresses of ${access.group}`, async () => {
+    const hosts = etcdctlHosts(probe, access);
+    await learnAddresses(
+      probe,
+      hosts.map(host => otherHost(probe, host)),
+    );
+    if (!isLocated())
+      await settleWithin(LOCATE_MS, new Map(hosts.map(host => [host, askHost(probe, host, access)])), hosts, probe);
+  });
 }
 
 function noteHealth({ clock, clusterCache }: Probe, cluster: Cluster): void {
@@ -289,6 +310,8 @@ function noneAnswers(attempts: readonly Attempt[], hint: string): Failure {
 
 function whereToAsk(probe: Probe, access: ClusterAccess): string {
   const [first] = etcdctlHosts(probe, access);
+  if (access.group !== undefined)
+    return `list the hosts of the members in the group ${access.group}; the inventory variables etcdctl_path and etcdctl_endpoints replace what is discovered`;
   if (!access.via && !access.endpoints && probe.group('etcd').length === 0)
     return `only ${first} was asked: name the nodes of etcd as the group etcd in the inventory, or in via`;
   return `see what there is: ssh ${first} bash -lc 'module avail etcd'; or give endpoints, cacert, cert and key`;

@@ -51,7 +51,8 @@ export function parseSettings(output: string, unit = 'etcd'): HostSettings | und
 
   const name = unit.replace(/\.service$/, '');
   const specifiers = { H: text('hostname') ?? '', n: `${name}.service`, N: name, p: name };
-  const service = writtenService(new Map([...unitFiles, ...orderDropIns(texts('drop-in'))]), specifiers);
+  const units = new Map([...unitFiles, ...orderDropIns(texts('drop-in'))]);
+  const service = writtenService(units, specifiers);
   const written = service.command.length > 0 ? launchOf(service, texts('environment-file')) : undefined;
   const loaded =
     load === 'loaded' ? withFiles(launchOf(loadedService(properties), texts('environment-file')), written) : written;
@@ -61,6 +62,11 @@ export function parseSettings(output: string, unit = 'etcd'): HostSettings | und
     running: running && resolve(withFiles(running, written)),
     nextStart: loaded && resolve(loaded),
     afterReload: written && resolve(written),
+    files: [
+      ...[...units.keys()].map(path => ({ kind: 'unit', path }) as const),
+      ...[...texts('environment-file').keys()].map(path => ({ kind: 'environment', path }) as const),
+      ...[...texts('config-file').keys()].map(path => ({ kind: 'config', path }) as const),
+    ],
     unreadable: [...texts('unreadable').keys()],
   };
 }

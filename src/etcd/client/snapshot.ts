@@ -77,7 +77,7 @@ export async function saveSnapshot(
       : ['bash', '-c', COPY_DATABASE, 'bash', o.from.database];
   const out = await host.run(['sh', '-c', SAVE_SNAPSHOT, 'sh', directory, o.name, ...save], {
     timeoutMs: SAVE_TIMEOUT_MS,
-    environment: WITHOUT_PROXY,
+    environment: { ...WITHOUT_PROXY, ...client.login },
   });
   const [sums = '', path = ''] = out.stdout.split('\n');
   if (out.code !== 0)

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { accessTo, namesCluster } from '../../core/cluster.ts';
+import { accessTo, isSameRoute, namesCluster } from '../../core/cluster.ts';
 import { Failure } from '../../core/failure.ts';
 import type { ClusterAccess, Refusal, Risk, ServiceRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
@@ -33,7 +33,7 @@ export async function locate(risk: Risk, probe: Probe): Promise<readonly Risk[]>
 async function accessOn(host: string, given: ClusterAccess, probe: Probe): Promise<ClusterAccess> {
   if (given.via?.includes(host) || seenHosts(probe, given).includes(host)) return given;
   const listed = probe.clusters.findLast(({ group }) => probe.group(group).includes(host));
-  const isOther = listed !== undefined && listed.access.module !== given.module && !given.endpoints;
+  const isOther = listed !== undefined && !isSameRoute(listed.access, given) && !given.endpoints;
   if (isOther && (await mayHaveModule(host, listed.access, probe))) return listed.access;
   if (etcdctlHosts(probe, given).includes(host)) return given;
   const running = (await settingsOn(host, probe))?.running;

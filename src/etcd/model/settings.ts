@@ -58,6 +58,8 @@ export interface HostSettings {
   readonly nextStart: EtcdSettings | undefined;
   /** The same after `systemctl daemon-reload`, which BCM or a reboot may do at any time. */
   readonly afterReload: EtcdSettings | undefined;
+  /** The unit file, its drop-ins in systemd's order, and the files of settings that they name. */
+  readonly files: readonly { readonly kind: 'unit' | 'environment' | 'config'; readonly path: string }[];
   /** Files that may hold settings and that the user may not read. */
   readonly unreadable: readonly string[];
 }

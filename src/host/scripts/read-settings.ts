@@ -22,8 +22,8 @@ units=$(
     for path in "$folder/$unit.service.d"/*.conf "$folder"/service.d/*.conf; do [ -e "$path" ] && file drop-in "$path"; done
   done
 
-  # The unit's own process, else any etcd that uses the network of this host.
-  for pid in $(property MainPID) $(grep -lsx etcd /proc/[0-9]*/comm | cut -d/ -f3); do
+  # The unit's own process, else any etcd that uses the network of this host. Hosts that are folders share theirs.
+  for pid in $(property MainPID) $([ -n "$QUORATE_FOLDER" ] || grep -lsx etcd /proc/[0-9]*/comm | cut -d/ -f3); do
     grep -qsx etcd "/proc/$pid/comm" || continue
     [ "$pid" = "$(property MainPID)" ] || [ "$(readlink "/proc/$pid/ns/net")" = "$(readlink /proc/self/ns/net)" ] || continue
     tr '\0' '\n' <"/proc/$pid/cmdline" | section arguments "$pid"

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
-import { Agent, request } from 'node:https';
+import { Agent, request } from 'node:http';
+import { Agent as TlsAgent, request as tlsRequest } from 'node:https';
 import { after } from '../../core/timer.ts';
 
 /** What came of a request: `answer` from etcd, `refused` where it certainly was not done, else `unknown`. */
@@ -14,10 +15,13 @@ export interface Gateway {
   close(): void;
 }
 
-/** A gateway over HTTPS; the paths of the authority's certificate, and of the client's and its key. */
-export async function openGateway(paths: { ca: string; cert: string; key: string }): Promise<Gateway> {
-  const [ca, cert, key] = await Promise.all([paths.ca, paths.cert, paths.key].map(path => readFile(path)));
-  const agent = new Agent({ keepAlive: true, maxSockets: 64, ca, cert, key });
+/** With TLS, it takes the paths of the authority's certificate, and of the client's and its key. */
+export async function openGateway(paths: { ca: string; cert: string; key: string } | undefined): Promise<Gateway> {
+  const [ca, cert, key] = await Promise.all(
+    (paths ? [paths.ca, paths.cert, paths.key] : []).map(path => readFile(path)),
+  );
+  const options = { keepAlive: true, maxSockets: 64 };
+  const agent = paths ? new TlsAgent({ ...options, ca, cert, key }) : new Agent(options);
   return {
     post: (endpoint, path, body, timeoutMs) => post(agent, new URL(path, endpoint), JSON.stringify(body), timeoutMs),
     close: () => agent.destroy(),
@@ -30,20 +34,25 @@ function post(agent: Agent, url: URL, body: string, timeoutMs: number): Promise<
     let connected = false;
     const lost = (why: string) => resolve({ kind: connected ? 'unknown' : 'refused', why });
     const headers = { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) };
-    const outgoing = request(url, { method: 'POST', agent, headers }, incoming => {
-      const parts: Buffer[] = [];
-      incoming.on('data', part => parts.push(part));
-      incoming.on('error', error => lost(error.message));
-      incoming.on('end', () => {
-        const text = Buffer.concat(parts).toString();
-        // An error of etcd's may come from a request that is still under way in it, such as a time-out.
-        if (incoming.statusCode !== 200) lost(`${incoming.statusCode} ${text.slice(0, 200)}`);
-        else resolve(parsed(text));
-      });
-    });
+    const outgoing = (url.protocol === 'https:' ? tlsRequest : request)(
+      url,
+      { method: 'POST', agent, headers },
+      incoming => {
+        const parts: Buffer[] = [];
+        incoming.on('data', part => parts.push(part));
+        incoming.on('error', error => lost(error.message));
+        incoming.on('end', () => {
+          const text = Buffer.concat(parts).toString();
+          // An error of etcd's may come from a request that is still under way in it, such as a time-out.
+          if (incoming.statusCode !== 200) lost(`${incoming.statusCode} ${text.slice(0, 200)}`);
+          else resolve(parsed(text));
+        });
+      },
+    );
     const answered = after(timeoutMs, () => outgoing.destroy(new Error(`no answer within ${timeoutMs} ms`)));
     outgoing.on('socket', socket => {
-      if (socket.connecting) socket.once('secureConnect', () => (connected = true));
+      if (socket.connecting)
+        socket.once(url.protocol === 'https:' ? 'secureConnect' : 'connect', () => (connected = true));
       else connected = true;
     });
     outgoing.on('error', error => lost(error.message));

@@ -25,7 +25,7 @@ export function connectionVarsOf(
     if (!entry) continue;
     const wrong = (message: string, hint: string) =>
       found.error('invalid-inventory', entry.value.span, message, { hint });
-    const value = rendered(name, host, hostVars, machine, wrong);
+    const value = renderHostVar(name, host, hostVars, machine, wrong);
     // What a lookup finds is not known to lint.
     if (value === undefined || value instanceof Unknown) continue;
     const read = readConnectionVar(name, value);
@@ -43,7 +43,8 @@ export function connectionVarsOf(
   return reached;
 }
 
-function rendered(
+/** A variable of a host, as far as the inventory tells it. */
+export function renderHostVar(
   name: string,
   host: string,
   { values, templates }: HostVars,

@@ -85,6 +85,8 @@ function matchOne(part: string, inventory: Inventory): readonly string[] {
   const group = groups.get(part);
   if (group) return group;
   if (hosts.has(part)) return [part];
+  // Procedures run on the head node. Other platforms than BCM have none, and use this machine.
+  if (part === 'headnode' && inventory.clusters?.some(({ platform }) => platform !== 'bcm')) return ['localhost'];
   if (part.startsWith('~')) return matchedBy(startingWith(part.slice(1)), inventory);
   const [, base = '', index = ''] = /^(.+)\[(-?\d+|\d+[:-]\d*)\]$/.exec(part) ?? [];
   // A host's name with brackets is a range: only of several hosts can some be chosen.

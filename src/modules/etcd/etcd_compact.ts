@@ -76,7 +76,7 @@ export const etcdCompact = converge<typeof params, typeof returns, History>({
     host.progress({ text: `compacting the history before revision ${revision}` });
     const out = await otherHost(host, client.probe.name).run(argv, {
       timeoutMs: (TIMEOUT_S + 10) * 1000,
-      environment: WITHOUT_PROXY,
+      environment: { ...WITHOUT_PROXY, ...client.login },
     });
     if (out.code === 0 || /has been compacted/.test(out.stderr)) return undefined;
     if (/timed out|deadline exceeded/.test(out.stderr))

@@ -82,7 +82,7 @@ export const etcdDefragment = converge<typeof params, typeof returns, MemberData
     host.progress({ text: `${p.member} rewrites its database of ${inMib(size)}` });
     const out = await otherHost(host, client.probe.name).run(argv, {
       timeoutMs: (TIMEOUT_S + 10) * 1000,
-      environment: WITHOUT_PROXY,
+      environment: { ...WITHOUT_PROXY, ...client.login },
     });
     if (out.code === 0) return { size_before: size };
     const why = lastLine(`${out.stdout}\n${out.stderr}`);

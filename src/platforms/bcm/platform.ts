@@ -84,13 +84,17 @@ async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Prom
   const nodesBy = (name: string, now: readonly string[]) =>
     assumed.has(name) ? (assumed.get(name)?.nodes ?? []) : now;
   const joiningNodes = nodesBy(learners, joining);
+  const [dataDir, walDir] = [given.data_dir || role.dataDir, parseOptions(role.options).get('wal-dir') ?? ''];
   return {
     etcd_cluster: given.etcd_cluster,
     platform: 'bcm',
     overlay,
     learners_overlay: learners,
-    data_dir: given.data_dir || role.dataDir,
-    wal_dir: parseOptions(role.options).get('wal-dir') ?? '',
+    data_dir: dataDir,
+    wal_dir: walDir,
+    data_dirs: Object.fromEntries(devices.map(({ name }) => [name, dataDir])),
+    wal_dirs: Object.fromEntries(devices.map(({ name }) => [name, walDir])),
+    member_names: Object.fromEntries(devices.map(({ name }) => [name, name])),
     certificate_dir: given.certificate_dir || (role.certificate ? posix.dirname(role.certificate) : CERTIFICATE_DIR),
     options: [...role.options],
     inputs: inputsOf(cluster, given),

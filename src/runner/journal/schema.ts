@@ -85,6 +85,7 @@ const quorumStatus = object(
 );
 const access = Type.Object({
   module: optional(Type.String()),
+  group: optional(Type.String()),
   endpoints: optional(texts),
   cacert: optional(Type.String()),
   cert: optional(Type.String()),

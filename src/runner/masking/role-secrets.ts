@@ -35,7 +35,11 @@ export function secretsOfPlan({ plays }: Plan, inventory: Inventory): readonly J
     ...writtenPasswords(play),
     ...(mayHaveSecrets(play) ? play.hosts.flatMap(host => secretsOnHost(play, host, inventory)) : []),
   ]);
-  return [...ofPlays, ...new Set([...inventory.hosts.values()].flatMap(host => host.becomePassword ?? []))];
+  const passwords = [...inventory.hosts.values()].flatMap(host => [
+    host.becomePassword,
+    host.etcdVars?.etcdctl_password,
+  ]);
+  return [...ofPlays, ...new Set(passwords.filter(password => password !== undefined))];
 }
 
 const PASSWORD_NAMES = Object.keys(connectionVarNames).filter(name => connectionVarNames[name] === 'becomePassword');

@@ -129,7 +129,7 @@ export function runEtcdctl(host: Host, client: Client, words: readonly string[],
   const argv = etcdctlArgv(client, words, { timeoutS: TIMEOUT_S });
   const options = {
     timeoutMs: (TIMEOUT_S + 5) * 1000,
-    environment: WITHOUT_PROXY,
+    environment: { ...WITHOUT_PROXY, ...client.login },
     ...(input === undefined ? {} : { input }),
   };
   return otherHost(host, client.probe.name).run(argv, options);

@@ -81,7 +81,7 @@ export async function observeLocks(
   access: ClusterAccess,
 ): Promise<{ readonly locks: readonly ObservedLock[]; readonly broken?: BrokenLock }> {
   const { entry, roles } = await readLocks(client);
-  const typed = (words: string) => etcdctlOverSsh(client.probe.name, access, words);
+  const typed = (words: string) => etcdctlOverSsh(client, access, words);
   const kept = roles.map(({ role, holder }) => ({ ...holder, remove: typed(`role delete ${role}`) }));
   if (!entry || entry.holder) return { locks: [...(entry?.holder ? [entry.holder] : []), ...kept] };
   const expiresS = await readTtl(client, entry.lease);
@@ -202,14 +202,14 @@ async function freeLocks(client: Client, clusterId: string, owner: LockOwner, ac
     cluster !== clusterId || run === owner.run || owner.isDead(process);
   const locks = await readLocks(client);
   const { entry, roles } = locks;
-  if (entry && !entry.holder) throw notALock(etcdctlOverSsh(client.probe.name, access, `del ${LOCK_KEY}`));
+  if (entry && !entry.holder) throw notALock(etcdctlOverSsh(client, access, `del ${LOCK_KEY}`));
   if (entry?.holder && !isFree(entry.holder)) {
     const ttlS = await readTtl(client, entry.lease);
     throw locked(entry.holder, ttlS === undefined ? '' : `; if that run is dead, its lock goes in ${ttlS} s`);
   }
   const role = roles.find(({ holder }) => !isFree(holder));
   if (role) {
-    const remove = etcdctlOverSsh(client.probe.name, access, `role delete ${role.role}`);
+    const remove = etcdctlOverSsh(client, access, `role delete ${role.role}`);
     throw locked(role.holder, `; if that run is dead, remove its lock: ${remove}`);
   }
   return locks;

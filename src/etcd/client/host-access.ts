@@ -1,0 +1,98 @@
+// How a host without an environment module reaches its own member: as the settings of its etcd say, unless the inventory knows better.
+import { posix } from 'node:path';
+import type { ClusterAccess } from '../../core/cluster.ts';
+import { Failure } from '../../core/failure.ts';
+import type { ClusterCache, Probe } from '../../core/host.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { type EtcdSettings, effectiveSettings } from '../model/settings.ts';
+import { readSettings } from './read-settings.ts';
+
+/** Endpoints are empty on a host that has no etcd. */
+export type HostAccess = Omit<ClusterAccess, 'via' | 'module' | 'group'> & { readonly endpoints: readonly string[] };
+
+/** By host. Only what a running etcd has told is kept: any other host may get its settings later in the run. */
+const known = new WeakMap<ClusterCache, Map<string, HostAccess>>();
+
+/** Throws Failure `task-failed` if the user may not read the settings of etcd, and what `read` throws. */
+export async function readHostAccess(probe: Probe): Promise<HostAccess> {
+  const cache = known.get(probe.clusterCache) ?? new Map<string, HostAccess>();
+  known.set(probe.clusterCache, cache);
+  const cached = cache.get(probe.name);
+  if (cached) return cached;
+  const given = givenByInventory(probe);
+  const host = await readSettings(probe);
+  if (host.unreadable.length > 0 && !given.endpoints) throw notPermitted(probe.name, host.unreadable);
+  const settings = effectiveSettings(host);
+  for (const url of settings?.peerUrls ?? []) noteAddress(probe, URL.parse(url)?.hostname ?? '');
+  const etcdctl = given.etcdctl ?? (await etcdctlBeside(probe, settings?.program));
+  const access = {
+    endpoints: settings?.clientUrls ?? [],
+    ...(settings && certificatesOf(settings)),
+    ...given,
+    etcdctl,
+  };
+  if (host.running) cache.set(probe.name, access);
+  return access;
+}
+
+export function notPermitted(host: string, files: readonly string[]): Failure {
+  return new Failure('task-failed', `${host}: the user may not read the settings of etcd in ${files.join(', ')}`, {
+    hint: 'log in as root, or set ansible_become=true for the hosts of etcd in the inventory',
+  });
+}
+
+function givenByInventory(probe: Probe): Partial<HostAccess> {
+  const [endpoints, cacert, cert, key, etcdctl] = ['endpoints', 'cacert', 'cert', 'key', 'path'].map(name =>
+    probe.setting(`etcdctl_${name}`),
+  );
+  return {
+    ...(endpoints && { endpoints: endpoints.split(',') }),
+    ...(cacert && { cacert }),
+    ...(cert && { cert }),
+    ...(key && { key }),
+    ...(etcdctl && { etcdctl }),
+  };
+}
+
+/** The variables that give etcdctl a user. A flag would show the password to everybody on the host. */
+export function loginVariables(probe: Probe): Readonly<Record<string, string>> | undefined {
+  const password = probe.setting('etcdctl_password');
+  if (password === undefined) return undefined;
+  return { ETCDCTL_USER: probe.setting('etcdctl_user') ?? 'root', ETCDCTL_PASSWORD: password };
+}
+
+/** The certificate for peers is certain to be valid for a client, and serves if clients have the same authority. */
+function certificatesOf({
+  clientUrls,
+  serverCertificate: server,
+  peerCertificate: peer,
+}: EtcdSettings): Partial<HostAccess> {
+  if (!clientUrls.some(url => url.startsWith('https:'))) return {};
+  const { cert, key } = peer.cert && peer.authority === server.authority ? peer : server;
+  const cacert = server.authority ?? peer.authority;
+  return { ...(cacert && { cacert }), ...(cert && key && { cert, key }) };
+}
+
+async function etcdctlBeside(probe: Probe, program: string | undefined): Promise<string> {
+  if (!program?.startsWith('/')) return 'etcdctl';
+  const path = posix.join(posix.dirname(program), 'etcdctl');
+  return (await probe.read(readCommand(['test', '-x', path]))).code === 0 ? path : 'etcdctl';
+}
+
+function noteAddress({ name, clusterCache }: Probe, address: string): void {
+  if (!['', 'localhost', '127.0.0.1', '[::1]'].includes(address)) clusterCache.addresses.set(address, name);
+}
+
+/**
+ * Finds out which of `hosts` have the addresses in the members' URLs, for an inventory that has only their names. A host that is off is
+ * known by what its name resolves to on `client`, which answers.
+ */
+export async function learnAddresses(client: Probe, hosts: readonly Probe[]): Promise<void> {
+  const resolve = async (host: Probe): Promise<void> => {
+    const name = host.setting('ansible_host') ?? host.name;
+    const out = await client.read(readCommand(['getent', 'ahosts', '--', name], { timeoutMs: 10_000 }));
+    for (const [address = ''] of out.stdout.split('\n').map(line => line.split(/\s/, 1)))
+      if (!address.startsWith('127.') && !client.clusterCache.addresses.has(address)) noteAddress(host, address);
+  };
+  await Promise.all(hosts.map(resolve));
+}

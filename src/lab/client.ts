@@ -1,0 +1,22 @@
+// How the lab's own clients reach its etcd.
+import { etcdConfigDirectory } from './image/files.ts';
+import { type HostName, isHeadNode } from './names.ts';
+import type { LabRecord } from './record.ts';
+import { etcdClusterOf } from './site/traits.ts';
+import { clientCertificate } from './standin/cmdaemon/environment-module.ts';
+import { AUTHORITY, certificateOf } from './systemd/installation.ts';
+
+export function clientUrlOf({ systemd, etcdPorts }: LabRecord, { ip }: HostName): string {
+  return `${systemd?.tls === false ? 'http' : 'https'}://${ip}:${etcdPorts.client}`;
+}
+
+/** The options of etcdctl, and of the writer, for a client on `host`. */
+export function tlsOptions({ systemd, site }: LabRecord, host: HostName): readonly string[] {
+  if (systemd) {
+    const { cert, key } = certificateOf(isHeadNode(host) ? 'admin' : 'member', host.name);
+    return systemd.tls ? [`--cacert=${AUTHORITY.cert}`, `--cert=${cert}`, `--key=${key}`] : [];
+  }
+  const cluster = etcdClusterOf(site);
+  const client = clientCertificate(cluster);
+  return [`--cacert=${etcdConfigDirectory}/etcdca-${cluster}.pem`, `--cert=${client}.pem`, `--key=${client}.key`];
+}

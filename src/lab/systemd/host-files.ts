@@ -1,0 +1,38 @@
+// What the disk of a host has before any member is installed.
+import { mkdir } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { CURRENT_ETCD } from '../image/files.ts';
+import { type Machine, must } from '../machine.ts';
+import { type HostName, isHeadNode } from '../names.ts';
+import type { HostFile } from '../provision.ts';
+import { OWN_UNIT, type SystemdInstallation } from './installation.ts';
+
+/** etcd's programs, and on the head node an inventory. */
+export function systemdHostFiles(host: HostName, hosts: readonly HostName[]): HostFile[] {
+  const programs = ['etcd', 'etcdctl', 'etcdutl'].map(name => ({
+    path: `/usr/bin/${name}`,
+    linkTo: `${CURRENT_ETCD}/bin/${name}`,
+  }));
+  if (!isHeadNode(host)) return programs;
+  const nodes = hosts.filter(one => !isHeadNode(one)).map(({ name, ip }) => `${name} ansible_host=${ip}\n`);
+  return [
+    ...programs,
+    { path: '/etc/ansible/ansible.cfg', text: '[defaults]\ninventory = /etc/ansible/hosts\n' },
+    { path: '/etc/ansible/hosts', text: `[etcd]\n${nodes.join('')}` },
+  ];
+}
+
+/** Hides the image's mask of the unit on the disk of a host that is off, and Debian's unit unless the installation uses it. */
+export async function hideImageUnits(
+  machine: Machine,
+  { settings }: SystemdInstallation,
+  upper: string,
+): Promise<void> {
+  const packaged = ['/usr/lib/systemd/system/etcd.service', '/etc/init.d/etcd'];
+  for (const unit of settings === 'file' ? [OWN_UNIT] : [OWN_UNIT, ...packaged]) {
+    const path = join(upper, unit);
+    await mkdir(dirname(path), { recursive: true });
+    // To overlayfs, this device is a deleted file.
+    await must(machine, ['mknod', path, 'c', '0', '0']);
+  }
+}

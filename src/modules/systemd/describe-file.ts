@@ -1,0 +1,28 @@
+import { diffArrays } from 'diff';
+import type { Change } from '../../core/module.ts';
+
+interface Comparison {
+  /** The text that the host has now. */
+  readonly present: string | undefined;
+  /** The file of another member from which it is derived. */
+  readonly from: { readonly host: string; readonly text: string } | undefined;
+  readonly withTexts: boolean;
+}
+
+/** A file that is to be written, as the lines in which it differs from its original, or else from what is there. */
+export function describeFile(
+  { path, text }: { readonly path: string; readonly text: string },
+  { present, from, withTexts }: Comparison,
+): readonly Change[] {
+  const parts = diffArrays(linesOf(from?.text ?? present ?? ''), linesOf(text));
+  const lines = parts.flatMap(({ added, removed, value }) =>
+    added || removed ? value.map(line => ({ what: `${added ? '+' : '-'} ${line}` })) : [],
+  );
+  const like = lines.length > 0 ? `as on ${from?.host}, except` : `as on ${from?.host}`;
+  const texts = { before: linesOf(present ?? '').join('\n'), after: linesOf(text).join('\n') };
+  return [{ what: path, after: from ? like : 'edited', ...(withTexts && { texts }) }, ...lines];
+}
+
+/** Changes are journalled, and an environment file may hold the password of etcdctl. */
+const linesOf = (text: string): string[] =>
+  text.split('\n').map(line => (/password|secret|ETCDCTL_USER/i.test(line) ? '(a line with a secret)' : line.trim()));

@@ -1,0 +1,216 @@
+import { Failure } from '../../core/failure.ts';
+import { noRisks } from '../../core/guard.ts';
+import type { Probe } from '../../core/host.ts';
+import { type Change, converge } from '../../core/module.ts';
+import { Type } from '../../core/schema.ts';
+import { certificateFault, expiresWithin, readCertificate } from '../../diagnosis/certificate.ts';
+import { otherHost } from '../../etcd/client/client.ts';
+import type { EtcdSettings } from '../../etcd/model/settings.ts';
+import {
+  type Authority,
+  authorityPlaces,
+  type CertificateRequest,
+  certificatesIn,
+  findAuthority,
+  putInPlaceArgv,
+  readPublicKey,
+  requestArgv,
+  requestLike,
+  signArgv,
+} from '../../platforms/systemd/authority.ts';
+import { installArgv } from '../../platforms/systemd/install-file.ts';
+import { type FileAccess, readAccess, readText } from '../../platforms/systemd/read-host.ts';
+import { hostOfUrl, rename, renamingOf, urlHosts } from '../../platforms/systemd/renaming.ts';
+import { findTemplate, type PlannedUnit, planUnit } from '../../platforms/systemd/survey.ts';
+import { settingsOf, userOf } from '../../platforms/systemd/unit-files.ts';
+import { runChecked } from '../run-checked.ts';
+
+const params = Type.Object(
+  {
+    days: Type.Integer({
+      default: 0,
+      minimum: 0,
+      description: 'Also replace a certificate that expires within this number of days.',
+    }),
+  },
+  { additionalProperties: false },
+);
+
+const returns = Type.Object({
+  certificates: Type.Array(Type.String(), { description: 'The certificates of the member; empty without TLS.' }),
+});
+
+type Use = 'peerCertificate' | 'serverCertificate';
+
+/** A certificate that etcd is to present, and the hosts in the URLs at which it does. */
+interface Pair {
+  readonly use: Use;
+  readonly cert: string;
+  readonly key: string;
+  readonly authorityFile: string | undefined;
+  readonly hosts: readonly string[];
+}
+
+/** A pair that is missing or would be refused. */
+interface Faulty extends Pair {
+  readonly fault: string;
+  readonly trusted: string;
+  readonly request: CertificateRequest;
+  readonly keyAccess: FileAccess;
+}
+
+interface State {
+  /** The certificates of authorities that the host lacks, by path. */
+  readonly trusted: ReadonlyMap<string, string>;
+  readonly issues: readonly (Faulty & { readonly authority: Authority })[];
+  readonly owner: string;
+}
+
+export const etcdIssueCertificates = converge<typeof params, typeof returns, State>({
+  name: 'etcd_issue_certificates',
+  summary: 'Issues the certificates that an etcd member lacks, or that others would refuse.',
+  description: [
+    'Runs on the host of the member, with the paths in its settings, or in those that `etcd_unit` would give it. The new key is made there, and the',
+    'request is signed where the key of the authority is; neither key moves. Subject, further names, lifetime and kind of key follow the old',
+    "certificate, or another member's. Replaced files are kept as `FILE.~N~`. etcd uses a new certificate without a restart.",
+    '',
+    'The key of the authority `ca.pem` is looked for as `ca-key.pem` and `ca.key` beside it, on this machine and on the hosts of the cluster. The',
+    'inventory variables `etcd_ca_host` and `etcd_ca_key` name another place. Without the key, the task fails and names the files to provide.',
+  ].join('\n'),
+  params,
+  returns,
+  examples: [
+    {
+      title: 'Renew what expires within a month',
+      yaml: ['- etcd_issue_certificates:', '    days: 30', '  delegate_to: node002'].join('\n'),
+    },
+  ],
+  guarded: false,
+  ofHost: true,
+  async observe(probe, { days }) {
+    const planned = await planUnit(probe);
+    const pairs = pairsOf(settingsOf(planned.unit));
+    const trusted = await missingAuthorities(planned);
+    const faulty = (await Promise.all(pairs.map(pair => examine(planned, pair, { trusted, days })))).flat();
+    const issues = await withAuthorities(probe, faulty);
+    const changes: readonly Change[] = [
+      ...[...trusted.keys()].map(path => ({ what: path, before: 'absent', after: 'copied from another member' })),
+      ...issues.map(({ cert, fault, request, authority }) => ({
+        what: `${cert} ${fault}`,
+        after: `issued for ${request.names.join(', ')} with ${authority.key} on ${authority.host}`,
+      })),
+    ];
+    const state = { trusted, issues, owner: planned.unit.files[0]?.owner ?? 'root' };
+    const result = { certificates: pairs.map(({ cert }) => cert) };
+    return changes.length === 0
+      ? { kind: 'same', state, result }
+      : { kind: 'differs', state, changes, foreseen: result };
+  },
+  risks: noRisks,
+  async apply(host, _given, { trusted, issues, owner }) {
+    for (const [path, input] of trusted) await runChecked(host, installArgv(path, { mode: '644', owner }), { input });
+    for (const { cert, key, request, authority, keyAccess } of issues) {
+      const input = await runChecked(host, requestArgv(key, request));
+      const certificate = await runChecked(otherHost(host, authority.host), signArgv(authority, request), { input });
+      await runChecked(host, putInPlaceArgv(cert, key, keyAccess), { input: certificate });
+    }
+    return undefined;
+  },
+  settleMs: () => 0,
+});
+
+/** One pair if peers and clients get the same certificate. */
+function pairsOf(settings: EtcdSettings): readonly Pair[] {
+  const urls = { peerCertificate: settings.peerUrls, serverCertificate: settings.clientUrls };
+  const pairs = (['peerCertificate', 'serverCertificate'] as const).flatMap(use => {
+    const { cert, key, authority } = settings[use];
+    return cert && key ? [{ use, cert, key, authorityFile: authority, hosts: urls[use].map(hostOfUrl) }] : [];
+  });
+  return [...Map.groupBy(pairs, ({ cert }) => cert).values()].flatMap(([first, second]) =>
+    first ? [{ ...first, hosts: [...new Set([...first.hosts, ...(second?.hosts ?? [])])] }] : [],
+  );
+}
+
+async function missingAuthorities({ host: { probe }, unit }: PlannedUnit): Promise<ReadonlyMap<string, string>> {
+  const missing = new Map<string, string>();
+  for (const use of ['peerCertificate', 'serverCertificate'] as const) {
+    const path = settingsOf(unit)[use].authority;
+    if (path === undefined || missing.has(path) || (await readAccess(probe, path))) continue;
+    const template = await findTemplate(probe);
+    const original = template?.member?.[use].authority;
+    const certificates = certificatesIn((template && original && (await readText(template.probe, original))) || '');
+    if (certificates.length === 0)
+      throw new Failure('task-failed', `${probe.name} has no ${path}, and no other member that answers has it`, {
+        hint: 'put the certificate of the authority there',
+      });
+    missing.set(path, certificates.join(''));
+  }
+  return missing;
+}
+
+async function examine(
+  planned: PlannedUnit,
+  pair: Pair,
+  { trusted: missing, days }: { readonly trusted: ReadonlyMap<string, string>; readonly days: number },
+): Promise<readonly Faulty[]> {
+  const { probe } = planned.host;
+  const { cert, key, authorityFile, hosts } = pair;
+  const trusted = (authorityFile && (missing.get(authorityFile) ?? (await readText(probe, authorityFile)))) || '';
+  const [pem, publicKey, access] = await Promise.all([
+    readText(probe, cert),
+    readPublicKey(probe, key),
+    readAccess(probe, key),
+  ]);
+  const present = readCertificate(pem ?? '', trusted, publicKey);
+  const faultOf = (): string | undefined => {
+    if (pem === undefined) return 'is missing';
+    if (!present) return 'cannot be read';
+    if (!access) return 'has no key';
+    const nowMs = probe.clock.now();
+    // The clock of the authority's host may be a little ahead.
+    const fault = certificateFault(present, hosts, Math.max(nowMs, Math.min(present.validFromMs, nowMs + 60_000)));
+    return fault ?? (expiresWithin(present, days, nowMs) ? `expires within ${days} days` : undefined);
+  };
+  const fault = faultOf();
+  if (fault === undefined) return [];
+  const isTrusted = present !== undefined && present.wanted === undefined;
+  const pattern = isTrusted ? { pem, access, rename: (text: string) => text } : await patternOf(planned, pair.use);
+  const settings = settingsOf(planned.unit);
+  const member = { name: settings.name, hosts: urlHosts(settings), rename: pattern.rename };
+  const user = userOf(planned.unit);
+  const keyAccess = access ?? pattern.access ?? { mode: '600', owner: `${user ?? 'root'}:` };
+  return [{ ...pair, fault, trusted, keyAccess, request: requestLike(certificatesIn(pattern.pem ?? '')[0], member) }];
+}
+
+/** The certificate of another member, and how to make it this one's. */
+async function patternOf({ host }: PlannedUnit, use: Use) {
+  const template = await findTemplate(host.probe);
+  const { cert, key } = template?.member?.[use] ?? {};
+  if (!template?.member || !cert || !key) return { pem: undefined, access: undefined, rename: (text: string) => text };
+  const renaming = renamingOf(template.member, template.identity, host.identity);
+  const [pem, access] = await Promise.all([readText(template.probe, cert), readAccess(template.probe, key)]);
+  return { pem, access, rename: (text: string) => rename(text, renaming) };
+}
+
+/** Throws a Failure that names all files to provide if the key of an authority is not found. */
+async function withAuthorities(probe: Probe, faulty: readonly Faulty[]): Promise<State['issues']> {
+  const issues = await Promise.all(
+    faulty.map(async one => {
+      const authority = one.authorityFile && (await findAuthority(probe, one.authorityFile, one.trusted));
+      return authority ? [{ ...one, authority }] : [];
+    }),
+  );
+  const left = faulty.filter((_, at) => issues[at]?.length === 0);
+  const [first] = left;
+  if (!first) return issues.flat();
+  const { hosts, keys } = authorityPlaces(probe, first.authorityFile ?? '');
+  const why = first.authorityFile ? `its key is not in ${keys.join(' or ')} on ${hosts.join(', ')}` : 'etcd names none';
+  const files = left.map(({ cert, key, hosts }) => `${cert} for ${hosts.join(', ')} with the key ${key}`);
+  throw new Failure(
+    'task-failed',
+    `${first.cert} on ${probe.name} ${first.fault}, and no authority can issue it: ${why}`,
+    {
+      hint: `put on ${probe.name}, for server and client use: ${files.join('; ')}. Or name the authority's key in the inventory: etcd_ca_host, etcd_ca_key`,
+    },
+  );
+}

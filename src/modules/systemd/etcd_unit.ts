@@ -1,0 +1,239 @@
+import { posix } from 'node:path';
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { shellCommand } from '../../core/manual-steps.ts';
+import { type Change, converge } from '../../core/module.ts';
+import { type Static, Type } from '../../core/schema.ts';
+import { accessOf } from '../../etcd/client/access.ts';
+import { isAssumedStopped } from '../../etcd/client/assumed.ts';
+import { readCluster } from '../../etcd/client/read-cluster.ts';
+import type { EtcdSettings } from '../../etcd/model/settings.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { withOptions } from '../../platforms/systemd/derive.ts';
+import { installArgv } from '../../platforms/systemd/install-file.ts';
+import { isPackaged, readAccess, readText } from '../../platforms/systemd/read-host.ts';
+import { type PlannedUnit, planUnit } from '../../platforms/systemd/survey.ts';
+import { settingsOf, type UnitFile, type UnitFiles, userOf } from '../../platforms/systemd/unit-files.ts';
+import { runChecked } from '../run-checked.ts';
+import { describeFile } from './describe-file.ts';
+
+const params = Type.Object(
+  {
+    joins: Type.Boolean({
+      default: false,
+      description: 'Set `--initial-cluster` to the present members and this host, so that etcd joins them.',
+    }),
+    members: Type.Array(Type.String({ pattern: '^[\\w.:-]+=https?://[\\w.:\\[\\]-]+$' }), {
+      default: [],
+      description: 'Instead of `joins`, for a restore: the members as `NAME=PEER_URL`.',
+    }),
+    options: Type.Record(
+      Type.String({ pattern: '^[a-z][a-z0-9-]*$' }),
+      Type.Union([Type.String({ pattern: '^[\\w.:,/=@+-]+$' }), Type.Integer(), Type.Boolean()]),
+      {
+        default: {},
+        additionalProperties: false,
+        description: 'Flags of etcd to set, without their dashes. They count from its next start on.',
+      },
+    ),
+    started: Type.Boolean({
+      default: false,
+      description: 'Also enable the unit and start it, without waiting for etcd.',
+    }),
+  },
+  { additionalProperties: false },
+);
+
+const returns = Type.Object({
+  name: Type.String({ description: 'The name of the member.' }),
+  files: Type.Array(Type.String(), { description: 'The unit, its drop-ins, and the files of settings.' }),
+});
+
+type Params = Static<typeof params>;
+
+interface State {
+  readonly host: string;
+  readonly before: readonly Command[];
+  readonly writes: readonly UnitFile[];
+  readonly after: readonly Command[];
+  readonly starts: boolean;
+}
+
+type Command = readonly string[];
+
+/** A change, and the command that makes it. */
+interface Step {
+  readonly change: Change;
+  readonly command: Command;
+}
+
+export const etcdUnit = converge<typeof params, typeof returns, State>({
+  name: 'etcd_unit',
+  summary: 'Sets up the systemd unit and the settings of an etcd member, like those of another member.',
+  description: [
+    'A host that has the settings of a member keeps them. Any other gets the unit, drop-ins, environment file and configuration file of a running',
+    "member, in which that member's name, host name and addresses are replaced by its own. The plan shows each line that differs. The inventory",
+    'variables `etcd_member_name` and `etcd_address` of the host decide its name and address.',
+    '',
+    'A setting is changed where it is written: as a flag, a variable or a key. A replaced file is kept as `FILE.~N~`. The user of the unit and the',
+    'data directory are created. The program must be installed. Not for hosts on which BCM writes the unit.',
+  ].join('\n'),
+  params,
+  returns,
+  examples: [
+    {
+      title: 'Start a learner that was added',
+      yaml: ['- etcd_unit:', '    joins: true', '    started: true', '  delegate_to: node004'].join('\n'),
+    },
+    {
+      title: 'Compact every hour, from the next restart on',
+      yaml: ['- etcd_unit:', '    options:', '      auto-compaction-retention: 1h'].join('\n'),
+    },
+  ],
+  guarded: true,
+  ofHost: true,
+  async observe(probe, given, applied) {
+    const planned = await planUnit(probe);
+    const unit = withOptions(planned.unit, await wantedOptions(probe, given, settingsOf(planned.unit)), probe.name);
+    const settings = settingsOf(unit);
+    await checkInstallation(planned, settings);
+    const [user, writes, directories] = await Promise.all([
+      userSteps(probe, userOf(unit)),
+      fileWrites(planned, unit),
+      directorySteps(probe, settings, userOf(unit)),
+    ]);
+    // etcd may end at once; whoever waits for the member reports why.
+    const start = given.started && applied === undefined ? startSteps(planned) : [];
+    const changesOf = (steps: readonly Step[]) => steps.map(({ change }) => change);
+    const changes = [
+      ...changesOf(user),
+      ...writes.flatMap(write => write.changes),
+      ...changesOf([...directories, ...start]),
+    ];
+    const commandsOf = (steps: readonly Step[]) => steps.map(({ command }) => command);
+    const state: State = {
+      host: probe.name,
+      before: commandsOf(user),
+      writes: writes.map(({ file }) => file),
+      after: [...commandsOf(directories), ['systemctl', 'daemon-reload'], ...commandsOf(start)],
+      starts: start.length > 0,
+    };
+    const result = { name: settings.name, files: unit.files.map(({ path }) => path) };
+    return changes.length === 0
+      ? { kind: 'same', state, result }
+      : { kind: 'differs', state, changes, foreseen: result };
+  },
+  // The guard reads the files on the host, which say nothing about the start while they are still to be written. Those of
+  // `joins` and `members` found no cluster.
+  risks: ({ joins, members }, { host, starts, writes }) =>
+    starts && !(writes.length > 0 && (joins || members.length > 0)) ? [{ kind: 'start', hosts: [host] }] : [],
+  async apply(host, _given, { before, writes, after }) {
+    for (const command of before) await runChecked(host, command);
+    // The file with the peer URL goes last: until then the host has no settings of a member, and all are derived again.
+    const isLast = ({ text }: UnitFile): number => Number(/initial.advertise.peer.urls/i.test(text));
+    for (const file of writes.toSorted((a, b) => isLast(a) - isLast(b)))
+      await runChecked(host, installArgv(file.path, file), { input: file.text });
+    for (const command of after) await runChecked(host, command);
+    return undefined;
+  },
+  byHand: (_given, { host }, { before, writes, after }) =>
+    [...before, ...writes.map(({ path }) => ['editor', path]), ...after].map(words => ({
+      host,
+      command: shellCommand(words),
+    })),
+  settleMs: () => 0,
+});
+
+async function wantedOptions(probe: Probe, given: Params, own: EtcdSettings): Promise<Record<string, string>> {
+  const options = Object.fromEntries(Object.entries(given.options).map(([name, value]) => [name, String(value)]));
+  const members = given.joins ? await membersWith(probe, own) : given.members;
+  if (members.length === 0) return options;
+  const written = own.values.get('initial-cluster')?.value.split(',') ?? [];
+  const isSame = written.toSorted().join() === members.toSorted().join();
+  return {
+    ...options,
+    'initial-cluster': (isSame ? written : members).join(','),
+    'initial-cluster-state': 'existing',
+    ...(own.values.has('force-new-cluster') && { 'force-new-cluster': 'false' }),
+  };
+}
+
+async function membersWith(probe: Probe, own: EtcdSettings): Promise<readonly string[]> {
+  const { cluster } = await readCluster(probe, accessOf(probe));
+  const others = cluster.members.filter(({ peerUrls }) => !peerUrls.some(url => own.peerUrls.includes(url)));
+  if (others.some(({ name }) => name === own.name))
+    throw new Failure('task-failed', `another member has the name ${own.name}, which etcd on ${probe.name} would get`, {
+      hint: `change --name on ${probe.name}, or its variable etcd_member_name in the inventory`,
+    });
+  // Any client of etcd can choose a member's name and URL, and they are written into files here.
+  const odd = others.flatMap(({ peerUrls }) => peerUrls).find(url => !/^https?:\/\/[\w.:[\]-]+$/.test(url));
+  if (odd !== undefined)
+    throw new Failure('task-failed', `a member has the peer URL ${odd}, which is no plain address`, {
+      hint: 'to see the members: quorate status',
+    });
+  const safeName = ({ name, id }: (typeof others)[number]): string => (/^[\w.-]+$/.test(name) ? name : id);
+  return [
+    ...others.flatMap(member => member.peerUrls.map(url => `${safeName(member)}=${url}`)),
+    ...own.peerUrls.map(url => `${own.name}=${url}`),
+  ];
+}
+
+async function checkInstallation({ host: { probe, etcd }, origin }: PlannedUnit, { program }: EtcdSettings) {
+  if (etcd.unit.load === 'masked')
+    throw new Failure('task-failed', `the unit etcd is masked on ${probe.name}`, {
+      hint: `if it is to run a member: ssh ${probe.name} systemctl unmask etcd`,
+    });
+  if (!program?.startsWith('/') || (await probe.read(readCommand(['test', '-x', program]))).code === 0) return;
+  throw new Failure('task-failed', `etcd is not installed on ${probe.name}: there is no ${program}`, {
+    hint: `install etcd and etcdctl there${origin ? ` as on ${origin.host.probe.name}, in the same version` : ''}`,
+  });
+}
+
+async function userSteps(probe: Probe, user: string | undefined): Promise<readonly Step[]> {
+  if (user === undefined || (await probe.read(readCommand(['id', '-u', '--', user]))).code === 0) return [];
+  const command = ['useradd', '--system', '--user-group', '--no-create-home', '--shell', '/sbin/nologin', '--', user];
+  return [{ change: { what: `user ${user}`, before: 'absent', after: 'a system user' }, command }];
+}
+
+async function directorySteps(
+  probe: Probe,
+  settings: EtcdSettings,
+  user: string | undefined,
+): Promise<readonly Step[]> {
+  const { dataDir, walDir } = settings;
+  const paths = walDir.startsWith(`${dataDir}/`) ? [dataDir] : [dataDir, walDir];
+  const steps = paths.map(async (path): Promise<readonly Step[]> => {
+    const owner = (await readAccess(probe, path))?.owner.split(':')[0];
+    if (owner !== undefined && (user === undefined || owner === user)) return [];
+    const command = ['install', '-d', '-m', '0700', ...(user === undefined ? [] : ['-o', user]), '--', path];
+    const before = owner === undefined ? 'absent' : `owned by ${owner}`;
+    return [{ change: { what: path, before, after: `a directory${user ? ` of ${user}` : ''}` }, command }];
+  });
+  return (await Promise.all(steps)).flat();
+}
+
+async function fileWrites({ host: { probe }, origin }: PlannedUnit, { files }: UnitFiles) {
+  const writes = files.map(async (wanted, at) => {
+    const present = await readText(probe, wanted.path);
+    if (present === wanted.text) return [];
+    const path = isPackaged(wanted.path) ? `/etc/systemd/system/${posix.basename(wanted.path)}` : wanted.path;
+    const file = { ...wanted, path };
+    const original = origin?.unit.files[at];
+    const from = original && { host: origin.host.probe.name, text: original.text };
+    return [{ file, changes: describeFile(file, { present, from, withTexts: probe.diff === true }) }];
+  });
+  return (await Promise.all(writes)).flat();
+}
+
+function startSteps({ host: { probe, etcd, isEnabled } }: PlannedUnit): readonly Step[] {
+  const runs = ['active', 'activating'].includes(etcd.unit.state) && !isAssumedStopped(probe, probe.name);
+  const enable: Step = {
+    change: { what: 'etcd: start at boot', before: 'disabled', after: 'enabled' },
+    command: ['systemctl', 'enable', '--', 'etcd'],
+  };
+  const start: Step = {
+    change: { what: 'etcd', before: 'inactive', after: 'started' },
+    command: ['systemctl', 'start', '--no-block', '--', 'etcd'],
+  };
+  return [...(isEnabled ? [] : [enable]), ...(runs ? [] : [start])];
+}

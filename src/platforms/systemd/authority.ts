@@ -1,0 +1,140 @@
+// Certificates by openssl. A private key stays on its host: a request goes to the authority's key, and a certificate comes back.
+import type { X509Certificate } from 'node:crypto';
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { describeFailure, otherHost } from '../../etcd/client/client.ts';
+import { readCommand } from '../../host/read-command.ts';
+import type { FileAccess } from './read-host.ts';
+import { ipFamily } from './renaming.ts';
+
+const crypto = () => process.getBuiltinModule('node:crypto');
+
+/** A private key that can issue what the members trust. */
+export interface Authority {
+  readonly host: string;
+  readonly key: string;
+  /** Its certificate, in PEM. */
+  readonly certificate: string;
+}
+
+export interface CertificateRequest {
+  /** As openssl takes it: `/O=etcd/CN=node004`. */
+  readonly subject: string;
+  readonly names: readonly string[];
+  readonly days: number;
+  /** The options of `openssl req` that choose the kind of key. */
+  readonly keyOptions: readonly string[];
+}
+
+export function certificatesIn(pem: string): readonly X509Certificate[] {
+  const blocks = pem.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? [];
+  try {
+    return blocks.map(block => new (crypto().X509Certificate)(block));
+  } catch {
+    return [];
+  }
+}
+
+/** The public part of a private key, in PEM; empty if there is none, or it needs a passphrase. */
+export async function readPublicKey(probe: Probe, key: string): Promise<string> {
+  const out = await probe.read(readCommand(['openssl', 'pkey', '-passin', 'pass:', '-pubout', '-in', key]));
+  return out.code === 0 ? out.stdout : '';
+}
+
+/** Where the key of the authority `path` is looked for: where the inventory says, else beside it on this machine and on the members. */
+export function authorityPlaces(probe: Probe, path: string): { hosts: readonly string[]; keys: readonly string[] } {
+  const [host, key] = [probe.setting('etcd_ca_host'), probe.setting('etcd_ca_key')];
+  const stem = path.replace(/\.(pem|crt|cert)$/, '');
+  const here = probe.hostAt('localhost') ?? [];
+  return {
+    hosts: host === undefined ? [here, probe.group(probe.cluster.group)].flat() : [host],
+    keys: key === undefined ? [`${stem}-key.pem`, `${stem}.key`] : [key],
+  };
+}
+
+/** The first key that belongs to one of the `trusted` certificates. */
+export async function findAuthority(probe: Probe, path: string, trusted: string): Promise<Authority | undefined> {
+  const { hosts, keys } = authorityPlaces(probe, path);
+  for (const host of hosts) {
+    for (const key of keys) {
+      const publicKey = await readPublicKey(otherHost(probe, host), key).catch(error => {
+        if (error instanceof Failure && error.code === 'no-hosts') throw error;
+        describeFailure(error);
+        return '';
+      });
+      const own =
+        publicKey && certificatesIn(trusted).find(one => one.publicKey.equals(crypto().createPublicKey(publicKey)));
+      if (own) return { host, key, certificate: own.toString() };
+    }
+  }
+  return undefined;
+}
+
+const YEAR_DAYS = 365;
+const DAY_MS = 86_400_000;
+
+/** A request for `hosts` with the subject, further names, lifetime and kind of key of `pattern`, renamed for the new member. */
+export function requestLike(
+  pattern: X509Certificate | undefined,
+  member: { readonly name: string; readonly hosts: readonly string[]; rename(text: string): string },
+): CertificateRequest {
+  const alternatives = [...(pattern?.subjectAltName ?? '').matchAll(/(?:^|, )(?:DNS|IP Address):([\w.*:-]+)/g)];
+  const names = [...member.hosts, ...alternatives.map(([, name = '']) => member.rename(name))];
+  const parts = pattern?.subject?.split('\n') ?? [`CN=${member.name}`];
+  const lifetimeMs = pattern ? Date.parse(pattern.validTo) - Date.parse(pattern.validFrom) : 0;
+  const { namedCurve, modulusLength = 2048 } = pattern?.publicKey.asymmetricKeyDetails ?? {};
+  return {
+    subject: parts.map(part => `/${member.rename(part).replaceAll('/', '\\/')}`).join(''),
+    names: [...new Set(names)].filter(name => /^[\w.*:-]+$/.test(name) && name !== '0.0.0.0' && name !== '::'),
+    days: Math.max(YEAR_DAYS, Math.round(lifetimeMs / DAY_MS)),
+    keyOptions: namedCurve
+      ? ['-newkey', 'ec', '-pkeyopt', `ec_paramgen_curve:${namedCurve}`, '-pkeyopt', 'ec_param_enc:named_curve']
+      : ['-newkey', `rsa:${modulusLength}`],
+  };
+}
+
+/** Makes the key `KEY.new`, and prints the request for it. */
+export const requestArgv = (key: string, { subject, keyOptions }: CertificateRequest): readonly string[] => [
+  ...[
+    'sh',
+    '-c',
+    'umask 022 && mkdir -p -- "${1%/*}" && rm -f -- "$1.new" && umask 077 && shift && exec "$@"',
+    'sh',
+    key,
+  ],
+  ...['openssl', 'req', '-new', '-nodes', '-utf8', ...keyOptions, '-keyout', `${key}.new`, '-subj', subject],
+];
+
+const SIGN = `set -e
+work=$(mktemp -d)
+trap 'rm -rf -- "$work"' EXIT
+printf '%s\\n' "$2" > "$work/authority"
+printf '%s\\n' "$3" > "$work/extensions"
+openssl x509 -req -sha256 -CAkey "$1" -CA "$work/authority" -extfile "$work/extensions" -days "$4" -set_serial "0x$(openssl rand -hex 16)"`;
+
+/** Reads a request, and prints its certificate. A member is a client of its peers and of its own gateway. */
+export function signArgv({ key, certificate }: Authority, { names, days }: CertificateRequest): readonly string[] {
+  const extensions = [
+    'basicConstraints=CA:FALSE',
+    'keyUsage=digitalSignature,keyEncipherment',
+    'extendedKeyUsage=serverAuth,clientAuth',
+    `subjectAltName=${names.map(name => `${ipFamily(name) ? 'IP' : 'DNS'}:${name}`).join(',')}`,
+  ];
+  return ['sh', '-c', SIGN, 'sign', key, certificate, extensions.join('\n'), String(days)];
+}
+
+const PUT_IN_PLACE = `set -e
+mkdir -p -- "\${1%/*}"
+cat > "$1.new"
+chown -- "$3" "$1.new" "$2.new"
+chmod 0644 -- "$1.new"
+chmod -- "$4" "$2.new"
+sync "$1.new" "$2.new" 2>/dev/null || sync
+mv -fT --backup=numbered -- "$2.new" "$2"
+mv -fT --backup=numbered -- "$1.new" "$1"`;
+
+/** Reads the certificate, and puts it in place together with `KEY.new`. */
+export const putInPlaceArgv = (cert: string, key: string, { owner, mode }: FileAccess): readonly string[] => [
+  ...['sh', '-c', PUT_IN_PLACE, 'install'],
+  ...[cert, key, owner, mode],
+];

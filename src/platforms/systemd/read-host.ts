@@ -1,0 +1,84 @@
+// What a host says about itself and about its unit `etcd`.
+import { posix } from 'node:path';
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { notPermitted } from '../../etcd/client/host-access.ts';
+import { readSettings } from '../../etcd/client/read-settings.ts';
+import { type EtcdSettings, effectiveSettings, type HostSettings } from '../../etcd/model/settings.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { type HostIdentity, hasPeerAddress } from './renaming.ts';
+import type { UnitFile, UnitFiles } from './unit-files.ts';
+
+export interface EtcdHost {
+  readonly probe: Probe;
+  readonly identity: HostIdentity;
+  readonly etcd: HostSettings;
+  /** Its settings, if they are those of a member of a cluster. */
+  readonly member: EtcdSettings | undefined;
+  readonly isEnabled: boolean;
+}
+
+/** All that is known of a host without asking it. */
+export function inventoryIdentity(probe: Probe): HostIdentity {
+  const plain = (variable: string): string | undefined => {
+    const text = probe.setting(variable);
+    return text !== undefined && /^[\w.:-]+$/.test(text) ? text : undefined;
+  };
+  return {
+    node: probe.name,
+    hostname: probe.name,
+    reachedAt: plain('ansible_host') ?? probe.name,
+    addresses: [],
+    wanted: { name: plain('etcd_member_name'), address: plain('etcd_address') },
+  };
+}
+
+/** Throws Failure `task-failed` if the user may not read etcd's settings, and what `read` throws. */
+export async function readHost(probe: Probe): Promise<EtcdHost> {
+  const read = async (...argv: string[]): Promise<string> => (await probe.read(readCommand(argv))).stdout.trim();
+  const [etcd, hostname, addresses, state] = await Promise.all([
+    readSettings(probe),
+    read('uname', '-n'),
+    read('hostname', '-I'),
+    read('systemctl', 'show', '--property=UnitFileState', '--', 'etcd'),
+  ]);
+  if (etcd.unreadable.length > 0 && probe.setting('etcdctl_endpoints') === undefined)
+    throw notPermitted(probe.name, etcd.unreadable);
+  const settings = effectiveSettings(etcd);
+  return {
+    probe,
+    identity: { ...inventoryIdentity(probe), hostname, addresses: addresses.split(/\s+/) },
+    etcd,
+    member: settings && hasPeerAddress(settings) ? settings : undefined,
+    isEnabled: state === 'UnitFileState=enabled',
+  };
+}
+
+/** The unit, its drop-ins and the files of settings that they name. */
+export async function readUnitFiles({ probe, etcd, identity }: EtcdHost): Promise<UnitFiles> {
+  const files = await Promise.all(etcd.files.map(({ kind, path }) => readUnitFile(probe, kind, path)));
+  return { hostname: identity.hostname, files };
+}
+
+async function readUnitFile(probe: Probe, kind: UnitFile['kind'], path: string): Promise<UnitFile> {
+  const [text, access] = await Promise.all([readText(probe, path), readAccess(probe, path)]);
+  if (text !== undefined && access) return { kind, path, text, ...access };
+  throw new Failure('unknown-state', `${path} on ${probe.name} disappeared while it was read`);
+}
+
+export async function readText(probe: Probe, path: string): Promise<string | undefined> {
+  const bytes = await probe.readFile(path);
+  return bytes && new TextDecoder().decode(bytes);
+}
+
+export type FileAccess = Pick<UnitFile, 'mode' | 'owner'>;
+
+/** Undefined if there is no such file. */
+export async function readAccess(probe: Probe, path: string): Promise<FileAccess | undefined> {
+  const out = await probe.read(readCommand(['stat', '-L', '--format=%a %U:%G', '--', path]));
+  const [mode, owner] = out.stdout.trim().split(' ');
+  return out.code === 0 && mode && owner ? { mode, owner } : undefined;
+}
+
+/** True for a file that belongs to a package of the distribution, which an update would overwrite. */
+export const isPackaged = (path: string): boolean => /^(\/usr)?\/lib\/systemd\/system$/.test(posix.dirname(path));

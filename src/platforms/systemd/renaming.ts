@@ -1,0 +1,82 @@
+// What differs between the files of two members: the names and addresses of their hosts, and their own names.
+import type { EtcdSettings } from '../../etcd/model/settings.ts';
+
+export interface HostIdentity {
+  /** In the inventory. */
+  readonly node: string;
+  /** What the host calls itself. */
+  readonly hostname: string;
+  /** Where the inventory reaches it: a name or an address. */
+  readonly reachedAt: string;
+  readonly addresses: readonly string[];
+  /** From the inventory variables `etcd_member_name` and `etcd_address`. */
+  readonly wanted: { readonly name: string | undefined; readonly address: string | undefined };
+}
+
+/** Words of one member's files, and those that stand for them in another's. */
+export type Renaming = ReadonlyMap<string, string>;
+
+/** The family of an address; 0 for a name. */
+export function ipFamily(host: string): 0 | 4 | 6 {
+  if (host.includes(':')) return 6;
+  return /^[\d.]+$/.test(host) ? 4 : 0;
+}
+
+/** As a name they would match the program, or Debian's data directory. */
+const GENERIC = new Set(['', 'etcd', 'default', 'localhost', '127.0.0.1', '0.0.0.0', '::', '::1']);
+
+/** The hosts in the URLs at which a member listens or is reached. */
+export function urlHosts({ values }: EtcdSettings): readonly string[] {
+  const urls = [...values].flatMap(([name, { value }]) => (name.endsWith('-urls') ? value.split(',') : []));
+  return [...new Set(urls.map(hostOfUrl).filter(host => host !== ''))];
+}
+
+export const hostOfUrl = (url: string): string => URL.parse(url)?.hostname.replace(/^\[|\]$/g, '') ?? '';
+
+/** False for an etcd that no other host could join, such as the one that Debian's package starts. */
+export const hasPeerAddress = ({ peerUrls }: EtcdSettings): boolean =>
+  peerUrls.some(url => !GENERIC.has(hostOfUrl(url)));
+
+export function renamingOf(settings: EtcdSettings, from: HostIdentity, to: HostIdentity): Renaming {
+  const short = (name: string): string => (ipFamily(name) ? name : (name.split('.')[0] ?? name));
+  const names = specific([
+    [short(from.hostname), short(to.hostname)],
+    [from.hostname, to.hostname],
+    [from.node, to.node],
+  ]);
+  const peerHost = hostOfUrl(settings.peerUrls[0] ?? '');
+  const hosts = urlHosts(settings).map((host): [string, string] => {
+    if (host === peerHost && to.wanted.address !== undefined) return [host, to.wanted.address];
+    if (host === from.reachedAt && ipFamily(host) === ipFamily(to.reachedAt)) return [host, to.reachedAt];
+    return [host, ipFamily(host) ? (nearestAddress(host, to.addresses) ?? host) : rename(host, names)];
+  });
+  const renamed = rename(settings.name, names);
+  const name = to.wanted.name ?? (renamed === settings.name ? to.node : renamed);
+  // A member that is named after its host must not rename what is named after the host.
+  return specific([[settings.name, name], ...names, ...hosts]);
+}
+
+/** The name of the member on `to`. */
+export function memberName(settings: EtcdSettings, renaming: Renaming, to: HostIdentity): string {
+  return to.wanted.name ?? renaming.get(settings.name) ?? to.node;
+}
+
+const specific = (pairs: readonly (readonly [string, string])[]): Renaming =>
+  new Map(pairs.filter(([word]) => !GENERIC.has(word)));
+
+/** Replaces whole words only: `node1` is no part of `node10`, nor `10.0.0.1` of `10.0.0.12`. */
+export function rename(text: string, renaming: Renaming): string {
+  if (renaming.size === 0) return text;
+  const words = [...renaming.keys()].sort((a, b) => b.length - a.length).map(word => word.replace(/\W/g, '\\$&'));
+  const whole = new RegExp(`(?<![A-Za-z0-9])(?:${words.join('|')})(?![A-Za-z0-9])`, 'g');
+  return text.replace(whole, word => renaming.get(word) ?? word);
+}
+
+/** Of a host with several networks, the address that has most leading groups in common with `address`, if it has any. */
+function nearestAddress(address: string, candidates: readonly string[]): string | undefined {
+  const groups = address.split(/[.:]/);
+  const shared = (other: string): number => other.split(/[.:]/).findIndex((group, at) => group !== groups[at]);
+  return candidates
+    .filter(other => ipFamily(other) === ipFamily(address) && shared(other) > 0)
+    .toSorted((a, b) => shared(b) - shared(a))[0];
+}
