@@ -6,40 +6,31 @@ import {
   type SettingPlaces,
   settingsWithoutEffect,
 } from '../src/modules/ansible/settings.ts';
+import { markdownTable } from './markdown-table.ts';
 
 const code = (names: readonly string[]): string => names.map(name => `\`${name}\``).join(', ');
 const keysOf = ({ keys }: Pick<SettingPlaces, 'keys'>): string => code(keys.map(key => key.replace(/^defaults\./, '')));
 
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  return [head, head.map(() => '---'), ...rows].map(cells => `| ${cells.join(' | ')} |\n`).join('');
+/** Fills the table of the two meanings in docs/write/ansible.md. */
+export function ansiblePage(text: string): string {
+  const rows = Object.values(meanings).map(({ subject, quorate, ansible }) => [subject, quorate, ansible]);
+  const table = markdownTable(['', 'quorate', 'ansible'], rows);
+  return text.replace(/<!-- meanings -->[\s\S]*?<!-- end -->/, () => `<!-- meanings -->\n\n${table}\n<!-- end -->`);
 }
 
-const blocks: Readonly<Record<string, () => string>> = {
-  meanings: () =>
-    table(
-      ['', 'quorate', 'ansible'],
-      Object.values(meanings).map(({ subject, quorate, ansible }) => [subject, quorate, ansible]),
-    ),
-  honoured: () => `${[...Object.values(readingSettings), ...Object.values(runSettings)].map(keysOf).join(', ')}.\n`,
-  refused: () =>
-    table(
-      ['setting', 'why'],
-      refusedSettings.map(setting => [keysOf(setting), setting.why]),
-    ),
-  'without-effect': () =>
-    table(
+export function ansibleSettingsPage(notice: string): string {
+  const honoured = [...Object.values(readingSettings), ...Object.values(runSettings)].map(keysOf).join(', ');
+  const reasons = (settings: readonly (Pick<SettingPlaces, 'keys'> & { readonly why: string })[]): string =>
+    markdownTable(
       ['settings', 'why'],
-      settingsWithoutEffect.map(group => [keysOf(group), group.why]),
-    ),
-};
-
-/** Fills what stands between `<!-- NAME -->` and `<!-- end -->` in docs/write/ansible.md. */
-export function ansiblePage(text: string): string {
-  return text.replaceAll(
-    /(<!-- ([\w-]+) -->\n)[\s\S]*?(<!-- end -->)/g,
-    (whole, start: string, name: string, end: string) => {
-      const block = blocks[name];
-      return block ? `${start}\n${block()}\n${end}` : whole;
-    },
-  );
+      settings.map(setting => [keysOf(setting), setting.why]),
+    );
+  return [
+    `# Settings of ansible.cfg\n\n${notice}\n`,
+    'Keys without a section are in `[defaults]`. `ANSIBLE_*` wins over the file, flags over both, keywords over flags, and variables over keywords.\n',
+    `## Honoured\n\n${honoured}.\n`,
+    'quorate keeps its own connection to each host, so `ControlMaster`, `ControlPath` and `ControlPersist` in options of ssh have no effect.\n',
+    `## Refused\n\nWith \`invalid-setting\`, unless the value asks for what quorate does anyway.\n\n${reasons(refusedSettings)}`,
+    `## Without effect\n\n${reasons(settingsWithoutEffect)}`,
+  ].join('\n');
 }

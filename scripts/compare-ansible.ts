@@ -1,4 +1,4 @@
-// Plays the cases of test/conformance and the examples of docs/write/language.md by ansible-core too, where it reads them, and writes down where it agrees: test/conformance/ansible.txt.
+// Plays the cases of test/conformance and the examples of docs/reference/keywords.md by ansible-core too, where it reads them, and writes down where it agrees: test/conformance/ansible.txt.
 // For whoever changes the language; it takes a few seconds a case. With names of cases it only prints those. `apt-get install ansible-core`.
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

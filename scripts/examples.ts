@@ -1,4 +1,4 @@
-// The examples of docs/write/language.md: each a folder of docs/examples with a playbook, what else it needs, and what happens when it is
+// The examples of docs/reference/keywords.md: each a folder of docs/examples with a playbook, what else it needs, and what happens when it is
 // run (expected.txt, written by test/conformance/examples.integration.test.ts).
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';

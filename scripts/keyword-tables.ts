@@ -6,7 +6,7 @@ interface Row {
   readonly about: string;
 }
 
-/** The tables of keywords in docs/write/language.md, by what has them. */
+/** The tables of keywords in docs/reference/keywords.md, by what has them. */
 export const keywordTables: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
   play: keywords.playKeywords,
   task: keywords.taskKeywords,

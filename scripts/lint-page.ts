@@ -1,6 +1,8 @@
 // docs/reference/lint.md: every code that lint can report, with the examples of test/cases/lint, which run as tests.
+
 import { readdir, readFile } from 'node:fs/promises';
 import { type Code, codes } from '../src/core/codes.ts';
+import { adjustableCodes } from '../src/lint/adjustable.ts';
 
 /** One example: the files of a small project, the first one what is linted. */
 export type Example = ReadonlyMap<string, string>;
@@ -68,11 +70,14 @@ export function lintPage(cases: readonly LintCase[], notice: string): string {
   const about = [
     '`quorate lint` finds what can be known before a run, without contacting any host. This page lists its codes: what each means, why it matters, a wrong',
     'example and a right one. Errors are certain to fail or do harm, and end lint with 3; warnings need a look. [errors.md](errors.md) lists all codes, including',
-    'those of runs, and [linting.md](../lint/linting.md) describes how to run and configure lint.',
+    'those of runs, and [linting.md](../lint/linting.md) describes how to run and configure lint. `quorate.yml` can change a severity that is adjustable.',
   ].join('\n');
   const byName = new Map(cases.map(one => [one.name, one]));
   const known = lintCodes.flatMap(code => byName.get(code) ?? []);
-  const rows = known.map(({ name, severity }) => `| [\`${name}\`](#${name}) | ${severity} | ${meaning(name)} |`);
+  const rows = known.map(({ name, severity }) => {
+    const mark = adjustableCodes.some(([code]) => code === name) ? ', adjustable' : '';
+    return `| [\`${name}\`](#${name}) | ${severity}${mark} | ${meaning(name)} |`;
+  });
   const table = `| code | severity | meaning |\n| --- | --- | --- |\n${rows.join('\n')}`;
   return `# What lint finds\n\n${notice}\n\n${about}\n\n${table}\n\n${known.map(section).join('\n')}`;
 }

@@ -24,6 +24,11 @@ export async function program(argv: readonly string[], io: Io): Promise<number> 
     io.out.write(`quorate ${await packageVersion(io)}\n`);
     return exit.done;
   }
+  return await createProgram(argv, io).run();
+}
+
+/** The commands with their options, and the function that runs the one that `argv` names. */
+export function createProgram(argv: readonly string[], io: Io) {
   let code: number = exit.done;
   let complaint = '';
   const top = new Command('quorate')
@@ -340,13 +345,16 @@ export async function program(argv: readonly string[], io: Io): Promise<number> 
       code = await completeCommand(io, top, words);
     });
 
-  try {
-    await top.parseAsync(argv, { from: 'user' });
-  } catch (error) {
-    if (!(error instanceof CommanderError)) throw error;
-    if (error.exitCode === 0) return exit.done;
-    io.err.write((await adviceOnInputs()) ?? complaint);
-    return exit.usage;
+  async function run(): Promise<number> {
+    try {
+      await top.parseAsync(argv, { from: 'user' });
+    } catch (error) {
+      if (!(error instanceof CommanderError)) throw error;
+      if (error.exitCode === 0) return exit.done;
+      io.err.write((await adviceOnInputs()) ?? complaint);
+      return exit.usage;
+    }
+    return code;
   }
-  return code;
+  return { top, run };
 }

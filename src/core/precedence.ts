@@ -1,6 +1,6 @@
 /**
  * Where a variable can be set, from the lowest precedence to the highest. The order is Ansible's, where the values of `-e` also win over the
- * last two levels; declared params don't, so that an include can be used twice. The table in docs/write/language.md is generated from this one.
+ * last two levels; declared params don't, so that an include can be used twice. The table in docs/reference/keywords.md is generated from this one.
  */
 export const levels = [
   { level: 'role-defaults', about: '`defaults` of a role' },

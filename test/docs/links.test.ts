@@ -1,11 +1,10 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-
-const pages = globSync(['*.md', 'docs/**/*.md']);
+import { manualPages, pages, textOf } from './pages.ts';
 
 function withoutCode(page: string): string {
-  return readFileSync(page, 'utf8').replace(/^ *```[\s\S]*?^ *```/gm, '');
+  return textOf(page).replace(/^ *```[\s\S]*?^ *```/gm, '');
 }
 
 function linksOf(page: string): readonly string[] {
@@ -38,4 +37,17 @@ test('the pages that messages and comments name exist', () => {
   const named = files.flatMap(file => readFileSync(file, 'utf8').match(/(?<![\w/])docs\/[\w/-]+\.md/g) ?? []);
   expect(named).not.toEqual([]);
   expect(named.filter(page => !existsSync(page))).toEqual([]);
+});
+
+test('the index has every page', () => {
+  const linked = linksOf('docs/README.md').map(link => join('docs', link.replace(/#.*/, '')));
+  const unlisted = pages.filter(
+    page => page.startsWith('docs/') && page !== 'docs/README.md' && !linked.includes(page),
+  );
+  expect(unlisted).toEqual([]);
+});
+
+test('pages for users never point into the source, which an installation lacks', () => {
+  const forUsers = manualPages.filter(page => page.startsWith('docs/') && !page.startsWith('docs/develop/'));
+  expect(forUsers.filter(page => /(?<![\w-])src\//.test(textOf(page)))).toEqual([]);
 });

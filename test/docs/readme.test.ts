@@ -2,7 +2,6 @@
 // that install in test/e2e/install.test.ts and test/e2e/full/release.test.ts.
 import { readdir, readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
-import { site } from '../support/cli.ts';
 
 const read = (path: string): Promise<string> => readFile(path, 'utf8');
 const readme = await read('README.md');
@@ -30,12 +29,7 @@ test('its figures of speed are those that were measured', async () => {
   expect(measured).toEqual(expect.arrayContaining([...quoted]));
 });
 
-test('the reference has every playbook and every command', async () => {
+test('the list of playbooks has every one', async () => {
   const playbooks = (await readdir('playbooks')).filter(name => name.endsWith('.yml'));
   expect(playbooks.filter(name => !reference.includes(`(../../playbooks/${name})`))).toEqual([]);
-  const here = await site();
-  const { stdout } = await here.quorate('--help').finally(() => here.remove());
-  const commands = found(stdout, /^ {2}(?!help)([a-z][a-z-]*) /gm);
-  expect(commands).toContain('run');
-  expect(commands.filter(name => !new RegExp(`^\\| \`quorate ${name}[ \`]`, 'm').test(reference))).toEqual([]);
 });

@@ -20,8 +20,6 @@ const validators = validatorsOf(modules);
 
 const shipped = (await readdir('playbooks', { recursive: true })).filter(f => f.endsWith('.yml'));
 const examples = modules.flatMap(m => m.examples.map((e, i) => [`${m.name} ${i + 1}: ${e.title}`, e.yaml] as const));
-const [page = ''] = (await readFile('docs/write/language.md', 'utf8')).split('<!-- examples -->');
-const documented = [...page.matchAll(/^```yaml\n(- name[\s\S]*?)^```/gm)].map(m => m[1] ?? '');
 // That lint finds nothing in these is seen where they are run.
 const run = (await readExamples()).flatMap(({ name, files }) =>
   files.map(file => [`${name}/${file.name}`, file.text] as const),
@@ -48,12 +46,6 @@ describe('what we show is sound, to lint and to the editor', () => {
     accepts(parse(yaml, { version: '1.2' }));
     expect(accepts.errors ?? []).toEqual([]);
     expect(acceptsTasks(parse(yaml, { version: '1.2' }))).toBe(true);
-  });
-
-  test.each(documented)('docs/write/language.md: %s', async yaml => {
-    // A file that a play names is one of vars.
-    expect(await printed('a.yml', path => (path === 'a.yml' ? yaml : 'etcd_port: 2379\n'))).toBe('');
-    expect(accepts(parse(yaml, { version: '1.2' }))).toBe(true);
   });
 });
 

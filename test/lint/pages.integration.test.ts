@@ -5,7 +5,6 @@ import { delimiter, dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { adjustableCodes } from '../../src/lint/adjustable.ts';
 import { configSchema } from '../../src/lint/config-schema.ts';
 import { readConfig } from '../../src/lint/read-config.ts';
 import { checker, plainSchema, schemaCompiler } from '../../src/sdk/custom/params.ts';
@@ -100,7 +99,7 @@ async function run(said: string, cwd: string): Promise<Printed> {
   return { printed: `${changes}${stderr}${count}`.trimEnd(), exitCode };
 }
 
-const runners = { action, hook, gitlab, run };
+const runners = { action, run };
 const isRunner = (kind: string): kind is keyof typeof runners => Object.hasOwn(runners, kind);
 
 describe.each(['docs/lint/linting.md', 'docs/lint/ci.md'])('%s', async page => {
@@ -120,10 +119,11 @@ describe.each(['docs/lint/linting.md', 'docs/lint/ci.md'])('%s', async page => {
         const { printed, exitCode } = await runners[kind](said, folder);
         expect(`${printed}\n`).toBe(text);
         expect(exitCode).toBe(/[1-9]\d* errors?/.test(printed) ? 3 : 0);
-      } else if (kind === 'cat') expect(await readFile(join(folder, said), 'utf8')).toBe(text);
-      else if (kind === 'validate') {
+      } else if (kind === 'validate') {
         await copyFile('schemas/playbook.schema.json', join(folder, 'playbook.schema.json'));
         const validate = () => step(['sh', '-c'], text, folder, { NODE_PATH: join(packageRoot, 'node_modules') });
+        expect(await validate()).toEqual({ exitCode: 1, printed: expect.stringContaining('plays/site.yml /0') });
+        await writeFile(join(folder, 'plays/site.yml'), '- hosts: all\n  tasks:\n    - ping:\n');
         expect(await validate()).toEqual({ exitCode: 0, printed: '' });
         await writeFile(join(folder, 'plays/wrong.yml'), '- hosts: all\n  taks: []\n');
         expect(await validate()).toEqual({
@@ -162,10 +162,13 @@ test('the GitLab job lints the paths that the project names, and by default ever
   await writeFile(join(folder, 'broken.yml'), '- hosts: all\n  tasks:\n    - pnig:\n');
   expect((await gitlab('sound.yml', folder)).exitCode).toBe(0);
   expect((await gitlab('', folder)).printed).toContain('2 files checked: 1 error');
+  const report = JSON.parse(await readFile(join(folder, 'quorate-code-quality.json'), 'utf8'));
+  expect(report).toMatchObject([{ check_name: 'unknown-module', location: { path: 'broken.yml' } }]);
 });
 
-test('the page names the codes that a team decides', async () => {
-  const text = await readFile('docs/lint/linting.md', 'utf8');
-  const [, table = ''] = /<!-- adjustable -->\n([\s\S]*?)<!-- end -->/.exec(text) ?? [];
-  expect([...table.matchAll(/`([\w-]+)`/g)].map(([, code]) => code)).toEqual(adjustableCodes.map(([code]) => code));
+test('the pre-commit hook lints the paths in its args', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'quorate-page-'));
+  folders.push(folder);
+  await writeFile(join(folder, 'broken.yml'), '- hosts: all\n  tasks:\n    - pnig:\n');
+  expect(await hook('broken.yml', folder)).toEqual({ exitCode: 3, printed: expect.stringContaining('unknown-module') });
 });

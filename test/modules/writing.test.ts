@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { playCase } from '../../src/sdk/testing/play-case.ts';
-import { timezone } from '../support/example/timezone.ts';
+import timezone from '../support/example/timezone.ts';
 import { cases } from '../support/example/timezone-cases.ts';
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
@@ -11,8 +11,10 @@ describe('the module of the guide', () => {
   const [module, itsCases] = [...read('../../docs/write/writing-a-module.md').matchAll(/```ts\n\/\/ \S+\n(.*?)```/gs)];
 
   it('is the one that is printed there', () => {
-    expect(module?.[1]?.replaceAll("'../../", "'../../../src/")).toBe(read('../support/example/timezone.ts'));
-    expect(itsCases?.[1]).toBe(read('../support/example/timezone-cases.ts'));
+    expect(module?.[1]?.replace("'quorate'", "'../../../src/api.ts'")).toBe(read('../support/example/timezone.ts'));
+    expect(itsCases?.[1]?.replace("'quorate/testing'", "'../../../src/testing.ts'")).toBe(
+      read('../support/example/timezone-cases.ts'),
+    );
   });
 
   it.each(cases.map(scene => [scene.name, scene] as const))('%s', (_name, scene) => playCase(timezone, scene));

@@ -1,4 +1,4 @@
-// What quorate does with each setting of ansible.cfg and of `ANSIBLE_*`. The lists in docs/write/ansible.md are generated from these tables.
+// What quorate does with each setting of ansible.cfg and of `ANSIBLE_*`. The lists in docs/reference/ansible-settings.md are generated from these tables.
 
 /** Where a setting is given. Of several places, the last counts; the environment wins over the file. */
 export interface SettingPlaces {

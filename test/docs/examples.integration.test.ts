@@ -1,0 +1,81 @@
+// What the manual shows is true: its playbooks pass lint, its findings are found, and its command lines exist.
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { afterAll, describe, expect, test } from 'vitest';
+import { commands, fullName } from '../../scripts/commands-page.ts';
+import { environmentVariables } from '../../src/cli/reference/command-reference.ts';
+import { site } from '../support/cli.ts';
+import { manualPages, textOf } from './pages.ts';
+
+const here = await site();
+afterAll(() => here.remove());
+
+async function findingsIn(playbook: string): Promise<readonly string[]> {
+  await here.write('site.yml', playbook);
+  const { findings } = JSON.parse((await here.quorate('lint', 'site.yml', '--format', 'json')).stdout);
+  return findings.map(({ severity, code }: Record<string, string>) => `${severity} ${code}`);
+}
+
+/** The pages about lint show faulty playbooks, and test/lint/pages.integration.test.ts runs those. */
+const playbooks = manualPages
+  .filter(page => !page.startsWith('docs/lint/'))
+  .flatMap(page => [...textOf(page).matchAll(/^```yaml\n(- [\s\S]*?)^```/gm)].map(([, yaml = '']) => ({ page, yaml })))
+  .filter(({ yaml }) => /^[- ] hosts:/m.test(yaml));
+
+test.each(playbooks)('a playbook of $page passes lint', async ({ yaml }) => {
+  expect(await findingsIn(yaml)).toEqual([]);
+});
+
+describe('the table of findings', () => {
+  const rows = [...textOf('docs/write/language.md').matchAll(/^\| `(.+)` \| (error|warning) `(.+)` \|$/gm)];
+
+  test('is there', () => expect(rows).not.toEqual([]));
+
+  test.each(rows.map(([, task, severity, code]) => [task, `${severity} ${code}`]))('%s', async (task, finding) => {
+    const playbook = `- hosts: all\n  tasks:\n    - { command: uptime, register: up }\n    - ${task}\n`;
+    expect(await findingsIn(playbook)).toContain(finding);
+  });
+});
+
+/** Command lines at the start of a line of code, after a prompt, or between backticks. */
+function commandLinesOf(page: string): readonly string[] {
+  const text = textOf(page);
+  const code = [...text.matchAll(/^```(?:sh|console)\n([\s\S]*?)^```/gm)].map(([, block]) => block).join('');
+  const lines = [
+    ...code.matchAll(/^(?:\$ |\[.+\]# )?(quorate [^#|>\n]+)/gm),
+    ...text.matchAll(/`(quorate [a-z][^`\n]*)`/g),
+  ];
+  return lines.map(([, line = '']) => line.trim());
+}
+
+async function faultsOf(line: string): Promise<readonly string[]> {
+  const named = commands.filter(one => `${line} `.startsWith(`${fullName(one)} `));
+  const meant =
+    named.length > 0 ? named : commands.filter(one => fullName(one).startsWith(line.replace(/ [-…A-Z].*/, '')));
+  if (meant.length === 0) return line.startsWith('quorate help') ? [] : [`${line}: no such command`];
+  // What follows these is a command for a host.
+  if (/^quorate lab (exec|shell)/.test(line)) return [];
+  const flags = new Set(meant.flatMap(({ options }) => options.flatMap(({ short, long }) => [short, long])));
+  const unknown = (line.replace(/'.*'|".*"/, '').match(/(?<= )--?[a-z][a-z-]*/g) ?? []).filter(
+    flag => !flags.has(flag),
+  );
+  return [...unknown, ...(await unknownInputs(line))].map(word => `${line}: ${word}`);
+}
+
+async function unknownInputs(line: string): Promise<readonly string[]> {
+  const [, playbook] = /^quorate (?:run|plan) ([a-z-]+)(?: |$)/.exec(line) ?? [];
+  if (playbook === undefined || playbook.startsWith('-')) return [];
+  if (!existsSync(`playbooks/${playbook}.yml`)) return [playbook];
+  const { stdout } = await here.quorate('doc', 'playbook', playbook, '--format', 'markdown');
+  return (line.match(/(?<=-e '?)\w+(?==)/g) ?? []).filter(input => !stdout.includes(`\`${input}\``));
+}
+
+test.each(manualPages)('the commands, options and inputs in %s exist', async page => {
+  expect((await Promise.all(commandLinesOf(page).map(faultsOf))).flat()).toEqual([]);
+});
+
+test('the reference has every environment variable of quorate', () => {
+  const used = globSync('src/{cli,entry,modules}/**/*.ts').flatMap(
+    file => readFileSync(file, 'utf8').match(/\bQUORATE_[A-Z_]+/g) ?? [],
+  );
+  expect(environmentVariables.map(([name]) => name)).toEqual(expect.arrayContaining([...new Set(used)]));
+});
