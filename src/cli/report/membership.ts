@@ -2,6 +2,11 @@ import { type StampedEvent, unreachable } from '../../core/event.ts';
 import type { MembershipView } from '../../core/guard.ts';
 import type { ReportedChange } from './changes.ts';
 
+interface Host {
+  readonly name: string;
+  readonly address: string;
+}
+
 type Member = MembershipView['members'][number];
 
 export type MemberState = 'leader' | 'voter' | 'learner' | 'not started' | 'down' | 'restarts' | 'stops' | 'absent';
@@ -33,7 +38,11 @@ interface Sample {
 }
 
 /** Each state of the run's cluster that differs from the one before. */
-export function membershipOf(events: readonly StampedEvent[], changes: readonly ReportedChange[]): MembershipHistory {
+export function membershipOf(
+  events: readonly StampedEvent[],
+  changes: readonly ReportedChange[],
+  hosts: readonly Host[],
+): MembershipHistory {
   const readings = readingsOf(events);
   const nameOf = namer(readings.flatMap(({ view }) => view.members));
   const members = [...new Set(readings.flatMap(({ view }) => view.members.map(nameOf)))].toSorted();
@@ -41,8 +50,10 @@ export function membershipOf(events: readonly StampedEvent[], changes: readonly 
   const states: ClusterState[] = [];
   for (const { atMs, view, outage, isExpected = false } of samples.toSorted((a, b) => a.atMs - b.atMs)) {
     const byName = new Map(view.members.map(member => [nameOf(member), member]));
-    const now = members.map(name => stateOf(byName.get(name), outage));
-    const caption = states.length === 0 ? 'first reading' : describeDifferences(members, states, now);
+    const now = members.map(name => stateOf(byName.get(name), outage, hosts));
+    const caption = outage
+      ? `etcd ${outage.state} on ${outage.hosts.join(', ')}`
+      : describeDifferences(members, states, now);
     if (caption === '') continue;
     states.push({ atMs, members: now, faultTolerance: view.quorumStatus.spareVoters, caption, isExpected });
   }
@@ -78,7 +89,7 @@ function expectedDuring({ begunAtMs: atMs, verdicts }: ReportedChange, readings:
     if (view && risk.kind === 'leadership') {
       view = { ...view, members: view.members.map(member => ({ ...member, leader: member.id === risk.to })) };
       samples.push({ atMs, view, isExpected: true });
-    } else if (view && after && risk.kind === 'service' && risk.effect !== 'restore') {
+    } else if (view && after && risk.kind === 'service' && risk.effect !== 'restore' && risk.hosts.length > 0) {
       const outage = { hosts: risk.hosts, state: risk.effect === 'restart' ? 'restarts' : 'stops' } as const;
       samples.push({ atMs, view: { ...view, quorumStatus: after }, outage, isExpected: true });
     }
@@ -86,12 +97,19 @@ function expectedDuring({ begunAtMs: atMs, verdicts }: ReportedChange, readings:
   return samples;
 }
 
-function stateOf(member: Member | undefined, outage: Sample['outage']): MemberState {
+function stateOf(member: Member | undefined, outage: Sample['outage'], hosts: readonly Host[]): MemberState {
   if (!member) return 'absent';
   if (member.name === '') return 'not started';
   if (member.health !== 'healthy') return 'down';
-  if (outage?.hosts.includes(member.name)) return outage.state;
+  if (outage?.hosts.includes(hostOf(member, hosts))) return outage.state;
   return member.leader ? 'leader' : member.role;
+}
+
+/** A member need not have the name of its host. */
+function hostOf({ name, peerUrl }: Member, hosts: readonly Host[]): string {
+  const advertised = URL.parse(peerUrl)?.hostname;
+  const fitting = hosts.filter(host => host.address === advertised || host.name === advertised);
+  return fitting.length === 1 && fitting[0] ? fitting[0].name : name;
 }
 
 function describeDifferences(
@@ -99,6 +117,7 @@ function describeDifferences(
   earlier: readonly ClusterState[],
   now: readonly MemberState[],
 ): string {
+  if (earlier.length === 0) return 'first reading';
   const clauses = names.flatMap((name, i) => {
     const past = earlier.map(({ members }) => members[i]);
     const to = now[i] ?? 'absent';

@@ -57,7 +57,7 @@ export function reportOf({ header, events }: JournalContents, isRunning: boolean
     outcome: end?.outcome ?? (isRunning ? 'running' : 'killed'),
     ...(end?.error && { message: end.error.message }),
     facts: factsOf(header, events, end !== undefined),
-    membership: membershipOf(events, changes),
+    membership: membershipOf(events, changes, header.about.inventory.hosts),
     timeline: [...timelineOf(events), ...(isRunning ? [] : killedAt(last))],
     changes,
     decisions: decisions.toSorted((a, b) => a.atMs - b.atMs),

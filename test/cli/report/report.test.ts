@@ -22,6 +22,13 @@ describe('a run that was killed and resumed', async () => {
     expect(states.map(({ caption }) => caption)).toContain('node003 is promoted');
   });
 
+  test('finds the member that restarts also if it has another name than its host', () => {
+    const renamed = JSON.parse(JSON.stringify(all).replaceAll('"name":"node001"', '"name":"etcd-a"'));
+    const inventory = { origin: '', hosts: [{ name: 'node001', address: '10.141.0.1' }], groups: {} };
+    const { members, states } = reportFrom(renamed, { inventory }).membership;
+    expect([members[0], states.find(({ isExpected }) => isExpected)?.members[0]]).toEqual(['etcd-a', 'restarts']);
+  });
+
   test('lists the interrupted change once, with its verdict and its command', () => {
     const adding = report.changes.filter(({ commands }) => commands.some(it => it.command.includes('add node002')));
     expect(adding).toMatchObject([{ outcome: 'made, as the resume found', verdicts: [{ kind: 'safe' }] }]);
