@@ -3,6 +3,7 @@ import { INPUT_FILE } from '../core/host.ts';
 import { EXAMINE_NODE } from './scripts/examine-node.ts';
 import { FIND_API_SERVER } from './scripts/find-api-server.ts';
 import { GATHER_FACTS } from './scripts/gather-facts.ts';
+import { OLD_DATA } from './scripts/old-data.ts';
 import { READ_SETTINGS } from './scripts/read-settings.ts';
 import { PYTHON_PATH, RUN_ANSIBLE } from './scripts/run-ansible.ts';
 import { SNAPSHOT_SCHEDULE } from './scripts/snapshot-schedule.ts';
@@ -27,6 +28,7 @@ const ruled: Readonly<Record<string, (argv: readonly string[], options: RunOptio
       (argv[2] === FILE_DETAILS && argv.length === 8 && /^((md5|sha\d+)sum)?$/.test(argv[5] ?? '')) ||
       (argv[2] === SNAPSHOT_SUMS && argv.length === 5) ||
       (argv[2] === EXAMINE_NODE && argv.length === 14) ||
+      argv[2] === OLD_DATA ||
       (argv[2] === FIND_API_SERVER && argv.length === 3) ||
       (argv[2] === READ_SETTINGS && argv.length === 5) ||
       (argv[2] === GATHER_FACTS && argv.length === 3) ||
@@ -40,7 +42,7 @@ const ruled: Readonly<Record<string, (argv: readonly string[], options: RunOptio
     options.input !== undefined &&
     readCommandLine(['cmsh'], { input: options.input }).looks,
   curl: argv => isPlainGet(argv.slice(1)),
-  etcd: argv => argv.length === 2 && argv[1] === '--version',
+  etcd: argv => argv[1] === '--version' && argv.slice(2).every(word => /^--(?!version=)[\w-]+=/.test(word)),
   // Besides what the general analysis knows: the public part of a private key.
   openssl: argv =>
     (argv.length === 7 && argv.slice(1, 6).join(' ') === 'pkey -passin pass: -pubout -in') ||

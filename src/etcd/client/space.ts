@@ -1,8 +1,10 @@
 import { readCommand } from '../../host/read-command.ts';
-import type { Member } from '../model/cluster.ts';
+import type { ObservedMember } from '../model/cluster.ts';
 import type { Client } from './client.ts';
-import { describeFailure, lastLine, readEtcdctl } from './client.ts';
+import { describeFailure, lastLine, otherHost, readEtcdctl } from './client.ts';
+import { nodeOf } from './find-member.ts';
 import { curlArgv } from './progress.ts';
+import { readSettings } from './read-settings.ts';
 import type { Answer } from './reads.ts';
 
 /** What the database of a member takes. Bytes. */
@@ -11,17 +13,17 @@ export interface Space {
   readonly size: number;
   /** The part that holds data. The rest is reused, and a defragmentation returns it to the file system. */
   readonly inUse: number;
-  /** At this size the member raises the alarm NOSPACE, and the cluster refuses writes. */
+  /** At this size the member raises the alarm NOSPACE, and the cluster refuses writes. Negative: there is no limit. */
   readonly quota: number;
 }
 
 /** By the member's own metrics, because `endpoint status` tells the quota only from 3.6 on. */
-export async function readSpace(client: Client, member: Member): Promise<Answer<Space>> {
+export async function readSpace(client: Client, member: ObservedMember): Promise<Answer<Space>> {
   try {
     const out = await client.probe.read(
       readCommand(curlArgv(client, member.clientUrls[0], 'metrics'), { timeoutMs: 10_000 }),
     );
-    if (out.code !== 0) return { why: lastLine(out.stderr) };
+    if (out.code !== 0) return (await spaceBySettings(client, member)) ?? { why: lastLine(out.stderr) };
     const metric = (name: string) => Number(new RegExp(`^${name} (\\S+)$`, 'm').exec(out.stdout)?.[1] ?? Number.NaN);
     const size = metric('etcd_mvcc_db_total_size_in_bytes');
     const inUse = metric('etcd_mvcc_db_total_size_in_use_in_bytes');
@@ -33,6 +35,15 @@ export async function readSpace(client: Client, member: Member): Promise<Answer<
   }
 }
 
+/** With `--listen-client-http-urls`, the client URL has no metrics. Undefined if the member's host does not tell its quota. */
+async function spaceBySettings({ probe }: Client, member: ObservedMember): Promise<Answer<Space> | undefined> {
+  const { dbSizeBytes: size = 0, dbInUseBytes: inUse } = member.status ?? {};
+  const { running } = await readSettings(otherHost(probe, nodeOf(probe, member) ?? probe.name));
+  if (inUse === undefined || running?.name !== member.name) return undefined;
+  return { value: { size, inUse, quota: Number(running.values.get('quota-backend-bytes')?.value) || DEFAULT_QUOTA } };
+}
+
+const DEFAULT_QUOTA = 2 * 1024 ** 3;
 const MIB = 1024 * 1024;
 
 /** False where a defragmentation would give back less than a tenth of the file, or next to nothing. */

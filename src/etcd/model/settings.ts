@@ -31,6 +31,8 @@ export interface EtcdSettings {
   readonly program: string | undefined;
   /** All that are set, by the name of the flag without its dashes. */
   readonly values: ReadonlyMap<string, Setting>;
+  /** Those on the command line, which etcd parses even if a configuration file replaces them. */
+  readonly flags: ReadonlyMap<string, Setting>;
   readonly name: string;
   readonly dataDir: string;
   /** `member/wal` in the data directory, unless `--wal-dir` is set. */
@@ -88,7 +90,8 @@ export function parseOptions(options: readonly string[]): ReadonlyMap<string, st
 export function resolveSettings(launch: Launch, configFiles: ReadonlyMap<string, string>): EtcdSettings {
   // A wrapper such as `ionice` or `sh -c` may come first.
   const programAt = launch.words.findIndex(({ value }) => /^([^=]*\/)?etcd$/.test(value));
-  const given = new Map([...variablesIn(launch.environment), ...flagsIn(launch.words.slice(programAt + 1))]);
+  const flags = new Map(flagsIn(launch.words.slice(programAt + 1)));
+  const given = new Map([...variablesIn(launch.environment), ...flags]);
   const configFile = given.get('config-file');
   const values = configFile?.value
     ? new Map([...configIn(configFile.value, configFiles.get(configFile.value) ?? ''), ['config-file', configFile]])
@@ -110,6 +113,7 @@ export function resolveSettings(launch: Launch, configFiles: ReadonlyMap<string,
   return {
     program: launch.words[programAt]?.value,
     values,
+    flags,
     name,
     dataDir,
     walDir: path('wal-dir') ?? posix.join(dataDir, 'member/wal'),

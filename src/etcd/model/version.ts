@@ -50,6 +50,8 @@ const SERVER_FAULTS: readonly KnownFault[] = [
     fixedIn: ['3.4.38', '3.5.23', '3.6.5'],
   },
   { what: 'its members must not go to 3.6 yet', source: '#20793, #20967', fixedIn: ['3.5.26'] },
+  { what: 'a crash during a compaction can lower the revision', source: '#17865', fixedIn: ['3.4.32', '3.5.14'] },
+  { what: 'an error during a defragmentation can end the member', source: '#18842', fixedIn: ['3.4.35', '3.5.17'] },
   { what: 'a member may not start after a promotion', source: '#20387', fixedIn: ['3.6.4'] },
   {
     what: 'a promotion through a follower fails where authentication is on',
@@ -126,20 +128,34 @@ export function knownFaults(version: string, part: Part): readonly string[] {
   return ended === undefined ? faults : [...faults, `etcd ${version}: ${series} has had no releases since ${ended}`];
 }
 
-/** The first release of 3.5 whose members may go to 3.6. */
-const READY_FOR_3_6 = '3.5.26';
+/** For a series, the first release of the one before it from which members may go to it. */
+const READY_FOR: Readonly<Record<string, string>> = { '3.6': '3.5.32', '3.7': '3.6.11' };
 
-/** Why a member must not go from one version to another, as etcd's documentation of updates has it; undefined if it may. */
-export function updateProblem(from: string, to: string): string | undefined {
+/**
+ * Why a member must not go from one version to another, as etcd's guides for updates have it; undefined if it may. `others` are the
+ * versions that the other members run.
+ */
+export function updateProblem(from: string, to: string, others: readonly string[] = []): string | undefined {
   const [before, after] = [parseVersion(from), parseVersion(to)];
   if (!before || !after) return `${before ? to : from} is not a version of etcd`;
-  if (compareVersions(from, to) > 0)
-    return `${to} is older than ${from}, and etcd may not read the data of a newer version`;
+  if (compareVersions(from, to) > 0) return wayBackProblem(from, to, others);
   if (before[0] !== after[0] || after[1] - before[1] > 1)
     return `from ${from}, an update leads to ${before[0]}.${before[1] + 1} at most, not to ${to}: one minor version at a time`;
-  if (seriesOf(before) === '3.5' && seriesOf(after) === '3.6' && compareVersions(from, READY_FOR_3_6) < 0)
-    return `${from} must not go to ${to} directly: update to ${READY_FOR_3_6} or a later 3.5 first`;
+  const ready = READY_FOR[seriesOf(after)];
+  if (ready !== undefined && compareVersions(from, ready) < 0)
+    return `${from} must not go to ${to} directly: update to ${ready} or a later ${seriesOf(before)} first`;
   return undefined;
+}
+
+/** The cluster keeps the format of the older series until its last member has left it. */
+function wayBackProblem(from: string, to: string, others: readonly string[]): string | undefined {
+  const isRollback = !isSameSeries(from, to) && others.some(other => isSameSeries(other, to));
+  return isRollback ? undefined : `${to} is older than ${from}, and etcd may not read the data of a newer version`;
+}
+
+export function isSameSeries(a: string, b: string): boolean {
+  const [x, y] = [parseVersion(a), parseVersion(b)];
+  return x !== undefined && y !== undefined && seriesOf(x) === seriesOf(y);
 }
 
 /** What is wrong where members run different series: an update that was not finished. */

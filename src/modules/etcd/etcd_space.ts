@@ -71,9 +71,11 @@ function resultOf(
 ): Static<typeof returns> {
   return {
     members: spaces.map(({ name, size, inUse, quota }) => ({ name, size, in_use: inUse, quota })),
-    percent: Math.max(...spaces.map(({ size, quota }) => Math.round((100 * size) / quota))),
+    percent: Math.max(...spaces.map(({ size, quota }) => (quota < 0 ? 0 : Math.round((100 * size) / quota)))),
     fragmented: spaces.some(isFragmented),
     nospace,
-    summary: spaces.map(({ name, size, quota }) => `${name} ${inMib(size)} of ${inMib(quota)}`).join(', '),
+    summary: spaces
+      .map(({ name, size, quota }) => `${name} ${inMib(size)} ${quota < 0 ? 'without a quota' : `of ${inMib(quota)}`}`)
+      .join(', '),
   };
 }

@@ -2,8 +2,10 @@ import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { lastLine } from '../../etcd/client/client.ts';
+import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
-import { updateProblem } from '../../etcd/model/version.ts';
+import { dataProblemFor36, flagProblem } from '../../etcd/client/update-checks.ts';
+import { isSameSeries, knownFaults, updateProblem } from '../../etcd/model/version.ts';
 import { readCommand } from '../../host/read-command.ts';
 
 const params = Type.Object(
@@ -17,6 +19,7 @@ const returns = Type.Object({
   installed: Type.String({ description: 'The version that the next start of etcd would run.' }),
   differs: Type.Boolean({ description: 'Whether that is another version than the running one.' }),
   problem: Type.String({ description: 'Why the member must not go to the installed version; otherwise empty.' }),
+  warnings: Type.Array(Type.String(), { description: 'Known faults of the installed version, if it is another one.' }),
 });
 
 export const etcdVersion = observe<typeof params, typeof returns>({
@@ -25,7 +28,11 @@ export const etcdVersion = observe<typeof params, typeof returns>({
   summary: 'Reports which version of etcd the next start of a member would run, and whether the member may go to it.',
   description: [
     'Runs on the node of the member, and asks the program that is in the unit `etcd`. An update of the package replaces that program, but a running member keeps',
-    'its version until it is restarted. etcd supports updates within a minor version and to the next one, never back, and from 3.5 to 3.6 only from 3.5.26 on.',
+    'its version until it is restarted.',
+    '',
+    'A member may go to a later release of its minor version or to the next one: to 3.6 from 3.5.32 on, to 3.7 from 3.6.11 on. It may go back only while',
+    "another member still runs the former minor version. The installed program must accept the member's flags. Before 3.6, the data must have",
+    'nothing of the v2 API, and no present member among the removed ones.',
   ].join('\n'),
   params,
   returns,
@@ -36,8 +43,9 @@ export const etcdVersion = observe<typeof params, typeof returns>({
     },
   ],
   async observe(probe, { running }) {
-    const program = (await readSettings(probe)).nextStart?.program;
-    if (program === undefined)
+    const settings = (await readSettings(probe)).nextStart;
+    const program = settings?.program;
+    if (!settings || program === undefined)
       throw new Failure('task-failed', `${probe.name} has no unit that starts etcd`, {
         hint: `to see its units: ssh ${probe.name} systemctl list-unit-files 'etcd*'`,
       });
@@ -51,6 +59,17 @@ export const etcdVersion = observe<typeof params, typeof returns>({
           hint: `is the package complete? ssh ${probe.name} ls -l ${program}`,
         },
       );
-    return { installed, differs: installed !== running, problem: updateProblem(running, installed) ?? '' };
+    if (installed === running) return { installed, differs: false, problem: '', warnings: [] };
+    // Only a change of the minor version depends on the other members.
+    const members = isSameSeries(running, installed)
+      ? []
+      : (await readCluster(probe, probe.cluster.access)).cluster.members;
+    const others = members.flatMap(({ status }) => status?.version ?? []);
+    const entersV3Only = isSameSeries(running, '3.5') && isSameSeries(installed, '3.6');
+    const problem =
+      updateProblem(running, installed, others) ??
+      (await flagProblem(probe, program, settings)) ??
+      (entersV3Only ? await dataProblemFor36(probe, settings, members) : undefined);
+    return { installed, differs: true, problem: problem ?? '', warnings: [...knownFaults(installed, 'server')] };
   },
 });

@@ -5,9 +5,10 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
-import { givenAccess } from '../../etcd/client/access.ts';
+import { accessOf, givenAccess } from '../../etcd/client/access.ts';
 import { isAssumedStopped } from '../../etcd/client/assumed.ts';
 import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
+import { whileQuorumHolds } from '../../etcd/client/watch-quorum.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { hasNewDropIns } from './new-drop-ins.ts';
 
@@ -169,7 +170,10 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
     ];
   },
   async apply(host, given, unit) {
-    for (const words of commandsFor(unit, given)) await systemctl(host, given, words);
+    for (const words of commandsFor(unit, given)) {
+      const done = systemctl(host, given, words);
+      await (unit.etcd && words[0] === 'restart' ? whileQuorumHolds(host, accessOf(host, given), done) : done);
+    }
     completed.add(unit);
     // As in Ansible, to reload systemd is no change.
     const isChange = commandsFor(unit, given).some(([verb]) => !verb?.startsWith('daemon-'));

@@ -98,6 +98,8 @@ export const cases: readonly ModuleCase[] = [
           'etcd 3.5.5: a promotion may not be kept when it goes to 3.6 (etcd-io/etcd #19557; fixed in 3.5.20)',
           'etcd 3.5.5: a defragmentation while a snapshot is received corrupts data (its changelog; fixed in 3.5.23)',
           'etcd 3.5.5: its members must not go to 3.6 yet (etcd-io/etcd #20793, #20967; fixed in 3.5.26)',
+          'etcd 3.5.5: a crash during a compaction can lower the revision (etcd-io/etcd #17865; fixed in 3.5.14)',
+          'etcd 3.5.5: an error during a defragmentation can end the member (etcd-io/etcd #18842; fixed in 3.5.17)',
           'etcd 3.5.5: a promotion through a follower fails where authentication is on (etcd-io/etcd #20757; fixed in 3.5.28)',
           'etcd 3.5.5: an add is refused while one member is down (etcd-io/etcd #21669; fixed in 3.5.30)',
           'etcd 3.5.5: `member update` of a learner hides that it is one (etcd-io/etcd #21694; fixed in 3.5.31)',

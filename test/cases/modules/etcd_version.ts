@@ -1,15 +1,75 @@
+import { OLD_DATA } from '../../../src/host/scripts/old-data.ts';
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
+import { answersOn, NODE1, NODE2 } from '../../support/etcd-answers.ts';
 import { SETTINGS_COMMAND, settingsPrinted } from '../../support/settings-printed.ts';
 
 const PROGRAM = '/cm/local/apps/etcd/current/bin/etcd';
-const node = (program: string, said = '') => ({
+const SEARCH = `sh -c ${OLD_DATA} sh /var/lib/etcd /var/lib/etcd/member/wal ${NODE1.id} ${NODE2.id}`;
+
+/** `versions` are those that node001 and node002 run. */
+const node = (
+  program: string,
+  said = '',
+  { versions = ['3.4.23', '3.4.23'], flag = '--debug=true', answers = {} } = {},
+) => ({
   node002: {
-    answers: { [SETTINGS_COMMAND]: settingsPrinted({ program, flags: [] }), [`${PROGRAM} --version`]: said },
+    answers: {
+      ...answersOn('node002', { members: [NODE1, NODE2].map((member, i) => ({ ...member, version: versions[i] })) }),
+      [SETTINGS_COMMAND]: settingsPrinted({ program, flags: ['--data-dir=/var/lib/etcd', flag] }),
+      [`${PROGRAM} --version`]: said,
+      [`${PROGRAM} --version --data-dir=/var/lib/etcd ${flag}`]: said,
+      ...answers,
+    },
   },
 });
 const version = (text: string): string => `etcd Version: ${text}\nGit SHA: GitNotFound\n`;
 
+const to36 = (found: string) =>
+  node(PROGRAM, version('3.6.14'), { versions: ['3.5.33', '3.5.33'], answers: { [SEARCH]: found } });
+
 export const cases: readonly ModuleCase[] = [
+  {
+    name: 'it does not know a flag of the member',
+    params: { running: '3.6.14' },
+    hosts: node(PROGRAM, version('3.7.1'), {
+      flag: '--experimental-initial-corrupt-check=true',
+      answers: {
+        [`${PROGRAM} --version --data-dir=/var/lib/etcd --experimental-initial-corrupt-check=true`]: {
+          code: 2,
+          stderr: 'flag provided but not defined: -experimental-initial-corrupt-check\nUsage:\n',
+        },
+      },
+    }),
+    expect: {
+      result: {
+        problem:
+          'the installed etcd would not start: flag provided but not defined: -experimental-initial-corrupt-check. First remove or correct --experimental-initial-corrupt-check in the options of the role Etcd::Host',
+      },
+    },
+  },
+  {
+    name: 'to 3.6, with writes of the v2 API only before the last snapshot',
+    params: { running: '3.5.33' },
+    hosts: to36('snapshot 0000000000000002-0000000000000100.snap\nv2-write 5 0 128 2 0\n'),
+    expect: { result: { problem: '', warnings: [] } },
+  },
+  {
+    name: 'to 3.6, with one after it',
+    params: { running: '3.5.33' },
+    hosts: to36('snapshot 0000000000000002-0000000000000100.snap\nv2-write 5 0 129 2 0\n'),
+    expect: {
+      result: {
+        problem:
+          'its write-ahead log has writes of the v2 API, with which 3.6 does not start. Delete all v2 keys, then restart each member once with --snapshot-count=1',
+      },
+    },
+  },
+  {
+    name: 'back, while another member has not been updated',
+    params: { running: '3.6.14' },
+    hosts: node(PROGRAM, version('3.5.33'), { versions: ['3.5.33', '3.6.14'] }),
+    expect: { result: { differs: true, problem: '' } },
+  },
   {
     name: 'another one is installed',
     params: { running: '3.4.23' },
@@ -25,7 +85,7 @@ export const cases: readonly ModuleCase[] = [
   {
     name: 'an older one',
     params: { running: '3.5.16' },
-    hosts: node(PROGRAM, version('3.4.23')),
+    hosts: node(PROGRAM, version('3.4.23'), { versions: ['3.5.16', '3.5.16'] }),
     expect: {
       result: {
         installed: '3.4.23',

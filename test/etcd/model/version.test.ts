@@ -34,8 +34,10 @@ test.each([
   ['3.4.23', '3.4.23', undefined],
   ['3.4.13', '3.4.23', undefined],
   ['3.4.23', '3.5.16', undefined],
-  ['3.5.26', '3.6.14', undefined],
-  ['3.5.16', '3.6.14', /update to 3.5.26 or a later 3.5 first/],
+  ['3.5.32', '3.6.14', undefined],
+  ['3.6.11', '3.7.1', undefined],
+  ['3.6.5', '3.7.1', /update to 3.6.11 or a later 3.6 first/],
+  ['3.5.30', '3.6.14', /update to 3.5.32 or a later 3.5 first/],
   ['3.4.23', '3.6.14', /leads to 3.5 at most, not to 3.6.14/],
   ['3.5.16', '3.4.23', /older/],
   ['3.5.16', '3.5.9', /older/],
@@ -44,6 +46,11 @@ test.each([
 ])('an update from %j to %j', (from, to, problem) => {
   if (problem) expect(updateProblem(from, to)).toMatch(problem);
   else expect(updateProblem(from, to)).toBeUndefined();
+});
+
+test('a member may go back while another one still runs the former minor version', () => {
+  expect(updateProblem('3.6.14', '3.5.33', ['3.6.14', '3.5.32'])).toBeUndefined();
+  expect(updateProblem('3.6.14', '3.5.33', ['3.6.14', '3.6.14'])).toMatch(/older/);
 });
 
 describe('known faults of the server', () => {
@@ -55,19 +62,19 @@ describe('known faults of the server', () => {
       '3.4.3',
       [
         ...['#11640', '#11308', '#11613', '#11652', 'its changelog', '#15097'],
-        ...['its changelog', '#20757', '#21694', 'no releases'],
+        ...['its changelog', '#17865', '#18842', '#20757', '#21694', 'no releases'],
       ],
     ],
-    ['3.4.23', ['#15097', 'its changelog', '#20757', '#21694', 'no releases']],
+    ['3.4.23', ['#15097', 'its changelog', '#17865', '#18842', '#20757', '#21694', 'no releases']],
     ['3.4.38', ['#20757', '#21694', 'no releases']],
     [
       '3.5.0',
       [
         ...['its changelog', '#13196', '#13766', '#15097', '#19557'],
-        ...['its changelog', '#20793', '#20757', '#21669', '#21694'],
+        ...['its changelog', '#20793', '#17865', '#18842', '#20757', '#21669', '#21694'],
       ],
     ],
-    ['3.5.16', ['#19557', 'its changelog', '#20793', '#20757', '#21669', '#21694']],
+    ['3.5.16', ['#19557', 'its changelog', '#20793', '#18842', '#20757', '#21669', '#21694']],
     ['3.5.29', ['#21669', '#21694']],
     ['3.5.31', []],
     ['3.6.3', ['its changelog', '#20387', '#20757', '#21669', '#21694']],

@@ -28,7 +28,7 @@ const programs: Readonly<Record<string, Program>> = {
   ...{ kubectl: ([verb]) => (verb === 'drain' ? '' : unknown('command')), wall: () => '' },
   date: (_, { cluster }) => `${Math.floor(cluster.clock.now() / 1000)}\n`,
   etcd: (words, { machine }) =>
-    words.join() === '--version' ? `etcd Version: ${machine.installedVersion}\n` : unknown('option'),
+    words[0] === '--version' ? `etcd Version: ${machine.installedVersion}\n` : unknown('option'),
   'etcd-snapshot-kube-default': scheduledSnapshot,
   true: () => '',
   hostname: (_, { machine }) => `${machine.address}\n`,

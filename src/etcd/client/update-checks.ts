@@ -1,0 +1,54 @@
+// What would keep another version of etcd from running on a member, found without starting it.
+import type { Probe } from '../../core/host.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { OLD_DATA } from '../../host/scripts/old-data.ts';
+import { displayName, type Member } from '../model/cluster.ts';
+import type { EtcdSettings } from '../model/settings.ts';
+import { lastLine } from './client.ts';
+
+/** Why `program` would not start with the flags of these settings; undefined if it takes them. With `--version` it only parses them. */
+export async function flagProblem(probe: Probe, program: string, { flags }: EtcdSettings): Promise<string | undefined> {
+  const words = [...flags].filter(([name]) => name !== 'version').map(([name, { value }]) => `--${name}=${value}`);
+  if (words.length === 0) return undefined;
+  const out = await probe.read(readCommand([program, '--version', ...words]));
+  if (out.code === 0) return undefined;
+  const [complaint = `status ${out.code}`] = out.stderr.split('\n').filter(line => line.trim() !== '');
+  const [, name] = /(?:not defined: |for flag )-([\w-]+)/.exec(complaint) ?? [];
+  const file = flags.get(name ?? '')?.file;
+  const flag = name === undefined ? 'that flag' : `--${name}`;
+  const place = probe.cluster.platform === 'bcm' ? 'the options of the role Etcd::Host' : (file ?? 'the unit');
+  return `the installed etcd would not start: ${complaint}. First remove or correct ${flag} in ${place}`;
+}
+
+/** Why etcd 3.6 would fail on the data of the member on this host; undefined if nothing was found. */
+export async function dataProblemFor36(
+  probe: Probe,
+  { dataDir, walDir }: Pick<EtcdSettings, 'dataDir' | 'walDir'>,
+  members: readonly Member[],
+): Promise<string | undefined> {
+  const ids = members.map(({ id }) => id);
+  const out = await probe.read(readCommand(['sh', '-c', OLD_DATA, 'sh', dataDir, walDir, ...ids]));
+  if (out.code !== 0) return `its data cannot be checked for 3.6: ${lastLine(out.stderr)}`;
+  const lines = out.stdout.split('\n');
+  const removed = members.filter(({ id }) => lines.includes(`removed ${id}`)).map(displayName);
+  if (removed.length > 0)
+    return `its database has ${removed.join(', ')} among the removed members, so 3.6 would reject them and lose the quorum. Restore the cluster from a new snapshot first: quorate run snapshot, then quorate run restore-cluster`;
+  if (lines.includes('v2-keys'))
+    return 'it has keys of the v2 API, with which 3.6 does not start. Delete them with the v2 API, then restart each member once with --snapshot-count=1';
+  if (lastV2Write(out.stdout) > snapshotIndex(out.stdout))
+    return 'its write-ahead log has writes of the v2 API, with which 3.6 does not start. Delete all v2 keys, then restart each member once with --snapshot-count=1';
+  return undefined;
+}
+
+/** etcd replays only what follows its newest snapshot, whose name ends with its index. */
+function snapshotIndex(printed: string): number {
+  return Number.parseInt(/^snapshot [\da-f]{16}-([\da-f]{16})\.snap$/m.exec(printed)?.[1] ?? '0', 16);
+}
+
+/** The raft index of the last one; 0 if there is none. */
+function lastV2Write(printed: string): number {
+  // grep ends each match with one more byte.
+  const bytes = (/^v2-write ([\d ]+)$/m.exec(printed)?.[1] ?? '').split(' ').slice(0, -1).map(Number);
+  const start = bytes.slice(0, -1).findLastIndex(byte => byte < 0x80) + 1;
+  return bytes.slice(start).reduceRight((index, byte) => index * 0x80 + (byte % 0x80), 0);
+}

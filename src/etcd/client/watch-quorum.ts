@@ -1,0 +1,49 @@
+import type { ClusterAccess } from '../../core/cluster.ts';
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { AGAIN, poll } from '../../host/retry.ts';
+import { seenHosts } from './client.ts';
+import { readCluster } from './read-cluster.ts';
+
+/** A usual restart is over before the first look, and an election between two looks. */
+const LOOK_EVERY_MS = 4000;
+
+/** With fewer members, the restart of one costs the quorum by itself. */
+const FEWEST_MEMBERS = 3;
+
+/**
+ * Waits for the restart of the member on `probe`'s host. etcd reports its start only once it has a quorum, so a restart that makes the
+ * other members fail would never end. Throws Failure `no-quorum` then; the restart goes on.
+ */
+export async function whileQuorumHolds<T>(probe: Probe, access: ClusterAccess, restart: Promise<T>): Promise<T> {
+  const hosts = seenHosts(probe, access);
+  if (hosts.length < FEWEST_MEMBERS || !hosts.includes(probe.name)) return await restart;
+  const ended = new AbortController();
+  try {
+    return await Promise.race([restart, failWithoutQuorum(probe, access, ended.signal)]);
+  } finally {
+    ended.abort();
+  }
+}
+
+async function failWithoutQuorum(probe: Probe, access: ClusterAccess, signal: AbortSignal): Promise<never> {
+  await probe.clock.sleep(LOOK_EVERY_MS, signal);
+  let looksWithout = 0;
+  return await poll<never>({ clock: probe.clock, signal }, LOOK_EVERY_MS, async () => {
+    looksWithout = (await lacksQuorum(probe, access)) ? looksWithout + 1 : 0;
+    if (looksWithout < 2) return AGAIN;
+    throw new Failure('no-quorum', `the cluster has lost its quorum while etcd on ${probe.name} was restarting`, {
+      hint: 'restart no other member; to see why the others do not answer: quorate status',
+    });
+  });
+}
+
+/** False also if that can't be told. */
+async function lacksQuorum(probe: Probe, access: ClusterAccess): Promise<boolean> {
+  try {
+    return !(await readCluster(probe, access)).cluster.linearizable;
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error;
+    return error.code === 'no-quorum';
+  }
+}
