@@ -1,4 +1,5 @@
 import { realpath } from 'node:fs/promises';
+import { resolve } from 'node:path';
 import {
   Argument,
   Command,
@@ -11,6 +12,7 @@ import { execa } from 'execa';
 import { checkpoint, restore } from '../../lab/checkpoint.ts';
 import { faults, inflict, isFault, setProfile, setStandInFault } from '../../lab/faults.ts';
 import { type Lab, leaderOf } from '../../lab/hosts.ts';
+import type { EtcdChoice } from '../../lab/image/etcd.ts';
 import { installEtcd } from '../../lab/image/install-etcd.ts';
 import { inHostArgv } from '../../lab/in-host.ts';
 import { type Machine, signalStatus, thisMachine, thisProcess } from '../../lab/machine.ts';
@@ -104,9 +106,7 @@ export function labProgram(io: Io, stop: AbortSignal) {
     )
     .addOption(new Option('--realtime', "use the delays of CMDaemon in the vendor's article").conflicts('scale'))
     .option('--scale <x>', "multiply the delays in the vendor's article by this factor", positiveNumber, quickScale)
-    .addOption(
-      new Option('--etcd <version>', 'version of etcd (default: that of Debian 12)').choices(['3.4', '3.5'] as const),
-    )
+    .addOption(new Option('--etcd <version>', `version of etcd ${ETCD_CHOICES}`).default('3.4'))
     .addOption(
       new Option('--bcm <release>', 'release of BCM; from 10 on, the API servers of Kubernetes are static pods')
         .choices(['9', '10', '11'] as const)
@@ -144,7 +144,7 @@ export function labProgram(io: Io, stop: AbortSignal) {
           systemd: { settings: options.settings ?? 'environment', tls: options.tls },
         }),
         site: options.site === undefined ? [] : readSite(options.site, releases[options.bcm]),
-        ...(etcd === '3.5' ? { etcd } : {}),
+        ...(etcd === '3.4' ? {} : { etcd: otherEtcd(io, etcd) }),
         ...(kubeApiserver === undefined ? {} : { apiServerProgram: await programAt(kubeApiserver, options.bcm) }),
       });
     });
@@ -211,11 +211,12 @@ export function labProgram(io: Io, stop: AbortSignal) {
       'install another version of etcd on nodes, as an update of their software image does; etcd is not restarted',
     )
     .addOption(nameOption())
-    .addArgument(new Argument('<version>').choices(['3.4', '3.5'] as const))
+    .argument('<version>', `version of etcd ${ETCD_CHOICES}`)
     .argument('[node...]', 'default: all nodes')
     .action(async (version, nodes, { name }) => {
+      const choice = version === '3.4' ? version : otherEtcd(io, version);
       machine.say(
-        await withLabLock(machine, name, async () => installEtcd(await openLab(machine, name), version, nodes)),
+        await withLabLock(machine, name, async () => installEtcd(await openLab(machine, name), choice, nodes)),
       );
     });
 
@@ -275,6 +276,11 @@ function refuseOptionsOfOtherPlatform(platform: keyof typeof PLATFORM_OPTIONS, c
 }
 
 /** The absolute path of a kube-apiserver that the lab can run. */
+const ETCD_CHOICES = '(choices: "3.4", "3.5", or a folder with etcd, etcdctl and etcdutl)';
+
+const otherEtcd = ({ cwd }: Io, given: string): EtcdChoice =>
+  given === '3.5' ? given : { folder: resolve(cwd, given) };
+
 async function programAt(path: string, release: ReleaseName): Promise<string> {
   if (!releases[release].staticPods) throw new LabProblem('usage', '--kube-apiserver needs --bcm 10 or 11');
   const found = await realpath(path).catch(() => undefined);

@@ -1,5 +1,6 @@
-import { copyFile, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { digest } from '../../core/digest.ts';
 import { withFileLock } from '../lock.ts';
 import { type Machine, must } from '../machine.ts';
 import { LabProblem } from '../problem.ts';
@@ -9,7 +10,10 @@ import { containedArgv, extractArgv, reachOptions } from './recipe.ts';
 /** Versions of etcd that a lab can have besides the image's own, and the suite of Debian that has them. */
 const suites = { '3.5': 'trixie' } as const;
 
-export type EtcdChoice = keyof typeof suites;
+/** One of those versions, or a folder with the programs. */
+export type EtcdChoice = keyof typeof suites | { readonly folder: string };
+
+const PROGRAMS = ['etcd', 'etcdctl', 'etcdutl'];
 
 /** Programs of etcd to be bound into the hosts. */
 interface EtcdPrograms {
@@ -19,6 +23,7 @@ interface EtcdPrograms {
 
 /** The image with the programs of another etcd, which are made unless they are there, and kept like the image. */
 export async function withEtcd(machine: Machine, lab: string, image: Image, choice: EtcdChoice): Promise<Image> {
+  if (typeof choice !== 'string') return imageWith(image, await copyPrograms(machine, lab, choice.folder));
   const suite = suites[choice];
   const directory = join(machine.cacheDir, `etcd-${suite}`);
   const programs =
@@ -27,7 +32,41 @@ export async function withEtcd(machine: Machine, lab: string, image: Image, choi
       machine.say(`fetching etcd ${choice} from Debian ${suite} (once, about 10 s)`);
       return (await readPrograms(directory)) ?? extract(machine, lab, suite, directory);
     }));
-  return { root: image.root, etcdVersion: programs.version, etcdPrograms: programs.directory };
+  return imageWith(image, programs);
+}
+
+const imageWith = ({ root }: Image, { version, directory }: EtcdPrograms): Image => ({
+  root,
+  etcdVersion: version,
+  etcdPrograms: directory,
+});
+
+/** Keeps a copy, so that the lab does not depend on the folder. etcdutl exists from 3.5 on. */
+async function copyPrograms(machine: Machine, lab: string, folder: string): Promise<EtcdPrograms> {
+  const names = (await readdir(folder).catch(() => [])).filter(name => PROGRAMS.includes(name));
+  const missing = ['etcd', 'etcdctl'].filter(name => !names.includes(name));
+  if (missing.length > 0)
+    throw new LabProblem(
+      'missing',
+      `${folder} has no ${missing.join(' or ')}: name 3.4, 3.5, or a folder with etcd's programs`,
+    );
+  const version = await versionIn(machine, lab, folder);
+  const sum = digest('sha256', await readFile(join(folder, 'etcd'))).toString('hex');
+  const directory = join(machine.cacheDir, `etcd-${version}-${sum.slice(0, 12)}`);
+  return await withFileLock(imageLock, machine.signal, async () => {
+    if (await readPrograms(directory)) return { directory, version };
+    await mkdir(join(directory, 'bin'), { recursive: true });
+    for (const name of names) await copyFile(join(folder, name), join(directory, 'bin', name));
+    await writeFile(join(directory, 'etcd.json'), `${JSON.stringify({ version })}\n`);
+    return { directory, version };
+  });
+}
+
+async function versionIn(machine: Machine, lab: string, folder: string): Promise<string> {
+  const said = await must(machine, [join(folder, 'etcd'), '--version'], { lab });
+  const version = /etcd Version: (\d[\w.+-]*)/.exec(said)?.[1];
+  if (version === undefined) throw new LabProblem('failed', `${join(folder, 'etcd')} does not say its version`);
+  return version;
 }
 
 async function extract(machine: Machine, lab: string, suite: string, directory: string): Promise<EtcdPrograms> {
@@ -44,13 +83,11 @@ async function extract(machine: Machine, lab: string, suite: string, directory: 
     const argv = containedArgv(extractArgv({ suite, target: root, sources, aptOptions: reachOptions(dump) }));
     await must(machine, argv, { lab, cancellable: true });
     const bin = join(partial, 'bin');
-    for (const program of ['etcd', 'etcdctl', 'etcdutl']) {
+    for (const program of PROGRAMS) {
       await copyFile(join(root, 'usr/bin', program), join(bin, program));
     }
     await rm(root, { recursive: true, force: true });
-    const said = await must(machine, [join(bin, 'etcd'), '--version'], { lab });
-    const version = /etcd Version: (\S+)/.exec(said)?.[1];
-    if (version === undefined) throw new LabProblem('failed', `the etcd of Debian ${suite} does not say its version`);
+    const version = await versionIn(machine, lab, bin);
     await writeFile(join(partial, 'etcd.json'), `${JSON.stringify({ version })}\n`);
     await rename(partial, directory);
     return { directory, version };

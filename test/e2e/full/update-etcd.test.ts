@@ -22,6 +22,29 @@ describeOnLab('update-etcd', () => {
     expect(run.said).toContain('cmsh -c "device; imageupdate -w -n node001,node002,node003"');
   });
 
+  test('a folder without programs is refused', async () => {
+    const { exitCode, stderr } = await lab.lab('install-etcd', '3.6');
+    expect([exitCode, stderr]).toEqual([
+      2,
+      expect.stringContaining('has no etcd or etcdctl: name 3.4, 3.5, or a folder'),
+    ]);
+  });
+
+  test('a flag that the new version has removed is found before any restart', async () => {
+    succeeded(await lab.lab('install-etcd', '/var/cache/quorate/etcd-trixie/bin'));
+    const edit = (change: string) =>
+      lab.must('node003', [
+        'sh',
+        '-c',
+        `sed -i '${change}' "$(systemctl show -P FragmentPath etcd)" && systemctl daemon-reload`,
+      ]);
+    await edit('s/ --name=/ --debug=false --name=/');
+    const run = await runPlaybook(lab, ['update-etcd']);
+    await edit('s/ --debug=false//');
+    expect(run).toMatchObject({ exitCode: 4, changes: [] });
+    expect(run.said).toContain('flag provided but not defined: -debug');
+  });
+
   test('each member follows once, the leader last, and no write is lost', async () => {
     succeeded(await lab.lab('install-etcd', '3.5'));
     succeeded(await lab.lab('writer', 'start'));
