@@ -2,7 +2,7 @@ import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 // `unit` starts no processes; `types` is only compiled; `integration` starts real shells, sshd, Python and quorate itself; `e2e`
-// needs the practice cluster. ARCHITECTURE.md says what belongs where.
+// needs the practice cluster. CONTRIBUTING.md says what belongs where.
 const integration = 'test/**/*.integration.test.ts';
 const e2e = 'test/e2e/**';
 /** What releases made, which includes tests for `quorate test`. */
