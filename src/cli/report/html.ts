@@ -29,7 +29,7 @@ export async function htmlReport(report: RunReport): Promise<string> {
 ${message !== undefined && html`<p class="error">${message}</p>`}
 <dl>${facts.map(({ label, text }) => html`<dt>${label}</dt><dd>${text}</dd>\n`)}</dl>
 ${warnings.map(warning => html`<p class="warning">Warning: ${warning}</p>\n`)}
-${membership.states.length > 0 && membershipSection(membership, time)}
+${membership.states.length > 1 && membershipSection(membership, time)}
 <h2>Overrides and refusals</h2>
 ${decisions.length === 0 ? html`<p>None.</p>` : decisionTable(decisions, time)}
 <h2>Timeline</h2>

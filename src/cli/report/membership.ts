@@ -54,8 +54,9 @@ export function membershipOf(
     const caption = outage
       ? `etcd ${outage.state} on ${outage.hosts.join(', ')}`
       : describeDifferences(members, states, now);
-    if (caption === '') continue;
-    states.push({ atMs, members: now, faultTolerance: view.quorumStatus.spareVoters, caption, isExpected });
+    const faultTolerance = view.quorumStatus.spareVoters;
+    const costsNothing = outage && !now.includes(outage.state) && faultTolerance === states.at(-1)?.faultTolerance;
+    if (caption !== '' && !costsNothing) states.push({ atMs, members: now, faultTolerance, caption, isExpected });
   }
   return { members, states };
 }

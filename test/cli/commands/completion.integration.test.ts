@@ -49,7 +49,7 @@ test.each<[string[], string[]]>([
   [['lab', 'sh'], ['shell']],
   [
     ['lab', 'up', '--n'],
-    ['--name', '--nodes'],
+    ['--name', '--nodes', '--no-tls'],
   ],
   [
     ['lab', 'up', '--members', ''],

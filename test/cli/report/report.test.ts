@@ -50,6 +50,14 @@ describe('a run that was killed and resumed', async () => {
   });
 });
 
+test('moving the data of a removed member aside is no outage', async () => {
+  const { events } = await runOn(await memoryCluster({ voters: 3 }), 'migrate-member', {
+    from: 'node003',
+    to: 'node004',
+  });
+  expect(reportFrom(events).membership.states.at(-1)?.caption).toBe('node003 is removed');
+});
+
 describe('stopping the only voter', () => {
   const STOP = '- hosts: node001\n  tasks:\n    - systemd_service: { name: etcd, state: stopped }\n';
   const reportWith = async (allow: readonly string[]) =>
