@@ -55,6 +55,11 @@ export const clusterDescription = Type.Object({
     description:
       'Those of `nodes` that would still run etcd if the two overlays were empty: the role also has another source.',
   }),
+  role_hint: Type.Optional(
+    Type.String({
+      description: 'What to type so that there are no `bound_nodes` and `other_role_nodes`; empty if there are none.',
+    }),
+  ),
 });
 
 export type ClusterDescription = Static<typeof clusterDescription>;

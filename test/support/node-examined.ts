@@ -23,6 +23,7 @@ export function nodeExamined(o: {
   readonly certificate?: string;
   readonly authority?: string;
   readonly publicKey?: string;
+  readonly peerCertificate?: string;
   /** The text of the last error in etcd's log. */
   readonly errors?: string;
 }): Readonly<Record<string, string>> {
@@ -33,6 +34,9 @@ export function nodeExamined(o: {
     data: ['directory=/var/lib/etcd', 'there=yes', ...(o.data ?? [])].join('\n'),
     elsewhere: o.elsewhere ?? '',
     ...(o.certificate === undefined ? {} : { 'server-certificate': o.certificate }),
+    ...(o.peerCertificate === undefined
+      ? {}
+      : { 'peer-certificate': o.peerCertificate, 'peer-authority': o.authority }),
     ...(o.authority === undefined ? {} : { 'server-authority': o.authority }),
     ...(o.publicKey === undefined ? {} : { 'server-key': o.publicKey }),
     errors: o.errors === undefined ? '' : journalLine(seconds * 1000, `etcd[12]: ${o.errors}`),

@@ -1,9 +1,11 @@
 import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
-import { certificateFault, expiresWithin } from '../../diagnosis/certificate.ts';
-import { examineNode } from '../../diagnosis/examine.ts';
+import { type Static, Type } from '../../core/schema.ts';
+import { type Certificate, certificateFault, expiresWithin } from '../../diagnosis/certificate.ts';
+import { type Examined, examineNode } from '../../diagnosis/examine.ts';
 import { CLOCK_LIMIT_MS, hostsOf } from '../../diagnosis/node-causes.ts';
+import { readSettings } from '../../etcd/client/read-settings.ts';
 
 const params = Type.Object(
   {
@@ -29,8 +31,12 @@ const returns = Type.Object({
   expires: Type.String({
     description: 'The expiry date, such as `2036-12-14`; empty if there is no readable certificate.',
   }),
-  certificate: Type.String({ description: 'The path of the certificate, from the settings of etcd.' }),
+  certificate: Type.String({
+    description:
+      'The path of the certificate, from the settings of etcd. Of two, one that is not valid, or else the one that expires first.',
+  }),
   key: Type.String({ description: 'The path of its key.' }),
+  files: Type.Array(Type.String(), { description: 'The certificates that are not valid, and their keys.' }),
 });
 
 export const etcdCertificate = observe<typeof params, typeof returns>({
@@ -38,7 +44,7 @@ export const etcdCertificate = observe<typeof params, typeof returns>({
   foresees: false,
   summary: 'Checks whether the certificate of an etcd member is valid.',
   description: [
-    'Runs on the node of the member. A certificate is valid if it can be read, matches its key, is signed by the CA that the member itself trusts, has',
+    'Runs on the node of the member, and checks its certificates for clients and for peers. A certificate is valid if it can be read, matches its key, is signed by the CA that the member itself trusts, has',
     'not expired, and is issued for the address of the member. `quorate status` uses the same checks. A certificate whose total lifetime is less than four times `days`',
     'counts as valid until it expires, because a new one would not last longer.',
   ].join('\n'),
@@ -56,29 +62,48 @@ export const etcdCertificate = observe<typeof params, typeof returns>({
       ].join('\n'),
     },
   ],
-  async observe(probe, { address, days }) {
+  async observe(probe, given) {
     const examined = await examineNode(probe);
     if (!examined) throw new Failure('task-failed', `${probe.name} does not report how etcd is started`);
-    const { report, clockOffsetMs } = examined;
-    const { certificate: own, settings } = report;
-    const [certificate, key] = [settings.get('cert-file'), settings.get('key-file')];
-    if (certificate === undefined || key === undefined)
+    const { certificate, peerCertificate } = examined.report;
+    const { nextStart } = await readSettings(probe);
+    const candidates = [
+      { own: certificate, paths: nextStart?.serverCertificate },
+      { own: peerCertificate, paths: nextStart?.peerCertificate },
+    ];
+    const results = candidates.flatMap(({ own, paths }) => {
+      const { cert: file, key } = paths ?? {};
+      if (own === undefined || file === undefined || key === undefined) return [];
+      return [{ ...judge(probe, own, examined, given), certificate: file, key }];
+    });
+    const wrong = results.filter(({ problem }) => problem !== '');
+    const [shown] = wrong.length > 0 ? wrong : results.toSorted((a, b) => a.expires.localeCompare(b.expires));
+    if (!shown)
       throw new Failure('task-failed', `etcd on ${probe.name} is started without a certificate`, {
         hint: `to see its unit: ssh ${probe.name} systemctl cat etcd`,
       });
-    if (!own) return { good: false, problem: 'is missing, or cannot be read', expires: '', certificate, key };
-    const nowMs = probe.clock.now();
-    const expires = new Date(own.validToMs).toISOString().slice(0, 10);
-    const hosts = hostsOf({ address }, report);
-    const problemNow = certificateFault(own, hosts, nowMs);
-    if (Math.abs(clockOffsetMs) > CLOCK_LIMIT_MS && problemNow !== certificateFault(own, hosts, report.clockMs))
-      throw new Failure(
-        'task-failed',
-        `the clock of ${probe.name} is wrong, or that of this machine: they differ by ${Math.round(Math.abs(clockOffsetMs) / 1000)} s, and the certificate is valid by only one of them`,
-        { hint: `correct it first, because a new certificate would not help: ssh ${probe.name} chronyc makestep` },
-      );
-    const soon = expiresWithin(own, days, nowMs) ? `expires on ${expires}` : '';
-    const problem = problemNow ?? soon;
-    return { good: problem === '', problem, expires, certificate, key };
+    const files = [...new Set(wrong.flatMap(one => [one.certificate, one.key]))];
+    return { ...shown, good: wrong.length === 0, files };
   },
 });
+
+function judge(
+  probe: Probe,
+  own: Certificate | null,
+  { report, clockOffsetMs }: Examined,
+  { address, days }: Static<typeof params>,
+): { readonly problem: string; readonly expires: string } {
+  if (!own) return { problem: 'is missing, or cannot be read', expires: '' };
+  const nowMs = probe.clock.now();
+  const expires = new Date(own.validToMs).toISOString().slice(0, 10);
+  const hosts = hostsOf({ address }, report);
+  const problemNow = certificateFault(own, hosts, nowMs);
+  if (Math.abs(clockOffsetMs) > CLOCK_LIMIT_MS && problemNow !== certificateFault(own, hosts, report.clockMs))
+    throw new Failure(
+      'task-failed',
+      `the clock of ${probe.name} is wrong, or that of this machine: they differ by ${Math.round(Math.abs(clockOffsetMs) / 1000)} s, and the certificate is valid by only one of them`,
+      { hint: `correct it first, because a new certificate would not help: ssh ${probe.name} chronyc makestep` },
+    );
+  const soon = expiresWithin(own, days, nowMs) ? `expires on ${expires}` : '';
+  return { problem: problemNow ?? soon, expires };
+}

@@ -1,6 +1,7 @@
+import { Failure } from '../../core/failure.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { act } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { type Static, Type } from '../../core/schema.ts';
 import { givenAccess } from '../../etcd/client/access.ts';
 import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -9,8 +10,12 @@ import { runChecked } from '../run-checked.ts';
 
 const params = Type.Object(
   {
-    certificate: Type.String({ ...PATH, description: 'The certificate of the member, from `etcd_certificate`.' }),
-    key: Type.String({ ...PATH, description: 'Its private key.' }),
+    files: Type.Array(Type.String(PATH), {
+      default: [],
+      description: 'Certificates of the member and their keys: `files` of `etcd_certificate`.',
+    }),
+    certificate: Type.Optional(Type.String({ ...PATH, description: 'One certificate, instead of `files`.' })),
+    key: Type.Optional(Type.String({ ...PATH, description: 'Its private key.' })),
     environment_module: ENVIRONMENT_MODULE,
   },
   { additionalProperties: false },
@@ -19,6 +24,9 @@ const params = Type.Object(
 const returns = Type.Object({
   moved: Type.Array(Type.String(), { description: 'The files that existed, and now end in `.old`.' }),
 });
+
+const pathsOf = ({ files, certificate, key }: Static<typeof params>): readonly string[] =>
+  [...files, certificate, key].filter(path => path !== undefined);
 
 const STOP = ['systemctl', 'stop', '--', 'etcd'];
 const moveAside = (path: string): readonly string[] => ['mv', '--backup=numbered', '--', path, `${path}.old`];
@@ -38,8 +46,7 @@ export const etcdDiscardCertificate = act<typeof params, typeof returns>({
       title: 'Have BCM issue a new certificate to node002',
       yaml: [
         '- etcd_discard_certificate:',
-        '    certificate: /cm/local/apps/etcd/var/etc/member.pem',
-        '    key: /cm/local/apps/etcd/var/etc/member.key',
+        '    files: [/cm/local/apps/etcd/var/etc/member.pem, /cm/local/apps/etcd/var/etc/member.key]',
         '  delegate_to: node002',
       ].join('\n'),
     },
@@ -54,9 +61,12 @@ export const etcdDiscardCertificate = act<typeof params, typeof returns>({
       access: givenAccess({ environment_module: given.environment_module }),
     },
   ],
-  async apply(host, { certificate, key }) {
+  async apply(host, given) {
+    const paths = pathsOf(given);
+    if (paths.length === 0)
+      throw new Failure('invalid-value', 'the task names no certificate', { hint: 'set `files`' });
     const moved: string[] = [];
-    for (const path of [certificate, key]) {
+    for (const path of paths) {
       if ((await host.read(readCommand(['test', '-e', path]))).code !== 0) continue;
       await runChecked(host, moveAside(path));
       moved.push(path);
@@ -64,6 +74,6 @@ export const etcdDiscardCertificate = act<typeof params, typeof returns>({
     await runChecked(host, STOP);
     return { moved };
   },
-  byHand: ({ certificate, key }, { host }) =>
-    [moveAside(certificate), moveAside(key), STOP].map(words => ({ host, command: shellCommand(words) })),
+  byHand: (given, { host }) =>
+    [...pathsOf(given).map(moveAside), STOP].map(words => ({ host, command: shellCommand(words) })),
 });

@@ -11,6 +11,7 @@ import { ETCD_CLUSTER } from '../../etcd/client/schemas.ts';
 import { type CertificateFiles, separateWalDir } from '../../etcd/model/settings.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { LOG_SIGNS, type LogSign } from '../../host/scripts/examine-node.ts';
+import { requireEtcdPackage } from '../../platforms/bcm/etcd-package.ts';
 import { clusterNamed } from '../../platforms/clusters.ts';
 import { PATH } from '../paths.ts';
 
@@ -57,7 +58,7 @@ export const etcdNodeCheck = observe<typeof params, typeof returns>({
   summary: 'Checks whether a node can run an etcd member, before anything is changed.',
   description: [
     'Fails if there is not enough disk space, or if other members would not accept the certificate of etcd on the node: because it is from another CA,',
-    'has expired, or is for another address. If there is no certificate yet, BCM issues one.',
+    'has expired, or is for another address. If there is no certificate yet, BCM issues one. On BCM it also fails if the package cm-etcd is not installed.',
     '',
     '`startable` tells whether the member is only stopped, or whether its data is lost or damaged, according to the last lines of its journal.',
   ].join('\n'),
@@ -82,13 +83,21 @@ export const etcdNodeCheck = observe<typeof params, typeof returns>({
         },
       );
     const { unit, nextStart } = await readSettings(probe, given.unit);
-    const files = nextStart?.peerCertificate;
-    const fault = files && (await certificateProblem(probe, given, files));
-    if (fault !== undefined) {
+    if (clusterNamed(probe, given.etcd_cluster).platform === 'bcm') await requireEtcdPackage(probe, nextStart?.program);
+    const peerHost = new URL(given.peer_url).hostname.replace(/^\[|\]$/g, '');
+    const certificates = nextStart
+      ? [
+          { files: nextStart.peerCertificate, hosts: [peerHost] },
+          { files: nextStart.serverCertificate, hosts: [] },
+        ]
+      : [];
+    for (const { files, hosts } of certificates) {
+      const fault = await certificateProblem(probe, files, hosts);
+      if (fault === undefined) continue;
       const renewed = unit.state !== 'inactive' && !fault.foreign;
       const renew = `quorate run renew-certificate -e node=${probe.name}${clusterInput(clusterNamed(probe, given.etcd_cluster))}`;
       throw new Failure('task-failed', `the certificate of etcd on ${probe.name} ${fault.why}`, {
-        hint: renewed ? renew : moveAside(probe.name, files?.cert ?? ''),
+        hint: renewed ? renew : moveAside(probe.name, files.cert ?? ''),
       });
     }
     const walDir = separateWalDir(nextStart, given.data_dir) || posix.join(given.data_dir, 'member/wal');
@@ -116,8 +125,8 @@ function moveAside(node: string, path: string): string {
 /** Undefined if the certificate is valid, does not exist yet, or is not configured. */
 async function certificateProblem(
   probe: Probe,
-  { peer_url }: Params,
   { cert, authority }: CertificateFiles,
+  hosts: readonly string[],
 ): Promise<{ readonly why: string; readonly foreign?: true } | undefined> {
   const textOf = async (path: string | undefined) => {
     const bytes = path === undefined ? undefined : await probe.readFile(path);
@@ -125,11 +134,10 @@ async function certificateProblem(
   };
   const [pem, authorities] = await Promise.all([textOf(cert), textOf(authority)]);
   if (pem === undefined) return undefined;
-  if (authorities === undefined)
+  if (authority !== undefined && authorities === undefined)
     return { why: `is from another etcd cluster: ${authority} does not exist`, foreign: true };
-  const host = new URL(peer_url).hostname.replace(/^\[|\]$/g, '');
-  const certificate = readCertificate(pem, authorities, '');
-  const why = certificate ? certificateFault(certificate, [host], probe.clock.now()) : 'cannot be read';
+  const certificate = readCertificate(pem, authorities ?? '', '');
+  const why = certificate ? certificateFault(certificate, hosts, probe.clock.now()) : 'cannot be read';
   return why === undefined ? undefined : { why };
 }
 

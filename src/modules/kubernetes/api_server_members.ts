@@ -1,23 +1,29 @@
-import { Failure } from '../../core/failure.ts';
-import type { Host, Probe } from '../../core/host.ts';
+import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import { AGAIN, poll } from '../../host/retry.ts';
+import { clusterInput } from '../../etcd/client/access.ts';
+import { kubeadmManageArgv, requireKubeadmManage, runKubeadmManage } from '../../platforms/bcm/kubeadm-manage.ts';
 import {
   type ApiServer,
-  askIfReady,
   etcdServersOf,
   kubeClusterOf,
   listsAll,
   listsExactly,
-  readApiServer,
   readKubeadmServers,
 } from '../../platforms/kubernetes/api-server.ts';
 import { findApiServers } from '../../platforms/kubernetes/find-api-servers.ts';
-
-/** BCM's own script for the control plane. It is not in the PATH. */
-export const KUBEADM_MANAGE = '/cm/local/apps/cmd/scripts/cm-kubeadm-manage';
+import { readStoredKubeadmServers } from '../../platforms/kubernetes/stored-config.ts';
+import {
+  editCommand,
+  editManifest,
+  isReadyAnew,
+  PREVIOUS,
+  refuseUncomparedLoss,
+  regenerateManifest,
+  updateCommand,
+  waitUntil,
+} from './update-manifest.ts';
 
 const params = Type.Object(
   {
@@ -30,6 +36,11 @@ const params = Type.Object(
     other_urls: Type.Array(Type.String(), {
       default: [],
       description: 'As in `api_server_status`.',
+    }),
+    manifests: Type.Enum(['regenerate', 'edit'], {
+      default: 'regenerate',
+      description:
+        '`edit` changes only the list in each manifest, for manifests with settings that kubeadm does not know of.',
     }),
     timeout: Type.Number({
       default: 300,
@@ -54,8 +65,6 @@ interface State {
   readonly outdated: readonly string[];
 }
 
-const POLL_MS = 1000;
-
 export const apiServerMembers = converge<typeof params, typeof returns, State>({
   name: 'api_server_members',
   summary: 'Tells the API servers of Kubernetes who the members of etcd are.',
@@ -63,6 +72,9 @@ export const apiServerMembers = converge<typeof params, typeof returns, State>({
     'With BCM 10 and 11, the list of etcd servers stands in the configuration of kubeadm and in the manifest of each API server, and nothing updates it',
     `after a change of members. This module runs BCM's \`cm-kubeadm-manage\` on the active head node: \`update_configmap\`, then \`update_apiserver\` for one`,
     'host after the other, each of which restarts its API server. It waits until that is ready before it goes on, so the others keep serving.',
+    '',
+    `The script writes each manifest anew, without what was edited into it by hand. So the old one is kept as \`${PREVIOUS}\`.`,
+    'If the new one lacks an option, a variable or a mount, the old one is put back with the new list, and the task fails before the next host.',
     '',
     'BCM takes the list from its overlays. BCM 9 updates its API server itself, so there is nothing to do.',
   ].join('\n'),
@@ -82,6 +94,7 @@ export const apiServerMembers = converge<typeof params, typeof returns, State>({
   async observe(probe, { hosts, members, other_urls }) {
     const { found, unreachable } = await findApiServers(probe, hosts, other_urls);
     const pods = [...found].filter(([, { runsAs }]) => runsAs === 'static pod');
+    await Promise.all(pods.map(([host]) => refuseUncomparedLoss(probe.peer(host))));
     const outdated = pods.filter(([, server]) => !listsExactly(etcdServersOf(server), members));
     const state = {
       kubeCluster: pods.map(([, server]) => kubeClusterOf(server)).find(name => name !== undefined) ?? 'default',
@@ -89,12 +102,13 @@ export const apiServerMembers = converge<typeof params, typeof returns, State>({
       outdated: outdated.map(([host]) => host),
     };
     const result = { hosts: state.hosts, unreachable: pods.length > 0 ? [...unreachable] : [] };
-    const configured = await configuredServers(probe, pods);
+    const configured = await configuredServers(probe, pods, Object.keys(members));
     const lists = [
       ...(configured && !listsExactly(configured, members) ? [['configuration of kubeadm', configured] as const] : []),
       ...outdated.map(([host, server]) => [`API server on ${host}, which restarts`, etcdServersOf(server)] as const),
     ];
     if (lists.length === 0) return { kind: 'same', state, result };
+    await requireKubeadmManage(probe);
     const changes = lists.map(([where, urls]) => ({
       what: `${where}: etcd servers`,
       before: urls.map(url => nameOf(url, members)).join(','),
@@ -103,88 +117,43 @@ export const apiServerMembers = converge<typeof params, typeof returns, State>({
     return { kind: 'differs', state, changes, foreseen: result };
   },
   risks: () => [],
-  async apply(host, { timeout }, { kubeCluster, hosts, outdated }) {
+  async apply(host, { members, manifests, timeout }, { kubeCluster, hosts, outdated }) {
     // The configuration is changed through an API server; after a change of members they may need a moment.
-    const next = 'quorate run restart-api-server, and then: quorate run update-api-servers';
+    const next = `quorate run restart-api-server${clusterInput(host.cluster)}, and then: ${updateCommand(host)}`;
     await waitUntil(host, timeout, 'the API server of Kubernetes', next, async () => {
-      const processes = await Promise.all(hosts.map(node => readyProcess(host, node)));
-      return processes.some(pid => pid !== undefined);
+      const readiness = await Promise.all(hosts.map(node => isReadyAnew(host.peer(node), undefined)));
+      return readiness.includes(true);
     });
-    await manage(host, kubeCluster, ['update_configmap']);
-    for (const node of outdated) await updateOne(host, kubeCluster, node, timeout);
+    await runKubeadmManage(host, kubeCluster, ['update_configmap'], updateCommand(host));
+    const update = manifests === 'edit' ? editManifest : regenerateManifest;
+    for (const node of outdated)
+      await update(host, node, { kubeCluster, etcdServers: Object.values(members), timeoutS: timeout });
     return undefined;
   },
-  byHand: (_, { host }, { kubeCluster, outdated }) =>
-    [['update_configmap'], ...outdated.map(node => ['update_apiserver', node])].map(words => ({
-      host,
-      command: shellCommand([KUBEADM_MANAGE, '--kube-cluster', kubeCluster, ...words]),
-    })),
+  byHand({ members, manifests }, { host }, { kubeCluster, outdated }) {
+    const manage = (...words: string[]) => ({ host, command: shellCommand(kubeadmManageArgv(kubeCluster, words)) });
+    const update = (node: string) =>
+      manifests === 'edit'
+        ? { host: node, command: editCommand(Object.values(members)) }
+        : manage('update_apiserver', node);
+    return [manage('update_configmap'), ...outdated.map(update)];
+  },
   settleMs: () => 0,
 });
 
 const nameOf = (url: string, members: Readonly<Record<string, string>>): string =>
   Object.entries(members).find(([name, own]) => listsAll([url], { [name]: own }))?.[0] ?? URL.parse(url)?.host ?? url;
 
-/** What the first API server that answers has stored. */
+/** What the first API server that answers has stored; if none may tell, what etcd has. */
 async function configuredServers(
   probe: Probe,
   pods: readonly (readonly [string, ApiServer])[],
+  memberHosts: readonly string[],
 ): Promise<readonly string[] | undefined> {
-  for (const [host, server] of pods) {
-    const urls = server.pid === undefined ? undefined : await readKubeadmServers(probe.peer(host), server);
+  const running = pods.filter(([, { pid }]) => pid !== undefined);
+  for (const [host, server] of running) {
+    const urls = await readKubeadmServers(probe.peer(host), server);
     if (urls) return urls;
   }
-  return undefined;
-}
-
-/** The process of the API server on `node` if it is ready. */
-async function readyProcess(host: Host, node: string): Promise<number | undefined> {
-  const server = await readApiServer(host.peer(node));
-  const isReady = server?.pid !== undefined && (await askIfReady(host.peer(node), server)) === 'ready';
-  return isReady ? server.pid : undefined;
-}
-
-/** Has BCM write the list of one host, and waits until its API server has started anew and is ready. */
-async function updateOne(host: Host, kubeCluster: string, node: string, timeout: number): Promise<void> {
-  const before = (await readApiServer(host.peer(node)))?.pid;
-  await manage(host, kubeCluster, ['update_apiserver', node]);
-  await waitUntil(
-    host,
-    timeout,
-    `the API server on ${node}`,
-    `ssh ${node} crictl ps -a --name kube-apiserver`,
-    async () => {
-      const now = await readyProcess(host, node);
-      return now !== undefined && now !== before;
-    },
-  );
-}
-
-/** `who` is ready when `isReady` says so; `next` is the command that helps if it never is. */
-async function waitUntil(
-  host: Host,
-  timeout: number,
-  who: string,
-  next: string,
-  isReady: () => Promise<boolean>,
-): Promise<void> {
-  const deadlineMs = host.clock.now() + timeout * 1000;
-  await poll(host, POLL_MS, async () => {
-    if (await isReady()) return undefined;
-    if (host.clock.now() > deadlineMs)
-      throw new Failure('timed-out', `${who} is not ready after ${timeout} s`, { hint: next });
-    host.progress({ text: `${who} is not ready yet` });
-    return AGAIN;
-  });
-}
-
-async function manage(host: Host, kubeCluster: string, words: readonly string[]): Promise<void> {
-  const argv = [KUBEADM_MANAGE, '--kube-cluster', kubeCluster, ...words];
-  const { code, stdout, stderr } = await host.run(argv);
-  if (code === 0) return;
-  const said = `${stderr}\n${stdout}`.trim().split('\n').at(-1) || `status ${code}`;
-  throw new Failure('command-failed', `cm-kubeadm-manage ${words.join(' ')}: ${said}`, {
-    hint: 'once that is solved: quorate run update-api-servers',
-    result: { cmd: argv, rc: code },
-  });
+  return running.length > 0 ? await readStoredKubeadmServers(probe, memberHosts) : undefined;
 }

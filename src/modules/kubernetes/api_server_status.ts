@@ -3,6 +3,7 @@ import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
+import { requireKubeadmManage } from '../../platforms/bcm/kubeadm-manage.ts';
 import { askIfReady, etcdServersOf, listsAll, readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { findApiServers } from '../../platforms/kubernetes/find-api-servers.ts';
 
@@ -28,6 +29,11 @@ const params = Type.Object(
     required: Type.Boolean({
       default: false,
       description: 'Fail if there is no API server on any of the `hosts`: one may run in a way that is not recognised.',
+    }),
+    updatable: Type.Boolean({
+      default: false,
+      description:
+        'Before a change of members: fail if there are static pods, and this host lacks `cm-kubeadm-manage` to update them.',
     }),
   },
   { additionalProperties: false },
@@ -77,12 +83,14 @@ export const apiServerStatus = observe<typeof params, typeof returns>({
       ].join('\n'),
     },
   ],
-  async observe(probe, { hosts, members, other_urls, timeout, required }) {
+  async observe(probe, { hosts, members, other_urls, timeout, required, updatable }) {
     const { found, others, unreachable } = await findApiServers(probe, hosts, other_urls);
     if (required && hosts.length > 0 && found.size + others.length === 0)
       throw new Failure('task-failed', `no API server of Kubernetes is found on ${hosts.join(', ')}`, {
         hint: 'there is neither a systemd unit kube-apiserver nor a static pod of that name. Name the hosts that have one: -e api_hosts=HOST,… If Kubernetes does not use this etcd: -e api_hosts=none',
       });
+    if (updatable && [...found.values()].some(({ runsAs }) => runsAs === 'static pod'))
+      await requireKubeadmManage(probe);
     const deadlineMs = probe.clock.now() + (probe.check ? 0 : timeout * 1000);
     const servers = await Promise.all(
       [...found.keys()].map(async host => await untilReady(probe.peer(host), deadlineMs)),

@@ -9,6 +9,7 @@ import type { Platform } from '../platform.ts';
 import { type Device, type EffectiveRole, winningRole } from './devices.ts';
 import { type EtcdRole, type RoleSource, urlOn } from './etcd-role.ts';
 import { assumedOverlays, sameName } from './overlay.ts';
+import { roleHint } from './role-hint.ts';
 import {
   readDevices,
   readEffectiveRoles,
@@ -85,6 +86,13 @@ async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Prom
     assumed.has(name) ? (assumed.get(name)?.nodes ?? []) : now;
   const joiningNodes = nodesBy(learners, joining);
   const [dataDir, walDir] = [given.data_dir || role.dataDir, parseOptions(role.options).get('wal-dir') ?? ''];
+  const otherRoles = nodes.flatMap(node => roles.get(node)?.filter(isOtherSource) ?? []);
+  const others = new Map(otherRoles.map(({ from, source: name }) => [`${from} ${name}`, { from, name }]));
+  const differing = members.flatMap(({ source, role: own }) =>
+    source && others.has(`${source.from} ${source.name}`) && JSON.stringify(own) !== JSON.stringify(role)
+      ? [source]
+      : [],
+  );
   return {
     etcd_cluster: given.etcd_cluster,
     platform: 'bcm',
@@ -112,6 +120,7 @@ async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Prom
     ),
     bound_nodes: bound,
     other_role_nodes: nodes.filter(node => roles.get(node)?.some(isOtherSource)),
+    role_hint: roleHint({ overlay, unnamed: bound, others: [...others.values()], differing }),
   };
 }
 

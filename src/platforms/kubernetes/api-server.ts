@@ -81,8 +81,21 @@ export async function askIfReady(probe: Probe, server: ApiServer, limitS = READY
 export async function readKubeadmServers(probe: Probe, server: ApiServer): Promise<readonly string[] | undefined> {
   const path = '/api/v1/namespaces/kube-system/configmaps/kubeadm-config';
   const { code, stdout } = await get(probe, server, path, { limitS: READY_S, asClient: true });
-  const list = code === 0 ? /endpoints:\\n((?:\s*- .+?\\n)+)/.exec(stdout)?.[1] : undefined;
-  return list?.match(/https?:\/\/[^\s"'\\]+/g) ?? undefined;
+  return code === 0 ? endpointsIn(stdout) : undefined;
+}
+
+/** The list `endpoints` of a configuration of kubeadm that is embedded in JSON or in protobuf. */
+export function endpointsIn(stored: string): readonly string[] | undefined {
+  const lines = stored.split(/\\n|\n/).map(line => line.trim());
+  const start = lines.indexOf('endpoints:');
+  if (start < 0) return undefined;
+  const end = lines.findIndex((line, index) => index > start && !line.startsWith('- '));
+  return (
+    lines
+      .slice(start + 1, end < 0 ? undefined : end)
+      .join(' ')
+      .match(/https?:\/\/[^\s"'\\]+/g) ?? undefined
+  );
 }
 
 /** `asClient`: with the certificate with which it asks kubelets, which is that of an administrator. */

@@ -1,9 +1,16 @@
+import { MODULE_ENVIRONMENT } from '../../../src/host/read-command.ts';
+import { MANIFEST } from '../../../src/host/scripts/find-api-server.ts';
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { KUBEADM_CONFIG, kubeadmConfig, pod, READYZ, seen, unit } from '../../support/api-server.ts';
 
 const members = { node001: 'https://10.141.0.1:5001', node002: 'https://10.141.0.2:5001' };
 const [one, both] = [members.node001, Object.values(members).join(',')];
 const MANAGE = '/cm/local/apps/cmd/scripts/cm-kubeadm-manage --kube-cluster default';
+const hasScript = { 'test -x /cm/local/apps/cmd/scripts/cm-kubeadm-manage': '' };
+const COPY = '/etc/kubernetes/kube-apiserver.yaml';
+const KEEP = `mv -- ${COPY}.uncompared ${COPY}.previous`;
+const manifest = (...options: string[]) => `spec: { containers: [{ command: ${JSON.stringify(options)} }] }`;
+const files = { [MANIFEST]: manifest(`--etcd-servers=${one}`, '--oidc-client-id=portal') };
 const params = { hosts: ['node001'], members };
 const configured = { [KUBEADM_CONFIG]: kubeadmConfig(...Object.values(members)) };
 const apiServer = 'API server on node001, which restarts: etcd servers';
@@ -25,7 +32,9 @@ export const cases: readonly ModuleCase[] = [
     name: 'a new member: first the configuration, then the API server, which is awaited',
     params,
     hosts: {
-      headnode: { answers: { [`${MANAGE} update_configmap`]: '', [`${MANAGE} update_apiserver node001`]: '' } },
+      headnode: {
+        answers: { ...hasScript, [`${MANAGE} update_configmap`]: '', [`${MANAGE} update_apiserver node001`]: '' },
+      },
       node001: {
         answers: {
           ...seen(pod(one, 7), pod(one, 7), pod(one, 7), pod(both, 7), pod(both, 8)),
@@ -34,7 +43,9 @@ export const cases: readonly ModuleCase[] = [
             later: [{ stdout: kubeadmConfig(...Object.values(members)) }],
           },
           [READYZ]: 'ok',
+          [KEEP]: '',
         },
+        files,
       },
     },
     expect: {
@@ -42,7 +53,12 @@ export const cases: readonly ModuleCase[] = [
         { what: 'configuration of kubeadm: etcd servers', before: 'node001', after: 'node001,node002' },
         { what: apiServer, before: 'node001', after: 'node001,node002' },
       ],
-      runs: [`headnode: ${MANAGE} update_configmap`, `headnode: ${MANAGE} update_apiserver node001`],
+      runs: [
+        `headnode: ${MANAGE} update_configmap`,
+        `headnode: ${MANAGE} update_apiserver node001`,
+        `node001: ${KEEP}`,
+      ],
+      writes: { [`node001: ${COPY}.uncompared`]: files[MANIFEST] },
       byHand: [
         { host: 'headnode', command: `${MANAGE} update_configmap` },
         { host: 'headnode', command: `${MANAGE} update_apiserver node001` },
@@ -54,25 +70,34 @@ export const cases: readonly ModuleCase[] = [
     name: 'a member that is gone, and a configuration that cannot be read',
     params: { ...params, members: { node001: one } },
     hosts: {
-      headnode: { answers: { [`${MANAGE} update_configmap`]: '', [`${MANAGE} update_apiserver node001`]: '' } },
+      headnode: {
+        answers: { ...hasScript, [`${MANAGE} update_configmap`]: '', [`${MANAGE} update_apiserver node001`]: '' },
+      },
       node001: {
         answers: {
           ...seen(pod(both, 7), pod(both, 7), pod(both, 7), pod(one, 8)),
           [KUBEADM_CONFIG]: { code: 22 },
           [READYZ]: 'ok',
+          [KEEP]: '',
         },
+        files,
       },
     },
     expect: {
       changes: [{ what: apiServer, before: 'node001,10.141.0.2:5001', after: 'node001' }],
-      runs: [`headnode: ${MANAGE} update_configmap`, `headnode: ${MANAGE} update_apiserver node001`],
+      runs: [
+        `headnode: ${MANAGE} update_configmap`,
+        `headnode: ${MANAGE} update_apiserver node001`,
+        `node001: ${KEEP}`,
+      ],
+      writes: { [`node001: ${COPY}.uncompared`]: files[MANIFEST] },
     },
   },
   {
     name: 'only the configuration is old, as after a restore',
     params,
     hosts: {
-      headnode: { answers: { [`${MANAGE} update_configmap`]: '' } },
+      headnode: { answers: { ...hasScript, [`${MANAGE} update_configmap`]: '' } },
       node001: {
         answers: {
           ...seen(pod(both, 7)),
@@ -91,11 +116,69 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
+    name: 'only the list is edited',
+    params: { ...params, manifests: 'edit' },
+    hosts: {
+      headnode: { answers: { ...hasScript, [`${MANAGE} update_configmap`]: '' } },
+      node001: {
+        answers: {
+          ...seen(pod(one, 7), pod(one, 7), pod(one, 7), pod(both, 8)),
+          ...configured,
+          [READYZ]: 'ok',
+          [`mv -- ${COPY}.next ${MANIFEST}`]: '',
+        },
+        files,
+      },
+    },
+    expect: {
+      changes: [{ what: apiServer, before: 'node001', after: 'node001,node002' }],
+      runs: [`headnode: ${MANAGE} update_configmap`, `node001: mv -- ${COPY}.next ${MANIFEST}`],
+      writes: {
+        [`node001: ${COPY}.previous`]: files[MANIFEST],
+        [`node001: ${COPY}.next`]: manifest(`--etcd-servers=${both}`, '--oidc-client-id=portal'),
+      },
+    },
+  },
+  {
+    name: 'an update was interrupted after it had dropped an option',
+    params,
+    hosts: {
+      headnode: {},
+      node001: {
+        answers: seen(pod(both, 7)),
+        files: { [`${COPY}.uncompared`]: files[MANIFEST], [MANIFEST]: manifest(`--etcd-servers=${both}`) },
+      },
+    },
+    expect: {
+      failure: { code: 'task-failed', message: /has dropped --oidc-client-id from/, hint: /api_manifests=edit/ },
+    },
+  },
+  {
+    name: 'a configuration that the API server may not read is read from etcd; the script is missing',
+    params,
+    hosts: {
+      headnode: { answers: { 'test -x /cm/local/apps/cmd/scripts/cm-kubeadm-manage': { code: 1 } } },
+      node001: {
+        answers: {
+          ...seen(pod(both, 7)),
+          [KUBEADM_CONFIG]: { code: 22 },
+          [`bash -lc ${MODULE_ENVIRONMENT} bash etcd/kube-default`]: `ETCDCTL_ENDPOINTS=${one}\0QUORATE_ETCDCTL=etcdctl`,
+          [`etcdctl --endpoints=${one} --command-timeout=2s get /registry/configmaps/kube-system/kubeadm-config --write-out=json`]:
+            JSON.stringify({ kvs: [{ value: btoa(`k8s\0\u0012etcd:\n  endpoints:\n  - ${one}\n  keyFile: x\n`) }] }),
+        },
+      },
+    },
+    expect: { failure: { code: 'task-failed', message: /^headnode has no \S+cm-kubeadm-manage/ } },
+  },
+  {
     name: 'the script fails',
     params,
     hosts: {
       headnode: {
-        answers: { [`${MANAGE} update_configmap`]: { code: 1, stderr: 'ERROR: no such Kubernetes cluster' } },
+        answers: {
+          ...hasScript,
+          [`${MANAGE} update_configmap`]: { code: 1, stderr: 'ERROR: no such Kubernetes cluster' },
+        },
       },
       node001: { answers: { ...seen(pod(one, 7)), [READYZ]: 'ok', ...configured } },
     },
@@ -108,7 +191,7 @@ export const cases: readonly ModuleCase[] = [
   {
     name: 'no API server is ready to take the configuration',
     params: { ...params, timeout: 2 },
-    hosts: { headnode: {}, node001: { answers: seen(pod(one)) } },
+    hosts: { headnode: { answers: hasScript }, node001: { answers: seen(pod(one)) } },
     expect: {
       changes: [{ what: apiServer, before: 'node001', after: 'node001,node002' }],
       failure: { code: 'timed-out', hint: /restart-api-server/ },

@@ -31,6 +31,22 @@ export const cases: readonly ModuleCase[] = [
     expect: { result: { hosts: ['node001'], not_ready: ['node001'], outdated: ['node001'] } },
   },
   {
+    name: 'static pods cannot be updated without cm-kubeadm-manage',
+    params: { hosts: ['node001'], updatable: true },
+    hosts: {
+      node001: {
+        answers: { ...seen(pod(BOTH, 7)), 'test -x /cm/local/apps/cmd/scripts/cm-kubeadm-manage': { code: 1 } },
+      },
+    },
+    expect: { failure: { code: 'task-failed', message: /has no \S+cm-kubeadm-manage/, hint: /download/ } },
+  },
+  {
+    name: 'a unit needs no such script',
+    params: { hosts: ['headnode'], updatable: true },
+    hosts: { headnode: { answers: { ...seen(unit(BOTH, 7)), [unitReady]: 'ok' } } },
+    expect: { result: { not_ready: [] } },
+  },
+  {
     name: 'waits until it is ready',
     params: { hosts: ['node001'], timeout: 5 },
     hosts: { node001: { answers: { ...seen(pod(BOTH, 7)), [READYZ]: { ...notReady, later: [{ stdout: 'ok' }] } } } },

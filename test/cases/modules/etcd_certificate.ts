@@ -14,6 +14,7 @@ const good = { settings, certificate: own, authority: text('authority.pem'), pub
 const node = (found: Parameters<typeof nodeExamined>[0], atMs = in2030) => ({
   node002: { answers: nodeExamined({ atMs, ...found }) },
 });
+const twoPairs = [...settings, 'peer-cert-file=/e/peer.pem', 'peer-key-file=/e/peer.key'];
 const params = { address: '10.141.0.2' };
 /** The clock of a node is read a second later than that of this machine. */
 const [in2030, inLastMonth, in2037] = [Date.UTC(2030, 0), Date.UTC(2036, 11), Date.UTC(2037, 0)];
@@ -59,6 +60,16 @@ export const cases: readonly ModuleCase[] = [
   isBad('for another address', 'is for 10.141.0.2, 127.0.0.1, node002, not for 10.141.0.3', {
     hosts: node({ ...good, settings: [...settings, 'initial-advertise-peer-urls=https://10.141.0.3:2380'] }),
   }),
+  {
+    name: 'that for peers is wrong, and that for clients is not',
+    ...{ params, nowMs: in2030, hosts: node({ ...good, settings: twoPairs, peerCertificate: other }) },
+    expect: { result: { good: false, certificate: '/e/peer.pem', files: ['/e/peer.pem', '/e/peer.key'] } },
+  },
+  {
+    name: 'both have expired',
+    ...{ params, nowMs: in2037, hosts: node({ ...good, settings: twoPairs, peerCertificate: own }, in2037) },
+    expect: { result: { good: false, files: ['/e/member.pem', '/e/member.key', '/e/peer.pem', '/e/peer.key'] } },
+  },
   isBad('not there', 'is missing, or cannot be read', { hosts: node({ ...good, certificate: '' }) }),
   {
     name: 'an etcd without TLS has none',

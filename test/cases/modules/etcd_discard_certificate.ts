@@ -35,6 +35,18 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
+    name: 'a list of files',
+    params: { files: Object.values(params) },
+    hosts: on({}),
+    expect: { runs: runs(move(params.certificate), move(params.key), STOP) },
+  },
+  {
+    name: 'without a file, nothing is stopped',
+    params: { files: [] },
+    hosts: on({}),
+    expect: { runs: [], failure: { code: 'invalid-value' } },
+  },
+  {
     name: 'a certificate that is missing',
     params,
     hosts: on({ [`test -e ${params.certificate}`]: { code: 1 } }),

@@ -1,3 +1,4 @@
+import { PATTERN_MATCHES } from '../../../src/host/read-command.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { AUTHORITY, EXPIRED, MEMBER } from '../../support/certificates.ts';
 import { SETTINGS_COMMAND, settingsPrinted } from '../../support/settings-printed.ts';
@@ -5,6 +6,8 @@ import { SETTINGS_COMMAND, settingsPrinted } from '../../support/settings-printe
 const DIRECTORY = '/var/lib/etcd';
 const roomFor = (path: string) => `df --output=avail --block-size=1M -- ${path}`;
 const room = (mb: number) => ({ [roomFor(DIRECTORY)]: `Avail\n${mb}\n` });
+const program = (path: string, code: number) => ({ [`sh -c ${PATTERN_MATCHES} sh ${path}`]: { code } });
+const installed = program('/cm/local/apps/etcd/current/bin/etcd', 0);
 const unit = (state: string) => ({
   [SETTINGS_COMMAND]: settingsPrinted({
     state,
@@ -23,7 +26,7 @@ const nowMs = Date.UTC(2030, 0, 1);
 function node(state: string, answers: Readonly<Record<string, string | Answer>>, member = MEMBER) {
   return {
     node004: {
-      answers: { ...room(4000), ...unit(state), ...answers },
+      answers: { ...room(4000), ...installed, ...unit(state), ...answers },
       files: { '/etc/member.pem': member, '/etc/ca.pem': AUTHORITY },
     },
   };
@@ -44,11 +47,35 @@ export const cases: readonly ModuleCase[] = [
           [roomFor('/data/etcd')]: { code: 1 },
           [roomFor('/data')]: 'Avail\n4000\n',
           [SETTINGS_COMMAND]: settingsPrinted({}),
+          ...installed,
           'test -s /data/etcd/member/wal': { code: 1 },
         },
       },
     },
     expect: { result: { state: 'inactive', free_mb: 4000, startable: false } },
+  },
+  {
+    name: 'a node without the package cm-etcd',
+    params,
+    hosts: node('inactive', {
+      ...program('/cm/local/apps/etcd/current/bin/etcd', 1),
+      ...program('/cm/local/apps/etcd/*/bin/etcd', 1),
+      ...program('/cm/local/apps/etcd/bin/etcd', 1),
+      [SETTINGS_COMMAND]: settingsPrinted({}),
+    }),
+    expect: {
+      failure: { code: 'task-failed', message: /node004 lacks the package cm-etcd/, hint: /imageupdate -w -n node004/ },
+    },
+  },
+  {
+    name: 'a certificate for clients that has expired',
+    ...{ params, nowMs },
+    hosts: node(
+      'failed',
+      { [SETTINGS_COMMAND]: settingsPrinted({ state: 'failed', flags: ['--cert-file=/etc/member.pem'] }) },
+      EXPIRED,
+    ),
+    expect: { failure: { code: 'task-failed', message: /expired/ } },
   },
   {
     name: 'a member that was stopped',

@@ -1,9 +1,10 @@
 // etcd_site against the practice cluster's cmsh.
 import { describe, expect, it } from 'vitest';
+import { desiredUnits } from '../../../src/lab/standin/cmdaemon/etcd-unit.ts';
 import { applySetting } from '../../../src/lab/standin/cmdaemon/settings.ts';
 import { etcdHostRole, type State } from '../../../src/lab/standin/state.ts';
 import { etcdSite } from '../../../src/modules/etcd/etcd_site.ts';
-import { cmshHost } from '../../support/cmsh-host.ts';
+import { cmshHost, runCmsh } from '../../support/cmsh-host.ts';
 import { memoryStore } from '../../support/memory-store.ts';
 import { clusterState } from '../../support/standin.ts';
 
@@ -156,5 +157,50 @@ it.each<[string, (state: State) => void, Partial<typeof given>, RegExp, string]>
     code: 'bcm-refused',
     message: expect.stringMatching(message),
     hint,
+  });
+});
+
+describe('members whose role does not come from the overlay by name', () => {
+  const ownRole = (state: State, values = {}) => {
+    const { name, values: usual } = etcdHostRole();
+    state.objects.device
+      .find(device => device.name === 'node001')
+      ?.roles.push({ name, values: { ...usual, ...values } });
+  };
+
+  it.each<[string, (state: State) => void]>([
+    [
+      'a role on the device',
+      state => {
+        ownRole(state);
+        overlay(state).values.nodes = THREE.slice(1);
+      },
+    ],
+    ['a role on the device as well', ownRole],
+    ['a role on the category', state => state.objects.category[0]?.roles.push(etcdHostRole())],
+    [
+      'an overlay for the category',
+      state => Object.assign(overlay(state).values, { nodes: [], categories: ['default'] }),
+    ],
+  ])('%s: after the command in the hint it does, and BCM starts etcd as before', async (_, change) => {
+    const store = memoryStore(clusterState(THREE));
+    change(store.state);
+    const units = desiredUnits(store.state);
+    const { role_hint = '' } = await etcdSite.observe(cmshHost(store).host, given);
+    const [, commands = ''] = /cmsh -c "(.*)"$/.exec(role_hint) ?? [];
+    expect(commands).toContain('commit');
+    expect(await runCmsh(store, ['-c', commands], commands)).toMatchObject({ code: 0, stderr: '' });
+    expect(await etcdSite.observe(cmshHost(store).host, given)).toMatchObject({
+      bound_nodes: [],
+      other_role_nodes: [],
+      role_hint: '',
+    });
+    expect(desiredUnits(store.state)).toEqual(units);
+  });
+
+  it('a role with another data directory is not given up', async () => {
+    const { role_hint } = await site(state => ownRole(state, { spool: '/data/etcd' }));
+    expect(role_hint).toMatch(/of the node node001 has other settings than that of kube-default-etcd/);
+    expect(role_hint).not.toContain('unassign');
   });
 });

@@ -1,5 +1,6 @@
 // BCM is the practice cluster's stand-in for CMDaemon, on machines in memory and with the delays of the vendor's article.
 import { posix } from 'node:path';
+import { CURRENT_ETCD } from '../../../src/lab/image/files.ts';
 import type { ApiServer } from '../../../src/lab/standin/cmdaemon/api-server.ts';
 import { environmentModules } from '../../../src/lab/standin/cmdaemon/environment-module.ts';
 import { CERTIFICATE_DIR, UNIT_PATH } from '../../../src/lab/standin/cmdaemon/etcd-unit.ts';
@@ -82,9 +83,10 @@ function managedNode(machine: Machine, clock: ClusterClock): ManagedNode {
   };
 }
 
-/** The software image of the nodes has the environment module and the directory for certificates. */
+/** The software image of the nodes has etcd, its environment module and the directory for certificates. */
 function installImage(machine: Machine): void {
   machine.disk.makeDirectory(CERTIFICATE_DIR);
+  writeFiles(machine, [{ path: `${CURRENT_ETCD}/bin/etcd`, text: 'a program', mode: 0o755 }]);
   const endpoints = [`https://${machine.address}:2379`];
   writeFiles(machine, environmentModules({ cluster: ETCD_CLUSTER, version: machine.installedVersion, endpoints }));
 }

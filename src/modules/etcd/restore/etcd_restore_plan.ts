@@ -7,8 +7,7 @@ import { readSettings } from '../../../etcd/client/read-settings.ts';
 import { initialIds, initialMember } from '../../../etcd/client/restored-ids.ts';
 import { checkSameSnapshot } from '../../../etcd/client/snapshot-check.ts';
 import { separateWalDir } from '../../../etcd/model/settings.ts';
-import { readCommand } from '../../../host/read-command.ts';
-import { KUBEADM_MANAGE } from '../../kubernetes/api_server_members.ts';
+import { requireKubeadmManage } from '../../../platforms/bcm/kubeadm-manage.ts';
 import { plainPath } from '../../paths.ts';
 import { BUMP_VERSIONS, findRestoreTool, type RestoreTool } from './restore-command.ts';
 import { type Params, params, type Result, returns } from './restore-plan-schema.ts';
@@ -134,13 +133,16 @@ function undoHint({ cluster, site, api_servers }: Params): string {
   return `The API server on ${stopped.join(', ')} is stopped, as after an interrupted restore. To undo that: quorate run start-api-servers${site.inputs}. `;
 }
 
-function refuseOtherRoles({ site: { other_role_nodes: nodes, overlay } }: Params): void {
+function refuseOtherRoles({ site: { other_role_nodes: nodes, overlay, role_hint } }: Params): void {
   const [first] = nodes;
   if (first === undefined) return;
   throw new Failure(
     'bcm-refused',
     `BCM would not stop etcd on ${nodes.join(', ')}: the role Etcd::Host also comes from elsewhere than ${overlay}`,
-    { hint: `unassign it there. To see where it comes from: cmsh -c "device; use ${first}; roles; list -p"` },
+    {
+      hint:
+        role_hint ?? `unassign it there. To see where it comes from: cmsh -c "device; use ${first}; roles; list -p"`,
+    },
   );
 }
 
@@ -149,14 +151,7 @@ async function checkKubeadmManage(probe: Probe, given: Params): Promise<void> {
   const { nodes, api_servers } = given;
   const isSameNodes = overlayBefore(given).old_nodes.toSorted().join() === nodes.toSorted().join();
   if (isSameNodes || !api_servers.some(({ runs_as }) => runs_as === 'static pod')) return;
-  if ((await probe.read(readCommand(['test', '-x', KUBEADM_MANAGE]))).code === 0) return;
-  throw new Failure(
-    'task-failed',
-    `${probe.name} has no ${KUBEADM_MANAGE}, which tells the API servers who the new members are`,
-    {
-      hint: 'BCM has it since 10.25.06 and 11.25.05, and offers it as a download for earlier releases; or restore the cluster on the same nodes',
-    },
-  );
+  await requireKubeadmManage(probe, '; or restore the cluster on the same nodes');
 }
 
 /** Finds what would keep the restore, or the start after it, from working on this node. */

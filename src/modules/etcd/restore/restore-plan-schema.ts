@@ -48,6 +48,7 @@ export const params = Type.Object(
         nodes: strings,
         bound_nodes: strings,
         other_role_nodes: strings,
+        role_hint: Type.Optional(Type.String()),
       },
       { ...OPEN, description: 'The result of `etcd_site`.' },
     ),

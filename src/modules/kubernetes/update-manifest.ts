@@ -1,0 +1,139 @@
+// Gives the API server of one host another list of etcd servers, and loses nothing else of its manifest.
+import { Failure } from '../../core/failure.ts';
+import type { Host, Probe } from '../../core/host.ts';
+import { shellCommand } from '../../core/manual-steps.ts';
+import { clusterInput } from '../../etcd/client/access.ts';
+import { AGAIN, poll } from '../../host/retry.ts';
+import { MANIFEST } from '../../host/scripts/find-api-server.ts';
+import { runKubeadmManage } from '../../platforms/bcm/kubeadm-manage.ts';
+import { askIfReady, readApiServer } from '../../platforms/kubernetes/api-server.ts';
+import { lostSettings, withEtcdServers } from '../../platforms/kubernetes/manifest.ts';
+import { runChecked } from '../run-checked.ts';
+
+// Outside the directory of manifests: the kubelet would start every file in it.
+/** The old manifest, until the new one has been compared with it. */
+const UNCOMPARED = '/etc/kubernetes/kube-apiserver.yaml.uncompared';
+export const PREVIOUS = '/etc/kubernetes/kube-apiserver.yaml.previous';
+const NEXT = '/etc/kubernetes/kube-apiserver.yaml.next';
+
+const POLL_MS = 1000;
+
+export interface ManifestUpdate {
+  readonly kubeCluster: string;
+  readonly etcdServers: readonly string[];
+  readonly timeoutS: number;
+}
+
+export const updateCommand = ({ cluster }: Probe): string => `quorate run update-api-servers${clusterInput(cluster)}`;
+
+/** Has BCM write the manifest of `node` anew. If that drops a setting, puts the old one back with the new list, and fails. */
+export async function regenerateManifest(head: Host, node: string, update: ManifestUpdate): Promise<void> {
+  const host = head.peer(node);
+  const before = await readManifest(host);
+  const oldPid = (await readApiServer(host))?.pid;
+  await writeText(host, UNCOMPARED, before);
+  await runKubeadmManage(head, update.kubeCluster, ['update_apiserver', node], updateCommand(head));
+  // The script may return before the file is written, and without a lost setting the API server may never be ready.
+  const lostByNow = async () => lostSettings(before, (await readText(host, MANIFEST)) ?? before);
+  await waitForApiServer(host, update, async () => (await lostByNow()).length > 0 || (await isReadyAnew(host, oldPid)));
+  const lost = await lostByNow();
+  if (lost.length > 0) await replaceList(host, before, update);
+  await runChecked(host, ['mv', '--', UNCOMPARED, PREVIOUS]);
+  if (lost.length === 0) return;
+  throw new Failure(
+    'task-failed',
+    `cm-kubeadm-manage dropped ${lost.join(', ')} from the manifest of the API server on ${node}. The old manifest is back, with the new list of etcd servers`,
+    { hint: `to change only that list on the other hosts too: ${updateCommand(head)} -e api_manifests=edit` },
+  );
+}
+
+/** Changes the list in the manifest, and nothing else. */
+export async function editManifest(head: Host, node: string, update: ManifestUpdate): Promise<void> {
+  const host = head.peer(node);
+  const before = await readManifest(host);
+  await writeText(host, PREVIOUS, before);
+  await replaceList(host, before, update);
+}
+
+/** `editManifest` for a shell. */
+export function editCommand(etcdServers: readonly string[]): string {
+  const edit = `s|--etcd-servers=[^"' ]*|--etcd-servers=${etcdServers.join(',')}|`;
+  const commands = [
+    ['cp', MANIFEST, NEXT],
+    ['sed', '--in-place', edit, NEXT],
+    ['mv', NEXT, MANIFEST],
+  ];
+  return commands.map(argv => shellCommand(argv)).join(' && ');
+}
+
+/** Fails if an update was interrupted after it had dropped settings. The copy may be old by now, so the user decides. */
+export async function refuseUncomparedLoss(probe: Probe): Promise<void> {
+  const before = await readText(probe, UNCOMPARED);
+  if (before === undefined) return;
+  const lost = lostSettings(before, (await readText(probe, MANIFEST)) ?? before);
+  if (lost.length === 0) return;
+  throw new Failure(
+    'task-failed',
+    `an interrupted update has dropped ${lost.join(', ')} from the manifest of the API server on ${probe.name}`,
+    {
+      hint: `put the old one back: ssh ${probe.name} mv ${UNCOMPARED} ${MANIFEST}; then: ${updateCommand(probe)} -e api_manifests=edit. If the manifest is right as it is: ssh ${probe.name} rm ${UNCOMPARED}`,
+    },
+  );
+}
+
+async function replaceList(host: Host, manifest: string, update: ManifestUpdate): Promise<void> {
+  const oldPid = (await readApiServer(host))?.pid;
+  await writeText(host, NEXT, withEtcdServers(manifest, update.etcdServers));
+  await runChecked(host, ['mv', '--', NEXT, MANIFEST]);
+  await waitForApiServer(host, update, () => isReadyAnew(host, oldPid));
+}
+
+/** Whether the API server is ready, with another process than `oldPid`. */
+export async function isReadyAnew(probe: Probe, oldPid: number | undefined): Promise<boolean> {
+  const server = await readApiServer(probe);
+  return server?.pid !== undefined && server.pid !== oldPid && (await askIfReady(probe, server)) === 'ready';
+}
+
+function waitForApiServer(host: Host, { timeoutS }: ManifestUpdate, isDone: () => Promise<boolean>): Promise<void> {
+  return waitUntil(
+    host,
+    timeoutS,
+    `the API server on ${host.name}`,
+    `ssh ${host.name} crictl ps -a --name kube-apiserver`,
+    isDone,
+  );
+}
+
+/** `who` is ready when `isReady` says so; `next` is the command that helps if it never is. */
+export async function waitUntil(
+  host: Host,
+  timeoutS: number,
+  who: string,
+  next: string,
+  isReady: () => Promise<boolean>,
+): Promise<void> {
+  const deadlineMs = host.clock.now() + timeoutS * 1000;
+  await poll(host, POLL_MS, async () => {
+    if (await isReady()) return undefined;
+    if (host.clock.now() > deadlineMs)
+      throw new Failure('timed-out', `${who} is not ready after ${timeoutS} s`, { hint: next });
+    host.progress({ text: `${who} is not ready yet` });
+    return AGAIN;
+  });
+}
+
+async function readManifest(probe: Probe): Promise<string> {
+  const text = await readText(probe, MANIFEST);
+  if (text !== undefined) return text;
+  throw new Failure('task-failed', `the API server on ${probe.name} is stopped: there is no ${MANIFEST}`, {
+    hint: `quorate run start-api-servers${clusterInput(probe.cluster)}`,
+  });
+}
+
+async function readText(probe: Probe, path: string): Promise<string | undefined> {
+  const bytes = await probe.readFile(path);
+  return bytes && new TextDecoder().decode(bytes);
+}
+
+const writeText = (host: Host, path: string, text: string): Promise<void> =>
+  host.writeFile(path, new TextEncoder().encode(text), 0o600);

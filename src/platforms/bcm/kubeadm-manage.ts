@@ -1,0 +1,41 @@
+// BCM's own script for the control plane, the only one that tells static pods of other members.
+import { Failure } from '../../core/failure.ts';
+import type { Host, Probe } from '../../core/host.ts';
+import { readCommand } from '../../host/read-command.ts';
+
+/** It is not in the PATH. */
+export const KUBEADM_MANAGE = '/cm/local/apps/cmd/scripts/cm-kubeadm-manage';
+
+/** Throws Failure `task-failed` if the host lacks the script. `otherwise` is another way out, for the hint. */
+export async function requireKubeadmManage(probe: Probe, otherwise = ''): Promise<void> {
+  if ((await probe.read(readCommand(['test', '-x', KUBEADM_MANAGE]))).code === 0) return;
+  throw new Failure(
+    'task-failed',
+    `${probe.name} has no ${KUBEADM_MANAGE}, which tells the API servers who the new members are`,
+    {
+      hint: `BCM has it since 10.25.06 and 11.25.05, and offers it as a download for earlier releases. Put it there with mode 755${otherwise}`,
+    },
+  );
+}
+
+export const kubeadmManageArgv = (kubeCluster: string, words: readonly string[]): readonly string[] => [
+  ...[KUBEADM_MANAGE, '--kube-cluster', kubeCluster],
+  ...words,
+];
+
+/** `next` is the command that continues after a failure. */
+export async function runKubeadmManage(
+  host: Host,
+  kubeCluster: string,
+  words: readonly string[],
+  next: string,
+): Promise<void> {
+  const argv = kubeadmManageArgv(kubeCluster, words);
+  const { code, stdout, stderr } = await host.run(argv);
+  if (code === 0) return;
+  const said = `${stderr}\n${stdout}`.trim().split('\n').at(-1) || `status ${code}`;
+  throw new Failure('command-failed', `cm-kubeadm-manage ${words.join(' ')}: ${said}`, {
+    hint: `once that is solved: ${next}`,
+    result: { cmd: [...argv], rc: code },
+  });
+}

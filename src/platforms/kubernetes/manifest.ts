@@ -1,0 +1,56 @@
+// The manifest of an API server that runs as a static pod. Sites edit it by hand, and kubeadm forgets that when it writes the file anew.
+import { parseDocument } from 'yaml';
+
+/** The manifest with another list of etcd servers, and otherwise the same text. */
+export const withEtcdServers = (manifest: string, urls: readonly string[]): string =>
+  manifest.replace(/--etcd-servers=[^\s"']*/g, () => `--etcd-servers=${urls.join(',')}`);
+
+/** The names of the options, variables and mounts of `before` that `after` lacks, or has with another value. */
+export function lostSettings(before: string, after: string): readonly string[] {
+  const kept = new Set(settingsOf(after).map(({ text }) => text));
+  const lost = settingsOf(before).filter(({ name, text }) => name !== '--etcd-servers' && !kept.has(text));
+  return [...new Set(lost.map(({ name }) => name))];
+}
+
+interface Setting {
+  /** For messages; a value may be secret. */
+  readonly name: string;
+  readonly text: string;
+}
+
+function settingsOf(manifest: string): readonly Setting[] {
+  const document = parseDocument(manifest);
+  const pod: unknown = document.errors.length === 0 ? document.toJS() : undefined;
+  return listAt(fieldOf(pod, 'spec'), 'containers').flatMap(container => {
+    const words = [...listAt(container, 'command'), ...listAt(container, 'args')].map(String);
+    return [
+      ...optionsAmong(words),
+      ...listAt(container, 'env').map(variable => ({
+        name: `the variable ${fieldOf(variable, 'name')}`,
+        text: JSON.stringify([fieldOf(variable, 'name'), fieldOf(variable, 'value')]),
+      })),
+      ...listAt(container, 'volumeMounts').map(mount => {
+        const name = `the mount ${fieldOf(mount, 'mountPath')}`;
+        return { name, text: name };
+      }),
+    ];
+  });
+}
+
+/** A value follows its option after `=`, or as the next word. */
+function optionsAmong(words: readonly string[]): readonly Setting[] {
+  return words.flatMap((word, index) => {
+    if (!word.startsWith('-')) return [];
+    const [name = ''] = word.split('=', 1);
+    const next = words[index + 1] ?? '-';
+    return [{ name, text: word === name && !next.startsWith('-') ? `${name}=${next}` : word }];
+  });
+}
+
+const fieldOf = (value: unknown, name: string): unknown =>
+  typeof value === 'object' && value !== null ? Reflect.get(value, name) : undefined;
+
+function listAt(value: unknown, name: string): readonly unknown[] {
+  const list = fieldOf(value, name);
+  return Array.isArray(list) ? list : [];
+}

@@ -1,0 +1,25 @@
+// The configuration of kubeadm, read from etcd. Since Kubernetes 1.35 the API server's own client certificate may not read it through the API.
+import { Cancelled, Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { openClient, otherHost, readEtcdctl } from '../../etcd/client/client.ts';
+import { endpointsIn } from './api-server.ts';
+
+const KEY = '/registry/configmaps/kube-system/kubeadm-config';
+
+/** The etcd servers that it names, by the first of `memberHosts` that can be asked. Undefined also if it is stored encrypted. */
+export async function readStoredKubeadmServers(
+  probe: Probe,
+  memberHosts: readonly string[],
+): Promise<readonly string[] | undefined> {
+  for (const host of memberHosts) {
+    try {
+      const client = await openClient(otherHost(probe, host), probe.cluster.access);
+      const { stdout } = await readEtcdctl(client, ['get', KEY], { timeoutS: 2 });
+      const [, value = ''] = /"value":"([^"]*)"/.exec(stdout) ?? [];
+      return endpointsIn(Buffer.from(value, 'base64').toString());
+    } catch (error) {
+      if (error instanceof Cancelled || !(error instanceof Failure)) throw error;
+    }
+  }
+  return undefined;
+}
