@@ -1,4 +1,5 @@
 import { examineNode } from '../../diagnosis/examine.ts';
+import { nodeOf } from '../../etcd/client/find-member.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { readMembers } from '../status/read-members.ts';
 import type { Assumption, Site } from './assumption.ts';
@@ -63,12 +64,12 @@ export const aboutEtcd: readonly Assumption[] = [
     },
   },
   {
-    text: 'Members have the names of their nodes, and are exactly the nodes with the role',
+    text: 'The members run on exactly the nodes with the role',
     source: 'S',
     async check(site) {
       const seen = await readMembers(site.head, cluster(site));
       if ('failure' in seen) return { said: 'etcd does not answer' };
-      const names = seen.cluster.members.map(({ name }) => name).toSorted();
+      const names = seen.cluster.members.map(member => nodeOf(site.head, member) ?? member.name).toSorted();
       const nodes = [...site.bcm.clusters].flatMap(([node, name]) => (name === cluster(site) ? [node] : [])).toSorted();
       return {
         asExpected: names.join() === nodes.join(),

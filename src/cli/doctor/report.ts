@@ -3,10 +3,12 @@ import type { Answer, Assumption, Site } from './assumption.ts';
 import { aboutCmsh } from './cmsh.ts';
 import { aboutEtcd } from './etcd.ts';
 import { aboutKubernetes } from './kubernetes.ts';
+import { aboutNodes } from './nodes.ts';
 
 const CHAPTERS: readonly (readonly [title: string, assumptions: readonly Assumption[]])[] = [
   ['cmsh', aboutCmsh],
   ['etcd', aboutEtcd],
+  ['The nodes of the members', aboutNodes],
   ['Kubernetes', aboutKubernetes],
 ];
 
