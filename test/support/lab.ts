@@ -53,6 +53,14 @@ const machine = thisMachine({
   say: () => undefined,
 });
 
+/** A script that has etcdctl, without what root's own profile prints or sets at some sites. */
+export const withEtcdctl = (script: string): string[] => [
+  'bash',
+  '-c',
+  `. /etc/profile && module load etcd && ${script}`,
+];
+export const etcdctlArgv = (words: string): string[] => withEtcdctl(`etcdctl ${words}`);
+
 export function labNamed(name: string): TestLab {
   const paths = labPaths(machine.stateDir, name);
   const exec: TestLab['exec'] = async (hostName, argv, input) => {
@@ -76,7 +84,7 @@ export function labNamed(name: string): TestLab {
     exec,
     must,
     lab: (verb, ...words) => quorate(['lab', verb, '--name', name, ...words]),
-    etcdctl: (host, words) => must(host, ['bash', '-c', `. /etc/profile && module load etcd && etcdctl ${words}`]),
+    etcdctl: (host, words) => must(host, etcdctlArgv(words)),
   };
 }
 

@@ -5,8 +5,11 @@ import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import type { StampedEvent } from '../../src/core/event.ts';
+import { parseNodeList } from '../../src/host/node-list.ts';
 import { mustReadRecord } from '../../src/lab/record.ts';
-import { projectRoot, succeeded, type TestLab } from './lab.ts';
+import { etcdClusterOf } from '../../src/lab/site/traits.ts';
+import { cleanLines } from '../../src/platforms/bcm/output.ts';
+import { etcdctlArgv, projectRoot, succeeded, type TestLab } from './lab.ts';
 
 type EventOf<T extends StampedEvent['type']> = Extract<StampedEvent, { type: T }>;
 
@@ -20,7 +23,6 @@ export interface LabRun {
   readonly changes: readonly string[];
 }
 
-const NODE = /node\d{3}/g;
 const HOLD_AFTER = '/root/hold-after.mjs';
 const LET_GO = '/root/let-go';
 
@@ -120,12 +122,17 @@ function changesIn(events: readonly StampedEvent[]): string[] {
   );
 }
 
-/** The members by name, as one that is asked lists them: `learner`, or `unstarted`, where one is that. */
+/** The host of a member; some sites call it `etcd-HOST`. */
+export const hostOfMember = (name: string): string => name.replace(/^etcd-(?=(head)?node)/, '');
+
+/** The members by the names of their hosts, as one that is asked lists them: `learner`, or `unstarted`, where one is that. */
 export async function memberList(lab: TestLab, askedNode: string): Promise<readonly string[]> {
   const lines = (await lab.etcdctl(askedNode, 'member list')).trim().split('\n');
   const described = lines.map(line => {
-    const [, state, name, , , learner] = line.split(', ');
-    return [name, state === 'unstarted' ? state : '', learner === 'true' ? 'learner' : ''].filter(Boolean).join(' ');
+    const [, state, name = '', , , learner] = line.split(', ');
+    return [hostOfMember(name), state === 'unstarted' ? state : '', learner === 'true' ? 'learner' : '']
+      .filter(Boolean)
+      .join(' ');
   });
   return described.sort();
 }
@@ -136,20 +143,25 @@ export async function cmsh(lab: TestLab, commands: string): Promise<string> {
   return stdout;
 }
 
-const OVERLAY = 'configurationoverlay; use kube-default-etcd';
+/** The name of the overlay of the members. */
+async function overlayOf(lab: TestLab): Promise<string> {
+  return `${etcdClusterOf((await mustReadRecord(lab.paths, lab.name)).site)}-etcd`;
+}
 
 /** The nodes of the two overlays; none where there is no such overlay. */
 export async function overlays(lab: TestLab): Promise<{ readonly members: string[]; readonly learners: string[] }> {
-  const nodesIn = async (overlay: string) =>
-    ((await cmsh(lab, `configurationoverlay; use ${overlay}; get nodes`)).match(NODE) ?? []).sort();
-  return { members: await nodesIn('kube-default-etcd'), learners: await nodesIn('kube-default-etcd-learners') };
+  const nodesIn = async (overlay: string) => {
+    const lines = cleanLines(await cmsh(lab, `configurationoverlay; use ${overlay}; get nodes`));
+    return parseNodeList(lines.filter(line => /^(head)?node/.test(line)).join(' ')).nodes.toSorted();
+  };
+  const overlay = await overlayOf(lab);
+  return { members: await nodesIn(overlay), learners: await nodesIn(`${overlay}-learners`) };
 }
 
 /** The name of the node that leads; `asked` has a member that answers. */
 export async function leaderOf(lab: TestLab, asked: string): Promise<string> {
   // It ends with 1 where a member is down, and has printed the others.
-  const status = 'module load etcd && etcdctl endpoint status --cluster';
-  const table = (await lab.exec(asked, ['bash', '--login', '-c', status])).stdout;
+  const table = (await lab.exec(asked, etcdctlArgv('endpoint status --cluster'))).stdout;
   const [url] =
     table
       .split('\n')
@@ -186,15 +198,14 @@ export async function until(what: string, is: () => Promise<boolean>, limitMs = 
 
 /** Each of these members answers a linearizable read itself. */
 export async function serve(lab: TestLab, nodes: readonly string[]): Promise<void> {
-  const answers = async (node: string) =>
-    (await lab.exec(node, ['bash', '--login', '-c', 'module load etcd && etcdctl endpoint health'])).exitCode === 0;
+  const answers = async (node: string) => (await lab.exec(node, etcdctlArgv('endpoint health'))).exitCode === 0;
   for (const node of nodes) await until(`${node} serves`, () => answers(node));
 }
 
 /** What article section 5 does, typed in: its data stays where it is. `asked` is another member. */
 export async function removeByHand(lab: TestLab, node: string, asked: string): Promise<void> {
   const id = await memberId(lab, asked, node);
-  await cmsh(lab, `${OVERLAY}; removefrom nodes ${node}; commit`);
+  await cmsh(lab, `configurationoverlay; use ${await overlayOf(lab)}; removefrom nodes ${node}; commit`);
   await until(`${node} is stopped`, async () => !(await isActive(lab, node)));
   await lab.etcdctl(asked, `member remove ${id}`);
 }
@@ -203,10 +214,7 @@ export async function removeByHand(lab: TestLab, node: string, asked: string): P
 export async function addByHand(lab: TestLab, node: string, asked: string): Promise<void> {
   const { etcdPorts } = await mustReadRecord(lab.paths, lab.name);
   const words = `member add ${node} --learner --peer-urls=https://${addressOf(node)}:${etcdPorts.peer}`;
-  await until(`${node} is added`, async () => {
-    const command = `module load etcd && etcdctl ${words}`;
-    return (await lab.exec(asked, ['bash', '--login', '-c', command])).exitCode === 0;
-  });
+  await until(`${node} is added`, async () => (await lab.exec(asked, etcdctlArgv(words))).exitCode === 0);
 }
 
 /** What article section 6.3 does, typed in: BCM starts a learner, by the name of its node or another, and restarts all voters. */
@@ -216,10 +224,11 @@ export async function startLearnerByHand(
   voters: readonly string[],
   name = '$hostname',
 ): Promise<void> {
+  const overlay = await overlayOf(lab);
   const settings = `set priority 510; set allheadnodes no; set nodes ${node}; clear categories`;
   await cmsh(
     lab,
-    `configurationoverlay; clone kube-default-etcd kube-default-etcd-learners; ${settings}; roles; use etcd::host;` +
+    `configurationoverlay; clone ${overlay} ${overlay}-learners; ${settings}; roles; use etcd::host;` +
       ` append options "--initial-cluster-state=existing"; set membername ${name}; commit`,
   );
   await until(`${node} runs`, () => isActive(lab, node));
@@ -228,7 +237,7 @@ export async function startLearnerByHand(
 
 /** Puts a node that is still a member back into its overlay, and waits until all of these serve. */
 export async function startByHand(lab: TestLab, node: string, all: readonly string[]): Promise<void> {
-  await cmsh(lab, `${OVERLAY}; append nodes ${node}; commit`);
+  await cmsh(lab, `configurationoverlay; use ${await overlayOf(lab)}; append nodes ${node}; commit`);
   await until(`${node} runs`, () => isActive(lab, node));
   await serve(lab, all);
 }

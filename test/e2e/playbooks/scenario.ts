@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import { full, succeeded, type TestLab } from '../../support/lab.ts';
-import { type LabRun, memberList, overlays, runPlaybook } from '../../support/runs.ts';
+import { hostOfMember, type LabRun, memberList, overlays, runPlaybook } from '../../support/runs.ts';
 
 /** A playbook, run twice against one state of a cluster. */
 export interface Scenario {
@@ -64,7 +64,7 @@ export async function play(lab: TestLab, playbook: string, scenario: Scenario): 
 
   const written = JSON.parse(succeeded(await lab.lab('writer', 'check', '--json')).stdout);
   expect(written).toMatchObject({ lost: 0, hashesEqual: true });
-  expect(written.voters.toSorted()).toEqual([...scenario.voters].sort());
+  expect(written.voters.map(hostOfMember).toSorted()).toEqual([...scenario.voters].sort());
   expect(written.acknowledged).toBeGreaterThan(20);
   // A machine that is busy with other tests makes it longer.
   if (full) expect(written.longestGapMs, `longest gap, ${scenario.gap}`).toBeLessThan(LONGEST_GAP_MS[scenario.gap]);

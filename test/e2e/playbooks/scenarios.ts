@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { succeeded, type TestLab } from '../../support/lab.ts';
+import { succeeded, type TestLab, withEtcdctl } from '../../support/lab.ts';
 import {
   addByHand,
   isActive,
@@ -110,8 +110,8 @@ function defragment(members: MemberCount): Scenario {
     before: async lab => {
       const put = 'for i in $(seq 20); do head -c 1000000 /dev/urandom | base64 -w 0 | etcdctl put filling; done';
       const revision = `etcdctl endpoint status -w json | grep -o '"revision":[0-9]*' | cut -d : -f 2`;
-      const script = `module load etcd; { ${put}; etcdctl del filling; etcdctl compact $(${revision}) --physical; } > /dev/null`;
-      await lab.must(node(1), ['bash', '--login', '-c', script]);
+      const script = `{ ${put}; etcdctl del filling; etcdctl compact $(${revision}) --physical; } > /dev/null`;
+      await lab.must(node(1), withEtcdctl(script));
       return undefined;
     },
     voters: nodes(members),
@@ -142,7 +142,10 @@ const raiseQuota = (members: MemberCount): Scenario => ({
   voters: nodes(members),
   end: 'changes',
   gap: 'all voters restart',
-  after: async lab => expect(await lab.must(node(1), ['systemctl', 'cat', 'etcd'])).toContain('=4294967296'),
+  after: async lab => {
+    const settings = 'cd /proc/$(pgrep -x etcd) && cat cmdline environ';
+    expect(await lab.must(node(1), ['sh', '-c', settings])).toContain('=4294967296');
+  },
 });
 
 const restartApiServer = (members: MemberCount): Scenario => ({
