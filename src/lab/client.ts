@@ -2,12 +2,12 @@
 import { etcdConfigDirectory } from './image/files.ts';
 import { type HostName, isHeadNode } from './names.ts';
 import type { LabRecord } from './record.ts';
-import { etcdClusterOf } from './site/traits.ts';
+import { etcdAddressOf, etcdClusterOf } from './site/traits.ts';
 import { clientCertificate } from './standin/cmdaemon/environment-module.ts';
 import { AUTHORITY, certificateOf } from './systemd/installation.ts';
 
-export function clientUrlOf({ systemd, etcdPorts }: LabRecord, { ip }: HostName): string {
-  return `${systemd?.tls === false ? 'http' : 'https'}://${ip}:${etcdPorts.client}`;
+export function clientUrlOf({ systemd, etcdPorts, site }: LabRecord, { ip }: HostName): string {
+  return `${systemd?.tls === false ? 'http' : 'https'}://${etcdAddressOf(site, ip)}:${etcdPorts.client}`;
 }
 
 /** The options of etcdctl, and of the writer, for a client on `host`. */

@@ -46,7 +46,7 @@ async function hideFromImage({ machine, record }: Lab, path: string): Promise<vo
 export async function powerOn(lab: Lab, hosts: readonly HostRecord[]): Promise<void> {
   const { machine, paths, record } = lab;
   for (const host of hosts) await disconnectHost(machine, record.name, host);
-  await Promise.all(hosts.map(host => connectHost(machine, record.name, host, host.cut)));
+  await Promise.all(hosts.map(host => connectHost(machine, record.name, host, host.cut, record.site)));
   for (const host of hosts) {
     host.power = 'on';
     host.supervisor = await boot(machine, {

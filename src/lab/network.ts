@@ -1,6 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import { type Machine, must } from './machine.ts';
 import { bridgeNamespace, type HostName, hostNamespace, namespacePrefix, prefixLength } from './names.ts';
+import { addressesOf, type Site } from './site/traits.ts';
 import { macFor } from './standin/state.ts';
 
 // The lab's switch is a bridge in a network namespace that has nothing else, so no packet of a host can leave it. The
@@ -20,7 +21,13 @@ export async function makeSwitch(machine: Machine, lab: string): Promise<void> {
 }
 
 /** Gives a host a network interface, with its cable in the switch; `cut` leaves the cable dead. */
-export async function connectHost(machine: Machine, lab: string, host: HostName, cut: boolean): Promise<void> {
+export async function connectHost(
+  machine: Machine,
+  lab: string,
+  host: HostName,
+  cut: boolean,
+  site: Site,
+): Promise<void> {
   const namespace = hostNamespace(lab, host.name);
   await must(machine, ['ip', 'netns', 'add', namespace], { lab });
   // The same hardware address after every power-on, or the others send to the old one for as long as they remember it.
@@ -31,7 +38,8 @@ export async function connectHost(machine: Machine, lab: string, host: HostName,
     '',
   ].join('\n');
   await must(machine, ['ip', '-n', bridgeNamespace(lab), '-batch', '-'], { lab, input: atSwitch });
-  const atHost = `link set lo up\naddr add ${host.ip}/${prefixLength} dev eth0\nlink set eth0 up\n`;
+  const addresses = addressesOf(site, host.ip).map(ip => `addr add ${ip}/${prefixLength} dev eth0\n`);
+  const atHost = `link set lo up\n${addresses.join('')}link set eth0 up\n`;
   await must(machine, ['ip', '-n', namespace, '-batch', '-'], { lab, input: atHost });
 }
 

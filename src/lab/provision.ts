@@ -7,7 +7,7 @@ import { type Identities, machineId } from './identity.ts';
 import { bashrc, CURRENT_ETCD, etcdConfigDirectory } from './image/files.ts';
 import { type HostName, isHeadNode } from './names.ts';
 import { loginSettings, olderPrograms, proxySettings } from './site/files.ts';
-import { etcdClusterOf, lacksEtcd, type Site } from './site/traits.ts';
+import { etcdAddressOf, etcdClusterOf, lacksEtcd, type Site } from './site/traits.ts';
 import { environmentModules, MODULE_DIRECTORY } from './standin/cmdaemon/environment-module.ts';
 import { DATABASE } from './standin/head-role.ts';
 import type { EtcdPorts } from './standin/state.ts';
@@ -124,7 +124,7 @@ function moduleFiles(plan: HostPlan): HostFile[] {
   if (site.includes('cluster-name') || lacksEtcd(plan, host)) return [];
   const cluster = etcdClusterOf(site);
   // On the head node there is no local member to point at.
-  const endpoints = isHeadNode(host) ? [] : [`https://${host.ip}:${etcdPorts.client}`];
+  const endpoints = isHeadNode(host) ? [] : [`https://${etcdAddressOf(site, host.ip)}:${etcdPorts.client}`];
   return [
     {
       path: `${MODULE_DIRECTORY}/.modulerc`,

@@ -36,7 +36,7 @@ export const aboutNodes: readonly Assumption[] = [
       }),
   },
   {
-    text: "`$ip` in the URLs of the role is the device's `ip`, so that the peer URL of a new member can be foreseen",
+    text: '`$ip` in the URLs of the role is in the same network on all nodes, so that the peer URL of a new member can be foreseen',
     source: 'I',
     check: site =>
       onEachMember(site, async host => {

@@ -9,6 +9,7 @@ export const traits = {
   'member-names': 'members are called `etcd-HOST`',
   'peer-certificate': 'a member has one certificate for its peers and another for clients',
   'settings-file': 'etcd has its settings from `cm-etcd.conf`, an environment file',
+  'second-network': 'hosts have a second address, in 10.142.0.0/16, and etcd uses that one',
   'device-role': 'the first member has its role on the device, not from the overlay',
   'bare-node': 'the last node lacks the package cm-etcd, unless it is a member',
   'no-kubeadm-manage': '`cm-kubeadm-manage` is not installed; a copy lies in `/root`',
@@ -48,6 +49,13 @@ const isDrawn = (seed: number, trait: Trait): boolean => digest('sha256', `${see
 /** BCM's name of the Kubernetes cluster, from which its setup derives the other names. */
 export const kubeClusterOf = (site: Site): string => (site.includes('cluster-name') ? 'research' : 'default');
 export const etcdClusterOf = (site: Site): string => `kube-${kubeClusterOf(site)}`;
+
+/** The address that `$ip` stands for in the URLs of etcd, on the host with this `ip`. */
+export const etcdAddressOf = (site: Site, ip: string): string =>
+  site.includes('second-network') ? ip.replace(/^10\.141\./, '10.142.') : ip;
+
+/** All addresses of that host. */
+export const addressesOf = (site: Site, ip: string): readonly string[] => [...new Set([ip, etcdAddressOf(site, ip)])];
 
 /** The hosts that are members in a new lab. */
 export function firstMembers(site: Site, nodes: readonly HostName[], count: number): readonly string[] {

@@ -123,6 +123,35 @@ export const deviceStatusesQuestion: Question<ReadonlyMap<string, string>> = {
   },
 };
 
+export interface NodeInterface {
+  readonly ip: string;
+  /** BCM's name of it, such as `internalnet`. */
+  readonly network: string;
+}
+
+/** Asks for the interfaces with an address of each of `nodes`, in one process. A row is `physical  ib0 [prov]  10.142.0.1  ibnet  always`. */
+export function interfacesQuestion(nodes: readonly string[]): Question<ReadonlyMap<string, readonly NodeInterface[]>> {
+  const ofOne = (node: string): string[] => [command(['use', node]), 'get hostname', 'interfaces', 'list', '..', '..'];
+  return {
+    commands: ['device', ...nodes.flatMap(ofOne)],
+    parse: stdout => {
+      const found = new Map<string, NodeInterface[]>();
+      let current: NodeInterface[] = [];
+      for (const line of cleanLines(stdout)) {
+        if (line === nodes[found.size]) {
+          current = [];
+          found.set(line, current);
+        }
+        const cells = line.trim().split(/\s+/);
+        const at = cells.findIndex(isAddress);
+        const [ip, network] = at < 0 ? [] : cells.slice(at);
+        if (ip !== undefined && network !== undefined) current.push({ ip, network });
+      }
+      return found.size === nodes.length ? found : undefined;
+    },
+  };
+}
+
 /** A role that a node has, and where from. */
 export interface EffectiveRole {
   readonly role: string;

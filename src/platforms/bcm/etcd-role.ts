@@ -14,6 +14,8 @@ export interface RoleSource {
 export interface EtcdRole {
   /** BCM's name of the etcd cluster. */
   readonly etcdCluster: string;
+  /** `$hostname` stands for that of each node. */
+  readonly memberName: string;
   /** BCM calls it the spool. */
   readonly dataDir: string;
   /** `$ip` and `$hostname` stand for those of each node. */
@@ -47,7 +49,7 @@ export const etcdRolePath = (source: RoleSource): ObjectPath => rolePathAt(sourc
 
 export const etcdRoleProperties = [
   ...['etcdcluster', 'spool', 'advertisepeerurls', 'advertiseclienturls'],
-  ...['membercertificate', 'options'],
+  ...['membername', 'membercertificate', 'options'],
 ];
 
 /** Undefined where a property that every such role has is empty. */
@@ -58,6 +60,7 @@ export function readEtcdRole(values: Values): EtcdRole | undefined {
   const options = (values.get('options') ?? []).map(line => line.trim());
   return {
     etcdCluster,
+    memberName: values.get('membername')?.[0]?.trim() || '$hostname',
     dataDir,
     advertisePeerUrls,
     advertiseClientUrls: readNames(values.get('advertiseclienturls') ?? []),
@@ -93,7 +96,7 @@ export const overlayNamesQuestion = namesQuestion('configurationoverlay');
 
 export const etcdClusterNamesQuestion = namesQuestion('etcd');
 
-/** A URL of a role on one node. */
+/** A URL or the member name of a role, on one node. */
 export function urlOn(pattern: string, { name, ip }: { readonly name: string; readonly ip: string }): string {
   return pattern.replaceAll('$hostname', name).replaceAll('$ip', ip);
 }

@@ -7,6 +7,7 @@ import { parseOptions } from '../../etcd/model/settings.ts';
 import type { ClusterDescription, Overrides } from '../description.ts';
 import type { Platform } from '../platform.ts';
 import { type Device, type EffectiveRole, winningRole } from './devices.ts';
+import { withEtcdAddresses } from './etcd-network.ts';
 import { type EtcdRole, type RoleSource, urlOn } from './etcd-role.ts';
 import { assumedOverlays, sameName } from './overlay.ts';
 import { roleHint } from './role-hint.ts';
@@ -68,12 +69,16 @@ async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Prom
   const [voting = [], joining = []] = await Promise.all(
     [overlay, learners].map(async name => await reader.nodesNamedBy(name)),
   );
+  const addressed = await withEtcdAddresses(
+    probe,
+    given.cmsh,
+    devices,
+    members.map(({ device }) => device),
+  );
+  const ownRoles = new Map(members.map(member => [member.device.name, member.role]));
   const urlsOf = (urls: (of: EtcdRole) => readonly string[]): Record<string, string[]> =>
     Object.fromEntries(
-      nodeRoles.map(({ device, role: own }) => {
-        const from = own?.etcdCluster === given.etcd_cluster ? own : role;
-        return [device.name, urls(from).map(url => urlOn(url, device))];
-      }),
+      addressed.map(device => [device.name, urls(ownRoles.get(device.name) ?? role).map(url => urlOn(url, device))]),
     );
   const peerUrls = urlsOf(({ advertisePeerUrls }) => advertisePeerUrls);
   const isOtherSource = ({ role: name, from, source }: EffectiveRole): boolean =>
@@ -102,7 +107,7 @@ async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Prom
     wal_dir: walDir,
     data_dirs: Object.fromEntries(devices.map(({ name }) => [name, dataDir])),
     wal_dirs: Object.fromEntries(devices.map(({ name }) => [name, walDir])),
-    member_names: Object.fromEntries(devices.map(({ name }) => [name, name])),
+    member_names: firstOfEach(urlsOf(({ memberName }) => [memberName])),
     certificate_dir: given.certificate_dir || (role.certificate ? posix.dirname(role.certificate) : CERTIFICATE_DIR),
     options: [...role.options],
     inputs: inputsOf(cluster, given),

@@ -10,6 +10,8 @@ import {
   deviceQuestions,
   type EffectiveRole,
   effectiveRolesQuestion,
+  interfacesQuestion,
+  type NodeInterface,
   type Provisioning,
   type Question,
   statusQuestion,
@@ -206,6 +208,21 @@ export function readNodesWithApiServer(
       throw error;
     }
   });
+}
+
+/** Reads the interfaces of `nodes`; empty if cmsh does not tell. */
+export async function readInterfaces(
+  probe: Probe,
+  cmsh: string,
+  nodes: readonly string[],
+): Promise<ReadonlyMap<string, readonly NodeInterface[]>> {
+  if (nodes.length === 0) return new Map();
+  try {
+    return await askFirstSupported(probe, cmsh, [interfacesQuestion(nodes)], 'the interfaces');
+  } catch (error) {
+    if (error instanceof Unreadable) return new Map();
+    throw error;
+  }
 }
 
 /** Reads the roles in effect on each of `nodes`. */

@@ -1,11 +1,13 @@
 // etcd_site against the practice cluster's cmsh.
 import { describe, expect, it } from 'vitest';
+import { Unreachable } from '../../../src/core/failure.ts';
 import { desiredUnits } from '../../../src/lab/standin/cmdaemon/etcd-unit.ts';
 import { applySetting } from '../../../src/lab/standin/cmdaemon/settings.ts';
 import { etcdHostRole, type State } from '../../../src/lab/standin/state.ts';
 import { etcdSite } from '../../../src/modules/etcd/etcd_site.ts';
 import { cmshHost, runCmsh } from '../../support/cmsh-host.ts';
 import { memoryStore } from '../../support/memory-store.ts';
+import { settingsPrinted } from '../../support/settings-printed.ts';
 import { clusterState } from '../../support/standin.ts';
 
 const THREE = ['node001', 'node002', 'node003'];
@@ -204,3 +206,27 @@ describe('members whose role does not come from the overlay by name', () => {
     expect(role_hint).not.toContain('unassign');
   });
 });
+
+it('has the names that the role gives to members', async () => {
+  const { member_names } = await site(state => Object.assign(role(state), { membername: 'etcd-$hostname' }));
+  expect(member_names).toMatchObject({ node001: 'etcd-node001', node004: 'etcd-node004' });
+});
+
+it.each(['10.141.0', '10.142.0'])(
+  'of two networks, a new member gets an address in that of the members: %s',
+  async network => {
+    const { host } = cmshHost(memoryStore(clusterState(THREE, { site: ['second-network'] })));
+    const stdout = settingsPrinted({
+      state: 'active',
+      flags: [`--initial-advertise-peer-urls=https://${network}.2:2380`],
+    });
+    const peer = (name: string) => {
+      if (name === 'node001') throw new Unreachable(name, 'it is off');
+      return { ...host, name, read: async () => ({ code: 0, stdout, stderr: '', durationMs: 1 }) };
+    };
+    expect(await etcdSite.observe({ ...host, peer }, given)).toMatchObject({
+      peer_urls: { node001: `https://${network}.1:2380`, node004: `https://${network}.4:2380` },
+      client_urls: { node004: `https://${network}.4:2379` },
+    });
+  },
+);

@@ -8,7 +8,7 @@ const OPTIONS = `-c: -f: -x --echo -q --quit -Q --noquitconfirmation -n --norc -
 
 const MODES = /^(configurationoverlay|device|category|etcd|kubernetes|partition|main|softwareimage|network)$/;
 const LOOKS =
-  /^(use|get|show|list|status|validate|usedby|events|versioninfo|latesthealthdata|latestmonitoringdata|\.\.|home|exit|quit)?$/;
+  /^(use|get|show|list|status|interfaces|validate|usedby|events|versioninfo|latesthealthdata|latestmonitoringdata|\.\.|home|exit|quit)?$/;
 
 /** Lines for cmsh: on the command line after `-c`, or as its input. */
 export const cmsh: Judge = ({ args, input }) => {

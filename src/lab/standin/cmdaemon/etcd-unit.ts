@@ -1,7 +1,7 @@
 // From roles to etcd.service: what CMDaemon wants on each node, and how two versions of it differ.
 
 import { CURRENT_ETCD } from '../../image/files.ts';
-import type { Site } from '../../site/traits.ts';
+import { etcdAddressOf, type Site } from '../../site/traits.ts';
 import type { CmObject, Role, State, Value } from '../state.ts';
 import { effectiveRoles } from './effective-roles.ts';
 import { environmentModules } from './environment-module.ts';
@@ -50,7 +50,10 @@ interface Member {
  * the same etcd cluster, whichever overlay it has the role from; the role's own options come last and so win.
  */
 export function desiredUnits(state: State): Map<string, EtcdUnit> {
-  const members = state.objects.device.flatMap(device => memberOf(state, device));
+  const members = state.objects.device.flatMap(device => {
+    const ip = etcdAddressOf(state.site, text(device.values.ip));
+    return memberOf(state, { ...device, values: { ...device.values, ip } });
+  });
   const units = members.map(member => {
     const cluster = text(member.role.values.etcdcluster);
     const peers = members.filter(peer => text(peer.role.values.etcdcluster) === cluster);

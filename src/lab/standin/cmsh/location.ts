@@ -9,13 +9,16 @@ export interface Location {
   /** In the submode roles, of the object. */
   readonly roles?: true;
   readonly role?: string;
+  /** In the submode interfaces, of a device. */
+  readonly interfaces?: true;
 }
 
-export type Level = 'main' | 'mode' | 'object' | 'roles' | 'role';
+export type Level = 'main' | 'mode' | 'object' | 'interfaces' | 'roles' | 'role';
 
 export function levelOf(location: Location): Level {
   if (location.mode === undefined) return 'main';
   if (location.object === undefined) return 'mode';
+  if (location.interfaces) return 'interfaces';
   if (location.roles === undefined) return 'object';
   return location.role === undefined ? 'roles' : 'role';
 }
@@ -29,6 +32,7 @@ export function parentOf(location: Location): Location {
       return {};
     case 'object':
       return mode === undefined ? {} : { mode };
+    case 'interfaces':
     case 'roles':
       return mode === undefined || object === undefined ? {} : { mode, object };
     case 'role':
@@ -47,6 +51,7 @@ export function formatPrompt(headNode: string, location: Location, drafts: Draft
     text += `[${object}${star(draft !== undefined)}]`;
     const isDirty = (name: string): boolean => draft !== undefined && isRoleDirty(draft, name);
     const anyDirty = draft !== undefined && (isDirty('') || [...draft.touched].some(key => key.startsWith('roles/')));
+    if (location.interfaces) text += '->interfaces';
     if (roles) text += `->roles${star(anyDirty)}`;
     if (role !== undefined) text += `[${role}${star(isDirty(role))}]`;
   }

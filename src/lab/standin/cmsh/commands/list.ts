@@ -1,3 +1,4 @@
+import { addressesOf } from '../../../site/traits.ts';
 import { effectiveRoles } from '../../cmdaemon/effective-roles.ts';
 import type { CmObject, Role } from '../../state.ts';
 import { levelOf } from '../location.ts';
@@ -27,6 +28,25 @@ export const listCommands: readonly CommandDescription[] = [
       if (delimiter !== undefined) return answer(delimitedList(columns, rows, delimiter));
       const { cellWidth, noHeaders } = session.state.faults;
       return answer(listTable(columns, rows, { headers: !noHeaders, cellWidth }));
+    },
+  },
+  {
+    names: ['list', 'ls'],
+    usage: 'list',
+    summary: 'The interfaces of the device',
+    levels: ['interfaces'],
+    run: ({ state, location }) => {
+      const ip = state.objects.device.find(({ name }) => name === location.object)?.values.ip;
+      const rows = addressesOf(state.site, String(ip)).map((address, index) =>
+        index === 0
+          ? ['physical', 'BOOTIF [prov]', address, 'internalnet', 'always']
+          : ['physical', 'ib0', address, 'ibnet', 'always'],
+      );
+      const columns = ['Type', 'Network device name', 'IP', 'Network', 'Start if'].map(header => ({
+        header,
+        width: 0,
+      }));
+      return answer(listTable(columns, rows, { headers: !state.faults.noHeaders, cellWidth: state.faults.cellWidth }));
     },
   },
 ];

@@ -39,6 +39,17 @@ export const navigationCommands: readonly CommandDescription[] = [
     },
   },
   {
+    names: ['interfaces'],
+    usage: 'interfaces',
+    summary: "Enter the device's interfaces, which can only be listed",
+    levels: ['object'],
+    modes: ['device'],
+    run: session => {
+      session.location = { ...session.location, interfaces: true };
+      return answer();
+    },
+  },
+  {
     names: ['exit', '..', 'end'],
     usage: 'exit',
     summary: 'One level up; at the main level, leave',

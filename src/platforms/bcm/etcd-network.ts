@@ -1,0 +1,59 @@
+// A node with several interfaces: no source says which of their addresses BCM puts for `$ip` in the URLs of the role, so the members tell.
+import { Cancelled, Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { otherHost } from '../../etcd/client/client.ts';
+import { readSettings } from '../../etcd/client/read-settings.ts';
+import type { Device, NodeInterface } from './devices.ts';
+import { readInterfaces } from './session.ts';
+
+/** The devices, each with its address in the network on which BCM runs `members`. */
+export async function withEtcdAddresses(
+  probe: Probe,
+  cmsh: string,
+  devices: readonly Device[],
+  members: readonly Device[],
+): Promise<readonly Device[]> {
+  const network = await otherNetworkOf(probe, cmsh, members);
+  if (network === undefined) return devices;
+  const interfaces = await readInterfaces(
+    probe,
+    cmsh,
+    devices.map(({ name }) => name),
+  );
+  return devices.map(device => ({
+    ...device,
+    ip: interfaces.get(device.name)?.find(one => one.network === network)?.ip ?? device.ip,
+  }));
+}
+
+/** Undefined if the first member that tells uses the `ip` of its device. */
+async function otherNetworkOf(probe: Probe, cmsh: string, members: readonly Device[]): Promise<string | undefined> {
+  const interfaces = await readInterfaces(
+    probe,
+    cmsh,
+    members.map(({ name }) => name),
+  );
+  for (const { name, ip } of members) {
+    const own = interfaces.get(name) ?? [];
+    if (own.length < 2) return undefined;
+    const used = probe.clusterCache.unresponsive.has(name) ? [] : await peerInterfaces(probe, name, own);
+    if (used.length > 0) return used.some(one => one.ip === ip) ? undefined : used[0]?.network;
+  }
+  return undefined;
+}
+
+/** Those of a node's interfaces that are in the peer URLs which BCM has written for its etcd. */
+async function peerInterfaces(
+  probe: Probe,
+  node: string,
+  own: readonly NodeInterface[],
+): Promise<readonly NodeInterface[]> {
+  try {
+    const { nextStart } = await readSettings(otherHost(probe, node));
+    const urls = nextStart?.values.get('initial-advertise-peer-urls')?.value.split(',') ?? [];
+    return own.filter(({ ip }) => urls.some(url => URL.parse(url)?.hostname === ip));
+  } catch (error) {
+    if (error instanceof Cancelled || !(error instanceof Failure)) throw error;
+    return [];
+  }
+}
