@@ -43,9 +43,9 @@
         fail_msg: "BCM runs no member of an etcd cluster {{ etcd_cluster }}: quorate inventory"
 
     - name: "Take a snapshot every {{ every }} h"
-      include_tasks: procedures/schedule-snapshots.yml
+      include_tasks: steps/schedule-snapshots.yml
       when: every != 'never'
 
     - name: "End the schedule"
-      include_tasks: procedures/end-schedule.yml
+      include_tasks: steps/end-schedule.yml
       when: every == 'never'

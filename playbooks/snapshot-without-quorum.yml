@@ -1,4 +1,4 @@
-# Section 4 for a cluster without quorum: takes a snapshot of the data of one member, whether its etcd runs or not. They may be newer than any
+# Takes a snapshot of the data of one member of a cluster without quorum, whether its etcd runs or not. The data may be newer than any
 # earlier snapshot. Ends with the command that restores the cluster from it.
 #
 #   quorate run snapshot-without-quorum -e node=node001
@@ -6,65 +6,34 @@
   hosts: headnode
   expect_hosts: 1
   params:
-    node:
-      description: The node whose data to save
-      type: node
-    nodes:
-      description: The nodes of the restored cluster; by default, those that run etcd now
-      type: nodes
-      unlisted: true
-      default: []
-    overlay:
-      description: The configuration overlay whose nodes run etcd; read from BCM by default
-      type: string
-      default: ""
-    etcd_cluster:
-      description: The name of the etcd cluster in BCM, which is also the name of its environment module
-      type: string
-      default: kube-default
-    spool:
-      description: etcd's data directory on the nodes; read from BCM by default
-      type: string
-      default: ""
-    backup_dir:
-      description: The directory for snapshots, on storage that is not tied to a node
-      type: string
-      default: /cm/shared/backup/etcd
-    keep:
-      description: How many of the newest snapshots of each member to keep; 0 keeps all
-      type: integer
-      minimum: 0
-      default: 0
-  vars:
-    environment_module: "etcd/{{ etcd_cluster }}"
+    node: { type: node, description: The node whose data to save }
+    nodes: { type: nodes, unlisted: true, default: [], description: "The nodes of the restored cluster; by default, those that run etcd now" }
+  common_params: [overlay, etcd_cluster, spool, backup_dir, keep]
   tasks:
-    - name: "5.1 Read how BCM runs etcd"
-      import_tasks: procedures/site.yml
+    - name: Check {{ node }}
+      block:
+        - import_tasks: steps/read-site.yml
+        - name: Read the data of {{ node }}
+          etcd_data_check: { data_dir: "{{ site.data_dirs[node] }}" }
+          delegate_to: "{{ node }}"
+          register: held
+        - name: Check that {{ node }} holds data
+          assert:
+            that: held.written_at != ''
+            fail_msg: "{{ site.data_dirs[node] }} on {{ node }} has no etcd data: quorate status"
 
-    - name: "4. Look at the data of {{ node }}"
-      etcd_data_check:
-        data_dir: "{{ site.data_dir }}"
-        environment_module: "{{ environment_module }}"
-      delegate_to: "{{ node }}"
-      register: held
-
-    - name: "4. Does {{ node }} hold data?"
-      assert:
-        that: held.written_at != ''
-        fail_msg: "{{ site.data_dir }} on {{ node }} has no etcd data: quorate status"
-
-    - name: "4. Take a snapshot of {{ node }}"
-      etcd_snapshot:
-        environment_module: "{{ environment_module }}"
-        directory: "{{ backup_dir }}"
-        keep: "{{ keep }}"
-        data_dir: "{{ site.data_dir }}"
-        member: "{{ node }}"
-        without_quorum: true
-      register: saved
-
-    - name: "4. How to restore the cluster from it"
-      debug:
-        msg: >-
-          {{ saved.path }} holds the data of {{ node }}, last written {{ held.written_at }}. To restore the cluster from it: quorate run
-          restore-cluster -e nodes={{ (nodes if nodes | length > 0 else site.nodes) | join(',') }} -e snapshot={{ saved.path }}{{ site.inputs }}
+    - name: Take a snapshot of {{ node }}
+      block:
+        - name: Take a snapshot of {{ node }}
+          etcd_snapshot:
+            member: "{{ node }}"
+            without_quorum: true
+            data_dir: "{{ site.data_dirs[node] }}"
+            directory: "{{ backup_dir }}"
+            keep: "{{ keep }}"
+          register: saved
+        - name: Show how to restore the cluster from it
+          debug:
+            msg: >-
+              {{ saved.path }} holds the data of {{ node }}, last written {{ held.written_at }}. To restore the cluster from it: quorate run
+              restore-cluster -e nodes={{ (nodes or site.nodes) | join(',') }} -e snapshot={{ saved.path }}{{ site.inputs }}

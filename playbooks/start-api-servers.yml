@@ -6,60 +6,26 @@
   hosts: headnode
   expect_hosts: 1
   params:
-    overlay:
-      description: The configuration overlay whose nodes run etcd; read from BCM by default
-      type: string
-      default: ""
-    learners_overlay:
-      description: The configuration overlay that starts a node as a learner; by default, the name of `overlay` with -learners appended
-      type: string
-      default: ""
-    etcd_cluster:
-      description: The name of the etcd cluster in BCM, which is also the name of its environment module
-      type: string
-      default: kube-default
-    spool:
-      description: etcd's data directory on the nodes; read from BCM by default
-      type: string
-      default: ""
-    api_hosts:
-      description: The hosts with an API server of Kubernetes, or `none`; read from BCM by default
-      type: nodes
-      unlisted: true
-      default: []
-    start_timeout:
-      description: Timeout in seconds for an API server to be ready
-      type: number
-      default: 120
+    start_timeout: { type: number, default: 120, description: Timeout in seconds for an API server to be ready }
+  common_params: [overlay, learners_overlay, etcd_cluster, spool, api_hosts]
   tasks:
-    - name: "5.1 Read how BCM runs etcd"
-      import_tasks: procedures/site.yml
+    - name: Check the cluster
+      block:
+        - import_tasks: steps/read-site.yml
+        - name: Check that etcd has a quorum
+          etcd_preconditions: { of: start-api-servers, site: "{{ site }}" }
+          register: plan
+        - name: Find the API servers
+          api_server_status: { hosts: "{{ site.api_hosts }}", other_urls: "{{ site.taken_urls }}", required: true }
+          register: api
 
-    - name: "Look at the members"
-      etcd_status:
-        environment_module: "etcd/{{ etcd_cluster }}"
-      register: seen
-
-    - name: "Does etcd have a quorum?"
-      assert:
-        that: seen.quorum_status.spare_voters >= 0
-        fail_msg: "the API servers would wait for etcd, which has no quorum: quorate status"
-
-    - name: "Look at the API servers"
-      api_server_status:
-        hosts: "{{ site.api_hosts }}"
-        other_urls: "{{ site.taken_urls }}"
-        required: true
-      register: api
-
-    - name: "Start the API servers"
-      import_tasks: procedures/start-api-servers.yml
-      vars:
-        serving_nodes: "{{ seen.members | selectattr('role', 'equalto', 'voter') | map(attribute='node') | select | list }}"
-
-    - name: "Did every host with an API server answer?"
-      assert:
-        that: api.unreachable | length == 0
-        fail_msg: >-
-          {{ api.unreachable | join(', ') }} do not answer, so an API server there may still be stopped. Run this again when they are back,
-          or name the hosts that count: -e api_hosts={{ api.hosts | join(',') }}
+    - name: Start the API servers
+      block:
+        - import_tasks: steps/start-api-servers.yml
+          vars: { serving_nodes: "{{ plan.voter_nodes }}" }
+        - name: Check that every host with an API server has answered
+          assert:
+            that: api.unreachable == []
+            fail_msg: >-
+              {{ api.unreachable | join(', ') }} do not answer, so an API server there may still be stopped. Run this again when they are back,
+              or name the hosts that count: quorate run start-api-servers -e api_hosts={{ api.hosts | join(',') }}{{ site.inputs }}

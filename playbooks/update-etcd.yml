@@ -9,91 +9,53 @@
   hosts: headnode
   expect_hosts: 1
   params:
-    etcd_cluster:
-      description: The name of the etcd cluster in BCM, which is also the name of its environment module
-      type: string
-      default: kube-default
-    backup_dir:
-      description: The directory for snapshots, on storage that is not tied to a node
-      type: string
-      default: /cm/shared/backup/etcd
-    keep:
-      description: How many of the newest snapshots of each member to keep; 0 keeps all
-      type: integer
-      minimum: 0
-      default: 0
-    stable_for:
-      description: Seconds that each member must be healthy before the next is restarted
-      type: number
-      minimum: 0
-      default: 6
-    settle_timeout:
-      description: Timeout in seconds for a member to be healthy again
-      type: number
-      minimum: 1
-      default: 120
+    settle_timeout: { type: number, minimum: 1, default: 120, description: Timeout in seconds for a member to be healthy again }
+  common_params: [etcd_cluster, backup_dir, keep, stable_for]
   vars:
-    environment_module: "etcd/{{ etcd_cluster }}"
-    outdated: "{{ found.results | selectattr('differs') | map(attribute='item.name') | list }}"
-    leader: "{{ before.members | selectattr('leader') | map(attribute='name') | list }}"
-    leader_last: "{{ (outdated | difference(leader)) + (outdated | intersect(leader)) }}"
+    outdated: "{{ found.results | selectattr('differs') | map(attribute='item.node') | list }}"
     versions: "{{ found.results | map(attribute='installed') | unique | list }}"
+    image_update: cmsh -c "device; imageupdate -w -n {{ plan.member_nodes | sort | join(',') }}"
   tasks:
-    - name: "Are all members healthy?"
-      etcd_health:
-        environment_module: "{{ environment_module }}"
-        timeout: "{{ settle_timeout }}"
-        stable_for: "{{ stable_for }}"
+    - name: Check the cluster
+      block:
+        - name: Check that all voters are healthy
+          etcd_health: { stable_for: "{{ stable_for }}", timeout: "{{ settle_timeout }}" }
+        - name: Read the versions that run
+          etcd_preconditions: { of: update-etcd }
+          register: plan
+        - name: Read the version that is installed on {{ item.node }}
+          etcd_version: { running: "{{ item.version }}" }
+          delegate_to: "{{ item.node }}"
+          loop: "{{ plan.members }}"
+          loop_control: { label: "{{ item.node }}" }
+          check_mode: false
+          register: found
+        - name: Show the versions
+          debug: { msg: "{{ item.item.node }} runs {{ item.item.version }}; {{ item.installed if item.differs else 'the same' }} is installed" }
+          loop: "{{ found.results }}"
+          loop_control: { label: "{{ item.item.node }}" }
+        - name: Check that the same version is installed everywhere
+          assert:
+            that: versions | length == 1
+            fail_msg: "different versions are installed: {{ versions | join(', ') }}. Bring the same package cm-etcd to all nodes first: {{ image_update }}"
+        - name: Check that {{ item.item.node }} may go to that version
+          assert: { that: item.problem == '', fail_msg: "{{ item.item.node }}: {{ item.problem }}" }
+          loop: "{{ found.results }}"
+          loop_control: { label: "{{ item.item.node }}" }
+        - name: Warn about known defects of that version
+          debug: { msg: "{{ item }}" }
+          loop: "{{ found.results | map(attribute='warnings') | flatten | unique | list }}"
+        - name: Show how to get a newer version
+          debug:
+            msg: >-
+              all members run the installed version. To get a newer one, update the package cm-etcd in the software image of the nodes, then:
+              {{ image_update }}
+          when: outdated == []
 
-    - name: "Which versions run?"
-      etcd_status:
-        environment_module: "{{ environment_module }}"
-      register: before
+    - name: Take a snapshot
+      etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
+      when: outdated != []
 
-    - name: "Which version is installed on {{ item.name }}?"
-      etcd_version:
-        running: "{{ item.version }}"
-      delegate_to: "{{ item.name }}"
-      loop: "{{ before.members }}"
-      loop_control: { label: "{{ item.name }}" }
-      check_mode: false
-      register: found
-
-    - name: "Show the versions"
-      debug:
-        msg: "{{ item.item.name }} runs {{ item.item.version }}; {{ item.installed if item.differs else 'the same' }} is installed"
-      loop: "{{ found.results }}"
-      loop_control: { label: "{{ item.item.name }}" }
-
-    - name: "Is the same version installed everywhere?"
-      assert:
-        that: versions | length == 1
-        fail_msg: >-
-          different versions are installed: {{ versions | join(', ') }}. Bring the same package cm-etcd to all nodes first:
-          cmsh -c "device; imageupdate -w -n {{ before.member_names | sort | join(',') }}"
-
-    - name: "May {{ item.item.name }} go to it?"
-      assert:
-        that: item.problem == ''
-        fail_msg: "{{ item.item.name }}: {{ item.problem }}"
-      loop: "{{ found.results }}"
-      loop_control: { label: "{{ item.item.name }}" }
-
-    - name: "How to get a newer version"
-      debug:
-        msg: >-
-          all members run the installed version. To get a newer one, update the package cm-etcd in the software image of the nodes, then:
-          cmsh -c "device; imageupdate -w -n {{ before.member_names | sort | join(',') }}"
-      when: outdated | length == 0
-
-    - name: "Take a snapshot before the change"
-      etcd_snapshot:
-        environment_module: "{{ environment_module }}"
-        directory: "{{ backup_dir }}"
-        keep: "{{ keep }}"
-      when: outdated | length > 0
-
-    - name: "Update the members, the leader last"
-      include_tasks: procedures/update-member.yml
-      loop: "{{ leader_last }}"
-      loop_control: { loop_var: member }
+    - include_tasks: steps/update-member.yml
+      loop: "{{ plan.leader_last | select('in', outdated) | list }}"
+      loop_control: { loop_var: node }

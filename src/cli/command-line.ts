@@ -57,6 +57,7 @@ export async function suggestionsFor(
   return {
     again: commandLine(io, ['run', playbook], { ...asked, extraVars }, runOptions),
     status: commandLine(io, ['status', ...site]),
+    inventory: options.inventory === undefined ? '' : ` ${shellCommand(['-i', options.inventory])}`,
     details: commandLine(io, ['runs', 'show', id]),
   };
 }

@@ -12,11 +12,19 @@ export class Failure extends Error {
   readonly span: Span | undefined;
   /** What is known in spite of the failure; becomes part of the registered result. */
   readonly result: { readonly [key: string]: Json };
+  /** The commands to type next, if neither a resume nor the same run again would help. */
+  readonly next: readonly string[] | undefined;
 
   constructor(
     code: Code,
     message: string,
-    more: { hint?: string; span?: Span; result?: { readonly [key: string]: Json }; cause?: unknown } = {},
+    more: {
+      hint?: string;
+      span?: Span;
+      result?: { readonly [key: string]: Json };
+      next?: readonly string[] | undefined;
+      cause?: unknown;
+    } = {},
   ) {
     super(message, more.cause === undefined ? undefined : { cause: more.cause });
     this.name = 'Failure';
@@ -24,6 +32,7 @@ export class Failure extends Error {
     this.hint = more.hint;
     this.span = more.span;
     this.result = more.result ?? {};
+    this.next = more.next;
   }
 }
 
@@ -72,13 +81,10 @@ export class AnswerLost extends Failure {
 export class Refused extends Failure {
   /** The names for `--allow` that accept the change; empty if the playbook does not permit that. */
   readonly acceptedBy: readonly string[];
-  /** The commands to type next, if neither a resume nor the same run again would help. */
-  readonly next: readonly string[] | undefined;
   constructor(why: string, hint: string | undefined, acceptedBy: readonly string[], next?: readonly string[]) {
-    super('guard-refused', why, hint === undefined ? {} : { hint });
+    super('guard-refused', why, hint === undefined ? { next } : { hint, next });
     this.name = 'Refused';
     this.acceptedBy = acceptedBy;
-    this.next = next;
   }
 }
 

@@ -4,7 +4,7 @@
  * done or skipped.
  */
 export class Unknown {
-  /** What would have to run to know the value: "the result of 6.2 Add node002 as a learner". */
+  /** What would have to run to know the value: "the result of Add node002 as a learner". */
   readonly dependsOn: string;
   constructor(dependsOn: string) {
     this.dependsOn = dependsOn;

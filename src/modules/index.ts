@@ -63,6 +63,9 @@ import { waitForConnection } from './hosts/wait_for_connection.ts';
 import { apiServer } from './kubernetes/api_server.ts';
 import { apiServerMembers } from './kubernetes/api_server_members.ts';
 import { apiServerStatus } from './kubernetes/api_server_status.ts';
+import { etcdPostconditions } from './procedure/etcd_postconditions.ts';
+import { etcdPreconditions } from './procedure/etcd_preconditions.ts';
+import { etcdSnapshots } from './procedure/etcd_snapshots.ts';
 import { etcdIssueCertificates } from './systemd/etcd_issue_certificates.ts';
 import { etcdUnit } from './systemd/etcd_unit.ts';
 
@@ -90,6 +93,8 @@ export const modules: readonly Module[] = [
   etcdMoveLeader,
   etcdNodeCheck,
   etcdPeerUrl,
+  etcdPostconditions,
+  etcdPreconditions,
   etcdRestore,
   etcdRestorePlan,
   etcdRestoreRecord,
@@ -97,6 +102,7 @@ export const modules: readonly Module[] = [
   etcdSite,
   etcdSnapshot,
   etcdSnapshotCheck,
+  etcdSnapshots,
   etcdSpace,
   etcdStatus,
   etcdUnitCheck,

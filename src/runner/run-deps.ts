@@ -31,6 +31,8 @@ export interface Suggestions {
   /** Runs the same playbook again: `quorate run extend-to-three -e …`. */
   readonly again: string;
   readonly status: string;
+  /** What any other command needs to find the same hosts, such as ` -i hosts.yml`. */
+  readonly inventory?: string;
   /** Shows all details of the run. */
   readonly details: string;
 }

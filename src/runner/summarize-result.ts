@@ -92,12 +92,15 @@ const INPUT_CODES: ReadonlySet<string> = new Set(['condition-not-met', 'invalid-
  * without changes there is nothing to suggest: the user knows why the run was stopped.
  */
 function nextCommands({ kind, failure }: Fault, { deps, changed, unfinishedChanges }: RunState): readonly string[] {
-  const { again, status } = deps.suggestions;
+  const { again, status, inventory = '' } = deps.suggestions;
   if (kind === 'defect') return [status];
   const hasStarted = deps.recordedRun !== undefined || changed.size > 0 || unfinishedChanges.length > 0;
   const run = (hasStarted ? deps.resume : undefined) ?? again;
   if (kind === 'interrupted') return hasStarted ? [run] : [];
   if (failure instanceof Refused && failure.next) return failure.next;
+  // A module knows the cluster, but not how this run was told where its hosts are.
+  if (failure.next && !hasStarted)
+    return failure.next.map(command => (command.startsWith('quorate ') ? `${command}${inventory}` : command));
   const isSameCommand = !hasStarted || deps.recordedRun !== undefined;
   if (failure.code === 'not-confirmed' && !(deps.options.yes && isSameCommand)) return [`${run} --yes`];
   // The same command would be refused again.

@@ -74,7 +74,7 @@ test.each<[string[], number, RegExp]>([
     /vault is encrypted with Ansible Vault, and no given password opens it/,
   ],
   [['doc', 'etcd_health', '--format', 'markdown'], 0, /^## etcd_health$/m],
-  [['doc', 'extend-to-three'], 0, /single-member etcd cluster/],
+  [['doc', 'extend-to-three'], 0, /cluster of one member/],
   [
     ['doc', 'extend-to-three', '--format', 'markdown'],
     0,

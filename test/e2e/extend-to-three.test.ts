@@ -91,15 +91,15 @@ describeOnLab('extend-to-three, cmsh strict', () => {
     const checked = await lab.exec('headnode', [...RUN, '--check', '--json']);
     expect(checked.exitCode).toBe(0);
     const { steps } = lastOf(eventsOf(checked.stdout), 'planned-changes');
-    expect(steps.map(step => [step.name.slice(0, 3), ...step.within, step.verdict.kind].join(' '))).toEqual([
-      '6.2 node002 safe',
-      '6.3 node002 interrupts',
-      '6.5 node002 safe',
-      '6.4 node002 safe',
-      '6.2 node003 safe',
-      '6.3 node003 interrupts',
-      '6.5 node003 safe',
-      '6.4 node003 safe',
+    expect(steps.map(step => [step.name.split(' ')[0], ...step.within, step.verdict.kind].join(' '))).toEqual([
+      'Add node002 safe',
+      'Start node002 interrupts',
+      'Move node002 safe',
+      'Promote node002 safe',
+      'Add node003 safe',
+      'Start node003 interrupts',
+      'Move node003 safe',
+      'Promote node003 safe',
     ]);
     expect(await members(lab)).toEqual(['node001 started learner=false']);
   });

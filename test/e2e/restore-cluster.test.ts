@@ -75,7 +75,7 @@ describeOnLab('restore-cluster', () => {
     timeout: 600_000,
   }, async () => {
     const words = `restore-cluster -e ${NODES} -e snapshot=${snapshot} -e lost=node003 --yes --allow quorum-lost --allow newer-data`;
-    const half = 'changed .*4. Restore the snapshot.* (node001)';
+    const half = 'changed .*Restore the snapshot.* (node001)';
     await sh(
       'headnode',
       `quorate run ${words} >/root/killed 2>&1 & run=$!

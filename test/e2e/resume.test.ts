@@ -39,11 +39,11 @@ describeOnLab('a run that is killed again and again', () => {
     succeeded(await lab.lab('writer', 'start'));
     const places = [
       // Announced, or under way on the host.
-      line('changing', '6.2', 'node002'),
+      line('changing', 'Add node002 as', 'node002'),
       // Made, its effect not seen; under way, twice.
-      line('settling', '6.3 Start', 'node002'),
-      line('changing', '6.5 Move', 'node002'),
-      line('changing', '6.4 Promote', 'node003'),
+      line('settling', 'Start node002', 'node002'),
+      line('changing', 'Move node002', 'node002'),
+      line('changing', 'Promote', 'node003'),
     ];
     const kills = full ? places : places.slice(1, 3);
     for (const [index, at] of kills.entries()) {
@@ -68,8 +68,8 @@ describeOnLab('a run that is killed again and again', () => {
     );
     expect(new Set(changed).size).toBe(changed.length);
     const promoted = await lab.must('headnode', ['quorate', 'runs', 'show', run]);
-    expect(promoted.match(/ changed .* 6\.4 Promote/g)).toHaveLength(2);
-    // Section 6.3 restarts the voters once for each node that is added, 6.5 the node itself once.
+    expect(promoted.match(/ changed .* Promote/g)).toHaveLength(2);
+    // BCM restarts the voters once for each node that is added, and the node itself when it changes its overlay.
     expect([await restarts(lab, 'node001'), await restarts(lab, 'node003')]).toEqual([2, 2]);
 
     const report = JSON.parse((await lab.lab('writer', 'check', '--json')).stdout);

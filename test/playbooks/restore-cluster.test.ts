@@ -18,7 +18,7 @@ async function withSnapshot() {
 const databaseOf = (cluster: MemoryCluster) => leadingServer(cluster).data.database;
 const keysOf = (cluster: MemoryCluster) =>
   [...databaseOf(cluster).keys.keys()].filter(key => key.startsWith('/registry'));
-const endOf = ({ outcome, error }: MemoryRun) => error?.message ?? outcome;
+const endOf = ({ outcome, error }: MemoryRun) => (error ? `${error.message} ${error.hint ?? ''}`.trim() : outcome);
 
 /** Kills the run when the task of this name has ended for the first time. */
 const killAfter = (name: string): ProcessOptions => ({

@@ -223,8 +223,12 @@ export const scenarios: readonly Scenario[] = [
 export const titleOf = ({ playbook, variant }: Scenario): string => (variant ? `${playbook} ${variant}` : playbook);
 
 /** A cluster in the state of a scenario, with a few keys, and the inputs of its run. */
-export async function staged(scenario: Scenario): Promise<{ cluster: MemoryCluster; inputs: Inputs }> {
+export async function staged(
+  scenario: Scenario,
+  customize?: (cluster: MemoryCluster) => Promise<void>,
+): Promise<{ cluster: MemoryCluster; inputs: Inputs }> {
   const cluster = await memoryCluster({ voters: 3, ...scenario });
+  await customize?.(cluster);
   for (let i = 0; i < 3; i += 1) cluster.write();
   const inputs = typeof scenario.inputs === 'function' ? scenario.inputs(cluster) : (scenario.inputs ?? {});
   await scenario.prepare?.(cluster);

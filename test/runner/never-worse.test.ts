@@ -100,11 +100,11 @@ const playbooks: Readonly<Record<string, Expected>> = {
     },
   },
   'replace-online-member': {
-    // The second node is the one whose boot is named. A learner in another boot counts as reinstalled, and is only promoted.
+    // The second node is the one whose boot is named.
     tried: ['11', '15', '33', '35', '44'],
     inputs: ([node = '', booted = ''], cluster) => ({ node, boot: cluster.machine(booted).bootId }),
     meanwhile: 1,
-    ends: { two: { 11: '12' }, three: { 11: '123', 33: '123' }, 'two and a learner': { 33: '123', 35: '123' } },
+    ends: { two: { 11: '12' }, three: { 11: '123', 33: '123' }, 'two and a learner': { 33: '123' } },
   },
 };
 

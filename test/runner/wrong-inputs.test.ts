@@ -10,7 +10,7 @@ test.each<[playbook: string, inputs: Record<string, Json>, says: string, state: 
   [
     'migrate-member',
     { from: 'node004', to: 'node003' },
-    'did you mean: quorate run migrate-member -e from=node003 -e to=node004',
+    'quorate run migrate-member -e from=node003 -e to=node004',
     'three',
   ],
   ['migrate-member', { from: 'node004', to: 'node005' }, 'quorate run add-member -e node=node005', 'three'],
@@ -46,6 +46,6 @@ test.each<[playbook: string, inputs: Record<string, Json>, says: string, state: 
   expect(events.at(-1)).toMatchObject({
     type: 'run-ended',
     outcome: 'failed',
-    error: { message: expect.stringContaining(says) },
+    next: expect.arrayContaining([expect.stringContaining(says)]),
   });
 });

@@ -24,6 +24,10 @@ export async function memberOn(probe: Probe, host: string, { members }: Cluster)
     const addresses = out.stdout.split(/\s+/);
     return members.find(m => hostsOf(m).some(address => addresses.includes(address)));
   } catch (error) {
+    // A host that is away is still known by its address in the inventory.
+    const isPlaced = (m: ObservedMember): boolean => hostsOf(m).some(address => probe.hostAt(address) !== undefined);
+    if (!named && unaccounted.every(isPlaced))
+      return members.find(m => hostsOf(m).some(at => probe.hostAt(at) === host));
     const who = (named ? [named, ...others] : unaccounted).map(m => m.name).join(', ');
     throw new Failure('unknown-state', `whether ${host} runs ${who} cannot be told: ${describeFailure(error)}`, {
       hint: named

@@ -93,15 +93,7 @@ export const etcdSnapshot = act<typeof params, typeof returns>({
     without_quorum === true && member === undefined
       ? [{ at: [], severity: 'error', message: '`without_quorum` needs `member`, the member whose data to save' }]
       : [],
-  apply: async (host, p) => {
-    const taken = p.without_quorum ? await takeAlone(host, p) : await take(host, p, []);
-    const deleted = await deleteOlder(otherHost(host, taken.host), p.directory.replace(/(?<!\/)\/+$/, ''), {
-      keep: p.keep,
-      prefix: `etcd-${taken.member}-`,
-      fresh: taken.path,
-    });
-    return { ...taken, deleted: [...deleted] };
-  },
+  apply: takeSnapshot,
   byHand(p, { cluster, etcdHosts: [first = ''] }) {
     const directory = shellCommand([p.directory]);
     const save = `snapshot save ${directory}/etcd-$(hostname -s)-$(date -u +%Y%m%d%H%M%S)`;
@@ -117,6 +109,18 @@ export const etcdSnapshot = act<typeof params, typeof returns>({
       ? []
       : [{ kind: 'snapshot', takenAtMs: result.taken_at_ms, path: result.path, membership: result.membership }],
 });
+
+export { params as snapshotParams, returns as snapshotResult };
+
+export async function takeSnapshot(host: Host, p: Static<typeof params>): Promise<Static<typeof returns>> {
+  const taken = p.without_quorum ? await takeAlone(host, p) : await take(host, p, []);
+  const deleted = await deleteOlder(otherHost(host, taken.host), p.directory.replace(/(?<!\/)\/+$/, ''), {
+    keep: p.keep,
+    prefix: `etcd-${taken.member}-`,
+    fresh: taken.path,
+  });
+  return { ...taken, deleted: [...deleted] };
+}
 
 type Taken = Omit<Static<typeof returns>, 'deleted'>;
 

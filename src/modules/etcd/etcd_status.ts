@@ -1,7 +1,8 @@
 import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
-import { accessOf } from '../../etcd/client/access.ts';
+import { type Static, Type } from '../../core/schema.ts';
+import { type AccessParams, accessOf } from '../../etcd/client/access.ts';
 import { toClusterResult } from '../../etcd/client/cluster-result.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams, alarmSchema, clusterResultProperties } from '../../etcd/client/schemas.ts';
@@ -19,7 +20,7 @@ const params = Type.Object(
   { additionalProperties: false },
 );
 
-const returns = Type.Object({
+export const statusProperties = {
   ...clusterResultProperties,
   unseen: Type.String({ description: 'With `without_quorum: tell`: why the members are unknown; otherwise empty.' }),
   alarms: Type.Array(alarmSchema),
@@ -33,7 +34,11 @@ const returns = Type.Object({
       description: 'How many voters can fail without losing the quorum: `spare_voters`, but never below 0.',
     }),
   }),
-});
+};
+
+const returns = Type.Object(statusProperties);
+
+export type ClusterStatus = Static<typeof returns>;
 
 export const etcdStatus = observe<typeof params, typeof returns>({
   name: 'etcd_status',
@@ -52,20 +57,25 @@ export const etcdStatus = observe<typeof params, typeof returns>({
       yaml: ['- etcd_status:', '  register: seen', '- debug:', '    var: seen.member_names'].join('\n'),
     },
   ],
-  async observe(probe, p) {
-    const seen = await readCluster(probe, accessOf(probe, p)).catch(catchNoQuorum(p.without_quorum));
-    if (typeof seen === 'string') return { ...NO_MEMBERS, unseen: seen };
-    const { cluster } = seen;
-    const quorumStatus = observedQuorumStatus(cluster);
-    const { spareVoters, ...counts } = quorumStatus;
-    return {
-      ...(await toClusterResult(seen)),
-      unseen: '',
-      alarms: cluster.alarms.map(a => ({ member_id: a.memberId, alarm: a.kind })),
-      quorum_status: { ...counts, spare_voters: spareVoters, fault_tolerance: faultTolerance(quorumStatus) },
-    };
-  },
+  observe: readStatus,
 });
+
+export async function readStatus(
+  probe: Probe,
+  p: AccessParams & { readonly without_quorum: 'fail' | 'tell' },
+): Promise<ClusterStatus> {
+  const seen = await readCluster(probe, accessOf(probe, p)).catch(catchNoQuorum(p.without_quorum));
+  if (typeof seen === 'string') return { ...NO_MEMBERS, unseen: seen };
+  const { cluster } = seen;
+  const quorumStatus = observedQuorumStatus(cluster);
+  const { spareVoters, ...counts } = quorumStatus;
+  return {
+    ...(await toClusterResult(seen)),
+    unseen: '',
+    alarms: cluster.alarms.map(a => ({ member_id: a.memberId, alarm: a.kind })),
+    quorum_status: { ...counts, spare_voters: spareVoters, fault_tolerance: faultTolerance(quorumStatus) },
+  };
+}
 
 /** With `tell`, returns the error text for a missing quorum. Other errors, such as unreachable hosts, still fail the task. */
 function catchNoQuorum(without: 'fail' | 'tell') {

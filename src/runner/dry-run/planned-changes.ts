@@ -12,7 +12,7 @@ export function plannedChange(where: Where, verdict: Verdict): PlannedChange {
   };
 }
 
-/** For messages: "6.4 Promote node002 (fragile)". */
+/** For messages: "Promote node002 (fragile)". */
 export function describeChange(step: PlannedChange): string {
   return `${step.name} (${step.verdict.kind})`;
 }

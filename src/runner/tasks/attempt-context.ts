@@ -86,7 +86,7 @@ async function readLocalFiles({ task, runState }: Execution, params: Params): Pr
   return new Map(await Promise.all(files));
 }
 
-/** For values that are unknown in check mode: "the result of 6.2 Add node002 as a learner". */
+/** For values that are unknown in check mode: "the result of Add node002 as a learner". */
 export function describeResult(where: Where): string {
   return `the result of ${[where.name, ...(where.item === undefined ? [] : [where.item])].join(', ')}`;
 }

@@ -69,7 +69,10 @@ describe('quorate doc', () => {
     [['superset'], /\(test\)/],
     [['env'], /^env \(lookup\)\n\n.*environment[\s\S]*lookup\('env'/],
     [['ansible.builtin.stat'], /^stat\n/],
-    [['add-member'], /Section 6[\s\S]*^ {4}quorate run add-member -e node=node003[\s\S]*^ {2}node {2}node, required/m],
+    [
+      ['add-member'],
+      /Adds one node[\s\S]*^ {4}quorate run add-member -e node=node003[\s\S]*^ {2}node {2}node, required/m,
+    ],
     [['mine.yml'], /^mine\.yml\n\nWhat mine is for\. And more\.\n\n {4}quorate run mine\.yml\n\nInputs/],
     [['file', '--snippet'], /^- file:\n {4}path:/],
     [['add-member', '--snippet'], /^quorate run add-member -e node=NODE$/],

@@ -35,7 +35,7 @@ describeOnLab('certificates that expire soon', () => {
     const leader = await leaderOf(lab, 'node001');
     const run = await runPlaybook(lab, ['renew-certificate']);
     expect(run).toMatchObject({ exitCode: 0 });
-    const stopped = run.changes.flatMap(name => /^Stop etcd on (\w+),/.exec(name)?.[1] ?? []);
+    const stopped = run.changes.flatMap(name => /^Stop (\w+),/.exec(name)?.[1] ?? []);
     expect(stopped.toSorted()).toEqual(NODES);
     expect(stopped.at(-1)).toBe(leader);
     expect(await runPlaybook(lab, ['renew-certificate'])).toMatchObject({ exitCode: 0, changes: [] });

@@ -27,7 +27,7 @@ describeOnLab('two head nodes', () => {
     const { happened } = await disturb(
       lab,
       ['quorate', 'run', ...EXTEND, '--yes', '--json'],
-      event => event.type === 'changing' && event.where.name.startsWith('6.3 Start'),
+      event => event.type === 'changing' && event.where.name.startsWith('Start node'),
       () => lab.lab('fault', 'power-off', 'headnode'),
     );
     expect(happened).toBe(true);

@@ -82,7 +82,7 @@ describeOnLab('a node down', () => {
     afterEach(writable);
 
     test('add-member, whose node goes down after 6.2, stops; when the node is back it goes on', async () => {
-      const run = await runPlaybookUntil(lab, ADD, '6.2 Add node004', () => power('off', 'node004'));
+      const run = await runPlaybookUntil(lab, ADD, 'Add node004 as', () => power('off', 'node004'));
       expect(run.said).toContain('node004 is unreachable');
       expect(run.exitCode).toBe(5);
       expect(await members()).toEqual([...VOTERS, 'unstarted learner']);
@@ -93,7 +93,7 @@ describeOnLab('a node down', () => {
     });
 
     test('add-member, during which a voter goes down, lets BCM restart no voters', async () => {
-      const run = await runPlaybookUntil(lab, ADD, '6.2 Add node004', () => power('off', 'node002'));
+      const run = await runPlaybookUntil(lab, ADD, 'Add node004 as', () => power('off', 'node002'));
       expect(run.said).toContain('node002');
       expect(run.exitCode).toBe(6);
       expect(await members()).toEqual([...VOTERS, 'unstarted learner']);
@@ -101,7 +101,7 @@ describeOnLab('a node down', () => {
     });
 
     test('migrate-member, whose old node goes down before it is removed, stops; then it is removed as a dead one', async () => {
-      const run = await runPlaybookUntil(lab, MIGRATE, '6.4 Promote node004', () => power('off', 'node003'));
+      const run = await runPlaybookUntil(lab, MIGRATE, 'Promote node004', () => power('off', 'node003'));
       expect(run.said).toContain('node003');
       expect(run.exitCode).toBe(4);
       expect(await members()).toEqual([...VOTERS, 'node004']);
@@ -114,7 +114,7 @@ describeOnLab('a node down', () => {
     test('replace-failed-member, whose new node goes down too, stops with the two voters that are left', async () => {
       await power('off', 'node003');
       const words = ['replace-failed-member', '-e', 'node=node003', '-e', 'replacement=node004'];
-      const run = await runPlaybookUntil(lab, words, '6.2 Add node004', () => power('off', 'node004'));
+      const run = await runPlaybookUntil(lab, words, 'Add node004 as', () => power('off', 'node004'));
       expect(run.said).toContain('node004 is unreachable');
       expect(run.exitCode).toBe(5);
       expect(await members()).toEqual(['node001', 'node002', 'unstarted learner']);

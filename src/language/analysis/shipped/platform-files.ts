@@ -3,7 +3,7 @@ import type { Template } from '../../../core/template.ts';
 import { type Files, includedTasksPaths } from '../../syntax/files.ts';
 
 /** The one file name with an expression whose possible values are known before the run: they are the folders in `platforms`. */
-const BY_PLATFORM = /^["']?((?:[\w.-]+\/)*platforms)\/\{\{ ?site\.platform ?\}\}\/([\w.-]+)["']?$/;
+const BY_PLATFORM = /^["']?((?:[\w.-]+\/)*platforms)\/\{\{ ?\w+\.platform ?\}\}\/([\w.-]+)["']?$/;
 
 export interface PlatformFile {
   /** What the name of the include renders to on this platform. */

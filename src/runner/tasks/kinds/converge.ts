@@ -89,7 +89,7 @@ async function predictConverge(module: ConvergeModule, attempt: AttemptContext):
     risks,
     once: false,
     observable: true,
-    starts: module.guarded,
+    starts: module.guarded && risks.length > 0,
   });
   return { kind: 'done', changed: true, changes: observation.changes, result };
 }

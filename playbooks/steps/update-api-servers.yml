@@ -1,0 +1,19 @@
+# Tells the API servers of Kubernetes who the members are now, one after the other. BCM 9 does this itself.
+- name: Update the API servers
+  block:
+    - name: Read the voters
+      etcd_status:
+      register: current
+    - name: Tell the API servers the members
+      api_server_members:
+        hosts: "{{ site.api_hosts }}"
+        other_urls: "{{ site.taken_urls }}"
+        members: "{{ site.client_urls | dict2items | selectattr('key', 'in', current.voter_nodes) | list | items2dict }}"
+        manifests: "{{ api_manifests }}"
+      register: told
+    - name: Report API servers that must be updated later
+      debug:
+        msg: >-
+          {{ told.unreachable | join(', ') }} do not answer. If API servers of Kubernetes run there, tell them who the members are as soon as
+          the hosts are back: quorate run update-api-servers{{ site.inputs }}
+      when: told.unreachable != []

@@ -1,0 +1,113 @@
+// The preconditions of the procedures that keep the members as they are, or replace the whole cluster.
+import { hasPeerUrl, learnersOf } from '../cluster.ts';
+import {
+  addition,
+  needsFreeNodes,
+  needsMember,
+  needsNamedNode,
+  needsOddNumber,
+  needsQuorum,
+  needsRoomFor,
+} from './rules.ts';
+import {
+  hasQuorum,
+  type Inputs,
+  isSilent,
+  isVoter,
+  listOf,
+  memberLabels,
+  memberOn,
+  nodeOfMember,
+  type Refusals,
+  refusal,
+  run,
+  SEE_STATUS,
+  type Situation,
+  voterLabels,
+} from './situation.ts';
+
+export function* backupMember({ node }: Inputs, situation: Situation): Refusals {
+  yield* needsNamedNode(node, situation);
+  if (!isVoter(node, situation))
+    yield refusal(
+      `${node} is not a voter, so there is nothing to back up; voters are ${listOf(voterLabels(situation))}`,
+    );
+}
+
+export function* restoreMember({ node }: Inputs, situation: Situation): Refusals {
+  if (!isVoter(node, situation)) yield refusal(`${node} is no longer a voter`, addition(node, situation));
+}
+
+/** Without quorum, the list of members may be unavailable. */
+export function* startMember({ nodes }: Inputs, situation: Situation): Refusals {
+  if (!hasQuorum(situation)) return;
+  for (const node of nodes) yield* needsMember(node, { ...situation, isRepeated: false });
+}
+
+export function* updatePeerUrl({ node }: Inputs, situation: Situation): Refusals {
+  yield* needsQuorum(situation);
+  yield* needsMember(node, { ...situation, isRepeated: false });
+}
+
+export function* moveLeader({ to, away_from }: Inputs, situation: Situation): Refusals {
+  if (to === '' && away_from === '')
+    yield refusal('name the new leader with -e to=NODE, or the node that must not lead with -e away_from=NODE');
+  yield* needsQuorum(situation);
+  const isKnown = situation.members.some(member => member.name === away_from || hasPeerUrl(member, away_from));
+  if (away_from !== '' && !isKnown && !memberOn(away_from, situation))
+    yield refusal(
+      `${away_from} is not a member, so leadership was not moved; members are ${listOf(memberLabels(situation))}`,
+    );
+}
+
+export function* renewCertificate({ nodes }: Inputs, situation: Situation): Refusals {
+  const running = situation.site.nodes;
+  if (nodes.length + running.length === 0)
+    yield refusal('no node runs a member of this etcd cluster, so no certificate was checked', SEE_STATUS);
+  const other = nodes.find(node => !running.includes(node));
+  if (other !== undefined)
+    yield refusal(`${other} is not set up to run etcd, so it gets no certificate`, addition(other, situation));
+}
+
+export function* updateEtcd(_inputs: Inputs, situation: Situation): Refusals {
+  yield* needsQuorum(situation);
+  const unplaced = situation.members.find(member => nodeOfMember(member, situation) === undefined);
+  if (unplaced) yield refusal(`the host of the member at ${unplaced.peerUrls[0]} is not in the inventory`, SEE_STATUS);
+}
+
+export function* preflight(_inputs: Inputs, situation: Situation): Refusals {
+  for (const learner of learnersOf(situation.members)) {
+    const node = nodeOfMember(learner, situation);
+    yield refusal(
+      `the cluster has a learner at ${learner.peerUrls[0]}`,
+      node === undefined ? undefined : { ...addition(node, situation), purpose: 'To complete its addition' },
+      run('To cancel it', 'cancel-add', { id: learner.id }),
+    );
+  }
+  yield* needsRoomFor([], situation);
+}
+
+export function* restoreCluster({ nodes }: Inputs, situation: Situation): Refusals {
+  yield* needsOddNumber(nodes);
+  yield* needsFreeNodes(nodes, situation);
+  const silent = nodes.filter(node => isSilent(node, situation));
+  if (silent.length > 0)
+    yield refusal(
+      `${listOf(silent)} must answer before the cluster can be restored on them; switch them on, or name other nodes`,
+    );
+}
+
+export function* startCluster({ nodes }: Inputs, situation: Situation): Refusals {
+  yield* needsFreeNodes(nodes, situation);
+  const { dataClusterIds = {}, unfinishedRestore: restore } = situation;
+  const ids = new Set(Object.values(dataClusterIds));
+  if (ids.size <= 1 && !ids.has('') && !(restore && ids.has(restore.clusterId))) return;
+  const held = Object.entries(dataClusterIds).map(
+    ([node, id]) => `${node} holds ${id === '' ? 'no data' : `data of the cluster ${id}`}`,
+  );
+  const finish = restore && { nodes: restore.nodes, snapshot: restore.snapshot };
+  yield refusal(
+    `${held.join('; ')}; nothing was started`,
+    finish ? run('The restore has replaced data already. To finish it', 'restore-cluster', finish) : SEE_STATUS,
+  );
+}

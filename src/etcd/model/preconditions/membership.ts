@@ -1,0 +1,214 @@
+// The preconditions of the procedures that change who the members are.
+import { votersOf } from '../cluster.ts';
+import {
+  needsAnotherVoter,
+  needsFreeNodes,
+  needsHealthyVoters,
+  needsMember,
+  needsNamedNode,
+  needsNewVoter,
+  needsNoAlarm,
+  needsOddNumber,
+  needsQuorum,
+  needsRoomFor,
+} from './rules.ts';
+import {
+  type Inputs,
+  isHealthyVoter,
+  isRegularVoter,
+  isSilent,
+  isVoter,
+  labelOf,
+  listOf,
+  memberLabels,
+  memberOn,
+  nodeOfMember,
+  type PlacedMember,
+  type Refusals,
+  refusal,
+  run,
+  SEE_STATUS,
+  type Situation,
+  spareNodes,
+} from './situation.ts';
+
+function* needsSoundCluster(nodes: readonly string[], situation: Situation): Refusals {
+  yield* needsFreeNodes(nodes, situation);
+  yield* needsQuorum(situation);
+  yield* needsNoAlarm(situation);
+  yield* needsHealthyVoters(situation);
+}
+
+export function* addMember({ node, even }: Inputs, situation: Situation): Refusals {
+  yield* needsSoundCluster([node], situation);
+  const voters = votersOf(situation.members).length;
+  if (!even && !isVoter(node, situation) && voters % 2 === 1) {
+    const nodes = [
+      ...new Set([...memberLabels(situation), node, ...spareNodes(situation, [node]).slice(0, 1)]),
+    ].toSorted();
+    yield refusal(
+      `${voters + 1} voters tolerate no more failures than ${voters}`,
+      nodes.length % 2 === 1 ? run('To add two members', 'extend-to-three', { nodes }) : undefined,
+      run('To accept an even number', 'add-member', { node, even: true }),
+    );
+  }
+  yield* needsRoomFor([node], situation);
+}
+
+export function* extendCluster({ nodes }: Inputs, situation: Situation): Refusals {
+  yield* needsSoundCluster(nodes, situation);
+  const started = situation.members.filter(({ name }) => name !== '');
+  const others = started.map(member => labelOf(member, situation)).filter(label => !nodes.includes(label));
+  const all = [...new Set([...others, ...nodes])].toSorted();
+  const withOthers = all.length % 2 === 1 && others.every(label => Object.hasOwn(situation.site.peer_urls, label));
+  if (others.length > 0)
+    yield refusal(
+      `${listOf(others)} would still be members, in addition to ${listOf(nodes)}; add them to \`nodes\`, or remove them first`,
+      withOthers ? run('To keep them', 'extend-to-three', { nodes: all }) : undefined,
+    );
+  yield* needsOddNumber(nodes);
+  yield* needsRoomFor(nodes, situation);
+}
+
+/** The members that `node` or `id` may mean. */
+export function membersMeant({ node, id }: Inputs, situation: Situation): readonly PlacedMember[] {
+  return situation.members.filter(member =>
+    id === '' ? member.name === node || nodeOfMember(member, situation) === node : member.id === id.toLowerCase(),
+  );
+}
+
+/** The node to take etcd off, also if its member is gone already. Undefined for a member on a host that the inventory lacks. */
+export function nodeMeant(inputs: Inputs, situation: Situation): string | undefined {
+  const [member] = membersMeant(inputs, situation);
+  return inputs.node || (member && nodeOfMember(member, situation));
+}
+
+function* needsOneMember(playbook: string, inputs: Inputs, situation: Situation): Refusals {
+  const { node, id } = inputs;
+  if ((node === '') === (id === ''))
+    yield refusal('name the member with -e node=NODE, or with -e id=ID if its host is unknown', {
+      ...SEE_STATUS,
+      purpose: 'To see both',
+    });
+  yield* needsQuorum(situation);
+  const meant = membersMeant(inputs, situation);
+  if (id !== '' && meant.length === 0 && !situation.isRepeated)
+    yield refusal(
+      `no member has the ID ${id}; members are ${listOf(situation.members.map(member => member.id))}`,
+      SEE_STATUS,
+    );
+  const isElsewhere = (member: PlacedMember): boolean =>
+    id === '' && (nodeOfMember(member, situation) ?? node) !== node;
+  if (meant.length > 1 || meant.some(isElsewhere))
+    yield refusal(
+      `${node} can mean the member at ${meant.map(({ peerUrls }) => peerUrls[0]).join(' or at ')}, so name it by its ID`,
+      ...meant.map(member => run(`For the one at ${member.peerUrls[0]}`, playbook, { id: member.id })),
+    );
+}
+
+export function* removeMember(inputs: Inputs, situation: Situation): Refusals {
+  yield* needsOneMember('remove-member', inputs, situation);
+  yield* needsAnotherVoter(membersMeant(inputs, situation)[0], situation);
+  yield* needsNamedNode(nodeMeant(inputs, situation) ?? '', situation);
+}
+
+export function* cancelAdd(inputs: Inputs, situation: Situation): Refusals {
+  yield* needsOneMember('cancel-add', inputs, situation);
+  const [voter] = votersOf(membersMeant(inputs, situation));
+  const { node, id } = inputs;
+  if (voter)
+    yield refusal(
+      `${labelOf(voter, situation)} is already a voter`,
+      run('To remove it', 'remove-member', { node, id }),
+    );
+  yield* needsNamedNode(nodeMeant(inputs, situation) ?? '', situation);
+}
+
+export function* replaceFailedMember(inputs: Inputs, situation: Situation): Refusals {
+  const { node, despite_data } = inputs;
+  const replacement = inputs.replacement || node;
+  const isSameNode = replacement === node;
+  const onSpare = (spare: string) =>
+    run(`To use ${spare}`, 'replace-failed-member', { node, replacement: spare, despite_data });
+  yield* needsFreeNodes([replacement], situation);
+  yield* needsNamedNode(node, situation);
+  yield* needsQuorum(situation);
+  yield* needsNoAlarm(situation);
+  yield* needsMember(node, situation, replacement);
+  if (isHealthyVoter(node, situation) && !(situation.isRepeated && isSameNode))
+    yield refusal(
+      `${node} is healthy, so there is nothing to replace`,
+      isSameNode
+        ? run('To reinstall it', 'replace-online-member', { node, boot: situation.bootIds?.[node] ?? '' })
+        : run('To move it to another node', 'migrate-member', { from: node, to: replacement }),
+    );
+  if (!isSameNode) yield* needsNewVoter(replacement, node, situation, onSpare);
+  yield* needsRoomFor([node, replacement], situation);
+  const [spare] = spareNodes(situation, [replacement]);
+  if (isSilent(replacement, situation))
+    yield refusal(
+      `${replacement} does not answer`,
+      spare === undefined ? undefined : onSpare(spare),
+      run('To only remove the failed member', 'remove-member', { node }),
+    );
+  if (situation.startableNodes?.includes(node) && !despite_data && !situation.isRepeated)
+    yield refusal(
+      `etcd is stopped on ${node}, and its data is intact`,
+      run('To start it', 'start-member', { nodes: [node] }),
+      run('If that does not help', 'replace-failed-member', {
+        node,
+        replacement: isSameNode ? '' : replacement,
+        despite_data: true,
+      }),
+    );
+}
+
+export function* migrateMember({ from, to }: Inputs, situation: Situation): Refusals {
+  if (from === to)
+    yield refusal(
+      `\`from\` and \`to\` are both ${from}`,
+      run('To reinstall that node', 'replace-online-member', { node: from }),
+    );
+  yield* needsFreeNodes([to], situation);
+  yield* needsNamedNode(from, situation);
+  yield* needsQuorum(situation);
+  if (!memberOn(from, situation) && memberOn(to, situation) && !situation.isRepeated)
+    yield refusal(
+      `${from} is not a member, and ${to} is one`,
+      run('If they are swapped', 'migrate-member', { from: to, to: from }),
+    );
+  yield* needsMember(from, situation, to);
+  yield* needsNewVoter(to, from, situation, spare => run(`To use ${spare}`, 'migrate-member', { from, to: spare }));
+  yield* needsRoomFor([to], situation);
+}
+
+/** The length of a boot ID, which is a UUID. */
+const BOOT_ID_LENGTH = 36;
+
+/** A voter that the platform does not run: an earlier run has stopped it, and copied its data. */
+export const isStoppedVoter = (node: string, situation: Situation): boolean =>
+  isVoter(node, situation) && !isRegularVoter(node, situation);
+
+export function* replaceOnlineMember({ node, boot, way }: Inputs, situation: Situation): Refusals {
+  const current = situation.bootIds?.[node] ?? boot;
+  const again = (purpose: string) => run(purpose, 'replace-online-member', { node, boot: current, way });
+  yield* needsNamedNode(node, situation);
+  yield* needsAnotherVoter(memberOn(node, situation), situation);
+  // Otherwise the disk would be wiped, and the cluster would gain a member.
+  yield* needsMember(node, situation);
+  if (boot.length !== BOOT_ID_LENGTH)
+    yield current === ''
+      ? refusal(`this wipes the disk of ${node}, and needs the ID of its boot; but it does not answer`, SEE_STATUS)
+      : refusal(`this wipes the disk of ${node}`, again('To confirm, name its current boot'));
+  const isStopped = isStoppedVoter(node, situation);
+  const wasCopied = isStopped && !situation.site.joining_nodes.includes(node);
+  if (current !== '' && current !== boot && !wasCopied && !situation.isRepeated)
+    yield refusal(`${node} has rebooted since boot ${boot}, and is a member`, again('To reinstall it now'));
+  if (isStopped) yield* needsHealthyVoters(situation, node);
+  yield* needsRoomFor([node], situation);
+  if (way === 'rsync' && current === '' && situation.site.configured_nodes.includes(node))
+    yield refusal(
+      `${node} does not answer, so it cannot be copied`,
+      run('To reinstall it without a copy', 'replace-online-member', { node, boot }),
+    );
+}

@@ -1,0 +1,45 @@
+import { needsQuorum } from './rules.ts';
+import {
+  isRegularVoter,
+  listOf,
+  memberLabels,
+  memberOn,
+  type Refusal,
+  refusal,
+  SEE_STATUS,
+  type Situation,
+} from './situation.ts';
+
+/** The state in which a procedure is meant to leave the cluster. */
+export interface Outcome {
+  /** Nodes that have a regular voter. */
+  readonly voters: readonly string[];
+  /** Nodes that have no member and do not run etcd, and IDs that no member has. */
+  readonly gone: readonly string[];
+  /** True if the platform runs etcd on exactly the nodes of the members, and none of them is still joining. */
+  readonly settled: boolean;
+}
+
+/** How the situation falls short of the outcome; undefined if it does not. */
+export function shortfallOf(outcome: Outcome, situation: Situation): Refusal | undefined {
+  const [withoutQuorum] = needsQuorum(situation);
+  const [difference] = differences(outcome, situation);
+  if (withoutQuorum || difference === undefined) return withoutQuorum;
+  const { configured_nodes, joining_nodes } = situation.site;
+  const setUp = `etcd is set up on ${listOf(configured_nodes.toSorted())}; still joining: ${listOf(joining_nodes)}`;
+  return refusal(`${difference}: members are ${listOf(memberLabels(situation))}; ${setUp}`, SEE_STATUS);
+}
+
+function* differences({ voters, gone, settled }: Outcome, situation: Situation): Iterable<string> {
+  const { members, site } = situation;
+  for (const node of voters)
+    if (!isRegularVoter(node, situation) || site.joining_nodes.includes(node)) yield `${node} is not a regular voter`;
+  for (const name of gone) {
+    const isMember = memberOn(name, situation) !== undefined || members.some(({ id }) => id === name);
+    if (isMember || [...site.configured_nodes, ...site.joining_nodes].includes(name)) yield `${name} is not gone`;
+  }
+  if (!settled) return;
+  if (site.joining_nodes.length > 0) yield 'an addition is not complete';
+  if (site.configured_nodes.toSorted().join() !== memberLabels(situation).join())
+    yield 'etcd is not set up on exactly the members';
+}

@@ -1,0 +1,62 @@
+import * as maintenance from './maintenance.ts';
+import * as membership from './membership.ts';
+import { needsQuorum } from './rules.ts';
+import { type Inputs, NO_INPUTS, type Refusal, type Refusals, refusal, type Situation } from './situation.ts';
+
+interface Preconditions {
+  readonly rules: (inputs: Inputs, situation: Situation) => Refusals;
+  /** The platforms that have its steps. Absent: it needs only etcd itself. */
+  readonly platforms?: readonly string[];
+  /** True if it can begin although no member can list the others. */
+  readonly withoutQuorum?: true;
+}
+
+const quorum: Preconditions['rules'] = (_inputs, situation) => needsQuorum(situation);
+
+/** The platforms on which quorate starts and stops members. */
+const MANAGED = ['bcm'];
+
+const procedures = {
+  'add-member': { rules: membership.addMember, platforms: MANAGED },
+  'backup-member': { rules: maintenance.backupMember, platforms: MANAGED },
+  'cancel-add': { rules: membership.cancelAdd, platforms: MANAGED },
+  compact: { rules: quorum },
+  defragment: { rules: quorum },
+  'extend-to-three': { rules: membership.extendCluster, platforms: MANAGED },
+  'migrate-member': { rules: membership.migrateMember, platforms: MANAGED },
+  'move-leader': { rules: maintenance.moveLeader },
+  preflight: { rules: maintenance.preflight },
+  'raise-quota': { rules: quorum, platforms: MANAGED },
+  'remove-member': { rules: membership.removeMember, platforms: MANAGED },
+  'renew-certificate': { rules: maintenance.renewCertificate, platforms: MANAGED, withoutQuorum: true },
+  'replace-failed-member': { rules: membership.replaceFailedMember, platforms: MANAGED },
+  'replace-online-member': { rules: membership.replaceOnlineMember, platforms: ['bcm'] },
+  'restart-api-server': { rules: quorum },
+  'restore-cluster': { rules: maintenance.restoreCluster, platforms: MANAGED, withoutQuorum: true },
+  'restore-member': { rules: maintenance.restoreMember, platforms: MANAGED },
+  snapshot: { rules: quorum },
+  'start-api-servers': { rules: quorum },
+  'start-cluster': { rules: maintenance.startCluster, platforms: MANAGED, withoutQuorum: true },
+  'start-member': { rules: maintenance.startMember, platforms: MANAGED, withoutQuorum: true },
+  'update-etcd': { rules: maintenance.updateEtcd, platforms: MANAGED },
+  'update-peer-url': { rules: maintenance.updatePeerUrl },
+} as const satisfies Readonly<Record<string, Preconditions>>;
+
+/** A shipped playbook that has preconditions. */
+export type Procedure = keyof typeof procedures;
+
+export const isProcedure = (name: string): name is Procedure => Object.hasOwn(procedures, name);
+
+export const procedureNames: readonly Procedure[] = Object.keys(procedures).filter(isProcedure);
+
+export const beginsWithoutQuorum = (procedure: Procedure): boolean => 'withoutQuorum' in procedures[procedure];
+
+/** Why a procedure with these inputs must not begin in this situation; undefined if it may. */
+export function refusalOf(procedure: Procedure, inputs: Partial<Inputs>, situation: Situation): Refusal | undefined {
+  const { rules, platforms }: Preconditions = procedures[procedure];
+  const { platform } = situation.site;
+  if (platforms && !platforms.includes(platform))
+    return refusal(`${procedure} cannot be run on the platform ${platform}, only on ${platforms.join(', ')}`);
+  const [first] = rules({ ...NO_INPUTS, ...inputs }, situation);
+  return first;
+}

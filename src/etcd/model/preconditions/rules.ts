@@ -1,0 +1,141 @@
+// The preconditions that several procedures share.
+import { displayName, hasPeerUrl, isStarted, votersOf } from '../cluster.ts';
+import { observedQuorumStatus } from '../quorum-status.ts';
+import {
+  isVoter,
+  labelOf,
+  listOf,
+  memberLabels,
+  memberOn,
+  nodeOfMember,
+  type PlacedMember,
+  type Refusals,
+  type Remedy,
+  refusal,
+  run,
+  SEE_STATUS,
+  type Situation,
+  spareNodes,
+} from './situation.ts';
+
+export function* needsQuorum(situation: Situation): Refusals {
+  const { healthy, voters, quorum, spareVoters } = observedQuorumStatus(situation);
+  if (spareVoters < 0)
+    yield refusal(`there is no quorum: ${healthy} of ${voters} voters are healthy, and it needs ${quorum}`, SEE_STATUS);
+}
+
+export function* needsNoAlarm({ alarms }: Situation): Refusals {
+  const kinds = [...new Set(alarms.map(({ kind }) => kind))];
+  if (kinds.length > 0)
+    yield refusal(`etcd has the alarm ${listOf(kinds)}, and no member can be added until it is cleared`, SEE_STATUS);
+}
+
+export function* needsHealthyVoters(situation: Situation, except = ''): Refusals {
+  const down = votersOf(situation.members).filter(({ health }) => health !== 'healthy');
+  const others = down.map(member => labelOf(member, situation)).filter(label => label !== except);
+  if (others.length > 0) yield refusal(`every voter must be healthy first; not healthy: ${listOf(others)}`, SEE_STATUS);
+}
+
+/** A node can be a member of only one cluster. */
+export function* needsFreeNodes(nodes: readonly string[], situation: Situation): Refusals {
+  const taken = nodes.filter(node => situation.site.taken_nodes.includes(node));
+  if (taken.length > 0)
+    yield refusal(
+      `${listOf(taken)}: already in another etcd cluster. Nodes without etcd: ${listOf(spareNodes(situation))}`,
+    );
+}
+
+export function* needsOddNumber(nodes: readonly string[]): Refusals {
+  const twice = nodes.find((node, i) => nodes.indexOf(node) !== i);
+  if (twice !== undefined) yield refusal(`${twice} is named twice; name an odd number of different nodes`);
+  const { length } = nodes;
+  if (length % 2 === 0)
+    yield refusal(
+      `${length} members tolerate no more failures than ${length - 1}; name an odd number of different nodes`,
+    );
+}
+
+/** Taking a node out of an overlay stops its etcd only if the overlay names the node itself. */
+export function* needsNamedNode(node: string, { site: { bound_nodes: bound, overlay } }: Situation): Refusals {
+  if (!bound.includes(node)) return;
+  const named = `configurationoverlay; use ${overlay}; append nodes`;
+  yield refusal(
+    `${node} runs etcd because of its category, as a head node or by a role of its own, so it cannot be taken out of ${overlay} alone`,
+    {
+      purpose: 'To name the nodes there instead, which restarts nothing',
+      command: { line: `cmsh -c "${named} ${bound.join(',')}; set categories; set allheadnodes no; commit"` },
+    },
+    {
+      purpose: 'If the role is on the node itself',
+      command: { line: `cmsh -c "${named} ${node}; commit; device; use ${node}; roles; unassign etcd::host; commit"` },
+    },
+  );
+}
+
+export function* needsAnotherVoter(leaving: PlacedMember | undefined, situation: Situation): Refusals {
+  if (!leaving || votersOf(situation.members).some(({ id }) => id !== leaving.id)) return;
+  const from = labelOf(leaving, situation);
+  const [to] = spareNodes(situation, [from]);
+  yield to === undefined
+    ? refusal(`${from} is the only voter. Another node without etcd is needed first, to which it can be moved`)
+    : refusal(`${from} is the only voter`, run('To move it to another node', 'migrate-member', { from, to }));
+}
+
+/** An earlier run of the same command may have removed it. `instead` is the node that the user may want to add. */
+export function* needsMember(node: string, situation: Situation, instead = node): Refusals {
+  if (memberOn(node, situation) || situation.isRepeated) return;
+  const reason = `${node} is not a member; members are ${listOf(memberLabels(situation))}`;
+  yield refusal(reason, memberOn(instead, situation) ? SEE_STATUS : addition(instead, situation));
+}
+
+/** With an input for an even number of voters, if it comes to that: otherwise the command would be refused too. */
+export function addition(node: string, { members }: Situation): Remedy {
+  const even = votersOf(members).length % 2 === 1;
+  return run(`To add ${node}`, 'add-member', { node, even });
+}
+
+/** The cluster would only lose `leaving` if the node that is to take its place has a vote already. */
+export function* needsNewVoter(
+  node: string,
+  leaving: string,
+  situation: Situation,
+  withNode: (spare: string) => Remedy,
+): Refusals {
+  if (!isVoter(node, situation) || situation.isRepeated) return;
+  const [spare] = spareNodes(situation);
+  yield refusal(
+    `${node} is already a voter, so the cluster would only lose ${leaving}. Nodes without etcd: ${listOf(spareNodes(situation))}`,
+    spare === undefined ? undefined : withNode(spare),
+    run('To have one member fewer', 'remove-member', { node: leaving }),
+  );
+}
+
+/** What blocks every addition: another learner, a member that never started, a peer URL that differs from the platform's. */
+export function* needsRoomFor(joining: readonly string[], situation: Situation): Refusals {
+  const { members, site } = situation;
+  for (const member of members.filter(one => one.role === 'learner' || !isStarted(one))) {
+    if (joining.some(node => isJoiningOn(node, member, situation))) continue;
+    const who = isStarted(member) ? member.name : 'a member that never started';
+    const playbook = member.role === 'learner' ? 'cancel-add' : 'remove-member';
+    const remedy = run('If nobody else is adding it now', playbook, { id: member.id });
+    yield refusal(`${who} at ${member.peerUrls[0]} blocks the addition`, remedy);
+  }
+  // A new member is started with the platform's list of peer URLs, and etcd refuses a list that differs from its own.
+  for (const member of members) {
+    const node = nodeOfMember(member, situation) ?? '';
+    const url = site.nodes.includes(node) ? site.peer_urls[node] : undefined;
+    if (url === undefined || hasPeerUrl(member, url)) continue;
+    const ifWrong =
+      site.overlay && `. If it does not listen there, correct advertisepeerurls of ${site.overlay} in cmsh`;
+    yield refusal(
+      `etcd lists ${displayName(member)} at ${member.peerUrls[0]}, but a new member would look for it at ${url}${ifWrong}`,
+      run("To correct etcd's list", 'update-peer-url', { node }),
+    );
+  }
+}
+
+/** A member at the node's URL that has the name of another node was set up by somebody else. */
+function isJoiningOn(node: string, member: PlacedMember, { site }: Situation): boolean {
+  const isNamedAfterAnother = member.name !== node && Object.hasOwn(site.peer_urls, member.name);
+  return hasPeerUrl(member, site.peer_urls[node] ?? '') && !isNamedAfterAnother;
+}

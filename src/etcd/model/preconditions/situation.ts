@@ -1,0 +1,133 @@
+// What the preconditions of the shipped procedures are decided on, and what they answer.
+import { type Cluster, hasPeerUrl, type ObservedMember, votersOf } from '../cluster.ts';
+import { observedQuorumStatus } from '../quorum-status.ts';
+
+/** A member with the host on which it runs; absent or empty if the inventory has none at its URLs. */
+export interface PlacedMember extends ObservedMember {
+  readonly node?: string | undefined;
+}
+
+/** How the platform runs the cluster: a part of its description, as `etcd_site` returns it. */
+export interface Site {
+  readonly platform: string;
+  readonly overlay: string;
+  readonly peer_urls: Readonly<Record<string, string>>;
+  readonly nodes: readonly string[];
+  readonly configured_nodes: readonly string[];
+  readonly joining_nodes: readonly string[];
+  readonly free_nodes: readonly string[];
+  readonly taken_nodes: readonly string[];
+  readonly bound_nodes: readonly string[];
+}
+
+export interface Situation extends Pick<Cluster, 'alarms' | 'linearizable'> {
+  /** Empty if none of them can list the others. */
+  readonly members: readonly PlacedMember[];
+  readonly site: Site;
+  /** True if an earlier run of the same command has begun the work, so that a state in between is no mistake. */
+  readonly isRepeated?: boolean;
+  /** The current boot of nodes; empty for one that does not answer. A node that is left out counts as answering. */
+  readonly bootIds?: Readonly<Record<string, string>>;
+  /** Nodes whose member is stopped, and has intact data. */
+  readonly startableNodes?: readonly string[];
+  /** By node: the ID of the cluster whose data it holds; empty if it holds none. */
+  readonly dataClusterIds?: Readonly<Record<string, string>>;
+  /** A restore that was interrupted, with the ID of the cluster that it was to create. */
+  readonly unfinishedRestore?: Pick<Inputs, 'nodes' | 'snapshot'> & { readonly clusterId: string };
+}
+
+/** The inputs of all procedures, under the names that `-e` has for them. */
+export interface Inputs {
+  readonly node: string;
+  /** Also for `start-member` and `renew-certificate`, whose input `node` is a list. */
+  readonly nodes: readonly string[];
+  readonly id: string;
+  readonly even: boolean;
+  readonly replacement: string;
+  readonly despite_data: boolean;
+  readonly from: string;
+  readonly to: string;
+  readonly away_from: string;
+  readonly boot: string;
+  readonly way: string;
+  readonly snapshot: string;
+}
+
+export const NO_INPUTS: Inputs = {
+  ...{ node: '', nodes: [], id: '', even: false, replacement: '', despite_data: false },
+  ...{ from: '', to: '', away_from: '', boot: '', way: 'learner', snapshot: '' },
+};
+
+/** A run of a shipped playbook. */
+export interface Run {
+  readonly playbook: string;
+  readonly inputs: Partial<Inputs>;
+}
+
+/** Something to type next. `purpose` begins a sentence, such as "To add it". */
+export interface Remedy {
+  readonly purpose: string;
+  /** `line` is a command line of another program. */
+  readonly command: Run | 'status' | { readonly line: string };
+}
+
+/** Why a procedure must not begin. */
+export interface Refusal {
+  readonly reason: string;
+  /** The most likely first. */
+  readonly remedies: readonly Remedy[];
+}
+
+/** Only the first counts: a later rule may rely on those before it. */
+export type Refusals = Iterable<Refusal>;
+
+export const run = (purpose: string, playbook: string, inputs: Partial<Inputs> = {}): Remedy => ({
+  purpose,
+  command: { playbook, inputs },
+});
+
+export const SEE_STATUS: Remedy = { purpose: 'To see what helps', command: 'status' };
+
+export const refusal = (reason: string, ...remedies: readonly (Remedy | undefined)[]): Refusal => ({
+  reason,
+  remedies: remedies.filter(remedy => remedy !== undefined),
+});
+
+export const hasQuorum = (situation: Situation): boolean => observedQuorumStatus(situation).spareVoters >= 0;
+
+/** The node of a member. One that never started has no name to go by, so the platform's URLs count too. */
+export function nodeOfMember(member: PlacedMember, { site }: Situation): string | undefined {
+  return member.node || Object.entries(site.peer_urls).find(([, url]) => hasPeerUrl(member, url))?.[0];
+}
+
+export const memberOn = (node: string, situation: Situation): PlacedMember | undefined =>
+  situation.members.find(member => nodeOfMember(member, situation) === node);
+
+export const isVoter = (node: string, situation: Situation): boolean => memberOn(node, situation)?.role === 'voter';
+
+export const isHealthyVoter = (node: string, situation: Situation): boolean =>
+  isVoter(node, situation) && memberOn(node, situation)?.health === 'healthy';
+
+/** A voter whose addition is complete: the platform runs it as it runs the others. */
+export const isRegularVoter = (node: string, situation: Situation): boolean =>
+  isVoter(node, situation) && situation.site.configured_nodes.includes(node);
+
+/** What people call a member: its node, or else its name or URL. */
+export const labelOf = (member: PlacedMember, situation: Situation): string =>
+  nodeOfMember(member, situation) ?? (member.name || (member.peerUrls[0] ?? member.id));
+
+export const memberLabels = (situation: Situation): readonly string[] =>
+  situation.members.map(member => labelOf(member, situation)).toSorted();
+
+export const voterLabels = (situation: Situation): readonly string[] =>
+  memberLabels({ ...situation, members: votersOf(situation.members) });
+
+export const isSilent = (node: string, { bootIds = {} }: Situation): boolean => bootIds[node] === '';
+
+/** The nodes that could get a new member. */
+export const spareNodes = (situation: Situation, except: readonly string[] = []): readonly string[] =>
+  situation.site.free_nodes.filter(
+    node => !except.includes(node) && !memberOn(node, situation) && !isSilent(node, situation),
+  );
+
+export const listOf = (names: readonly string[]): string => names.join(', ') || 'none';

@@ -1,0 +1,59 @@
+// What is left to do for a procedure whose preconditions hold. An earlier run may have done a part, or everything.
+import { isStoppedVoter, nodeMeant } from './membership.ts';
+import type { Procedure } from './procedures.ts';
+import { type Inputs, isHealthyVoter, isRegularVoter, isVoter, memberOn, type Situation } from './situation.ts';
+
+export interface Work {
+  /** The nodes that are no regular voters yet, in order. */
+  readonly toAdd: readonly string[];
+  /** The nodes that will get a new copy of the database. */
+  readonly toFill: readonly string[];
+  /** Those of them that have no member, so that etcd must not run there. */
+  readonly unlisted: readonly string[];
+  readonly toRemove: readonly string[];
+  /** True if an earlier run has stopped a voter on purpose, so that not all voters can be healthy. */
+  readonly hasStoppedVoter: boolean;
+}
+
+const NO_WORK: Work = { toAdd: [], toFill: [], unlisted: [], toRemove: [], hasStoppedVoter: false };
+
+function adding(nodes: readonly string[], situation: Situation): Work {
+  return {
+    ...NO_WORK,
+    toAdd: nodes.filter(node => !isRegularVoter(node, situation)),
+    toFill: nodes.filter(node => !isVoter(node, situation)),
+    unlisted: nodes.filter(node => !memberOn(node, situation)),
+  };
+}
+
+export function workOf(procedure: Procedure, inputs: Inputs, situation: Situation): Work {
+  const { node, nodes, from, to } = inputs;
+  switch (procedure) {
+    case 'add-member':
+      return adding([node], situation);
+    case 'extend-to-three':
+      return adding(nodes, situation);
+    case 'remove-member':
+    case 'cancel-add':
+      return { ...NO_WORK, toRemove: [nodeMeant(inputs, situation) ?? []].flat() };
+    case 'replace-failed-member':
+      return replacing(node, inputs.replacement || node, situation);
+    case 'migrate-member': {
+      const hasStoppedVoter = isRegularVoter(to, situation) && !situation.site.configured_nodes.includes(from);
+      return { ...adding([to], situation), toRemove: [from], hasStoppedVoter };
+    }
+    case 'replace-online-member': {
+      const toFill = situation.bootIds?.[node] === inputs.boot ? [node] : [];
+      return { ...NO_WORK, toFill, hasStoppedVoter: isStoppedVoter(node, situation) };
+    }
+    default:
+      return NO_WORK;
+  }
+}
+
+/** On its own node, a voter that does not answer is the failed member. A learner or a healthy voter there is its replacement. */
+function replacing(failed: string, replacement: string, situation: Situation): Work {
+  if (failed !== replacement) return { ...adding([replacement], situation), toRemove: [failed] };
+  if (!isVoter(failed, situation) || isHealthyVoter(failed, situation)) return adding([failed], situation);
+  return { ...NO_WORK, toRemove: [failed], toAdd: [failed], toFill: [failed] };
+}

@@ -1,0 +1,224 @@
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { observe } from '../../core/module.ts';
+import { type Static, Type } from '../../core/schema.ts';
+import { clusterInput } from '../../etcd/client/access.ts';
+import { membersMeant } from '../../etcd/model/preconditions/membership.ts';
+import {
+  beginsWithoutQuorum,
+  type Procedure,
+  procedureNames,
+  refusalOf,
+} from '../../etcd/model/preconditions/procedures.ts';
+import { type Inputs, NO_INPUTS, type Situation } from '../../etcd/model/preconditions/situation.ts';
+import { workOf } from '../../etcd/model/preconditions/work.ts';
+import { type ClusterStatus, readStatus, statusProperties } from '../etcd/etcd_status.ts';
+import { recordSchema } from '../etcd/restore/restore-record.ts';
+import { failureOf, findings, findingsOf, nodeList, type Site, siteSchema, situationOf } from './situation.ts';
+
+const input = (of: string) => Type.String({ default: '', description: `The input of ${of}.` });
+const flag = (description: string) => Type.Boolean({ default: false, description });
+
+const params = Type.Object(
+  {
+    of: Type.Enum(procedureNames, { description: 'The shipped playbook.' }),
+    node: input('playbooks about one node'),
+    nodes: nodeList('The input of playbooks about several nodes, also where it is called `node`.'),
+    id: input('`remove-member` and `cancel-add`'),
+    even: flag('The input of `add-member`.'),
+    replacement: input('`replace-failed-member`'),
+    despite_data: flag('The input of `replace-failed-member`.'),
+    from: input('`migrate-member`'),
+    to: input('`migrate-member` and `move-leader`'),
+    away_from: input('`move-leader`'),
+    boot: input('`replace-online-member`'),
+    way: input('`replace-online-member`'),
+    startable: flag('For `replace-failed-member`: `startable` of `etcd_node_check` on `node`.'),
+    former_nodes: nodeList('For `restore-cluster`: more nodes that may hold data of the old cluster.'),
+    cluster_ids: nodeList('For `start-cluster`: `cluster_id` of `etcd_unit_check` on each of `nodes`.'),
+    restore: Type.Optional(recordSchema),
+    repeated: flag('`repeated_run`: a state in between is then the work of an earlier run, and is completed.'),
+    site: Type.Optional(siteSchema),
+  },
+  { additionalProperties: false },
+);
+
+const nodes = (description: string) => Type.Array(Type.String(), { description });
+
+const returns = Type.Object({
+  ...statusProperties,
+  ...findings,
+  to_add: nodes('The nodes whose addition is still to be made, or to be completed.'),
+  to_fill: nodes('The nodes that will get a new copy of the database.'),
+  unlisted: nodes('Those of `to_fill` that have no member yet.'),
+  to_remove: nodes('The nodes to take etcd off.'),
+  unplaced_url: Type.String({
+    description: 'The peer URL of the member to remove, if the inventory does not have its host.',
+  }),
+  gone: nodes('The nodes and member IDs that must be gone at the end.'),
+  has_stopped_voter: Type.Boolean({ description: 'True if an earlier run has stopped a voter on purpose.' }),
+  leader_last: nodes('`nodes`, or else the nodes of all members, with the leader last.'),
+  db_size: Type.Integer({ description: 'The size of the largest database, in bytes.' }),
+  revision: Type.Integer({ description: 'The newest revision.' }),
+  boot_id: Type.String({
+    description: 'For `replace-online-member`: the current boot of `node`; empty if it does not answer.',
+  }),
+  answering: nodes('For `restore-cluster`: the nodes of old and new members that answer.'),
+  silent: nodes('For `restore-cluster`: those that do not.'),
+  platform: Type.String({ description: 'What starts and stops the members, such as `bcm`.' }),
+  inputs: Type.String({
+    description: 'What a command about the same etcd cluster must repeat, such as ` -e etcd_cluster=…`.',
+  }),
+});
+
+type Params = Static<typeof params>;
+
+export const etcdPreconditions = observe<typeof params, typeof returns>({
+  name: 'etcd_preconditions',
+  foresees: true,
+  members: 'judged',
+  summary: 'Checks whether a shipped procedure can begin on the cluster as it is, and finds what is left for it to do.',
+  description: [
+    'Reads the cluster as `etcd_status` does. If a precondition does not hold, the task fails with the reason and with the complete commands that',
+    'may be meant instead. `quorate status` plans its advice by the same rules.',
+    '',
+    'Members are known by the nodes on which they run, whatever their names are. Procedures that add or remove members need `site`.',
+  ].join('\n'),
+  params,
+  returns,
+  answer: () => true,
+  examples: [
+    {
+      title: 'Before node003 is added',
+      yaml: [
+        ...['- etcd_site:', '  register: site'],
+        ...[
+          '- etcd_preconditions:',
+          '    of: add-member',
+          '    node: node003',
+          '    site: "{{ site }}"',
+          '  register: plan',
+        ],
+        ...['- debug:', '    var: plan.to_add'],
+      ].join('\n'),
+    },
+  ],
+  async observe(probe, given) {
+    const site = given.site ?? siteFromInventory(probe);
+    const asked = nodesToAsk(probe, given, site);
+    // Without a cluster, only the nodes that answer can tell what is left of it.
+    const early = given.of === 'restore-cluster' ? await readBootIds(probe, asked) : undefined;
+    const status = await readStatus(probe, {
+      without_quorum: beginsWithoutQuorum(given.of) ? 'tell' : 'fail',
+      ...hostsToRead(given, site, answeringIn(early ?? {})),
+    });
+    const bootIds = early ?? (await readBootIds(probe, asked));
+    const answering = answeringIn(bootIds);
+    const situation: Situation = {
+      ...situationOf(status, site),
+      bootIds,
+      isRepeated: given.repeated,
+      startableNodes: given.startable ? [given.node] : [],
+      ...storedData(given),
+    };
+    const refusal = refusalOf(given.of, given, situation);
+    if (refusal) throw failureOf(refusal, site);
+    return {
+      ...status,
+      ...findingsOf(status, site),
+      ...workResult(given.of, { ...NO_INPUTS, ...given }, situation),
+      leader_last: leaderLast(given, status, site),
+      db_size: Math.max(0, ...status.members.map(({ db_size }) => db_size)),
+      revision: Math.max(0, ...status.members.map(({ revision }) => revision)),
+      boot_id: bootIds[given.node] ?? '',
+      answering,
+      silent: asked.filter(node => !answering.includes(node)),
+      platform: site.platform,
+      inputs: site.inputs,
+    };
+  },
+});
+
+/** Enough for the procedures that work without asking the platform. */
+function siteFromInventory(probe: Probe): Site {
+  const { cluster } = probe;
+  const hosts = [...probe.group(cluster.group)];
+  return {
+    ...{ platform: cluster.platform, inputs: clusterInput(cluster), nodes: hosts, configured_nodes: hosts },
+    ...{
+      overlay: '',
+      learners_overlay: '',
+      peer_urls: {},
+      joining_nodes: [],
+      free_nodes: [],
+      taken_nodes: [],
+      bound_nodes: [],
+    },
+  };
+}
+
+/** The nodes of which it matters whether they answer. */
+function nodesToAsk(
+  probe: Probe,
+  { of, node, nodes: wanted, replacement, former_nodes }: Params,
+  site: Site,
+): readonly string[] {
+  if (of === 'replace-online-member') return [node];
+  if (of === 'replace-failed-member') return [replacement || node];
+  if (of !== 'restore-cluster') return [];
+  const all = new Set([...wanted, ...site.nodes, ...site.joining_nodes, ...former_nodes]);
+  return [...all].filter(one => probe.group('all').includes(one));
+}
+
+type BootIds = Readonly<Record<string, string>>;
+
+const answeringIn = (bootIds: BootIds): string[] => Object.keys(bootIds).filter(node => bootIds[node] !== '');
+
+/** The ID of each node's current boot; empty for one that does not answer. */
+async function readBootIds(probe: Probe, asked: readonly string[]): Promise<BootIds> {
+  const read = async (node: string): Promise<string> => {
+    try {
+      const host = node === probe.name ? probe : probe.peer(node);
+      return new TextDecoder().decode(await host.readFile('/proc/sys/kernel/random/boot_id')).trim();
+    } catch (error) {
+      if (error instanceof Failure && ['unreachable', 'timed-out', 'answer-lost'].includes(error.code)) return '';
+      throw error;
+    }
+  };
+  return Object.fromEntries(await Promise.all(asked.map(async node => [node, await read(node)] as const)));
+}
+
+/** A cluster that is stopped has no hosts by which the inventory would know it. */
+function hostsToRead({ of, nodes: wanted }: Params, site: Site, answering: string[]): { readonly via?: string[] } {
+  if (of === 'restore-cluster') return { via: answering.length > 0 ? answering : wanted };
+  if (of === 'start-cluster' || (of === 'start-member' && site.nodes.length === 0)) return { via: wanted };
+  return {};
+}
+
+function storedData({
+  nodes: wanted,
+  cluster_ids,
+  restore,
+}: Params): Pick<Situation, 'dataClusterIds' | 'unfinishedRestore'> {
+  const dataClusterIds = Object.fromEntries(cluster_ids.map((id, i) => [wanted[i] ?? '', id]));
+  if (!restore || restore.finished) return { dataClusterIds };
+  return { dataClusterIds, unfinishedRestore: { ...restore, clusterId: restore.cluster_id } };
+}
+
+function workResult(of: Procedure, given: Inputs, situation: Situation) {
+  const { toAdd, toFill, unlisted, toRemove, hasStoppedVoter } = workOf(of, given, situation);
+  const leaving = of === 'remove-member' || of === 'cancel-add' ? membersMeant(given, situation) : [];
+  const unplaced = toRemove.length === 0 ? leaving[0] : undefined;
+  return {
+    ...{ to_add: [...toAdd], to_fill: [...toFill], unlisted: [...unlisted], to_remove: [...toRemove] },
+    unplaced_url: unplaced?.peerUrls[0] ?? '',
+    gone: [...toRemove.filter(node => !toAdd.includes(node)), ...leaving.map(({ id }) => id)],
+    has_stopped_voter: hasStoppedVoter,
+  };
+}
+
+function leaderLast({ of, nodes: wanted }: Params, { members, member_nodes }: ClusterStatus, site: Site): string[] {
+  const all = of === 'renew-certificate' ? site.nodes : member_nodes;
+  const leader = members.find(member => member.leader)?.node;
+  return (wanted.length > 0 ? wanted : all).toSorted((a, b) => Number(a === leader) - Number(b === leader));
+}

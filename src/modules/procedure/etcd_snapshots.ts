@@ -1,0 +1,47 @@
+import { noRisks } from '../../core/guard.ts';
+import { act } from '../../core/module.ts';
+import { Type } from '../../core/schema.ts';
+import { snapshotParams, snapshotResult, takeSnapshot } from '../etcd/etcd_snapshot.ts';
+import { readStatus } from '../etcd/etcd_status.ts';
+
+const { directory, keep } = snapshotParams.properties;
+const params = Type.Object({ directory, keep }, { additionalProperties: false });
+
+const returns = Type.Object({
+  snapshots: Type.Array(snapshotResult, { description: 'Each as `etcd_snapshot` returns it.' }),
+  left_out: Type.Array(Type.String(), { description: 'The voters that are not healthy.' }),
+});
+
+export const etcdSnapshots = act<typeof params, typeof returns>({
+  name: 'etcd_snapshots',
+  guarded: false,
+  summary: 'Takes and verifies a snapshot of every healthy voter, all at the same time.',
+  description:
+    'Each is taken as `etcd_snapshot` takes it. If one fails, the others are completed before the task fails.',
+  params,
+  returns,
+  examples: [{ title: 'Keep a week of daily snapshots', yaml: '- etcd_snapshots:\n    keep: 7' }],
+  leaves: ({ snapshots }) => snapshots.map(({ host, path }) => ({ host, path })),
+  repeat: () => 'safe',
+  risks: noRisks,
+  async apply(host, given) {
+    const { members } = await readStatus(host, { without_quorum: 'fail' });
+    const voters = members.filter(({ role }) => role === 'voter');
+    const common = { ...given, without_quorum: false, data_dir: '', environment_module: '' };
+    const taking = voters
+      .filter(({ health }) => health === 'healthy')
+      .map(voter => takeSnapshot(host, { ...common, member: voter.peer_url }));
+    await Promise.allSettled(taking);
+    const left_out = voters
+      .filter(({ health }) => health !== 'healthy')
+      .map(({ node, name, peer_url }) => node || name || peer_url);
+    return { snapshots: await Promise.all(taking), left_out };
+  },
+  proves: ({ snapshots }) =>
+    snapshots.map(({ taken_at_ms, path, membership }) => ({
+      kind: 'snapshot',
+      takenAtMs: taken_at_ms,
+      path,
+      membership,
+    })),
+});

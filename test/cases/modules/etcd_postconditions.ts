@@ -1,0 +1,9 @@
+// It needs etcd and its platform together, so test/playbooks/refusals.test.ts tries it on the in-memory cluster.
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
+import { siteOf } from '../../support/site-result.ts';
+import { cases as ofSite } from './etcd_site.ts';
+
+/** A platform that cannot be asked proves nothing, whatever it said before. */
+export const cases: readonly ModuleCase[] = ofSite
+  .filter(({ name }) => name === 'cmsh does not reach CMDaemon')
+  .map(one => ({ ...one, params: { voters: ['node001'], site: siteOf(['node001']) } }));

@@ -1,0 +1,45 @@
+// The rules themselves are tried on the in-memory cluster: test/playbooks/refusals.test.ts.
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
+import { answersOn, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
+import { siteOf } from '../../support/site-result.ts';
+
+const hosts = {
+  headnode: {},
+  node001: { answers: answersOn('node001', { members: [NODE1, NODE2, NODE3], leader: 'node002' }) },
+  ...{ node002: {}, node003: {}, node004: {} },
+};
+const groups = { etcd: ['node001'] };
+const site = siteOf(['node001', 'node002', 'node003'], ' -e etcd_cluster=second');
+
+export const cases: readonly ModuleCase[] = [
+  {
+    name: 'what is left to do',
+    params: { of: 'add-member', node: 'node004', even: true, site },
+    ...{ groups, hosts },
+    expect: { result: { to_add: ['node004'], to_fill: ['node004'], unlisted: ['node004'], to_remove: [] } },
+  },
+  {
+    name: 'a refusal has a complete command',
+    params: { of: 'add-member', node: 'node004', site },
+    ...{ groups, hosts },
+    expect: {
+      failure: {
+        code: 'condition-not-met',
+        message: /^4 voters tolerate no more failures than 3$/,
+        hint: /quorate run add-member -e node=node004 -e even=true -e etcd_cluster=second$/,
+      },
+    },
+  },
+  {
+    name: 'a platform that lacks the steps',
+    params: { of: 'add-member', node: 'node004', site: { ...site, platform: 'external' } },
+    ...{ groups, hosts },
+    expect: { failure: { code: 'condition-not-met', message: /cannot be run on the platform external/ } },
+  },
+  {
+    name: 'without a site',
+    params: { of: 'update-etcd' },
+    ...{ groups, hosts },
+    expect: { result: { leader_last: ['node001', 'node003', 'node002'], all_healthy: true, alarm_advice: '' } },
+  },
+];
