@@ -24,7 +24,10 @@ export async function listRuns(io: Io, { json }: AsJson): Promise<number> {
   else if (runs.length === 0) {
     await tellIfPassive(io);
     io.out.write(`there are no runs in ${state}\n`);
-  } else io.out.write(renderRuns(withVisibleText(runs), painter(wantsColour(io.out, io.env))));
+  } else {
+    const columns = io.out.isTTY ? io.out.columns : undefined;
+    io.out.write(renderRuns(withVisibleText(runs), painter(wantsColour(io.out, io.env)), columns));
+  }
   return exit.done;
 }
 

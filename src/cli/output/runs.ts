@@ -3,7 +3,7 @@ import type { History, HistoryStep } from './history.ts';
 import { leftFileLines } from './left-files.ts';
 import { manualStepLines } from './manual-steps.ts';
 import { memberNames, quorumLine } from './membership.ts';
-import { table } from './text/columns.ts';
+import { fittedTable, table } from './text/columns.ts';
 import {
   changeLine,
   conditionLine,
@@ -28,8 +28,8 @@ interface Row {
 
 const styles: Readonly<Record<string, Style>> = { done: 'green', running: 'cyan', failed: 'red', defect: 'red' };
 
-/** Renders one line for each recorded run. Times are UTC. */
-export function renderRuns(runs: readonly Row[], paint: Paint = unpainted): string {
+/** Renders one line for each recorded run. Times are UTC. The name of a run has its start too, so that column goes first. */
+export function renderRuns(runs: readonly Row[], paint: Paint = unpainted, columns = Number.POSITIVE_INFINITY): string {
   const head = ['RUN', 'BEGUN (UTC)', 'TOOK', 'WHO', 'OUTCOME'].map(title => paint('dim', title));
   const rows = runs.map(({ run, begunAtMs, lastAtMs, user, host, outcome }) => [
     run,
@@ -38,7 +38,7 @@ export function renderRuns(runs: readonly Row[], paint: Paint = unpainted): stri
     user === '' ? '' : `${user} on ${host}`,
     paint(styles[outcome] ?? 'yellow', outcome),
   ]);
-  return `${table([head, ...rows], [2]).join('\n')}\n`;
+  return `${fittedTable([head, ...rows], { columns, right: [2], optional: [1, 3, 2] }).join('\n')}\n`;
 }
 
 /** A run with its history. */
