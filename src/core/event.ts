@@ -232,6 +232,8 @@ export type RunEvent =
       readonly notMade?: true;
       /** It failed after it had started to change something, so its outcome is unknown. */
       readonly halfWay?: true;
+      /** No task registers its long output, so the journal keeps only both ends of that. */
+      readonly cutInJournal?: true;
       /** Why it was skipped. */
       readonly condition?: FalseCondition;
       /** The handlers that it notified. */

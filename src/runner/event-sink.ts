@@ -4,6 +4,7 @@ import { Failure } from '../core/failure.ts';
 import type { Clock } from '../core/host.ts';
 import type { Derived } from '../core/template.ts';
 import type { Json } from '../core/value.ts';
+import { withShortOutput } from './journal/long-output.ts';
 import { Mask } from './masking/mask.ts';
 import { maskEvent } from './masking/mask-event.ts';
 
@@ -69,7 +70,7 @@ export function createEventSink(
     let failure: Failure | undefined;
     if (journal && !journalFailure) {
       try {
-        journal.event(withoutTexts(stamped));
+        journal.event(withoutTexts('cutInJournal' in stamped ? withShortOutput(stamped) : stamped));
       } catch (error) {
         failure = fail(error);
       }

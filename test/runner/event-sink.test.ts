@@ -36,6 +36,31 @@ describe('the exit', () => {
     expect(order).toEqual(['journal 1 7', 'view 1', 'journal 2 7', 'view 2']);
   });
 
+  test.each([
+    ['is cut in the journal', undefined, /^a{32768}\n\[34467 characters are left out\]\na{32765}end$/],
+    ['is kept if a task registers it', 'out', /^a{100000}end$/],
+  ])('long output %s, and views get all of it', async (_, register, kept) => {
+    const [journal, view] = [collector(), collector()];
+    const stdout = `${'a'.repeat(100_000)}end`;
+    const { deps } = world();
+    const { emit } = createEventSink(deps.clock, journal, [view]);
+    await run(
+      plan(
+        play([
+          task(
+            acts(async () => ({ stdout, stdout_lines: [stdout] })),
+            { register },
+          ),
+        ]),
+      ),
+      { ...deps, emit },
+    );
+    const [recorded, shown] = [journal, view].map(({ events }) => events.find(({ type }) => type === 'ended').result);
+    expect(recorded.stdout).toMatch(kept);
+    expect(recorded.stdout_lines.join('\n')).toBe(recorded.stdout);
+    expect(shown.stdout).toBe(stdout);
+  });
+
   test('texts of changes are for the eye, masked, and not for the journal', () => {
     const [journal, view] = [collector(), collector()];
     const exit = createEventSink(fakeClock(), journal, [view]);

@@ -103,7 +103,9 @@ async function earlierTimes(io: Io, { hosts }: Inventory): Promise<StepTimes> {
   const runs = (await listRecordedRuns(state))
     .filter(({ outcome }) => outcome !== 'unreadable')
     .slice(0, RUNS_MEASURED);
-  const journals = await Promise.all(runs.map(({ run }) => readJournal(state, run).catch(() => undefined)));
+  const journals = await Promise.all(
+    runs.map(({ run }) => readJournal(state, run, { shortOutput: true }).catch(() => undefined)),
+  );
   return stepTimes(
     journals.filter(journal => journal !== undefined),
     hosts.keys(),

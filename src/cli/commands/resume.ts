@@ -46,7 +46,7 @@ export async function resumeCommand(
   const state = trustedStateDirectory(process);
   const chosen = name ?? (await chosenRun(process, state, options));
   if (typeof chosen === 'number') return chosen;
-  const before = await journalOf(process, state, chosen);
+  const before = await journalOf(process, state, chosen, 'resume');
   if (!before) {
     await tellIfPassive(process);
     return exit.invalid;
@@ -71,7 +71,7 @@ export async function resumeCommand(
   if (!locks) return exit.locked;
   try {
     // Read the journal again: with the lock, nobody else writes to it any more.
-    const { events } = (await journalOf(io, state, id)) ?? before;
+    const { events } = (await journalOf(io, state, id, 'resume')) ?? before;
     const last = events.at(-1);
     if (last?.type === 'run-ended' && last.outcome === 'done') {
       return refuse(

@@ -1,4 +1,4 @@
-import { type FileHandle, open, readdir } from 'node:fs/promises';
+import { type FileHandle, open, readdir, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { RunResult, StampedEvent } from '../../core/event.ts';
 import { Failure } from '../../core/failure.ts';
@@ -43,9 +43,9 @@ export async function* earlierRuns(state: string): EarlierRuns {
 }
 
 /** Reads a journal like `readJournal`. Throws Failure `untrusted-file` if another user could have written it. */
-async function readTrusted(state: string, run: string): Promise<JournalContents> {
+async function readTrusted(state: string, run: string, shortOutput = false): Promise<JournalContents> {
   const why = whyDistrusted(journalPath(state, run));
-  if (why === undefined) return await readJournal(state, run);
+  if (why === undefined) return await readJournal(state, run, { shortOutput });
   throw new Failure('untrusted-file', `the journal of the run ${run} is not read, because ${why}`, {
     hint: 'the user who started the run can resume it; or run its playbook',
   });
@@ -66,15 +66,20 @@ async function runNamed(state: string, name: string): Promise<string> {
   });
 }
 
+/** Of a larger journal, long output is only shown in part. */
+const MOST_SHOWN_BYTES = 64 * 2 ** 20;
+
 /** Reads the journal of the run that a user names. If that fails, prints why and returns undefined. */
 export async function journalOf(
   io: Io,
   state: string,
   name: string,
+  use: 'show' | 'resume' = 'show',
 ): Promise<(JournalContents & { readonly run: string }) | undefined> {
   try {
     const run = await runNamed(state, name);
-    return { ...(await readTrusted(state, run)), run };
+    const { size } = await stat(journalPath(state, run)).catch(() => ({ size: 0 }));
+    return { ...(await readTrusted(state, run, use === 'show' && size > MOST_SHOWN_BYTES)), run };
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
     printFailure(io, error);
@@ -167,10 +172,10 @@ function eventIn(line: string): StampedEvent | undefined {
   }
 }
 
-/** Undefined if the run was deleted meanwhile, or its journal is damaged. */
+/** With long output cut. Undefined if the run was deleted meanwhile, or its journal is damaged. */
 export async function readableJournal(state: string, run: string): Promise<JournalContents | undefined> {
   try {
-    return await readTrusted(state, run);
+    return await readTrusted(state, run, true);
   } catch (error) {
     if (error instanceof Failure) return undefined;
     throw error;

@@ -185,7 +185,7 @@ export class Channel {
   async #line(): Promise<Buffer> {
     const next = await this.#lines.next().catch((error: unknown) => {
       this.abandon();
-      if (error instanceof TooLong) throw new Failure('command-failed', 'a command printed more than 96 MiB');
+      if (error instanceof TooLong) throw tooMuchOutput();
       throw error;
     });
     if (!next.done) return next.value;
@@ -205,7 +205,7 @@ const NEWLINE = Buffer.from('\n');
 /** How long after the end of the process the last lines may still be on their way. */
 const LAST_LINES_MS = 200;
 
-/** About 96 MiB of output of a command, in base64. What prints more should print to a file. */
+/** Room for the largest file that is read, packed and in base64. The output of a command has a lower limit. */
 const LONGEST_LINE = 2 ** 27;
 
 class TooLong extends Error {}
@@ -245,4 +245,13 @@ async function* linesOf(
     // Destroyed before its end: the same as an end.
     if (error instanceof TooLong) throw error;
   }
+}
+
+/** Text is kept several times over, by lines too, and a host may send what it likes. */
+export const MOST_OUTPUT_MIB = 16;
+
+export function tooMuchOutput(): Failure {
+  return new Failure('command-failed', `a command printed more than ${MOST_OUTPUT_MIB} MiB, the limit for its output`, {
+    hint: 'have it print to a file, and read what is needed of that',
+  });
 }

@@ -2,7 +2,7 @@ import { AnswerLost, Cancelled, Failure, Unreachable } from '../../core/failure.
 import type { Clock, Out } from '../../core/host.ts';
 import { NOT_NEEDED } from '../../core/timer.ts';
 import type { Connection, Job, JobRecord } from '../../core/transport.ts';
-import { type Channel, ChannelLost, type Reply } from './channel.ts';
+import { type Channel, ChannelLost, MOST_OUTPUT_MIB, type Reply, tooMuchOutput } from './channel.ts';
 import { commandText } from './driver.ts';
 import type { EarlierJobs } from './earlier-jobs.ts';
 import { Files } from './files.ts';
@@ -279,16 +279,9 @@ export class Jobs implements Connection {
   }
 }
 
-/** Text is kept several times over, by lines too, and a host may send what it likes. */
-const MOST_TEXT = 16 * 2 ** 20;
-
 /** What a command printed, as text. Throws Failure `command-failed` where it is more than 16 MiB. */
 export function textOf({ stdout, stderr, ...out }: ByteOut): Out {
-  if (stdout.length + stderr.length > MOST_TEXT) {
-    throw new Failure('command-failed', 'a command printed more than 16 MiB', {
-      hint: 'have it print to a file, and read what is needed of that',
-    });
-  }
+  if (stdout.length + stderr.length > MOST_OUTPUT_MIB * 2 ** 20) throw tooMuchOutput();
   return { ...out, stdout: stdout.toString(), stderr: stderr.toString() };
 }
 

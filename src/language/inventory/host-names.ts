@@ -1,7 +1,7 @@
 import type { Span } from '../../core/source.ts';
 import type { Entry } from '../syntax/document.ts';
 import type { Findings } from '../syntax/findings.ts';
-import { expandRange } from './ranges.ts';
+import { expandRange, isTooLargeRange, LONGEST_RANGE } from './ranges.ts';
 
 const NAME = /^[\p{L}\p{N}_.:%-]+$/u;
 
@@ -17,6 +17,11 @@ export function hostNames(text: string, span: Span, found: Findings): NamedHosts
   const names = expandRange(base);
   if (names?.every(name => NAME.test(name) && !name.startsWith('-'))) {
     return { names, ...(digits === undefined ? {} : { port: Number(digits) }) };
+  }
+  if (isTooLargeRange(base)) {
+    const message = `\`${text}\` stands for more than ${LONGEST_RANGE} hosts, the limit for one range`;
+    found.error('invalid-inventory', span, message, { hint: 'correct its end, or write several ranges' });
+    return { names: [] };
   }
   found.error('invalid-inventory', span, `\`${text}\` is neither a host's name nor a range of them`, {
     hint: 'a range is written node[001:003] or node001..node003',

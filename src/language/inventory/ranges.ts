@@ -1,5 +1,5 @@
 /** The most names one range may stand for; a longer one is taken for a typing error. */
-const LONGEST = 10_000;
+export const LONGEST_RANGE = 10_000;
 /** More characters than a host's name, or a list of numbers, has; a longer one is taken for a typing error. */
 const LONGEST_NAME = 1000;
 const LETTERS = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ';
@@ -17,7 +17,7 @@ export function expandRange(text: string): readonly string[] | undefined {
     const parts = inside.split(',').map(part => partOf(part.trim()));
     if (!rest || parts.includes(undefined)) return undefined;
     const all = parts.flatMap(n => n ?? []);
-    if (all.length * rest.length > LONGEST) return undefined;
+    if (all.length * rest.length > LONGEST_RANGE) return undefined;
     return all.flatMap(n => rest.map(end => before + n + end));
   }
   const dots = /^(.*?)(?<!\d)(\d+)\.\.(.*?)(?<!\d)(\d+)$/.exec(text);
@@ -25,6 +25,17 @@ export function expandRange(text: string): readonly string[] | undefined {
   const [, before = '', from = '', again = '', to = ''] = dots;
   if (again !== '' && again !== before) return undefined;
   return count(from, to)?.map(number => before + number);
+}
+
+/** True for a range that only stands for too many names: with each of its parts reduced to its first value, it can be expanded. */
+export function isTooLargeRange(text: string): boolean {
+  if (text.length > LONGEST_NAME || expandRange(text)) return false;
+  const firstOnly = (all: string, first: string, sign: string, last: string): string =>
+    Number(last) >= Number(first) ? `${first}${sign}${first || 0}` : all;
+  const small = text
+    .replaceAll(/(?<=[[,])(\d*)([:-])(\d+)/g, firstOnly)
+    .replace(/(?<!\d)(\d+)(\.\.\D*)(\d+)$/, firstOnly);
+  return expandRange(small) !== undefined;
 }
 
 /** What stands in brackets: a number, a range of numbers or of letters, with or without a step. */
@@ -46,6 +57,6 @@ function count(first: string, last: string, step = 1): readonly string[] | undef
   if (first === '' || step < 1) return undefined;
   const from = Number(first);
   const length = Math.floor((Number(last) - from) / step) + 1;
-  if (!(length >= 1 && length <= LONGEST)) return undefined;
+  if (!(length >= 1 && length <= LONGEST_RANGE)) return undefined;
   return Array.from({ length }, (_, i) => String(from + i * step).padStart(first.length, '0'));
 }

@@ -1,10 +1,11 @@
-import { readFile } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import { isFields } from '../../compatibility/both-names.ts';
 import { currentEvent } from '../../compatibility/journal.ts';
 import type { StampedEvent } from '../../core/event.ts';
 import { Failure } from '../../core/failure.ts';
 import { type Header, JOURNAL_FILE, OLDEST_VERSION, VERSION } from './format.ts';
+import { withShortOutput } from './long-output.ts';
 
 /** The contents of a journal. */
 export interface JournalContents {
@@ -16,28 +17,54 @@ export interface JournalContents {
 }
 
 /**
- * Reads the journal of a run. Throws Failure `file-not-found` if it does not exist, and `invalid-journal` if it is
- * damaged or has another format.
+ * Reads the journal of a run, line by line. Throws Failure `file-not-found` if it does not exist, and `invalid-journal` if it is
+ * damaged, cannot be read or has another format. `shortOutput` saves memory for those who do not need results whole.
  */
-export async function readJournal(state: string, run: string): Promise<JournalContents> {
+export async function readJournal(state: string, run: string, { shortOutput = false } = {}): Promise<JournalContents> {
   const path = join(state, 'runs', run, JOURNAL_FILE);
-  const text = await readFile(path, 'utf8').catch((cause: unknown) => {
-    throw new Failure('file-not-found', `there is no journal of run ${run} (${path})`, {
-      hint: 'quorate runs lists all runs',
-      cause,
-    });
+  let header: Header | undefined;
+  const events: StampedEvent[] = [];
+  const takeLine = (line: string): void => {
+    if (!header) {
+      header = headerIn(line, path);
+      return;
+    }
+    const sequence = events.length + 1;
+    const event = eventOf(line, path, sequence + 1);
+    if (event.sequence !== sequence)
+      throw damaged(path, sequence + 1, `it is event ${event.sequence} instead of ${sequence}`);
+    events.push(shortOutput ? withShortOutput(event) : event);
+  };
+  const torn = await eachLine(path, takeLine).catch((cause: unknown) => {
+    throw cause instanceof Failure ? cause : unreadable(run, path, cause);
   });
-  const lines = text.split('\n');
-  // A complete file ends with a newline, so the text after the last newline is empty or an incomplete line.
-  const torn = lines.pop() !== '';
-  const [first = '', ...rest] = lines;
-  const header = headerIn(first, path);
-  const events = rest.map((line, index) => eventOf(line, path, index + 2));
-  events.forEach((event, index) => {
-    if (event.sequence === index + 1) return;
-    throw damaged(path, index + 2, `it is event ${event.sequence} instead of ${index + 1}`);
+  return { header: header ?? headerIn('', path), events, torn };
+}
+
+/** Returns true if the file ends with an incomplete line, which is left out. */
+async function eachLine(path: string, take: (line: string) => void): Promise<boolean> {
+  let begun: Buffer[] = [];
+  const chunks: AsyncIterable<Buffer> = createReadStream(path, { highWaterMark: 2 ** 20 });
+  for await (const chunk of chunks) {
+    let start = 0;
+    for (let end = chunk.indexOf('\n'); end >= 0; end = chunk.indexOf('\n', start)) {
+      take(Buffer.concat([...begun, chunk.subarray(start, end)]).toString());
+      begun = [];
+      start = end + 1;
+    }
+    if (start < chunk.length) begun.push(chunk.subarray(start));
+  }
+  return begun.length > 0;
+}
+
+function unreadable(run: string, path: string, cause: unknown): Failure {
+  const why = cause instanceof Error ? cause.message : String(cause);
+  if (!/^(ENOENT|ENOTDIR|EACCES)\b/.test(why))
+    return new Failure('invalid-journal', `${path} cannot be read: ${why}`, { cause });
+  return new Failure('file-not-found', `there is no journal of run ${run} (${path})`, {
+    hint: 'quorate runs lists all runs',
+    cause,
   });
-  return { header, events, torn };
 }
 
 /** Parses the first line of a journal. Throws the same failures as `readJournal`. */

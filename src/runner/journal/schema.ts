@@ -244,6 +244,11 @@ export const events = {
         'The false condition that skipped the task, with its short values.',
       ),
     ),
+    cutInJournal: optional(
+      Type.Literal(true, {
+        description: 'No task registers its long output, so the journal keeps only both ends of that.',
+      }),
+    ),
     halfWay: optional(
       Type.Literal(true, {
         description: 'The task failed after it had started to change something, so its effect is unknown.',

@@ -1,4 +1,4 @@
-import { closeSync, fsync, ftruncateSync, openSync, readFileSync, writeSync } from 'node:fs';
+import { closeSync, fstatSync, fsync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { View } from '../../core/event.ts';
 import type { About, Header } from './format.ts';
@@ -30,10 +30,20 @@ export function openJournal(state: string, run: string, about: About): Journal {
 export function continueJournal(state: string, run: string): Journal {
   const folder = join(state, 'runs', run);
   const path = join(folder, JOURNAL_FILE);
-  const length = readFileSync(path).lastIndexOf(10) + 1;
-  const file = openSync(path, 'a', 0o600);
-  ftruncateSync(file, length);
+  const file = openSync(path, 'a+', 0o600);
+  ftruncateSync(file, completeLength(file));
   return journalOn(file, folder);
+}
+
+/** The length of a file up to the end of its last complete line. */
+function completeLength(file: number): number {
+  const block = Buffer.alloc(2 ** 16);
+  for (let end = fstatSync(file).size; end > 0; end -= block.length) {
+    const start = Math.max(0, end - block.length);
+    const last = block.subarray(0, readSync(file, block, 0, end - start, start)).lastIndexOf('\n');
+    if (last >= 0) return start + last + 1;
+  }
+  return 0;
 }
 
 function journalOn(file: number, folder: string): Journal {

@@ -3,6 +3,7 @@ import type { Task } from '../../core/plan.ts';
 import type { Template } from '../../core/template.ts';
 import { isMap, Unknown, type ValueMap } from '../../core/value.ts';
 import { faultOf, isCatchable, reportOf } from '../fault.ts';
+import { hasLongOutput } from '../journal/long-output.ts';
 import { recordLeftFiles } from '../left-files.ts';
 import type { Names } from '../scope.ts';
 import type { StepContext } from '../steps/host-context.ts';
@@ -50,7 +51,8 @@ export function reportEnd(execution: Execution, result: ExecutionResult, startMs
     ...(fault === undefined ? {} : { error: reportOf(fault.failure, task.span) }),
     ...(status === 'changed' ? notifiedNames(execution, result) : {}),
   };
-  runState.taskEnded(endedDetails, register);
+  const isCut = task.register === undefined && hasLongOutput(endedDetails.result);
+  runState.taskEnded(isCut ? { ...endedDetails, cutInJournal: true } : endedDetails, register);
 }
 
 /**

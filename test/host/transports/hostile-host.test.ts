@@ -105,7 +105,7 @@ test.each<[string, Attack, typeof command | typeof file, RegExp]>([
     'prints without a line end',
     { answer: () => ['= x done 0 - -\n', ...Array.from({ length: 150 }, () => 'A'.repeat(MIB))] },
     command,
-    /more than 96 MiB/,
+    /more than 16 MiB/,
   ],
   [
     'sends a file that unpacks to a gigabyte',

@@ -61,6 +61,19 @@ test('what was written is read back, in order', async () => {
   expect(journal.folder).toBe(join(state, 'runs', 'r1'));
 });
 
+test('lines longer than what is read at once are whole, and a long torn one is removed', async () => {
+  const stdout = 'ä'.repeat(2 ** 20);
+  const ended = { type: 'ended', where: at, status: 'ok', changes: [], result: { stdout }, sequence: 1, atMs: 1 };
+  const journal = openJournal(state, 'r1', about);
+  journal.event(ended);
+  await journal.close?.();
+  await writeFile(pathOf('r1'), `{"message":"${stdout}`, { flag: 'a' });
+  expect(await readJournal(state, 'r1')).toMatchObject({ events: [ended], torn: true });
+  await continueJournal(state, 'r1').close?.();
+  const { events, torn } = await readJournal(state, 'r1', { shortOutput: true });
+  expect([torn, events[0].result.stdout.length < 70_000]).toEqual([false, true]);
+});
+
 test('only its owner may read it', async () => {
   const journal = openJournal(state, 'r1', about);
   expect(((await stat(pathOf('r1'))).mode & 0o777).toString(8)).toBe('600');

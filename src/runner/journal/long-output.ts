@@ -1,0 +1,37 @@
+// Output that no task reads later is kept only in part: a few hosts that print their logs would fill the disk.
+import type { StampedEvent } from '../../core/event.ts';
+import { isMap, type Json } from '../../core/value.ts';
+
+/** Of stdout and of stderr: half of it from the beginning, and half from the end. */
+const KEPT_CHARACTERS = 64 * 1024;
+
+const STREAMS = ['stdout', 'stderr'];
+
+/** True if the result of a task, or of an item of its loop, has more output than is kept. */
+export function hasLongOutput(result: Json): boolean {
+  if (!isMap(result)) return false;
+  const isLong = (text: Json | undefined): boolean => typeof text === 'string' && text.length > KEPT_CHARACTERS;
+  return (
+    STREAMS.some(name => isLong(result[name])) || (Array.isArray(result.results) && result.results.some(hasLongOutput))
+  );
+}
+
+export function withShortOutput(event: StampedEvent): StampedEvent {
+  return event.type === 'ended' && hasLongOutput(event.result) ? { ...event, result: shortened(event.result) } : event;
+}
+
+function shortened(result: Json): Json {
+  if (!isMap(result)) return result;
+  const short = { ...result };
+  for (const name of STREAMS) {
+    const text = result[name];
+    if (typeof text !== 'string' || text.length <= KEPT_CHARACTERS) continue;
+    const gap = `[${text.length - KEPT_CHARACTERS} characters are left out]`;
+    // Joined anew, because a slice would keep the whole text in memory.
+    const kept = [text.slice(0, KEPT_CHARACTERS / 2), gap, text.slice(-KEPT_CHARACTERS / 2)].join('\n').toWellFormed();
+    short[name] = kept;
+    if (`${name}_lines` in result) short[`${name}_lines`] = kept.split('\n');
+  }
+  if (Array.isArray(result.results)) short.results = result.results.map(shortened);
+  return short;
+}
