@@ -32,7 +32,7 @@ const LET_GO = '/root/let-go';
  */
 export function quickly([playbook = '', ...words]: readonly string[]): readonly string[] {
   const file = `${projectRoot}/playbooks/${playbook}.yml`;
-  const waits = existsSync(file) && readFileSync(file, 'utf8').includes('\n    stable_for:\n');
+  const waits = existsSync(file) && /common_params:[^\]]*\bstable_for\b/.test(readFileSync(file, 'utf8'));
   return [playbook, ...words, ...(waits ? ['-e', 'stable_for=1'] : [])];
 }
 

@@ -1,6 +1,7 @@
 import { examineNode } from '../../diagnosis/examine.ts';
 import { nodeOf } from '../../etcd/client/find-member.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { describeCluster } from '../../platforms/describe.ts';
 import { readMembers } from '../status/read-members.ts';
 import type { Assumption, Site } from './assumption.ts';
 
@@ -69,6 +70,8 @@ export const aboutEtcd: readonly Assumption[] = [
     async check(site) {
       const seen = await readMembers(site.head, cluster(site));
       if ('failure' in seen) return { said: 'etcd does not answer' };
+      // This learns the addresses of nodes in another network.
+      await describeCluster(site.head, { etcd_cluster: cluster(site) });
       const names = seen.cluster.members.map(member => nodeOf(site.head, member) ?? member.name).toSorted();
       const nodes = [...site.bcm.clusters].flatMap(([node, name]) => (name === cluster(site) ? [node] : [])).toSorted();
       return {

@@ -1,3 +1,4 @@
+import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
@@ -94,6 +95,10 @@ export const apiServerMembers = converge<typeof params, typeof returns, State>({
   async observe(probe, { hosts, members, other_urls }) {
     const { found, unreachable } = await findApiServers(probe, hosts, other_urls);
     const pods = [...found].filter(([, { runsAs }]) => runsAs === 'static pod');
+    if (pods.length > 0 && Object.keys(members).length === 0)
+      throw new Failure('invalid-value', '`members` is empty, which would leave the API servers without etcd', {
+        hint: 'to see on which hosts the members are found: quorate status',
+      });
     await Promise.all(pods.map(([host]) => refuseUncomparedLoss(probe.peer(host))));
     const outdated = pods.filter(([, server]) => !listsExactly(etcdServersOf(server), members));
     const state = {

@@ -20,10 +20,13 @@ export async function withEtcdAddresses(
     cmsh,
     devices.map(({ name }) => name),
   );
-  return devices.map(device => ({
+  const addressed = devices.map(device => ({
     ...device,
     ip: interfaces.get(device.name)?.find(one => one.network === network)?.ip ?? device.ip,
   }));
+  // The inventory has the other addresses, and a member's name need not tell its node.
+  for (const { ip, name } of addressed) probe.clusterCache.addresses.set(ip, name);
+  return addressed;
 }
 
 /** Undefined if the first member that tells uses the `ip` of its device. */

@@ -171,6 +171,12 @@ export const cases: readonly ModuleCase[] = [
     expect: { failure: { code: 'task-failed', message: /^headnode has no \S+cm-kubeadm-manage/ } },
   },
   {
+    name: 'an empty list is never written',
+    params: { ...params, members: {} },
+    hosts: { headnode: {}, node001: { answers: seen(pod(both, 7)) } },
+    expect: { failure: { code: 'invalid-value', message: /`members` is empty/ } },
+  },
+  {
     name: 'the script fails',
     params,
     hosts: {

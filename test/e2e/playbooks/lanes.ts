@@ -3,6 +3,7 @@
 // combinations there are. Playbooks of one combination share a lab.
 import process from 'node:process';
 import { beforeAll, test } from 'vitest';
+import type { Site } from '../../../src/lab/site/traits.ts';
 import { describeOnLab, full, succeeded, withLab } from '../../support/lab.ts';
 import { type Combination, every, pairwise } from '../../support/pairwise.ts';
 import { play, type Scenario } from './scenario.ts';
@@ -33,6 +34,19 @@ const ONCE: readonly Combination<typeof FACTORS>[] = [
     playbook => ({ playbook, members: 3, profile: 'silent', etcd: '3.4', bcm: '9' }) as const,
   ),
 ];
+
+/**
+ * Each kind of lab is another site. The scenarios begin with node001 as an ordinary member and expect no refusal, so the traits that are
+ * not here have e2e/sites and e2e/full/sites.
+ */
+const SITES: Readonly<Record<string, Site>> = {
+  'strict 9': ['cluster-name', 'member-names', 'settings-file', 'rhel7'],
+  'lax 9': ['peer-certificate', 'https-proxy', 'noisy-login'],
+  'silent 9': ['settings-file', 'late-installer', 'cmsh-forms'],
+  'strict 11': ['member-names', 'https-proxy', 'rhel7'],
+  'lax 11': ['late-installer', 'noisy-login'],
+  'silent 11': ['cluster-name', 'member-names', 'peer-certificate', 'cmsh-forms'],
+};
 
 /** A lab to itself, and what runs on it one after the other. */
 interface LabPlan {
@@ -66,11 +80,12 @@ function combinations(): readonly Combination<typeof FACTORS>[] {
 }
 
 function suiteOn({ members, profile, etcd, bcm, number, chain }: LabPlan): void {
-  describeOnLab(`${members} members, etcd ${etcd}, BCM ${bcm}, cmsh ${profile}`, () => {
+  const site = SITES[`${profile} ${bcm}`] ?? [];
+  describeOnLab(`${members} members, etcd ${etcd}, BCM ${bcm}, cmsh ${profile}, ${site.join(', ')}`, () => {
     const lab = withLab(
       `e2e-${members}-${profile}-${etcd.replace('.', '')}-${bcm}-${number}`,
       ...['--nodes', `${members === 1 ? 3 : members === 3 ? 5 : 6}`, '--members', `${members}`],
-      ...['--profile', profile, '--etcd', etcd, '--bcm', bcm],
+      ...['--profile', profile, '--etcd', etcd, '--bcm', bcm, '--site', site.join()],
     );
     beforeAll(async () => {
       succeeded(await lab.lab('checkpoint', 'base'));

@@ -228,5 +228,6 @@ it.each(['10.141.0', '10.142.0'])(
       peer_urls: { node001: `https://${network}.1:2380`, node004: `https://${network}.4:2380` },
       client_urls: { node004: `https://${network}.4:2379` },
     });
+    expect(host.clusterCache.addresses.get('10.142.0.4')).toBe(network === '10.142.0' ? 'node004' : undefined);
   },
 );

@@ -1,0 +1,95 @@
+// A site that differs from the article's in nearly every way that the practice cluster knows. e2e/full/sites has ten others.
+import { expect, test } from 'vitest';
+import { traits } from '../../src/lab/site/traits.ts';
+import { describeOnLab, withLab } from '../support/lab.ts';
+import { cmsh, runPlaybook, runTasks } from '../support/runs.ts';
+
+/** With names of their own and in a second network, members are placed on their nodes only by playbooks that read the site. */
+const SITE = Object.keys(traits).filter(trait => trait !== 'second-network');
+const CERTIFICATES = '/cm/local/apps/etcd/var/etc';
+const MANIFEST = '/etc/kubernetes/manifests/kube-apiserver.yaml';
+
+describeOnLab('a site with many traits', () => {
+  const lab = withLab('e2e-sites', '--bcm', '11', '--nodes', '4', '--members', '3', '--site', SITE.join());
+  const refusal = async (...words: string[]): Promise<string> => {
+    const { exitCode, changes, said } = await runPlaybook(lab, words);
+    expect({ exitCode, changes }, said).toEqual({ exitCode: 4, changes: [] });
+    return said;
+  };
+
+  test('doctor finds the two things that stand in the way of a change', async () => {
+    const { stdout } = await lab.exec('headnode', ['quorate', 'doctor']);
+    expect(stdout.match(/^✖ .*/gm), stdout).toEqual([
+      expect.stringContaining('An overlay gives the members their role'),
+      expect.stringContaining('cm-kubeadm-manage'),
+    ]);
+  });
+
+  test('every member is snapshotted, also that on the head node', async () => {
+    expect(await runPlaybook(lab, ['snapshot'])).toMatchObject({ exitCode: 0, said: '' });
+    const files = await lab.must('headnode', ['ls', '/cm/shared/backup/etcd']);
+    expect(files.match(/headnode|node\d{3}/g)).toEqual(['headnode', 'node002', 'node003']);
+  });
+
+  test('a missing cm-kubeadm-manage is found before the first change', async () => {
+    expect(await refusal('remove-member', '-e', 'node=node003')).toMatch(/has no \S+cm-kubeadm-manage/);
+    await lab.must('headnode', [
+      'install',
+      '-D',
+      '/root/cm-kubeadm-manage',
+      '/cm/local/apps/cmd/scripts/cm-kubeadm-manage',
+    ]);
+  });
+
+  test('so is a node without cm-etcd', async () => {
+    expect(await refusal('add-member', '-e', 'node=node004', '-e', 'even=true')).toContain(
+      'node004 lacks the package cm-etcd',
+    );
+  });
+
+  test('a role on the device is refused, with the command that moves it into the overlay', async () => {
+    const [, commands = ''] =
+      /cmsh -c "([^"]*unassign[^"]*)"/.exec(await refusal('remove-member', '-e', 'node=headnode')) ?? [];
+    await cmsh(lab, commands);
+    expect(await cmsh(lab, 'device; use headnode; roles; list -p')).toContain(
+      '[overlay:kube-research-etcd:500] Etcd::Host',
+    );
+    expect(await runPlaybook(lab, ['preflight'])).toMatchObject({ exitCode: 0, said: '' });
+  });
+
+  test('a restart is recognised without an invocation ID', async () => {
+    const restart = '{ systemd_service: { name: etcd, state: restarted }, delegate_to: node002 }';
+    expect(await runTasks(lab, [restart])).toMatchObject({ exitCode: 0, said: '' });
+  });
+
+  test('both certificates of a member are renewed', async () => {
+    const request = 'openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=wrong';
+    const spoil = `cd ${CERTIFICATES}; for name in member server; do ${request} -keyout $name.key -out $name.pem; done`;
+    await lab.must('node003', ['sh', '-c', spoil]);
+    expect(await runPlaybook(lab, ['renew-certificate', '-e', 'node=node003'])).toMatchObject({
+      exitCode: 0,
+      said: '',
+    });
+    const verify = ['openssl', 'verify', '-CAfile', `${CERTIFICATES}/etcdca-kube-research.pem`];
+    await lab.must('node003', [...verify, `${CERTIFICATES}/member.pem`, `${CERTIFICATES}/server.pem`]);
+  });
+
+  test('options that BCM drops from a manifest are put back, and the hint completes the update', async () => {
+    const manifests = () => Promise.all(['headnode', 'node001'].map(host => lab.must(host, ['cat', MANIFEST])));
+    const original = await manifests();
+    for (const host of ['headnode', 'node001'])
+      await lab.must(host, ['sed', '--in-place', 's|,https://10.141.0.3:5001||', MANIFEST]);
+    const [, outdated] = await manifests();
+
+    const stopped = await runPlaybook(lab, ['update-api-servers']);
+    expect(stopped.said).toMatch(
+      /dropped --oidc-client-id, --oidc-issuer-url from the manifest of the API server on headnode/,
+    );
+    expect(stopped.exitCode).toBe(4);
+    expect(await manifests()).toEqual([original[0], outdated]);
+
+    const [, next = ''] = /quorate run (.*)$/m.exec(stopped.said) ?? [];
+    expect(await runPlaybook(lab, next.split(' '))).toMatchObject({ exitCode: 0, said: '' });
+    expect(await manifests()).toEqual(original);
+  });
+});
