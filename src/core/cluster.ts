@@ -48,6 +48,8 @@ export interface EtcdCluster {
   /** The inventory group of the hosts that run its members. */
   readonly group: string;
   readonly access: ClusterAccess;
+  /** The defaults of the common inputs that name directories, where BCM's shared storage does not exist. */
+  readonly directories?: Readonly<Record<'backup_dir' | 'copies_dir', string>>;
   /** True if a command that names no cluster means this one. */
   readonly isDefault: boolean;
   /** Set if no platform has confirmed the name. */

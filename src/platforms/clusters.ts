@@ -1,5 +1,6 @@
 // Which etcd clusters a site has, and which of them a command is about.
 
+import { posix } from 'node:path';
 import { CLUSTER_GROUP_PREFIX, type Clusters, ETCD_GROUP, type EtcdCluster, PLATFORM_NAMES } from '../core/cluster.ts';
 import type { Probe } from '../core/host.ts';
 import type { Inventory } from '../core/inventory.ts';
@@ -65,11 +66,14 @@ export function clustersWithoutBcm(inventory: Inventory, isOnHeadNode: boolean):
   const platform = PLATFORM_NAMES.find(name => name === named);
   const listed = clustersInGroups(inventory).filter(({ group }) => groups.get(group)?.length);
   if (platform === undefined || platform === 'bcm' || listed.length === 0) return undefined;
+  const folder = variable('quorate_folder');
+  const backups = variable('etcd_backup_dir') ?? (folder ? posix.join(folder, '../backups') : '/var/backups/etcd');
   return listed.map(({ name, group, isDefault }) => ({
     name: group === ETCD_GROUP ? ETCD_GROUP : name,
     platform,
     group,
     access: { group },
+    directories: { backup_dir: backups, copies_dir: posix.join(backups, 'members') },
     isDefault: isDefault || listed.length === 1,
   }));
 }

@@ -4,6 +4,7 @@ import type { Out, Probe } from '../../core/host.ts';
 import { readCommand, SNAPSHOT_SUMS } from '../../host/read-command.ts';
 import type { Client } from './client.ts';
 import { mapIn, numberIn, parseEtcdJson } from './json.ts';
+import { snapshotHolder } from './snapshot-copy.ts';
 
 /** A big database over a slow network; etcdctl itself sets no limit. */
 export const SAVE_TIMEOUT_MS = 30 * 60 * 1000;
@@ -60,13 +61,13 @@ export async function checkSnapshot(probe: Probe, path: string, withoutChecksum:
   return { size, sha256, hasChecksum: false };
 }
 
-/** The same, and throws Failure `task-failed` if the file has another checksum here than where it was checked first. */
+/** The same, for the file that this host would restore. Throws Failure `task-failed` if the file has another checksum here than where it was checked first. */
 export async function checkSameSnapshot(
   probe: Probe,
   path: string,
   { sha256, withoutChecksum }: { readonly sha256: string | undefined; readonly withoutChecksum: boolean },
 ): Promise<CheckedSnapshot> {
-  const found = await checkSnapshot(probe, path, withoutChecksum);
+  const found = await checkSnapshot(await snapshotHolder(probe, path), path, withoutChecksum);
   if (sha256 === undefined || sha256 === found.sha256) return found;
   throw new Failure('task-failed', `${path} is a different file on ${probe.name}: its SHA-256 is ${found.sha256}`, {
     hint: 'restore all members from the same file; check that the same storage is mounted there',

@@ -3,9 +3,10 @@ import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
-import { openClient } from '../../etcd/client/client.ts';
+import { describeFailure, openClient, otherHost } from '../../etcd/client/client.ts';
 import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { checkSnapshot, SAVE_TIMEOUT_MS, snapshotContents } from '../../etcd/client/snapshot-check.ts';
+import { snapshotHolder, snapshotHosts } from '../../etcd/client/snapshot-copy.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { timeName } from '../paths.ts';
 import { modifiedAt } from './written-at.ts';
@@ -52,6 +53,8 @@ export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
   description: [
     'The size of the file must be a whole number of pages plus a checksum, and the checksum must match; `etcdctl snapshot status` checks neither. The whole',
     'file is read. Before you restore a snapshot on several hosts, check it on each of them: `sha256` must be the same.',
+    '',
+    'Without BCM, a file that this host lacks is looked for on the other hosts of the cluster and on this machine; `etcd_restore` copies it from there.',
   ].join('\n'),
   params,
   returns,
@@ -66,12 +69,13 @@ export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
       ].join('\n'),
     },
   ],
-  async observe(probe, { path, directory, without_checksum, environment_module }) {
+  async observe(asked, { path, directory, without_checksum, environment_module }) {
     if (path === '')
-      throw new Failure('invalid-value', 'no snapshot is given', { hint: await newestSnapshots(probe, directory) });
+      throw new Failure('invalid-value', 'no snapshot is given', { hint: await newestSnapshots(asked, directory) });
+    const probe = await snapshotHolder(asked, path);
     const there = await probe.read(readCommand(['test', '-f', path]));
     if (there.code !== 0)
-      throw new Failure('task-failed', `there is no snapshot ${path} on ${probe.name}`, {
+      throw new Failure('task-failed', `there is no snapshot ${path} on ${snapshotHosts(probe).join(', ')}`, {
         hint: await newestSnapshots(probe, directory),
       });
     const { size, sha256, hasChecksum } = await checkSnapshot(probe, path, without_checksum);
@@ -98,9 +102,14 @@ export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
 
 /** Lists the latest snapshots, by modification time, as a hint. */
 async function newestSnapshots(probe: Probe, directory: string): Promise<string> {
-  const out = await probe.read(readCommand(['ls', '-t', '-1', '--', directory]));
-  const names = out.stdout.split('\n').filter(name => /^etcd-.*\d$/.test(name));
-  if (names.length === 0) return `${directory} on ${probe.name} has no snapshots; give the path of one elsewhere`;
+  const hosts = snapshotHosts(probe);
+  const list = (host: string) => otherHost(probe, host).read(readCommand(['ls', '-t', '-1', '--', directory]));
+  const outs = await Promise.all(hosts.map(host => list(host).then(({ stdout }) => stdout, describeFailure)));
+  const found = [...new Set(outs.flatMap(out => out.split('\n')).filter(name => /^etcd-.*\d$/.test(name)))];
+  // Between hosts, only the time in the name tells.
+  const stampOf = (name: string): string => /\d{14}/.exec(name)?.[0] ?? '';
+  const names = hosts.length > 1 ? found.toSorted((a, b) => stampOf(b).localeCompare(stampOf(a))) : found;
+  if (names.length === 0) return `${directory} on ${hosts.join(', ')} has no snapshots; give the path of one elsewhere`;
   return `the newest snapshots, latest first: ${names
     .slice(0, MAX_LISTED)
     .map(name => `${directory}/${name}`)

@@ -24,6 +24,7 @@ import { hostOfUrl, rename, renamingOf, urlHosts } from '../../platforms/systemd
 import { findTemplate, type PlannedUnit, planUnit } from '../../platforms/systemd/survey.ts';
 import { settingsOf, userOf } from '../../platforms/systemd/unit-files.ts';
 import { runChecked } from '../run-checked.ts';
+import { type Step, userSteps } from './unit-user.ts';
 
 const params = Type.Object(
   {
@@ -64,6 +65,8 @@ interface State {
   readonly trusted: ReadonlyMap<string, string>;
   readonly issues: readonly (Faulty & { readonly authority: Authority })[];
   readonly owner: string;
+  /** Before the keys can be given to the user of the unit. */
+  readonly steps: readonly Step[];
 }
 
 export const etcdIssueCertificates = converge<typeof params, typeof returns, State>({
@@ -93,21 +96,24 @@ export const etcdIssueCertificates = converge<typeof params, typeof returns, Sta
     const trusted = await missingAuthorities(planned);
     const faulty = (await Promise.all(pairs.map(pair => examine(planned, pair, { trusted, days })))).flat();
     const issues = await withAuthorities(probe, faulty);
+    const steps = issues.length > 0 ? await userSteps(probe, userOf(planned.unit)) : [];
     const changes: readonly Change[] = [
+      ...steps.map(({ change }) => change),
       ...[...trusted.keys()].map(path => ({ what: path, before: 'absent', after: 'copied from another member' })),
       ...issues.map(({ cert, fault, request, authority }) => ({
         what: `${cert} ${fault}`,
         after: `issued for ${request.names.join(', ')} with ${authority.key} on ${authority.host}`,
       })),
     ];
-    const state = { trusted, issues, owner: planned.unit.files[0]?.owner ?? 'root' };
+    const state = { trusted, issues, steps, owner: planned.unit.files[0]?.owner ?? 'root' };
     const result = { certificates: pairs.map(({ cert }) => cert) };
     return changes.length === 0
       ? { kind: 'same', state, result }
       : { kind: 'differs', state, changes, foreseen: result };
   },
   risks: noRisks,
-  async apply(host, _given, { trusted, issues, owner }) {
+  async apply(host, _given, { trusted, issues, steps, owner }) {
+    for (const { command } of steps) await runChecked(host, command);
     for (const [path, input] of trusted) await runChecked(host, installArgv(path, { mode: '644', owner }), { input });
     for (const { cert, key, request, authority, keyAccess } of issues) {
       const input = await runChecked(host, requestArgv(key, request));

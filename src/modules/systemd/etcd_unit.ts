@@ -16,6 +16,7 @@ import { type PlannedUnit, planUnit } from '../../platforms/systemd/survey.ts';
 import { settingsOf, type UnitFile, type UnitFiles, userOf } from '../../platforms/systemd/unit-files.ts';
 import { runChecked } from '../run-checked.ts';
 import { describeFile } from './describe-file.ts';
+import { type Step, userSteps } from './unit-user.ts';
 
 const params = Type.Object(
   {
@@ -60,12 +61,6 @@ interface State {
 }
 
 type Command = readonly string[];
-
-/** A change, and the command that makes it. */
-interface Step {
-  readonly change: Change;
-  readonly command: Command;
-}
 
 export const etcdUnit = converge<typeof params, typeof returns, State>({
   name: 'etcd_unit',
@@ -189,12 +184,6 @@ async function checkInstallation({ host: { probe, etcd }, origin }: PlannedUnit,
   });
 }
 
-async function userSteps(probe: Probe, user: string | undefined): Promise<readonly Step[]> {
-  if (user === undefined || (await probe.read(readCommand(['id', '-u', '--', user]))).code === 0) return [];
-  const command = ['useradd', '--system', '--user-group', '--no-create-home', '--shell', '/sbin/nologin', '--', user];
-  return [{ change: { what: `user ${user}`, before: 'absent', after: 'a system user' }, command }];
-}
-
 async function directorySteps(
   probe: Probe,
   settings: EtcdSettings,
@@ -205,7 +194,8 @@ async function directorySteps(
   const steps = paths.map(async (path): Promise<readonly Step[]> => {
     const owner = (await readAccess(probe, path))?.owner.split(':')[0];
     if (owner !== undefined && (user === undefined || owner === user)) return [];
-    const command = ['install', '-d', '-m', '0700', ...(user === undefined ? [] : ['-o', user]), '--', path];
+    const create = ['install', '-d', '-m', '0700', ...(user === undefined ? [] : ['-o', user]), '--', path];
+    const command = owner === undefined ? create : ['chown', '-RH', '--', `${user}:`, path];
     const before = owner === undefined ? 'absent' : `owned by ${owner}`;
     return [{ change: { what: path, before, after: `a directory${user ? ` of ${user}` : ''}` }, command }];
   });

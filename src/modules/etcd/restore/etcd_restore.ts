@@ -11,6 +11,7 @@ import { readWalDir } from '../../../etcd/client/read-settings.ts';
 import { initialIds, initialMember } from '../../../etcd/client/restored-ids.ts';
 import { accessParams } from '../../../etcd/client/schemas.ts';
 import { checkSameSnapshot } from '../../../etcd/client/snapshot-check.ts';
+import { fetchSnapshot } from '../../../etcd/client/snapshot-copy.ts';
 import { lastSegment, readWal, type WalIdentity } from '../../../etcd/model/wal.ts';
 import { type Listing, list, segmentOf, whyInUse } from '../../files/rsync_dir-compare.ts';
 import { PATH, pathRefusal, plainPath, timeName } from '../../paths.ts';
@@ -77,6 +78,8 @@ interface State {
   readonly occupied: readonly string[];
   readonly tool: string;
   readonly hasChecksum: boolean;
+  /** Of the snapshot, in bytes. */
+  readonly size: number;
 }
 
 /** A large database takes long to read, write and hash. */
@@ -142,10 +145,10 @@ export const etcdRestore = converge<typeof params, typeof returns, State>({
     const target = { host: probe.name, walDir, occupied };
     // A restore writes one log entry per member. With more entries, the member has run since.
     if (found?.clusterId === ids.cluster && found.memberId === ids.member && found.lastIndex === ids.count)
-      return { kind: 'same', state: { ...target, tool: '', hasChecksum: true }, result };
+      return { kind: 'same', state: { ...target, tool: '', hasChecksum: true, size: 0 }, result };
 
     const { snapshot, sha256, without_checksum: withoutChecksum } = given;
-    const { hasChecksum } = await checkSameSnapshot(probe, snapshot, { sha256, withoutChecksum });
+    const { hasChecksum, size } = await checkSameSnapshot(probe, snapshot, { sha256, withoutChecksum });
     const tool = await findRestoreTool(probe, accessOf(probe, given));
     if (given.bump_revision > 0 && !tool.canBump)
       throw new Failure('task-failed', `etcd ${tool.version} on ${probe.name} cannot bump the revision`, {
@@ -162,7 +165,7 @@ export const etcdRestore = converge<typeof params, typeof returns, State>({
       ...occupied.map(path => ({ what: `${path}: old contents`, after: `moved below ${asideOf(path)}` })),
     ];
     const foreseen = { ...result, moved_to: holds ? asideOf(dest) : '' };
-    return { kind: 'differs', state: { ...target, tool: tool.path, hasChecksum }, changes, foreseen };
+    return { kind: 'differs', state: { ...target, tool: tool.path, hasChecksum, size }, changes, foreseen };
   },
   risks: (given, { host }) => [
     {
@@ -174,7 +177,8 @@ export const etcdRestore = converge<typeof params, typeof returns, State>({
       ...(given.lost.length > 0 ? { lost: given.lost } : {}),
     },
   ],
-  async apply(host, given, { walDir, occupied, tool, hasChecksum }) {
+  async apply(host, given, { walDir, occupied, tool, hasChecksum, size }) {
+    await fetchSnapshot(host, given.snapshot, size);
     const { dest, ids, peerUrls } = newIdentity(given);
     const fresh = `${dest}/${TEMPORARY}`;
     await runChecked(host, ['mkdir', '-p', '-m', '0700', '--', dest]);

@@ -1,0 +1,52 @@
+// Without BCM there may be no shared storage, so a snapshot lies on the host that took it.
+import { posix } from 'node:path';
+import { Failure } from '../../core/failure.ts';
+import type { Host, Probe } from '../../core/host.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { describeFailure, lastLine, otherHost } from './client.ts';
+
+/** The hosts that may have the snapshots of the cluster: this one first, then the members' hosts, then this machine. */
+export function snapshotHosts(probe: Probe): readonly string[] {
+  if (probe.cluster.platform === 'bcm') return [probe.name];
+  const isSilent = (host: string): number => Number(probe.clusterCache.unresponsive.has(host));
+  const others = [...probe.group(probe.cluster.group), ...[probe.hostAt('localhost') ?? []].flat()];
+  return [...new Set([probe.name, ...others.toSorted((a, b) => isSilent(a) - isSilent(b))])];
+}
+
+/** The first of `snapshotHosts` that has the file; the probe's own if none has. */
+export async function snapshotHolder(probe: Probe, path: string): Promise<Probe> {
+  const hosts = snapshotHosts(probe);
+  for (const host of hosts.length > 1 ? hosts : []) {
+    const other = otherHost(probe, host);
+    const out = await other.read(readCommand(['test', '-f', path])).catch(describeFailure);
+    if (typeof out !== 'string' && out.code === 0) return other;
+  }
+  return probe;
+}
+
+/** What quorate holds in its memory at a time. */
+const PART_BYTES = 16 * 2 ** 20;
+
+/** Copies the file to the same path on `host`, through this machine, because hosts need not reach each other by ssh. */
+export async function fetchSnapshot(host: Host, path: string, size: number): Promise<void> {
+  const holder = otherHost(host, (await snapshotHolder(host, path)).name);
+  if (holder.name === host.name) return;
+  const run = async (on: Host, script: string, ...words: string[]): Promise<string> => {
+    const out = await on.run(['sh', '-ec', `umask 077; ${script}`, 'copy', ...words]);
+    if (out.code === 0) return out.stdout.trim();
+    throw new Failure('command-failed', `${path} cannot be copied from ${holder.name} to ${host.name}: ${lastLine(out.stderr)}`, {
+      hint: `copy it there yourself, or make room on ${on.name}, and run the same again`,
+    });
+  };
+  const hidden = (ending: string): string => posix.join(posix.dirname(path), `.${posix.basename(path)}.${ending}`);
+  const [sent, received, whole] = [hidden('sent'), hidden('received'), hidden('partial')];
+  await run(host, 'mkdir -p -- "${1%/*}"; : > "$1"', whole);
+  for (let part = 0; part * PART_BYTES < size; part += 1) {
+    host.progress({ text: `copying the snapshot from ${holder.name} to ${host.name}`, fraction: (part * PART_BYTES) / size });
+    await run(holder, `dd if="$1" of="$2" bs=${PART_BYTES} skip=${part} count=1 iflag=fullblock`, path, sent);
+    await host.writeFile(received, (await holder.readFile(sent)) ?? new Uint8Array(), 0o600);
+    await run(host, 'cat -- "$1" >> "$2"; rm -- "$1"', received, whole);
+  }
+  await run(holder, 'rm -f -- "$1"', sent);
+  await run(host, 'mv -T -- "$1" "$2"', whole, path);
+}
