@@ -13,6 +13,7 @@ import {
   mergeRuns,
   readReport,
   type SuiteReport,
+  skippedLines,
   slowestFiles,
   type TestResult,
 } from './test-report.ts';
@@ -130,6 +131,9 @@ if (slowest.length > 0) console.log(`\nthe slowest files:\n${slowest.join('\n')}
 for (const one of flaky) console.log(`\nflaky: ${failureText(one)}`);
 if (flaky.length > 0) console.log(`\nboth outputs are in ${KEPT}; that of the second try ends in -again.log`);
 const results = [...checks, ...suites.flatMap(({ tests }) => tests)];
+const skipped = skippedLines(results);
+if (skipped.length > 0)
+  console.log(`\nskipped, because this machine or user lacks what they need:\n${skipped.join('\n')}`);
 const failures = results.filter(({ status }) => status === 'failed');
 for (const one of failures) console.log(`\n✗ ${failureText(one)}`);
 const count = (status: TestResult['status']) => results.filter(one => one.status === status).length;

@@ -103,3 +103,12 @@ export function slowestFiles(reports: readonly SuiteReport[], count: number): re
     .slice(0, count)
     .map(({ file, seconds }) => `${seconds.toFixed(0).padStart(5)} s  ${file}`);
 }
+
+/** A line for each file with skipped tests. The title of the first says what they are about, and for a lab also what is missing. */
+export function skippedLines(results: readonly TestResult[]): readonly string[] {
+  const skipped = Map.groupBy(
+    results.filter(({ status }) => status === 'skipped'),
+    ({ file }) => file,
+  );
+  return [...skipped].map(([file, tests]) => `  ${tests.length} in ${file}, such as: ${tests[0]?.test.slice(0, 160)}`);
+}

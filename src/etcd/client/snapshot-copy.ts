@@ -34,15 +34,22 @@ export async function fetchSnapshot(host: Host, path: string, size: number): Pro
   const run = async (on: Host, script: string, ...words: string[]): Promise<string> => {
     const out = await on.run(['sh', '-ec', `umask 077; ${script}`, 'copy', ...words]);
     if (out.code === 0) return out.stdout.trim();
-    throw new Failure('command-failed', `${path} cannot be copied from ${holder.name} to ${host.name}: ${lastLine(out.stderr)}`, {
-      hint: `copy it there yourself, or make room on ${on.name}, and run the same again`,
-    });
+    throw new Failure(
+      'command-failed',
+      `${path} cannot be copied from ${holder.name} to ${host.name}: ${lastLine(out.stderr)}`,
+      {
+        hint: `copy it there yourself, or make room on ${on.name}, and run the same again`,
+      },
+    );
   };
   const hidden = (ending: string): string => posix.join(posix.dirname(path), `.${posix.basename(path)}.${ending}`);
   const [sent, received, whole] = [hidden('sent'), hidden('received'), hidden('partial')];
   await run(host, 'mkdir -p -- "${1%/*}"; : > "$1"', whole);
   for (let part = 0; part * PART_BYTES < size; part += 1) {
-    host.progress({ text: `copying the snapshot from ${holder.name} to ${host.name}`, fraction: (part * PART_BYTES) / size });
+    host.progress({
+      text: `copying the snapshot from ${holder.name} to ${host.name}`,
+      fraction: (part * PART_BYTES) / size,
+    });
     await run(holder, `dd if="$1" of="$2" bs=${PART_BYTES} skip=${part} count=1 iflag=fullblock`, path, sent);
     await host.writeFile(received, (await holder.readFile(sent)) ?? new Uint8Array(), 0o600);
     await run(host, 'cat -- "$1" >> "$2"; rm -- "$1"', received, whole);

@@ -157,7 +157,8 @@ function fromDefault(param: Param, earlier: ReadonlyMap<string, Json>, inventory
     };
   }
   const ofPlatform = new Map(Object.entries(inventory?.clusters?.[0]?.directories ?? {})).get(param.name);
-  if (ofPlatform !== undefined && param.default.span.source.name.endsWith('common/params.yml')) return { value: ofPlatform };
+  if (ofPlatform !== undefined && param.default.span.source.name.endsWith('common/params.yml'))
+    return { value: ofPlatform };
   // What the default needs is missing, which is reported already.
   if (param.default.uses().some(use => !use.tolerant && !earlier.has(use.name))) return {};
   try {

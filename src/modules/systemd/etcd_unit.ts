@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
-import { type Change, converge } from '../../core/module.ts';
+import { converge } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { isAssumedStopped } from '../../etcd/client/assumed.ts';

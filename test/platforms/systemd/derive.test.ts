@@ -15,10 +15,21 @@ const FROM = host('kv1', ['192.168.0.5', '10.0.0.1']);
 const TO = host('kv12', ['192.168.0.9', '10.0.0.12']);
 
 function unitOf(service: string, others: Readonly<Record<string, string>> = {}): UnitFiles {
-  const file = (kind: UnitFile['kind'], path: string, text: string): UnitFile => ({ kind, path, text, mode: '644', owner: 'root:root' });
+  const file = (kind: UnitFile['kind'], path: string, text: string): UnitFile => ({
+    kind,
+    path,
+    text,
+    mode: '644',
+    owner: 'root:root',
+  });
   const kindOf = (path: string): UnitFile['kind'] => (path.endsWith('.conf') ? 'unit' : 'environment');
-  const files = Object.entries(others).map(([path, text]) => file(/\.(yml|json)$/.test(path) ? 'config' : kindOf(path), path, text));
-  return { hostname: 'kv1', files: [file('unit', '/etc/systemd/system/etcd.service', `[Service]\n${service}\n`), ...files] };
+  const files = Object.entries(others).map(([path, text]) =>
+    file(/\.(yml|json)$/.test(path) ? 'config' : kindOf(path), path, text),
+  );
+  return {
+    hostname: 'kv1',
+    files: [file('unit', '/etc/systemd/system/etcd.service', `[Service]\n${service}\n`), ...files],
+  };
 }
 
 const PEER = 'https://10.0.0.1:2380';
@@ -29,7 +40,9 @@ const installations: Readonly<Record<string, UnitFiles>> = {
   'flags with values after a blank, on several lines': unitOf(
     `ExecStart=/usr/local/bin/etcd \\\n  --name kv1 \\\n  --initial-advertise-peer-urls ${PEER} \\\n  --advertise-client-urls ${CLIENT} \\\n  --initial-cluster-token t \\\n  --initial-cluster kv1=${PEER} \\\n  --initial-cluster-state new`,
   ),
-  'quoted flags behind a wrapper': unitOf(`ExecStart=/usr/bin/ionice -c2 /usr/bin/etcd "--name=kv1" --initial-cluster="kv1=${PEER}" ${FLAGS}`),
+  'quoted flags behind a wrapper': unitOf(
+    `ExecStart=/usr/bin/ionice -c2 /usr/bin/etcd "--name=kv1" --initial-cluster="kv1=${PEER}" ${FLAGS}`,
+  ),
   "kubespray's environment file": unitOf('EnvironmentFile=-/etc/etcd.env\nExecStart=/usr/local/bin/etcd', {
     '/etc/etcd.env': `ETCD_NAME=etcd1\nETCD_ADVERTISE_CLIENT_URLS=${CLIENT}\nETCD_INITIAL_ADVERTISE_PEER_URLS=${PEER}\nETCD_INITIAL_CLUSTER_STATE=new\nETCD_INITIAL_CLUSTER=etcd1=${PEER}\n`,
   }),
@@ -53,17 +66,29 @@ const installations: Readonly<Record<string, UnitFiles>> = {
     '/etc/etcd/kv1.yml': `# ours\nname: 'kv1'\ninitial-advertise-peer-urls: ${PEER}\nadvertise-client-urls: ${CLIENT}\ninitial-cluster: >-\n  kv1=${PEER}\nforce-new-cluster: true\n`,
   }),
   'a configuration file in JSON': unitOf('ExecStart=/usr/bin/etcd --config-file /etc/etcd.json', {
-    '/etc/etcd.json': JSON.stringify({ name: 'kv1', 'initial-advertise-peer-urls': PEER, 'advertise-client-urls': CLIENT }),
+    '/etc/etcd.json': JSON.stringify({
+      name: 'kv1',
+      'initial-advertise-peer-urls': PEER,
+      'advertise-client-urls': CLIENT,
+    }),
   }),
 };
 
 describe.each(Object.entries(installations))('%s', (_, template) => {
   const members = `a=${PEER},kv12=https://10.0.0.12:2380`;
-  const options = { 'initial-cluster': members, 'initial-cluster-state': 'existing', 'quota-backend-bytes': '8589934592' };
+  const options = {
+    'initial-cluster': members,
+    'initial-cluster-state': 'existing',
+    'quota-backend-bytes': '8589934592',
+  };
 
   test('a new member has its own name and URLs, joins, and founds no cluster', () => {
     const settings = settingsOf(withOptions(deriveUnit(template, FROM, TO).unit, options, TO.node));
-    expect(settings).toMatchObject({ name: 'kv12', peerUrls: ['https://10.0.0.12:2380'], clientUrls: ['https://10.0.0.12:2379'] });
+    expect(settings).toMatchObject({
+      name: 'kv12',
+      peerUrls: ['https://10.0.0.12:2380'],
+      clientUrls: ['https://10.0.0.12:2379'],
+    });
     const values = Object.fromEntries([...settings.values].map(([name, { value }]) => [name, value]));
     expect({ 'force-new-cluster': 'false', ...values }).toMatchObject({ ...options, 'force-new-cluster': 'false' });
   });
@@ -75,7 +100,8 @@ describe.each(Object.entries(installations))('%s', (_, template) => {
 });
 
 describe('names and addresses', () => {
-  const derive = (flags: string, from = FROM, to = TO) => settingsOf(deriveUnit(unitOf(`ExecStart=/usr/bin/etcd ${flags}`), from, to).unit);
+  const derive = (flags: string, from = FROM, to = TO) =>
+    settingsOf(deriveUnit(unitOf(`ExecStart=/usr/bin/etcd ${flags}`), from, to).unit);
 
   test('only whole words are replaced', () => {
     const { values } = derive(`--name=kv1 ${FLAGS} --cert-file=/pki/member-kv1.pem --cors=kv10,10.0.0.100`);
@@ -84,22 +110,35 @@ describe('names and addresses', () => {
   });
 
   test('a member called etcd does not rename the program', () => {
-    expect(derive(`--name=etcd --data-dir=/var/lib/etcd ${FLAGS}`)).toMatchObject({ name: 'kv12', program: '/usr/bin/etcd', dataDir: '/var/lib/etcd' });
+    expect(derive(`--name=etcd --data-dir=/var/lib/etcd ${FLAGS}`)).toMatchObject({
+      name: 'kv12',
+      program: '/usr/bin/etcd',
+      dataDir: '/var/lib/etcd',
+    });
   });
 
   test('names in URLs, and a second network for clients', () => {
-    const flags = '--initial-advertise-peer-urls=https://kv1.example.org:2380 --advertise-client-urls=https://192.168.0.5:2379';
-    expect(derive(flags)).toMatchObject({ peerUrls: ['https://kv12.example.org:2380'], clientUrls: ['https://192.168.0.9:2379'] });
+    const flags =
+      '--initial-advertise-peer-urls=https://kv1.example.org:2380 --advertise-client-urls=https://192.168.0.5:2379';
+    expect(derive(flags)).toMatchObject({
+      peerUrls: ['https://kv12.example.org:2380'],
+      clientUrls: ['https://192.168.0.9:2379'],
+    });
   });
 
   test('IPv6', () => {
     const flags = '--initial-advertise-peer-urls=https://[fd00::1]:2380 --advertise-client-urls=https://[fd00::1]:2379';
-    expect(derive(flags, host('kv1', ['fd00::1']), host('kv2', ['fe80::2', 'fd00::2'])).peerUrls).toEqual(['https://[fd00::2]:2380']);
+    expect(derive(flags, host('kv1', ['fd00::1']), host('kv2', ['fe80::2', 'fd00::2'])).peerUrls).toEqual([
+      'https://[fd00::2]:2380',
+    ]);
   });
 
   test('the inventory decides', () => {
     const to = { ...TO, wanted: { name: 'etcd4', address: '172.16.0.4' } };
-    expect(derive(`--name=kv1 ${FLAGS}`, FROM, to)).toMatchObject({ name: 'etcd4', peerUrls: ['https://172.16.0.4:2380'] });
+    expect(derive(`--name=kv1 ${FLAGS}`, FROM, to)).toMatchObject({
+      name: 'etcd4',
+      peerUrls: ['https://172.16.0.4:2380'],
+    });
   });
 
   test('a URL that cannot be derived is an error, never a second member at the same address', () => {
