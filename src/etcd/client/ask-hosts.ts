@@ -9,6 +9,9 @@ import { readLinearizable, readStatus } from './reads.ts';
 /** How long an answer is waited for where members say that they know of no quorum. */
 const WITHOUT_ANSWER_MS = 4000;
 
+/** What etcd answers, with authentication enabled, to a client without a user or with a wrong password. */
+export const NEEDS_LOGIN = /user name is empty|authentication failed|invalid auth token/;
+
 /** How the question for a host's own member ended. */
 export type Attempt = { readonly host: string } & (
   | { readonly kind: 'answers'; readonly client: Client; readonly status: MemberStatus }
@@ -44,6 +47,8 @@ async function attemptOn(probe: Probe, host: string, access: ClusterAccess): Pro
       const read = 'value' in status ? await readLinearizable(own) : status;
       if ('value' in status && 'value' in read) return { host, kind: 'answers', client: own, status: status.value };
       if ('why' in read) why = read.why;
+      // That says nothing about the quorum.
+      if (NEEDS_LOGIN.test(why)) return { host, kind: 'no-client', why, unreachable: false };
     }
     return { host, kind: 'no-read', client, why, answers };
   } catch (error) {

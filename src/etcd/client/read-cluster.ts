@@ -6,7 +6,7 @@ import { isStarted, votersOf } from '../model/cluster.ts';
 import { agreedList } from '../model/member-list.ts';
 import { problemsOf } from '../model/problems.ts';
 import { quorumStatusOf } from '../model/quorum-status.ts';
-import { type Answering, type Attempt, askHost, firstAnswer, settleWithin } from './ask-hosts.ts';
+import { type Answering, type Attempt, askHost, firstAnswer, NEEDS_LOGIN, settleWithin } from './ask-hosts.ts';
 import { applyAssumedChanges } from './assumed.ts';
 import type { Client } from './client.ts';
 import { etcdctlHosts, otherHost, rememberMembers } from './client.ts';
@@ -301,6 +301,10 @@ function noneAnswers(attempts: readonly Attempt[], hint: string): Failure {
     const reasons = [...new Set(attempts.map(a => (a.kind === 'answers' ? '' : a.why)))];
     return new Unreachable(hosts.join(', '), reasons.length === 1 ? reasons.join() : whys);
   }
+  if (NEEDS_LOGIN.test(whys))
+    return new Failure('task-failed', `etcd does not accept the login: ${whys}`, {
+      hint: 'set etcdctl_user and etcdctl_password for the group etcd in the inventory',
+    });
   if (attempts.every(a => a.kind === 'no-client'))
     return new Failure('task-failed', `etcdctl cannot be used: ${whys}`, { hint });
   return new Failure('no-quorum', `no member of etcd answers: ${whys}`, {
