@@ -63,7 +63,10 @@ describe.runIf(existsSync('/usr/bin/apt-get'))('without root', () => {
   test("a user's playbook calls a shipped procedure, is killed, and is resumed", async () => {
     const playbook = join(home, 'move.yml');
     const inputs = '{ from: node003, to: node004, stable_for: 1 }';
-    await writeFile(playbook, `- hosts: headnode\n  tasks:\n    - include_procedure: migrate-member\n      inputs: ${inputs}\n`);
+    await writeFile(
+      playbook,
+      `- hosts: headnode\n  tasks:\n    - include_procedure: migrate-member\n      inputs: ${inputs}\n`,
+    );
     const run = quorate('run', playbook, '--yes', '--json');
     for await (const line of run.iterable({ from: 'stdout' }))
       if (/"type":"changing".*Promote node004/.test(line)) run.kill('SIGKILL');

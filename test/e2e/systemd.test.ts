@@ -45,9 +45,15 @@ describeOnLab('etcd under systemd', () => {
 
   test('a dead member is replaced, and the guards keep the quorum meanwhile', async () => {
     succeeded(await lab.lab('fault', 'power-off', 'node001'));
-    await lab.must('headnode', ['tee', 'stop.yml'], '- hosts: node002\n  tasks:\n    - systemd_service: { name: etcd, state: stopped }\n');
+    await lab.must(
+      'headnode',
+      ['tee', 'stop.yml'],
+      '- hosts: node002\n  tasks:\n    - systemd_service: { name: etcd, state: stopped }\n',
+    );
     expect(await runPlaybook(lab, ['./stop.yml'])).toMatchObject({ exitCode: 6, changes: [] });
-    await whileWriting(lab, () => mustRun(lab, 'replace-failed-member', '-e', 'node=node001', '-e', 'replacement=node004'));
+    await whileWriting(lab, () =>
+      mustRun(lab, 'replace-failed-member', '-e', 'node=node001', '-e', 'replacement=node004'),
+    );
     expect(await votersAt(lab, 'node004')).toEqual(['node002', 'node003', 'node004']);
   });
 

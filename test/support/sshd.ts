@@ -7,7 +7,16 @@ import type { InventoryHost } from '../../src/core/inventory.ts';
 
 const SSHD = '/usr/sbin/sshd';
 const GREETING = 'echo Welcome; printf "\\033[1mto node001"; printf warning >&2';
-export const sshdMissing = !existsSync(SSHD);
+/** Also true for a user who cannot log in, as the user of a container often is. */
+export const sshdMissing = !existsSync(SSHD) || !hasLoginShell();
+
+function hasLoginShell(): boolean {
+  try {
+    return !/nologin|false/.test(userInfo().shell ?? '');
+  } catch {
+    return false;
+  }
+}
 
 /** An sshd on 127.0.0.1 with keys and a configuration of its own; nothing of the user's is read or written. */
 export interface Sshd {

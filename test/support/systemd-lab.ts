@@ -8,7 +8,10 @@ import { type LabRun, runPlaybook } from './runs.ts';
 /** Runs etcdctl on the head node against the member on `node`, and returns its output. */
 export async function etcdctlAt(lab: TestLab, node: string, ...words: string[]): Promise<string> {
   const record = await mustReadRecord(lab.paths, lab.name);
-  const access = [`--endpoints=${clientUrlOf(record, hostOf(record, node))}`, ...tlsOptions(record, hostOf(record, 'headnode'))];
+  const access = [
+    `--endpoints=${clientUrlOf(record, hostOf(record, node))}`,
+    ...tlsOptions(record, hostOf(record, 'headnode')),
+  ];
   return await lab.must('headnode', ['etcdctl', ...access, ...words]);
 }
 
