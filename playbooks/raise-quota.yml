@@ -18,6 +18,7 @@
         - import_tasks: steps/read-site.yml
         - name: Check that there is a quorum
           etcd_preconditions: { of: raise-quota, site: "{{ site }}" }
+          register: plan
         - import_tasks: steps/measure-space.yml
         - name: Check that the new quota is not lower
           assert:

@@ -44,6 +44,8 @@
     api_hosts, api_manifests]
   vars:
     record: "{{ backup_dir }}/{{ site.etcd_cluster }}.restored.json"
+    # Without BCM, the machine that runs quorate need not have `backup_dir`.
+    record_host: "{{ inventory_hostname if site.platform == 'bcm' else nodes[0] }}"
   tasks:
     - import_tasks: steps/plan-restore.yml
 

@@ -16,6 +16,7 @@
         - import_tasks: steps/read-site.yml
         - name: Look for an interrupted restore
           etcd_restore_record: { path: "{{ backup_dir }}/{{ site.etcd_cluster }}.restored.json", nodes: "{{ nodes }}" }
+          delegate_to: "{{ inventory_hostname if site.platform == 'bcm' else nodes[0] }}"
           register: earlier
         - name: Check that etcd will find its data on {{ item }}
           etcd_unit_check: { unit_required: false }

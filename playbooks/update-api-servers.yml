@@ -10,6 +10,9 @@
     - name: Find the API servers
       block:
         - import_tasks: steps/read-site.yml
+        - name: Check that BCM runs the API servers
+          etcd_preconditions: { of: update-api-servers, site: "{{ site }}" }
+          when: site.platform != 'bcm'
         - name: Check that there is an API server
           api_server_status: { hosts: "{{ site.api_hosts }}", other_urls: "{{ site.taken_urls }}", required: true }
 

@@ -18,5 +18,6 @@
         that: checked_api.outdated == []
         fail_msg: >-
           the API server on {{ checked_api.outdated | join(', ') }} does not know every voter.
-          {{ 'To update its list: quorate run update-api-servers' ~ site.inputs if 'static pod' in checked_api.servers | map(attribute='runs_as')
+          {{ 'Add the others to its --etcd-servers' if site.platform != 'bcm'
+          else 'To update its list: quorate run update-api-servers' ~ site.inputs if 'static pod' in checked_api.servers | map(attribute='runs_as')
           else 'BCM writes its list: check the overlays, then restart it with: systemctl restart kube-apiserver' }}

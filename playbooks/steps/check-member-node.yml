@@ -8,6 +8,7 @@
   etcd_settings: { options: "{{ ['--data-dir=' ~ site.data_dirs[node]] + site.options }}" }
   delegate_to: "{{ node }}"
   register: started
+  when: site.platform == 'bcm'
 
 - name: Check that etcd on {{ node }} runs with the options of its role
   assert:
@@ -15,6 +16,7 @@
     fail_msg: >-
       etcd on {{ node }} runs without {{ started.missing | join(' ') }}, although the role of {{ site.overlay }} has it. For the cause, see
       BCM's events: cmsh -c 'events 50'. To restart etcd while all voters are healthy: ssh {{ node }} systemctl restart etcd
+  when: site.platform == 'bcm'
 
 - name: Check that {{ node }} has certificates
   command: { argv: [ls, -A, --, "{{ site.certificate_dir }}"] }
@@ -22,6 +24,7 @@
   changed_when: false
   register: certificates
   failed_when: "'.pem' not in certificates.stdout"
+  when: site.platform == 'bcm'
 
 - name: Check that {{ node }} has enough disk space
   command: { argv: [df, --output=avail, --block-size=1M, "{{ site.data_dirs[node] }}"] }

@@ -11,4 +11,4 @@
 
 - name: Check that the API servers can be told the new members
   api_server_status: { hosts: "{{ site.api_hosts }}", other_urls: "{{ site.taken_urls }}", updatable: true }
-  when: api_manifests == 'regenerate'
+  when: site.platform == 'bcm' and api_manifests == 'regenerate'

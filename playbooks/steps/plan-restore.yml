@@ -5,6 +5,7 @@
     # An interrupted run has already stopped the old members, and recorded their nodes.
     - name: Look for an earlier restore
       etcd_restore_record: { path: "{{ record }}" }
+      delegate_to: "{{ record_host }}"
       register: earlier
     - name: Check that the nodes can form a cluster
       etcd_preconditions: { of: restore-cluster, nodes: "{{ nodes }}", former_nodes: "{{ lost + earlier.record.fenced }}", site: "{{ site }}" }

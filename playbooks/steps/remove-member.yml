@@ -5,6 +5,8 @@
     - name: Read the members
       etcd_status:
       register: seen
+    - include_tasks: check-dependent-api-servers.yml
+      when: site.platform != 'bcm' and site.api_hosts != [] and node in seen.healthy_voter_nodes
 
     - name: Find out whether {{ node }} answers
       ping:

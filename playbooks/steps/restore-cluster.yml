@@ -3,17 +3,20 @@
   block:
     - name: Create the directory for the record
       directory: { path: "{{ backup_dir }}" }
+      delegate_to: "{{ record_host }}"
     - include_tasks: platforms/{{ site.platform }}/prepare-node.yml
       loop: "{{ nodes }}"
       loop_control: { loop_var: node }
     # Afterwards only this record says which old members must not come back. A later run recognizes the new cluster by it.
     - name: Record which cluster is restored
       copy: { dest: "{{ record }}", content: "{{ restore.record | to_json }}\n" }
+      delegate_to: "{{ record_host }}"
     - name: Stop the API server on {{ item }}
       api_server: { state: stopped }
       delegate_to: "{{ item }}"
       loop: "{{ api.hosts }}"
     - include_tasks: platforms/{{ site.platform }}/stop-cluster.yml
+      vars: { old_nodes: "{{ (nodes + restore.record.fenced) | difference(plan.silent) }}" }
     - name: Wait until etcd has stopped on {{ item }}
       systemd_check: { unit: etcd, state: inactive, timeout: "{{ stop_timeout }}" }
       delegate_to: "{{ item }}"
@@ -23,7 +26,7 @@
         msg: >-
           {{ plan.silent | join(', ') }}: no longer set up to run etcd. Move {{ site.data_dir }} aside on a node before it becomes a member
           again; add-member does that
-      when: plan.silent != []
+      when: plan.silent != [] and site.platform == 'bcm'
 
 - name: Restore the snapshot
   block:
@@ -31,7 +34,7 @@
       etcd_restore:
         snapshot: "{{ snapshot }}"
         sha256: "{{ file.sha256 }}"
-        name: "{{ item }}"
+        name: "{{ site.member_names[item] }}"
         members: "{{ restore.members }}"
         token: "{{ restore.token }}"
         bump_revision: "{{ restore.bump_revision }}"
@@ -46,7 +49,7 @@
 - name: Start the new cluster
   block:
     - include_tasks: platforms/{{ site.platform }}/start-members.yml
-      vars: { refill: "{{ restore.refill }}" }
+      vars: { refill: "{{ restore.refill }}", members: "{{ restore.members }}" }
     - name: Report that {{ site.overlay }} names its nodes now
       debug: { msg: "{{ site.overlay }} no longer applies to categories or head nodes, because that would start old members that are left out" }
       when: restore.record.bound_nodes != [] and restore.refill.categories is not defined

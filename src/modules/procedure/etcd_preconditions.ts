@@ -12,6 +12,7 @@ import {
 } from '../../etcd/model/preconditions/procedures.ts';
 import { type Inputs, NO_INPUTS, type Situation } from '../../etcd/model/preconditions/situation.ts';
 import { workOf } from '../../etcd/model/preconditions/work.ts';
+import { describeCluster } from '../../platforms/describe.ts';
 import { type ClusterStatus, readStatus, statusProperties } from '../etcd/etcd_status.ts';
 import { recordSchema } from '../etcd/restore/restore-record.ts';
 import { failureOf, findings, findingsOf, nodeList, type Site, siteSchema, situationOf } from './situation.ts';
@@ -104,7 +105,7 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
     },
   ],
   async observe(probe, given) {
-    const site = given.site ?? siteFromInventory(probe);
+    const site = given.site ?? (probe.cluster.platform === 'bcm' ? siteFromInventory(probe) : await describeCluster(probe));
     const asked = nodesToAsk(probe, given, site);
     // Without a cluster, only the nodes that answer can tell what is left of it.
     const early = given.of === 'restore-cluster' ? await readBootIds(probe, asked) : undefined;
@@ -139,7 +140,7 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
   },
 });
 
-/** Enough for the procedures that work without asking the platform. */
+/** Enough for the procedures that work without asking BCM, whose group has exactly the nodes on which it runs etcd. */
 function siteFromInventory(probe: Probe): Site {
   const { cluster } = probe;
   const hosts = [...probe.group(cluster.group)];

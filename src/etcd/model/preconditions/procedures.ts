@@ -14,7 +14,7 @@ interface Preconditions {
 const quorum: Preconditions['rules'] = (_inputs, situation) => needsQuorum(situation);
 
 /** The platforms on which quorate starts and stops members. */
-const MANAGED = ['bcm'];
+const MANAGED = ['bcm', 'systemd', 'local'];
 
 const procedures = {
   'add-member': { rules: membership.addMember, platforms: MANAGED },
@@ -25,7 +25,7 @@ const procedures = {
   'extend-to-three': { rules: membership.extendCluster, platforms: MANAGED },
   'migrate-member': { rules: membership.migrateMember, platforms: MANAGED },
   'move-leader': { rules: maintenance.moveLeader },
-  preflight: { rules: maintenance.preflight },
+  preflight: { rules: maintenance.preflight, platforms: MANAGED },
   'raise-quota': { rules: quorum, platforms: MANAGED },
   'remove-member': { rules: membership.removeMember, platforms: MANAGED },
   'renew-certificate': { rules: maintenance.renewCertificate, platforms: MANAGED, withoutQuorum: true },
@@ -34,10 +34,12 @@ const procedures = {
   'restart-api-server': { rules: quorum },
   'restore-cluster': { rules: maintenance.restoreCluster, platforms: MANAGED, withoutQuorum: true },
   'restore-member': { rules: maintenance.restoreMember, platforms: MANAGED },
+  'schedule-snapshots': { rules: () => [], platforms: ['bcm'], withoutQuorum: true },
   snapshot: { rules: quorum },
   'start-api-servers': { rules: quorum },
   'start-cluster': { rules: maintenance.startCluster, platforms: MANAGED, withoutQuorum: true },
   'start-member': { rules: maintenance.startMember, platforms: MANAGED, withoutQuorum: true },
+  'update-api-servers': { rules: quorum, platforms: ['bcm'] },
   'update-etcd': { rules: maintenance.updateEtcd, platforms: MANAGED },
   'update-peer-url': { rules: maintenance.updatePeerUrl },
 } as const satisfies Readonly<Record<string, Preconditions>>;

@@ -56,7 +56,7 @@ export const etcdRestorePlan = observe<typeof params, typeof returns>({
   ],
   async observe(probe, given) {
     const { nodes, site, snapshot, earlier, cluster } = given;
-    const members = nodes.flatMap(node => (site.all_peer_urls[node] ?? []).map(url => `${node}=${url}`));
+    const members = nodes.flatMap(node => (site.all_peer_urls[node] ?? []).map(url => `${site.member_names?.[node] ?? node}=${url}`));
     const token = `${site.etcd_cluster}-${snapshot.checked_at}`;
     const resultWith = (record: RestoreRecord) => ({
       ...{ members, token, record, refill: refillOverlay(record, nodes) },
@@ -127,7 +127,7 @@ function undoHint({ cluster, site, api_servers }: Params): string {
   const nodes = cluster.members.flatMap(({ node }) => node || []).sort();
   const outside = nodes.filter(node => !site.nodes.includes(node));
   if (outside.length > 0)
-    return `BCM does not run etcd on ${outside.join(', ')}, as after an interrupted restore. To undo that: quorate run start-cluster -e nodes=${nodes.join(',')}${site.inputs} --allow voters-down. `;
+    return `etcd is not set up to run on ${outside.join(', ')}, as after an interrupted restore. To undo that: quorate run start-cluster -e nodes=${nodes.join(',')}${site.inputs} --allow voters-down. `;
   const stopped = api_servers.filter(({ running }) => !running).map(({ host }) => host);
   if (stopped.length === 0) return '';
   return `The API server on ${stopped.join(', ')} is stopped, as after an interrupted restore. To undo that: quorate run start-api-servers${site.inputs}. `;
@@ -156,7 +156,7 @@ async function checkKubeadmManage(probe: Probe, given: Params): Promise<void> {
 
 /** Finds what would keep the restore, or the start after it, from working on this node. */
 async function checkNode(node: Probe, { snapshot, site, environment_module }: Params): Promise<RestoreTool> {
-  const dataDir = plainPath(site.data_dir);
+  const dataDir = plainPath(site.data_dirs?.[node.name] ?? site.data_dir);
   const { unit, nextStart } = await readSettings(node);
   // BCM writes the unit anew for a node that gets the role, also in place of a mask, but not its drop-ins.
   const file = nextStart?.values.get('data-dir')?.file ?? '';
@@ -170,7 +170,7 @@ async function checkNode(node: Probe, { snapshot, site, environment_module }: Pa
       },
     );
   await checkSameSnapshot(node, snapshot.path, { sha256: snapshot.sha256, withoutChecksum: !snapshot.has_checksum });
-  await readTarget(node, dataDir, plainPath(site.wal_dir) || separateWalDir(nextStart, dataDir));
+  await readTarget(node, dataDir, plainPath(site.wal_dirs?.[node.name] ?? site.wal_dir) || separateWalDir(nextStart, dataDir));
   return await findRestoreTool(node, accessOf(node, { environment_module }));
 }
 
