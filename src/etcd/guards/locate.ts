@@ -18,8 +18,10 @@ export async function locate(risk: Risk, probe: Probe): Promise<readonly Risk[]>
   if (risk.kind !== 'membership' && risk.kind !== 'service') return [risk];
   const given = accessTo(probe.cluster, risk.access);
   if (risk.kind === 'membership' || risk.anyHost || risk.hosts.length === 0) {
-    // etcdctl without endpoints talks to the cluster of the host on which it runs.
-    return [{ ...risk, access: namesCluster(risk.access) ? given : await accessOn(probe.name, given, probe) }];
+    // etcdctl without endpoints talks to the cluster of the host on which it runs. The machine from which procedures are run where there
+    // is no head node may have an etcd that has nothing to do with them.
+    const isDecided = namesCluster(risk.access) || (given.group !== undefined && probe.name === 'localhost');
+    return [{ ...risk, access: isDecided ? given : await accessOn(probe.name, given, probe) }];
   }
   if (await isCopy(risk, probe)) return [];
   const found = await Promise.all(risk.hosts.map(async host => ({ host, access: await accessOn(host, given, probe) })));

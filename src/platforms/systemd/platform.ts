@@ -50,7 +50,7 @@ export const systemd: Platform = {
     // Without a list of members, a host that does not answer may run one.
     const runs = ({ host, member }: Node): boolean =>
       host && !isExternal ? runsMember(host) || (!template && member !== undefined) : member !== undefined || !members;
-    const running = nodes.filter(node => assumedToRun(probe, node.name) ?? runs(node)).map(({ name }) => name);
+    const running = nodes.filter(node => assumedToRun(probe, node) ?? runs(node)).map(({ name }) => name);
     return {
       ...layoutOf(nodes, template?.member ?? nodes.find(({ settings }) => settings)?.settings, overrides),
       etcd_cluster: cluster.name,
@@ -123,11 +123,14 @@ async function deriver(template: EtcdHost) {
 }
 
 /** In a dry run: whether the planned changes leave etcd running on a host; undefined if none is about it. */
-function assumedToRun({ assumed }: Probe, name: string): boolean | undefined {
-  const last = assumed.findLast(
-    risk => (risk.kind === 'start' || (risk.kind === 'service' && risk.effect === 'stop')) && risk.hosts.includes(name),
-  );
-  return last && last.kind === 'start';
+function assumedToRun({ assumed }: Probe, { name, settings }: Node): boolean | undefined {
+  const outcomes = assumed.flatMap(risk => {
+    // The start of a new member is no risk while its files are still to be written.
+    if (risk.kind === 'membership') return risk.change === 'promote' && risk.member.peerUrl === settings?.peerUrls[0] ? [true] : [];
+    if (risk.kind === 'start') return risk.hosts.includes(name) ? [true] : [];
+    return risk.kind === 'service' && risk.effect === 'stop' && risk.hosts.includes(name) ? [false] : [];
+  });
+  return outcomes.at(-1);
 }
 
 function layoutOf(nodes: readonly Node[], usual: EtcdSettings | undefined, overrides: Overrides) {

@@ -38,8 +38,8 @@ export async function readHost(probe: Probe): Promise<EtcdHost> {
   const read = async (...argv: string[]): Promise<string> => (await probe.read(readCommand(argv))).stdout.trim();
   const [etcd, hostname, addresses, state] = await Promise.all([
     readSettings(probe),
-    read('uname', '-n'),
-    read('hostname', '-I'),
+    probe.memo('host name', () => read('uname', '-n')),
+    probe.memo('addresses', () => read('hostname', '-I')),
     read('systemctl', 'show', '--property=UnitFileState', '--', 'etcd'),
   ]);
   if (etcd.unreadable.length > 0 && probe.setting('etcdctl_endpoints') === undefined)
