@@ -37,6 +37,10 @@
     script: "/usr/local/sbin/{{ unit }}"
     settings: "{{ [etcd_cluster, backup_dir, keep | string] + (groups.etcd | map('extract', hostvars, 'address') | list) }}"
   tasks:
+    - name: Check that there is a head node
+      etcd_preconditions: { of: schedule-snapshots }
+      when: groups.headnode is not defined
+
     - name: "Does BCM run members of {{ etcd_cluster }}?"
       assert:
         that: every == 'never' or groups.etcd | length > 0

@@ -4,6 +4,10 @@
   delegate_to: "{{ item }}"
   loop: "{{ plan.unlisted }}"
 
+- include_tasks: check-setup.yml
+  vars: { new_nodes: "{{ plan.to_fill }}" }
+  when: site.platform != 'bcm'
+
 - name: Check the installation, disk and certificate of {{ item }}
   etcd_node_check: { data_dir: "{{ site.data_dirs[item] }}", peer_url: "{{ site.peer_urls[item] }}", db_size: "{{ plan.db_size }}" }
   delegate_to: "{{ item }}"

@@ -59,6 +59,9 @@
             fail_msg: >-
               {{ silent | difference(lost) | join(', ') }} do not answer. If they are only cut off, they may still have a quorum and serve
               clients. If they are off, or their data is lost, confirm it: -e lost={{ silent | join(',') }}
+        - include_tasks: check-setup.yml
+          vars: { new_nodes: "{{ nodes }}" }
+          when: site.platform != 'bcm'
         - name: Check the installation, disk and certificate of {{ item }}
           etcd_node_check: { data_dir: "{{ site.data_dirs[item] }}", peer_url: "{{ site.peer_urls[item] }}", db_size: "{{ file.size }}" }
           delegate_to: "{{ item }}"

@@ -66,7 +66,7 @@ describeOnLab('etcd under systemd', () => {
     for (const fault of ['wipe', 'power-on']) succeeded(await lab.lab('fault', fault, 'node003'));
     succeeded(await lab.lab('fault', 'power-off', 'node004'));
     const inputs = [`nodes=${THREE.join(',')}`, `snapshot=${snapshot}`, 'lost=node004'].flatMap(input => ['-e', input]);
-    await mustRun(lab, 'restore-cluster', ...inputs, '--allow', 'newer-data');
+    await mustRun(lab, 'restore-cluster', ...inputs, '--allow', 'newer-data,quorum-lost');
     expect(await votersAt(lab, 'node001')).toEqual(THREE);
     expect(await etcdctlAt(lab, 'node003', 'get', 'kept', '--print-value-only')).toBe('yes');
   });

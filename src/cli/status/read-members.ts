@@ -25,10 +25,13 @@ export type Seen =
     }
   | { readonly failure: Failure };
 
+const accessTo = ({ cluster }: Probe, name: string) =>
+  cluster.platform === 'bcm' ? { module: `etcd/${name}` } : cluster.access;
+
 /** `on`: the hosts to ask, if not the whole group `etcd`. */
 export async function readMembers(probe: Probe, etcdCluster: string, on?: readonly string[]): Promise<Seen> {
   try {
-    const access = { module: `etcd/${etcdCluster}`, ...(on === undefined || on.length === 0 ? {} : { via: on }) };
+    const access = { ...accessTo(probe, etcdCluster), ...(on === undefined || on.length === 0 ? {} : { via: on }) };
     const { cluster, client } = await readCluster(probe, access);
     if (!cluster.linearizable) return { cluster, client };
     const [{ locks, broken }, hashes] = await Promise.all([observeLocks(client, access), compareData(client, cluster)]);
@@ -58,7 +61,7 @@ export async function readLastMembers(
   etcdCluster: string,
   hosts: readonly string[],
 ): Promise<Seen | undefined> {
-  const access = { module: `etcd/${etcdCluster}`, via: hosts };
+  const access = { ...accessTo(probe, etcdCluster), via: hosts };
   try {
     const clients = await Promise.all(hosts.map(host => openClient(otherHost(probe, host), access)));
     const told = await Promise.all(clients.map(client => readStatus(client, client.endpoints)));

@@ -29,7 +29,12 @@ export function selectHosts(patterns: readonly string[], inventory: Inventory): 
   const matching = (part: string): ReadonlySet<string> => {
     try {
       const hosts = matchOne(part, inventory);
-      if (hosts.length === 0 && !inventory.groups.has(part) && part !== 'ungrouped') {
+      if (
+        hosts.length === 0 &&
+        !inventory.groups.has(part) &&
+        part !== 'ungrouped' &&
+        !(part === 'passive_headnode' && lacksHeadNode(inventory))
+      ) {
         const hint = didYouMean(part, [...inventory.hosts.keys(), ...inventory.groups.keys()]);
         unmatched.push(hint === undefined ? { part } : { part, hint });
       }
@@ -79,6 +84,8 @@ export function splitPattern(pattern: string): readonly string[] {
   return part === '' ? parts : [...parts, part];
 }
 
+const lacksHeadNode = ({ clusters = [] }: Inventory): boolean => clusters.some(({ platform }) => platform !== 'bcm');
+
 function matchOne(part: string, inventory: Inventory): readonly string[] {
   const { hosts, groups } = inventory;
   if (part === 'all' || part === '*') return groups.get('all') ?? [...hosts.keys()];
@@ -86,7 +93,7 @@ function matchOne(part: string, inventory: Inventory): readonly string[] {
   if (group) return group;
   if (hosts.has(part)) return [part];
   // Procedures run on the head node. Other platforms than BCM have none, and use this machine.
-  if (part === 'headnode' && inventory.clusters?.some(({ platform }) => platform !== 'bcm')) return ['localhost'];
+  if (part === 'headnode' && lacksHeadNode(inventory)) return ['localhost'];
   if (part.startsWith('~')) return matchedBy(startingWith(part.slice(1)), inventory);
   const [, base = '', index = ''] = /^(.+)\[(-?\d+|\d+[:-]\d*)\]$/.exec(part) ?? [];
   // A host's name with brackets is a range: only of several hosts can some be chosen.

@@ -105,7 +105,8 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
     },
   ],
   async observe(probe, given) {
-    const site = given.site ?? (probe.cluster.platform === 'bcm' ? siteFromInventory(probe) : await describeCluster(probe));
+    const site =
+      given.site ?? (probe.cluster.platform === 'bcm' ? siteFromInventory(probe) : await describeCluster(probe));
     const asked = nodesToAsk(probe, given, site);
     // Without a cluster, only the nodes that answer can tell what is left of it.
     const early = given.of === 'restore-cluster' ? await readBootIds(probe, asked) : undefined;

@@ -126,7 +126,8 @@ async function deriver(template: EtcdHost) {
 function assumedToRun({ assumed }: Probe, { name, settings }: Node): boolean | undefined {
   const outcomes = assumed.flatMap(risk => {
     // The start of a new member is no risk while its files are still to be written.
-    if (risk.kind === 'membership') return risk.change === 'promote' && risk.member.peerUrl === settings?.peerUrls[0] ? [true] : [];
+    if (risk.kind === 'membership')
+      return risk.change === 'promote' && risk.member.peerUrl === settings?.peerUrls[0] ? [true] : [];
     if (risk.kind === 'start') return risk.hosts.includes(name) ? [true] : [];
     return risk.kind === 'service' && risk.effect === 'stop' && risk.hosts.includes(name) ? [false] : [];
   });

@@ -99,7 +99,7 @@ describe.runIf(hasMicromamba)('with Kubernetes', () => {
         '-e',
         input,
       ]);
-      await mustRun(lab, 'restore-cluster', ...inputs, '--allow', 'newer-data');
+      await mustRun(lab, 'restore-cluster', ...inputs, '--allow', 'newer-data,quorum-lost');
       expect(await names()).toEqual(['before']);
       expect(await watchFrom(lost)).toContain('"code":410');
       const listed = JSON.parse(await kubectl('get', '--raw', '/api/v1/namespaces/default/configmaps'));

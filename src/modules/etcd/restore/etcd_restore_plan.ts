@@ -56,7 +56,9 @@ export const etcdRestorePlan = observe<typeof params, typeof returns>({
   ],
   async observe(probe, given) {
     const { nodes, site, snapshot, earlier, cluster } = given;
-    const members = nodes.flatMap(node => (site.all_peer_urls[node] ?? []).map(url => `${site.member_names?.[node] ?? node}=${url}`));
+    const members = nodes.flatMap(node =>
+      (site.all_peer_urls[node] ?? []).map(url => `${site.member_names?.[node] ?? node}=${url}`),
+    );
     const token = `${site.etcd_cluster}-${snapshot.checked_at}`;
     const resultWith = (record: RestoreRecord) => ({
       ...{ members, token, record, refill: refillOverlay(record, nodes) },
@@ -170,7 +172,11 @@ async function checkNode(node: Probe, { snapshot, site, environment_module }: Pa
       },
     );
   await checkSameSnapshot(node, snapshot.path, { sha256: snapshot.sha256, withoutChecksum: !snapshot.has_checksum });
-  await readTarget(node, dataDir, plainPath(site.wal_dirs?.[node.name] ?? site.wal_dir) || separateWalDir(nextStart, dataDir));
+  await readTarget(
+    node,
+    dataDir,
+    plainPath(site.wal_dirs?.[node.name] ?? site.wal_dir) || separateWalDir(nextStart, dataDir),
+  );
   return await findRestoreTool(node, accessOf(node, { environment_module }));
 }
 
