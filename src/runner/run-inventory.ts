@@ -8,6 +8,7 @@ export class RunInventory implements Inventory {
   readonly origin: string;
   readonly hosts: Map<string, InventoryHost>;
   readonly groups: Map<string, readonly string[]>;
+  readonly clusters?: NonNullable<Inventory['clusters']>;
   #given: Inventory;
   /** Hosts that tasks have added. */
   readonly #added = new Set<string>();
@@ -21,6 +22,7 @@ export class RunInventory implements Inventory {
   constructor(given: Inventory) {
     this.#given = given;
     this.origin = given.origin;
+    if (given.clusters) this.clusters = given.clusters;
     this.hosts = new Map(given.hosts);
     this.groups = new Map(given.groups);
   }

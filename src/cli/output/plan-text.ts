@@ -71,6 +71,8 @@ function byPhase(steps: readonly PlannedStep[], detail: Detail) {
 function phaseLines(phase: string, steps: readonly PlannedStep[], { paint, columns }: Layout): string[] {
   const below = steps.flatMap(step => {
     if (step.error && needsAttention(step)) return stepLines(step, paint, columns - 2);
+    // Files that quorate derives are for the user to check.
+    if (isChange(step) && step.where.module === 'etcd_unit') return stepLines(step, paint, columns - 2);
     if (isChange(step)) return [`${paint('yellow', 'would change'.padEnd(WORD))}${titleOf(step.where)}`];
     return needsAttention(step) && step.text !== undefined ? visible(step.text).trimEnd().split('\n') : [];
   });
