@@ -1,6 +1,6 @@
 // The shipped playbooks on an etcd that systemd runs as kubespray sets it up, with no stand-in. Other installations are in full/systemd.
 import { expect, test } from 'vitest';
-import { describeOnLab, succeeded, withLab } from '../support/lab.ts';
+import { describeOnLab, succeeded, testInFull, withLab } from '../support/lab.ts';
 import { disturb, newestRun, quickly, runPlaybook } from '../support/runs.ts';
 import { etcdctlAt, mustRun, newestSnapshot, votersAt, whileWriting } from '../support/systemd-lab.ts';
 
@@ -57,7 +57,7 @@ describeOnLab('etcd under systemd', () => {
     expect(await votersAt(lab, 'node004')).toEqual(['node002', 'node003', 'node004']);
   });
 
-  test('after the loss of the majority, a snapshot on one host restores three', async () => {
+  testInFull('after the loss of the majority, a snapshot on one host restores three', async () => {
     succeeded(await lab.lab('fault', 'wipe', 'node001'));
     succeeded(await lab.lab('fault', 'power-on', 'node001'));
     await etcdctlAt(lab, 'node002', 'put', 'kept', 'yes');

@@ -120,8 +120,11 @@ export const etcdUnit = converge<typeof params, typeof returns, State>({
   },
   // The guard reads the files on the host, which say nothing about the start while they are still to be written. Those of
   // `joins` and `members` found no cluster.
-  risks: ({ joins, members }, { host, starts, writes }) =>
-    starts && !(writes.length > 0 && (joins || members.length > 0)) ? [{ kind: 'start', hosts: [host] }] : [],
+  // The start is still recorded, without a host, so that a dry run does not wait for its effects.
+  risks({ joins, members }, { host, starts, writes }) {
+    const isUnwritten = writes.length > 0 && (joins || members.length > 0);
+    return starts ? [{ kind: 'start', hosts: isUnwritten ? [] : [host] }] : [];
+  },
   async apply(host, _given, { before, writes, after }) {
     for (const command of before) await runChecked(host, command);
     // The file with the peer URL goes last: until then the host has no settings of a member, and all are derived again.
