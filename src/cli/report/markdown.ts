@@ -41,7 +41,8 @@ function changeRow({ begunAtMs, title, host, verdicts, outcome, durationMs, diff
   const verdict = [...new Set(verdicts.map(({ kind }) => (kind === 'refused' ? 'overridden' : kind)))].join(', ');
   const took = durationMs === undefined ? '' : `, ${formatDuration(durationMs)}`;
   const what = diff.length > 0 ? diff.map(changeLine) : commands.map(({ command }) => command);
-  return markdown`| ${time} | ${title}, on ${host} | ${verdict} | ${outcome}${took} | ${what.join('; ')} |`;
+  const step = title.includes(host) ? title : `${title}, on ${host}`;
+  return markdown`| ${time} | ${step} | ${verdict} | ${outcome}${took} | ${what.join('; ')} |`;
 }
 
 function section(title: string, lines: readonly string[]): string {
