@@ -39,8 +39,9 @@
 
 - name: Start the API servers
   block:
+    # BCM 9 may have started one again meanwhile, which must not keep what it has cached of the old cluster.
     - import_tasks: start-api-servers.yml
-      vars: { serving_nodes: "{{ nodes }}" }
+      vars: { serving_nodes: "{{ nodes }}", forget_cache: "{{ not restore.record.finished }}" }
     # The snapshot may hold an older list of members.
     - import_tasks: update-api-servers.yml
     - name: Record that the restore is finished

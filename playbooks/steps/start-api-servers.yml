@@ -1,6 +1,8 @@
 # Starts the API servers of Kubernetes in `api`, the result of api_server_status, with the members on `serving_nodes`.
 - name: Start the API server on {{ item }}
-  api_server: { state: started, etcd_servers: "{{ serving_nodes | map('extract', site.client_urls) | list }}" }
+  api_server:
+    state: "{{ 'restarted' if forget_cache | default(false) else 'started' }}"
+    etcd_servers: "{{ serving_nodes | map('extract', site.client_urls) | list }}"
   delegate_to: "{{ item }}"
   loop: "{{ api.hosts }}"
 

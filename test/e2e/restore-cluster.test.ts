@@ -75,10 +75,10 @@ describeOnLab('restore-cluster', () => {
     timeout: 600_000,
   }, async () => {
     const words = `restore-cluster -e ${NODES} -e snapshot=${snapshot} -e lost=node003 --yes --allow quorum-lost --allow newer-data`;
-    const half = 'changed .*Restore the snapshot.* (node001)';
+    const half = '"type":"ended".*"name":"Restore the snapshot.*"item":"node001"';
     await sh(
       'headnode',
-      `quorate run ${words} >/root/killed 2>&1 & run=$!
+      `quorate run ${words} --json >/root/killed 2>&1 & run=$!
        until grep -q '${half}' /root/killed; do kill -0 $run || { cat /root/killed; exit 1; }; sleep 0.2; done
        kill -KILL $run`,
     );

@@ -68,7 +68,6 @@ const TAKES_ONLY_NODES: readonly string[] = ['start-member', 'renew-certificate'
 function commandText(command: Remedy['command'], site: Site): string {
   if (command === 'status')
     return `quorate status${clusterInputIn(site).replace('-e etcd_cluster=', '--etcd-cluster ')}`;
-  if ('line' in command) return command.line;
   const ofSite = TAKES_ONLY_NODES.includes(command.playbook) ? clusterInputIn(site) : site.inputs;
   return `${shellCommand(['quorate', 'run', command.playbook, ...inputWords(command)])}${ofSite}`;
 }

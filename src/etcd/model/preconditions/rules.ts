@@ -55,21 +55,12 @@ export function* needsOddNumber(nodes: readonly string[]): Refusals {
     );
 }
 
-/** Taking a node out of an overlay stops its etcd only if the overlay names the node itself. */
-export function* needsNamedNode(node: string, { site: { bound_nodes: bound, overlay } }: Situation): Refusals {
-  if (!bound.includes(node)) return;
-  const named = `configurationoverlay; use ${overlay}; append nodes`;
-  yield refusal(
-    `${node} runs etcd because of its category, as a head node or by a role of its own, so it cannot be taken out of ${overlay} alone`,
-    {
-      purpose: 'To name the nodes there instead, which restarts nothing',
-      command: { line: `cmsh -c "${named} ${bound.join(',')}; set categories; set allheadnodes no; commit"` },
-    },
-    {
-      purpose: 'If the role is on the node itself',
-      command: { line: `cmsh -c "${named} ${node}; commit; device; use ${node}; roles; unassign etcd::host; commit"` },
-    },
-  );
+/** Taking a node out of an overlay stops its etcd only if nothing else gives it the role. */
+export function* needsNamedNode(node: string, { site }: Situation): Refusals {
+  const { bound_nodes, other_role_nodes = [], overlay, role_hint } = site;
+  if (![...bound_nodes, ...other_role_nodes].includes(node)) return;
+  const reason = `${node} runs etcd because of its category, as a head node or by a role of its own, so it cannot be taken out of ${overlay} alone`;
+  yield refusal(role_hint ? `${reason}; ${role_hint}` : reason);
 }
 
 export function* needsAnotherVoter(leaving: PlacedMember | undefined, situation: Situation): Refusals {

@@ -18,6 +18,8 @@ export interface Site {
   readonly free_nodes: readonly string[];
   readonly taken_nodes: readonly string[];
   readonly bound_nodes: readonly string[];
+  readonly other_role_nodes?: readonly string[];
+  readonly role_hint?: string;
 }
 
 export interface Situation extends Pick<Cluster, 'alarms' | 'linearizable'> {
@@ -67,8 +69,7 @@ export interface Run {
 /** Something to type next. `purpose` begins a sentence, such as "To add it". */
 export interface Remedy {
   readonly purpose: string;
-  /** `line` is a command line of another program. */
-  readonly command: Run | 'status' | { readonly line: string };
+  readonly command: Run | 'status';
 }
 
 /** Why a procedure must not begin. */
