@@ -52,8 +52,8 @@ async function extendsToThree(lab: TestLab): Promise<void> {
   // In the order that costs least: each node moves to the default overlay (6.5) before it is promoted (6.4).
   const changing = events.flatMap(event => (event.type === 'changing' ? [event.where] : []));
   const steps = changing.filter(where => where.module !== 'directory' && where.module !== 'etcd_snapshot');
-  expect(steps.map(({ name, within }) => [name.slice(0, 3), ...within].join(' '))).toEqual(
-    ['node002', 'node003'].flatMap(node => ['6.2', '6.3', '6.5', '6.4'].map(section => `${section} ${node}`)),
+  expect(steps.map(({ name, within }) => [name.split(' ')[0], ...within].join(' '))).toEqual(
+    ['node002', 'node003'].flatMap(node => ['Mark', 'Add', 'Start', 'Move', 'Promote'].map(step => `${step} ${node}`)),
   );
 
   const overlays = await lab.must('headnode', [
