@@ -15,7 +15,7 @@ export interface SnapshotSchedule {
   readonly isActive: boolean;
   /** The newest complete one. */
   readonly last?: { readonly path: string; readonly takenMs: number };
-  /** Present if the last attempt failed. */
+  /** Present if the last attempt failed, or the user's command with the last snapshot. */
   readonly failure?: { readonly atMs: number; readonly why: string };
 }
 
@@ -47,6 +47,12 @@ export function parseSchedule(output: string, etcdCluster: string): ScheduleFoun
   const bootMs = Number(text('clock')) * 1000 - Number.parseFloat(text('uptime')) * 1000;
   const failedMs = Math.round(bootMs + Number(text('ExecMainExitTimestampMonotonic')) / 1000);
   const hasFailed = text('Result') !== 'success' && !(takenMs !== undefined && takenMs > failedMs);
+  // systemd forgets a failure at a reboot, and the other head node never knew of it.
+  const ofCommand = text('commandFailed') && {
+    atMs: Number(text('commandFailedAt')) * 1000,
+    why: text('commandFailed'),
+  };
+  const failure = hasFailed ? { atMs: failedMs, why: text('said') || text('Result') } : ofCommand;
   return {
     unit: `etcd-snapshot-${etcdCluster}`,
     everyHours: Number(/ 00\/(\d+):/.exec(calendar)?.[1] ?? 24),
@@ -54,7 +60,7 @@ export function parseSchedule(output: string, etcdCluster: string): ScheduleFoun
     directory,
     isActive: text('ActiveState') === 'active',
     ...(takenMs === undefined ? {} : { last: { path: `${directory}/${text('last')}`, takenMs } }),
-    ...(hasFailed ? { failure: { atMs: failedMs, why: text('said') || text('Result') } } : {}),
+    ...(failure ? { failure } : {}),
   };
 }
 

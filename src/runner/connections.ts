@@ -60,7 +60,7 @@ export class Connections {
     const host = this.#added.get(name) ?? this.inventory.hosts.get(name);
     if (host) return host;
     throw new Failure('no-hosts', `${name} is not in the inventory (${this.inventory.origin})`, {
-      hint: '`quorate inventory` lists the hosts that are',
+      hint: '`quorate inventory` lists its hosts',
     });
   }
 

@@ -64,3 +64,10 @@ test.each<[NonNullable<FakeSite['schedule']>, string | undefined]>([
   const causes = findCauses(situationOf({ ...healthySite(3), schedule }), NOW_MS);
   expect(causes.map(cause => explain(cause, {}).command)).toEqual(command === undefined ? [] : [command]);
 });
+
+test("a failure of the user's command is known even if systemd has forgotten it", () => {
+  const printed = 'calendar=*-*-* 00/6:00:00\nResult=success\ncommandFailedAt=1700000000\ncommandFailed=status 3\n';
+  expect(parseSchedule(printed, 'kube-default')).toMatchObject({
+    failure: { atMs: 1_700_000_000_000, why: 'status 3' },
+  });
+});

@@ -16,3 +16,13 @@ test('the named blocks of users are no phases', async () => {
   const playbook = '- hosts: headnode\n  tasks:\n    - name: Mine\n      block:\n        - debug: { msg: hello }\n';
   expect(phasesOf((await runOn(await memoryCluster({ voters: 3 }), playbook)).events)).toEqual([undefined]);
 });
+
+test('the change of a snapshot is its file', async () => {
+  const { events } = await runOn(
+    await memoryCluster({ voters: 1 }),
+    '- hosts: headnode\n  tasks:\n    - etcd_snapshot:\n',
+  );
+  expect(events.find(event => event.type === 'ended')?.changes).toEqual([
+    { what: expect.stringMatching(/^\/cm\/shared\/backup\/etcd\/etcd-node001-\d+ on node001$/) },
+  ]);
+});

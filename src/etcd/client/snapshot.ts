@@ -6,9 +6,13 @@ import { etcdctlArgv, lastLine } from './client.ts';
 import { parseSnapshotSums, SAVE_TIMEOUT_MS, snapshotContents } from './snapshot-check.ts';
 import { showGrowth } from './snapshot-progress.ts';
 
+/** What BCM's head nodes share with the nodes. It need not be in /etc/fstab. */
+const SHARED_STORAGE = '/cm/shared';
+
 /**
  * Takes a snapshot into the directory `$1`, as the file `$2`, by the command that follows, to which a temporary name is added. Prints its
- * sums, and in a second line its name; no second line if it is incomplete. All in one job, so that it completes even if quorate
+ * sums, in a second line its name, unless it is incomplete, and in a third a file system that should hold it and is not mounted.
+ * All in one job, so that it completes even if quorate
  * is killed, and leaves a complete snapshot or nothing. What a host left that went down under it goes with the next
  * snapshot that is taken there, or with any after a day. Where the name is taken, because two were taken in a second, it gets
  * the next of `$2-2` … `$2-9`. coreutils before 8.24 write out everything instead of one file.
@@ -35,6 +39,9 @@ export const SAVE_SNAPSHOT = [
   'while [ -e "$partial" ]; do n=$((n + 1)); [ "$n" -lt 10 ] || exit 1; to=$name-$n; mv -n -T -- "$partial" "$to"; done',
   'sync -- "$directory" || exit',
   'printf %s "$to"',
+  `for point in ${SHARED_STORAGE} $(awk '$1 !~ /^#/ && $2 ~ /^\\/./ { print $2 }' /etc/fstab 2> /dev/null); do`,
+  '  case $to in "${point%/}"/*) ! command -v mountpoint > /dev/null || mountpoint -q "$point" || printf "\\n%s" "$point" ;; esac',
+  'done',
 ].join('\n');
 
 /**
@@ -57,6 +64,8 @@ export interface SavedSnapshot {
   readonly revision: number;
   /** Of the database in it, in hex. */
   readonly sha256: string;
+  /** The mount point at which nothing is mounted, so that the file is on the host's own disk; otherwise empty. */
+  readonly unmounted: string;
 }
 
 /**
@@ -79,7 +88,7 @@ export async function saveSnapshot(
     timeoutMs: SAVE_TIMEOUT_MS,
     environment: { ...WITHOUT_PROXY, ...client.login },
   });
-  const [sums = '', path = ''] = out.stdout.split('\n');
+  const [sums = '', path = '', point = ''] = out.stdout.split('\n');
   if (out.code !== 0)
     throw new Failure('command-failed', `no snapshot could be taken on ${host.name}: ${lastLine(out.stderr)}`, {
       hint: `is ${directory} there and writable, and is there room? ssh ${host.name} df -h ${directory}`,
@@ -90,5 +99,6 @@ export async function saveSnapshot(
     'is there room on that file system? df -h; then run the playbook again',
   );
   const { revision } = await snapshotContents(client, path, argv => host.run(argv, { timeoutMs: SAVE_TIMEOUT_MS }));
-  return { path, revision, ...measured };
+  const isExportedHere = point === SHARED_STORAGE && host.group('headnode').includes(host.name);
+  return { path, revision, ...measured, unmounted: isExportedHere ? '' : point };
 }

@@ -16,5 +16,7 @@ systemctl show "$unit.service" --property=Result,ExecMainExitTimestampMonotonic
 set -f; set -- "$1" $(sed -n 's/^ExecStart=//p' "$units/$unit.service")
 printf 'directory=%s\nkeep=%s\n' "$4" "$5"
 timeout 2 ls -- "$4" 2> /dev/null | grep -E "^etcd-$1-[0-9]{14}$" | tail -n 1 | sed 's/^/last=/'
+timeout 2 stat --format=commandFailedAt=%Y -- "$4/etcd-$1.failed" 2> /dev/null &&
+  timeout 2 head -n 1 -- "$4/etcd-$1.failed" | cut -c 1-300 | sed 's/^/commandFailed=/'
 journalctl --unit="$unit" --identifier="$unit" --lines=1 --output=cat 2> /dev/null | cut -c 1-300 | sed 's/^/said=/'
 `;

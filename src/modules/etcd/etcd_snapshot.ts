@@ -61,6 +61,9 @@ const returns = Type.Object({
   host: Type.String({ description: 'The host on which the snapshot was taken.' }),
   cluster_id: Type.String(),
   membership: Type.String({ description: 'The IDs and roles of the members at that time; empty without quorum.' }),
+  unmounted: Type.String({
+    description: "The mount point at which nothing is mounted, so that the file is on the host's own disk; otherwise empty.",
+  }),
   deleted: Type.Array(Type.String(), { description: 'Older snapshots that were deleted because of `keep`.' }),
   taken_at_ms: Type.Integer({ description: 'The start time, in milliseconds since the epoch.' }),
 });
@@ -87,6 +90,10 @@ export const etcdSnapshot = act<typeof params, typeof returns>({
     },
   ],
   leaves: ({ host, path }) => [{ host, path }],
+  warning: ({ host, path, unmounted }) =>
+    unmounted
+      ? `${unmounted} is not mounted on ${host}, so the snapshot ${path} is on that node's own disk and would be lost with it; copy it elsewhere before you mount ${unmounted}`
+      : undefined,
   repeat: () => 'safe',
   risks: noRisks,
   lint: ({ without_quorum, member }) =>

@@ -79,7 +79,7 @@ export function describeDifferences(differences: readonly string[]): string {
 function notCovered({ name, verdict }: PlannedChange, differences: readonly string[]): Failure {
   const now = `“${name}” is ${verdict.kind} now: ${verdict.reason}`;
   const hint = '--yes and --allow cover the planned changes only; a resume plans the rest again';
-  if (differences.length === 0) return new Failure('not-confirmed', `other than planned, ${now}`, { hint });
+  if (differences.length === 0) return new Failure('not-confirmed', `unlike in the plan, ${now}`, { hint });
   return new Refused(`${describeDifferences(differences)}. ${now}`, hint, []);
 }
 

@@ -26,7 +26,7 @@ export class ExpectedOverlays {
       if (plannedState === undefined || plannedState === currentState) continue;
       throw new Failure(
         'guard-refused',
-        `somebody else is changing the overlay ${name}: planned was ${plannedState}, but it would become ${currentState}`,
+        `somebody else is changing the overlay ${name}: the plan was ${plannedState}, but it would now become ${currentState}`,
         { hint: 'find out who; then run the playbook again to see the new planned changes' },
       );
     }

@@ -61,7 +61,13 @@ export async function applyAct(module: ActModule, attempt: AttemptContext): Prom
     if (module.isOfAnsible) showDiff(result, attempt);
     const changed = result.changed !== false;
     const facts = addFacts(module, result, attempt);
-    return { kind: 'done', changed, changes: changed ? changes : [], result, ...(facts ? { facts } : {}) };
+    const warning = attempt.task.noLog ? undefined : module.warning?.(returnValue);
+    if (warning !== undefined) runState.emit({ type: 'warning', message: warning });
+    const files = (module.leaves?.(returnValue, where.on) ?? []).map(file => ({
+      what: `${file.path} on ${file.host}`,
+    }));
+    const made = files.length > 0 ? files : changes;
+    return { kind: 'done', changed, changes: changed ? made : [], result, ...(facts ? { facts } : {}) };
   } catch (error) {
     // Before the next change gets its turn.
     if (turn) runState.halt(faultOf(error));
