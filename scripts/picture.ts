@@ -1,6 +1,39 @@
-// Turns what a terminal shows into a picture: `tmux capture-pane -e -p | node scripts/picture.ts > docs/run.svg`.
-// Hand-written because the text comes from tmux, which has already interpreted all but colours: what is left to read is SGR.
-import { text } from 'node:stream/consumers';
+// `node scripts/picture.ts` types the main job into a terminal of 80 × 24 on the practice cluster, and draws what it showed as docs/run.svg.
+// It needs tmux, which is that terminal: it has already interpreted all but colours, so what is left to read is SGR.
+import { writeFile } from 'node:fs/promises';
+import { execa } from 'execa';
+import pRetry from 'p-retry';
+
+const JOB = 'quorate run extend-to-three -e nodes=node001..node003';
+const LAB = ['--name', 'picture'];
+
+const tmux = async (...words: string[]): Promise<string> =>
+  (await execa('tmux', ['-u', '-L', `quorate-picture-${process.pid}`, ...words])).stdout;
+
+/** Waits until the terminal shows this, and returns all that it has shown. */
+function shown(wanted: RegExp): Promise<string> {
+  const look = async () => {
+    const text = await tmux('capture-pane', '-e', '-p', '-S', '-');
+    if (wanted.test(text)) return text;
+    throw new Error(`the terminal does not show ${wanted}:\n${text}`);
+  };
+  return pRetry(look, { retries: 300, factor: 1, minTimeout: 1000 });
+}
+
+async function record(): Promise<string> {
+  await execa('bin/quorate', ['lab', 'up', ...LAB, '--nodes', '3', '--members', '1']);
+  try {
+    await tmux('new-session', '-d', '-x', '80', '-y', '24', `env -u NO_COLOR bin/quorate lab shell ${LAB.join(' ')} headnode`);
+    await shown(/\]#/);
+    await tmux('send-keys', JOB, 'Enter');
+    await shown(/Type yes or no:/);
+    await tmux('send-keys', 'yes', 'Enter');
+    return /^.*quorate run[^]*? after .*/m.exec(await shown(/done\S* after /))?.[0] ?? '';
+  } finally {
+    // The terminal ends with its shell.
+    await execa('bin/quorate', ['lab', 'down', ...LAB]);
+  }
+}
 
 interface Style {
   readonly colour: string;
@@ -48,7 +81,7 @@ function spansOf(line: string, start: Style): { svg: string; end: Style } {
   return { svg, end: style };
 }
 
-const lines = (await text(process.stdin))
+const lines = (await record())
   .replace(/\s+$/, '')
   .replace(/\x1b\[[\d;]*[A-LN-Za-ln-z]/g, '')
   .split('\n');
@@ -61,7 +94,7 @@ const rows = lines.map((line, row) => {
   style = end;
   return `<text y="${MARGIN + (row + 1) * CELL.height - 5}" xml:space="preserve">${svg}</text>`;
 });
-process.stdout.write(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" font-family="ui-monospace, SFMono-Regular, Menlo, Consolas, 'DejaVu Sans Mono', monospace" font-size="14">
+await writeFile('docs/run.svg', `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" font-family="ui-monospace, SFMono-Regular, Menlo, Consolas, 'DejaVu Sans Mono', monospace" font-size="14">
 <rect width="100%" height="100%" rx="8" fill="#1e2127"/>
 ${rows.join('\n')}
 </svg>

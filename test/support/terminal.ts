@@ -12,9 +12,9 @@ export class Terminal {
   #printed = '';
   #wake = (): void => undefined;
 
-  constructor(lab: string, host: string) {
-    // A dumb and wide terminal: nobody moves the cursor about, or scrolls a line sideways.
-    const shell = 'stty columns 300; exec bash --login';
+  /** By default the terminal is dumb and wide: nobody moves the cursor about, or scrolls a line sideways. */
+  constructor(lab: string, host: string, size = 'columns 300') {
+    const shell = `stty ${size}; exec bash --login`;
     const command = ['env', 'TERM=dumb', 'script', '--quiet', '--flush', '--command', shell, '/dev/null'];
     this.#child = spawn(join(projectRoot, 'bin/quorate'), ['lab', 'exec', '--name', lab, host, '--', ...command], {
       cwd: projectRoot,

@@ -55,6 +55,24 @@ export const cases: readonly ModuleCase[] = [
       },
     },
   },
+  ...[
+    { where: 'on a node', headnode: [], unmounted: '/cm/shared' },
+    { where: 'on the head node that exports it', headnode: ['node001'], unmounted: '' },
+  ].map(({ where, headnode, unmounted }) => ({
+    name: `shared storage is no mount ${where}`,
+    params: {},
+    nowMs,
+    groups: { etcd: ['node001'], headnode },
+    hosts: {
+      node001: {
+        answers: {
+          ...answersOn('node001', { members: [NODE1] }),
+          ...taking('node001', { [steps('node001').save]: `20512 ${SHA} ${SHA}\n${pathOf('node001')}\n/cm/shared` }),
+        },
+      },
+    },
+    expect: { runs: on('node001', ['save', 'status']), result: { path: pathOf('node001'), unmounted } },
+  })),
   {
     name: 'proves what guards rely on',
     params: { member: 'node001' },

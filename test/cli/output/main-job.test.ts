@@ -1,0 +1,57 @@
+// The main job on the in-memory cluster, as a terminal of 80 × 24 and a log show it.
+import { beforeAll, expect, test } from 'vitest';
+import { plainView } from '../../../src/cli/output/plain.ts';
+import { planView } from '../../../src/cli/output/plan.ts';
+import { renderPlan } from '../../../src/cli/output/plan-text.ts';
+import { terminalView } from '../../../src/cli/output/terminal/terminal.ts';
+import type { StampedEvent } from '../../../src/core/event.ts';
+import { HandClock } from '../../support/hand-clock.ts';
+import { memoryCluster } from '../../support/memory-cluster/cluster.ts';
+import { runOn } from '../../support/memory-cluster/runs.ts';
+import { FakeTerminal } from '../../support/screen.ts';
+
+const brief = { playbook: 'extend-to-three', givenInputs: ['nodes'] };
+
+async function mainJob(check: boolean): Promise<readonly StampedEvent[]> {
+  const inputs = { nodes: ['node001', 'node002', 'node003'] };
+  return (await runOn(await memoryCluster({ voters: 1 }), brief.playbook, inputs, { check })).events;
+}
+
+let events: readonly StampedEvent[];
+beforeAll(async () => {
+  events = await mainJob(false);
+});
+
+async function linesOf(shown: readonly StampedEvent[]): Promise<string[]> {
+  const terminal = new FakeTerminal(80);
+  const view = terminalView(terminal, { colour: false, clock: new HandClock(0), brief });
+  for (const event of shown) view.event(event);
+  await view.close();
+  return terminal.text.trimEnd().split('\n');
+}
+
+test('everything up to the prompt fits, with the command that was typed and the two lines of the question', async () => {
+  const confirmed = events.findIndex(({ type }) => type === 'confirmed');
+  expect((await linesOf(events.slice(0, confirmed))).length).toBeLessThanOrEqual(24 - 3);
+});
+
+test("the phases and the summary fit, with the shell's prompt, and no line is too long", async () => {
+  const lines = await linesOf(events);
+  expect(lines.slice(-23).join('\n')).toMatch(/Check the cluster.*Add node002.*Add node003.*Verify.*done after/s);
+  expect(lines.filter(line => [...line].length > 80)).toEqual([]);
+});
+
+test('its log leaves the demo 20 of its 80 lines, and has no conditions or places', () => {
+  let log = '';
+  const view = plainView(text => (log += text), { brief });
+  for (const event of events) view.event(event);
+  expect(log.split('\n').length, log).toBeLessThan(60);
+  expect(log).not.toMatch(/when:|\.yml/);
+});
+
+test('plan counts the steps that the run asks to confirm', async () => {
+  const view = planView();
+  for (const event of await mainJob(true)) view.event(event);
+  const asked = events.find(event => event.type === 'confirmed')?.to.length;
+  expect(renderPlan(view.report(), { brief })).toContain(`run asks to confirm ${asked} steps`);
+});

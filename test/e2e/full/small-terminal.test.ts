@@ -1,0 +1,46 @@
+// What a new user sees first: the main job in a pseudo-terminal of 80 × 24, and the demo without a terminal.
+import { execa } from 'execa';
+import { expect, test } from 'vitest';
+import { describeOnLab, projectRoot, quorate, withLab } from '../../support/lab.ts';
+import { FakeTerminal } from '../../support/screen.ts';
+import { Terminal } from '../../support/terminal.ts';
+
+/** The lines that are on the screen after this was printed. None may be so long that the terminal breaks it. */
+function screenAfter(printed: string): string {
+  const terminal = new FakeTerminal();
+  terminal.write(printed);
+  const lines = terminal.text.split('\n');
+  expect(lines.filter(line => [...line].length > 80)).toEqual([]);
+  return lines.slice(-24).join('\n');
+}
+
+describeOnLab('the main job in a terminal of 80 × 24', () => {
+  const lab = withLab('e2e-small', '--nodes', '3', '--members', '1');
+
+  test('fits at the prompt and at the end', async () => {
+    const person = new Terminal(lab.name, 'headnode', 'columns 80 rows 24');
+    try {
+      await person.type('export NO_COLOR=1');
+      person.answer('quorate run extend-to-three -e nodes=node001..node003');
+      const asking = await person.waitFor(text => text.includes('Type yes or no:'), 'the prompt', 120_000);
+      expect(screenAfter(asking)).toMatch(/^extend-to-three [^]*^members [^]*^Planned changes$[^]*^1\. [^]*these 8 steps/m);
+      person.answer('yes');
+      const ending = await person.waitFor(text => /after .*\n[^]*\]# $/.test(text), 'the end', 400_000);
+      expect(screenAfter(asking + ending)).toMatch(/Check the cluster[^]*Add node002[^]*Add node003[^]*Verify[^]*^done after/m);
+    } finally {
+      person.close();
+    }
+  });
+});
+
+describeOnLab('the demo', () => {
+  test('prints fewer than 80 lines without a terminal', async () => {
+    try {
+      const { all } = await execa('npm', ['start'], { cwd: projectRoot, all: true, stdin: 'ignore' });
+      expect(all).toContain('3 voters, 0 learners');
+      expect(all.split('\n').length, all).toBeLessThan(80);
+    } finally {
+      await quorate(['demo', '--down']);
+    }
+  });
+});
