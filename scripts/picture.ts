@@ -23,12 +23,20 @@ function shown(wanted: RegExp): Promise<string> {
 async function record(): Promise<string> {
   await execa('bin/quorate', ['lab', 'up', ...LAB, '--nodes', '3', '--members', '1']);
   try {
-    await tmux('new-session', '-d', '-x', '80', '-y', '24', `env -u NO_COLOR bin/quorate lab shell ${LAB.join(' ')} headnode`);
+    await tmux(
+      'new-session',
+      '-d',
+      '-x',
+      '80',
+      '-y',
+      '24',
+      `env -u NO_COLOR bin/quorate lab shell ${LAB.join(' ')} headnode`,
+    );
     await shown(/\]#/);
     await tmux('send-keys', JOB, 'Enter');
     await shown(/Type yes or no:/);
     await tmux('send-keys', 'yes', 'Enter');
-    return /^.*quorate run[^]*? after .*/m.exec(await shown(/done\S* after /))?.[0] ?? '';
+    return /^.*quorate run[\s\S]*? after .*/m.exec(await shown(/done\S* after /))?.[0] ?? '';
   } finally {
     // The terminal ends with its shell.
     await execa('bin/quorate', ['lab', 'down', ...LAB]);
@@ -94,8 +102,11 @@ const rows = lines.map((line, row) => {
   style = end;
   return `<text y="${MARGIN + (row + 1) * CELL.height - 5}" xml:space="preserve">${svg}</text>`;
 });
-await writeFile('docs/run.svg', `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" font-family="ui-monospace, SFMono-Regular, Menlo, Consolas, 'DejaVu Sans Mono', monospace" font-size="14">
+await writeFile(
+  'docs/run.svg',
+  `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" font-family="ui-monospace, SFMono-Regular, Menlo, Consolas, 'DejaVu Sans Mono', monospace" font-size="14">
 <rect width="100%" height="100%" rx="8" fill="#1e2127"/>
 ${rows.join('\n')}
 </svg>
-`);
+`,
+);

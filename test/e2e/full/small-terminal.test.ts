@@ -23,10 +23,14 @@ describeOnLab('the main job in a terminal of 80 × 24', () => {
       await person.type('export NO_COLOR=1');
       person.answer('quorate run extend-to-three -e nodes=node001..node003');
       const asking = await person.waitFor(text => text.includes('Type yes or no:'), 'the prompt', 120_000);
-      expect(screenAfter(asking)).toMatch(/^extend-to-three [^]*^members [^]*^Planned changes$[^]*^1\. [^]*these 8 steps/m);
+      expect(screenAfter(asking)).toMatch(
+        /^extend-to-three [\s\S]*^members [\s\S]*^Planned changes$[\s\S]*^1\. [\s\S]*these 8 steps/m,
+      );
       person.answer('yes');
-      const ending = await person.waitFor(text => /after .*\n[^]*\]# $/.test(text), 'the end', 400_000);
-      expect(screenAfter(asking + ending)).toMatch(/Check the cluster[^]*Add node002[^]*Add node003[^]*Verify[^]*^done after/m);
+      const ending = await person.waitFor(text => /after .*\n[\s\S]*\]# $/.test(text), 'the end', 400_000);
+      expect(screenAfter(asking + ending)).toMatch(
+        /Check the cluster[\s\S]*Add node002[\s\S]*Add node003[\s\S]*Verify[\s\S]*^done after/m,
+      );
     } finally {
       person.close();
     }
