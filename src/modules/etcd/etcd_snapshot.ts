@@ -62,7 +62,8 @@ const returns = Type.Object({
   cluster_id: Type.String(),
   membership: Type.String({ description: 'The IDs and roles of the members at that time; empty without quorum.' }),
   unmounted: Type.String({
-    description: "The mount point at which nothing is mounted, so that the file is on the host's own disk; otherwise empty.",
+    description:
+      "The mount point at which nothing is mounted, so that the file is on the host's own disk; otherwise empty.",
   }),
   deleted: Type.Array(Type.String(), { description: 'Older snapshots that were deleted because of `keep`.' }),
   taken_at_ms: Type.Integer({ description: 'The start time, in milliseconds since the epoch.' }),
