@@ -173,6 +173,8 @@ function setFacts(
   args: ModuleArgs,
   { tags, inherited }: { readonly tags: readonly string[]; readonly inherited: Inherited },
 ): void {
+  // Such modules of Ansible define variables like `services` or `getent_passwd`, whose names only the run shows.
+  if (module.setsFacts === 'as-named' && /(?:_facts|\bgetent)$/.test(module.name)) analysis.lacksNames = true;
   if (module.kind !== 'control') return;
   // New hosts and groups can have any variables.
   if (module.addsHosts) analysis.lacksNames = true;
