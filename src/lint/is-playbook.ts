@@ -144,3 +144,11 @@ export function isInventory(node: Node): boolean {
     ({ value }) => value.kind === 'map' && !!(entry(value, 'hosts') ?? entry(value, 'children')),
   );
 }
+
+/** True for the list of what `ansible-galaxy` installs. A playbook or a file of tasks can have the same name. */
+export function isGalaxyRequirements(path: string, node: Node): boolean {
+  if (!/(?:^|\/)requirements\.ya?ml$/.test(path) || node.kind === 'scalar') return false;
+  if (node.kind === 'map') return keysOf(node).every(key => ['roles', 'collections'].includes(key));
+  const isOfRole = (key: string): boolean => ['name', 'src', 'scm', 'version'].includes(key);
+  return node.items.every(item => (item.kind === 'map' ? keysOf(item).every(isOfRole) : item.kind === 'scalar'));
+}

@@ -16,7 +16,7 @@ import { Findings, leftOutside } from '../language/syntax/findings.ts';
 import { parseTemplate } from '../language/syntax/parse-values.ts';
 import { withoutKnownPlugins } from '../language/syntax/project-plugins.ts';
 import { checkRules } from './check-rules.ts';
-import { type FoundFile, isInventory } from './is-playbook.ts';
+import { type FoundFile, isGalaxyRequirements, isInventory } from './is-playbook.ts';
 import { planText } from './plan-text.ts';
 
 export interface LintOptions extends ReadOptions {
@@ -148,6 +148,7 @@ export class Linter {
     if (options.isOutside?.(path)) return [leftOutside(path)];
     const { node, source, diagnostics = [] } = options.files.get(path) ?? {};
     if (source && options.passOver?.({ path, text: source.text, node })) return undefined;
+    if (node && isGalaxyRequirements(path, node)) return diagnostics;
     const part = node && rolePartAt(path, node);
     if (!part && source && isVarsFile(path)) return [...diagnostics, ...varsFindings(source, options)];
     if (source && isEmptyRolePart(path, node, diagnostics)) return [];

@@ -31,3 +31,31 @@ test('checks a changed file again, and only the playbooks that enter it', async 
   await linter.update('shared.yml');
   expect(linter.findings).toMatchObject([{ code: 'unknown-module' }]);
 });
+
+async function findingsOf(path: string, text: string) {
+  const { modules, validators } = standIns;
+  const linter = new Linter({ modules, validators, readFile: name => (name === path ? text : undefined) });
+  await linter.check([path]);
+  return linter.findings;
+}
+
+test.each([
+  ['requirements.yml', 'roles:\n  - name: acme.web\ncollections: [acme.site]\n'],
+  ['roles/requirements.yml', '- src: acme.web\n  version: v1\n- acme.db\n'],
+  ['web/handlers/main.yml', '- name: Both\n  block:\n    - { name: Restart, run: uptime }\n'],
+])('finds nothing in a valid %s that is linted alone', async (path, text) => {
+  expect(await findingsOf(path, text)).toEqual([]);
+});
+
+test('checks tasks in a file that is named like the requirements of Galaxy', async () => {
+  const findings = await findingsOf('tasks/requirements.yml', '- { name: Install, nomodule: 1 }\n');
+  expect(findings).toMatchObject([{ code: 'unknown-module' }]);
+});
+
+test.each([
+  ['outcmoe', 'error'],
+  ['elsewhere', 'warning'],
+])('without an inventory, only a near miss of a register is an error: %s', async (name, severity) => {
+  const findings = await findingsOf('a.yml', play('{ run: uptime, register: outcome }', `run: "{{ ${name} }}"`));
+  expect(findings.filter(({ code }) => code === 'undefined-name')).toMatchObject([{ severity }]);
+});

@@ -11,7 +11,7 @@ import { analyzeHandlers } from './analyze-handlers.ts';
 import { type ReadOptions, startAnalysis } from './analyze-playbook.ts';
 import { analyzeSteps } from './analyze-steps.ts';
 import { outermostContext } from './context.ts';
-import { Handlers } from './handlers.ts';
+import { Handlers, withImportedHandlers } from './handlers.ts';
 import { collectRegisters, IncludeWalker, type Visitor } from './include-walker.ts';
 import { type Awaitable, whenReady } from './modules/awaitable.ts';
 import { Names, noResults } from './names/names.ts';
@@ -80,7 +80,7 @@ export function analyzeStandaloneFile(
     if (isOfSteps) {
       const tree: readonly StepSyntax[] = treeOf(steps) ?? [];
       if (kind === 'tasks') analyzeSteps(context, tree, 't');
-      else analyzeHandlers(context, tree, 'h');
+      else analyzeHandlers(context, withImportedHandlers(files, tree, path), 'h');
       order.finish(undefined);
     } else if (kind === 'vars')
       for (const template of treeOf(varsIn(files, path))?.values() ?? []) names.check(template);
