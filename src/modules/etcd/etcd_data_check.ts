@@ -8,7 +8,7 @@ import { type Client, describeFailure, openClient } from '../../etcd/client/clie
 import { readLock } from '../../etcd/client/lock/key.ts';
 import { readStatus } from '../../etcd/client/reads.ts';
 import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
-import { databaseStatus } from '../../etcd/client/snapshot-check.ts';
+import { databaseStatus } from '../../etcd/client/snapshot/check.ts';
 import type { MemberStatus } from '../../etcd/model/cluster.ts';
 import { COPY_STATUS, readCommand } from '../../host/read-command.ts';
 import { PATH } from '../paths.ts';

@@ -14,7 +14,7 @@ import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { readStatus } from '../../etcd/client/reads.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
-import { saveSnapshot } from '../../etcd/client/snapshot.ts';
+import { saveSnapshot } from '../../etcd/client/snapshot/save.ts';
 import type { Cluster, ObservedMember } from '../../etcd/model/cluster.ts';
 import { displayName, fingerprint, votersOf } from '../../etcd/model/cluster.ts';
 import { PATH } from '../paths.ts';

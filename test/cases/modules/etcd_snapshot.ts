@@ -1,4 +1,4 @@
-import { COPY_DATABASE, SAVE_SNAPSHOT } from '../../../src/etcd/client/snapshot.ts';
+import { COPY_DATABASE, SAVE_SNAPSHOT } from '../../../src/etcd/client/snapshot/save.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import type { FakeCluster } from '../../support/etcd-answers.ts';
 import { answersOn, CLUSTER_ID, environment, etcdctl, NODE1, NODE2 } from '../../support/etcd-answers.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { showGrowth } from '../../../src/etcd/client/snapshot-progress.ts';
+import { showGrowth } from '../../../src/etcd/client/snapshot/progress.ts';
 import { scriptedHost } from '../../../src/sdk/testing/scripted-host.ts';
 
 const LIST = 'ls -A -1 -s --block-size=1 -- /backup';

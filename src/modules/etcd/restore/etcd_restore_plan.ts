@@ -5,7 +5,7 @@ import { accessOf } from '../../../etcd/client/access.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { readSettings } from '../../../etcd/client/read-settings.ts';
 import { initialIds, initialMember } from '../../../etcd/client/restored-ids.ts';
-import { checkSameSnapshot } from '../../../etcd/client/snapshot-check.ts';
+import { checkSameSnapshot } from '../../../etcd/client/snapshot/check.ts';
 import { separateWalDir } from '../../../etcd/model/settings.ts';
 import { requireKubeadmManage } from '../../../platforms/bcm/kubeadm-manage.ts';
 import { plainPath } from '../../paths.ts';

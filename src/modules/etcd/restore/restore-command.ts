@@ -4,7 +4,7 @@ import type { ClusterAccess } from '../../../core/guard.ts';
 import type { Probe } from '../../../core/host.ts';
 import { openClient } from '../../../etcd/client/client.ts';
 import { readEtcdctlVersion } from '../../../etcd/client/reads.ts';
-import { etcdutlBeside } from '../../../etcd/client/snapshot-check.ts';
+import { etcdutlBeside } from '../../../etcd/client/snapshot/check.ts';
 import { compareVersions } from '../../../etcd/model/version.ts';
 import { readCommand } from '../../../host/read-command.ts';
 

@@ -1,6 +1,6 @@
 // The shell scripts that quorate sends. The model has no shell: it knows each script, and does what that is meant to do.
 
-import { COPY_DATABASE, SAVE_SNAPSHOT } from '../../../../src/etcd/client/snapshot.ts';
+import { COPY_DATABASE, SAVE_SNAPSHOT } from '../../../../src/etcd/client/snapshot/save.ts';
 import {
   CLUSTER_LOOK,
   COPY_STATUS,

@@ -1,5 +1,5 @@
-import type { Host } from '../../core/host.ts';
-import { readCommand } from '../../host/read-command.ts';
+import type { Host } from '../../../core/host.ts';
+import { readCommand } from '../../../host/read-command.ts';
 
 const LOOK_EVERY_MS = 1_000;
 

@@ -1,9 +1,9 @@
 // Without BCM there may be no shared storage, so a snapshot lies on the host that took it.
 import { posix } from 'node:path';
-import { Failure } from '../../core/failure.ts';
-import type { Host, Probe } from '../../core/host.ts';
-import { readCommand } from '../../host/read-command.ts';
-import { describeFailure, lastLine, otherHost } from './client.ts';
+import { Failure } from '../../../core/failure.ts';
+import type { Host, Probe } from '../../../core/host.ts';
+import { readCommand } from '../../../host/read-command.ts';
+import { describeFailure, lastLine, otherHost } from '../client.ts';
 
 /** The hosts that may have the snapshots of the cluster: this one first, then the members' hosts, then this machine. */
 export function snapshotHosts(probe: Probe): readonly string[] {

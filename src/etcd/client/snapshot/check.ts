@@ -1,10 +1,10 @@
 // What makes a file a whole snapshot, for the one that was just taken and for the one that is to be restored.
-import { Failure } from '../../core/failure.ts';
-import type { Out, Probe } from '../../core/host.ts';
-import { readCommand, SNAPSHOT_SUMS } from '../../host/read-command.ts';
-import type { Client } from './client.ts';
-import { mapIn, numberIn, parseEtcdJson } from './json.ts';
-import { snapshotHolder } from './snapshot-copy.ts';
+import { Failure } from '../../../core/failure.ts';
+import type { Out, Probe } from '../../../core/host.ts';
+import { readCommand, SNAPSHOT_SUMS } from '../../../host/read-command.ts';
+import type { Client } from '../client.ts';
+import { mapIn, numberIn, parseEtcdJson } from '../json.ts';
+import { snapshotHolder } from './copy.ts';
 
 /** A big database over a slow network; etcdctl itself sets no limit. */
 export const SAVE_TIMEOUT_MS = 30 * 60 * 1000;

@@ -1,10 +1,10 @@
-import { Failure } from '../../core/failure.ts';
-import type { Host } from '../../core/host.ts';
-import { SNAPSHOT_SUMS, WITHOUT_PROXY } from '../../host/read-command.ts';
-import type { Client } from './client.ts';
-import { etcdctlArgv, lastLine } from './client.ts';
-import { parseSnapshotSums, SAVE_TIMEOUT_MS, snapshotContents } from './snapshot-check.ts';
-import { showGrowth } from './snapshot-progress.ts';
+import { Failure } from '../../../core/failure.ts';
+import type { Host } from '../../../core/host.ts';
+import { SNAPSHOT_SUMS, WITHOUT_PROXY } from '../../../host/read-command.ts';
+import type { Client } from '../client.ts';
+import { etcdctlArgv, lastLine } from '../client.ts';
+import { parseSnapshotSums, SAVE_TIMEOUT_MS, snapshotContents } from './check.ts';
+import { showGrowth } from './progress.ts';
 
 /** What BCM's head nodes share with the nodes. It need not be in /etc/fstab. */
 const SHARED_STORAGE = '/cm/shared';
