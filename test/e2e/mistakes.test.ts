@@ -110,7 +110,7 @@ describeOnLab('mistakes', () => {
     'Ctrl-C in the middle: it stops between two steps, says where, and goes on when it is run again',
     async () => {
       const interrupt = `${RUN.join(' ')} --yes >/root/out 2>&1 & run=$!
-      until grep -q 'changed .*6.2 Add' /root/out; do kill -0 $run || break; sleep 0.2; done
+      until grep -q 'changed .*Add node002 as a learner' /root/out; do kill -0 $run || break; sleep 0.2; done
       kill -INT $run; wait $run; code=$?; cat /root/out; exit $code`;
       const interrupted = await lab.exec('headnode', ['bash', '-c', interrupt]);
       const said = saidPlainly(interrupted);
