@@ -52,6 +52,11 @@
     - include_tasks: steps/restore-cluster.yml
       when: restore.restores
 
+    # Only BCM keeps etcd from starting on the nodes that were off during the restore.
+    - include_tasks: platforms/{{ site.platform }}/stop-cluster.yml
+      vars: { old_nodes: "{{ restore.record.fenced | difference(plan.silent) }}" }
+      when: site.platform != 'bcm' and not restore.restores
+
     # Check mode still sees the old cluster, so it cannot verify the new one.
     - include_tasks: steps/finish-restore.yml
       when: not (restore.restores and check_mode)

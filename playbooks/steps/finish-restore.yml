@@ -1,10 +1,6 @@
 # What is left of restore-cluster once the new cluster runs.
 - name: Verify
   block:
-    # Only BCM keeps etcd from starting on the nodes that were off during the restore.
-    - include_tasks: platforms/{{ site.platform }}/stop-cluster.yml
-      vars: { old_nodes: "{{ restore.record.fenced | difference(plan.silent) }}" }
-      when: site.platform != 'bcm' and not restore.restores
     - import_tasks: read-site.yml
     - name: Wait until all voters are healthy and hold the same data
       etcd_health: { via: "{{ nodes }}", learners: 0, equal_hashes: true, stable_for: "{{ stable_for }}", timeout: "{{ start_timeout }}" }

@@ -239,7 +239,7 @@ describe('what was seen', () => {
     expect(outcome).toBe('refused');
     expect(eventsOf(events, 'changing')).toEqual([]);
     expect(eventsOf(events, 'run-ended')[0]?.error?.message).toContain(
-      'it would become nodes node001,node002,node009; categories none',
+      'it would now become nodes node001,node002,node009; categories none',
     );
   });
 });

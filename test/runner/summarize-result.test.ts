@@ -90,19 +90,19 @@ describe('what to type next', () => {
     expect(eventsOf(outside.events, 'run-ended')[0]?.next).toEqual(next);
   });
 
-  test.each<[string, readonly (readonly string[])[], string]>([
+  test.each<[string, readonly (readonly string[])[], readonly string[]]>([
     [
       'as it is accepted, where the playbook foresees all that is refused',
       [['lost-quorum', 'x'], ['lost-quorum']],
-      ' --allow lost-quorum',
+      ['quorate run site.yml --allow lost-quorum'],
     ],
-    ['the same, where it does not foresee all of it', [['lost-quorum'], []], ''],
+    ['never the same command, where it does not foresee all of it', [['lost-quorum'], []], []],
   ])('after a refusal: %s', async (_, allowed, more) => {
     const steps = allowed.map(allow =>
       task(brings({ value: 'a' }, 'b', { guarded: true, risks: () => [promote] }), { allow }),
     );
     const { events } = await runSteps(steps, { guard: guardOf('refused') });
-    expect(eventsOf(events, 'run-ended')[0]?.next).toEqual(['quorate status', `quorate run site.yml${more}`]);
+    expect(eventsOf(events, 'run-ended')[0]?.next).toEqual(['quorate status', ...more]);
   });
 
   test.each<[string, readonly Step[], readonly string[]]>([
