@@ -1,11 +1,10 @@
-// A site that differs from the article's in nearly every way that the practice cluster knows. e2e/full/sites has ten others.
+// A site that differs from the article's in every way that the practice cluster knows. e2e/full/sites has ten others.
 import { expect, test } from 'vitest';
 import { traits } from '../../src/lab/site/traits.ts';
 import { describeOnLab, withLab } from '../support/lab.ts';
 import { cmsh, runPlaybook, runTasks } from '../support/runs.ts';
 
-/** With names of their own and in a second network, members are placed on their nodes only by playbooks that read the site. */
-const SITE = Object.keys(traits).filter(trait => trait !== 'second-network');
+const SITE = Object.keys(traits);
 const CERTIFICATES = '/cm/local/apps/etcd/var/etc';
 const MANIFEST = '/etc/kubernetes/manifests/kube-apiserver.yaml';
 

@@ -96,3 +96,16 @@ export async function learnAddresses(client: Probe, hosts: readonly Probe[]): Pr
   };
   await Promise.all(hosts.map(resolve));
 }
+
+/** Asks hosts for their addresses, where etcd uses another network than the inventory. Waits at most `limitMs` for those that are off. */
+export async function askAddresses(probe: Probe, hosts: readonly string[], limitMs: number): Promise<void> {
+  const ask = async (name: string): Promise<void> => {
+    const host = name === probe.name ? probe : probe.peer(name);
+    const { stdout } = await host.read(readCommand(['hostname', '-I'], { timeoutMs: 10_000 }));
+    for (const address of stdout.split(/\s+/)) noteAddress(host, address);
+  };
+  const enough = new AbortController();
+  const limit = probe.clock.sleep(limitMs, enough.signal).catch(() => undefined);
+  await Promise.race([Promise.allSettled(hosts.map(ask)), limit]);
+  enough.abort();
+}

@@ -11,7 +11,7 @@ import { applyAssumedChanges } from './assumed.ts';
 import type { Client } from './client.ts';
 import { etcdctlHosts, otherHost, rememberMembers } from './client.ts';
 import { nodeOf } from './find-member.ts';
-import { learnAddresses } from './host-access.ts';
+import { askAddresses, learnAddresses } from './host-access.ts';
 import { lookAgain } from './look-again.ts';
 import { type Answer, listMembers, readAlarms, readHealth, readStatus } from './reads.ts';
 
@@ -154,7 +154,7 @@ export async function readThrough(
     linearizable ? readAlarms(client) : { value: [] },
     others,
   ]);
-  if (access.group !== undefined) await locateMembers(client, access, members);
+  if (access.endpoints === undefined) await locateMembers(client, access, members);
   rememberMembers(probe, access, members);
   probe.clusterCache.clusterIds.set(JSON.stringify(access), clusterId);
   const leaderId = agreedLeader(observed, members);
@@ -175,8 +175,9 @@ const LOCATE_MS = 3000;
 async function locateMembers({ probe }: Client, access: ClusterAccess, members: readonly Member[]): Promise<void> {
   const isLocated = () => members.every(member => nodeOf(probe, member) !== undefined);
   if (isLocated()) return;
-  await probe.memo(`addresses of ${access.group}`, async () => {
+  await probe.memo(`addresses of ${access.group ?? access.module}`, async () => {
     const hosts = etcdctlHosts(probe, access);
+    if (access.group === undefined) return await askAddresses(probe, hosts, LOCATE_MS);
     await learnAddresses(
       probe,
       hosts.map(host => otherHost(probe, host)),
