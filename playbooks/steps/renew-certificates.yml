@@ -4,9 +4,10 @@
   vars:
     replaced: "{{ found.results | rejectattr('good') | selectattr('item', 'in', nodes) | list }}"
   block:
+    # A leader whose certificate clients reject cannot be asked to.
     - name: Move leadership away from {{ nodes | first }}
       etcd_move_leader: { away_from: "{{ nodes | first }}" }
-      when: replaced != [] and plan.has_quorum and plan.quorum_status.healthy > 1
+      when: replaced != [] and plan.has_quorum and plan.quorum_status.healthy > 1 and nodes[0] in plan.healthy_voter_nodes
     - include_tasks: platforms/{{ plan.platform }}/replace-certificates.yml
       when: replaced != []
     - name: Start etcd on {{ item }}

@@ -61,7 +61,8 @@ describeOnLab('a site with many traits', () => {
     expect(await runTasks(lab, [restart])).toMatchObject({ exitCode: 0, said: '' });
   });
 
-  test('both certificates of a member are renewed', async () => {
+  test('both certificates of a member are renewed, although it leads and cannot be asked to hand over', async () => {
+    expect(await runPlaybook(lab, ['move-leader', '-e', 'to=node003'])).toMatchObject({ exitCode: 0 });
     const request = 'openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=wrong';
     const spoil = `cd ${CERTIFICATES}; for name in member server; do ${request} -keyout $name.key -out $name.pem; done`;
     await lab.must('node003', ['sh', '-c', spoil]);

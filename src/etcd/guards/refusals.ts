@@ -96,7 +96,8 @@ async function lagRefusals({ cluster, step, assessment }: AssessedChange, client
 /** Stopping the leader costs an election, which matters only if the voters that remain have a quorum. */
 function leaderRefusals({ cluster, step, assessment }: AssessedChange): readonly Refusal[] {
   const leader = cluster.members.find(m => m.id === cluster.leaderId);
-  if (!leader || !('ids' in step) || !step.ids.includes(leader.id)) return [];
+  // One that does not answer cannot be asked to hand over.
+  if (leader?.health !== 'healthy' || !('ids' in step) || !step.ids.includes(leader.id)) return [];
   const hasSuccessor = votersOf(cluster.members).some(m => m.health === 'healthy' && !step.ids.includes(m.id));
   const isMoot = assessment.kind === 'refused' && assessment.after.spareVoters < 0;
   if (!hasSuccessor || isMoot) return [];
