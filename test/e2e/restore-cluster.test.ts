@@ -135,7 +135,7 @@ describeOnLab('restore-cluster', () => {
 
     const again = await run(...words, '-e', 'despite_quorum=true', '--allow', 'quorum-lost,newer-data');
     // The table of planned changes has the restore, and etcd 3.4.23 cannot bump the revision.
-    expect(said(succeeded(again))).toMatch(/^ +2\. +4\. Restore the snapshot; etcd 3\.4\.23 cannot bump/m);
+    expect(said(succeeded(again))).toMatch(/^ +2\. +Restore the snapshot; etcd 3\.4\.23 cannot bump/m);
     expect(said(again)).toContain('ssh headnode systemctl try-restart kube-controller-manager kube-scheduler');
     expect(await lab.etcdctl('node002', 'get --print-value-only in-the-snapshot')).toBe('yes');
     expect(await clusterId()).not.toBe(restoredId);

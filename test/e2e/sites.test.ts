@@ -58,7 +58,10 @@ describeOnLab('a site with many traits', () => {
 
   test('a restart is recognised without an invocation ID', async () => {
     const restart = '{ systemd_service: { name: etcd, state: restarted }, delegate_to: node002 }';
-    expect(await runTasks(lab, [restart])).toMatchObject({ exitCode: 0, said: '' });
+    expect(await runTasks(lab, ['{ etcd_move_leader: { away_from: node002 } }', restart])).toMatchObject({
+      exitCode: 0,
+      said: '',
+    });
   });
 
   test('both certificates of a member are renewed, although it leads and cannot be asked to hand over', async () => {
