@@ -81,7 +81,7 @@ describeOnLab('a site with many traits', () => {
     const manifests = () => Promise.all(['headnode', 'node001'].map(host => lab.must(host, ['cat', MANIFEST])));
     const original = await manifests();
     for (const host of ['headnode', 'node001'])
-      await lab.must(host, ['sed', '--in-place', 's|,https://10.141.0.3:5001||', MANIFEST]);
+      await lab.must(host, ['sed', '--in-place', 's|,https://10.142.0.3:5001||', MANIFEST]);
     const [, outdated] = await manifests();
 
     const stopped = await runPlaybook(lab, ['update-api-servers']);
