@@ -13,7 +13,13 @@ async function checked(texts: Readonly<Record<string, string>>) {
   const plans = new Map<string, string>();
   const readFile = (path: string) => texts[path];
   const planned = (path: string, plan: string) => void plans.set(path, plan);
-  const findings = await lint(Object.keys(texts), { readFile, modules: real, validators, planned, shipped: 'playbooks' });
+  const findings = await lint(Object.keys(texts), {
+    readFile,
+    modules: real,
+    validators,
+    planned,
+    shipped: 'playbooks',
+  });
   return { plans, findings };
 }
 
