@@ -46,7 +46,8 @@ describeOnLab('flags in the unit, with certificates for peers and for clients', 
     const before = await lab.must('node002', ['sh', '-c', SERIALS]);
     for (const role of ['member', 'peer']) {
       const path = `/etc/ssl/etcd/ssl/${role}-node002.pem`;
-      const sign = 'cd /etc/ssl/etcd/ssl; openssl x509 -CA ca.pem -CAkey ca-key.pem -days -1';
+      const sign =
+        'cd /etc/ssl/etcd/ssl; openssl x509 -noout -pubkey > /root/public; openssl x509 -new -force_pubkey /root/public -subj /CN=expired -CA ca.pem -CAkey ca-key.pem -days -1';
       await lab.must(
         'node002',
         ['tee', path],
