@@ -72,8 +72,11 @@ export async function readStatus(client: Client, endpoints: readonly string[]): 
     const out = await readEtcdctl(client, ['endpoint', 'status'], { endpoints: open, timeoutS: 3 });
     // Where only some of its URLs answer, the status is 1 and what answered is there all the same.
     const [first] = listIn(parseEtcdJson(out.stdout));
-    if (first === undefined) return { why: lastLine(out.stderr) };
-    return { value: statusIn(mapIn(first).Status) };
+    if (first !== undefined) return { value: statusIn(mapIn(first).Status) };
+    // A learner takes no login, and before 3.6 tells its status without one.
+    const { login, ...anonymous } = client;
+    const withoutLogin = login?.ETCDCTL_USER === undefined ? undefined : await readStatus(anonymous, open);
+    return withoutLogin && 'value' in withoutLogin ? withoutLogin : { why: lastLine(out.stderr) };
   });
 }
 
