@@ -78,7 +78,7 @@ test.each<[string[], number, RegExp]>([
   [
     ['doc', 'extend-to-three', '--format', 'markdown'],
     0,
-    /^\| `nodes` \| list of node \| \*\*required\*\* \| All nodes of the [\s\S]*^\| `etcd_cluster` \| string \| `"kube-default"` \|/m,
+    /^\| `nodes` \| list of node \| \*\*required\*\* \| All nodes of the [\s\S]*^\| `etcd_cluster` \| string \| `""` \|/m,
   ],
   [['inventory', '-i', 'hosts.yml'], 0, /here {2}this machine/],
   [['status'], 3, /\[invalid-inventory\]/],

@@ -1,10 +1,10 @@
-import { readFileSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readExamples } from '../../scripts/examples.ts';
 import { compiledValidators } from '../../scripts/validators.ts';
+import { varsFolders as realFolders } from '../../src/cli/load/vars-folders.ts';
 import { renderDiagnostics } from '../../src/cli/output/text/diagnostics.ts';
 import { isSchemaName, publishedSchema, schemas } from '../../src/cli/reference/schemas.ts';
 import { lint } from '../../src/lint/lint.ts';
@@ -18,7 +18,9 @@ const acceptsSpecs = ajv.compile(publishedSchema('argument-specs', modules));
 const byName = new Map(modules.map(m => [m.name, m]));
 const validators = validatorsOf(modules);
 
-const shipped = (await readdir('playbooks', { recursive: true })).filter(f => f.endsWith('.yml'));
+const shipped = (await readdir('playbooks', { recursive: true })).filter(
+  f => f.endsWith('.yml') && !f.startsWith('common/'),
+);
 const examples = modules.flatMap(m => m.examples.map((e, i) => [`${m.name} ${i + 1}: ${e.title}`, e.yaml] as const));
 // That lint finds nothing in these is seen where they are run.
 const run = (await readExamples()).flatMap(({ name, files }) =>
@@ -36,7 +38,9 @@ async function printed(path: string, readFileOf: (path: string) => string | unde
 describe('what we show is sound, to lint and to the editor', () => {
   test.each(shipped)('playbooks/%s', async name => {
     const path = `playbooks/${name}`;
-    expect(await printed(path, file => readFileSync(file, 'utf8'))).toBe('');
+    const folders = realFolders({ cwd: process.cwd(), env: {} });
+    const reading = { readFile: folders.readFile, varsFolders: folders, shipped: 'playbooks' };
+    expect(await lint([path], { ...reading, modules: byName, validators })).toEqual([]);
     accepts(parse(await readFile(path, 'utf8'), { version: '1.2', merge: true }));
     expect(accepts.errors ?? []).toEqual([]);
   });

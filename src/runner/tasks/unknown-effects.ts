@@ -53,6 +53,8 @@ function endangeredCluster(
 /** What the journal has to know of a change besides its verdicts: where it may start etcd, or stop it unforeseen. */
 export function unjudgedEffects(risks: readonly Risk[], attempt: AttemptContext): Pick<Changing, 'starts' | 'mayStop'> {
   const starts = risks.flatMap(risk => {
+    // A start names no host if its settings are not written yet, so that there is nothing for the guard to check.
+    if (risk.kind === 'start' && risk.hosts.length === 0 && !risk.anyHost) return [attempt.where.on];
     if (risk.kind === 'start') return risk.hosts;
     return risk.kind === 'configuration' ? (risk.starts ?? []) : [];
   });
