@@ -250,8 +250,16 @@ export function createProgram(argv: readonly string[], io: Io) {
     .description('show the cluster: its members, what is wrong and why, and the next command to type')
     .option('--etcd-cluster <name>', 'name of the etcd cluster in BCM, if BCM has several')
     .option('-w, --watch', 'refresh every two seconds until Ctrl-C')
-    .option('-v, --details', 'show all problems, not only the most urgent one')
+    .option('-v, --details', 'show each check, and known bugs of the running versions')
     .option('--json', 'print JSON; with --watch, one line per refresh')
+    .addOption(
+      new Option('--format <format>', 'print the report for people, as JSON, or for a monitoring system')
+        .choices(['text', 'json', 'prometheus', 'nagios'] as const)
+        .conflicts('json'),
+    )
+    .addOption(
+      new Option('--accept', 'take the cluster as it is for the right one, after a restore by hand').conflicts('watch'),
+    )
     .action(async options => {
       const { statusCommand } = await import('./commands/status.ts');
       code = await statusCommand(io, options);

@@ -1,5 +1,5 @@
 import { forcingSettings } from '../etcd/model/new-cluster.ts';
-import type { CertificateFiles, HostSettings, Setting } from '../etcd/model/settings.ts';
+import type { CertificateFiles, EtcdSettings, HostSettings, Setting } from '../etcd/model/settings.ts';
 import { type DataOwner, ownerOfWal } from '../etcd/model/wal.ts';
 import { COMPARED_PROPERTIES } from '../host/scripts/examine-node.ts';
 import { DEFAULT_DATA_DIRECTORY } from '../host/shell-analysis/data-directory.ts';
@@ -71,11 +71,22 @@ export interface NodeReport extends NodeLog {
 /** Those that explain something; others may be long or secret. */
 const REPORTED_SETTINGS = [
   ...['name', 'data-dir', 'wal-dir', 'quota-backend-bytes', 'cert-file', 'key-file', 'trusted-ca-file'],
-  ...['listen-peer-urls', 'initial-advertise-peer-urls', 'initial-cluster-token'],
+  ...[
+    'listen-client-urls',
+    'advertise-client-urls',
+    'listen-peer-urls',
+    'initial-advertise-peer-urls',
+    'initial-cluster-token',
+  ],
 ];
 
+/** Without a unit, something else has started the process. */
+const settingsOf = ({ nextStart, running }: HostSettings): EtcdSettings | undefined => nextStart ?? running;
+
 /** The arguments of `EXAMINE_NODE`. Where no setting names a data directory, BCM's usual one is examined. */
-export function examinedPaths({ nextStart, unit }: HostSettings): readonly string[] {
+export function examinedPaths(host: HostSettings): readonly string[] {
+  const { unit } = host;
+  const nextStart = settingsOf(host);
   const dataDir = nextStart?.values.has('data-dir') ? nextStart.dataDir : DEFAULT_DATA_DIRECTORY;
   const walDir = nextStart?.values.has('wal-dir') ? nextStart.walDir : `${dataDir}/member/wal`;
   const files = [nextStart?.serverCertificate, nextStart?.peerCertificate];
@@ -91,7 +102,7 @@ export function readNodeReport(output: string, host: HostSettings): NodeReport |
   if (!(clockMs > 0) || !sections.has('end')) return undefined;
   const unit = fieldsOf(sections.get('unit'));
   const settings = new Map(
-    [...(host.nextStart?.values ?? [])].flatMap(([name, { value }]) =>
+    [...(settingsOf(host)?.values ?? [])].flatMap(([name, { value }]) =>
       REPORTED_SETTINGS.includes(name) ? [[name, value]] : [],
     ),
   );
@@ -149,16 +160,13 @@ export function readNodeReport(output: string, host: HostSettings): NodeReport |
 
 type Sections = ReadonlyMap<string, string>;
 
-function certificatesOf(
-  sections: Sections,
-  { nextStart }: HostSettings,
-): Pick<NodeReport, 'certificate' | 'peerCertificate'> {
+function certificatesOf(sections: Sections, host: HostSettings): Pick<NodeReport, 'certificate' | 'peerCertificate'> {
   const read = (kind: string, files: CertificateFiles | undefined): Certificate | null => {
     const pem = (part: string): string => sections.get(`${kind}-${part}`) ?? '';
     const found = readCertificate(pem('certificate'), pem('authority'), pem('key'));
     return found ? { ...found, file: files?.cert, authorityFile: files?.authority } : null;
   };
-  const { serverCertificate: server, peerCertificate: peer } = nextStart ?? {};
+  const { serverCertificate: server, peerCertificate: peer } = settingsOf(host) ?? {};
   const isSeparate = sections.has('peer-certificate') && JSON.stringify(server) !== JSON.stringify(peer);
   return {
     ...(sections.has('server-certificate') && { certificate: read('server', server) }),
@@ -169,8 +177,8 @@ function certificatesOf(
 /** Settings that are meant to differ, or that count only at the first start. */
 const OWN_SETTING = /^(name|initial-.*|.*-urls|auth-token|discovery.*)$/;
 
-function traitsOf(sections: Sections, { nextStart }: HostSettings): ReadonlyMap<string, string> {
-  const settings = [...(nextStart?.values ?? [])].filter(([name]) => !OWN_SETTING.test(name));
+function traitsOf(sections: Sections, host: HostSettings): ReadonlyMap<string, string> {
+  const settings = [...(settingsOf(host)?.values ?? [])].filter(([name]) => !OWN_SETTING.test(name));
   const limits = [...fieldsOf(sections.get('unit'))].filter(([name]) => COMPARED_PROPERTIES.includes(name));
   return new Map([
     ...[...fieldsOf(sections.get('drop-ins'))].map(([file, text]) => [`the drop-in ${file}`, text.trim()] as const),

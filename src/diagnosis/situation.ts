@@ -1,5 +1,8 @@
 import type { LockHolder } from '../core/lock.ts';
-import type { Cluster } from '../etcd/model/cluster.ts';
+import type { Cluster, MemberStatus, ObservedMember } from '../etcd/model/cluster.ts';
+import type { ClusterDescription } from '../platforms/description.ts';
+import type { Backups } from './backups/choose.ts';
+import type { Certificate } from './certificate.ts';
 import type { NodeReport } from './node-report.ts';
 import type { ScheduleFound } from './snapshot-schedule.ts';
 
@@ -20,12 +23,18 @@ export interface LoginProblem {
 export interface NodeState {
   readonly name: string;
   readonly address: string;
+  /** The machine that quorate runs on. */
+  readonly isLocal?: true;
   /** What its examination found; absent where it did not answer in time. */
   readonly report?: NodeReport;
   /** It is there, and had not answered after ssh would have given up on one that is not. */
   readonly isSlow?: true;
   /** Its etcd runs and takes no connection from another member; known only where nobody tells the members. */
   readonly isBlocked?: true;
+  /** What its etcd says of itself; asked only where nobody tells the members. */
+  readonly status?: MemberStatus;
+  /** The revision of its data, -1 if unknown; read only without quorum. */
+  readonly revision?: number;
   /** It may be on, but ssh can't log in. */
   readonly loginProblem?: LoginProblem;
   /** How far its clock is surely ahead of this machine's; negative where it is behind. */
@@ -59,30 +68,85 @@ export interface MemberHash {
   readonly hash: number;
 }
 
-/** All that is known when the cause is looked for. Plain data, so that each cause can be a row of a table in tests. */
+/** A member, with the host of the inventory on which it runs. */
+export interface PlacedMember extends ObservedMember {
+  readonly node?: string | undefined;
+}
+
+export interface PlacedCluster extends Cluster {
+  readonly members: readonly PlacedMember[];
+}
+
+/** What the cluster was at an earlier time, and who says so. */
+export interface Sighting {
+  /** `quorate status`, `the run …`, `the snapshot …`. */
+  readonly source: string;
+  readonly atMs: number;
+  readonly revision: number;
+  /** A snapshot does not have it. */
+  readonly clusterId?: string;
+}
+
+/** How many of the operations of one kind took longer than etcd's limit. */
+export interface Latency {
+  readonly count: number;
+  readonly slow: number;
+}
+
+/** From the metrics of a member, for the last `windowMs`. */
+export interface MemberMetrics {
+  readonly windowMs: number;
+  /** Whether it has a connection, by the ID of the peer. */
+  readonly links: ReadonlyMap<string, boolean>;
+  readonly latencies: Readonly<Record<'fsync' | 'commit' | 'peer', Latency>>;
+}
+
+/** A certificate with which a client logs in to etcd. */
+export interface ClientCertificate {
+  /** `etcdctl`, `the API server`. */
+  readonly client: string;
+  readonly node: string;
+  readonly certificate: Certificate;
+}
+
+/** All the evidence. Plain data, so that everything that follows from it is a pure function. An absent field was not looked for. */
 export interface Situation {
   /** Absent where no member told who the members are. */
-  readonly cluster?: Cluster;
-  /** Those that were examined: the members' nodes, and those on which BCM runs etcd. */
+  readonly cluster?: PlacedCluster | undefined;
+  /** Why nobody told, if that is not etcd's fault: no host let ssh in, or none has an etcdctl that works. */
+  readonly cannotAsk?: string | undefined;
+  /** Those that were examined: the members' nodes, and those on which the platform runs etcd. */
   readonly nodes: readonly NodeState[];
   /** Nodes that are up and have nothing to do with etcd, those most like the members first. */
   readonly spares: readonly string[];
+  /** How the platform runs the cluster; read only if a playbook may be needed. */
+  readonly description?: ClusterDescription | undefined;
+  /** Why the platform does not answer; the hosts are then the last known ones. */
+  readonly platformProblem?: string | undefined;
   /** The run that holds the lock of the membership. */
-  readonly lock?: KeptLock;
+  readonly lock?: KeptLock | undefined;
+  /** Clears all alarms, from this machine. */
+  readonly disarmCommand?: string | undefined;
   /** What stands in the place of that lock and is none. */
-  readonly brokenLock?: { readonly remove: string; readonly expiresS?: number };
-  readonly unfinishedRun?: UnfinishedRun;
-  readonly stoppedForBackup?: readonly StoppedForBackup[];
-  /** Of all voters, at one revision. Absent where they were not compared. */
-  readonly hashes?: readonly MemberHash[];
-  /** The newest snapshot where quorate keeps them. Absent where there is none, or it was not looked for. */
-  readonly snapshot?: { readonly path: string; readonly writtenMs: number };
+  readonly brokenLock?: { readonly remove: string; readonly expiresS?: number } | undefined;
+  /** `denied`: it is on, and quorate's certificate may not read keys. Looked for only if a client is turned away. */
+  readonly authentication?: 'on' | 'denied' | undefined;
+  readonly unfinishedRun?: UnfinishedRun | undefined;
+  readonly stoppedForBackup?: readonly StoppedForBackup[] | undefined;
+  /** Of the healthy voters, at one revision. */
+  readonly hashes?: readonly MemberHash[] | undefined;
+  /** By the ID of the member. */
+  readonly metrics?: ReadonlyMap<string, MemberMetrics> | undefined;
+  readonly clientCertificates?: readonly ClientCertificate[] | undefined;
+  /** Since the last restore. */
+  readonly sightings?: readonly Sighting[] | undefined;
+  readonly backups?: Backups | undefined;
   /** The snapshots that the head nodes take by themselves. Absent where none are scheduled. */
   readonly snapshotSchedule?: ScheduleFound;
   /** The overlay that has BCM run etcd, as far as there is one. */
-  readonly overlay?: string;
-  /** True where next to no history of the keys is left to be compacted. Absent where that was not looked for. */
-  readonly isCompacted?: boolean;
+  readonly overlay?: string | undefined;
+  /** True where next to no history of the keys is left to be compacted. */
+  readonly isCompacted?: boolean | undefined;
   /** Where an API server of Kubernetes runs and does not answer. */
-  readonly hangingApiServers?: readonly string[];
+  readonly hangingApiServers?: readonly string[] | undefined;
 }

@@ -26,6 +26,7 @@ const ruled: Readonly<Record<string, (argv: readonly string[], options: RunOptio
       isCheckMode(input)) ||
       (argv[2] === PATTERN_MATCHES && argv.length === 5) ||
       (argv[2] === FILE_DETAILS && argv.length === 8 && /^((md5|sha\d+)sum)?$/.test(argv[5] ?? '')) ||
+      (argv[2] === CERTIFICATES_IN && argv.length === 5) ||
       (argv[2] === SNAPSHOT_SUMS && argv.length === 5) ||
       (argv[2] === EXAMINE_NODE && argv.length === 14) ||
       argv[2] === OLD_DATA ||
@@ -93,6 +94,9 @@ shift 2
 "$@" "$all" endpoint status &
 "$@" "$all" endpoint health &
 wait`;
+
+/** Prints the certificates in the file `$1`, without a private key that may stand beside them. */
+export const CERTIFICATES_IN = `sed -n '/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/p' -- "$1" | head -c 20000`;
 
 /** Succeeds if a path exists that matches the pattern `$1`. An empty IFS keeps a pattern with blanks in one piece. */
 export const PATTERN_MATCHES = 'IFS=; for path in $1; do [ -e "$path" ] && exit 0; done; exit 1';

@@ -1,57 +1,58 @@
-import { readFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
-import { adviceFor, explain } from '../../src/diagnosis/advice.ts';
-import type { Cause } from '../../src/diagnosis/cause.ts';
-import { findCauses } from '../../src/diagnosis/find-causes.ts';
+import { diagnose } from '../../src/diagnosis/diagnose.ts';
+import { KINDS } from '../../src/diagnosis/finding.ts';
+import { statusReport } from '../../src/diagnosis/report.ts';
+import { bcmCluster } from '../../src/platforms/bcm/cluster.ts';
 import { type CauseCase, causeCases } from './cases.ts';
 import { follow, see } from './effects.ts';
-import { type FakeSite, healthySite, NOW_MS, nodeIn, situationOf } from './world.ts';
-
-const causesOf = (site: FakeSite): readonly Cause[] => findCauses(situationOf(site), NOW_MS);
-const advise = (causes: readonly Cause[]) =>
-  adviceFor(
-    causes.map(cause => explain(cause, {})),
-    'all is well',
-  );
+import { DISARM, type FakeSite, healthySite, NOW_MS, nodeIn, reportOn, situationOf } from './world.ts';
 
 /** Follows the advice until there is none; gives what was typed or done, in order. Fails where the same comes twice. */
 function heal(site: FakeSite): readonly string[] {
-  const steps: string[] = [];
-  for (let causes = causesOf(site); causes.length > 0; causes = causesOf(site)) {
-    const [first] = causes;
-    const { command, reason } = advise(causes);
-    const step = command ?? reason;
-    if (steps.includes(step)) throw new Error(`twice: ${step}, after ${steps.join('; ')}`);
-    steps.push(step);
-    if (command !== null) follow(site, command);
-    else if (first) see(site, first);
+  const done: string[] = [];
+  for (;;) {
+    const [step] = diagnose(situationOf(site), { cluster: bcmCluster('kube-default') }, NOW_MS).steps;
+    if (!step || step.isLast) return done;
+    const text = step.command ?? `${step.action}: ${step.hint}`;
+    if (done.includes(text)) throw new Error(`twice: ${text}, after ${done.join('; ')}`);
+    done.push(text);
+    if (step.command === undefined) for (const finding of step.cures) see(site, finding);
+    else follow(site, step.command);
   }
-  return steps;
 }
 
 function broken(members: number, cases: readonly CauseCase[]): FakeSite {
-  const site = healthySite(members);
+  const site = healthySite(members, Math.max(3, members + 1));
   for (const [i, one] of cases.entries()) one.breaks(site, `node00${3 - i}`);
+  // etcd has no two members at one URL.
+  site.members = site.members.filter(({ node }, i, all) => all.findIndex(other => other.node === node) === i);
   return site;
 }
 
-test('where all is well there is nothing to type', () => {
-  for (const members of [3, 5, 7]) expect(causesOf(healthySite(members))).toEqual([]);
+const commandsOf = (steps: readonly { command?: string }[] = []) => steps.map(({ command }) => command);
+
+test('all is well only if every check has passed', () => {
+  for (const members of [3, 5, 7]) expect(reportOn(healthySite(members)).advice.reason).toMatch(/^all is well/);
+  for (const field of ['hashes', 'metrics', 'sightings', 'backups']) {
+    const { advice, checks } = statusReport({ ...situationOf(healthySite(3)), [field]: undefined }, {}, NOW_MS);
+    expect(advice.reason).toMatch(/^no problem was found/);
+    expect(checks.map(({ outcome }) => outcome)).toContain('incomplete');
+  }
 });
 
 describe('each cause', () => {
   test.each(causeCases)('$title', one => {
     const site = broken(one.members ?? 3, [one]);
-    const causes = causesOf(site);
+    const { causes, advice } = reportOn(site);
     expect(causes[0]?.kind).toBe(one.cause);
-    expect(advise(causes).command).toBe(one.command);
-    expect(advise(causes).reason).toMatch(/^\S.*[^.\s]$/);
+    expect(advice.command).toEqual(one.command);
+    expect(advice.reason).toMatch(/^\S.*[^.\s]$/);
     expect(heal(site).length).toBeLessThanOrEqual(3);
   });
 
   test('has a case', () => {
-    const kinds = new Set(causeCases.map(one => one.cause));
-    expect(kinds.size).toBe(causeCases.length);
+    const kinds = [...causeCases.map(one => one.cause), 'members-unknown'];
+    expect(kinds.toSorted()).toEqual(Object.keys(KINDS).toSorted());
   });
 });
 
@@ -59,11 +60,10 @@ describe('each cause', () => {
 test.each([3, 5])('any two causes at once, of %i voters, are seen to one after the other', members => {
   const cases = causeCases.filter(one => one.members === undefined);
   const wrong: string[] = [];
-  for (const a of cases)
-    for (const b of cases) {
-      const site = broken(members, [a, b]);
+  for (const [i, a] of cases.entries())
+    for (const b of cases.slice(i)) {
       try {
-        const steps = heal(site);
+        const steps = heal(broken(members, [a, b]));
         if (steps.length > 7) wrong.push(`${a.cause} + ${b.cause}: ${steps.join('; ')}`);
       } catch (error) {
         wrong.push(`${a.cause} + ${b.cause}: ${error}`);
@@ -72,9 +72,37 @@ test.each([3, 5])('any two causes at once, of %i voters, are seen to one after t
   expect(wrong).toEqual([]);
 });
 
+test('under NOSPACE, a node that never comes back is removed before there is room, and replaced after it', () => {
+  const site = Object.assign(healthySite(3), { nospace: true, sizeBytes: 1e8 });
+  nodeIn(site, 'node003').power = 'off';
+  const { impact, plan, fallback } = reportOn(site);
+  expect(impact.service).toBe('read-only');
+  expect(commandsOf(plan)).toEqual([undefined, 'quorate run defragment']);
+  expect(commandsOf(fallback?.plan)).toEqual([
+    'quorate run remove-member -e node=node003',
+    'quorate run defragment',
+    'quorate run extend-to-three -e nodes=node001,node002,node004',
+  ]);
+});
+
+test('under CORRUPT, the member that differs is removed, the alarm cleared, and the member added again', () => {
+  const site = Object.assign(healthySite(3), { corruptAlarm: true, odd: 'node003' });
+  const planned = commandsOf(reportOn(site).plan);
+  expect(planned).toEqual([
+    'quorate run remove-member -e node=node003 --allow alarm',
+    DISARM,
+    'quorate run extend-to-three -e nodes=node001,node002,node003',
+  ]);
+  expect(heal(site)).toEqual(planned);
+});
+
 test('where the data alone take up the quota it is raised, after a defragmentation that does not help', () => {
   const site = Object.assign(healthySite(3), { nospace: true, sizeBytes: 1e8, inUseBytes: 1e8, inUseByData: true });
   expect(heal(site)).toEqual(['quorate run defragment', 'quorate run raise-quota']);
+});
+
+test('a negative quota is none', () => {
+  expect(reportOn(Object.assign(healthySite(3), { quotaBytes: -1 })).causes).toEqual([]);
 });
 
 test('without quorum, wrong certificates are renewed together', () => {
@@ -83,48 +111,133 @@ test('without quorum, wrong certificates are renewed together', () => {
   expect(heal(site)).toEqual(['quorate run renew-certificate -e node=node001,node002,node003 --allow unseen']);
 });
 
-test('nodes that are all off are one cause', () => {
+test('the certificate for peers counts as much as that for clients', () => {
+  const situation = situationOf(healthySite(3));
+  const nodes = situation.nodes.map(node => {
+    const { report } = node;
+    if (node.name !== 'node002' || !report?.certificate) return node;
+    return { ...node, report: { ...report, peerCertificate: { ...report.certificate, validToMs: NOW_MS - 1 } } };
+  });
+  expect(statusReport({ ...situation, nodes }, {}, NOW_MS).advice).toEqual({
+    reason: 'the peer certificate of etcd on node002 expired on 2026-12-17',
+    command: 'quorate run renew-certificate -e node=node002',
+  });
+});
+
+test('nothing restarts the voters while one of them would not come back', () => {
   const site = healthySite(3);
+  nodeIn(site, 'node002').deleted = true;
+  Object.assign(nodeIn(site, 'node003'), { etcd: 'stopped', data: undefined });
+  expect(heal(site)).toEqual([
+    'quorate run remove-member -e node=node003',
+    'quorate run remove-member -e node=node002',
+    'quorate run extend-to-three -e nodes=node001,node002,node003',
+  ]);
+});
+
+describe('the impact', () => {
+  const serviceWith = (power: 'off' | 'locked' | 'cut', cannotAsk?: string) => {
+    const site = Object.assign(healthySite(3), { tellsWithoutQuorum: false });
+    for (const node of site.nodes) node.power = power;
+    return statusReport({ ...situationOf(site), cannotAsk }, {}, NOW_MS).impact.service;
+  };
+  test('nodes that are off have no quorum', () => expect(serviceWith('off')).toBe('down'));
+  test('nodes that let nobody log in may well have one', () => expect(serviceWith('locked')).toBe('unknown'));
+  test('so may nodes that this machine does not reach', () => expect(serviceWith('cut')).toBe('unknown'));
+
+  test('members that run, where etcdctl does not work', () => {
+    const situation = { ...situationOf(healthySite(3)), cluster: undefined, cannotAsk: 'etcdctl cannot be used' };
+    expect(statusReport(situation, {}, NOW_MS)).toMatchObject({
+      impact: { service: 'unknown' },
+      causes: [{ kind: 'members-unknown' }],
+    });
+  });
+});
+
+test('nodes that are all off are one cause', () => {
+  const site = healthySite(3, 3);
   for (const node of site.nodes) node.power = 'off';
-  expect(advise(causesOf(site)).reason).toBe(
-    'node001, node002, node003 are off. Switch them on. Without them there is no quorum. Only if they never come back, find a snapshot to restore the cluster from',
+  expect(reportOn(site).advice.reason).toBe(
+    'node001, node002, node003 are off. Switch them on. Only if node001, node002, node003 never come back: Find a snapshot, and nodes to restore the cluster on',
   );
   expect(heal(site)).toHaveLength(1);
 });
 
+describe('a failure that no check explains', () => {
+  function failing(): FakeSite {
+    const site = healthySite(3);
+    for (const node of site.nodes)
+      node.traits = new Map([
+        ['LimitDATA', 'infinity'],
+        ['--cert-file', `/pki/${node.name}.pem`],
+      ]);
+    const traits = new Map([
+      ['the drop-in /m.conf', 'LimitDATA=50M'],
+      ['LimitDATA', '52428800'],
+      ['--cert-file', '/pki/node003.pem'],
+    ]);
+    Object.assign(nodeIn(site, 'node003'), { etcd: 'stopped', lastExit: 'exit status 2', failures: 5, traits });
+    return site;
+  }
+
+  test('gets the log and the differences, and no replacement', () => {
+    const report = reportOn(failing());
+    expect(report.causes).toMatchObject([
+      {
+        text: 'etcd on node003 failed 5 times in ten minutes: its last words',
+        evidence: [
+          'only node003 has the drop-in /m.conf: LimitDATA=50M',
+          'LimitDATA: 52428800 on node003, infinity on node001, node002',
+        ],
+      },
+    ]);
+    expect(JSON.stringify(report)).not.toMatch(/replace|remove-member/);
+    expect(commandsOf(report.plan)).toEqual([undefined, 'quorate run start-member -e node=node003']);
+  });
+
+  test.each([
+    ['something was changed since', { isRepaired: true }],
+    ['the disk has room again', { signs: new Set(['no-space']) }],
+    ['the port is free again', { signs: new Set(['address-in-use']) }],
+  ])('counts no more if %s', (_, repair) => {
+    const site = failing();
+    Object.assign(nodeIn(site, 'node003'), repair);
+    expect(reportOn(site).advice.command).toBe('quorate run start-member -e node=node003');
+  });
+});
+
 test('a member that is started again and again, and fails each time, has not just started', () => {
   const site = healthySite(3);
-  Object.assign(nodeIn(site, 'node003'), { etcd: 'starts', starts: 4, failures: 3 });
-  expect(causesOf(site)).toEqual([{ kind: 'etcd-crashes', node: 'node003', starts: 4, lastWords: 'its last words' }]);
+  Object.assign(nodeIn(site, 'node003'), { etcd: 'starts', starts: 5, failures: 4 });
+  expect(reportOn(site).causes).toMatchObject([{ kind: 'etcd-crashes' }]);
 });
 
 test('a restore is told which old members do not come back', () => {
-  const site = broken(
-    3,
-    causeCases.filter(({ cause }) => cause === 'node-off'),
-  );
-  for (const name of ['node001', 'node002']) Object.assign(nodeIn(site, name), { etcd: 'stopped', data: undefined });
-  site.snapshotMs = NOW_MS;
-  const lost = causesOf(site).find(({ kind }) => kind === 'majority-lost');
-  expect(lost && explain(lost, {}).command).toBe(
-    'quorate run restore-cluster -e nodes=node001 -e lost=node003 -e snapshot=/backup/etcd-node001-1 --allow quorum-lost --allow unseen',
+  const site = Object.assign(healthySite(3, 3), { snapshotMs: NOW_MS });
+  for (const name of ['node002', 'node003']) nodeIn(site, name).power = 'off';
+  expect(reportOn(site).fallback?.plan[0]?.command).toBe(
+    'quorate run restore-cluster -e nodes=node001 -e lost=node002,node003 -e snapshot=/backup/etcd-node001-1 --allow quorum-lost --allow unseen',
   );
 });
 
-test('where a minority lost its data and nobody tells the members yet, they are waited for', () => {
+test('an old snapshot that was copied back does not outrank a survivor', () => {
   const site = healthySite(3);
-  delete nodeIn(site, 'node002').data;
-  const { cluster: _, ...unseen } = situationOf(site);
-  expect(findCauses(unseen, NOW_MS)).toEqual([{ kind: 'no-leader' }]);
+  for (const name of ['node002', 'node003']) Object.assign(nodeIn(site, name), { etcd: 'stopped', data: undefined });
+  const { nodes, backups, ...situation } = situationOf(site);
+  const newest = backups?.newest && { ...backups.newest, revision: 9, writtenMs: NOW_MS + 1 };
+  const read = nodes.map(node => ({ ...node, revision: node.name === 'node001' ? 1640 : 0 }));
+  const { advice } = statusReport(
+    { ...situation, nodes: read, backups: backups && { ...backups, newest } },
+    {},
+    NOW_MS,
+  );
+  expect(advice.command).toMatch(/^quorate run snapshot-without-quorum -e node=node001 /);
 });
 
-test('docs/operate/status.md has a row for each cause', async () => {
-  const rows = causeCases.map(one => {
-    const [first] = causesOf(broken(one.members ?? 3, [one])).map(cause => explain(cause, {}));
-    const next = [first?.command && `\`${first.command}\``, first?.hint].filter(Boolean).join('. ');
-    return `| ${one.title} | ${first?.text.replaceAll('|', '\\|')} | ${next} |`;
-  });
-  const page = await readFile(new URL('../../docs/operate/status.md', import.meta.url), 'utf8');
-  const table = ['| what is wrong | what it says | what to type or do |', '|---|---|---|', ...rows].join('\n');
-  expect(page.slice(page.indexOf('| what is wrong |')).trim()).toBe(table);
+test('where a minority lost its data and the others have just started, they are waited for', () => {
+  const site = healthySite(3);
+  for (const node of site.nodes) node.upMs = 1000;
+  delete nodeIn(site, 'node002').data;
+  const { advice } = statusReport({ ...situationOf(site), cluster: undefined }, {}, NOW_MS);
+  expect(advice).toEqual({ command: null, reason: expect.stringMatching(/^the voters do not agree on a leader/) });
 });

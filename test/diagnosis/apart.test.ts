@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { clusterApart, withoutHearsay } from '../../src/diagnosis/apart.ts';
+import { nodeApart, withoutHearsay } from '../../src/diagnosis/checks/apart.ts';
 import type { NodeReport } from '../../src/diagnosis/node-report.ts';
 import type { NodeState } from '../../src/diagnosis/situation.ts';
 import { healthySite, idOf, situationOf } from './world.ts';
@@ -31,19 +31,14 @@ function nodesWith(told: Readonly<Record<string, Told>>): readonly NodeState[] {
 }
 
 const others = ['node001', 'node002'];
-const overlay = 'kube-default-etcd';
 
 test.each<[string, Readonly<Record<string, Told>>, unknown]>([
   ['all are one cluster', {}, undefined],
-  [
-    'one began with nothing',
-    { node003: { cluster: 'c2' } },
-    { kind: 'cluster-apart', node: 'node003', others, overlay },
-  ],
+  ['one began with nothing', { node003: { cluster: 'c2' } }, 'node003'],
   [
     'one was started with --force-new-cluster, and the others end',
     { node003: { removed: others }, node001: { state: 'failed' }, node002: { state: 'failed' } },
-    { kind: 'cluster-apart', node: 'node003', others, overlay },
+    'node003',
   ],
   ['one that is apart and does not run harms nobody', { node003: { cluster: 'c2', state: 'inactive' } }, undefined],
   [
@@ -61,8 +56,8 @@ test.each<[string, Readonly<Record<string, Told>>, unknown]>([
     { node003: { removed: others }, node001: { outside: true }, node002: { outside: true } },
     undefined,
   ],
-])('%s', (_, told, cause) => {
-  expect(clusterApart(nodesWith(told))).toEqual(cause);
+])('%s', (_, told, node) => {
+  expect(nodeApart(nodesWith(told))?.name).toBe(node);
 });
 
 test('what one that is apart says of the others does not count', () => {

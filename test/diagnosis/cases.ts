@@ -1,14 +1,14 @@
-import type { Cause } from '../../src/diagnosis/cause.ts';
-import { type FakeSite, idOf, NOW_MS, nodeIn, REMOVE_LOCK } from './world.ts';
+import { expect } from 'vitest';
+import type { FindingKind } from '../../src/diagnosis/finding.ts';
+import { DISARM, type FakeSite, idOf, NOW_MS, nodeIn, REMOVE_LOCK } from './world.ts';
 
-/** One thing that is wrong. The cases are the table of `docs/operate/status.md`, too. */
+/** One thing that is wrong. */
 export interface CauseCase {
-  /** As it is called there. */
   readonly title: string;
   /** `node`: of a member; where the row names one, node003. */
   readonly breaks: (site: FakeSite, node: string) => void;
   readonly members?: number;
-  readonly cause: Cause['kind'];
+  readonly cause: FindingKind;
   /** Null: there is nothing to type. */
   readonly command: string | null;
 }
@@ -362,5 +362,115 @@ export const causeCases: readonly CauseCase[] = [
     breaks: site => Object.assign(site, { schedule: 'overdue' }),
     cause: 'snapshot-missed',
     command: 'systemctl start etcd-snapshot-kube-default',
+  },
+  {
+    title: 'CMDaemon does not answer',
+    breaks: site => Object.assign(site, { cmdaemonDown: true }),
+    cause: 'platform-down',
+    command: 'systemctl restart cmd',
+  },
+  {
+    title: 'Authentication shuts quorate out',
+    breaks: site => Object.assign(site, { authentication: 'denied' }),
+    cause: 'access-denied',
+    command: null,
+  },
+  {
+    title: 'Authentication shuts the API server out',
+    breaks: site => Object.assign(site, { authentication: 'on', apiServerHangs: true }),
+    cause: 'authentication-on',
+    command: null,
+  },
+  {
+    title: 'The certificate of a client has expired',
+    breaks: site => Object.assign(site, { clientDays: -1 }),
+    cause: 'client-certificate-wrong',
+    command: null,
+  },
+  {
+    title: 'The certificate of a client expires within a month',
+    breaks: site => Object.assign(site, { clientDays: 9 }),
+    cause: 'client-certificate-expires',
+    command: null,
+  },
+  {
+    title: 'The certificate authority has expired',
+    breaks: (site, node) => Object.assign(nodeIn(site, node), { authority: 'expired' }),
+    cause: 'authority-expired',
+    command: null,
+  },
+  {
+    title: 'The certificate authority expires within three months',
+    breaks: (site, node) => Object.assign(nodeIn(site, node), { authority: 'expiring' }),
+    cause: 'authority-expires',
+    command: null,
+  },
+  {
+    title: 'A member cannot reach the leader',
+    breaks: (site, node) => Object.assign(nodeIn(site, node), { cutFrom: 'node001' }),
+    cause: 'cut-from-leader',
+    command: 'quorate run move-leader -e to=node002',
+  },
+  {
+    title: 'Two followers cannot reach each other',
+    breaks: site => Object.assign(nodeIn(site, 'node003'), { cutFrom: 'node002' }),
+    cause: 'link-down',
+    command: null,
+  },
+  {
+    title: 'Leaders change often',
+    breaks: (site, node) => Object.assign(nodeIn(site, node), { elections: 3 }),
+    cause: 'leader-unstable',
+    command: null,
+  },
+  {
+    title: 'A disk is slow',
+    breaks: (site, node) => Object.assign(nodeIn(site, node), { slow: 'fsync' }),
+    cause: 'disk-slow',
+    command: null,
+  },
+  {
+    title: 'Peers answer slowly',
+    breaks: (site, node) => Object.assign(nodeIn(site, node), { slow: 'peer' }),
+    cause: 'peers-slow',
+    command: null,
+  },
+  {
+    title: 'The alarm CORRUPT, although the voters hold the same data',
+    breaks: site => Object.assign(site, { corruptAlarm: true }),
+    cause: 'alarm-raised',
+    command: DISARM,
+  },
+  {
+    title: 'The revision has gone back',
+    breaks: site => Object.assign(site, { seenRevision: 1640, snapshotMs: NOW_MS }),
+    cause: 'cluster-reset',
+    command:
+      'quorate run restore-cluster -e nodes=node001,node002,node003 -e snapshot=/backup/etcd-node001-1 -e despite_quorum=true --allow quorum-lost --allow unseen',
+  },
+  {
+    title: 'A second voter was added to a single one, and never started',
+    members: 1,
+    breaks: site => site.members.push({ id: idOf('node002'), node: 'node002', role: 'voter', started: false }),
+    cause: 'voter-not-joined',
+    command: expect.stringMatching(/^cmsh .*clone kube-default-etcd kube-default-etcd-learners;.* set nodes node002;/),
+  },
+  {
+    title: 'The newest snapshot is empty',
+    breaks: site => Object.assign(site, { isSnapshotEmpty: true }),
+    cause: 'snapshot-unusable',
+    command: 'quorate run snapshot',
+  },
+  {
+    title: 'There is no snapshot',
+    breaks: site => Object.assign(site, { snapshotMs: undefined }),
+    cause: 'backup-missing',
+    command: 'quorate run snapshot',
+  },
+  {
+    title: 'A node has booted without the shared storage',
+    breaks: (site, node) => Object.assign(nodeIn(site, node), { lacksSharedStorage: true }),
+    cause: 'storage-not-shared',
+    command: null,
   },
 ];

@@ -1,5 +1,5 @@
 // What following an advice makes of the site at best. Throws where etcd or the playbook would refuse it: then it was no good advice.
-import type { Cause } from '../../src/diagnosis/cause.ts';
+import type { Finding } from '../../src/diagnosis/finding.ts';
 import { type FakeNode, type FakeSite, hasQuorum, idOf, NOW_MS, nodeIn, REMOVE_LOCK, situationOf } from './world.ts';
 
 type Inputs = ReadonlyMap<string, string>;
@@ -30,6 +30,14 @@ const playbooks: Readonly<Record<string, (site: FakeSite, inputs: Inputs) => voi
       node.certificate = 'good';
       start(node);
     }
+  },
+  'move-leader': (site, inputs) => {
+    if (!hasQuorum(site)) throw new Error('there is no quorum');
+    site.leader = inputs.get('to') ?? '';
+  },
+  snapshot: site => {
+    if (!hasQuorum(site)) throw new Error('there is no quorum');
+    Object.assign(site, { snapshotMs: NOW_MS, isSnapshotEmpty: false });
   },
   'schedule-snapshots': site => {
     site.schedule = 'good';
@@ -71,6 +79,7 @@ const playbooks: Readonly<Record<string, (site: FakeSite, inputs: Inputs) => voi
   },
   'restore-cluster': (site, inputs) => {
     delete site.odd;
+    Object.assign(site, { seenRevision: 1, nospace: false, corruptAlarm: false });
     for (const { node } of site.members) {
       const old = site.nodes.find(one => one.name === node);
       if (old) Object.assign(old, { etcd: 'stopped', inOverlay: false, data: undefined });
@@ -90,8 +99,12 @@ export function follow(site: FakeSite, command: string): void {
   const [, leaving] = /^(?:cmsh .*removefrom nodes|ssh(?=.* systemctl stop etcd$)) (\w+)/.exec(command) ?? [];
   if (site.brokenLock && hasQuorum(site) && command.startsWith('quorate '))
     throw new Error('the lock can not be taken');
+  if (site.cmdaemonDown && command.startsWith('quorate ')) throw new Error('cmsh does not answer');
   const playbook = command.startsWith('quorate run ') ? playbooks[words[2] ?? ''] : undefined;
   if (playbook) playbook(site, inputs);
+  else if (command === 'systemctl restart cmd') site.cmdaemonDown = false;
+  else if (command.endsWith(`alarm disarm'"`)) Object.assign(site, { corruptAlarm: site.odd !== undefined });
+  else if (command.includes('--initial-cluster-state=existing')) join(site, /set nodes (\w+)/.exec(command)?.[1] ?? '');
   else if (command === 'chronyc makestep') for (const node of site.nodes) node.clockOffsetMs -= 3_600_000;
   else if (done === 'chronyc makestep') nodeIn(site, onNode).clockOffsetMs = 0;
   else if (done !== undefined) nodeIn(site, onNode).unit = 'good';
@@ -104,28 +117,44 @@ export function follow(site: FakeSite, command: string): void {
   else throw new Error('nobody knows what this does');
 }
 
-/** What a person does who is told that there is nothing to type. */
-export function see(site: FakeSite, cause: Cause): void {
-  if (cause.kind === 'run-active') site.locked = false;
-  if (cause.kind === 'no-leader') site.leaderless = false;
-  if (!('node' in cause) || cause.node === undefined) return;
-  const others = cause.kind === 'node-off' ? (cause.others ?? []) : [];
-  for (const name of [cause.node, ...others]) putRight(nodeIn(site, name), cause);
-}
+type Repairs = Partial<Record<Finding['kind'], object>>;
 
-function putRight(node: FakeNode, cause: Cause): void {
-  node.unit = 'good';
-  node.freeBytes = 1e10;
-  node.writable = true;
-  node.clockOffsetMs = 0;
-  delete node.isBlocked;
-  node.failures = 0;
-  const booted = node.power !== 'on';
-  node.power = 'on';
-  if (cause.kind === 'option-wrong' || cause.kind === 'etcd-crashes') node.signs = new Set();
-  if (cause.kind === 'etcd-crashes') delete node.lastExit;
-  if (booted && node.inOverlay) start(node);
-  if (node.etcd === 'starts') node.etcd = 'runs';
+const SITE_REPAIRS: Repairs = {
+  'run-active': { locked: false },
+  'no-leader': { leaderless: false },
+  'access-denied': { authentication: undefined },
+  'authentication-on': { authentication: undefined },
+  'client-certificate-wrong': { clientDays: 400 },
+  'client-certificate-expires': { clientDays: 400 },
+};
+
+const each = (kinds: readonly Finding['kind'][], repair: object): Repairs =>
+  Object.fromEntries(kinds.map(kind => [kind, repair]));
+
+const NODE_REPAIRS: Repairs = {
+  ...each(['unit-missing', 'need-failed', 'data-elsewhere', 'new-cluster-forced'], { unit: 'good' }),
+  ...each(['option-wrong', 'etcd-crashes'], { signs: new Set(), isRepaired: true }),
+  ...each(['authority-expired', 'authority-expires'], { authority: undefined }),
+  ...each(['link-down', 'cut-from-leader'], { cutFrom: undefined }),
+  ...each(['disk-slow', 'peers-slow'], { slow: undefined }),
+  'disk-full': { freeBytes: 1e10 },
+  'storage-fault': { writable: true },
+  'port-blocked': { isBlocked: undefined, cutFrom: undefined },
+  'etcd-unsteady': { failures: 0 },
+  'leader-unstable': { elections: 0 },
+  'storage-not-shared': { lacksSharedStorage: false },
+};
+
+/** What a person does who is told that there is nothing to type: exactly what the finding names. Meanwhile, members finish starting. */
+export function see(site: FakeSite, { kind, node: name }: Finding): void {
+  Object.assign(site, SITE_REPAIRS[kind]);
+  for (const node of site.nodes.filter(one => one.name === (name ?? one.name))) {
+    Object.assign(node, NODE_REPAIRS[kind]);
+    if (node.etcd === 'starts') node.etcd = 'runs';
+    if (node.power === 'on' || !/^(node-|login-)/.test(kind)) continue;
+    node.power = 'on';
+    if (node.inOverlay) start(node);
+  }
 }
 
 function start(node: FakeNode): void {
@@ -146,6 +175,7 @@ function leave(site: FakeSite, name: string): void {
   if (!hasQuorum(site)) throw new Error('there is no quorum');
   site.members = site.members.filter(member => member.node !== name);
   if (site.odd === name) delete site.odd;
+  if (site.leader === name) delete site.leader;
   const node = site.nodes.find(one => one.name === name);
   if (!node) return;
   node.inOverlay = false;
@@ -178,4 +208,5 @@ function needsAllVoters(site: FakeSite): void {
   const { cluster } = situationOf(site);
   const down = cluster?.members.filter(member => member.role === 'voter' && member.health !== 'healthy') ?? [];
   if (!hasQuorum(site) || down.length > 0) throw new Error('voters are down');
+  if (site.nospace || site.corruptAlarm) throw new Error('there is an alarm');
 }

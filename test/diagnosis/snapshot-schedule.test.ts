@@ -1,8 +1,6 @@
 import { expect, test } from 'vitest';
-import { explain } from '../../src/diagnosis/advice.ts';
-import { findCauses } from '../../src/diagnosis/find-causes.ts';
 import { isLate, parseSchedule } from '../../src/diagnosis/snapshot-schedule.ts';
-import { type FakeSite, healthySite, NOW_MS, situationOf } from './world.ts';
+import { type FakeSite, healthySite, reportOn } from './world.ts';
 
 const TAKEN = 'etcd-kube-default-20261223060000';
 const TAKEN_MS = Date.UTC(2026, 11, 23, 6);
@@ -58,11 +56,11 @@ test('a snapshot may take an hour', () => {
 
 test.each<[NonNullable<FakeSite['schedule']>, string | undefined]>([
   ['good', undefined],
-  ['stopped', 'quorate run schedule-snapshots -e every=6 -e keep=28 -e backup_dir=/cm/shared/backup/etcd'],
+  ['stopped', 'systemctl enable --now etcd-snapshot-kube-default.timer'],
   ['lost', 'quorate run schedule-snapshots'],
 ])('a schedule that is %s', (schedule, command) => {
-  const causes = findCauses(situationOf({ ...healthySite(3), schedule }), NOW_MS);
-  expect(causes.map(cause => explain(cause, {}).command)).toEqual(command === undefined ? [] : [command]);
+  const { causes } = reportOn({ ...healthySite(3), schedule });
+  expect(causes.map(cause => cause.command)).toEqual(command === undefined ? [] : [command]);
 });
 
 test("a failure of the user's command is known even if systemd has forgotten it", () => {

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
-import { explain } from '../../src/diagnosis/advice.ts';
-import { findCauses } from '../../src/diagnosis/find-causes.ts';
-import { type FakeSite, healthySite, NOW_MS, nodeIn, situationOf } from './world.ts';
+import { statusReport } from '../../src/diagnosis/report.ts';
+import { type FakeSite, healthySite, NOW_MS, nodeIn, reportOn, situationOf } from './world.ts';
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 24 * 60 * MINUTE_MS;
@@ -77,16 +76,15 @@ test.each<[string, (site: FakeSite) => void, string | undefined]>([
 ])('%s', (_, breaks, command) => {
   const site = healthySite(3);
   breaks(site);
-  const [first] = findCauses(situationOf(site), NOW_MS);
-  expect(first && explain(first, {}).command).toBe(command);
+  expect(reportOn(site).advice.command).toBe(command);
 });
 
 test('old and new members can keep each other from electing a leader', () => {
   const site = healthySite(3);
   startedEmpty(site);
   const { cluster: _, hashes: _hashes, ...silent } = situationOf(site);
-  const [first] = findCauses(silent, NOW_MS);
-  expect(first).toMatchObject({ kind: 'started-empty', node: 'node003' });
+  const [first] = statusReport(silent, {}, NOW_MS).causes;
+  expect(first).toMatchObject({ kind: 'started-empty', command: SAVE });
 });
 
 test('while nothing was written to the new cluster, the data of its members do not differ at its revision', () => {
@@ -98,8 +96,15 @@ test('while nothing was written to the new cluster, the data of its members do n
     ...member,
     ...(member.status ? { status: { ...member.status, revision: member.name === 'node003' ? 33 : 1 } } : {}),
   }));
-  const [first] = findCauses({ ...rest, ...(cluster ? { cluster: { ...cluster, members } } : {}) }, NOW_MS);
-  expect(first).toMatchObject({ kind: 'started-empty', node: 'node003', empty: ['node001', 'node002'] });
+  const [first] = statusReport(
+    { ...rest, ...(cluster ? { cluster: { ...cluster, members } } : {}) },
+    {},
+    NOW_MS,
+  ).causes;
+  expect(first).toMatchObject({
+    kind: 'started-empty',
+    text: expect.stringMatching(/^node001, node002 started.* only on node003$/),
+  });
 });
 
 test('of several members with the old data, the one with the newest is saved', () => {
@@ -110,6 +115,10 @@ test('of several members with the old data, the one with the newest is saved', (
     ...member,
     ...(member.status ? { status: { ...member.status, revision: member.name === 'node005' ? 900 : 800 } } : {}),
   }));
-  const [first] = findCauses({ ...rest, ...(cluster ? { cluster: { ...cluster, members } } : {}) }, NOW_MS);
-  expect(first).toMatchObject({ kind: 'started-empty', node: 'node005', others: ['node004'] });
+  const [first] = statusReport(
+    { ...rest, ...(cluster ? { cluster: { ...cluster, members } } : {}) },
+    {},
+    NOW_MS,
+  ).causes;
+  expect(first).toMatchObject({ kind: 'started-empty', command: expect.stringContaining('-e node=node005 ') });
 });

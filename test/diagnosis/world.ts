@@ -1,15 +1,26 @@
 // A site that can break, as simple as the diagnosis lets it be: what is true of each node, and what each advised command makes of it at best.
 
+import type { Backups } from '../../src/diagnosis/backups/choose.ts';
 import type { NodeReport } from '../../src/diagnosis/node-report.ts';
-import type { NodeState, Situation, StoppedForBackup, UnfinishedRun } from '../../src/diagnosis/situation.ts';
-import type { Cluster, ObservedMember } from '../../src/etcd/model/cluster.ts';
+import { type StatusReport, statusReport } from '../../src/diagnosis/report.ts';
+import type {
+  MemberMetrics,
+  NodeState,
+  PlacedCluster,
+  PlacedMember,
+  Situation,
+  StoppedForBackup,
+  UnfinishedRun,
+} from '../../src/diagnosis/situation.ts';
 import { initialMemberId } from '../../src/etcd/model/member-id.ts';
 import { quorumOf } from '../../src/etcd/model/quorum-status.ts';
+import { bcmCluster } from '../../src/platforms/bcm/cluster.ts';
 
 export const NOW_MS = Date.UTC(2026, 11, 17, 3);
 const DAY_MS = 86_400_000;
 const CLUSTER_ID = 'c1';
 export const REMOVE_LOCK = `ssh node001 "bash -lc 'module load etcd/kube-default; etcdctl del quorate/lock'"`;
+export const DISARM = `ssh node001 "bash -lc 'module load etcd/kube-default; etcdctl alarm disarm'"`;
 
 const LOGIN_PROBLEM = {
   why: 'its host key is not the one in known_hosts',
@@ -40,12 +51,22 @@ export interface FakeNode {
   /** While it runs. */
   deleted: boolean;
   certificate: 'good' | 'expiring' | 'foreign' | 'expired' | 'missing' | 'other-address';
+  authority?: 'expiring' | 'expired' | undefined;
   clockOffsetMs: number;
   /** Its member was started with --force-new-cluster, and knows nobody else. */
   apart: boolean;
   /** A firewall lets ssh in, and no other member. */
   isBlocked?: true;
   inOverlay: boolean;
+  /** Its etcd has no connection with that of this node. */
+  cutFrom?: string | undefined;
+  /** The histogram in which too many operations are slow. */
+  slow?: keyof MemberMetrics['latencies'] | undefined;
+  elections?: number;
+  lacksSharedStorage?: boolean;
+  traits?: NodeReport['traits'];
+  /** Something was changed on it after etcd failed. */
+  isRepaired?: boolean;
 }
 
 const FORCING = { value: 'true', form: 'variable', file: '/etc/systemd/system/etcd.service.d/recovery.conf' } as const;
@@ -80,11 +101,21 @@ export interface FakeSite {
   stoppedForBackup?: readonly StoppedForBackup[];
   apiServerHangs: boolean;
   leaderless: boolean;
+  /** Where leadership was moved to. */
+  leader?: string;
   /** How the snapshots fare that the head node takes by itself; absent where none are scheduled. */
   schedule?: 'good' | 'failed' | 'overdue' | 'stopped' | 'lost';
   /** When the newest snapshot was taken, and of which node. */
-  snapshotMs?: number;
+  snapshotMs?: number | undefined;
   snapshotOf?: string;
+  isSnapshotEmpty?: boolean;
+  corruptAlarm?: boolean;
+  /** The revision at which it was seen an hour ago; it is at 9. */
+  seenRevision: number;
+  cmdaemonDown?: boolean;
+  authentication?: Situation['authentication'];
+  /** The days that the certificate of the API server is still valid. */
+  clientDays: number;
   /** 3.5 and later: without quorum nobody tells who the members are. */
   tellsWithoutQuorum: boolean;
 }
@@ -130,6 +161,9 @@ export function healthySite(members: number, nodes = members + 1): FakeSite {
     apiServerHangs: false,
     leaderless: false,
     tellsWithoutQuorum: true,
+    snapshotMs: NOW_MS - DAY_MS,
+    seenRevision: 1,
+    clientDays: 400,
   };
 }
 
@@ -140,12 +174,18 @@ export function nodeIn(site: FakeSite, name: string): FakeNode {
 }
 
 /** Runs, and what it holds and shows is accepted by the others. */
-function isUp(site: FakeSite, { node, id, started }: FakeMember): boolean {
+function answers(site: FakeSite, { node, id, started }: FakeMember): boolean {
   const host = site.nodes.find(one => one.name === node);
   if (!host || !started) return false;
   const { power, etcd, data, certificate, isBlocked } = host;
   return power === 'on' && !isBlocked && etcd === 'runs' && data === id && /^(good|expiring)$/.test(certificate);
 }
+
+const isUp = (site: FakeSite, member: FakeMember): boolean =>
+  answers(site, member) && nodeIn(site, member.node).cutFrom !== leaderOf(site);
+
+const leaderOf = (site: FakeSite): string =>
+  site.leader ?? site.members.find(member => member.role === 'voter' && answers(site, member))?.node ?? '';
 
 export function hasQuorum(site: FakeSite): boolean {
   const voters = site.members.filter(member => member.role === 'voter');
@@ -158,6 +198,7 @@ const peerUrlOf = (node: string): string => `https://${hostOf(node)}:2380`;
 export function situationOf(site: FakeSite): Situation {
   const quorate = hasQuorum(site);
   const tells = quorate || site.tellsWithoutQuorum;
+  const healthy = site.members.filter(member => member.role === 'voter' && isUp(site, member));
   const memberNodes = new Set(site.members.map(member => member.node));
   const relevant = site.nodes.filter(node => node.inOverlay || memberNodes.has(node.name));
   return {
@@ -169,17 +210,53 @@ export function situationOf(site: FakeSite): Situation {
     ...(site.brokenLock && quorate ? { brokenLock: { remove: REMOVE_LOCK } } : {}),
     ...(site.run ? { unfinishedRun: site.run } : {}),
     ...(site.stoppedForBackup ? { stoppedForBackup: site.stoppedForBackup } : {}),
-    ...(site.odd === undefined || !quorate
-      ? {}
-      : { hashes: site.members.map(({ id, node }) => ({ memberId: id, hash: node === site.odd ? 1 : 2 })) }),
-    ...(site.snapshotMs === undefined
-      ? {}
-      : { snapshot: { path: `/backup/etcd-${site.snapshotOf ?? 'node001'}-1`, writtenMs: site.snapshotMs } }),
+    hashes: quorate ? healthy.map(({ id, node }) => ({ memberId: id, hash: node === site.odd ? 1 : 2 })) : undefined,
+    backups: backupsOf(site),
+    disarmCommand: DISARM,
+    metrics: new Map(
+      site.members.filter(member => answers(site, member)).map(member => [member.id, metricsOf(site, member)]),
+    ),
+    sightings: [
+      { source: 'quorate status', atMs: NOW_MS - 3_600_000, revision: site.seenRevision, clusterId: CLUSTER_ID },
+    ],
+    platformProblem: site.cmdaemonDown ? 'cmsh does not list the devices' : undefined,
+    authentication: quorate ? site.authentication : undefined,
+    clientCertificates: [{ client: 'the API server', node: 'headnode', certificate: clientCertificateOf(site) }],
     isCompacted: site.isCompacted,
     ...(site.schedule === undefined ? {} : { snapshotSchedule: scheduleOf(site.schedule) }),
     ...(site.apiServerHangs ? { hangingApiServers: ['headnode'] } : {}),
   };
 }
+
+export const reportOn = (site: FakeSite): StatusReport =>
+  statusReport(situationOf(site), { cluster: bcmCluster('kube-default') }, NOW_MS);
+
+/** One that is taken now has all that the members have. */
+function backupsOf({ snapshotMs, snapshotOf = 'node001', isSnapshotEmpty }: FakeSite): Backups {
+  const times = { takenMs: snapshotMs ?? 0, writtenMs: snapshotMs ?? 0 };
+  const revision = snapshotMs === NOW_MS ? 9 : 1;
+  const all =
+    snapshotMs === undefined
+      ? []
+      : [{ path: `/backup/etcd-${snapshotOf}-1`, ...times, revision, sizeBytes: 1e7, memberIds: [] }];
+  const unusable = isSnapshotEmpty ? { path: '/backup/etcd-node001-2', why: 'it is empty' } : undefined;
+  return { folders: ['/backup'], sharedStorage: '/cm/shared', all, newest: all[0], unusable };
+}
+
+function metricsOf(site: FakeSite, { node }: FakeMember): MemberMetrics {
+  const { cutFrom, slow } = nodeIn(site, node);
+  const latency = (kind: string) => ({ count: 1000, slow: slow === kind ? 40 : 4 });
+  return {
+    windowMs: 600_000,
+    links: new Map(site.members.map(other => [other.id, other.node !== cutFrom])),
+    latencies: { fsync: latency('fsync'), commit: latency('commit'), peer: latency('peer') },
+  };
+}
+
+const clientCertificateOf = ({ clientDays }: FakeSite) => ({
+  ...{ file: '/pki/client.pem', issuer: 'CN=etcd CA', names: [] },
+  ...{ validFromMs: NOW_MS - 400 * DAY_MS, validToMs: NOW_MS + clientDays * DAY_MS },
+});
 
 function scheduleOf(state: NonNullable<FakeSite['schedule']>): NonNullable<Situation['snapshotSchedule']> {
   if (state === 'lost') return state;
@@ -195,27 +272,31 @@ function scheduleOf(state: NonNullable<FakeSite['schedule']>): NonNullable<Situa
   };
 }
 
-function clusterOf(site: FakeSite, quorate: boolean): Cluster {
-  const members = site.members.map((member): ObservedMember => {
+function clusterOf(site: FakeSite, quorate: boolean): PlacedCluster {
+  const members = site.members.map((member): PlacedMember => {
     const { id, node, role, started, misplaced } = member;
     const up = isUp(site, member);
     return {
       id,
       role,
       name: started ? node : '',
+      node: site.nodes.find(one => one.name === node)?.name,
       peerUrls: [`https://${misplaced ? 'wrong' : hostOf(node)}:2380`],
       clientUrls: started ? [`https://${hostOf(node)}:2379`] : [],
       health: up ? 'healthy' : started ? 'unhealthy' : 'unknown',
-      ...(up ? { status: statusOf(id, site) } : {}),
+      ...(answers(site, member) ? { status: statusOf(id, site) } : {}),
       ...(site.nodes.some(one => one.name === node && one.isBlocked) ? { isClosed: true } : {}),
     };
   });
-  const leader = members.find(member => member.health === 'healthy' && member.role === 'voter');
+  const leader = members.find(member => member.node === leaderOf(site));
   return {
     id: CLUSTER_ID,
     members,
     ...(leader && !site.leaderless ? { leaderId: leader.id } : {}),
-    alarms: site.nospace ? [{ memberId: idOf('node001'), kind: 'NOSPACE' }] : [],
+    alarms: [...(site.nospace ? ['NOSPACE'] : []), ...(site.corruptAlarm ? ['CORRUPT'] : [])].map(kind => ({
+      memberId: idOf('node001'),
+      kind,
+    })),
     linearizable: quorate,
   };
 }
@@ -271,10 +352,11 @@ function reportOf(site: FakeSite, node: FakeNode): NodeReport {
       ...(node.lastExit === undefined ? {} : { lastExit: node.lastExit }),
     },
     forcesNewCluster: node.unit === 'forces' ? FORCING : undefined,
-    mountPoints: ['/', '/cm/shared'],
-    traits: new Map(),
-    changedMs: 0,
-    recentElections: 0,
+    mountPoints: node.lacksSharedStorage ? ['/'] : ['/', '/cm/shared'],
+    traits: node.traits ?? new Map(),
+    changedMs: node.isRepaired ? clockMs : 0,
+    ...(!runs && { failedMs: clockMs - 1000 }),
+    recentElections: node.elections ?? 0,
     recentStarts: node.starts,
     recentFailures: node.failures,
     signs: node.signs,
@@ -296,7 +378,7 @@ function reportOf(site: FakeSite, node: FakeNode): NodeReport {
       exists: true,
       writable: node.writable,
       deleted: node.deleted,
-      writtenMs: NOW_MS,
+      writtenMs: owner && !isHidden ? NOW_MS : 0,
       createdMs: node.createdMs,
       startedEmpty: node.startedEmpty,
       ...(owner && !isHidden ? { owner } : {}),
@@ -307,11 +389,13 @@ function reportOf(site: FakeSite, node: FakeNode): NodeReport {
 }
 
 function certificateOf(
-  { name, certificate }: FakeNode,
+  { name, certificate, authority }: FakeNode,
   clockMs: number,
 ): NonNullable<NodeReport['certificate']> | null {
   if (certificate === 'missing') return null;
   return {
+    authorityFile: '/pki/ca.pem',
+    authorityValidToMs: NOW_MS + { expired: -1, expiring: 60, good: 4000 }[authority ?? 'good'] * DAY_MS,
     issuer: certificate === 'foreign' ? 'CN=wrong' : 'CN=etcd CA',
     ...(certificate === 'foreign' ? { wanted: 'CN=etcd CA' } : {}),
     validFromMs: NOW_MS - 400 * DAY_MS,

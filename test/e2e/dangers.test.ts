@@ -71,7 +71,7 @@ describeOnLab('dangers', () => {
     await lab.must('node003', ['sh', '-c', write], '[Service]\nEnvironment=ETCD_FORCE_NEW_CLUSTER=true\n');
     const { stdout: status } = await lab.exec('headnode', ['quorate', 'status']);
     expect(status).toContain(dropIn);
-    expect(status).not.toContain('start-member');
+    expect(status).not.toContain('type next');
 
     const refused = { ...UNTOUCHED, exitCode: 6, said: expect.stringContaining(`ETCD_FORCE_NEW_CLUSTER in ${dropIn}`) };
     expect(await runPlaybook(lab, ['start-member', '-e', 'node=node003'])).toMatchObject(refused);

@@ -27,7 +27,8 @@ export async function followAdvice(lab: TestLab): Promise<Followed> {
   const seen = new Set<string>();
   for (;;) {
     const { command, reason } = await waitForAdvice(lab, advice => !advice.reason.includes('until they elect one'));
-    if (command === null) return { typed, reason };
+    // A new lab has no snapshot yet, which is the last thing that status sees to.
+    if (command === null || reason.startsWith('there is no snapshot of this cluster')) return { typed, reason };
     const situation = `${command}\n${await situationOf(lab)}`;
     const story = [...typed, command].join('\n  ');
     if (seen.has(situation)) throw new Error(`advised again, and nothing has changed since:\n  ${story}`);
@@ -58,7 +59,7 @@ async function adviceOf(lab: TestLab): Promise<Advice> {
 }
 
 /** In a login shell, as it stands there. A run is told that its question is answered, and need not watch health for long. */
-async function type(lab: TestLab, command: string): Promise<void> {
+export async function type(lab: TestLab, command: string): Promise<number> {
   const run = /^quorate run (.*)$/.exec(command)?.[1];
   const isResume = command.startsWith('quorate resume');
   const words = run === undefined ? command : `quorate run ${quickly(run.split(' ')).join(' ')}`;
@@ -68,6 +69,7 @@ async function type(lab: TestLab, command: string): Promise<void> {
   ]);
   // A command may fail and lead on all the same; what it said is of use where nothing does.
   if (exitCode !== 0) process.stderr.write(`${command} ended with ${exitCode}:\n${stdout}${stderr}\n`);
+  return exitCode;
 }
 
 /** What a command can have changed: members, their state, the overlays, and alarms. */

@@ -1,29 +1,30 @@
 import { withFormerStatusFields } from '../../compatibility/status.ts';
-import { hasErrors } from '../../core/diagnostic.ts';
 import { Cancelled, Failure, Unreachable } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
-import type { Inventory } from '../../core/inventory.ts';
-import { clustersOf, inventoryForCluster } from '../../platforms/clusters.ts';
-import { Connections } from '../../runner/connections.ts';
-import { probeOf } from '../../runner/host.ts';
+import { acceptedAt } from '../../diagnosis/evidence/memory.ts';
+import { inBackground } from '../../diagnosis/evidence/or-nothing.ts';
+import { type Look, lookAt } from '../../diagnosis/look.ts';
+import { takesSshConnections } from '../../host/transports/ssh-port.ts';
 import { stateDirectory } from '../history/state.ts';
 import { exit, type Io, wantsColour } from '../io.ts';
-import { connector } from '../load/connector.ts';
-import { loadInventory, type Roles } from '../load/hosts.ts';
+import { findCmsh } from '../load/hosts.ts';
 import { activeHeadElsewhere, adviceOnPassiveHead } from '../load/passive-head.ts';
 import { painter } from '../output/text/paint.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
 import { printDiagnostics, printFailure } from '../print-diagnostics.ts';
+import { foldersWithKeys } from '../status/exposed-keys.ts';
 import { withoutRepeatedAdvice } from '../status/failed-advice.ts';
-import { readSituation } from '../status/read-situation.ts';
-import { renderStatus, type StatusReport, statusReport } from '../status/status-report.ts';
+import { type NagiosResult, nagiosReport, nagiosResult, prometheusText } from '../status/monitoring.ts';
+import { COPIES, foldersGiven, readMemory, readRecords, recentRuns, writeMemory } from '../status/records.ts';
+import { loadSite, type Site, type Wanted, withProbe } from '../status/site.ts';
+import { renderStatus } from '../status/status-report.ts';
 
-export interface StatusOptions {
-  readonly inventory?: string;
-  readonly etcdCluster?: string;
+export interface StatusOptions extends Wanted {
+  readonly format?: 'text' | 'json' | 'prometheus' | 'nagios';
   readonly json?: true;
   readonly watch?: true;
   readonly details?: true;
+  readonly accept?: true;
 }
 
 const REDRAW_MS = 2000;
@@ -31,99 +32,109 @@ const REDRAW_MS = 2000;
 const CLEAR = '\u001b[H\u001b[2J';
 
 /**
- * Implements `quorate status`: shows the members, the most urgent cause, and the next command to type. Returns 0 if
- * there is no problem, 4 if there is one, and 5 if no host can be asked. `watch` refreshes every two seconds until it
- * is interrupted, and then returns 0.
+ * Implements `quorate status`. Returns 0 if there is no problem, 4 if there is one, and 5 if no host can be asked; the formats for
+ * monitoring have their own codes. `watch` refreshes until it is interrupted, and then returns 0.
  */
-export async function statusCommand(io: Io, options: StatusOptions): Promise<number> {
-  const { value: hosts, diagnostics, roles } = await loadInventory(io, options.inventory);
-  await printDiagnostics(io, diagnostics);
-  if (!hosts || hasErrors(diagnostics)) return exit.invalid;
-  const inventory = inventoryForCluster(hosts, options.etcdCluster);
-  const clusters = clustersOf(inventory, { name: options.etcdCluster });
-  const run = `status-${io.random(4)}`;
-  const connections = new Connections({ inventory, clusters }, 'status', connector(io, run));
+export async function statusCommand(io: Io, given: StatusOptions): Promise<number> {
+  const options = given.json ? { ...given, format: 'json' as const } : given;
   const { stop } = io.catchInterrupts();
-  // Any host works: from it, the readers reach the etcd hosts.
-  const from = [...(inventory.groups.get('etcd') ?? []), ...inventory.hosts.keys()][0] ?? '';
-  const active = activeHeadElsewhere(hosts, diagnostics);
-  const probe = probeOf(from, {
-    connections,
-    task: 'status',
-    signal: stop,
-    clock: io.clock,
-    check: false,
-    assumed: [],
-    progress: () => undefined,
-  });
-  const lookFromHere = async (known?: Roles): Promise<Reported> => {
-    const looked = look(io, probe, inventory, options, known);
-    return active === undefined ? await looked : await onPassiveHead(looked, active, connections);
-  };
+  const withoutReport = (why: string): number =>
+    options.format === 'nagios' ? print(io, nagiosResult('UNKNOWN', withVisibleText(why))) : exit.invalid;
   try {
-    if (!options.watch) return show(io, options, await lookFromHere(roles));
-    for (;;) {
-      const looked = await lookFromHere();
-      if (io.out.isTTY && !options.json) io.out.write(CLEAR);
-      show(io, options, looked);
-      await io.clock.sleep(REDRAW_MS, stop);
-    }
+    const { site, diagnostics } = await loadSite(io, options, stop);
+    await printDiagnostics(io, diagnostics);
+    if (!site) return withoutReport(diagnostics[0]?.message ?? 'there is no inventory');
+    const active = activeHeadElsewhere(site.inventory, diagnostics);
+    return await withProbe(io, site, stop, async (probe, connections) => {
+      const lookFromHere = async (from: Site): Promise<Look> => {
+        const looked = look(io, probe, from, options);
+        return active === undefined ? await looked : await onPassiveHead(looked, active, connections.to(active));
+      };
+      if (!options.watch) return show(io, options, await lookFromHere(site));
+      for (;;) {
+        const looked = await lookFromHere({ ...site, roles: undefined });
+        if (io.out.isTTY && options.format !== 'json') io.out.write(CLEAR);
+        show(io, options, looked);
+        await io.clock.sleep(REDRAW_MS, stop);
+      }
+    });
   } catch (error) {
-    if (error instanceof Failure && error.code === 'no-hosts') {
-      printFailure(io, error);
-      return exit.invalid;
-    }
-    if (!(error instanceof Cancelled)) throw error;
-    return options.watch ? exit.done : exit.interrupted;
-  } finally {
-    await connections.close();
+    if (error instanceof Cancelled) return options.watch ? exit.done : exit.interrupted;
+    if (!(error instanceof Failure) || !['no-hosts', 'journal-failed'].includes(error.code)) throw error;
+    printFailure(io, error);
+    return withoutReport(error.message);
   }
 }
 
-async function look(
-  io: Io,
-  probe: Probe,
-  inventory: Inventory,
-  options: StatusOptions,
-  roles?: Roles,
-): Promise<Reported> {
-  const seen = await readSituation(io, probe, inventory, {
-    ...(options.etcdCluster === undefined ? {} : { named: options.etcdCluster }),
-    ...(roles ? { roles } : {}),
-  });
-  const { situation, etcdCluster, failure } = seen;
-  const site = {
-    etcdCluster,
-    ...(options.inventory === undefined ? {} : { inventory: options.inventory }),
-    ...(situation.overlay === undefined ? {} : { overlay: situation.overlay }),
+async function look(io: Io, probe: Probe, site: Site, options: StatusOptions): Promise<Look> {
+  const { inventory, roles, platformProblem } = site;
+  const { cluster } = probe;
+  const cmsh = cluster.platform === 'bcm' ? await findCmsh(io) : undefined;
+  const subject = { cluster, inventory: options.inventory, isHeadNode: cmsh !== undefined };
+  const runs = recentRuns(stateDirectory(io));
+  const memory = options.accept ? acceptedAt(io.clock.now()) : await readMemory(io, subject);
+  const records = inBackground(runs.then(found => readRecords(io, subject, found, memory)));
+  const takesConnections = async (name: string): Promise<boolean> => {
+    const host = inventory.hosts.get(name);
+    return host === undefined || (await takesSshConnections(host, { environment: io.env }));
   };
-  const nowMs = io.clock.now();
-  const found = statusReport(situation, site, nowMs, seen);
-  const report = await withoutRepeatedAdvice(stateDirectory(io), found, nowMs);
-  return { report, ...(failure ? { failure } : {}) };
+  const surroundings = { inventory, roles, platformProblem, records, takesConnections };
+  const isAskable = platformProblem === undefined && inventory.hosts.values().some(host => host.connection === 'local');
+  const looked = await lookAt(probe, { ...surroundings, cmsh: isAskable ? cmsh : undefined }, subject);
+  const isStored = looked.memory === memory ? false : await writeMemory(io, subject, looked.memory);
+  if (options.accept && !isStored)
+    throw new Failure(
+      'journal-failed',
+      'the cluster was not accepted: it has no quorum, or the state directory cannot be written',
+      {
+        hint: 'see what is wrong: quorate status',
+      },
+    );
+  const exposedKeys = [...(await foldersWithKeys([COPIES, ...foldersGiven(await runs, 'copies_dir')]))];
+  return {
+    ...looked,
+    report: withoutRepeatedAdvice({ ...looked.report, exposedKeys }, (await runs)[0], io.clock.now()),
+  };
 }
 
 /** Changes the advice so that it can be typed on this passive head node. */
-async function onPassiveHead(looked: Promise<Reported>, active: string, connections: Connections): Promise<Reported> {
-  const answers = connections.to(active).then(
+async function onPassiveHead(looking: Promise<Look>, active: string, connecting: Promise<unknown>): Promise<Look> {
+  const answers = connecting.then(
     () => true,
     () => false,
   );
-  const { report, ...rest } = await looked;
+  const { report, ...rest } = await looking;
   return { ...rest, report: { ...report, advice: adviceOnPassiveHead(report.advice, active, await answers) } };
 }
 
-/** `failure`: why no host could list the members. */
-interface Reported {
-  readonly report: StatusReport;
-  readonly failure?: Failure;
+/** Prints the report and returns the exit code. */
+function show(io: Io, { format = 'text', watch, details }: StatusOptions, { report, failure }: Look): number {
+  switch (format) {
+    case 'nagios':
+      return print(io, nagiosReport(withVisibleText(report)));
+    case 'prometheus':
+      io.out.write(prometheusText(report, io.clock.now()));
+      return exit.done;
+    case 'json':
+      io.out.write(`${JSON.stringify(withFormerStatusFields(report), undefined, watch ? undefined : 2)}\n`);
+      break;
+    case 'text':
+      io.out.write(
+        renderStatus(
+          withVisibleText(report),
+          painter(wantsColour(io.out, io.env)),
+          details,
+          io.out.isTTY ? io.out.columns : undefined,
+        ),
+      );
+      break;
+  }
+  if (failure && details) io.err.write(`quorate: ${withVisibleText(failure.message)}\n`);
+  if (failure) return failure instanceof Unreachable ? exit.unreachable : exit.failed;
+  return report.causes.some(({ severity }) => severity === 'error') ? exit.failed : exit.done;
 }
 
-/** Prints the report and returns the exit code. */
-function show(io: Io, { json, watch, details }: StatusOptions, { report, failure }: Reported): number {
-  if (failure) io.err.write(`quorate: ${withVisibleText(failure.message)}\n`);
-  if (json) io.out.write(`${JSON.stringify(withFormerStatusFields(report), undefined, watch ? undefined : 2)}\n`);
-  else io.out.write(renderStatus(withVisibleText(report), painter(wantsColour(io.out, io.env)), details));
-  if (failure) return failure instanceof Unreachable ? exit.unreachable : exit.failed;
-  return report.causes.some(cause => cause.severity === 'error') ? exit.failed : exit.done;
+function print(io: Io, { line, code }: NagiosResult): number {
+  io.out.write(line);
+  return code;
 }

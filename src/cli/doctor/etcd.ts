@@ -1,8 +1,9 @@
+import { readMembers } from '../../diagnosis/evidence/read-members.ts';
 import { examineNode } from '../../diagnosis/examine.ts';
 import { nodeOf } from '../../etcd/client/find-member.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { clusterNamed } from '../../platforms/clusters.ts';
 import { describeCluster } from '../../platforms/describe.ts';
-import { readMembers } from '../status/read-members.ts';
 import type { Assumption, Site } from './assumption.ts';
 
 const CERTIFICATES = '/cm/local/apps/etcd/var/etc';
@@ -52,7 +53,7 @@ export const aboutEtcd: readonly Assumption[] = [
     text: 'The environment module `etcd/CLUSTER` brings etcdctl with its certificates, and etcd answers',
     source: 'S',
     async check(site) {
-      const seen = await readMembers(site.head, cluster(site));
+      const seen = await readMembers({ ...site.head, cluster: clusterNamed(site.head, cluster(site)) });
       if ('failure' in seen)
         return { asExpected: false, said: `${seen.failure.message}\n${seen.failure.hint ?? ''}`.trim() };
       const { members } = seen.cluster;
@@ -68,7 +69,7 @@ export const aboutEtcd: readonly Assumption[] = [
     text: 'The members run on exactly the nodes with the role',
     source: 'S',
     async check(site) {
-      const seen = await readMembers(site.head, cluster(site));
+      const seen = await readMembers({ ...site.head, cluster: clusterNamed(site.head, cluster(site)) });
       if ('failure' in seen) return { said: 'etcd does not answer' };
       // This learns the addresses of nodes in another network.
       await describeCluster(site.head, { etcd_cluster: cluster(site) });

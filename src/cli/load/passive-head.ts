@@ -1,10 +1,12 @@
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
-import type { Advice } from '../../diagnosis/advice.ts';
+import type { StatusReport } from '../../diagnosis/report.ts';
 import type { Io } from '../io.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
 import { loadInventory } from './hosts.ts';
+
+type Advice = StatusReport['advice'];
 
 const isAboutPassiveHead = ({ code }: Diagnostic): boolean => code === 'passive-head-node';
 

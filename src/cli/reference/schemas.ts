@@ -1,6 +1,7 @@
 import { schemaWithBothNames } from '../../compatibility/both-names.ts';
 import { jsonFields } from '../../compatibility/former-names.ts';
 import type { Module } from '../../core/module.ts';
+import { statusSchema } from '../../diagnosis/report-schema.ts';
 import { inventorySchema } from '../../language/inventory/inventory-schema.ts';
 import { argumentSpecsSchema } from '../../language/schemas/argument-specs-schema.ts';
 import { isSchema, type Schema } from '../../language/schemas/schema-walk.ts';
@@ -34,6 +35,7 @@ export const schemas = {
     version: 1,
     make: () => schemaWithBothNames(plainSchema(journalSchema), jsonFields.event),
   },
+  status: { about: 'what status gives with --json', version: 1, make: () => plainSchema(statusSchema) },
 } as const satisfies Readonly<Record<string, Published>>;
 
 export type SchemaName = keyof typeof schemas;

@@ -1,8 +1,7 @@
-import { adviceFor } from '../../diagnosis/advice.ts';
+import type { StatusReport } from '../../diagnosis/report.ts';
+import type { EarlierRun } from '../../runner/history/earlier-run.ts';
 import { changedMembers } from '../../runner/history/unfinished-run.ts';
 import type { JournalContents } from '../../runner/journal/read.ts';
-import { listRecordedRuns, readableJournal } from '../history/recorded-runs.ts';
-import type { StatusReport } from './status-report.ts';
 
 /** For this time, a failure predicts the result of the same command. */
 const RECENT_MS = 10 * 60_000;
@@ -11,18 +10,19 @@ const RECENT_MS = 10 * 60_000;
  * If the suggested command has just failed without changing anything, the report says why instead of suggesting it
  * again.
  */
-export async function withoutRepeatedAdvice(state: string, report: StatusReport, nowMs: number): Promise<StatusReport> {
+export function withoutRepeatedAdvice(report: StatusReport, last: EarlierRun | undefined, nowMs: number): StatusReport {
+  const { command } = report.advice;
   const [first, ...others] = report.causes;
-  if (first?.command === undefined) return report;
-  const { command, ...cause } = first;
-  const [last] = await listRecordedRuns(state);
-  if (last?.outcome !== 'failed' || nowMs - last.lastAtMs > RECENT_MS) return report;
-  const journal = await readableJournal(state, last.run);
-  const why = journal && whyAdviceFailed(command, journal);
+  if (command === null || !first || !last || nowMs - (last.events.at(-1)?.atMs ?? 0) > RECENT_MS) return report;
+  const why = whyAdviceFailed(command, last);
   if (why === undefined) return report;
+  const { command: _, ...cause } = first;
   const hint = `The command that fixes this has just failed: ${why}. When you have fixed that, type: ${command}`;
-  const causes = [{ ...cause, hint }, ...others];
-  return { ...report, causes, advice: adviceFor(causes, '') };
+  return {
+    ...report,
+    causes: [{ ...cause, hint }, ...others],
+    advice: { command: null, reason: `${cause.text}. ${hint}` },
+  };
 }
 
 /** Returns why a run of this command failed; undefined for other commands, and if the run changed something. */

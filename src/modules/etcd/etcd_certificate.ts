@@ -3,8 +3,9 @@ import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { type Certificate, certificateFault, expiresWithin } from '../../diagnosis/certificate.ts';
+import { hostsOf } from '../../diagnosis/checks/certificates.ts';
+import { CLOCK_LIMIT_MS } from '../../diagnosis/checks/clocks.ts';
 import { type Examined, examineNode } from '../../diagnosis/examine.ts';
-import { CLOCK_LIMIT_MS, hostsOf } from '../../diagnosis/node-causes.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 
 const params = Type.Object(

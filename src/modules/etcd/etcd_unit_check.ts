@@ -1,9 +1,9 @@
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import { explain } from '../../diagnosis/advice.ts';
+import { whatHidesData } from '../../diagnosis/checks/obstacles.ts';
+import { manualSteps } from '../../diagnosis/commands.ts';
 import { examineNode } from '../../diagnosis/examine.ts';
-import { whatHidesData } from '../../diagnosis/unit-causes.ts';
 
 const params = Type.Object(
   {
@@ -59,9 +59,10 @@ export const etcdUnitCheck = observe<typeof params, typeof returns>({
     if (!examined) throw new Failure('unknown-state', `${probe.name} does not report how etcd is started`);
     const { report } = examined;
     const { unit, data } = report;
-    const cause = whatHidesData({ name: probe.name }, report, cluster_id === '' ? {} : { clusterId: cluster_id });
+    const wanted = cluster_id === '' ? {} : { clusterId: cluster_id };
+    const cause = whatHidesData({ name: probe.name, report }, wanted, manualSteps({ cluster: probe.cluster }));
     if (cause && (unit_required || cause.kind !== 'unit-missing')) {
-      const { text, command, hint } = explain(cause, {});
+      const { text, command, hint } = cause;
       throw new Failure('task-failed', text, { hint: [command, hint].filter(step => step !== undefined).join('. ') });
     }
     if (unit_required && unit.masked && !data.owner)

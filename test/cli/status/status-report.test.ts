@@ -1,96 +1,139 @@
-import { expect, test } from 'vitest';
+import { readFile } from 'node:fs/promises';
+import { Ajv2020 } from 'ajv/dist/2020.js';
+import { describe, expect, test } from 'vitest';
+import { publishedSchema } from '../../../src/cli/reference/schemas.ts';
+import { nagiosReport, prometheusText } from '../../../src/cli/status/monitoring.ts';
 import { renderStatus, statusReport } from '../../../src/cli/status/status-report.ts';
-import { type FakeSite, healthySite, NOW_MS, nodeIn, situationOf } from '../../diagnosis/world.ts';
+import { withFormerStatusFields } from '../../../src/compatibility/status.ts';
+import { bcmCluster } from '../../../src/platforms/bcm/cluster.ts';
+import { causeCases } from '../../diagnosis/cases.ts';
+import { type FakeSite, healthySite, NOW_MS, nodeIn, reportOn, situationOf } from '../../diagnosis/world.ts';
 
-const report = (site: FakeSite) => statusReport(situationOf(site), {}, NOW_MS);
+const page = (name: string) => readFile(new URL(`../../../docs/operate/${name}.md`, import.meta.url), 'utf8');
 
-test('one cause, and the command to type next at the very end', () => {
+function siteWith(change: (site: FakeSite) => unknown): FakeSite {
   const site = healthySite(3);
-  Object.assign(nodeIn(site, 'node003'), { etcd: 'stopped', lastExit: 'signal 9' });
-  nodeIn(site, 'node002').clockOffsetMs = 60_000;
-  expect(renderStatus(report(site))).toBe(
-    [
-      'NAME     ROLE   HEALTH     LEADER  LAG  ID                PEER URL',
-      'node001  voter  healthy    leader    0  4a336cbcb0bafdc0  https://10.141.0.1:2380',
-      'node002  voter  healthy              0  10cee25dc156ff4a  https://10.141.0.2:2380',
-      'node003  voter  unhealthy            -  bd786940e5446229  https://10.141.0.3:2380',
-      '3 voters (2 healthy), 0 learners; quorum 2; fault tolerance 0',
-      'error: etcd on node003 is stopped (signal 9); its data are there, and nothing prevents it from starting',
-      '1 more finding: quorate status --details',
-      'type next: quorate run start-member -e node=node003',
-      '',
-    ].join('\n'),
-  );
-  expect(renderStatus(report(site), undefined, true)).toContain(
-    'error: the clock of node002 is 60 s ahead\n  → ssh node002 chronyc makestep\n',
-  );
+  change(site);
+  return site;
+}
+
+test('the impact first, and the command to type next at the very end', () => {
+  const site = siteWith(one => Object.assign(nodeIn(one, 'node003'), { etcd: 'stopped', lastExit: 'signal 9' }));
+  expect(renderStatus(reportOn(site)).split('\n')).toEqual([
+    'clients can read and write; one more failure would stop the cluster',
+    'NAME     ROLE   HEALTH     LEADER  LAG  ID                PEER URL',
+    'node001  voter  healthy    leader    0  4a336cbcb0bafdc0  https://10.141.0.1:2380',
+    'node002  voter  healthy              0  10cee25dc156ff4a  https://10.141.0.2:2380',
+    'node003  voter  unhealthy            -  bd786940e5446229  https://10.141.0.3:2380',
+    '3 voters (2 healthy), 0 learners; quorum 2; fault tolerance 0',
+    'error: etcd on node003 is stopped (signal 9); its data are there, and nothing prevents it from starting',
+    'not fully checked (data): only the healthy voters were compared',
+    'type next: quorate run start-member -e node=node003',
+    '',
+  ]);
 });
 
-test('where there is nothing to type it says what to do', () => {
-  const site = healthySite(3);
+test('the manual shows what it prints, and lists every check', async () => {
+  const site = Object.assign(healthySite(3), { nospace: true, sizeBytes: 1e8 });
   nodeIn(site, 'node003').power = 'off';
-  expect(report(site).advice).toEqual({
-    command: null,
-    reason:
-      'node003 is off. Switch it on. Only if it never comes back: quorate run replace-failed-member -e node=node003 -e replacement=node004. Without a replacement: quorate run remove-member -e node=node003',
-  });
+  const [text, report] = [await page('status'), reportOn(site)];
+  expect(/# quorate status\n([^`]*)/.exec(text)?.[1]).toBe(renderStatus(report));
+  for (const { name } of report.checks) expect(text).toContain(`\n| ${name} |`);
 });
 
 test('without quorum, where nobody tells who the members are, the nodes do', () => {
-  const site = healthySite(3);
-  site.tellsWithoutQuorum = false;
+  const site = Object.assign(healthySite(3), { tellsWithoutQuorum: false });
   for (const name of ['node002', 'node003']) nodeIn(site, name).etcd = 'stopped';
-  expect(renderStatus(report(site))).toBe(
-    [
-      'there is no quorum, or no member can be reached, so the members cannot be listed',
-      'error: etcd on node002, node003 is stopped; its data are there, and nothing prevents it from starting',
-      'type next: quorate run start-member -e node=node002,node003',
-      '',
-    ].join('\n'),
+  nodeIn(site, 'node001').upMs = 1000;
+  expect(renderStatus(reportOn(site))).toMatch(
+    /^clients can neither read nor write: there is no quorum\nerror: etcd on node002, node003 is stopped.*\n[\s\S]*type next: quorate run start-member -e node=node002,node003\n$/,
   );
 });
 
 test('nodes that never ran etcd have lost nothing', () => {
-  const { advice } = statusReport(
-    { nodes: [], spares: [], snapshot: { path: '/backup/etcd-1', writtenMs: 1 } },
-    {},
-    NOW_MS,
-  );
+  const { advice, impact } = statusReport({ nodes: [], spares: [] }, {}, NOW_MS);
   expect(advice).toEqual({ command: null, reason: expect.stringMatching(/^no member of etcd answers/) });
+  expect(impact.service).toBe('unknown');
 });
 
-test('where all is well it says so', () => {
-  const { advice, causes, faultTolerance } = report(healthySite(3));
-  expect({ advice, causes, faultTolerance }).toEqual({
-    advice: { command: null, reason: 'all is well: 3 healthy voters, of which 1 may fail' },
-    causes: [],
-    faultTolerance: 1,
-  });
+test('where all is well it says so, and what it has checked', () => {
+  expect(renderStatus(reportOn(healthySite(3)))).toMatch(
+    /\nall is well: 3 healthy voters, of which 1 may fail\nchecked: members, alarms, identity, .*backups, runs\n$/,
+  );
 });
 
 test('every advised command repeats what differs from the defaults', () => {
-  const site = healthySite(2, 3);
-  const inputs = { inventory: 'my hosts.yml', overlay: 'masters-etcd', etcdCluster: 'second' };
-  expect(statusReport(situationOf(site), inputs, NOW_MS).advice.command).toBe(
-    "quorate run extend-to-three -i 'my hosts.yml' -e nodes=node001,node002,node003 -e overlay=masters-etcd -e etcd_cluster=second",
+  const inputs = { inventory: 'my hosts.yml', cluster: bcmCluster('second') };
+  expect(statusReport(situationOf(healthySite(2, 3)), inputs, NOW_MS).advice.command).toBe(
+    "quorate run extend-to-three -i 'my hosts.yml' -e nodes=node001,node002,node003 -e etcd_cluster=second",
   );
+});
+
+test('where something else starts etcd, no playbook that would start it is advised', () => {
+  const site = siteWith(one => Object.assign(nodeIn(one, 'node003'), { etcd: 'hangs' }));
+  const cluster = { ...bcmCluster('etcd'), platform: 'external' } as const;
+  expect(statusReport(situationOf(site), { cluster }, NOW_MS).advice).toEqual({
+    command: null,
+    reason: expect.stringContaining('start-member cannot be run on the platform external'),
+  });
+});
+
+test('members are shown with their nodes, and commands name the nodes', () => {
+  const situation = situationOf(siteWith(one => Object.assign(nodeIn(one, 'node003'), { etcd: 'stopped' })));
+  const members = (situation.cluster?.members ?? []).map((member, i) => ({ ...member, name: `etcd${i + 1}` }));
+  const text = renderStatus(
+    statusReport({ ...situation, cluster: situation.cluster && { ...situation.cluster, members } }, {}, NOW_MS),
+  );
+  expect(text).toMatch(/^node003 \(etcd3\) +voter +unhealthy[\s\S]*start-member -e node=node003\n$/m);
 });
 
 test('a member that is behind the leader, and one that is ahead of what the leader said before', () => {
   const situation = situationOf(healthySite(3));
   const behind = (situation.cluster?.members ?? []).map((member, i) => ({
     ...member,
-    ...(member.status ? { status: { ...member.status, raftAppliedIndex: [9, 12, 4][i] ?? 0 } } : {}),
+    ...(member.status && { status: { ...member.status, raftAppliedIndex: [9, 12, 4][i] ?? 0 } }),
   }));
   const cluster = situation.cluster && { ...situation.cluster, members: behind };
-  const { members } = statusReport({ ...situation, ...(cluster ? { cluster } : {}) }, {}, NOW_MS);
-  expect(members.map(m => m.lag)).toEqual([0, 0, 5]);
+  expect(statusReport({ ...situation, cluster }, {}, NOW_MS).members.map(({ lag }) => lag)).toEqual([0, 0, 5]);
 });
 
-test('names the run that is changing the cluster', () => {
-  const site = healthySite(3);
-  site.locked = true;
-  expect(renderStatus(report(site))).toContain(
-    'warning: ann on headnode has been changing this cluster since 2026-12-17T03:00:00.000Z, in the run r1\n  → Wait until it has ended',
-  );
+test('the published schema describes every report', () => {
+  const validate = new Ajv2020({ strict: false }).compile(publishedSchema('status', []));
+  for (const { breaks, members = 3 } of causeCases) {
+    const site = healthySite(members);
+    breaks(site, 'node003');
+    validate(JSON.parse(JSON.stringify(withFormerStatusFields(reportOn(site)))));
+    expect(validate.errors).toBeNull();
+  }
+  expect(validate({ ...reportOn(healthySite(3)), impact: 'fine' })).toBe(false);
+});
+
+describe('for monitoring', () => {
+  test.each<[number, string, (site: FakeSite) => unknown]>([
+    [0, 'OK - all is well', () => undefined],
+    [
+      1,
+      'WARNING - clients can read and write; 1 of 3 voters may fail; the schedule',
+      site => Object.assign(site, { schedule: 'stopped' }),
+    ],
+    [
+      2,
+      'CRITICAL - clients can read and write; 1 of 3 voters may fail; the newest snapshot',
+      site => Object.assign(site, { isSnapshotEmpty: true }),
+    ],
+    [3, 'UNKNOWN - it is unknown whether', site => site.nodes.map(node => Object.assign(node, { power: 'locked' }))],
+  ])('nagios gets %i and one line: %s', (expected, beginning, change) => {
+    const { line, code } = nagiosReport(reportOn(siteWith(change)));
+    expect({ code, line }).toEqual({
+      code: expected,
+      line: expect.stringMatching(`^ETCD ${beginning}[^|\\n]*(\\| [\\w =]+)?\\n$`),
+    });
+  });
+
+  test('prometheus gets the metrics that the manual and its rules name', async () => {
+    const text = prometheusText(reportOn(siteWith(site => Object.assign(site, { nospace: true }))), NOW_MS);
+    expect(text).toContain('quorate_service{etcd_cluster="kube-default",state="read-only"} 1\n');
+    expect(text).toContain('quorate_findings{etcd_cluster="kube-default",kind="quota-exceeded",severity="error"} 1\n');
+    expect(new Set(text.match(/quorate_\w+/g))).toEqual(new Set((await page('monitoring')).match(/quorate_\w+/g)));
+  });
 });

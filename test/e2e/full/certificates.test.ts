@@ -24,10 +24,8 @@ describeOnLab('certificates that expire soon', () => {
   test('status says so in time, and its command renews them, the leader last', async () => {
     await lab.must('headnode', ['sh', '-c', EXPIRING]);
     const { causes, advice, members } = await status();
-    expect(causes).toMatchObject([{ kind: 'certificate-expires', severity: 'warning' }]);
-    expect(causes[0].text).toMatch(
-      /^the certificate of etcd on node00\d expires in 20 days, on [-\d]+; those on \w+, \w+ expire/,
-    );
+    expect(causes[0]).toMatchObject({ kind: 'certificate-expires', severity: 'warning' });
+    expect(causes[0].text).toMatch(/^the certificates of etcd on node001, node002, node003 expire within 30 days/);
     expect(members.map((member: { certificateDaysLeft: number }) => member.certificateDaysLeft)).toEqual([20, 20, 20]);
     expect(advice.command).toBe('quorate run renew-certificate');
 

@@ -84,7 +84,7 @@ exec "$0.real" "$@"
     await onAll(['node001'], replace, liar);
     await onAll(['node002', 'node003'], replace, slow);
     const status = await lab.exec('headnode', ['quorate', 'status']);
-    expect(status.stdout).toContain('all is well: 3 healthy voters');
+    expect(status.stdout).toMatch(/^(all is well|no problem was found): 3 healthy voters/m);
     const accepted = ['voters-down', 'unseen', 'quorum-lost', 'newer-data'].flatMap(risk => ['--allow', risk]);
     const restore = await runPlaybook(lab, [
       'restore-cluster',

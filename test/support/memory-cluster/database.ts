@@ -38,6 +38,8 @@ export interface Database {
   /** The time to live in seconds, by ID. */
   readonly leases: ReadonlyMap<string, number>;
   readonly roles: readonly string[];
+  /** Of the members when it was last written. */
+  readonly memberIds?: readonly string[];
   /** The members that have raised the alarm NOSPACE. */
   readonly fullIds: readonly string[];
   /** Old values, which take space until the history is compacted. */

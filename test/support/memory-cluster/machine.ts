@@ -17,6 +17,10 @@ export class Machine implements EtcdHost {
   readonly disk: Disk;
   isOn = true;
   isCut = false;
+  /** etcd finds no room on its disk. */
+  isFull = false;
+  /** When etcd last started without data. */
+  startedEmptyAtMs: number | undefined;
   /** The version of etcd that the next start runs. */
   installedVersion: string;
   /** The main process of each unit that runs, by its full name. */
@@ -124,6 +128,13 @@ export class Machine implements EtcdHost {
       this.exited(`open ${missing}: no such file or directory`);
       return;
     }
+    const { snap, wal } = dataPaths(flags);
+    const isGarbage = [`${snap}/db`, `${wal}/${SEGMENT}`].some(path => this.disk.text(path) !== undefined);
+    if (this.isFull || isGarbage) {
+      this.exited(this.isFull ? 'no space left on device' : 'wal: crc mismatch, or invalid database');
+      return;
+    }
+    if (!this.data) this.startedEmptyAtMs = this.#etcd.now();
     this.etcdCommand = this.commandOf(ETCD_UNIT) ?? [];
     this.#openPaths = undefined;
     this.#etcd.start(this, settingsFrom(flags, this.installedVersion), this.data);

@@ -122,7 +122,7 @@ function depsOf(process: RunProcess, { id, plan, inventory, allow, journal }: Be
 }
 
 /** As BCM gives it. */
-function inventoryOf({ machines, bcm }: MemoryCluster): Inventory {
+export function inventoryOf({ machines, bcm }: MemoryCluster): Inventory {
   const hosts = machines.map(({ name, address }): InventoryHost => ({ name, address, connection: 'ssh', vars: {} }));
   const groups = {
     all: hosts.map(({ name }) => name),

@@ -78,10 +78,10 @@ export async function readTtl(client: Client, lease: string): Promise<number | u
   return typeof ttl === 'number' && ttl >= 0 ? ttl : undefined;
 }
 
-/** A new lease, in hex; undefined under the alarm NOSPACE, when etcd writes none. Throws Failure `unknown-state` where it gives none. */
+/** A new lease, in hex; undefined under an alarm, when etcd writes none. Throws Failure `unknown-state` where it gives none. */
 export async function grantLease(host: Host, client: Client): Promise<string | undefined> {
   const out = await runEtcdctl(host, client, ['lease', 'grant', String(LOCK_TTL_S), '--write-out=json']);
-  if (/database space exceeded/.test(out.stderr)) return undefined;
+  if (/database space exceeded|corrupt cluster/.test(out.stderr)) return undefined;
   const lease = out.code === 0 ? textIn(mapIn(parseEtcdJson(out.stdout)).ID) : '';
   if (lease === '') throw unreadable(out);
   return lease;

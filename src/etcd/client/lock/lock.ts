@@ -33,7 +33,7 @@ export interface LockOwner extends LockHolder {
 
 /**
  * The lock on a membership is a key in that very etcd, with a lease: it reaches every operator wherever they run, survives the
- * restart of all voters, and goes by itself two minutes after its holder has died. Where etcd takes no keys (NOSPACE), it is a role
+ * restart of all voters, and goes by itself two minutes after its holder has died. Where etcd takes no keys (an alarm), it is a role
  * instead (`lock-role.ts`). A lock that another cluster's snapshot brought along is not one; nor is that of a run which is known to be
  * dead, or of this run itself before it was resumed.
  */
@@ -108,7 +108,7 @@ class Held implements HeldLock {
 
   get note(): string | undefined {
     if ('lease' in this.#kept) return undefined;
-    return `etcd takes no writes (alarm NOSPACE), so the lock on its membership is kept as its role ${this.#kept.role} until the end of the run`;
+    return `etcd takes no writes because of an alarm, so the lock on its membership is kept as its role ${this.#kept.role} until the end of the run`;
   }
 
   async confirm(): Promise<void> {

@@ -6,7 +6,7 @@ import { type ClusterLockHolder, lockHolder } from './holder.ts';
 import { runEtcdctl } from './key.ts';
 
 /**
- * Under the alarm NOSPACE etcd refuses keys and leases, but it still adds roles (measured on 3.4.23 and 3.5.16), each name once. So the
+ * Under the alarms NOSPACE and CORRUPT etcd refuses keys and leases, but it still adds roles (measured on 3.4.23 and 3.5.16), each name once. So the
  * lock is then a role without permissions, whose name tells the holder. It does not expire by itself.
  */
 const PREFIX = 'quorate-lock,';

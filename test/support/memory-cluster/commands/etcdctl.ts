@@ -94,6 +94,7 @@ const requests: Readonly<Record<string, Handler>> = {
   'lease timetolive': ({ etcd, server, operands: [lease = ''] }) => ({
     ttl: server.data.database.leases.has(lease) ? etcd.leaseLeftS(leaderOf(server), lease) : -1,
   }),
+  'auth status': () => ({ enabled: false }),
   'role list': ({ server }) => ({ roles: leaderOf(server).server.data.database.roles }),
   'role add': done(({ etcd, server, operands }) =>
     etcd.update(server, old => ({ ...old, roles: [...old.roles, ...operands] })),

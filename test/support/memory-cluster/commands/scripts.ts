@@ -2,6 +2,7 @@
 
 import { COPY_DATABASE, SAVE_SNAPSHOT } from '../../../../src/etcd/client/snapshot/save.ts';
 import {
+  CERTIFICATES_IN,
   CLUSTER_LOOK,
   COPY_STATUS,
   FILE_DETAILS,
@@ -12,6 +13,7 @@ import {
 import { EXAMINE_NODE } from '../../../../src/host/scripts/examine-node.ts';
 import { FIND_API_SERVER } from '../../../../src/host/scripts/find-api-server.ts';
 import { READ_SETTINGS } from '../../../../src/host/scripts/read-settings.ts';
+import { SNAPSHOT_SCHEDULE } from '../../../../src/host/scripts/snapshot-schedule.ts';
 import { MODULE_DIRECTORY } from '../../../../src/lab/standin/cmdaemon/environment-module.ts';
 import { UNIT_PATH } from '../../../../src/lab/standin/cmdaemon/etcd-unit.ts';
 import { PUT_IN_PLACE } from '../../../../src/modules/etcd/restore/restore-target.ts';
@@ -80,7 +82,9 @@ const examineNode: Program = (_, { machine, cluster }) => {
       `there=${disk.find(directory) ? 'yes' : 'no'}`,
       `wal=${segment ? bytesOf(segment).toString('hex') : ''}`,
       `written=${(disk.find(`${snap}/db`)?.modifiedAtMs ?? 0) / 1000}`,
-      'size-kib=50000000\nfree-kib=40000000',
+      `created=${(disk.find(wal)?.modifiedAtMs ?? 0) / 1000}`,
+      `empty-start=${disk.find(wal)?.modifiedAtMs === machine.startedEmptyAtMs ? 'yes' : 'no'}`,
+      `size-kib=50000000\nfree-kib=${machine.isFull ? 0 : 40_000_000}`,
     ]),
     'server-certificate': disk.text(flags.get('cert-file') ?? '') ?? '',
     'server-authority': disk.text(flags.get('trusted-ca-file') ?? '') ?? '',
@@ -142,6 +146,8 @@ const scripts: readonly (readonly [text: string, Program])[] = [
   [COPY_STATUS, ([path = '', tool = ''], { run }) => run([tool, 'snapshot', 'status', path, '--write-out=json'])],
   [EXAMINE_NODE, examineNode],
   [READ_SETTINGS, readSettings],
+  [CERTIFICATES_IN, ([path = ''], { machine }) => machine.disk.text(path) ?? ''],
+  [SNAPSHOT_SCHEDULE, () => ''],
   [
     FIND_API_SERVER,
     (_, { machine }) =>

@@ -1,0 +1,86 @@
+// The hosts and the cluster that `quorate status` looks at.
+import { hostname } from 'node:os';
+import type { Clusters } from '../../core/cluster.ts';
+import { type Diagnostic, hasErrors } from '../../core/diagnostic.ts';
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import type { Inventory } from '../../core/inventory.ts';
+import { shellCommand } from '../../core/manual-steps.ts';
+import { hostsOfApiServer, inventoryOfLastKnown } from '../../diagnosis/evidence/last-known.ts';
+import { clustersOf, inventoryForCluster } from '../../platforms/clusters.ts';
+import { Connections } from '../../runner/connections.ts';
+import { probeOf } from '../../runner/host.ts';
+import type { Io } from '../io.ts';
+import { connector } from '../load/connector.ts';
+import { loadInventory, type Roles } from '../load/hosts.ts';
+import { readMemory, rememberedClusters } from './records.ts';
+
+export interface Site {
+  readonly inventory: Inventory;
+  readonly clusters: Clusters;
+  readonly roles?: Roles | undefined;
+  /** Why BCM lists no hosts, so that these are the last known ones. */
+  readonly platformProblem?: string;
+}
+
+export interface Wanted {
+  readonly inventory?: string;
+  readonly etcdCluster?: string;
+}
+
+/** Without a site, the diagnostics say why. Throws Failure `no-hosts` for a cluster that the platform does not have. */
+export async function loadSite(
+  io: Io,
+  wanted: Wanted,
+  stop: AbortSignal,
+): Promise<{ site?: Site; diagnostics: readonly Diagnostic[] }> {
+  const { value: hosts, diagnostics, roles } = await loadInventory(io, wanted.inventory);
+  const refusal = diagnostics.find(({ code }) => code === 'bcm-refused');
+  const lastKnown = refusal && (await lastKnownSite(io, wanted, stop));
+  if (refusal && lastKnown) return { site: { ...lastKnown, platformProblem: refusal.message }, diagnostics: [] };
+  if (!hosts || hasErrors(diagnostics)) return { diagnostics };
+  const name = chosenName(hosts, wanted.etcdCluster);
+  const inventory = inventoryForCluster(hosts, name);
+  return { site: { inventory, clusters: clustersOf(inventory, { name }), roles }, diagnostics };
+}
+
+/** Looking costs nothing, so of several clusters without a default, the one with most nodes is shown. */
+function chosenName({ clusters = [], groups }: Inventory, named: string | undefined): string | undefined {
+  const names = clusters.map(({ name }) => name);
+  if (named !== undefined && names.length > 0 && !names.includes(named))
+    throw new Failure('no-hosts', `this site has no member of an etcd cluster ${named}`, {
+      hint: names.map(name => shellCommand(['quorate', 'status', '--etcd-cluster', name])).join('; '),
+    });
+  if (named !== undefined || clusters.some(({ isDefault }) => isDefault)) return named;
+  const sizeOf = (group: string): number => groups.get(group)?.length ?? 0;
+  return clusters.toSorted((a, b) => sizeOf(b.group) - sizeOf(a.group))[0]?.name;
+}
+
+async function lastKnownSite(io: Io, { etcdCluster }: Wanted, stop: AbortSignal): Promise<Site | undefined> {
+  const head = hostname().replace(/\..*/s, '');
+  const [only, ...others] = await rememberedClusters(io);
+  const alone = inventoryOfLastKnown(head, []);
+  const [cluster] = clustersOf(alone, { name: etcdCluster ?? (others.length === 0 ? only : undefined) });
+  const { hosts } = await readMemory(io, { cluster, inventory: undefined, isHeadNode: true });
+  const members =
+    hosts.length > 0 ? hosts : await withProbe(io, { inventory: alone, clusters: [cluster] }, stop, hostsOfApiServer);
+  const clusters: Clusters = [etcdCluster === undefined ? { ...cluster, isDefault: true } : cluster];
+  return members.length === 0 ? undefined : { inventory: inventoryOfLastKnown(head, members), clusters };
+}
+
+/** Any host works: from it, the readers reach the others. */
+export async function withProbe<T>(
+  io: Io,
+  site: Site,
+  signal: AbortSignal,
+  work: (probe: Probe, connections: Connections) => Promise<T>,
+): Promise<T> {
+  const connections = new Connections(site, 'status', connector(io, `status-${io.random(4)}`));
+  const [from = ''] = [...(site.inventory.groups.get('etcd') ?? []), ...site.inventory.hosts.keys()];
+  const options = { connections, task: 'status', signal, clock: io.clock, check: false, assumed: [] };
+  try {
+    return await work(probeOf(from, { ...options, progress: () => undefined }), connections);
+  } finally {
+    await connections.close();
+  }
+}

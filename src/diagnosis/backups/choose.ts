@@ -1,0 +1,80 @@
+// Which snapshot is the newest that can be restored. "Newest" goes by revision: copying a file back makes it look young.
+import type { DatabaseSummary } from './bolt.ts';
+
+export interface Snapshot extends DatabaseSummary {
+  readonly path: string;
+  readonly sizeBytes: number;
+  /** By the time in its name, which copying does not change. */
+  readonly takenMs: number;
+  readonly writtenMs: number;
+  /** Why it is no snapshot, if that shows without reading all of it. Its revision is then 0. */
+  readonly damage?: string;
+}
+
+/** Where snapshots are kept. */
+export interface SnapshotStore {
+  readonly folders: readonly string[];
+  /** The mount point below which they should lie on every node. */
+  readonly sharedStorage?: string | undefined;
+  list(): Promise<readonly Snapshot[]>;
+  /** Why its content does not match its checksum; undefined if it does. */
+  verify(snapshot: Snapshot): Promise<string | undefined>;
+}
+
+export interface Backups extends Pick<SnapshotStore, 'folders' | 'sharedStorage'> {
+  /** Those of this cluster or with its name, the newest first; not verified. */
+  readonly all: readonly Snapshot[];
+  /** The newest of this cluster that is proven to be whole. */
+  readonly newest?: Snapshot | undefined;
+  /** If there is none: the same among those with its name but other members, such as from before a restore. */
+  readonly former?: Snapshot | undefined;
+  /** One that would be newer than `newest`. */
+  readonly unusable?: { readonly path: string; readonly why: string } | undefined;
+}
+
+/** How the snapshots of a cluster are told from those of others in the same folder. */
+export interface Lineage {
+  readonly memberIds: readonly string[];
+  /** Of the cluster, its members and their nodes: the names of the files begin with them. */
+  readonly names: readonly string[];
+  /** When it was restored, or accepted as it is: what was taken before is of another cluster, whatever its IDs. */
+  readonly sinceMs?: number;
+}
+
+export const newestFirst = (a: Snapshot, b: Snapshot): number => b.revision - a.revision || b.takenMs - a.takenMs;
+
+export async function chooseBackups(
+  store: SnapshotStore,
+  { memberIds, names, sinceMs = 0 }: Lineage,
+): Promise<Backups> {
+  const isOwn = (snapshot: Snapshot): boolean =>
+    snapshot.takenMs >= sinceMs - 1000 && snapshot.memberIds.some(id => memberIds.includes(id));
+  const isNamed = ({ path }: Snapshot): boolean =>
+    names.includes(/\/etcd-([^/]+)-\d{14}[-\d]{0,4}$/.exec(path)?.[1] ?? '');
+  const listed = (await store.list()).filter(one => isOwn(one) || isNamed(one)).toSorted(newestFirst);
+  const all = listed.filter(({ damage }) => damage === undefined);
+  const { whole: newest, broken } = await firstWhole(all.filter(isOwn), store);
+  const damaged = listed.find(({ damage, takenMs }) => damage !== undefined && takenMs >= (newest?.takenMs ?? 0));
+  const others = newest ? [] : all.filter(one => !isOwn(one));
+  return {
+    folders: store.folders,
+    sharedStorage: store.sharedStorage,
+    all,
+    newest,
+    former: (await firstWhole(others, store)).whole,
+    unusable: broken ?? (damaged && { path: damaged.path, why: damaged.damage ?? '' }),
+  };
+}
+
+async function firstWhole(
+  snapshots: readonly Snapshot[],
+  store: SnapshotStore,
+): Promise<{ whole?: Snapshot; broken: Backups['unusable'] }> {
+  let broken: Backups['unusable'];
+  for (const snapshot of snapshots) {
+    const why = await store.verify(snapshot);
+    if (why === undefined) return { whole: snapshot, broken };
+    broken ??= { path: snapshot.path, why };
+  }
+  return { broken };
+}

@@ -1,0 +1,71 @@
+// Whether quorate and Kubernetes can work with the cluster.
+import { shellCommand } from '../../core/manual-steps.ts';
+import type { Finding } from '../finding.ts';
+import type { Check, Evidence } from './check.ts';
+import { WITHOUT_QUORUM } from './check.ts';
+
+export const checkRuns: Check = evidence => {
+  const { lock, brokenLock, unfinishedRun, platformProblem, authentication } = evidence;
+  const findings: Finding[] = [];
+  if (platformProblem !== undefined)
+    findings.push({
+      kind: 'platform-down',
+      text: `CMDaemon does not answer, so no playbook can run, and the nodes are the last known ones: ${platformProblem}`,
+      command: 'systemctl restart cmd',
+      hint: 'If it does not start: journalctl -u cmd -n 50',
+    });
+  if (authentication === 'denied')
+    findings.push({
+      kind: 'access-denied',
+      text: 'authentication is on in etcd, and the certificate of etcdctl is that of no user who may read keys',
+      hint: "As etcd's user root, add a user with the common name of that certificate, and grant it the role root",
+    });
+  if (lock)
+    findings.push({
+      kind: 'run-active',
+      text: `${lock.who} has been changing this cluster since ${new Date(lock.sinceMs).toISOString()}, in the run ${lock.run}`,
+      hint: `Wait until it has ended${lock.remove === undefined ? '' : `. Only if it is dead, remove its lock: ${lock.remove}`}`,
+    });
+  if (brokenLock) findings.push(lockBroken(brokenLock));
+  if (unfinishedRun)
+    findings.push({
+      kind: 'run-unfinished',
+      text: `the run ${unfinishedRun.run} of ${unfinishedRun.playbook} made changes and was not completed`,
+      command: shellCommand(['quorate', 'resume', unfinishedRun.run]),
+    });
+  return { findings, proof: 'none is under way or unfinished' };
+};
+
+function lockBroken({ remove, expiresS }: NonNullable<Evidence['brokenLock']>): Finding {
+  const text = 'the key that locks the membership in etcd was not written by quorate, and blocks every run';
+  if (expiresS === undefined) return { kind: 'lock-broken', text, command: remove };
+  const hint = `It expires in ${expiresS} s unless somebody renews it. If it stays, find out who writes it, or remove it: ${remove}`;
+  return { kind: 'lock-broken', text, hint };
+}
+
+export const checkApiServers: Check = ({
+  cluster,
+  hangingApiServers: hosts = [],
+  authentication,
+  clientCertificates,
+  nowMs,
+}) => {
+  const proof = 'none that runs is waiting for etcd';
+  if (!cluster.linearizable) return { findings: [], gaps: [WITHOUT_QUORUM], proof };
+  // An alarm or an expired certificate explains it, and a restart would change nothing.
+  const isExpired = clientCertificates?.some(one => hosts.includes(one.node) && one.certificate.validToMs < nowMs);
+  if (hosts.length === 0 || cluster.alarms.length > 0 || isExpired) return { findings: [], proof };
+  const server = `the Kubernetes API server on ${hosts.join(', ')}`;
+  const finding: Finding =
+    authentication === undefined
+      ? {
+          kind: 'api-server-hangs',
+          text: `etcd answers, but ${server} does not; it may still be waiting for a member that is gone`,
+        }
+      : {
+          kind: 'authentication-on',
+          text: `authentication is on in etcd, and ${server} is not ready`,
+          hint: 'Kubernetes does not expect that. Add a user with the common name of its --etcd-certfile and the role root, or turn authentication off with: etcdctl auth disable',
+        };
+  return { findings: [finding], proof };
+};

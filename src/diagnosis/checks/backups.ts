@@ -1,0 +1,82 @@
+import { shellCommand } from '../../core/manual-steps.ts';
+import { onNode, runCommand } from '../commands.ts';
+import type { Finding } from '../finding.ts';
+import { isLate, type SnapshotSchedule } from '../snapshot-schedule.ts';
+import { durationOf, timeOf } from '../words.ts';
+import { type Check, type Evidence, isExamined } from './check.ts';
+
+export const checkBackups: Check = evidence => {
+  const { backups, nowMs } = evidence;
+  const scheduled = aboutSchedule(evidence);
+  if (!backups) return { findings: scheduled, gaps: ['no folder with snapshots is known on this machine'], proof: '' };
+  const { newest, unusable, folders } = backups;
+  const findings = [...scheduled, ...notShared(evidence)];
+  if (unusable)
+    findings.push({
+      kind: 'snapshot-unusable',
+      text: `the newest snapshot, ${unusable.path}, can't be restored: ${unusable.why}. ${newest ? `The last usable one is of ${timeOf(newest.takenMs)}` : 'There is no usable one'}`,
+    });
+  else if (!newest && scheduled.length === 0)
+    findings.push({
+      kind: 'backup-missing',
+      text: `there is no snapshot of this cluster in ${folders.join(' or ')}`,
+      hint: `To take them regularly: ${runCommand(evidence.site, 'schedule-snapshots')}`,
+    });
+  const age = durationOf(nowMs - (newest?.takenMs ?? 0));
+  return { findings, proof: `${newest?.path} is whole, has revision ${newest?.revision}, and is ${age} old` };
+};
+
+/** A node that has booted without the shared storage writes its snapshots into the empty mount point. */
+function notShared({ backups, nodes }: Evidence): readonly Finding[] {
+  const storage = backups?.sharedStorage;
+  if (storage === undefined) return [];
+  const isMounted = (point: string): boolean => point !== '/' && `${storage}/`.startsWith(`${point}/`);
+  const lacking = nodes.filter(isExamined).filter(node => !node.isLocal && !node.report.mountPoints.some(isMounted));
+  const [first] = lacking;
+  if (!first) return [];
+  return [
+    {
+      kind: 'storage-not-shared',
+      text: `${storage} is not mounted on ${lacking.map(({ name }) => name).join(', ')}: a snapshot taken there lands on the local disk, and is lost with the node`,
+      hint: `Mount it on each of them: ${onNode(first, shellCommand(['mount', storage]))}`,
+    },
+  ];
+}
+
+function aboutSchedule({ snapshotSchedule: schedule, nowMs, site }: Evidence): readonly Finding[] {
+  if (schedule === undefined) return [];
+  if (schedule === 'lost')
+    return [
+      {
+        kind: 'snapshot-missed',
+        text: 'snapshots were scheduled, but this head node does not take any',
+        command: runCommand(site, 'schedule-snapshots'),
+        hint: 'Add the inputs that you gave the first time, such as -e every=12',
+      },
+    ];
+  const { failure, isActive, unit, everyHours } = schedule;
+  const command = shellCommand(['systemctl', 'start', unit]);
+  if (failure)
+    return [
+      {
+        kind: 'snapshot-failed',
+        text: `the scheduled snapshot of ${timeOf(failure.atMs)} failed: ${failure.why}. ${lastSnapshot(schedule)}`,
+        command,
+        hint: `This takes one now. If it fails again, see why: journalctl -u ${unit}`,
+      },
+    ];
+  if (!isActive)
+    return [
+      {
+        kind: 'snapshot-missed',
+        text: `the schedule for snapshots is stopped. ${lastSnapshot(schedule)}`,
+        command: shellCommand(['systemctl', 'enable', '--now', `${unit}.timer`]),
+      },
+    ];
+  if (!isLate(schedule, nowMs)) return [];
+  const text = `a snapshot every ${everyHours} h is scheduled, and one is overdue. ${lastSnapshot(schedule)}`;
+  return [{ kind: 'snapshot-missed', text, command }];
+}
+
+const lastSnapshot = ({ last }: SnapshotSchedule): string =>
+  last ? `The last one is of ${timeOf(last.takenMs)}` : 'None has been taken yet';

@@ -1,0 +1,52 @@
+import type { SiteInputs } from '../commands.ts';
+import type { Finding } from '../finding.ts';
+import type { NodeReport } from '../node-report.ts';
+import type { NodeState, PlacedCluster, PlacedMember, Situation } from '../situation.ts';
+
+/** The evidence as checks get it. */
+export interface Evidence extends Situation {
+  /** Where no member lists the others, as it is presumed from the nodes. */
+  readonly cluster: PlacedCluster;
+  readonly isPresumed: boolean;
+  readonly site: SiteInputs;
+  readonly nowMs: number;
+}
+
+/** A check has passed if it has no findings and no gaps. */
+export interface Outcome {
+  readonly findings: readonly Finding[];
+  /** What it could not look at, and why. */
+  readonly gaps?: readonly string[];
+  /** What it has proven if it passes. */
+  readonly proof: string;
+}
+
+export type Check = (evidence: Evidence) => Outcome;
+
+export type ExaminedNode = NodeState & { readonly report: NodeReport };
+
+export const isExamined = (node: NodeState | undefined): node is ExaminedNode => node?.report !== undefined;
+
+export const nodeOfMember = ({ nodes }: Situation, member: PlacedMember): NodeState | undefined =>
+  nodes.find(({ name }) => name === member.node);
+
+/** The members whose nodes were examined, each with its node. */
+export function examinedMembers(evidence: Evidence): readonly { member: PlacedMember; node: ExaminedNode }[] {
+  return evidence.cluster.members.flatMap(member => {
+    const node = nodeOfMember(evidence, member);
+    return isExamined(node) ? [{ member, node }] : [];
+  });
+}
+
+/** The gap of every check that needs to look at the members' nodes. */
+export function unexamined(evidence: Evidence): readonly string[] {
+  const missing = evidence.cluster.members.filter(member => !isExamined(nodeOfMember(evidence, member)));
+  return missing.length === 0 ? [] : [`${missing.map(labelOf).join(', ')} could not be examined`];
+}
+
+/** For texts, never for commands. */
+export const labelOf = ({ node, name, peerUrls, id }: PlacedMember): string => node ?? (name || (peerUrls[0] ?? id));
+
+export const about = ({ id, node }: PlacedMember): Pick<Finding, 'memberId' | 'node'> => ({ memberId: id, node });
+
+export const WITHOUT_QUORUM = 'that needs a quorum';

@@ -1,0 +1,41 @@
+import { onNode } from '../commands.ts';
+import type { Finding } from '../finding.ts';
+import type { NodeState } from '../situation.ts';
+import { about, type Check, examinedMembers, isExamined, unexamined } from './check.ts';
+
+/** Certificates and leases tolerate less. */
+export const CLOCK_LIMIT_MS = 5000;
+
+/** How far the clock of this machine is ahead. It is the wrong one if those of several nodes agree with each other, and not with it. */
+export function ownClockOffset(nodes: readonly NodeState[]): number {
+  const offsets = nodes.filter(isExamined).map(({ clockOffsetMs }) => clockOffsetMs);
+  const [first = 0] = offsets;
+  const agree = offsets.length > 1 && offsets.every(offset => Math.abs(offset - first) < CLOCK_LIMIT_MS);
+  return agree && offsets.every(offset => Math.abs(offset) > CLOCK_LIMIT_MS) ? -first : 0;
+}
+
+const errorOf = (offsetMs: number): string =>
+  `${Math.round(Math.abs(offsetMs) / 1000)} s ${offsetMs > 0 ? 'ahead' : 'behind'}`;
+
+export const checkClocks: Check = evidence => {
+  const ownMs = ownClockOffset(evidence.nodes);
+  const wrong = examinedMembers(evidence).filter(({ node }) => Math.abs(node.clockOffsetMs) > CLOCK_LIMIT_MS);
+  const ofNodes = wrong.map(
+    ({ member, node }): Finding => ({
+      kind: 'clock-wrong',
+      ...about(member),
+      text: `the clock of ${node.name} is ${errorOf(node.clockOffsetMs)}`,
+      command: onNode(node, 'chronyc makestep'),
+    }),
+  );
+  const own: Finding = {
+    kind: 'own-clock-wrong',
+    text: `the clock of this machine is ${errorOf(ownMs)}`,
+    command: 'chronyc makestep',
+  };
+  return {
+    findings: ownMs === 0 ? ofNodes : [own],
+    gaps: unexamined(evidence),
+    proof: `they agree within ${CLOCK_LIMIT_MS / 1000} s`,
+  };
+};

@@ -1,0 +1,86 @@
+// The databases: alarms, space, and whether all voters hold the same.
+import { type ObservedMember, votersOf } from '../../etcd/model/cluster.ts';
+import { runCommand } from '../commands.ts';
+import type { Finding } from '../finding.ts';
+import type { NodeState } from '../situation.ts';
+import { sizeOf } from '../words.ts';
+import { about, type Check, labelOf, WITHOUT_QUORUM } from './check.ts';
+
+/** etcd's own, where it is not told another. */
+const DEFAULT_QUOTA_BYTES = 2 * 1024 ** 3;
+const NEAR = 0.8;
+
+/** What the databases take, and what they may take. */
+export function spaceOf(members: readonly ObservedMember[], nodes: readonly Pick<NodeState, 'report'>[]) {
+  const statuses = members.flatMap(({ status }) => status ?? []);
+  const given = nodes.flatMap(({ report }) => (report ? Number(report.settings.get('quota-backend-bytes') ?? 0) : []));
+  // A negative quota is none.
+  const quotas = given.map(bytes => (bytes < 0 ? Number.POSITIVE_INFINITY : bytes || DEFAULT_QUOTA_BYTES));
+  return {
+    sizeBytes: Math.max(0, ...statuses.map(status => status.dbSizeBytes)),
+    inUseBytes: Math.max(0, ...statuses.map(status => status.dbInUseBytes ?? status.dbSizeBytes)),
+    quotaBytes: quotas.length > 0 ? Math.min(...quotas) : DEFAULT_QUOTA_BYTES,
+  };
+}
+
+export const isNear = (bytes: number, quotaBytes: number): boolean => bytes > quotaBytes * NEAR;
+
+/** True if a defragmentation would give less than a tenth back. */
+export function isFullOfData(space: ReturnType<typeof spaceOf>, isCompacted = false): boolean {
+  const { sizeBytes, inUseBytes, quotaBytes } = space;
+  return isCompacted && (isNear(inUseBytes, quotaBytes) || sizeBytes - inUseBytes < sizeBytes / 10);
+}
+
+export const checkAlarms: Check = ({ cluster, nodes, isCompacted }) => {
+  const space = spaceOf(cluster.members, nodes);
+  const [size, inUse, quota] = [space.sizeBytes, space.inUseBytes, space.quotaBytes].map(sizeOf);
+  const proof = `none; the database has ${size}${Number.isFinite(space.quotaBytes) ? ` of ${quota}` : ''}`;
+  if (!cluster.linearizable) return { findings: [], gaps: [WITHOUT_QUORUM], proof };
+  const alarms = new Set(cluster.alarms.map(({ kind }) => kind));
+  const isByData = isFullOfData(space, isCompacted);
+  const findings: Finding[] = [];
+  if (alarms.delete('NOSPACE'))
+    findings.push({
+      kind: 'quota-exceeded',
+      text: `etcd accepts no writes (alarm NOSPACE): its database has ${size}, and the quota is ${quota}${isByData ? '. A defragmentation would not free enough' : ''}`,
+    });
+  else if (isNear(space.sizeBytes, space.quotaBytes))
+    findings.push(
+      isByData
+        ? { kind: 'quota-small', text: `the data in etcd take ${inUse}; at ${quota} it accepts no more writes` }
+        : { kind: 'quota-near', text: `the database of etcd has ${size}; at ${quota} it accepts no more writes` },
+    );
+  if (alarms.size > 0)
+    findings.push({
+      kind: 'alarm-raised',
+      text: `etcd accepts no writes (alarm ${[...alarms].join(', ')}): it has found that its members hold different data`,
+    });
+  return { findings, proof };
+};
+
+export const checkData: Check = ({ cluster, hashes, site }) => {
+  const voters = votersOf(cluster.members);
+  const proof = voters.length > 1 ? 'the voters hold the same data' : 'a single voter has nobody to differ from';
+  if (voters.length === 1) return { findings: [], proof };
+  if (!cluster.linearizable) return { findings: [], gaps: [WITHOUT_QUORUM], proof };
+  if (!hashes) return { findings: [], gaps: [`the voters were not compared: ${runCommand(site, 'verify')}`], proof };
+  const groups = [...Map.groupBy(hashes, ({ hash }) => hash).values()];
+  const compared = voters.filter(({ id }) => hashes.some(({ memberId }) => memberId === id));
+  const gaps = compared.length < voters.length ? ['only the healthy voters were compared'] : [];
+  if (groups.length < 2) return { findings: [], gaps, proof };
+  const majority = groups.find(group => group.length * 2 > voters.length);
+  const undecided: Finding = {
+    kind: 'data-differ',
+    text: `the data of ${compared.map(labelOf).join(', ')} differ, and no majority has the same`,
+    hint: 'Change nothing until you know which are right, and keep a snapshot of each',
+  };
+  const odd = compared.filter(({ id }) => !majority?.some(({ memberId }) => memberId === id));
+  const findings = odd.map(
+    (member): Finding => ({
+      kind: 'data-differ',
+      ...about(member),
+      text: `the data of ${labelOf(member)} differ from those of the majority`,
+    }),
+  );
+  return { findings: majority ? findings : [undecided], gaps, proof };
+};

@@ -1,0 +1,252 @@
+// Why members do not serve, and what threatens those that do.
+import { isStarted, votersOf } from '../../etcd/model/cluster.ts';
+import { manualSteps, onNode, runCommand } from '../commands.ts';
+import { effectOf, type Finding } from '../finding.ts';
+import type { NodeState, PlacedMember } from '../situation.ts';
+import { sentence } from '../words.ts';
+import { certificateObstacles } from './certificates.ts';
+import {
+  about,
+  type Check,
+  type Evidence,
+  type ExaminedNode,
+  examinedMembers,
+  isExamined,
+  labelOf,
+  nodeOfMember,
+  unexamined,
+} from './check.ts';
+import { differences } from './compare.ts';
+import { whyCutOff } from './links.ts';
+import { currentSigns, isRepairedSince, obstaclesOn, whatHidesData } from './obstacles.ts';
+import { wrongPeerUrl } from './peer-url.ts';
+
+/** How long a start may take before etcd that does not answer counts as hanging. */
+const STARTING_MS = 30_000;
+/** So many failures in ten minutes are no accident. A new member fails up to three times, until BCM has issued its certificate. */
+const MANY_FAILURES = 3;
+/** Who has run for so long since has probably been put right. */
+const STEADY_MS = 60_000;
+
+export const checkMembers: Check = evidence => ({
+  findings: votersOf(evidence.cluster.members).flatMap(member => findingsOf(member, evidence)),
+  gaps: unexamined(evidence),
+  proof: 'every voter answers, and its unit, disk and data directory are in order',
+});
+
+export function findingsOf(member: PlacedMember, evidence: Evidence): readonly Finding[] {
+  const node = nodeOfMember(evidence, member);
+  const found = member.health === 'healthy' ? threats(member, node, evidence) : whyDown(member, node, evidence);
+  return found.map(finding => ({ ...finding, ...about(member) }));
+}
+
+function whyDown(member: PlacedMember, node: NodeState | undefined, evidence: Evidence): readonly Finding[] {
+  if (!isStarted(member) && !node?.report?.unit.hasProcess) return [neverStarted(member, evidence)];
+  const platform = evidence.site.cluster?.platform ?? 'bcm';
+  if (!node && platform === 'bcm' && evidence.platformProblem === undefined && evidence.site.inventory === undefined)
+    return [{ kind: 'host-unknown', text: `the voter ${member.name} does not answer, and BCM has no such node` }];
+  // An inventory may just be incomplete, which is no evidence against the member.
+  if (!node)
+    return [
+      {
+        kind: 'node-unreachable',
+        text: `the voter ${member.name} does not answer, and its host is not in the inventory`,
+        hint: 'Look at etcd on that host, or add the host to the inventory',
+      },
+    ];
+  if (!isExamined(node)) return [whyUnexamined(node)];
+  // Without a process or a unit, nothing says where its data should be.
+  if (platform === 'external' && !node.report.unit.hasProcess)
+    return [
+      { kind: 'etcd-crashes', text: `etcd does not run on ${node.name}`, hint: 'Look at whatever starts it there' },
+    ];
+  const steps = manualSteps(evidence.site, evidence.overlay);
+  const wanted = evidence.isPresumed ? {} : { memberId: member.id, clusterId: evidence.cluster.id };
+  const hidden = whatHidesData(node, wanted, steps);
+  const obstacles = [...(hidden ? [hidden] : []), ...obstaclesOn(node, steps), ...certificateObstacles(node, evidence)];
+  const backup = awaitsRestore(node, evidence);
+  if (backup) return [...obstacles, backup];
+  const loss = hidden ? undefined : lossOf(member, node, evidence);
+  if (loss) return [...obstacles, loss];
+  if (!node.report.unit.hasProcess) return [...obstacles, ...whyStopped(node, obstacles, evidence)];
+  return obstacles.length > 0 ? obstacles : whySilent(member, node, evidence);
+}
+
+/** With a quorum it is removed. Without, it may be the vote that is missing. */
+function neverStarted(member: PlacedMember, { cluster, site, overlay }: Evidence): Finding {
+  const text = `${labelOf(member)} was added as a voter but never started`;
+  const started = votersOf(cluster.members).filter(isStarted);
+  if (started.length * 2 > votersOf(cluster.members).length || member.node === undefined)
+    return { kind: 'voter-never-started', text: `${text}: it only makes the quorum harder to reach` };
+  return {
+    kind: 'voter-not-joined',
+    text: `${text}, and there is no quorum without it. Starting it brings the quorum back, with all data`,
+    ...manualSteps(site, overlay).join(member.node),
+  };
+}
+
+const isInstalling = (deviceStatus = ''): boolean => /^(INSTALL|BOOT|GOING|BURNING)/.test(deviceStatus);
+
+function whyUnexamined(node: NodeState): Finding {
+  const { name, deviceStatus, isSlow, loginProblem } = node;
+  if (isInstalling(deviceStatus))
+    return {
+      kind: 'node-starting',
+      text: `${name} is booting or being installed (status in BCM: ${deviceStatus})`,
+      hint: 'Wait until it is up',
+    };
+  if (isSlow)
+    return {
+      kind: 'node-slow',
+      text: `${name} is up, but too slow to be examined`,
+      hint: `Wait, then run quorate status again. If it stays slow, find out why: ${onNode(node, 'top')}`,
+    };
+  if (loginProblem)
+    return {
+      kind: 'login-fails',
+      text: `etcd on ${name} can't be examined, because ssh does not get in: ${loginProblem.why}`,
+      hint: sentence(loginProblem.fix),
+    };
+  if (deviceStatus !== 'DOWN')
+    return {
+      kind: 'node-unreachable',
+      text: `${name} does not answer over ssh`,
+      hint: 'Check its power and its network',
+    };
+  return {
+    kind: 'node-off',
+    text: `${name} is off`,
+    hint: 'Switch it on',
+    shared: nodes => ({ text: `${nodes.join(', ')} are off`, hint: 'Switch them on' }),
+  };
+}
+
+function awaitsRestore({ name, role }: ExaminedNode, evidence: Evidence): Finding | undefined {
+  const backup = evidence.stoppedForBackup?.find(({ node }) => node === name);
+  if (!backup || role !== null || !evidence.cluster.linearizable) return undefined;
+  return {
+    kind: 'awaits-restore',
+    text: `backup-member stopped the member on ${name}, and it has not been restored yet`,
+    command: runCommand(evidence.site, 'restore-member', { node: name, copies_dir: backup.copiesDir }, ['voters-down']),
+    hint: 'Finish your work on the node first. BCM restarts the other voters for this: etcd is down for some seconds',
+  };
+}
+
+/** Only positive evidence counts: no log where it should be, a log of somebody else, or etcd's own word. */
+function lossOf(member: PlacedMember, { name, report }: ExaminedNode, evidence: Evidence): Finding | undefined {
+  const { directory, owner } = report.data;
+  const signs = currentSigns(report);
+  if (signs.has('corrupt'))
+    return { kind: 'data-corrupt', text: `the data of etcd on ${name} are damaged: ${report.lastWords ?? ''}` };
+  if (!owner && !isStarted(member)) return undefined;
+  if (!owner) return { kind: 'data-gone', text: `the data of the member on ${name} are gone from ${directory}` };
+  const isOther = !evidence.isPresumed && (owner.memberId !== member.id || owner.clusterId !== evidence.cluster.id);
+  if (isOther || signs.has('data-gone') || signs.has('other-cluster'))
+    return {
+      kind: 'data-gone',
+      text: `${directory} on ${name} has data of another member, or of an earlier membership, so the member can't start`,
+    };
+  if (!signs.has('removed')) return undefined;
+  return { kind: 'data-gone', text: `etcd on ${name} ends, because it is marked as removed; its data are still there` };
+}
+
+function whyStopped(node: ExaminedNode, obstacles: readonly Finding[], evidence: Evidence): readonly Finding[] {
+  const { name, report, role } = node;
+  const { masked, lastExit } = report.unit;
+  const hasFailed = lastExit !== undefined && !/^(exit status 0|signal 15)$/.test(lastExit);
+  const wasKilledOnce = lastExit === 'signal 9' && report.recentFailures < MANY_FAILURES;
+  const isUnexplained = obstacles.length === 0 && hasFailed && !wasKilledOnce && !isRepairedSince(report);
+  const causes = isUnexplained && !masked ? [crashes(node, evidence)] : [];
+  const implied = obstacles.length + causes.length > 0 && { isImplied: true as const };
+  if (role === null && !evidence.cluster.linearizable)
+    return [...causes, { ...outside([name]), shared: outside, ...implied }];
+  if (masked)
+    return [
+      {
+        kind: 'unit-masked',
+        text: `etcd on ${name} is stopped and can't be started, because its unit is masked; its data are there`,
+      },
+    ];
+  return [...causes, { ...stopped([name], lastExit), shared: stopped, ...implied }];
+}
+
+const stopped = (nodes: readonly string[], lastExit?: string): Finding => ({
+  kind: 'etcd-stopped',
+  text: `etcd on ${nodes.join(', ')} is stopped${lastExit ? ` (${lastExit})` : ''}; its data are there, and nothing prevents it from starting`,
+});
+
+const outside = (nodes: readonly string[]): Finding => ({
+  kind: 'overlay-emptied',
+  text: `etcd is stopped on ${nodes.join(', ')}, because no configuration overlay makes BCM run it there`,
+});
+
+/** A failure that no check explains: the log and the comparison with the healthy members lead a person to it. */
+function crashes(node: ExaminedNode, evidence: Evidence): Finding {
+  const { name, report } = node;
+  const healthy = examinedMembers(evidence).filter(({ member }) => member.health === 'healthy');
+  const how = report.recentFailures > 1 ? `${report.recentFailures} times in ten minutes` : 'at its last start';
+  const found = differences(
+    node,
+    healthy.map(one => one.node),
+  );
+  return {
+    kind: 'etcd-crashes',
+    text: `etcd on ${name} failed ${how}: ${report.lastWords ?? report.unit.lastExit ?? 'its log does not say why'}`,
+    evidence: found.length > 0 || healthy.length === 0 ? found : ['it is set up like the healthy members'],
+    hint: `Nothing shows that its data are damaged. Remove the cause; its log has more: ${onNode(node, 'journalctl -u etcd -n 50')}`,
+  };
+}
+
+/** It runs, and nothing is wrong to be seen on its node. */
+function whySilent(member: PlacedMember, node: ExaminedNode, evidence: Evidence): readonly Finding[] {
+  const { name, report } = node;
+  const { unit, clockMs, recentFailures } = report;
+  const isStarting = clockMs - unit.sinceMs < STARTING_MS;
+  // Started again and again, it always seems to have just started.
+  if (isStarting && recentFailures > MANY_FAILURES && evidence.cluster.linearizable) return [crashes(node, evidence)];
+  const cause = wrongPeerUrl(member, node) ?? whyCutOff(member, node, evidence);
+  if (cause) return [cause];
+  // Until it has found a leader once, it answers nobody.
+  if (!evidence.cluster.linearizable && (isStarting || unit.state !== 'active' || evidence.cannotAsk)) return [];
+  if (isStarting)
+    return [{ kind: 'etcd-starting', text: `etcd on ${name} has just started`, hint: 'Wait until it answers' }];
+  // start-member restarts only what the others list as unhealthy.
+  const command = evidence.isPresumed ? onNode(node, 'systemctl restart --no-block etcd') : undefined;
+  return [{ kind: 'etcd-hangs', text: `etcd on ${name} runs, but does not answer`, command }];
+}
+
+/** What will keep a member that is healthy now from staying so, or from coming back after a reboot. */
+function threats(member: PlacedMember, node: NodeState | undefined, evidence: Evidence): readonly Finding[] {
+  if (!isExamined(node)) return [];
+  const { name, role, report } = node;
+  const { unit, data, recentFailures, clockMs } = report;
+  const misplaced = wrongPeerUrl(member, node);
+  const found = [
+    ...obstaclesOn(node, manualSteps(evidence.site, evidence.overlay)),
+    ...certificateObstacles(node, evidence),
+    ...(misplaced ? [misplaced] : []),
+  ];
+  if (data.deleted)
+    found.push({
+      kind: 'data-deleted',
+      text: `etcd on ${name} still runs, but its data in ${data.directory} were deleted: once it stops, it can't be started again`,
+      hint: `Don't stop it. Save its data: ${runCommand(evidence.site, 'snapshot')}. Then restore the cluster from that snapshot`,
+    });
+  if (unit.masked)
+    found.push({
+      kind: 'unit-masked',
+      text: `etcd on ${name} runs, but its unit is masked: once it stops, it can't be started again`,
+    });
+  if (recentFailures > MANY_FAILURES && clockMs - unit.sinceMs < STEADY_MS && !found.some(effectOf))
+    found.push({
+      kind: 'etcd-unsteady',
+      text: `etcd on ${name} runs, but failed ${recentFailures} times in the last ten minutes`,
+      hint: `Find out why: ${onNode(node, 'journalctl -u etcd -n 50')}`,
+    });
+  if (role === null)
+    found.push({
+      kind: 'outside-overlay',
+      text: `no configuration overlay makes BCM run etcd on ${name}, so it won't start after a reboot`,
+    });
+  return found;
+}

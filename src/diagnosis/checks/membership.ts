@@ -1,0 +1,61 @@
+// Who is a member, and who should be.
+import { isStarted, learnersOf, votersOf } from '../../etcd/model/cluster.ts';
+import { effectOf, type Finding } from '../finding.ts';
+import type { PlacedMember } from '../situation.ts';
+import { about, type Check, type Evidence, isExamined, labelOf, nodeOfMember, WITHOUT_QUORUM } from './check.ts';
+import { findingsOf } from './members.ts';
+
+export const checkMembership: Check = evidence => {
+  const { cluster, nodes, spares } = evidence;
+  const proof = 'no learner is left over, and etcd runs on no other node';
+  if (!cluster.linearizable) return { findings: [], gaps: [WITHOUT_QUORUM], proof };
+  const others = nodes.filter(({ name }) => !cluster.members.some(({ node }) => node === name));
+  const leftOver = others.filter(({ role, report }) => role || report?.unit.hasProcess);
+  return {
+    findings: [
+      ...leftOver.map(
+        ({ name }): Finding => ({
+          kind: 'removed-member-runs',
+          node: name,
+          text: `${name} is not a member any more, but etcd is still started there`,
+        }),
+      ),
+      ...learnersOf(cluster.members).flatMap(learner => aboutLearner(learner, evidence)),
+      ...tooFewVoters(cluster.members, spares),
+    ],
+    proof,
+  };
+};
+
+/** A learner is wanted where it leads to three voters, unless it would have to be set up anew. */
+function aboutLearner(learner: PlacedMember, evidence: Evidence): readonly Finding[] {
+  const voters = votersOf(evidence.cluster.members).length;
+  const faults = isStarted(learner) && learner.health !== 'healthy' ? findingsOf(learner, evidence) : [];
+  const isCurable = faults.every(fault => effectOf(fault) === 'stops' && fault.kind !== 'etcd-crashes');
+  const leadsToThree = voters === 2 || (voters === 1 && evidence.spares.length > 0);
+  const label = labelOf(learner);
+  if (leadsToThree && isCurable && isExamined(nodeOfMember(evidence, learner))) {
+    const text = `${label} is a learner; as a voter, it would bring the cluster ${voters === 2 ? 'to' : 'closer to'} three`;
+    return [...faults, { kind: 'learner-wanted', ...about(learner), text }];
+  }
+  const text = `${label} is a learner that ${isStarted(learner) ? 'nobody promotes' : 'never started'}; it keeps other members from being added`;
+  return [{ kind: 'learner-unwanted', ...about(learner), text }];
+}
+
+/** A single voter, or an even number: one more costs nothing and tolerates another failure. */
+export function tooFewVoters(members: readonly PlacedMember[], spares: readonly string[]): readonly Finding[] {
+  const { length } = members;
+  const isSettled = members.every(({ role, health }) => role === 'voter' && health === 'healthy');
+  if (!isSettled || (length > 2 && (length % 2 === 1 || spares.length === 0))) return [];
+  if (length > 2)
+    return [
+      { kind: 'voters-few', text: `${length} voters tolerate no more failures than ${length - 1}; ${length + 1} do` },
+    ];
+  return [
+    {
+      kind: 'voters-few',
+      text: `${length === 1 ? 'there is a single voter' : 'there are two voters'}: if one fails, so does the cluster`,
+      hint: length + spares.length < 3 ? 'For three voters, another node must be up and free' : undefined,
+    },
+  ];
+}

@@ -1,0 +1,121 @@
+// What keeps etcd on a node from running, whatever its data are like. All of it is measured now; the log counts only while nothing has changed.
+import { shellCommand } from '../../core/manual-steps.ts';
+import { describeForcing, removeForcing } from '../../etcd/model/new-cluster.ts';
+import type { DataOwner } from '../../etcd/model/wal.ts';
+import type { LogSign } from '../../host/scripts/examine-node.ts';
+import { type ManualSteps, onNode } from '../commands.ts';
+import type { Finding } from '../finding.ts';
+import type { NodeReport } from '../node-report.ts';
+import { sizeOf } from '../words.ts';
+import type { ExaminedNode } from './check.ts';
+
+/** Below this etcd may not be able to write its next log segment, which takes 64 MB at once. */
+const LEAST_FREE_BYTES = 64 * 1024 * 1024;
+/** A start creates a few files. */
+const LEAST_FREE_INODES = 4;
+
+/** Its last failure says nothing about the present: something was changed since, or what it complained of is over. */
+export function isRepairedSince({ failedMs, changedMs, signs, ports, settings, disk, unit }: NodeReport): boolean {
+  if (unit.hasProcess) return false;
+  const urls = ['listen-peer-urls', 'listen-client-urls'].flatMap(name => settings.get(name)?.split(',') ?? []);
+  if (signs.has('address-in-use') && !urls.some(url => ports.has(portOf(url)))) return true;
+  if (signs.has('no-space') && !isFull(disk)) return true;
+  return failedMs !== undefined && changedMs > failedMs;
+}
+
+/** The signs in the log that still count. */
+export const currentSigns = (report: NodeReport): ReadonlySet<LogSign> =>
+  isRepairedSince(report) ? new Set() : report.signs;
+
+export const portOf = (url: string): number => Number(URL.parse(url)?.port);
+
+const isFull = ({ freeBytes, freeInodes }: NodeReport['disk']): boolean =>
+  freeBytes < LEAST_FREE_BYTES || freeInodes < LEAST_FREE_INODES;
+
+/** They also threaten a member that still runs. */
+export function obstaclesOn(node: ExaminedNode, steps: ManualSteps): readonly Finding[] {
+  const { name, report } = node;
+  const { data, disk, forcesNewCluster, unit, lastWords = '' } = report;
+  const signs = currentSigns(report);
+  const found: Finding[] = [];
+  if (forcesNewCluster)
+    found.push({
+      kind: 'new-cluster-forced',
+      text: `at its next start, etcd on ${name} would found a new cluster, because of ${describeForcing(forcesNewCluster)}`,
+      hint: `Before anything starts it, ${removeForcing(name, forcesNewCluster)}`,
+    });
+  if (signs.has('storage-fault') || !data.writable)
+    found.push({
+      kind: 'storage-fault',
+      text: `etcd on ${name} can't write to ${data.directory}: the file system is read-only, or the disk fails`,
+      hint: `Have the storage of ${name} repaired; see ${onNode(node, 'dmesg')}`,
+    });
+  else if (isFull(disk)) found.push(diskFull(node));
+  if (signs.has('bad-option'))
+    found.push({
+      kind: 'option-wrong',
+      text: `etcd on ${name} is started with an option that it does not accept: ${lastWords}`,
+      ...steps.correctOptions(node),
+    });
+  for (const need of unit.failedNeeds)
+    found.push({
+      kind: 'need-failed',
+      text: `etcd on ${name} can't be started, because it needs ${need}, which has failed`,
+      hint: `Find out why, and start that first: ${onNode(node, shellCommand(['systemctl', 'status', need]))}`,
+    });
+  return found;
+}
+
+function diskFull(node: ExaminedNode): Finding {
+  const { disk, data } = node.report;
+  const room =
+    disk.freeInodes < LEAST_FREE_INODES
+      ? 'has no free inodes'
+      : `has ${sizeOf(disk.freeBytes)} of ${sizeOf(disk.sizeBytes)} free`;
+  return {
+    kind: 'disk-full',
+    text: `the disk of ${node.name} is full: the file system of ${data.directory} ${room}`,
+    hint: `Free space there, but delete nothing in ${data.directory}/member. To see what uses it: ${onNode(node, 'du -xh --max-depth=2 /var')}`,
+  };
+}
+
+/**
+ * Why etcd would not find the data of its member, though they may be there: then nothing may be concluded from the directory in which it
+ * would look. `wanted`: whose data are meant, as far as that is known.
+ */
+export function whatHidesData(
+  node: Pick<ExaminedNode, 'name' | 'isLocal' | 'role' | 'report'>,
+  wanted: Partial<DataOwner>,
+  steps: ManualSteps,
+): Finding | undefined {
+  const { name, report } = node;
+  const { unit, data } = report;
+  const isOwn = ({ memberId, clusterId }: DataOwner): boolean =>
+    (wanted.memberId ?? memberId) === memberId && (wanted.clusterId ?? clusterId) === clusterId;
+  const instead = unit.file === undefined ? '' : `, but ${unit.file} would not find them, so don't start that`;
+  const missing: Finding = {
+    kind: 'unit-missing',
+    text: `the unit that starts etcd is missing on ${name}; the member's data are there${instead}`,
+    ...steps.restoreUnit(node),
+  };
+  if (data.owner && isOwn(data.owner)) return unit.exists || unit.hasProcess ? undefined : missing;
+  if (data.unmounted !== undefined)
+    return {
+      kind: 'not-mounted',
+      text: `etcd on ${name} can't find its data in ${data.directory}, because ${data.unmounted} is not mounted`,
+      command: onNode(node, shellCommand(['mount', data.unmounted])),
+      hint: `If that fails, have the storage of ${name} checked`,
+    };
+  const [found] = [...data.elsewhere].find(([, owner]) => isOwn(owner)) ?? [];
+  if (found === undefined) return undefined;
+  // What comes to light behind a mask is another unit than the platform's, in whose place the mask has come.
+  if (unit.masked || !unit.exists) return missing;
+  const text = `etcd on ${name} is started with the data directory ${data.directory}, but its data are in ${found}`;
+  if (unit.dropIns.length === 0) return { kind: 'data-elsewhere', text, ...steps.correctDataDirectory(found) };
+  const aside = [...unit.dropIns.map(file => shellCommand(['mv', file, `${file}.off`])), 'systemctl daemon-reload'];
+  return {
+    kind: 'data-elsewhere',
+    text: `${text}, because of ${unit.dropIns.join(', ')}`,
+    hint: `To disable that file: ${onNode(node, aside.join('; '))}`,
+  };
+}

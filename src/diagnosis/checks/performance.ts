@@ -1,0 +1,79 @@
+// Whether the cluster only just holds together: elections, and slow disks or peers.
+import { onNode } from '../commands.ts';
+import type { Finding } from '../finding.ts';
+import type { Latency, MemberMetrics } from '../situation.ts';
+import { durationOf } from '../words.ts';
+import { about, type Check, examinedMembers, labelOf, nodeOfMember, unexamined, WITHOUT_QUORUM } from './check.ts';
+
+/** In ten minutes. One failure of a leader causes one or two. */
+const MANY_ELECTIONS = 3;
+
+export const checkLeader: Check = evidence => {
+  const { cluster } = evidence;
+  const proof = `fewer than ${MANY_ELECTIONS} unplanned elections in ten minutes`;
+  const elections = examinedMembers(evidence).reduce((sum, { node }) => sum + node.report.recentElections, 0);
+  const findings: Finding[] = [];
+  if (elections >= MANY_ELECTIONS)
+    findings.push({
+      kind: 'leader-unstable',
+      text: `the leader changed ${elections} times in the last ten minutes without a reason, and writes pause at each of these elections`,
+      hint: 'Leaders are too slow to send heartbeats. Look for a slow disk, a busy processor or lost packets on the members',
+    });
+  else if (cluster.linearizable && cluster.leaderId === undefined) findings.push(NO_LEADER);
+  return { findings, gaps: cluster.linearizable ? unexamined(evidence) : [WITHOUT_QUORUM], proof };
+};
+
+export const NO_LEADER: Finding = {
+  kind: 'no-leader',
+  text: 'the voters do not agree on a leader',
+  hint: 'Wait some seconds until they elect one',
+};
+
+/** The 99th percentiles at which etcd's own alerts fire (contrib/mixin), as bounds of its histograms, in seconds. */
+export const LATENCY_LIMITS = { fsync: 0.512, commit: 0.256, peer: 0.2048 } as const;
+
+/** A few slow operations, such as during a start, make no percentile. */
+const FEW = 5;
+
+const isSlow = ({ count, slow }: Latency): boolean => slow >= FEW && slow > count / 100;
+
+function slowShare(metrics: MemberMetrics, kind: keyof typeof LATENCY_LIMITS, what: string): readonly string[] {
+  const latency = metrics.latencies[kind];
+  const limit = `${Math.round(LATENCY_LIMITS[kind] * 1000)} ms`;
+  return isSlow(latency) ? [`${latency.slow} of ${latency.count} ${what} took more than ${limit}`] : [];
+}
+
+export const checkLatency: Check = evidence => {
+  const running = evidence.cluster.members.filter(({ status }) => status);
+  const findings = running.flatMap(member => {
+    const metrics = evidence.metrics?.get(member.id);
+    if (!metrics) return [];
+    const node = nodeOfMember(evidence, member);
+    const window = `in the last ${durationOf(metrics.windowMs)}`;
+    const disk = [...slowShare(metrics, 'fsync', 'writes of the log'), ...slowShare(metrics, 'commit', 'commits')];
+    const peers = slowShare(metrics, 'peer', 'round trips');
+    const found: Finding[] = [];
+    if (disk.length > 0)
+      found.push({
+        kind: 'disk-slow',
+        text: `the disk of ${labelOf(member)} is too slow for etcd: ${window}, ${disk.join(', and ')}`,
+        hint: `Give etcd a faster disk, or one of its own${node ? `. To see the load: ${onNode(node, 'iostat -x 1 5')}` : ''}`,
+      });
+    if (peers.length > 0)
+      found.push({
+        kind: 'peers-slow',
+        text: `the other members answer ${labelOf(member)} slowly: ${window}, ${peers.join()}`,
+        hint: 'Look for congestion or lost packets between the members, and for a member that is overloaded',
+      });
+    return found.map(finding => ({ ...finding, ...about(member) }));
+  });
+  const unread = running.filter(({ id }) => !evidence.metrics?.has(id));
+  return {
+    findings,
+    gaps:
+      unread.length > 0 || running.length === 0
+        ? [`${unread.map(labelOf).join(', ') || 'the members'} gave no metrics`]
+        : [],
+    proof: "disks and peers are within etcd's limits",
+  };
+};

@@ -1,0 +1,107 @@
+// The commands that status advises, complete for the site that it looks at.
+import type { EtcdCluster } from '../core/cluster.ts';
+import { shellCommand } from '../core/manual-steps.ts';
+import type { Finding } from './finding.ts';
+import type { NodeState } from './situation.ts';
+
+/** What every command has to repeat. */
+export interface SiteInputs {
+  /** The file that the hosts come from, if they don't come from BCM. */
+  readonly inventory?: string | undefined;
+  /** Absent: the only cluster of a BCM site. */
+  readonly cluster?: EtcdCluster;
+}
+
+export type Inputs = Readonly<Record<string, string | readonly string[] | boolean | undefined>>;
+
+const inventoryOption = ({ inventory }: SiteInputs): readonly string[] =>
+  inventory === undefined ? [] : ['-i', inventory];
+
+const clusterName = ({ cluster }: SiteInputs): string | undefined =>
+  cluster?.isDefault === false ? cluster.name : undefined;
+
+/** Inputs that are absent, false or empty are left out. */
+export function runCommand(
+  site: SiteInputs,
+  playbook: string,
+  inputs: Inputs = {},
+  allow: readonly string[] = [],
+): string {
+  const given = Object.entries({ ...inputs, etcd_cluster: clusterName(site) }).filter(
+    ([, value]) => value && `${value}`,
+  );
+  return shellCommand([
+    ...['quorate', 'run', playbook, ...inventoryOption(site)],
+    ...given.flatMap(([name, value]) => ['-e', `${name}=${value}`]),
+    ...allow.flatMap(risk => ['--allow', risk]),
+  ]);
+}
+
+export function statusCommand(site: SiteInputs, ...options: readonly string[]): string {
+  const name = clusterName(site);
+  const cluster = name === undefined ? [] : ['--etcd-cluster', name];
+  return shellCommand(['quorate', 'status', ...inventoryOption(site), ...cluster, ...options]);
+}
+
+/** A shell command on a node. ssh passes its words through a second shell, so all but plain ones are quoted twice. */
+export function onNode({ name, isLocal }: Pick<NodeState, 'name' | 'isLocal'>, line: string): string {
+  if (isLocal) return line;
+  return /^[\w ./=,-]+$/.test(line) ? `${shellCommand(['ssh', name])} ${line}` : shellCommand(['ssh', name, line]);
+}
+
+type Step = Pick<Finding, 'command' | 'hint'>;
+
+/** The steps by hand that differ by platform. */
+export interface ManualSteps {
+  /** Stops etcd so that nothing starts it again. */
+  stop(node: NodeState): string;
+  restoreUnit(node: Pick<NodeState, 'name' | 'isLocal' | 'role'>): Step;
+  correctOptions(node: NodeState): Step;
+  correctDataDirectory(directory: string): Step;
+  /** Starts a member that was added and has no data yet. */
+  join(node: string): Step;
+}
+
+const cmsh = (commands: string): string => shellCommand(['cmsh', '-c', commands]);
+
+function bcmSteps(overlay = 'OVERLAY'): ManualSteps {
+  const role = `configurationoverlay; use ${overlay}; roles; use etcd::host`;
+  return {
+    stop: node =>
+      node.role?.from === 'overlay'
+        ? cmsh(`configurationoverlay; use ${node.role.name}; removefrom nodes ${node.name}; commit`)
+        : onNode(node, 'systemctl stop etcd'),
+    restoreUnit: node => ({
+      hint:
+        node.role === null
+          ? `No overlay makes BCM run etcd there. To change that: ${cmsh(`configurationoverlay; use ${overlay}; append nodes ${node.name}; commit`)}`
+          : `To have BCM write it again: ${onNode(node, 'systemctl restart cmd')}. If that doesn't help: ${cmsh(`device; use ${node.name}; reboot`)}`,
+    }),
+    correctOptions: () => ({ hint: `Correct the options of its role in cmsh: ${role}` }),
+    correctDataDirectory: directory => ({ hint: `Change it back in cmsh: ${role}; set spool ${directory}; commit` }),
+    join: node => {
+      const learners = `${overlay}-learners`;
+      const option = 'roles; use etcd::host; append options "--initial-cluster-state=existing"';
+      const nodes = `set priority 510; set allheadnodes no; clear categories; set nodes ${node}`;
+      return {
+        command: cmsh(`configurationoverlay; clone ${overlay} ${learners}; ${nodes}; ${option}; commit`),
+        hint: `If ${learners} exists already: ${cmsh(`configurationoverlay; use ${learners}; set nodes ${node}; commit`)}`,
+      };
+    },
+  };
+}
+
+const plainSteps: ManualSteps = {
+  stop: node => onNode(node, 'systemctl disable --now etcd'),
+  restoreUnit: () => ({ hint: 'Put etcd.service back, as it is on the other members' }),
+  correctOptions: node => ({
+    hint: `Correct its settings. To see where they are: ${onNode(node, 'systemctl cat etcd')}`,
+  }),
+  correctDataDirectory: directory => ({ hint: `Set its data directory back to ${directory}` }),
+  join: node => ({
+    hint: `Start etcd on ${node} with an empty data directory, all members in --initial-cluster, and --initial-cluster-state=existing`,
+  }),
+};
+
+export const manualSteps = ({ cluster }: SiteInputs, overlay?: string): ManualSteps =>
+  (cluster?.platform ?? 'bcm') === 'bcm' ? bcmSteps(overlay) : plainSteps;

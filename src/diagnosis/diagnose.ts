@@ -1,0 +1,124 @@
+// From evidence to advice: the checks give findings, and the planner orders their remedies.
+import { checkApiServers, checkRuns } from './checks/access.ts';
+import { clusterApart, withoutHearsay } from './checks/apart.ts';
+import { checkBackups } from './checks/backups.ts';
+import { checkCertificates } from './checks/certificates.ts';
+import { type Check, type Evidence, examinedMembers } from './checks/check.ts';
+import { checkClocks, ownClockOffset } from './checks/clocks.ts';
+import { checkAlarms, checkData } from './checks/data.ts';
+import { checkIdentity } from './checks/identity.ts';
+import { checkLinks } from './checks/links.ts';
+import { checkMembers } from './checks/members.ts';
+import { checkMembership } from './checks/membership.ts';
+import { checkLatency, checkLeader, NO_LEADER } from './checks/performance.ts';
+import { presumedCluster } from './checks/presumed.ts';
+import { withSurvivor } from './checks/started-empty.ts';
+import { manualSteps, type SiteInputs } from './commands.ts';
+import { effectOf, type Finding, type FindingKind, nodesOf } from './finding.ts';
+import { type Impact, impactOf } from './impact.ts';
+import { plan, type Step } from './plan/planner.ts';
+import { memberOf, type PlanState, settled } from './plan/state.ts';
+import type { Situation } from './situation.ts';
+
+/** All is well only if each of these has passed. */
+const CHECKS = {
+  members: checkMembers,
+  alarms: checkAlarms,
+  identity: checkIdentity,
+  data: checkData,
+  leader: checkLeader,
+  links: checkLinks,
+  latency: checkLatency,
+  certificates: checkCertificates,
+  clocks: checkClocks,
+  membership: checkMembership,
+  'api-servers': checkApiServers,
+  backups: checkBackups,
+  runs: checkRuns,
+} satisfies Record<string, Check>;
+
+export interface CheckResult {
+  readonly name: string;
+  readonly outcome: 'passed' | 'failed' | 'incomplete';
+  /** What it has proven, found or left out. */
+  readonly text: string;
+}
+
+export interface Diagnosis {
+  readonly impact: Impact;
+  readonly checks: readonly CheckResult[];
+  readonly findings: readonly Finding[];
+  readonly steps: readonly Step[];
+  /** The plan if the nodes that are away never come back. */
+  readonly fallback?: { readonly nodes: readonly string[]; readonly steps: readonly Step[] };
+}
+
+export function diagnose(situation: Situation, site: SiteInputs, nowMs: number): Diagnosis {
+  const evidence = evidenceOf(situation, site, nowMs);
+  const outcomes = Object.entries(CHECKS).map(([name, check]) => ({ name, ...check(evidence) }));
+  const found = withSurvivor(
+    outcomes.flatMap(({ findings }) => findings),
+    evidence,
+  );
+  const start = startOf(found, situation, evidence);
+  const checks = outcomes.map(({ name, findings: [first], gaps = [], proof }): CheckResult => {
+    if (first) return { name, outcome: 'failed', text: first.text };
+    return gaps.length > 0
+      ? { name, outcome: 'incomplete', text: gaps.join('; ') }
+      : { name, outcome: 'passed', text: proof };
+  });
+  const away = start.open.filter(
+    finding => effectOf(finding) === 'away' && memberOf(start, finding)?.health !== 'healthy',
+  );
+  return {
+    impact: impactOf(evidence),
+    checks,
+    findings: start.open,
+    steps: plan(start, evidence),
+    ...(away.length > 0 && { fallback: { nodes: nodesOf(away), steps: plan({ ...start, givesUp: true }, evidence) } }),
+  };
+}
+
+function evidenceOf(situation: Situation, site: SiteInputs, nowMs: number): Evidence {
+  const nodes = withoutHearsay(situation.nodes);
+  const cluster = situation.cluster ?? presumedCluster(nodes);
+  return { ...situation, nodes, cluster, isPresumed: !situation.cluster, site, nowMs: nowMs - ownClockOffset(nodes) };
+}
+
+/** What a run that stops halfway leaves behind. Its resume ends it. */
+const HALF_DONE: ReadonlySet<FindingKind> = new Set([
+  ...(['etcd-stopped', 'overlay-emptied', 'outside-overlay', 'learner-unwanted', 'learner-wanted'] as const),
+  ...(['data-gone', 'removed-member-runs', 'cluster-apart'] as const),
+]);
+
+function startOf(found: readonly Finding[], situation: Situation, evidence: Evidence): PlanState {
+  const { cluster, spares, site, overlay, unfinishedRun } = evidence;
+  const apart = clusterApart(situation.nodes, manualSteps(site, overlay));
+  const isHalfDone = ({ kind, node = '' }: Finding): boolean =>
+    HALF_DONE.has(kind) && unfinishedRun?.nodes.includes(node) === true;
+  const open = [...(apart ? [apart] : []), ...found].filter(finding => !isHalfDone(finding));
+  const state = settled({ cluster, open, spares, givesUp: false });
+  // Enough members run for a quorum, and nothing is seen to keep them from it.
+  const isUnexplained = !cluster.linearizable && (state.cluster.linearizable || cluster.members.length === 0);
+  const isExplained = open.some(({ kind }) =>
+    ['started-empty', 'run-unfinished', 'cluster-apart', 'link-down'].includes(kind),
+  );
+  const present = state.open.filter(
+    ({ kind }) => kind !== 'voters-few' || (found.some(one => one.kind === kind) && !unfinishedRun),
+  );
+  return { ...state, cluster, open: isUnexplained && !isExplained ? [...present, whyNoQuorum(evidence)] : present };
+}
+
+function whyNoQuorum(evidence: Evidence): Finding {
+  const { cannotAsk, cluster } = evidence;
+  if (cannotAsk !== undefined || cluster.members.length === 0)
+    return {
+      kind: 'members-unknown',
+      text: cannotAsk ?? 'no member of etcd answers, and no node has the data of one',
+      hint: 'Check that the hosts are those of the cluster, and that etcdctl works on them',
+    };
+  const words = examinedMembers(evidence).flatMap(({ node: { name, report } }) =>
+    report.lastWords === undefined ? [] : [`${name}: ${report.lastWords}`],
+  );
+  return { ...NO_LEADER, evidence: words };
+}

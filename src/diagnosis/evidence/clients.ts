@@ -1,0 +1,58 @@
+// The clients of etcd: the API servers of Kubernetes, and etcdctl.
+import type { Probe } from '../../core/host.ts';
+import { openClient } from '../../etcd/client/client.ts';
+import { CERTIFICATES_IN, readCommand } from '../../host/read-command.ts';
+import { type ApiServer, askIfReady, etcdServersOf, readApiServer } from '../../platforms/kubernetes/api-server.ts';
+import { readCertificate } from '../certificate.ts';
+import type { ClientCertificate } from '../situation.ts';
+import { orNothing } from './or-nothing.ts';
+
+/** It asks a member after the other, and waits up to two seconds for each. */
+const TRIES = 2;
+const LIMIT_S = 3;
+
+export interface ApiServerState {
+  readonly host: string;
+  /** It runs, and twice does not say that it is ready. */
+  readonly hangs: boolean;
+  readonly certificate: ClientCertificate | undefined;
+}
+
+/** Undefined if the host has no API server that runs and uses the probe's cluster. */
+export async function examineApiServer(host: Probe): Promise<ApiServerState | undefined> {
+  return await orNothing(async () => {
+    const server = await readApiServer(host);
+    if (server?.pid === undefined || usesOtherCluster(server, host)) return undefined;
+    const [hangs, certificate] = await Promise.all([
+      isSilent(host, server),
+      clientCertificate(host, 'the API server', server.options.get('etcd-certfile')),
+    ]);
+    return { host: host.name, hangs, certificate };
+  });
+}
+
+function usesOtherCluster(server: ApiServer, host: Probe): boolean {
+  const others = host.clusters.slice(1).flatMap(({ group }) => host.group(group));
+  const used = etcdServersOf(server).map(url => host.hostAt(URL.parse(url)?.hostname ?? '') ?? host.name);
+  return used.some(name => others.includes(name));
+}
+
+async function isSilent(host: Probe, server: ApiServer): Promise<boolean> {
+  for (let attempt = 0; attempt < TRIES; attempt += 1)
+    if ((await askIfReady(host, server, LIMIT_S)) !== 'silent') return false;
+  return true;
+}
+
+export async function etcdctlCertificate(host: Probe): Promise<ClientCertificate | undefined> {
+  return await orNothing(async () => {
+    const { tls } = await openClient(host, host.cluster.access);
+    return await clientCertificate(host, 'etcdctl', tls.cert);
+  });
+}
+
+async function clientCertificate(host: Probe, client: string, file?: string): Promise<ClientCertificate | undefined> {
+  if (file === undefined) return undefined;
+  const argv = ['sh', '-c', CERTIFICATES_IN, 'sh', file];
+  const found = readCertificate((await host.read(readCommand(argv, { timeoutMs: 5000 }))).stdout, '', '');
+  return found && { client, node: host.name, certificate: { ...found, file } };
+}

@@ -1,0 +1,76 @@
+// etcd counts since its start. A recent window comes from the difference to what an earlier look has stored, so nothing has to be watched.
+import type { Client } from '../../etcd/client/client.ts';
+import { curlArgv } from '../../etcd/client/progress.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { LATENCY_LIMITS } from '../checks/performance.ts';
+import type { Latency, MemberMetrics } from '../situation.ts';
+
+/** The counters of one process of etcd at one time. */
+export interface Sample {
+  readonly memberId: string;
+  readonly startedMs: number;
+  readonly atMs: number;
+  readonly latencies: MemberMetrics['latencies'];
+}
+
+export interface Reading extends Sample {
+  readonly links: MemberMetrics['links'];
+}
+
+/** A shorter window has too few operations. */
+const WINDOW_MS = 5 * 60_000;
+
+export async function readMetrics(client: Client, memberId: string, url: string): Promise<Reading | undefined> {
+  const out = await client.probe.read(readCommand(curlArgv(client, url, 'metrics'), { timeoutMs: 10_000 }));
+  return out.code === 0 ? parseMetrics(out.stdout, memberId, client.probe.clock.now()) : undefined;
+}
+
+export function parseMetrics(page: string, memberId: string, atMs: number): Reading {
+  const lines = page.split('\n');
+  const series = (name: string) => lines.filter(line => line.startsWith(name));
+  const numberOf = (line: string): number => Number(line.slice(line.lastIndexOf(' ') + 1));
+  const total = (found: readonly string[]): number => found.reduce((sum, line) => sum + numberOf(line), 0);
+  const latency = (histogram: string, limitS: number): Latency => {
+    const buckets = series(`${histogram}_bucket`);
+    const upTo = (bound: string | number): number => total(buckets.filter(line => line.includes(`le="${bound}"`)));
+    return { count: upTo('+Inf'), slow: upTo('+Inf') - upTo(limitS) };
+  };
+  const links = series('etcd_network_active_peers{').map(
+    line => [/Remote="(\w+)"/.exec(line)?.[1] ?? '', numberOf(line) > 0] as const,
+  );
+  return {
+    memberId,
+    atMs,
+    startedMs: Math.round(total(series('process_start_time_seconds ')) * 1000),
+    links: new Map(links),
+    latencies: {
+      fsync: latency('etcd_disk_wal_fsync_duration_seconds', LATENCY_LIMITS.fsync),
+      commit: latency('etcd_disk_backend_commit_duration_seconds', LATENCY_LIMITS.commit),
+      peer: latency('etcd_network_peer_round_trip_time_seconds', LATENCY_LIMITS.peer),
+    },
+  };
+}
+
+const ofSameProcess = (reading: Reading, earlier: readonly Sample[]): readonly Sample[] =>
+  earlier.filter(({ memberId, startedMs }) => memberId === reading.memberId && startedMs === reading.startedMs);
+
+/** Since the last sample that is old enough; without one, since the member started. `earlier`: the oldest first. */
+export function overWindow(reading: Reading, earlier: readonly Sample[]): MemberMetrics {
+  const base = ofSameProcess(reading, earlier).findLast(({ atMs }) => reading.atMs - atMs >= WINDOW_MS);
+  const since = (kind: keyof Sample['latencies']): Latency => ({
+    count: reading.latencies[kind].count - (base?.latencies[kind].count ?? 0),
+    slow: reading.latencies[kind].slow - (base?.latencies[kind].slow ?? 0),
+  });
+  return {
+    windowMs: reading.atMs - (base?.atMs ?? reading.startedMs),
+    links: reading.links,
+    latencies: { fsync: since('fsync'), commit: since('commit'), peer: since('peer') },
+  };
+}
+
+/** Two samples a window apart are enough for every later look. */
+export function samplesToKeep(reading: Reading, earlier: readonly Sample[]): readonly Sample[] {
+  const own = ofSameProcess(reading, earlier);
+  const { links: _, ...sample } = reading;
+  return reading.atMs - (own.at(-1)?.atMs ?? 0) < WINDOW_MS ? own : [...own.slice(-1), sample];
+}

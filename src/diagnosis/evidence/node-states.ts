@@ -1,0 +1,93 @@
+import type { Probe } from '../../core/host.ts';
+import type { Inventory } from '../../core/inventory.ts';
+import { openClient, otherHost } from '../../etcd/client/client.ts';
+import { reachableEndpoints } from '../../etcd/client/reachable-endpoints.ts';
+import { readStatus } from '../../etcd/client/reads.ts';
+import type { BcmSite } from '../bcm-site.ts';
+import type { Examination } from '../examine.ts';
+import type { NodeState } from '../situation.ts';
+import { readDataRevision } from './data-revision.ts';
+import { orNothing } from './or-nothing.ts';
+
+/** Puts together what is known of a node. */
+export function nodeState(
+  name: string,
+  { hosts }: Inventory,
+  examinations: readonly Examination[],
+  { statuses, roles }: BcmSite,
+): NodeState {
+  const found = examinations.map(one => one.found.get(name)).find(one => one !== undefined);
+  const deviceStatus = statuses.get(name);
+  const loginProblem = found ? undefined : examinations.map(one => one.locked.get(name)).find(one => one !== undefined);
+  const isSlow =
+    !found && !loginProblem && deviceStatus !== 'DOWN' && !examinations.some(one => one.unreachable.has(name));
+  const role = roles.get(name);
+  return {
+    name,
+    address: hosts.get(name)?.address ?? name,
+    ...(hosts.get(name)?.connection === 'local' && { isLocal: true }),
+    clockOffsetMs: found?.clockOffsetMs ?? 0,
+    ...(found ? { report: found.report } : {}),
+    ...(isSlow ? { isSlow } : {}),
+    ...(loginProblem ? { loginProblem } : {}),
+    ...(deviceStatus === undefined ? {} : { deviceStatus }),
+    ...(role === undefined ? {} : { role }),
+  };
+}
+
+/** Where nobody lists the members: what the etcd of a node says of itself, or whether another node can connect to it at all. */
+export async function withOwnAnswer(node: NodeState, running: readonly string[], probe: Probe): Promise<NodeState> {
+  const { name, report } = node;
+  if (!report?.unit.hasProcess) return node;
+  const urlsOf = (setting: string): readonly string[] => report.settings.get(setting)?.split(',') ?? [];
+  const peerUrls = urlsOf('initial-advertise-peer-urls');
+  const other = running.find(one => one !== name);
+  const [answer, open] = await Promise.all([
+    orNothing(async () => {
+      const client = await openClient(otherHost(probe, name), probe.cluster.access);
+      const own = urlsOf('advertise-client-urls');
+      return await readStatus(client, own.length > 0 ? own : client.endpoints);
+    }),
+    other === undefined ? undefined : orNothing(() => reachableEndpoints(otherHost(probe, other), peerUrls)),
+  ]);
+  return {
+    ...node,
+    ...(answer && 'value' in answer && { status: answer.value }),
+    ...(peerUrls.length > 0 && open?.length === 0 && { isBlocked: true }),
+  };
+}
+
+/** Without quorum, it decides whose data are the newest. */
+export async function withRevision(node: NodeState, probe: Probe): Promise<NodeState> {
+  const { name, report, status } = node;
+  if (!report) return node;
+  if (status || report.data.writtenMs === 0) return { ...node, revision: status?.revision ?? 0 };
+  const reading = () => readDataRevision(otherHost(probe, name), probe.cluster.access, report.data.directory);
+  return { ...node, revision: (await orNothing(reading)) ?? -1 };
+}
+
+/** Returns nodes that BCM reports as up, or all where BCM was not asked; those in the category of a member come first. */
+export function sparesAmong(
+  nodes: readonly string[],
+  o: { members: readonly string[]; inventory: Inventory; site: BcmSite },
+): readonly string[] {
+  const { members, inventory, site } = o;
+  const groups = [...inventory.groups].filter(([name]) => name !== 'all' && name !== 'etcd').map(([, hosts]) => hosts);
+  const isAlike = (node: string) => groups.some(hosts => hosts.includes(node) && hosts.some(h => members.includes(h)));
+  const isUp = (node: string): boolean => site.statuses.size === 0 || site.statuses.get(node) === 'UP';
+  const free = nodes.filter(node => !members.includes(node) && isUp(node));
+  return free.toSorted((a, b) => Number(isAlike(b)) - Number(isAlike(a)));
+}
+
+/**
+ * Returns the overlay from which most of the `nodes` have the role, because nodes stay in the one for learners only
+ * briefly.
+ */
+export function overlayIn({ roles }: BcmSite, nodes: readonly string[]): { readonly overlay?: string } {
+  const names = [...roles].flatMap(([node, role]) =>
+    role?.from === 'overlay' && nodes.includes(node) ? [role.name] : [],
+  );
+  const counts = [...Map.groupBy(names, name => name)].toSorted(([, a], [, b]) => b.length - a.length);
+  const [overlay] = counts.find(([name]) => !name.endsWith('-learners')) ?? [];
+  return overlay === undefined ? {} : { overlay };
+}

@@ -1,0 +1,43 @@
+import { votersOf } from '../etcd/model/cluster.ts';
+import { faultTolerance, observedQuorumStatus, quorumOf } from '../etcd/model/quorum-status.ts';
+import { type Evidence, labelOf, nodeOfMember } from './checks/check.ts';
+import type { PlacedMember } from './situation.ts';
+
+/** What clients notice, and how close the cluster is to worse. `unknown`: quorate cannot see enough to tell. */
+export interface Impact {
+  readonly service: 'read-write' | 'read-only' | 'down' | 'unknown';
+  readonly text: string;
+}
+
+export function impactOf(evidence: Evidence): Impact {
+  const { cluster } = evidence;
+  const voters = votersOf(cluster.members);
+  if (cluster.linearizable) {
+    const spare = faultTolerance(observedQuorumStatus(cluster));
+    const margin =
+      spare === 0
+        ? 'one more failure would stop the cluster'
+        : `${spare} of ${voters.length} voters may ${voters.every(isHealthy) ? '' : 'still '}fail`;
+    const alarms = [...new Set(cluster.alarms.map(({ kind }) => kind))];
+    if (alarms.length === 0) return { service: 'read-write', text: `clients can read and write; ${margin}` };
+    return {
+      service: 'read-only',
+      text: `clients can read, but etcd accepts no writes (alarm ${alarms.join(', ')}); ${margin}`,
+    };
+  }
+  const unseen = voters.filter(member => mayServe(member, evidence));
+  if (voters.length > 0 && unseen.length < quorumOf(voters.length))
+    return { service: 'down', text: 'clients can neither read nor write: there is no quorum' };
+  const why = unseen.length > 0 ? `${unseen.map(labelOf).join(', ')} can't be asked` : 'no member was found';
+  return { service: 'unknown', text: `it is unknown whether clients can read and write: ${why}` };
+}
+
+const isHealthy = ({ health }: PlacedMember): boolean => health === 'healthy';
+
+/** A member that quorate cannot reach may still serve others. */
+function mayServe(member: PlacedMember, evidence: Evidence): boolean {
+  if (member.status || member.name === '') return false;
+  const node = nodeOfMember(evidence, member);
+  if (node?.report) return node.report.unit.hasProcess && evidence.cannotAsk !== undefined;
+  return node?.deviceStatus !== 'DOWN' || node.loginProblem !== undefined;
+}

@@ -1,0 +1,147 @@
+// Remedies that change the members. A voter is given up only on evidence that its data are of no use, or in the plan for the worst case.
+import { learnersOf, votersOf } from '../../etcd/model/cluster.ts';
+import { type Evidence, isExamined, labelOf, nodeOfMember } from '../checks/check.ts';
+import type { Inputs } from '../commands.ts';
+import { effectOf, type Finding, type FindingKind, nodesOf } from '../finding.ts';
+import type { PlacedMember } from '../situation.ts';
+import type { Proposal, Remedy } from './remedy.ts';
+import { blockersOf, isLost, memberOf, type PlanState, withMembers, withVoters } from './state.ts';
+
+const AWAY: readonly FindingKind[] = ['node-off', 'node-unreachable', 'storage-fault'];
+
+const aboutMember = ({ open }: PlanState, { id }: PlacedMember): readonly Finding[] =>
+  open.filter(({ memberId }) => memberId === id);
+
+/** The ID is what some member has reported, so it is checked before anybody types it. */
+function naming({ node, id }: PlacedMember): Inputs | undefined {
+  if (node !== undefined) return { node };
+  return /^[0-9a-f]{1,16}$/.test(id) ? { id } : undefined;
+}
+
+/** True if its node can have a new member. */
+function isReusable(member: PlacedMember, state: PlanState, evidence: Evidence): boolean {
+  const isAway = blockersOf(state, member.id).some(finding => effectOf(finding) === 'away');
+  return !isAway && isExamined(nodeOfMember(evidence, member));
+}
+
+function removal(member: PlacedMember, state: PlanState, evidence: Evidence, playbook: string): Proposal | undefined {
+  const inputs = naming(member);
+  if (!inputs || !state.cluster.linearizable) return undefined;
+  const freed = isReusable(member, state, evidence) ? nodesOf([member]) : [];
+  // The guard wants no alarm before a healthy voter goes. Here its going is the cure.
+  const isAlarmed = member.health === 'healthy' && member.role === 'voter' && state.cluster.alarms.length > 0;
+  return {
+    action: `remove ${labelOf(member)}`,
+    run: { playbook, inputs, allow: isAlarmed ? ['alarm'] : [] },
+    change: { kind: 'remove', id: member.id },
+    cures: aboutMember(state, member),
+    effect: now => {
+      const others = now.cluster.members.filter(({ id }) => id !== member.id);
+      return withMembers({ ...now, spares: [...freed, ...now.spares] }, others);
+    },
+  };
+}
+
+const replace: Remedy = {
+  cures: ['data-corrupt', 'data-gone', ...AWAY],
+  propose(finding, state, evidence) {
+    const member = memberOf(state, finding);
+    if (member?.node === undefined || !isLost(state, member) || !state.cluster.linearizable) return undefined;
+    const { node } = member;
+    const others = state.cluster.members.filter(other => other !== member);
+    const [replacement] = isReusable(member, state, evidence) ? [node] : state.spares;
+    // etcd adds nobody while a voter is down.
+    if (replacement === undefined || votersOf(others).some(({ health }) => health !== 'healthy')) return undefined;
+    // Data that lie there keep the playbook from replacing a member; here it is known that they are no good.
+    const hasData = finding.kind === 'data-corrupt' || nodeOfMember(evidence, member)?.report?.data.owner !== undefined;
+    const inputs = { node, replacement: replacement !== node && replacement, despite_data: hasData };
+    return {
+      action:
+        replacement === node ? `set up ${node} anew, with the data of the others` : `replace ${node} by ${replacement}`,
+      run: { playbook: 'replace-failed-member', inputs },
+      restartsVoters: true,
+      cures: aboutMember(state, member),
+      effect: now => withVoters(withMembers(now, others), [replacement]),
+    };
+  },
+};
+
+const removeLost: Remedy = {
+  cures: ['data-corrupt', 'data-gone', 'voter-never-started', 'host-unknown', ...AWAY],
+  propose(finding, state, evidence) {
+    const member = memberOf(state, finding);
+    return member && isLost(state, member) ? removal(member, state, evidence, 'remove-member') : undefined;
+  },
+};
+
+const removeSpoilt: Remedy = {
+  cures: ['data-differ', 'data-deleted'],
+  propose(finding, state, evidence) {
+    const member = memberOf(state, finding);
+    const isSound = ({ id }: PlacedMember): boolean =>
+      !state.open.some(({ kind, memberId }) => memberId === id && kind === finding.kind);
+    const areAllUp = votersOf(state.cluster.members).every(({ health }) => health === 'healthy');
+    if (!areAllUp) return undefined;
+    if (!member || !votersOf(state.cluster.members).some(isSound))
+      return { action: 'decide how to save the data', hint: finding.hint, cures: [finding], isLast: true };
+    const proposal = removal(member, state, evidence, 'remove-member');
+    return proposal && { ...proposal, hint: 'A later step adds it again, with the data of the others' };
+  },
+};
+
+const cancelAdd: Remedy = {
+  cures: ['learner-unwanted'],
+  propose(finding, state, evidence) {
+    const member = memberOf(state, finding);
+    return member && removal(member, state, evidence, 'cancel-add');
+  },
+};
+
+const finishRemoval: Remedy = {
+  cures: ['removed-member-runs'],
+  propose: finding => ({
+    action: `complete the removal of ${finding.node}`,
+    run: { playbook: 'remove-member', inputs: { node: finding.node } },
+    cures: [finding],
+    effect: now => ({ ...now, spares: [...nodesOf([finding]), ...now.spares] }),
+  }),
+};
+
+const grow: Remedy = {
+  cures: ['voters-few', 'learner-wanted'],
+  propose(finding, { cluster: { members }, spares }) {
+    const present = nodesOf([...votersOf(members), ...learnersOf(members)]);
+    const wanted = members.length > 3 ? members.length + 1 : 3;
+    const nodes = [...present, ...spares].slice(0, wanted).toSorted();
+    if (present.length < members.length || nodes.length < wanted) return undefined;
+    const added = nodes.filter(node => !votersOf(members).some(voter => voter.node === node));
+    const run =
+      wanted === 3
+        ? { playbook: 'extend-to-three', inputs: { nodes } }
+        : { playbook: 'add-member', inputs: { node: added } };
+    return {
+      action: `add ${added.join(' and ')}`,
+      run,
+      change: { kind: 'add-learner' },
+      restartsVoters: true,
+      cures: [finding],
+      effect: now => withVoters(now, nodes),
+    };
+  },
+};
+
+const configure: Remedy = {
+  cures: ['outside-overlay'],
+  propose: finding => ({
+    action: `put ${finding.node} into the overlay`,
+    run: { playbook: 'add-member', inputs: { node: finding.node } },
+    change: { kind: 'add-learner' },
+    restartsVoters: true,
+    cures: [finding],
+  }),
+};
+
+/** Of two for one finding, the first is the shorter way to the same end. */
+export const MEMBERSHIP_CHANGES: readonly Remedy[] = [
+  ...[replace, removeLost, removeSpoilt, cancelAdd, finishRemoval, grow, configure],
+];

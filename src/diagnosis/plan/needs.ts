@@ -1,0 +1,77 @@
+import { isProcedure, refusalOf } from '../../etcd/model/preconditions/procedures.ts';
+import type { Situation } from '../../etcd/model/preconditions/situation.ts';
+import { assessChange } from '../../etcd/model/quorum-impact.ts';
+import type { Evidence } from '../checks/check.ts';
+import { effectOf, nodesOf } from '../finding.ts';
+import type { Proposal } from './remedy.ts';
+import { memberOf, type PlanState } from './state.ts';
+
+/** Why a step would be refused in a state, by its playbook or by the guard, or would do harm there. */
+export function whyRefused(proposal: Proposal, state: PlanState, evidence: Evidence): string | undefined {
+  return byPlaybook(proposal, state, evidence) ?? byGuard(proposal, state) ?? byRestart(proposal, state);
+}
+
+/** By the very rules that the playbook checks first. */
+function byPlaybook({ run }: Proposal, state: PlanState, evidence: Evidence): string | undefined {
+  if (!run || !isProcedure(run.playbook)) return undefined;
+  const text = (name: string): string => String(run.inputs?.[name] || '');
+  const inputs = {
+    ...{ node: text('node'), id: text('id'), replacement: text('replacement'), to: text('to') },
+    nodes: (text('nodes') || text('node')).split(',').filter(Boolean),
+    despite_data: run.inputs?.despite_data === true,
+  };
+  const refusal = refusalOf(run.playbook, inputs, situationIn(state, evidence));
+  const [byHand] =
+    refusal?.remedies.flatMap(({ purpose, command }) =>
+      typeof command === 'object' && 'line' in command ? `${purpose}: ${command.line}` : [],
+    ) ?? [];
+  return refusal && [refusal.reason, byHand].filter(Boolean).join('. ');
+}
+
+/** Where the platform has not described the cluster, it is taken to run the members as they are. */
+function situationIn({ cluster, spares }: PlanState, { description, nodes, site, overlay = '' }: Evidence): Situation {
+  const members = cluster.members.map(member => {
+    const planned = member.peerUrls.length === 0 ? description?.peer_urls[member.node ?? ''] : undefined;
+    // A refusal may name a member, and what a member calls itself must get into no hint.
+    const name = member.name && (member.node ?? member.id);
+    return { ...member, name, peerUrls: planned === undefined ? member.peerUrls : [planned] };
+  });
+  const placed = nodesOf(members);
+  const urls = members.flatMap(({ node, peerUrls: [url] }) =>
+    node === undefined || url === undefined ? [] : [[node, url]],
+  );
+  const bound = nodes.filter(({ role }) => role && role.from !== 'overlay').map(({ name }) => name);
+  return {
+    ...cluster,
+    members,
+    site: {
+      platform: site.cluster?.platform ?? 'bcm',
+      overlay,
+      peer_urls: description?.peer_urls ?? Object.fromEntries(urls),
+      ...{ nodes: placed, configured_nodes: placed, joining_nodes: [], free_nodes: spares, taken_nodes: [] },
+      bound_nodes: description?.bound_nodes ?? bound,
+    },
+  };
+}
+
+function byGuard({ change, run }: Proposal, { cluster }: PlanState): string | undefined {
+  if (!change) return undefined;
+  // Every shipped playbook takes a snapshot first.
+  const { kind, reason } = assessChange(cluster.members, change, { snapshotFresh: true });
+  if (!cluster.linearizable) return 'there is no quorum';
+  if (kind === 'refused') return `the guard would refuse it (${reason})`;
+  const touchesHealthy = cluster.members.some(
+    ({ id, health }) => 'ids' in change && change.ids.includes(id) && health === 'healthy',
+  );
+  const alarms = cluster.alarms.filter(
+    alarm => change.kind === 'add-learner' || (touchesHealthy && alarm.kind !== 'NOSPACE'),
+  );
+  return alarms.length > 0 && !run?.allow?.includes('alarm') ? `etcd has the alarm ${alarms[0]?.kind}` : undefined;
+}
+
+/** No guard can know that a member which runs would not start again. */
+function byRestart({ restartsVoters, cures }: Proposal, state: PlanState): string | undefined {
+  const threats = state.open.filter(finding => effectOf(finding) !== undefined || finding.kind === 'data-deleted');
+  const threat = threats.find(finding => !cures.includes(finding) && memberOf(state, finding)?.health === 'healthy');
+  return restartsVoters && threat ? `it restarts the voters, but ${threat.text}` : undefined;
+}

@@ -1,0 +1,166 @@
+// Remedies that keep all members and their data.
+import { votersOf } from '../../etcd/model/cluster.ts';
+import { isFullOfData, spaceOf } from '../checks/data.ts';
+import { isLinkDown } from '../checks/links.ts';
+import { runCommand } from '../commands.ts';
+import { effectOf, type Finding, type FindingKind, nodesOf } from '../finding.ts';
+import type { Remedy } from './remedy.ts';
+import { blockersOf, majorityLost, type PlanState, settled, withMembers, without, withoutAlarms } from './state.ts';
+
+const STOPPED: readonly FindingKind[] = ['etcd-stopped', 'overlay-emptied', 'unit-masked', 'etcd-hangs'];
+const isStop = ({ kind, command }: Finding): boolean => STOPPED.includes(kind) && command === undefined;
+
+const allVoters = ({ cluster }: PlanState): readonly string[] => votersOf(cluster.members).map(({ id }) => id);
+
+const start: Remedy = {
+  cures: STOPPED,
+  propose(finding, state) {
+    const cures = state.open.filter(one => isStop(one) && blockersOf(state, one.memberId).every(isStop));
+    if (!cures.includes(finding) || majorityLost(state).length > 0) return undefined;
+    // Started too early, members only wait. But a renewal of certificates waits for them in turn.
+    const after = settled(without(state, cures));
+    const others = after.open.filter(one => effectOf(one) === 'stops' || (effectOf(one) === 'away' && !state.givesUp));
+    if (!after.cluster.linearizable && !others.every(one => one.kind === 'certificate-wrong' || isStop(one)))
+      return undefined;
+    const node = nodesOf(cures).toSorted();
+    // BCM restarts the members that still run when the overlay gains a node.
+    const runsOn = state.cluster.members.some(({ health }) => health === 'healthy');
+    const allow = runsOn && cures.some(({ kind }) => kind === 'overlay-emptied') ? ['voters-down'] : [];
+    return {
+      action: `start etcd on ${node.join(', ')}`,
+      run: { playbook: 'start-member', inputs: { node }, allow },
+      cures,
+    };
+  },
+};
+
+const renewWrong: Remedy = {
+  cures: ['certificate-wrong'],
+  propose(finding, state) {
+    const hasQuorum = state.cluster.linearizable;
+    // It starts the member and waits for it.
+    const isReady = ({ memberId }: Finding): boolean =>
+      blockersOf(state, memberId).every(one => one.kind === finding.kind || isStop(one) || effectOf(one) === 'lost');
+    const wrong = hasQuorum ? [finding] : state.open.filter(({ kind }) => kind === finding.kind);
+    if (!wrong.every(isReady) || majorityLost(state).length > 0) return undefined;
+    const node = nodesOf(wrong).toSorted();
+    const ids = wrong.flatMap(({ memberId }) => memberId ?? []);
+    return {
+      action: `renew the certificates of ${node.join(', ')}`,
+      hint: hasQuorum ? undefined : 'This stops etcd there until new certificates are issued, for a minute or so',
+      run: { playbook: 'renew-certificate', inputs: { node }, allow: hasQuorum ? [] : ['unseen'] },
+      ...(hasQuorum && { change: { kind: 'restart', ids, together: false } }),
+      cures: [...wrong, ...ids.flatMap(id => blockersOf(state, id).filter(isStop))],
+    };
+  },
+};
+
+const renewAll: Remedy = {
+  cures: ['certificate-expires'],
+  propose: ({ kind }, state) => ({
+    action: 'renew the certificates',
+    run: { playbook: 'renew-certificate' },
+    change: { kind: 'restart', ids: allVoters(state), together: false },
+    cures: state.open.filter(finding => finding.kind === kind),
+  }),
+};
+
+const updatePeerUrl: Remedy = {
+  cures: ['peer-url-wrong'],
+  propose: finding => ({
+    action: `correct the peer URL of ${finding.node}`,
+    run: { playbook: 'update-peer-url', inputs: { node: finding.node } },
+    effect: now =>
+      withMembers(
+        now,
+        now.cluster.members.map(one => (one.id === finding.memberId ? { ...one, peerUrls: [] } : one)),
+      ),
+    cures: [finding],
+  }),
+};
+
+const moveLeader: Remedy = {
+  cures: ['cut-from-leader'],
+  propose(finding, { cluster: { members, linearizable } }, evidence) {
+    const reachesAll = votersOf(members).find(
+      voter =>
+        voter.health === 'healthy' && members.every(other => !other.status || !isLinkDown(evidence, voter, other)),
+    );
+    if (reachesAll?.node === undefined || !linearizable)
+      return { action: 'repair the network', hint: finding.hint, cures: [finding] };
+    return {
+      action: `make ${reachesAll.node}, which reaches all members, the leader`,
+      hint: `A leader that ${finding.node} can reach brings it back for now`,
+      run: { playbook: 'move-leader', inputs: { to: reachesAll.node } },
+      cures: [finding],
+    };
+  },
+};
+
+const restartApiServer: Remedy = {
+  cures: ['api-server-hangs'],
+  propose: finding => ({ action: 'restart the API server', run: { playbook: 'restart-api-server' }, cures: [finding] }),
+};
+
+/** To what `raise-quota` raises it, and the most that etcd's documentation recommends. */
+const LARGEST_QUOTA_BYTES = 8 * 1024 ** 3;
+
+const makeRoom: Remedy = {
+  cures: ['quota-exceeded', 'quota-near', 'quota-small'],
+  propose(finding, state, { cluster, nodes, isCompacted, site }) {
+    const space = spaceOf(cluster.members, nodes);
+    const common = { cures: [finding], effect: (now: PlanState) => withoutAlarms(now, kind => kind === 'NOSPACE') };
+    const ids = allVoters(state);
+    if (!isFullOfData(space, isCompacted)) {
+      const change = { kind: 'restart', ids, together: false } as const;
+      return { ...common, action: 'free space in the databases', run: { playbook: 'defragment' }, change };
+    }
+    if (space.quotaBytes >= LARGEST_QUOTA_BYTES) {
+      const hint = `Delete data that are not needed, because etcd is not made for larger databases. Then: ${runCommand(site, 'defragment')}`;
+      return { ...common, action: 'delete data', hint };
+    }
+    return {
+      ...common,
+      action: 'raise the quota',
+      hint: 'All members are restarted for this: etcd may be down for some seconds',
+      run: { playbook: 'raise-quota' },
+      change: { kind: 'restart', ids, together: true },
+      restartsVoters: true,
+    };
+  },
+};
+
+/** Only when the voters that are left are proven to hold the same data. */
+const disarm: Remedy = {
+  cures: ['alarm-raised'],
+  propose(finding, state, { hashes, site, disarmCommand }) {
+    const voters = votersOf(state.cluster.members);
+    const isOpen =
+      state.open.some(({ kind }) => kind === 'data-differ') || voters.some(voter => voter.health !== 'healthy');
+    if (isOpen) return undefined;
+    if (!hashes && voters.length > 1) {
+      const hint = `Find out which member differs: ${runCommand(site, 'verify')}`;
+      return { action: 'compare the members', hint, cures: [], isLast: true };
+    }
+    return {
+      action: 'clear the alarm',
+      hint: 'The remaining voters hold the same data, so the alarm can be cleared',
+      command: disarmCommand,
+      cures: [finding],
+      effect: now => withoutAlarms(now, kind => kind !== 'NOSPACE'),
+    };
+  },
+};
+
+const takeSnapshot: Remedy = {
+  cures: ['snapshot-unusable', 'backup-missing'],
+  propose: (finding, state) =>
+    state.cluster.linearizable
+      ? { action: 'take a snapshot', hint: finding.hint, run: { playbook: 'snapshot' }, cures: [finding] }
+      : undefined,
+};
+
+export const REPAIRS: readonly Remedy[] = [
+  ...[start, renewWrong, renewAll, updatePeerUrl, moveLeader, restartApiServer],
+  ...[makeRoom, disarm, takeSnapshot],
+];

@@ -1,0 +1,152 @@
+// The last remedy: a new cluster from the newest data that are left.
+import { problemsOf } from '../../etcd/model/problems.ts';
+import type { Snapshot } from '../backups/choose.ts';
+import { type Evidence, type ExaminedNode, isExamined } from '../checks/check.ts';
+import { revisionOf } from '../checks/identity.ts';
+import { findSplit } from '../checks/started-empty.ts';
+import { runCommand } from '../commands.ts';
+import type { Finding } from '../finding.ts';
+import { timeOf } from '../words.ts';
+import type { Proposal, Remedy } from './remedy.ts';
+import { blockersOf, type PlanState, withMembers, withoutAlarms, withVoters } from './state.ts';
+
+/** The revision of a database to which nothing was written. */
+const EMPTY_REVISION = 1;
+
+/** By the rule with which `restore-cluster` refuses to lose data. */
+function isNewer({ revision = -1, report }: ExaminedNode, snapshot: Snapshot | undefined): boolean {
+  if (revision >= 0) return revision > Math.max(snapshot?.revision ?? 0, EMPTY_REVISION);
+  return report.data.writtenMs > (snapshot?.writtenMs ?? 0);
+}
+
+/** The nodes of the restored cluster, an odd number; and those that ran the old one and do not answer. */
+function nodesFor(state: PlanState, { nodes }: Evidence): { nodes: readonly string[]; lost: readonly string[] } {
+  const isBack = (name: string): boolean => {
+    const id = state.cluster.members.find(({ node }) => node === name)?.id ?? name;
+    return !blockersOf(state, id).some(({ kind }) => kind.startsWith('node-') || kind === 'storage-fault');
+  };
+  const usable = nodes.map(({ name }) => name).filter(isBack);
+  const filled = usable.length % 2 === 1 ? usable : [...usable, ...state.spares.slice(0, 1)];
+  return {
+    nodes: filled.length % 2 === 1 ? filled : filled.slice(0, -1),
+    lost: nodes.filter(node => !isExamined(node) && !isBack(node.name)).map(({ name }) => name),
+  };
+}
+
+function save(node: string, state: PlanState, evidence: Evidence): Proposal {
+  return {
+    action: `save the data of ${node}, which are the newest`,
+    hint: `${node} has the newest data. This saves them; the next step restores the cluster from them`,
+    run: { playbook: 'snapshot-without-quorum', inputs: { node, nodes: nodesFor(state, evidence).nodes } },
+    cures: [],
+    effect: now => ({ ...now, savedFrom: node }),
+  };
+}
+
+function restoreCommand(snapshot: string, state: PlanState, evidence: Evidence, allow: readonly string[] = []): string {
+  const { cluster, site } = evidence;
+  // What is left of the old cluster is stopped for it, and each risk needs its own --allow.
+  const problems = problemsOf(cluster).flatMap(({ kind }) =>
+    kind === 'alarm' || kind === 'wrong-cluster' ? kind : [],
+  );
+  const inputs = { ...nodesFor(state, evidence), snapshot, despite_quorum: cluster.linearizable };
+  return runCommand(site, 'restore-cluster', inputs, ['quorum-lost', 'unseen', ...new Set(problems), ...allow]);
+}
+
+/** What a restore leaves as it is. */
+const LASTING = /^(certificate|authority|client|clock|own-clock|disk|storage|peers|snapshot)-/;
+
+/** Without `snapshot`, an earlier step has yet to take it. */
+function restore(
+  snapshot: Snapshot | undefined,
+  state: PlanState,
+  evidence: Evidence,
+  allow: readonly string[] = [],
+): Proposal {
+  const { nodes } = nodesFor(state, evidence);
+  const source = snapshot ? `the snapshot of ${timeOf(snapshot.takenMs)}` : 'that snapshot';
+  return {
+    action: `restore the cluster on ${nodes.join(', ')} from ${source}`,
+    hint:
+      snapshot &&
+      `The newest data are in ${snapshot.path} (revision ${snapshot.revision}). What was written since is lost; the data directories are moved aside, not deleted`,
+    ...(snapshot && { command: restoreCommand(snapshot.path, state, evidence, allow) }),
+    cures: state.open.filter(({ kind, node }) => !LASTING.test(kind) || (node !== undefined && !nodes.includes(node))),
+    effect: now => withoutAlarms(withVoters(withMembers(now, []), nodes), () => true),
+  };
+}
+
+const deadEnd = (finding: Finding, hint: string): Proposal => ({
+  action: 'decide what to restore',
+  hint: [hint, finding.hint].filter(Boolean).join('. '),
+  cures: [finding],
+  isLast: true,
+});
+
+function noSnapshot(finding: Finding, state: PlanState, evidence: Evidence): Proposal {
+  const { nodes } = nodesFor(state, evidence);
+  const command = restoreCommand('FILE', state, evidence);
+  if (nodes.length === 0) return deadEnd(finding, 'Find a snapshot, and nodes to restore the cluster on');
+  return deadEnd(finding, `Find a snapshot, or else a copy of member/snap/db, to restore the cluster from: ${command}`);
+}
+
+const afterLossOfMajority: Remedy = {
+  cures: ['majority-lost'],
+  propose(finding, state, evidence) {
+    if (state.savedFrom !== undefined) return restore(undefined, state, evidence);
+    const snapshot = evidence.backups?.newest ?? evidence.backups?.former;
+    const newer = evidence.nodes.filter(isExamined).filter(node => isNewer(node, snapshot));
+    // A database whose revision can be read is whole, even if the log beside it is not.
+    const isDamaged = ({ name, revision = -1 }: ExaminedNode): boolean =>
+      revision < 0 && state.open.some(({ kind, node }) => node === name && kind === 'data-corrupt');
+    const [newest] = newer.filter(node => !isDamaged(node)).toSorted(newestFirst);
+    if (nodesFor(state, evidence).nodes.length === 0) return noSnapshot(finding, state, evidence);
+    if (newest) return save(newest.name, state, evidence);
+    if (!snapshot) return noSnapshot(finding, state, evidence);
+    return restore(snapshot, state, evidence, newer.length > 0 ? ['newer-data'] : []);
+  },
+};
+
+function newestFirst(a: ExaminedNode, b: ExaminedNode): number {
+  const [first = -1, second = -1] = [a.revision, b.revision];
+  return (first >= 0 && second >= 0 && second - first) || b.report.data.writtenMs - a.report.data.writtenMs;
+}
+
+/** If the new cluster has outgrown the old data, both hold something of value. */
+function overNewCluster(snapshot: Snapshot, revision: number, ...context: [Finding, PlanState, Evidence]): Proposal {
+  const [finding, state, evidence] = context;
+  if (revision <= snapshot.revision) return restore(snapshot, state, evidence);
+  const command = restoreCommand(snapshot.path, state, evidence, ['newer-data']);
+  return deadEnd(
+    finding,
+    `More was written to the new cluster than ${snapshot.path} holds. To discard that: ${command}`,
+  );
+}
+
+const afterEmptyStart: Remedy = {
+  cures: ['started-empty'],
+  propose(finding, state, evidence) {
+    const split = findSplit(evidence);
+    if (!split) return undefined;
+    if (state.savedFrom !== undefined) return restore(undefined, state, evidence);
+    const [{ name }] = split.old;
+    // An older snapshot may lack writes, and one of another member may hold the data of the new cluster.
+    const snapshot = evidence.backups?.all.find(
+      ({ path, takenMs }) => path.includes(`/etcd-${name}-`) && takenMs > split.formedMs,
+    );
+    if (!snapshot) return save(name, state, evidence);
+    return overNewCluster(snapshot, Math.max(...split.empty.map(({ revision }) => revision)), finding, state, evidence);
+  },
+};
+
+const afterReset: Remedy = {
+  cures: ['cluster-reset'],
+  propose(finding, state, evidence) {
+    const snapshot = evidence.backups?.newest ?? evidence.backups?.former;
+    if (!snapshot) return noSnapshot(finding, state, evidence);
+    const proposal = overNewCluster(snapshot, revisionOf(evidence.cluster), finding, state, evidence);
+    return proposal.isLast ? proposal : { ...proposal, hint: `${proposal.hint}. ${finding.hint}` };
+  },
+};
+
+export const RESTORES: readonly Remedy[] = [afterLossOfMajority, afterEmptyStart, afterReset];

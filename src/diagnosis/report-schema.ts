@@ -1,0 +1,107 @@
+import { type Static, Type } from '../core/schema.ts';
+import { KINDS } from './finding.ts';
+
+const text = (description: string) => Type.String({ description });
+const count = (description: string) => Type.Integer({ minimum: 0, description });
+
+const step = Type.Object({
+  action: Type.String(),
+  command: Type.Optional(text('Absent if a person has to act, or if it depends on the result of an earlier step.')),
+  hint: Type.Optional(text('What to do or wait for, or what to know before typing the command.')),
+});
+
+const cause = Type.Object({
+  kind: Type.String({ description: 'Stable. Later releases may add kinds.', examples: Object.keys(KINDS) }),
+  severity: Type.Enum(['error', 'warning'], { description: 'A warning affects neither redundancy nor service yet.' }),
+  text: Type.String(),
+  evidence: Type.Optional(Type.Array(text('A line of the log, or a difference from the healthy members.'))),
+  command: Type.Optional(text('That of the step which cures it. Earlier steps may have to come first.')),
+  hint: Type.Optional(Type.String()),
+});
+
+const member = Type.Object({
+  id: text('In hex.'),
+  name: text('Empty if it never started.'),
+  node: Type.Optional(text('Its host in the inventory.')),
+  role: Type.Enum(['voter', 'learner']),
+  health: Type.Enum(['healthy', 'unhealthy', 'unknown']),
+  leader: Type.Boolean(),
+  peerUrl: Type.String(),
+  lag: Type.Optional(count('Entries of the log that the leader has and this member has not applied.')),
+  version: Type.Optional(Type.String()),
+  certificateDaysLeft: Type.Optional(Type.Integer({ description: 'Until the first of its certificates expires.' })),
+});
+
+const schedule = Type.Object({
+  unit: text('The systemd service that takes a snapshot.'),
+  everyHours: Type.Integer(),
+  keep: Type.Integer(),
+  directory: Type.String(),
+  isActive: Type.Boolean(),
+  last: Type.Optional(Type.Object({ path: Type.String(), takenMs: Type.Number() })),
+  failure: Type.Optional(Type.Object({ atMs: Type.Number(), why: Type.String() })),
+});
+
+/** What `quorate status --json` prints. Fields that earlier releases had under other names come with it. */
+export const statusSchema = Type.Object(
+  {
+    cluster: text('The name of the etcd cluster.'),
+    impact: Type.Object({
+      service: Type.Enum(['read-write', 'read-only', 'down', 'unknown'], { description: 'What clients can do.' }),
+      text: Type.String(),
+    }),
+    advice: Type.Object({
+      command: Type.Union([Type.String(), Type.Null()], { description: 'What to type now on this machine.' }),
+      reason: Type.String(),
+    }),
+    causes: Type.Array(cause, {
+      description: 'All problems and warnings, in the order in which the plan sees to them.',
+    }),
+    plan: Type.Array(step, { description: 'The least destructive steps that lead to health.' }),
+    fallback: Type.Optional(
+      Type.Object(
+        { nodes: Type.Array(Type.String()), plan: Type.Array(step) },
+        { description: 'The plan if these nodes never come back.' },
+      ),
+    ),
+    checks: Type.Array(
+      Type.Object({
+        name: Type.String(),
+        outcome: Type.Enum(['passed', 'failed', 'incomplete']),
+        text: text('What it has proven, found or left out.'),
+      }),
+    ),
+    members: Type.Array(member, { description: 'Empty if nobody could list them.' }),
+    clusterId: Type.Optional(text('In hex.')),
+    quorumStatus: Type.Optional(
+      Type.Object({
+        voters: Type.Integer(),
+        healthy: Type.Integer(),
+        learners: Type.Integer(),
+        quorum: Type.Integer(),
+        spareVoters: Type.Integer({ description: 'Healthy voters minus quorum.' }),
+      }),
+    ),
+    faultTolerance: Type.Optional(count('How many more voters may fail.')),
+    backup: Type.Optional(
+      Type.Object(
+        { path: Type.String(), revision: Type.Integer(), takenMs: Type.Number() },
+        { description: 'The newest snapshot that is proven to be whole.' },
+      ),
+    ),
+    snapshotSchedule: Type.Optional(schedule),
+    lock: Type.Optional(
+      Type.Object(
+        { run: Type.String(), who: Type.String(), sinceMs: Type.Number(), process: Type.String() },
+        { description: 'The run that is changing the members now.' },
+      ),
+    ),
+    notes: Type.Array(text('A known bug of a version that runs.')),
+    bcmVersion: Type.Optional(Type.String()),
+    otherClusters: Type.Array(text('Another etcd cluster of the site; each has its own report.')),
+    exposedKeys: Type.Array(text('A folder on shared storage that holds private keys of etcd.')),
+  },
+  { title: 'quorate status --json', description: 'Times are in ms since the epoch.' },
+);
+
+export type StatusReport = Static<typeof statusSchema>;

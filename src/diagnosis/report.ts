@@ -1,0 +1,121 @@
+import { viewOf } from '../etcd/guards/view.ts';
+import { faultTolerance } from '../etcd/model/quorum-status.ts';
+import { knownFaults, mixedSeries, versionsOf } from '../etcd/model/version.ts';
+import { daysLeft } from './certificate.ts';
+import type { SiteInputs } from './commands.ts';
+import { type Diagnosis, diagnose } from './diagnose.ts';
+import { effectOf, type Finding, inOrder, KINDS, merged } from './finding.ts';
+import type { Step } from './plan/planner.ts';
+import type { StatusReport } from './report-schema.ts';
+import type { PlacedCluster, PlacedMember, Situation } from './situation.ts';
+
+export type { StatusReport };
+
+interface About {
+  readonly otherClusters?: readonly string[];
+  readonly bcmVersion?: string | undefined;
+}
+
+export function statusReport(situation: Situation, site: SiteInputs, nowMs: number, about: About = {}): StatusReport {
+  const { cluster, lock, snapshotSchedule, backups } = situation;
+  const { otherClusters = [], bcmVersion } = about;
+  const diagnosis = diagnose(situation, site, nowMs);
+  const { impact, checks, steps, fallback } = diagnosis;
+  const backup = backups?.newest;
+  return {
+    cluster: site.cluster?.name ?? '',
+    impact,
+    advice: adviceOf(diagnosis, cluster),
+    causes: causesOf(diagnosis),
+    plan: steps.map(shown),
+    ...(fallback && { fallback: { nodes: [...fallback.nodes], plan: fallback.steps.map(shown) } }),
+    checks: [...checks],
+    members: [],
+    ...(cluster && membersOf(cluster, situation)),
+    ...(backup && { backup: { path: backup.path, revision: backup.revision, takenMs: backup.takenMs } }),
+    ...(typeof snapshotSchedule === 'object' && { snapshotSchedule }),
+    ...(lock && { lock }),
+    notes: cluster ? aboutVersions(cluster) : [],
+    ...(bcmVersion !== undefined && { bcmVersion }),
+    otherClusters: [...otherClusters],
+    exposedKeys: [],
+  };
+}
+
+const instructions = ({ command, hint }: Pick<Step, 'command' | 'hint'>) => ({
+  ...(command !== undefined && { command }),
+  ...(hint !== undefined && { hint }),
+});
+
+const shown = (step: Step): StatusReport['plan'][number] => ({ action: step.action, ...instructions(step) });
+
+function listed({ findings }: Diagnosis): ReadonlyMap<Finding, readonly Finding[]> {
+  return merged(inOrder(findings.filter(({ isImplied }) => !isImplied)));
+}
+
+function causesOf(diagnosis: Diagnosis): StatusReport['causes'] {
+  const { steps } = diagnosis;
+  const causes = [...listed(diagnosis)].map(([finding, parts]) => {
+    const isFor = (step: Step): boolean =>
+      parts.includes(step.finding) || parts.some(part => step.cures.includes(part));
+    const at = steps.findIndex(isFor);
+    return { finding, step: steps[at], at: at < 0 ? steps.length : at };
+  });
+  return causes
+    .toSorted((a, b) => a.at - b.at || Number(b.finding === b.step?.finding) - Number(a.finding === a.step?.finding))
+    .map(({ finding, step }) => ({
+      kind: finding.kind,
+      severity: KINDS[finding.kind].severity,
+      text: finding.text,
+      ...(finding.evidence && { evidence: [...finding.evidence] }),
+      ...instructions(step ?? finding),
+    }));
+}
+
+function adviceOf(diagnosis: Diagnosis, cluster: PlacedCluster | undefined): StatusReport['advice'] {
+  const { steps, fallback, checks } = diagnosis;
+  const [first] = steps;
+  if (!first) {
+    const { voters, spareVoters } = (cluster && viewOf(cluster).quorumStatus) ?? { voters: 0, spareVoters: 0 };
+    const verdict = checks.every(({ outcome }) => outcome === 'passed') ? 'all is well' : 'no problem was found';
+    return { command: null, reason: `${verdict}: ${voters} healthy voters, of which ${spareVoters} may fail` };
+  }
+  const [cause = first.finding] = [...listed(diagnosis)].find(([, parts]) => parts.includes(first.finding)) ?? [];
+  const [instead] = effectOf(first.finding) === 'away' ? (fallback?.steps ?? []) : [];
+  const otherwise = instead && `${ifNeverBack(fallback?.nodes ?? [])}: ${instead.command ?? instead.hint}`;
+  return { command: first.command ?? null, reason: [cause.text, first.hint, otherwise].filter(Boolean).join('. ') };
+}
+
+export function ifNeverBack(nodes: readonly string[]): string {
+  return `Only if ${nodes.join(', ') || 'it'} never ${nodes.length > 1 ? 'come' : 'comes'} back`;
+}
+
+function membersOf(cluster: PlacedCluster, situation: Situation): Partial<StatusReport> {
+  const { clusterId, members, quorumStatus } = viewOf(cluster);
+  return {
+    clusterId,
+    members: members.map((member, i) => ({ ...member, ...detailsOf(cluster.members[i], cluster, situation) })),
+    quorumStatus,
+    faultTolerance: faultTolerance(quorumStatus),
+  };
+}
+
+function detailsOf(member: PlacedMember | undefined, cluster: PlacedCluster, { nodes }: Situation) {
+  const { node, status } = member ?? {};
+  const report = nodes.find(({ name }) => name === node)?.report;
+  const certificates = [report?.certificate, report?.peerCertificate].flatMap(one => one ?? []);
+  const days = certificates.map(certificate => daysLeft(certificate, report?.clockMs ?? 0));
+  const leader = cluster.members.find(({ id }) => id === cluster.leaderId)?.status ?? status;
+  return {
+    ...(node !== undefined && { node }),
+    // Members are asked one after the other while writes continue, so a few entries don't matter.
+    ...(status && { lag: Math.max(0, (leader?.raftIndex ?? 0) - status.raftAppliedIndex), version: status.version }),
+    ...(days.length > 0 && { certificateDaysLeft: Math.min(...days) }),
+  };
+}
+
+function aboutVersions(cluster: PlacedCluster): string[] {
+  const versions = versionsOf(cluster);
+  const mixed = mixedSeries(versions);
+  return [...(mixed === undefined ? [] : [mixed]), ...versions.flatMap(version => knownFaults(version, 'server'))];
+}

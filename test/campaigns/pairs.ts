@@ -1,0 +1,81 @@
+// Pairs: two random faults strike two members of three, and a person does what `quorate status` says. That must end with three
+// healthy voters that have every acknowledged write. In pieces: the same seed goes on where it stopped.
+//
+//   npm run campaign:pairs -- --pairs 30 --seed 7 --minutes 15
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { heal, judge } from '../support/healing.ts';
+import { labNamed, succeeded } from '../support/lab.ts';
+import { faults } from './pairs/faults.ts';
+import { remember, remembered } from './progress-file.ts';
+import { randomFrom, shuffled } from './random.ts';
+
+const { values } = parseArgs({
+  options: {
+    seed: { type: 'string', default: String(Math.floor(Math.random() * 1e6)) },
+    pairs: { type: 'string', default: '30' },
+    only: { type: 'string' },
+    minutes: { type: 'string', default: '600' },
+    state: { type: 'string' },
+    lab: { type: 'string', default: 'campaign-pairs' },
+  },
+});
+const NODES = ['node001', 'node002', 'node003'];
+/** Until BCM and the other members have noticed. */
+const SHOWS_MS = 8000;
+
+const random = randomFrom(Number(values.seed));
+const all = Object.entries(faults).toSorted(([, a], [, b]) => Number(b.isEarly ?? false) - Number(a.isEarly ?? false));
+const pairs = shuffled(
+  all.flatMap((first, i) => all.slice(i + 1).map(second => [first, second])),
+  random,
+).map(pair => {
+  const nodes = shuffled(NODES, random);
+  const strikes = pair.map(([name, fault], i) => ({ name, fault, node: nodes[i] ?? '' }));
+  return { strikes, name: pair.map(([name]) => name).join('+') };
+});
+const chosen = pairs
+  .filter(({ name }) => values.only?.split(',').includes(name) ?? true)
+  .slice(0, Number(values.pairs));
+const stateFile = values.state ?? `.campaigns/pairs-${values.seed}.json`;
+const outcomes = remembered<Record<string, { readonly passed: boolean; readonly story: string }>>(stateFile, {});
+const deadlineMs = Date.now() + Number(values.minutes) * 60_000;
+
+const lab = labNamed(values.lab);
+console.log(`campaign pairs, seed ${values.seed}`);
+try {
+  succeeded(await lab.lab('up', '--nodes', '4', '--members', '3'));
+  succeeded(await lab.lab('checkpoint', 'base'));
+  for (const { name, strikes } of chosen.filter(pair => !outcomes[pair.name])) {
+    if (Date.now() > deadlineMs) break;
+    const outcome = await play(strikes).then(
+      story => ({ passed: true, story }),
+      (error: unknown) => ({ passed: false, story: String(error) }),
+    );
+    outcomes[name] = outcome;
+    remember(stateFile, outcomes);
+    const where = strikes.map(({ node }) => node).join(', ');
+    console.log(`${outcome.passed ? '' : 'FAILED '}${name} on ${where}: ${outcome.story}`);
+  }
+} finally {
+  await lab.lab('down');
+}
+const passed = chosen.filter(({ name }) => outcomes[name]?.passed).length;
+console.log(`campaign pairs, seed ${values.seed}: ${passed} of ${Object.keys(outcomes).length} pairs ended in health`);
+process.exitCode = passed < chosen.length ? 1 : 0;
+
+async function play(strikes: (typeof pairs)[number]['strikes']): Promise<string> {
+  succeeded(await lab.lab('restore', 'base'));
+  succeeded(await lab.lab('writer', 'start'));
+  for (const { fault, node } of strikes) await fault.strike(lab, node);
+  await sleep(SHOWS_MS);
+  const steps = await heal(
+    lab,
+    strikes.map(({ fault, node }) => fault.repairs?.(lab, node) ?? {}),
+  );
+  const end = await judge(lab);
+  const story = steps.map(step => `\n    ${step}`).join('');
+  if (end.members.length !== NODES.length || end.lost > 0 || !end.hashesEqual)
+    throw new Error(`${JSON.stringify(end)}${story}`);
+  return story;
+}

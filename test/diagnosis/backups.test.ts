@@ -1,0 +1,90 @@
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { readDatabase } from '../../src/diagnosis/backups/bolt.ts';
+import { chooseBackups, type Snapshot } from '../../src/diagnosis/backups/choose.ts';
+import { listSnapshotFiles, whyChecksumFails } from '../../src/diagnosis/backups/files.ts';
+import { randomFrom } from '../campaigns/random.ts';
+
+/** Of etcd 3.5.16. `etcdutl snapshot status` gives it the revision 302. */
+const WHOLE = gunzipSync(await readFile(new URL('snapshot.db.gz', import.meta.url)));
+const MEMBER_IDS = ['14feed9c9283fc95', '1d74e49e8f71efa1', '392d55e86fd84428'];
+const lineage = { memberIds: MEMBER_IDS.slice(1), names: ['kube-default', 'node001'] };
+
+let folder: string;
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'quorate-backups-'));
+});
+afterEach(() => rm(folder, { recursive: true }));
+
+async function backupsAmong(files: Readonly<Record<string, Buffer>>) {
+  for (const [name, bytes] of Object.entries(files)) await writeFile(join(folder, name), bytes);
+  return await chooseBackups(
+    { folders: [folder], list: () => listSnapshotFiles([folder]), verify: whyChecksumFails },
+    lineage,
+  );
+}
+
+test('a snapshot tells its revision, its members and when it was taken', async () => {
+  expect(await backupsAmong({ 'etcd-node001-20261225231100': WHOLE })).toMatchObject({
+    newest: { revision: 302, memberIds: MEMBER_IDS, takenMs: Date.UTC(2026, 11, 25, 23, 11) },
+    unusable: undefined,
+  });
+});
+
+test.each([
+  ['it is empty', Buffer.alloc(0)],
+  ['it is cut off', WHOLE.subarray(0, 50_000)],
+  ['without a checksum', WHOLE.subarray(0, -32)],
+  ["it can't be read", Buffer.alloc(WHOLE.length)],
+  ['does not match its checksum', Buffer.from(WHOLE.toString('latin1').replace('aaaa', 'aaab'), 'latin1')],
+])('the newest is unusable if %s, and the one before it serves', async (why, bytes) => {
+  expect(
+    await backupsAmong({ 'etcd-node001-20261225231100': WHOLE, 'etcd-kube-default-20261226000000': bytes }),
+  ).toMatchObject({
+    newest: { path: expect.stringContaining('node001') },
+    unusable: { path: expect.stringContaining('kube-default'), why: expect.stringContaining(why) },
+  });
+});
+
+test('a broken file does not count if it is older, or of another cluster', async () => {
+  const empty = Buffer.alloc(0);
+  const files = {
+    'etcd-node001-20261225231100': WHOLE,
+    'etcd-node001-20260101000000': empty,
+    'etcd-second-20270101000000': empty,
+  };
+  expect((await backupsAmong(files)).unusable).toBeUndefined();
+});
+
+test('the newest is that with the highest revision, of this cluster', async () => {
+  const snapshot = (revision: number, takenMs: number, memberIds = MEMBER_IDS): Snapshot => ({
+    ...{ path: `/b/etcd-node001-2026010100000${takenMs}`, sizeBytes: 1 },
+    ...{ revision, takenMs, writtenMs: takenMs, memberIds },
+  });
+  const list = async () => [snapshot(9, 3), snapshot(1640, 2), snapshot(5000, 1, ['before a restore'])];
+  const store = { folders: [], list, verify: async () => undefined };
+  expect(await chooseBackups(store, lineage)).toMatchObject({ newest: { revision: 1640 }, former: undefined });
+  expect(await chooseBackups(store, { ...lineage, memberIds: [] })).toMatchObject({
+    newest: undefined,
+    former: { revision: 5000 },
+  });
+});
+
+test('damaged pages give an error or an answer, after few reads', async () => {
+  const random = randomFrom(1);
+  for (let trial = 0; trial < 300; trial += 1) {
+    const bytes = Buffer.from(WHOLE);
+    for (let at = 0; at < bytes.length - 4096; at += 4096)
+      if (random() < 0.3) bytes[at + Math.floor(random() * 64)] = random() * 256;
+    let reads = 0;
+    const read = async (position: number, length: number) => {
+      reads += 1;
+      return bytes.subarray(position, position + length);
+    };
+    await readDatabase(read).catch((error: unknown) => expect(error).toBeInstanceOf(RangeError));
+    expect(reads).toBeLessThan(1200);
+  }
+});

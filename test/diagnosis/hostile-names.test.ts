@@ -1,0 +1,41 @@
+import { expect, test } from 'vitest';
+import { statusReport } from '../../src/diagnosis/report.ts';
+import type { Situation } from '../../src/diagnosis/situation.ts';
+import { causeCases } from './cases.ts';
+import { healthySite, NOW_MS, situationOf } from './world.ts';
+
+/** What a shell, cmsh or a person would take for something else than a name. */
+const names = [
+  'node009;touch${IFS}/tmp/owned;#',
+  '$(reboot)',
+  '`reboot`',
+  '-oProxyCommand=reboot',
+  "x' -e node=node001 '",
+  'node009,node001',
+  'x\nquorate run wipe',
+  'x; remove node001; commit',
+  '\u001b]52;c;cmVib290\u0007',
+  'node\u200b001',
+  'node009',
+];
+
+/** The situation as a member would tell it that calls itself so, at an address that no host has. */
+function withName(situation: Situation, name: string): Situation {
+  const { cluster } = situation;
+  const away = ['http://192.0.2.1:2380'];
+  const members = cluster?.members.map((member, i) =>
+    i === 0 ? { ...member, name, node: undefined, peerUrls: away, clientUrls: away } : member,
+  );
+  return cluster && members ? { ...situation, cluster: { ...cluster, members } } : situation;
+}
+
+test.each(names)('a member that calls itself %j gets into no command, whatever is wrong', name => {
+  for (const { breaks, members = 3 } of causeCases) {
+    const site = healthySite(members);
+    breaks(site, 'node003');
+    const situation = withName(situationOf(site), name);
+    const { causes, plan, fallback } = statusReport(situation, {}, NOW_MS);
+    for (const { command = '', hint = '' } of [...causes, ...plan, ...(fallback?.plan ?? [])])
+      expect(`${command} ${hint}`).not.toContain(name);
+  }
+});

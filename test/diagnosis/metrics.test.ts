@@ -1,0 +1,57 @@
+import { expect, test } from 'vitest';
+import { memoryText, parseMemory } from '../../src/diagnosis/evidence/memory.ts';
+import { overWindow, parseMetrics, type Sample, samplesToKeep } from '../../src/diagnosis/evidence/metrics.ts';
+
+const MINUTE_MS = 60_000;
+const STARTED_MS = 1_798_240_273_740;
+
+/** Lines as etcd 3.5 prints them, so many minutes after its start. */
+const readingAt = (minutes: number, fast: number, slow: number, started = '1.79824027374e+09') =>
+  parseMetrics(
+    [
+      '# TYPE etcd_network_active_peers gauge',
+      'etcd_network_active_peers{Local="a1",Remote="b2"} 1',
+      'etcd_network_active_peers{Local="a1",Remote="c3"} 0',
+      `etcd_disk_wal_fsync_duration_seconds_bucket{le="0.512"} ${fast}`,
+      `etcd_disk_wal_fsync_duration_seconds_bucket{le="+Inf"} ${fast + slow}`,
+      ...['b2', 'c3'].flatMap(to => [
+        `etcd_network_peer_round_trip_time_seconds_bucket{To="${to}",le="0.2048"} 7`,
+        `etcd_network_peer_round_trip_time_seconds_bucket{To="${to}",le="+Inf"} 10`,
+      ]),
+      `process_start_time_seconds ${started}`,
+    ].join('\n'),
+    'a1',
+    STARTED_MS + minutes * MINUTE_MS,
+  );
+
+test('without an earlier look, the window begins at the start of the member', () => {
+  expect(overWindow(readingAt(60, 900, 100), [])).toEqual({
+    windowMs: 60 * MINUTE_MS,
+    links: new Map([
+      ['b2', true],
+      ['c3', false],
+    ]),
+    latencies: { fsync: { count: 1000, slow: 100 }, commit: { count: 0, slow: 0 }, peer: { count: 20, slow: 6 } },
+  });
+});
+
+test('looks every minute keep a window of five to ten minutes, in which old trouble no longer counts', () => {
+  let samples: readonly Sample[] = [];
+  for (let minute = 60; minute < 90; minute += 1) {
+    const reading = readingAt(minute, minute * 100, 100);
+    const { windowMs, latencies } = overWindow(reading, samples);
+    if (minute >= 65)
+      expect([windowMs >= 5 * MINUTE_MS, windowMs <= 10 * MINUTE_MS, latencies.fsync.slow]).toEqual([true, true, 0]);
+    samples = parseMemory(memoryText({ ...parseMemory(''), samples: samplesToKeep(reading, samples) })).samples;
+  }
+  expect(samples).toHaveLength(2);
+});
+
+test('the samples of an earlier process do not count', () => {
+  const earlier = samplesToKeep(readingAt(1, 5000, 0, '1.7e+09'), []);
+  expect(overWindow(readingAt(60, 900, 100), earlier).latencies.fsync).toEqual({ count: 1000, slow: 100 });
+});
+
+test.each(['{', '[]', 'null', '{"format":2,"acceptedMs":5}'])('a memory that cannot be used is empty: %s', text => {
+  expect(parseMemory(text)).toEqual(parseMemory(''));
+});
