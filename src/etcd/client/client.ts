@@ -135,6 +135,27 @@ export function readEtcdctl(
   );
 }
 
+/** Gets a page of a member at one of its URLs. */
+export function curlArgv(
+  client: Client,
+  url = '',
+  page: 'debug/vars' | 'metrics' | 'version' = 'metrics',
+): readonly string[] {
+  const { cacert, cert, key } = client.tls;
+  return [
+    'curl',
+    '--disable',
+    '--silent',
+    '--show-error',
+    '--fail',
+    ...['--max-time', '5'],
+    ...(cacert === undefined ? [] : ['--cacert', cacert]),
+    ...(cert === undefined ? [] : ['--cert', cert]),
+    ...(key === undefined ? [] : ['--key', key]),
+    `${url.replace(/(?<!\/)\/+$/, '')}/${page}`,
+  ];
+}
+
 /**
  * The hosts on which etcdctl may be run, in the order of preference. Never empty. The group `etcd` is as it was before the
  * run, which may have moved all members to other hosts since: those on which it last saw them come with it.

@@ -1,7 +1,7 @@
 import { readCommand } from '../../host/read-command.ts';
 import type { Cluster, Member, MemberStatus } from '../model/cluster.ts';
 import type { Client } from './client.ts';
-import { describeFailure, lastLine } from './client.ts';
+import { curlArgv, describeFailure, lastLine } from './client.ts';
 import { mapIn, numberIn, parseEtcdJson, textIn } from './json.ts';
 import type { Answer } from './reads.ts';
 import { readStatus } from './reads.ts';
@@ -115,27 +115,6 @@ async function readConnected(client: Client, leader: Member, learner: Member): P
     describeFailure(error);
     return undefined;
   }
-}
-
-/** Gets a page of a member at one of its URLs. */
-export function curlArgv(
-  client: Client,
-  url = '',
-  page: 'debug/vars' | 'metrics' | 'version' = 'metrics',
-): readonly string[] {
-  const { cacert, cert, key } = client.tls;
-  return [
-    'curl',
-    '--disable',
-    '--silent',
-    '--show-error',
-    '--fail',
-    ...['--max-time', '5'],
-    ...(cacert === undefined ? [] : ['--cacert', cacert]),
-    ...(cert === undefined ? [] : ['--cert', cert]),
-    ...(key === undefined ? [] : ['--key', key]),
-    `${url.replace(/(?<!\/)\/+$/, '')}/${page}`,
-  ];
 }
 
 const isItself = (status: MemberStatus, cluster: Cluster, member: Member): boolean =>

@@ -5,6 +5,7 @@ import type { Client } from './client.ts';
 import { describeFailure, lastLine, readEtcdctl } from './client.ts';
 import { listIn, mapIn, numberIn, parseEtcdJson, textIn, textsIn } from './json.ts';
 import { reachableEndpoints } from './reachable-endpoints.ts';
+import { readStatusPages } from './status-pages.ts';
 
 /** An answer, or why there is none. */
 export type Answer<T> = { readonly value: T } | NoAnswer;
@@ -73,11 +74,21 @@ export async function readStatus(client: Client, endpoints: readonly string[]): 
     // Where only some of its URLs answer, the status is 1 and what answered is there all the same.
     const [first] = listIn(parseEtcdJson(out.stdout));
     if (first !== undefined) return { value: statusIn(mapIn(first).Status) };
-    // A learner takes no login, and before 3.6 tells its status without one.
-    const { login, ...anonymous } = client;
-    const withoutLogin = login?.ETCDCTL_USER === undefined ? undefined : await readStatus(anonymous, open);
-    return withoutLogin && 'value' in withoutLogin ? withoutLogin : { why: lastLine(out.stderr) };
+    const isLearner = client.login !== undefined && out.stderr.includes('rpc not supported for learner');
+    return (isLearner ? await readLearnerStatus(client, open) : undefined) ?? { why: lastLine(out.stderr) };
   });
+}
+
+/** A learner takes no login. From 3.5.28 on it refuses `endpoint status` without one too, and only its HTTP pages tell. */
+async function readLearnerStatus(client: Client, urls: readonly string[]): Promise<Answer<MemberStatus> | undefined> {
+  const { login: _, ...anonymous } = client;
+  const told = await readStatus(anonymous, urls);
+  if ('value' in told) return told;
+  // The pages do not name the cluster: another member has to list this one.
+  if (client.endpoints.every(url => urls.includes(url))) return undefined;
+  const [status, listed] = await Promise.all([readStatusPages(client, urls[0] ?? ''), listMembers(client)]);
+  if (!status || 'why' in listed || !listed.value.members.some(({ id }) => id === status.memberId)) return undefined;
+  return { value: { ...status, clusterId: listed.value.clusterId } };
 }
 
 export function statusIn(value: Json | undefined): MemberStatus {

@@ -1,9 +1,8 @@
 import { readCommand } from '../../host/read-command.ts';
 import type { ObservedMember } from '../model/cluster.ts';
 import type { Client } from './client.ts';
-import { describeFailure, lastLine, otherHost, readEtcdctl } from './client.ts';
+import { curlArgv, describeFailure, lastLine, otherHost, readEtcdctl } from './client.ts';
 import { nodeOf } from './find-member.ts';
-import { curlArgv } from './progress.ts';
 import { readSettings } from './read-settings.ts';
 import type { Answer } from './reads.ts';
 

@@ -1,0 +1,32 @@
+import { readCommand } from '../../host/read-command.ts';
+import type { MemberStatus } from '../model/cluster.ts';
+import { type Client, curlArgv } from './client.ts';
+import { mapIn, numberIn, parseEtcdJson, textIn } from './json.ts';
+
+/** What `/debug/vars` and `/metrics` say of a member. They need no login. Undefined if it does not serve them at this URL. */
+export async function readStatusPages(
+  client: Client,
+  url: string,
+): Promise<Omit<MemberStatus, 'clusterId'> | undefined> {
+  const read = async (page: 'debug/vars' | 'metrics'): Promise<string> =>
+    (await client.probe.read(readCommand(curlArgv(client, url, page), { timeoutMs: 10_000 }))).stdout;
+  const [variables, metrics] = await Promise.all([read('debug/vars'), read('metrics')]);
+  const raft = mapIn(mapIn(parseEtcdJson(variables))['raft.status']);
+  const version = /^etcd_server_version\{server_version="([^"\n]+)"\}/m.exec(metrics)?.[1];
+  if (raft.id === undefined || version === undefined) return undefined;
+  const lines = metrics.split('\n');
+  const metric = (name: string): number => Number(lines.find(line => line.startsWith(`${name} `))?.split(' ')[1] ?? 0);
+  const leaderId = textIn(raft.lead);
+  return {
+    memberId: textIn(raft.id),
+    role: metric('etcd_server_is_learner') === 1 ? 'learner' : 'voter',
+    ...(leaderId !== '0' && { leaderId }),
+    version,
+    dbSizeBytes: metric('etcd_mvcc_db_total_size_in_bytes'),
+    dbInUseBytes: metric('etcd_mvcc_db_total_size_in_use_in_bytes'),
+    revision: metric('etcd_debugging_mvcc_current_revision'),
+    raftTerm: numberIn(raft.term),
+    raftIndex: numberIn(raft.commit),
+    raftAppliedIndex: numberIn(raft.applied),
+  };
+}
