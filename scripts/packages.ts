@@ -1,8 +1,10 @@
 // Installs the Debian packages that the checks need and this machine lacks. Without the permission to, it says what is missing.
+// With `--full`, also what only `npm run e2e:full` needs.
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { thisMachine, thisProcess } from '../src/lab/machine.ts';
 import { installMissing, labRequirements, type Missing } from '../src/lab/requirements.ts';
+import { installKubernetes } from './kubernetes.ts';
 
 /** The packages that tests need besides those of the practice cluster, each with a path that shows it is installed. */
 const testPackages = {
@@ -19,6 +21,10 @@ const testPackages = {
   'python3-passlib': '/usr/lib/python3/dist-packages/passlib',
 };
 
+/** The manual's example for copies of snapshots off the site. */
+const fullPackages = { age: '/usr/bin/age', rclone: '/usr/bin/rclone' };
+const isFull = process.argv.includes('--full');
+
 const machine = thisMachine({
   packageRoot: fileURLToPath(new URL('..', import.meta.url)),
   environment: process.env,
@@ -27,11 +33,12 @@ const machine = thisMachine({
 });
 const lacking = [
   ...(await labRequirements({ ...thisProcess, path: process.env.PATH ?? '' })),
-  ...Object.entries(testPackages)
+  ...Object.entries({ ...testPackages, ...(isFull && fullPackages) })
     .filter(([, path]) => !existsSync(path))
     .map(([name]): Missing => ({ what: name, remedy: `apt-get install ${name}`, debianPackage: name })),
 ];
 const mayInstall = process.getuid?.() === 0 && existsSync('/usr/bin/apt-get');
 const missing = mayInstall ? await installMissing(machine, lacking) : lacking;
+if (isFull && mayInstall) missing.push(...(await installKubernetes(machine)));
 for (const { what, remedy } of missing) console.log(`setup: ${what} is missing: ${remedy}`);
 if (missing.length > 0) console.log('setup: without it the tests that need it are skipped; under CI=true they fail');

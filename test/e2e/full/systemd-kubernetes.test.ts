@@ -1,16 +1,12 @@
-// conda-forge's kube-apiserver and kubectl, on an etcd under systemd. Without micromamba it is skipped.
+// conda-forge's kube-apiserver and kubectl, on an etcd under systemd. `scripts/packages.ts --full` installs them.
 
-import { existsSync } from 'node:fs';
 import { cp } from 'node:fs/promises';
-import { join } from 'node:path';
-import { execa } from 'execa';
+import { basename, join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { hasKubernetes, kubernetesPrograms } from '../../../scripts/kubernetes.ts';
 import { describeOnLab, succeeded, withLab } from '../../support/lab.ts';
 import { until } from '../../support/runs.ts';
 import { mustRun, newestSnapshot } from '../../support/systemd-lab.ts';
-
-const PROGRAMS = '/var/cache/quorate/kubernetes';
-const hasMicromamba = !(await execa('micromamba', ['--version'], { reject: false })).failed;
 
 const ETCD = '/etc/ssl/etcd/ssl';
 const PKI = '/etc/kubernetes/pki';
@@ -41,7 +37,7 @@ const KUBECTL = [
   '--token=practice',
 ];
 
-describe.runIf(hasMicromamba)('with Kubernetes', () => {
+describe.runIf(hasKubernetes() || process.env.CI === 'true')('with Kubernetes', () => {
   describeOnLab('etcd under systemd', () => {
     const lab = withLab('e2e-systemd-kube', '--platform', 'systemd', '--etcd', '3.5', '--nodes', '4', '--members', '3');
     const kubectl = (...words: string[]) => lab.must('headnode', [...KUBECTL, ...words]);
@@ -57,20 +53,7 @@ describe.runIf(hasMicromamba)('with Kubernetes', () => {
       );
 
     beforeAll(async () => {
-      const packages = ['kubernetes-server=1.34', 'kubernetes-client=1.34'];
-      if (!existsSync(join(PROGRAMS, 'bin/kubectl')))
-        await execa('micromamba', [
-          'create',
-          '--yes',
-          '--prefix',
-          PROGRAMS,
-          '--override-channels',
-          '-c',
-          'conda-forge',
-          ...packages,
-        ]);
-      for (const name of ['kube-apiserver', 'kubectl'])
-        await cp(join(PROGRAMS, 'bin', name), join(lab.paths.shared, name));
+      for (const path of kubernetesPrograms) await cp(path, join(lab.paths.shared, basename(path)));
       await lab.must('headnode', ['tee', '--append', '/etc/ansible/hosts'], '[kube_control_plane]\nnode001\n');
       await lab.must('node001', ['sh', '-ec', INSTALL], UNIT);
       await until(
@@ -99,7 +82,7 @@ describe.runIf(hasMicromamba)('with Kubernetes', () => {
         '-e',
         input,
       ]);
-      await mustRun(lab, 'restore-cluster', ...inputs, '--allow', 'newer-data,quorum-lost');
+      await mustRun(lab, 'restore-cluster', ...inputs, '--allow', 'newer-data,unseen');
       expect(await names()).toEqual(['before']);
       expect(await watchFrom(lost)).toContain('"code":410');
       const listed = JSON.parse(await kubectl('get', '--raw', '/api/v1/namespaces/default/configmaps'));
