@@ -1,6 +1,5 @@
 // etcd counts since its start. A recent window comes from the difference to what an earlier look has stored, so nothing has to be watched.
-import type { Client } from '../../etcd/client/client.ts';
-import { curlArgv } from '../../etcd/client/progress.ts';
+import { type Client, curlArgv } from '../../etcd/client/client.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { LATENCY_LIMITS } from '../checks/performance.ts';
 import type { Latency, MemberMetrics } from '../situation.ts';
