@@ -18,6 +18,7 @@ import { suggestionsFor } from '../command-line.ts';
 import { earlierRuns, listRecordedRuns } from '../history/recorded-runs.ts';
 import { stateDirectory } from '../history/state.ts';
 import { exit, type Io, wantsColour } from '../io.ts';
+import { isShippedFile } from '../load/playbook.ts';
 import { prepareRun } from '../load/read-conventions.ts';
 import { runDeps } from '../load/run-deps.ts';
 import { aboutRun, maskOf } from '../load/run-origin.ts';
@@ -63,7 +64,10 @@ export async function planCommand(process: Io, name: string, given: PlanCommandO
     prompts: {},
     options: { ...options, check: true },
     suggestions: await suggestionsFor(io, id, await aboutRun(io, name, options, loaded), options),
-    repeated: await isRepeated({ plan, cwd: io.cwd, mask: maskOf(loaded) }, earlierRuns(stateDirectory(io))),
+    repeated: await isRepeated(
+      { plan, cwd: io.cwd, isShipped: isShippedFile(io, plan.source.name), mask: maskOf(loaded) },
+      earlierRuns(stateDirectory(io)),
+    ),
   });
   const { outcome, simulation } = options.simulate
     ? await runAndSimulate(io, plan, deps, options)

@@ -29,7 +29,7 @@ import { withRunDefaults } from '../load/conventions.ts';
 import { loadInventory } from '../load/hosts.ts';
 import { readLimit } from '../load/limit.ts';
 import { promptForInputs } from '../load/missing-inputs.ts';
-import { type LoadOptions, loadPlaybook, playbookPath } from '../load/playbook.ts';
+import { isShippedFile, type LoadOptions, loadPlaybook, playbookPath } from '../load/playbook.ts';
 import { prepareRun } from '../load/read-conventions.ts';
 import { runDeps } from '../load/run-deps.ts';
 import { aboutRun, type LoadedPlan, maskOf } from '../load/run-origin.ts';
@@ -67,7 +67,10 @@ export async function runCommand(process: Io, name: string, given: RunCommandOpt
       ...{ id, plan, inventory, eventSink, interrupts, options },
       prompts: terminalPrompts(io, quiet, interrupts.stop),
       suggestions: await suggestionsFor(io, id, about, given),
-      repeated: await isRepeated({ plan, cwd: io.cwd, mask: maskOf(loaded) }, earlierRuns(state)),
+      repeated: await isRepeated(
+        { plan, cwd: io.cwd, isShipped: isShippedFile(io, plan.source.name), mask: maskOf(loaded) },
+        earlierRuns(state),
+      ),
       ...(journal ? { resume: commandLine(io, ['resume', id]) } : {}),
     });
     const { outcome } = await run(plan, deps).finally(() => eventSink.close());

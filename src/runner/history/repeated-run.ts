@@ -1,4 +1,4 @@
-import { resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Risk } from '../../core/guard.ts';
 import type { Plan } from '../../core/plan.ts';
@@ -12,6 +12,8 @@ import type { EarlierRuns } from './earlier-run.ts';
 interface NewRun {
   readonly plan: Plan;
   readonly cwd: string;
+  /** True for a playbook of quorate's own, which an update may have moved to another folder. */
+  readonly isShipped: boolean;
   /** Journals have masked inputs. */
   readonly mask: Mask;
 }
@@ -20,15 +22,19 @@ interface NewRun {
  * Returns true if an earlier run of this playbook with these inputs changed a membership or stopped etcd, whether it succeeded or not, and no
  * other run has changed a membership since. Its unfinished changes are then not mistaken for those of somebody else.
  */
-export async function isRepeated({ plan, cwd, mask }: NewRun, runs: EarlierRuns): Promise<boolean> {
+export async function isRepeated({ plan, cwd, isShipped, mask }: NewRun, runs: EarlierRuns): Promise<boolean> {
   if (!needsConfirmation(plan)) return false;
+  const name = basename(plan.source.name, '.yml');
   for await (const { outcome, header, events } of runs) {
     const risks = events.flatMap(riskTaken);
     const begun = events.find(event => event.type === 'run-started');
     if (outcome === 'running' || !begun || risks.length === 0) continue;
+    const { about } = header;
+    const wasShipped = about.playbook === name && begun.playbook.endsWith(`/playbooks/${name}.yml`);
+    const isSamePlaybook =
+      (isShipped && wasShipped) || resolve(about.cwd, begun.playbook) === resolve(cwd, plan.source.name);
     const isSame =
-      resolve(header.about.cwd, begun.playbook) === resolve(cwd, plan.source.name) &&
-      plan.plays.every(({ params }) => isSameJob(begun.inputs, mask.apply(params)));
+      isSamePlaybook && plan.plays.every(({ params }) => isSameJob(begun.inputs, about.inputs, mask.apply(params)));
     if (isSame || risks.includes('membership')) return isSame;
   }
   return false;
@@ -40,9 +46,15 @@ function riskTaken(event: JournalContents['events'][number]): readonly Risk['kin
   return [event.verdict.risk.kind];
 }
 
-/** Numbers are ignored: they are time limits and don't affect what the run does. */
-function isSameJob(before: Readonly<Record<string, Json>>, now: Readonly<Record<string, Json>>): boolean {
-  return Object.entries(now).every(
-    ([name, value]) => typeof value === 'number' || isDeepStrictEqual(before[name], value),
-  );
+type Inputs = Readonly<Record<string, Json>>;
+
+/**
+ * `given` are the inputs that the user gave the earlier run. Numbers are ignored: they are time limits and don't affect what the run does.
+ * Earlier releases lacked some inputs, and had defaults for others that are now empty and discovered.
+ */
+function isSameJob(before: Inputs, given: Inputs, now: Inputs): boolean {
+  return Object.entries(now).every(([name, value]) => {
+    if (typeof value === 'number' || !Object.hasOwn(before, name)) return true;
+    return (value === '' && !Object.hasOwn(given, name)) || isDeepStrictEqual(before[name], value);
+  });
 }

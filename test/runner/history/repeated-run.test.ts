@@ -1,5 +1,6 @@
 // Which run is taken for a repetition of the last one: by the journals in a state directory.
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+
+import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -9,6 +10,7 @@ import type { Json } from '../../../src/core/value.ts';
 import { isRepeated } from '../../../src/runner/history/repeated-run.ts';
 import { type About, JOURNAL_FILE, VERSION } from '../../../src/runner/journal/format.ts';
 import { Mask } from '../../../src/runner/masking/mask.ts';
+import { fixturePath, releases } from '../../compatibility/releases.ts';
 import { checkOn } from '../../support/memory-cluster/runs.ts';
 import { clusterOf } from '../../support/memory-cluster/states.ts';
 import { goodRun, stamped } from '../../support/run-events.ts';
@@ -58,7 +60,7 @@ async function remember(
 
 async function repeated(inputs: Record<string, Json> = MOVE) {
   const { plan } = await checkOn(await clusterOf('one'), 'migrate-member', inputs);
-  return await isRepeated({ plan, cwd, mask: new Mask() }, earlierRuns(state));
+  return await isRepeated({ plan, cwd, isShipped: true, mask: new Mask() }, earlierRuns(state));
 }
 
 test('the same playbook with the same inputs, as long as no other run changed a membership', async () => {
@@ -78,4 +80,18 @@ test('the same playbook with the same inputs, as long as no other run changed a 
   expect(await repeated()).toBe(false);
   await remember(6, source.name, { ...params }, 'restarted');
   expect(await repeated()).toBe(true);
+});
+
+test.each(releases)('a run that %s began, from another folder and with the inputs that it had', async release => {
+  const journal = fixturePath(release, `runs/extend-killed/${JOURNAL_FILE}`);
+  await cp(journal, join(state, 'runs', 'r1', JOURNAL_FILE));
+  const repeats = async (inputs: Record<string, Json>, isShipped = true) => {
+    const { plan } = await checkOn(await clusterOf('one'), 'extend-to-three', inputs);
+    return await isRepeated({ plan, cwd, isShipped, mask: new Mask() }, earlierRuns(state));
+  };
+  const nodes = ['node001', 'node002', 'node003'];
+  expect(await repeats({ nodes })).toBe(true);
+  expect(await repeats({ nodes }, false)).toBe(false);
+  expect(await repeats({ nodes: nodes.with(2, 'node004') })).toBe(false);
+  expect(await repeats({ nodes, overlay: 'other' })).toBe(false);
 });
