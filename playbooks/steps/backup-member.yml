@@ -3,6 +3,16 @@
 - name: Stop {{ node }}
   when: node in site.configured_nodes
   block:
+    # A copy keeps its owners, so storage on which root cannot set them must be found while the member still runs.
+    - block:
+        - name: Create the directory for the copy of {{ node }}
+          directory: { path: "{{ copies_dir }}/{{ node }}", mode: "0700", owner: root }
+          delegate_to: "{{ node }}"
+      rescue:
+        - name: Report that the data cannot be copied there
+          fail:
+            msg: "{{ node }} is not stopped, because its data cannot be copied to {{ copies_dir }}: {{ ansible_failed_result.msg }}"
+            hint: root must be able to write and own files there, which root_squash prevents. Name other storage with -e copies_dir=DIRECTORY
     # The copy can be used only as long as the leader does not change: see rsync_dir.
     - name: Move leadership away from {{ node }}
       etcd_move_leader: { away_from: "{{ node }}" }

@@ -1,4 +1,4 @@
-// The files of a host. They have no links, and all belong to root.
+// The files of a host. They have no links, and all belong to root, unless shared storage squashes it.
 import { posix } from 'node:path';
 import type { Database, Log } from './database.ts';
 
@@ -23,6 +23,8 @@ const SHARED = '/cm/shared/';
 const plain = (path: string): string => path.replace(/\/+/g, '/').replace(/(.)\/$/, '$1');
 
 export class Disk {
+  /** True if shared storage is exported to this host with root_squash. */
+  squashesRoot = false;
   readonly #own = new Map<string, Entry>();
   readonly #shared: Map<string, Entry>;
   readonly #now: () => number;
@@ -50,6 +52,10 @@ export class Disk {
     const entry = this.find(path);
     if (!entry) throw new NoSuchFile(path);
     return entry;
+  }
+
+  ownerOf(path: string): 'root' | 'nobody' {
+    return this.squashesRoot && path.startsWith(SHARED) ? 'nobody' : 'root';
   }
 
   text(path: string): string | undefined {

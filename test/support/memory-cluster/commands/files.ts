@@ -33,13 +33,14 @@ const ls: Program = (words, { machine: { disk } }) => {
   return [path, ...inner.map(([name]) => posix.join(path, name))].map(one => `${one}:\n${list(one)}`).join('\n');
 };
 
-function formatStatus(format: string, entry: Entry): string {
+function formatStatus(format: string, disk: Disk, path: string): string {
+  const entry = disk.get(path);
   const isDirectory = entry.kind === 'directory';
   const seconds = Math.floor(entry.modifiedAtMs / 1000);
   const fields: Readonly<Record<string, string | number>> = {
     ...{ a: entry.mode.toString(8), f: ((isDirectory ? 0o40000 : 0o100000) | entry.mode).toString(16) },
     ...{ F: isDirectory ? 'directory' : 'regular file', s: sizeOf(entry), X: seconds, Y: seconds, Z: seconds },
-    ...{ U: 'root', G: 'root', u: 0, g: 0, i: 1, d: 1, h: 1 },
+    ...{ U: disk.ownerOf(path), G: 'root', u: 0, g: 0, i: 1, d: 1, h: 1 },
   };
   return format.replace(/%(.)/g, (_, letter: string) => String(fields[letter] ?? unknown(`field %${letter}`)));
 }
@@ -63,6 +64,13 @@ const chmod: Program = (words, { machine: { disk } }) => {
   const [mode = '', ...paths] = optionsOf(words, '').operands;
   for (const path of paths) disk.set(path, { ...disk.get(path), mode: Number.parseInt(mode, 8) });
   return '';
+};
+
+const chown: Program = (words, { machine: { disk } }) => {
+  const [, path = ''] = optionsOf(words, '').operands;
+  return disk.ownerOf(path) === 'root'
+    ? ''
+    : failed(1, `chown: changing ownership of '${path}': Operation not permitted`);
 };
 
 const find: Program = (words, { machine: { disk }, cluster }) => {
@@ -113,7 +121,7 @@ export const filePrograms: Readonly<Record<string, Program>> = {
   mv,
   rsync,
   test,
-  chown: () => '',
+  chown,
   df: forEachPath('output= block-size=', (disk, path) => disk.get(path) && `Avail\n${FREE_MB}`),
   du: forEachPath('s k', (disk, path) => disk.find(path) && `20\t${path}`),
   mkdir: forEachPath('p m=', (disk, path, flags) =>
@@ -123,5 +131,5 @@ export const filePrograms: Readonly<Record<string, Program>> = {
   rm: forEachPath('r f', (disk, path) => disk.remove(path)),
   sha1sum: forEachPath('', (disk, path) => `${checksumOf(disk.get(path), 'sha1')}  ${path}`),
   sha256sum: forEachPath('', (disk, path) => `${checksumOf(disk.get(path))}  ${path}`),
-  stat: forEachPath('L format=', (disk, path, flags) => formatStatus(flags.get('format') ?? '', disk.get(path))),
+  stat: forEachPath('L format=', (disk, path, flags) => formatStatus(flags.get('format') ?? '', disk, path)),
 };
