@@ -81,5 +81,11 @@ export const reservedModules: ReadonlySet<string> = new Set(
   systemd_check systemd_service template validate_argument_spec wait_for wait_for_learner`.split(/\s+/),
 );
 
+/** For the path of a missing tasks file: what replaces it, if it is in the folder that installations had before 0.3.0. */
+export const formerProcedureHint = (path: string): string | undefined =>
+  path.includes('quorate') && path.includes('/playbooks/procedures/')
+    ? 'quorate no longer has this folder; call a shipped playbook by its name, such as `include_procedure: add-member`'
+    : undefined;
+
 /** Today's name of a code; any other text is returned as it is. */
 export const currentCode = (code: string): string => formerCodes.get(code) ?? code;

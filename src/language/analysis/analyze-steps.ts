@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { formerProcedureHint } from '../../compatibility/former-names.ts';
 import { type Block, type Include, type LateSteps, type Loop, type Step, tasksOf } from '../../core/plan.ts';
 import { entry, isEmpty, type Located } from '../syntax/document.ts';
 import { includedTasksPaths } from '../syntax/files.ts';
@@ -308,7 +309,8 @@ function openTasksFile(
     return undefined;
   }
   const parsed = stepsIn(analysis.files, found);
-  if (!parsed) analysis.missing(span, [found], `there is no file ${found} that can be read`);
+  if (!parsed)
+    analysis.missing(span, [found], `there is no file ${found} that can be read`, formerProcedureHint(found));
   else {
     analysis.report(...parsed.diagnostics);
     const { node } = parsed;

@@ -25,6 +25,9 @@ async function built(release: string): Promise<string> {
   }
 }
 
+/** Installs such an archive beside today's quorate. */
+const UNPACK = 'mkdir /opt/old && base64 -d | tar -xz -C /opt/old && ln -s /opt/quorate/node_modules /opt/old/';
+
 for (const release of releases) {
   describeOnLab(`a run that ${release} began`, () => {
     let archive = '';
@@ -36,8 +39,7 @@ for (const release of releases) {
       JSON.parse((await lab.exec('headnode', ['quorate', ...words, '--json'])).stdout);
 
     test('is resumed to three healthy voters, without a question about the shipped playbooks', async () => {
-      const unpack = 'mkdir /opt/old && base64 -d | tar -xz -C /opt/old && ln -s /opt/quorate/node_modules /opt/old/';
-      await lab.must('headnode', ['sh', '-c', unpack], archive);
+      await lab.must('headnode', ['sh', '-c', UNPACK], archive);
       succeeded(await lab.lab('writer', 'start'));
       const extend = `/opt/old/bin/quorate run extend-to-three -e nodes=${NODES.join()} --yes --json`;
       expect(await killed(lab, extend, '"type":"changing".*"name":"Move node002')).toMatch(/^status 137$/m);
@@ -76,3 +78,45 @@ for (const release of releases) {
     });
   });
 }
+
+const CALLER = `- hosts: headnode
+  tasks:
+    - shell: echo before >> /root/log
+    - include_procedure: add-member
+      inputs: { node: node003, stable_for: 1 }
+    - shell: echo after >> /root/log
+`;
+
+describeOnLab('a playbook that calls a shipped procedure', () => {
+  let archive = '';
+  beforeAll(async () => {
+    // The first release with `include_procedure`.
+    archive = await built('543e2508');
+  });
+  const lab = withLab('e2e-upgrade-call', '--nodes', '3', '--members', '2');
+
+  test('has the steps of the procedure in its plan', async () => {
+    await lab.must('headnode', ['tee', '/root/caller.yml'], CALLER);
+    const plan = await lab.must('headnode', ['quorate', 'plan', '/root/caller.yml', '--simulate']);
+    expect(plan).toMatch(/Add node003 as a learner.*Promote node003/s);
+  });
+
+  test('is resumed inside the procedure after an update, although the procedure has changed', async () => {
+    await lab.must('headnode', ['sh', '-c', UNPACK], archive);
+    await lab.must('headnode', [
+      'sed',
+      '-i',
+      's/name: Promote /name: Give a vote to /',
+      '/opt/old/playbooks/steps/add-member.yml',
+    ]);
+    const run = '/opt/old/bin/quorate run /root/caller.yml --yes --json';
+    expect(await killed(lab, run, '"type":"changing".*"name":"Move node003')).toMatch(/^status 137$/m);
+    await lab.must('headnode', ['rm', '-r', '/opt/old']);
+
+    const { stdout, stderr } = succeeded(await lab.exec('headnode', ['quorate', 'resume', '--yes']));
+    expect(stderr).toBe('');
+    expect(stdout).toContain('Give a vote to node003');
+    expect(await memberList(lab, 'node001')).toEqual(NODES);
+    expect(await lab.must('headnode', ['cat', '/root/log'])).toBe('before\nafter');
+  });
+});
