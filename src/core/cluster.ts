@@ -54,6 +54,8 @@ export interface EtcdCluster {
   readonly isDefault: boolean;
   /** Set if no platform has confirmed the name. */
   readonly isAssumed?: true;
+  /** Set if only the lack of a head node in the inventory tells the platform. */
+  readonly isPlatformAssumed?: true;
 }
 
 /** The clusters of a site, first the one that a command is about. */

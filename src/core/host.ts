@@ -144,6 +144,8 @@ export interface Probe {
   group(name: string): readonly string[];
   /** The inventory host that has this name, or else this address. */
   hostAt(nameOrAddress: string): string | undefined;
+  /** Asks the platform for the other addresses of its hosts, also of those that are off, so that `hostAt` knows them. */
+  learnAddresses?(): Promise<void>;
   progress(progress: Progress): void;
   /** True if a text contains a value that is masked in the output. Absent: nothing is masked. */
   holdsSecret?(text: string): boolean;

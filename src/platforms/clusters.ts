@@ -75,6 +75,7 @@ export function clustersWithoutBcm(inventory: Inventory, isOnHeadNode: boolean):
     access: { group },
     directories: { backup_dir: backups, copies_dir: posix.join(backups, 'members') },
     isDefault: isDefault || listed.length === 1,
+    ...(platform === 'systemd' && !variable('etcd_platform') && { isPlatformAssumed: true }),
   }));
 }
 

@@ -1,7 +1,9 @@
-import type { PlatformName } from '../core/cluster.ts';
+import { ETCD_GROUP, type PlatformName } from '../core/cluster.ts';
 import type { Probe } from '../core/host.ts';
 import { undecidedCluster } from '../etcd/client/access.ts';
+import { bcmCluster, USUAL_NAME } from './bcm/cluster.ts';
 import { bcm } from './bcm/platform.ts';
+import { hasCmsh } from './bcm/session.ts';
 import { clusterNamed } from './clusters.ts';
 import type { ClusterDescription, Overrides } from './description.ts';
 import type { Platform } from './platform.ts';
@@ -12,7 +14,18 @@ const platforms: Readonly<Record<PlatformName, Platform>> = { bcm, systemd, loca
 
 /** Reads how its platform runs the probe's cluster, or the one that `overrides` names. */
 export async function describeCluster(probe: Probe, overrides: Overrides = {}): Promise<ClusterDescription> {
-  const cluster = clusterNamed(probe, overrides.etcd_cluster);
-  if (cluster.name === '') throw undecidedCluster(probe);
+  const named = clusterNamed(probe, overrides.etcd_cluster);
+  if (named.name === '') throw undecidedCluster(probe);
+  // An inventory need not call the head node `headnode`.
+  const isOnBcm = named.isPlatformAssumed && probe.name !== 'localhost' && (await hasCmsh(probe));
+  const cluster = isOnBcm ? bcmCluster(named.group === ETCD_GROUP ? USUAL_NAME : named.name, named.group) : named;
   return await platforms[cluster.platform].describe(probe, cluster, overrides);
+}
+
+/** Notes the addresses that the platform of the probe's cluster knows for the hosts of the inventory. */
+export async function learnAddresses(probe: Probe): Promise<void> {
+  const addresses = (await platforms[probe.cluster.platform].addresses?.(probe)) ?? [];
+  for (const [address, host] of addresses)
+    if (probe.hostAt(address) === undefined && probe.hostAt(host) === host)
+      probe.clusterCache.addresses.set(address, host);
 }

@@ -9,4 +9,6 @@ import type { ClusterDescription, Overrides } from './description.ts';
 export interface Platform {
   /** Reads how it runs the cluster. Throws Failure if it does not run it, or cannot tell. */
   describe(probe: Probe, cluster: EtcdCluster, overrides: Overrides): Promise<ClusterDescription>;
+  /** The hosts by all addresses that it knows for them. Empty if it cannot be asked. */
+  addresses?(probe: Probe): Promise<ReadonlyMap<string, string>>;
 }

@@ -3,11 +3,13 @@ import { Failure } from '../core/failure.ts';
 import { newClusterCache } from '../core/host.ts';
 import type { Inventory, InventoryHost, Login } from '../core/inventory.ts';
 import type { Connection } from '../core/transport.ts';
+import type { RunDeps } from './run-deps.ts';
 
 /** The hosts of a run: one connection for each host and user, opened at first use, and cached facts about each host. */
 export class Connections {
   readonly inventory: Inventory;
   readonly clusters: Clusters;
+  readonly learnAddresses: RunDeps['learnAddresses'];
   readonly clusterCache = newClusterCache();
   /** As in `Probe`: cached facts remain valid for the whole run. */
   readonly frozen: boolean;
@@ -32,7 +34,7 @@ export class Connections {
    * of other processes of the run; it must be safe as a part of a file name.
    */
   constructor(
-    { inventory, clusters }: { readonly inventory: Inventory; readonly clusters: Clusters },
+    { inventory, clusters, learnAddresses }: Pick<RunDeps, 'inventory' | 'clusters' | 'learnAddresses'>,
     process: string,
     connect: (host: InventoryHost, signal: AbortSignal) => Promise<Connection>,
     still = false,
@@ -41,6 +43,7 @@ export class Connections {
     this.#process = process;
     this.inventory = inventory;
     this.clusters = clusters;
+    this.learnAddresses = learnAddresses;
     this.#connect = connect;
     this.#usesGateways = inventory.hosts.values().some(({ via }) => via !== undefined);
   }

@@ -78,6 +78,7 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     peer: (peer, options) => probeOf(peer, forPeers(connectionOptions, options)),
     group: group => connections.inventory.groups.get(group) ?? [],
     hostAt: nameOrAddress => connections.hostAt(nameOrAddress),
+    learnAddresses: async () => await connections.learnAddresses?.(probeOf(name, connectionOptions)),
     progress: progress => connectionOptions.progress(progress),
     ...(connectionOptions.holdsSecret ? { holdsSecret: connectionOptions.holdsSecret } : {}),
     memo: async (key, compute) => await connections.memo(name, `${key}${nearKey(connectionOptions)}`, compute),

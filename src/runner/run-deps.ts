@@ -2,7 +2,7 @@ import type { Clusters } from '../core/cluster.ts';
 import type { RunEvent, RunResult, Where } from '../core/event.ts';
 import type { Trouble } from '../core/failure.ts';
 import type { ClusterAccess, Guard, MembershipView, OwnChange, PlannedChange } from '../core/guard.ts';
-import type { Clock, Host, LocalFile } from '../core/host.ts';
+import type { Clock, Host, LocalFile, Probe } from '../core/host.ts';
 import type { Inventory, InventoryHost } from '../core/inventory.ts';
 import type { MembershipLock } from '../core/lock.ts';
 import type { Module } from '../core/module.ts';
@@ -58,6 +58,8 @@ export interface RunDeps {
   transferLeadership(host: Host, access: ClusterAccess, to: string): Promise<void>;
   /** The members of the first are shown before and after the run. */
   readonly clusters: Clusters;
+  /** As `Probe.learnAddresses`. */
+  readonly learnAddresses?: (probe: Probe) => Promise<void>;
   /** Reads a local file from the first folder that has it, and `decrypts` it if Ansible Vault encrypted it. Throws Failure `file-not-found`. */
   localFile(name: string, folders: readonly string[], decrypts: boolean): Promise<LocalFile>;
   /** As `Probe.localPath`, for a task with these folders. */

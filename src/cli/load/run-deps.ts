@@ -13,6 +13,7 @@ import { validators } from '../../generated/validators.js';
 import { EarlierJobs } from '../../host/transports/earlier-jobs.ts';
 import { withLocalhost } from '../../language/inventory/localhost.ts';
 import { clustersOf, inventoryForCluster } from '../../platforms/clusters.ts';
+import { learnAddresses } from '../../platforms/describe.ts';
 import type { EventSink } from '../../runner/event-sink.ts';
 import type { RunDeps } from '../../runner/run-deps.ts';
 import { jsonOf } from '../../runner/values.ts';
@@ -63,6 +64,7 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
     lock: etcdLock(lockOwner(io, id)),
     ownTrouble: async () => await fullDisk(stateDirectory(io), io.clock),
     clusters,
+    learnAddresses,
     undo: undoCommands(io, {
       inventory: shared.options.inventory,
       cluster: cluster.isDefault ? undefined : cluster.name,

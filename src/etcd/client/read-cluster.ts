@@ -176,6 +176,8 @@ async function locateMembers({ probe }: Client, access: ClusterAccess, members: 
   const isLocated = () => members.every(member => nodeOf(probe, member) !== undefined);
   if (isLocated()) return;
   await probe.memo(`addresses of ${access.group ?? access.module}`, async () => {
+    await probe.learnAddresses?.();
+    if (isLocated()) return;
     const hosts = etcdctlHosts(probe, access);
     if (access.group === undefined) return await askAddresses(probe, hosts, LOCATE_MS);
     await learnAddresses(

@@ -1,10 +1,10 @@
 // A node with several interfaces: no source says which of their addresses BCM puts for `$ip` in the URLs of the role, so the members tell.
 import { Cancelled, Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
-import { otherHost } from '../../etcd/client/client.ts';
+import { describeFailure, otherHost } from '../../etcd/client/client.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import type { Device, NodeInterface } from './devices.ts';
-import { readInterfaces } from './session.ts';
+import { readDevices, readInterfaces, Unreadable } from './session.ts';
 
 /** The devices, each with its address in the network on which BCM runs `members`. */
 export async function withEtcdAddresses(
@@ -27,6 +27,21 @@ export async function withEtcdAddresses(
   // The inventory has the other addresses, and a member's name need not tell its node.
   for (const { ip, name } of addressed) probe.clusterCache.addresses.set(ip, name);
   return addressed;
+}
+
+/** The devices by the addresses of all their interfaces. Empty if the active head node does not tell. */
+export async function devicesByAddress(probe: Probe): Promise<ReadonlyMap<string, string>> {
+  const [active] = probe.group('headnode');
+  if (active === undefined) return new Map();
+  const head = otherHost(probe, active);
+  try {
+    const names = (await readDevices(head, 'cmsh')).map(({ name }) => name);
+    const interfaces = await readInterfaces(head, 'cmsh', names);
+    return new Map([...interfaces].flatMap(([name, own]) => own.map(({ ip }) => [ip, name])));
+  } catch (error) {
+    if (!(error instanceof Unreadable)) describeFailure(error);
+    return new Map();
+  }
 }
 
 /** Undefined if the first member that tells uses the `ip` of its device. */

@@ -7,7 +7,7 @@ import { parseOptions } from '../../etcd/model/settings.ts';
 import type { ClusterDescription, Overrides } from '../description.ts';
 import type { Platform } from '../platform.ts';
 import { type Device, type EffectiveRole, winningRole } from './devices.ts';
-import { withEtcdAddresses } from './etcd-network.ts';
+import { devicesByAddress, withEtcdAddresses } from './etcd-network.ts';
 import { type EtcdRole, type RoleSource, urlOn } from './etcd-role.ts';
 import { assumedOverlays, sameName } from './overlay.ts';
 import { roleHint } from './role-hint.ts';
@@ -47,6 +47,7 @@ export const bcm: Platform = {
       });
     }
   },
+  addresses: devicesByAddress,
 };
 
 async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Promise<ClusterDescription> {

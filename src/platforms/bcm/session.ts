@@ -92,6 +92,9 @@ function pathOf(probe: Probe, cmsh: string): Promise<string> {
   });
 }
 
+/** True where BCM has installed cmsh. */
+export const hasCmsh = async (probe: Probe): Promise<boolean> => (await pathOf(probe, 'cmsh')) === INSTALLED;
+
 /** The values of all `properties`; undefined if the object does not exist. */
 async function readObject(
   probe: Probe,
