@@ -23,7 +23,7 @@
   params:
     nodes: { type: nodes, minItems: 1, description: The nodes of the restored cluster; an odd number }
     snapshot:
-      description: The snapshot, on storage that all nodes mount; if omitted, the newest snapshots are listed
+      description: The snapshot, on a node of the cluster or the head node; if omitted, the newest snapshots are listed
       type: string
       pattern: "^(/[^\\n]*)?$"
       default: ""

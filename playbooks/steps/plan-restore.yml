@@ -11,7 +11,7 @@
       etcd_preconditions: { of: restore-cluster, nodes: "{{ nodes }}", former_nodes: "{{ lost + earlier.record.fenced }}", site: "{{ site }}" }
       register: plan
     - name: Check the snapshot
-      etcd_snapshot_check: { path: "{{ snapshot }}", directory: "{{ backup_dir }}", without_checksum: "{{ without_checksum }}" }
+      etcd_snapshot_check: { path: "{{ snapshot }}", directory: "{{ backup_dir }}", without_checksum: "{{ without_checksum }}", other_hosts: true }
       delegate_to: "{{ nodes[0] }}"
       register: file
     - name: Read the data on {{ item }}
@@ -50,6 +50,7 @@
           {{ restore.newer_node }} holds newer data than the snapshot: {{ restore.newer_data }}; the snapshot ends at revision {{ file.revision }},
           written {{ file.written_at }}. To discard the newer data: --allow newer-data. To restore the data of {{ restore.newer_node }} instead:
           quorate run snapshot-without-quorum -e node={{ restore.newer_node }} -e nodes={{ nodes | join(',') }}{{ site.inputs }}
+        again_with: --allow newer-data
     - when: restore.restores
       vars: { silent: "{{ (plan.silent + api.unreachable) | unique }}" }
       block:
@@ -59,6 +60,7 @@
             fail_msg: >-
               {{ silent | difference(lost) | join(', ') }} do not answer. If they are only cut off, they may still have a quorum and serve
               clients. If they are off, or their data is lost, confirm it: -e lost={{ silent | join(',') }}
+            again_with: -e lost={{ (lost + silent) | unique | join(',') }}
         - include_tasks: check-setup.yml
           vars: { new_nodes: "{{ nodes }}" }
           when: site.platform != 'bcm'

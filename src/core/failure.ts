@@ -14,6 +14,8 @@ export class Failure extends Error {
   readonly result: { readonly [key: string]: Json };
   /** The commands to type next, if neither a resume nor the same run again would help. */
   readonly next: readonly string[] | undefined;
+  /** The options with which the same command would get past this failure, such as `-e lost=node003`. */
+  readonly againWith: string | undefined;
 
   constructor(
     code: Code,
@@ -23,6 +25,7 @@ export class Failure extends Error {
       span?: Span;
       result?: { readonly [key: string]: Json };
       next?: readonly string[] | undefined;
+      againWith?: string | undefined;
       cause?: unknown;
     } = {},
   ) {
@@ -33,6 +36,7 @@ export class Failure extends Error {
     this.span = more.span;
     this.result = more.result ?? {};
     this.next = more.next;
+    this.againWith = more.againWith;
   }
 }
 

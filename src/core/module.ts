@@ -230,6 +230,8 @@ export type RunEffect =
       readonly that: boolean;
       readonly message: string;
       readonly hint?: string;
+      /** As in `Failure`. */
+      readonly againWith?: string | undefined;
       /** Fields of the result if it is false. */
       readonly fields?: Readonly<Record<string, Json>>;
     };

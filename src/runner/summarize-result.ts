@@ -98,6 +98,7 @@ function nextCommands({ kind, failure }: Fault, { deps, changed, unfinishedChang
   const run = (hasStarted ? deps.resume : undefined) ?? again;
   if (kind === 'interrupted') return hasStarted ? [run] : [];
   if (failure instanceof Refused && failure.next) return failure.next;
+  if (failure.againWith && !hasStarted) return [status, `${again} ${failure.againWith}`];
   // A module knows the cluster, but not how this run was told where its hosts are.
   if (failure.next && !hasStarted)
     return failure.next.map(command => (command.startsWith('quorate ') ? `${command}${inventory}` : command));

@@ -124,3 +124,17 @@ describe('start-cluster', () => {
     expect(cluster.etcd.servers.size).toBe(0);
   });
 });
+
+test('what must be confirmed ends with the whole command that confirms it', async () => {
+  const { cluster, snapshot } = await withSnapshot();
+  cluster.write();
+  for (const node of ['node002', 'node003']) cluster.machine(node).powerOff();
+  await cluster.pass(10);
+  const nextAfter = async (...allow: string[]) => {
+    const inputs = { nodes: ['node001'], lost: ['node002'], snapshot };
+    const { events } = await runOn(cluster, 'restore-cluster', inputs, { allow });
+    return events.findLast(event => event.type === 'run-ended')?.next?.at(-1);
+  };
+  expect(await nextAfter()).toBe('quorate run --allow newer-data');
+  expect(await nextAfter('newer-data')).toBe('quorate run -e lost=node002,node003');
+});

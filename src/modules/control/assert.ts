@@ -28,6 +28,12 @@ export const assert = control({
           description: 'The message if all conditions are true.',
         }),
       ),
+      again_with: Type.Optional(
+        Type.String({
+          description:
+            'Options that get past this check, such as `-e force=true`. A run that has changed nothing ends with its own command and these.',
+        }),
+      ),
       quiet: Type.Boolean({ default: false, description: 'Do not show `success_msg`.' }),
     },
     { additionalProperties: false },
@@ -47,7 +53,7 @@ export const assert = control({
     },
   ],
   isInstant: true,
-  control({ that, fail_msg, success_msg, quiet }): readonly RunEffect[] {
+  control({ that, fail_msg, success_msg, again_with, quiet }): readonly RunEffect[] {
     const conditions = typeof that === 'boolean' ? [that] : that;
     const failed = conditions.indexOf(false);
     if (failed < 0) {
@@ -60,7 +66,7 @@ export const assert = control({
     // In parentheses: `fail_msg` often ends with a command to copy.
     const message = text === undefined ? (which ?? 'the condition is false') : which ? `${text} (${which})` : text;
     const fields = { msg: text ?? 'Assertion failed', evaluated_to: false };
-    return [{ kind: 'check', that: false, message, fields }];
+    return [{ kind: 'check', that: false, message, fields, againWith: again_with }];
   },
 });
 

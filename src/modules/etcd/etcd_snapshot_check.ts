@@ -26,6 +26,10 @@ const params = Type.Object(
       default: false,
       description: 'Also accept a bare copy of `member/snap/db`, if etcdctl can read it.',
     }),
+    other_hosts: Type.Boolean({
+      default: false,
+      description: 'Also on BCM, look for the file on other hosts, which may have another `/cm/shared`.',
+    }),
     environment_module: ENVIRONMENT_MODULE,
   },
   { additionalProperties: false },
@@ -54,7 +58,8 @@ export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
     'The size of the file must be a whole number of pages plus a checksum, and the checksum must match; `etcdctl snapshot status` checks neither. The whole',
     'file is read. Before you restore a snapshot on several hosts, check it on each of them: `sha256` must be the same.',
     '',
-    'Without BCM, a file that this host lacks is looked for on the other hosts of the cluster and on this machine; `etcd_restore` copies it from there.',
+    'Without BCM, and with `other_hosts`, a file that this host lacks is looked for on the other hosts of the cluster, and on the head node or this',
+    'machine; `etcd_restore` copies it from there.',
   ].join('\n'),
   params,
   returns,
@@ -69,14 +74,17 @@ export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
       ].join('\n'),
     },
   ],
-  async observe(asked, { path, directory, without_checksum, environment_module }) {
+  async observe(asked, { path, directory, without_checksum, other_hosts, environment_module }) {
+    const hosts = other_hosts || asked.cluster.platform !== 'bcm' ? snapshotHosts(asked) : [asked.name];
     if (path === '')
-      throw new Failure('invalid-value', 'no snapshot is given', { hint: await newestSnapshots(asked, directory) });
-    const probe = await snapshotHolder(asked, path);
+      throw new Failure('invalid-value', 'no snapshot is given', {
+        hint: await newestSnapshots(asked, hosts, directory),
+      });
+    const probe = await snapshotHolder(asked, path, hosts);
     const there = await probe.read(readCommand(['test', '-f', path]));
     if (there.code !== 0)
-      throw new Failure('task-failed', `there is no snapshot ${path} on ${snapshotHosts(probe).join(', ')}`, {
-        hint: await newestSnapshots(probe, directory),
+      throw new Failure('task-failed', `there is no snapshot ${path} on ${hosts.join(', ')}`, {
+        hint: await newestSnapshots(probe, hosts, directory),
       });
     const { size, sha256, hasChecksum } = await checkSnapshot(probe, path, without_checksum);
     const client = await openClient(probe, accessOf(probe, { environment_module }));
@@ -101,8 +109,7 @@ export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
 });
 
 /** Lists the latest snapshots, by modification time, as a hint. */
-async function newestSnapshots(probe: Probe, directory: string): Promise<string> {
-  const hosts = snapshotHosts(probe);
+async function newestSnapshots(probe: Probe, hosts: readonly string[], directory: string): Promise<string> {
   const list = (host: string) => otherHost(probe, host).read(readCommand(['ls', '-t', '-1', '--', directory]));
   const outs = await Promise.all(hosts.map(host => list(host).then(({ stdout }) => stdout, describeFailure)));
   const found = [...new Set(outs.flatMap(out => out.split('\n')).filter(name => /^etcd-.*\d$/.test(name)))];

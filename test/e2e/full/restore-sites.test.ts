@@ -62,6 +62,14 @@ describeOnLab('restore-cluster on other sites', () => {
     expect(await valueOn('node002')).toBe('1');
   });
 
+  test('a snapshot that one node does not see, because it has another /cm/shared, is copied to it', async () => {
+    await lab.etcdctl('node001', 'del k');
+    await sh('node001', 'mount -t tmpfs other /cm/shared');
+    await restore('/cm/shared/k.db');
+    expect(await valueOn('node001')).toBe('1');
+    await sh('node001', 'test -s /cm/shared/k.db && umount /cm/shared');
+  });
+
   test('what an interrupted restore leaves is undone by the command that the next run names', async () => {
     await lab.etcdctl('node001', 'put k newest');
     await sh('headnode', 'systemctl stop kube-apiserver');
@@ -106,11 +114,8 @@ describeOnLab('restore-cluster on other sites', () => {
 
   test('members with other names than their nodes: snapshot, move-leader and start-member do their work', async () => {
     await cmsh(lab, `${ROLE}; set membername etcd-$hostname; commit`);
-    const names = NODES.map(node => `etcd-${node}`).join();
-    await until(
-      'the members are renamed',
-      async () => (await memberList(lab, 'node001').catch(() => [])).join() === names,
-    );
+    const listed = () => lab.etcdctl('node001', 'member list').catch(() => '');
+    await until('the members are renamed', async () => (await listed()).match(/, etcd-node00\d,/g)?.length === 3);
     await serve(lab, NODES);
 
     await run('snapshot', '-e', 'backup_dir=/cm/shared/named');

@@ -1,21 +1,20 @@
-// Without BCM there may be no shared storage, so a snapshot lies on the host that took it.
+// Hosts may have no shared storage, or not the same: BCM has a /cm/shared for each distribution and architecture.
 import { posix } from 'node:path';
 import { Failure } from '../../../core/failure.ts';
 import type { Host, Probe } from '../../../core/host.ts';
 import { readCommand } from '../../../host/read-command.ts';
 import { describeFailure, lastLine, otherHost } from '../client.ts';
 
-/** The hosts that may have the snapshots of the cluster: this one first, then the members' hosts, then this machine. */
+/** The hosts that may have the snapshots of the cluster: this one first, then the members' hosts, then the head node or this machine. */
 export function snapshotHosts(probe: Probe): readonly string[] {
-  if (probe.cluster.platform === 'bcm') return [probe.name];
   const isSilent = (host: string): number => Number(probe.clusterCache.unresponsive.has(host));
-  const others = [...probe.group(probe.cluster.group), ...[probe.hostAt('localhost') ?? []].flat()];
+  const control = probe.cluster.platform === 'bcm' ? probe.group('headnode') : (probe.hostAt('localhost') ?? []);
+  const others = [probe.group(probe.cluster.group), control].flat();
   return [...new Set([probe.name, ...others.toSorted((a, b) => isSilent(a) - isSilent(b))])];
 }
 
-/** The first of `snapshotHosts` that has the file; the probe's own if none has. */
-export async function snapshotHolder(probe: Probe, path: string): Promise<Probe> {
-  const hosts = snapshotHosts(probe);
+/** The first of `hosts` that has the file; the probe's own if none has. */
+export async function snapshotHolder(probe: Probe, path: string, hosts = snapshotHosts(probe)): Promise<Probe> {
   for (const host of hosts.length > 1 ? hosts : []) {
     const other = otherHost(probe, host);
     const out = await other.read(readCommand(['test', '-f', path])).catch(describeFailure);

@@ -50,8 +50,8 @@ export async function applyControl(module: ControlModule, attempt: AttemptContex
         break;
       case 'check':
         if (!effect.that) {
-          const { message, hint, fields = {} } = effect;
-          throw new Failure('condition-not-met', message, { result: fields, ...(hint ? { hint } : {}) });
+          const { message, hint, againWith, fields = {} } = effect;
+          throw new Failure('condition-not-met', message, { result: fields, againWith, ...(hint ? { hint } : {}) });
         }
         break;
       default:
