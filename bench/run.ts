@@ -82,13 +82,15 @@ export async function compareRuns(scratch: string, alone: boolean): Promise<void
   }
 }
 
-/** Direct connections beside ClusterShell's tree. */
-export async function compareManyHosts(scratch: string): Promise<void> {
+/** Direct connections beside pdsh and ClusterShell's tree. */
+export async function compareManyHosts(scratch: string, alone: boolean): Promise<void> {
+  const hasPdsh = !alone && (await isInstalled('pdsh'));
   await using site = await startSite({ nodes: 200, gateways: 4 });
-  printHead('3 commands on', 'floor', 'quorate', 'quorate through 4 gateways');
-  for (const hosts of [50, 100, 200]) {
-    const { floor, quorate } = waysToRun(echoes(3, hosts), site, scratch);
-    const [floorMs, ...times] = await medianTimes([floor, quorate, [...quorate, '--via', 'clustershell']]);
+  printHead('1 command on', 'floor', 'quorate', 'quorate through 4 gateways', ...(hasPdsh ? ['pdsh'] : []));
+  for (const hosts of [50, 200]) {
+    const { floor, quorate, pdsh } = waysToRun(echoes(1, hosts), site, scratch);
+    const ways = [floor, quorate, [...quorate, '--via', 'clustershell'], ...(hasPdsh ? [pdsh] : [])];
+    const [floorMs, ...times] = await medianTimes(ways);
     printRow(`${hosts} hosts`, seconds(floorMs), ...times.map(ms => ratio(ms, floorMs)));
   }
 }
