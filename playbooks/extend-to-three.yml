@@ -37,6 +37,7 @@
             learners: 0
             equal_hashes: true
             stable_for: "{{ stable_for }}"
+            count_proven: true
             timeout: "{{ settle_timeout }}"
         - name: Check that exactly these nodes are voters
           etcd_postconditions: { voters: "{{ nodes }}", settled: true, site: "{{ site }}" }

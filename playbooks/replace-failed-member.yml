@@ -46,7 +46,7 @@
     - name: Add {{ replacement }}
       block:
         - name: Wait until the remaining voters are healthy
-          etcd_health: { stable_for: "{{ stable_for }}", timeout: "{{ settle_timeout }}" }
+          etcd_health: { stable_for: "{{ stable_for }}", count_proven: true, timeout: "{{ settle_timeout }}" }
         - include_tasks: steps/add-member.yml
           vars: { node: "{{ replacement }}" }
       when: replacement in plan.to_add

@@ -33,8 +33,14 @@
     - include_tasks: platforms/{{ site.platform }}/start-learner.yml
       when: not added.started
 
+    # BCM restarts a new learner once more, and its sync is watched after that.
     - name: Wait until {{ node }} is in sync
-      wait_for_learner: { peer_url: "{{ peer_url }}", stall: "{{ stall_timeout }}" }
+      wait_for_learner:
+        peer_url: "{{ peer_url }}"
+        data_dir: "{{ site.data_dirs[node] }}"
+        stall: "{{ stall_timeout }}"
+        timeout: 0
+        polls: "{{ 1 if site.platform == 'bcm' and not added.started else 3 }}"
 
     - include_tasks: platforms/{{ site.platform }}/finish-joining.yml
 

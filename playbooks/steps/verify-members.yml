@@ -1,5 +1,5 @@
 # The end of a procedure that has added the nodes `voters`. Only comparing the data reveals a lost write: members can differ although their
-# terms and indexes are equal.
+# terms and indexes are equal. The time since the last promotion counts, unless the caller wants a watch of its own (`watch_for`).
 - name: Verify
   block:
     - name: Wait until all voters are healthy and hold the same data
@@ -7,6 +7,7 @@
         learners: 0
         equal_hashes: true
         stable_for: "{{ watch_for | default(stable_for) }}"
+        count_proven: "{{ watch_for is not defined }}"
         timeout: "{{ wait_for | default(settle_timeout) }}"
     - name: Check that the members are as requested
       etcd_postconditions: { voters: "{{ voters }}", gone: "{{ plan.gone }}", site: "{{ site }}" }

@@ -1,5 +1,5 @@
 import type { Clusters, EtcdCluster } from './cluster.ts';
-import type { Risk } from './guard.ts';
+import type { Evidence, Risk } from './guard.ts';
 import type { InventoryHost } from './inventory.ts';
 
 /** The result of a command. Output is UTF-8 text; `code` is the exit status, 128 + n if signal n ended it. */
@@ -20,6 +20,8 @@ export interface RunOptions {
    * task's timeout.
    */
   readonly timeoutMs?: number;
+  /** Kills the command's process group when it fires; `run` then throws `Cancelled`. */
+  readonly stop?: AbortSignal;
   readonly cwd?: string;
   /** Shows the last printed line as progress while the command runs. */
   readonly showsOutput?: true;
@@ -91,8 +93,6 @@ export interface ClusterCache {
   readonly clusterIds: Map<string, string>;
   /** The hosts by the addresses that their etcd advertises, where the inventory may have others. */
   readonly addresses: Map<string, string>;
-  /** Since when a cluster has been healthy at every read, by cluster ID. Times in ms since the epoch. */
-  readonly healthySince: Map<string, { readonly sinceMs: number; readonly lastSeenMs: number }>;
 }
 
 export function newClusterCache(): ClusterCache {
@@ -102,7 +102,6 @@ export function newClusterCache(): ClusterCache {
     lastClient: new Map(),
     clusterIds: new Map(),
     addresses: new Map(),
-    healthySince: new Map(),
   };
 }
 
@@ -135,6 +134,8 @@ export interface Probe {
   readonly frozen?: true;
   /** In check mode: the risks of all earlier changes that a real run would have made, in order. Empty in a real run. */
   readonly assumed: readonly Risk[];
+  /** What earlier tasks of the run have proved. */
+  readonly evidence?: readonly Evidence[];
   read(command: ReadCommand): Promise<Out>;
   /** `undefined` if the file does not exist. */
   readFile(path: string): Promise<Uint8Array | undefined>;

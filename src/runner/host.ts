@@ -1,5 +1,5 @@
 import { Cancelled } from '../core/failure.ts';
-import type { Risk } from '../core/guard.ts';
+import type { Evidence, Risk } from '../core/guard.ts';
 import type { Clock, Host, LocalFiles, Out, PeerOptions, Probe, Progress, RunOptions, TaskHost } from '../core/host.ts';
 import { PRIVATE_KEY } from '../core/host.ts';
 import type { Login } from '../core/inventory.ts';
@@ -34,6 +34,7 @@ export interface ConnectionOptions {
   /** As in `Job`, for reads. */
   readonly isPipelined?: true;
   readonly assumed: readonly Risk[];
+  readonly evidence?: readonly Evidence[];
   /** User and connection; absent: the inventory's. */
   readonly login?: Login;
   /**
@@ -65,6 +66,7 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     ...(connectionOptions.frozen ? { frozen: true } : {}),
     ...(connectionOptions.diff ? { diff: true } : {}),
     assumed: connectionOptions.assumed,
+    evidence: connectionOptions.evidence ?? [],
     read: async command =>
       await execute(name, connectionOptions, {
         ...folderOn(name, connectionOptions),
@@ -100,13 +102,13 @@ export function hostOf(name: string, connectionOptions: ConnectionOptions): Host
   const { connections, signal } = connectionOptions;
   return {
     ...probeOf(name, connectionOptions),
-    run: async (argv: readonly string[], options: RunOptions = {}) =>
+    run: async (argv: readonly string[], { stop, ...options }: RunOptions = {}) =>
       await execute(name, connectionOptions, {
         ...folderOn(name, connectionOptions),
         ...withVariables(options, connectionOptions),
         argv,
         id: connectionOptions.jobId ?? connections.nextJob(name, connectionOptions.task, true),
-        signal,
+        signal: stop ? AbortSignal.any([signal, stop]) : signal,
         ...(options.showsOutput ? { onOutput: (text: string) => connectionOptions.progress({ text }) } : {}),
       }),
     writeFile: async (path, bytes, mode) =>

@@ -8,7 +8,7 @@
 - when: node in seen.voter_nodes and node not in site.nodes
   block:
     - name: Take a snapshot before BCM restarts the other voters
-      etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
+      etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}", reuse: true }
     - name: Move leadership to {{ node }}, which keeps running
       etcd_move_leader: { to: "{{ node }}" }
 
@@ -20,14 +20,17 @@
   register: moved
 
 - when: moved is changed
+  # If BCM did not run etcd there before, it may leave the running process alone.
+  vars: { restarts: "{{ node in site.nodes or not added.started }}" }
   block:
-    # If BCM did not run etcd there before, it may leave the running process alone.
     - name: Wait until BCM runs etcd on {{ node }}
-      systemd_check:
-        unit: etcd
-        other_than_pid: "{{ running.main_pid if node in site.nodes or not added.started else omit }}"
-        stable_for: "{{ stable_for }}"
-        timeout: "{{ start_timeout }}"
+      systemd_check: { unit: etcd, other_than_pid: "{{ running.main_pid if restarts else omit }}", timeout: "{{ start_timeout }}" }
       delegate_to: "{{ node }}"
+    # These three waits cover the same seconds.
     - name: Wait until {{ node }} is in sync again
-      wait_for_learner: { peer_url: "{{ peer_url }}", stall: "{{ stall_timeout }}" }
+      wait_for_learner: { peer_url: "{{ peer_url }}", data_dir: "{{ site.data_dirs[node] }}", stall: "{{ stall_timeout }}", timeout: 0 }
+    - name: Wait until etcd runs steadily on {{ node }}
+      systemd_check: { unit: etcd, stable_for: "{{ stable_for }}", count_proven: "{{ restarts }}", timeout: "{{ start_timeout }}" }
+      delegate_to: "{{ node }}"
+    - name: Wait until the voters are stable
+      etcd_health: { stable_for: 2, count_proven: true, timeout: "{{ start_timeout }}" }

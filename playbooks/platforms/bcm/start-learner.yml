@@ -1,6 +1,6 @@
-# BCM restarts all voters at once when an overlay gains a node, so the guard wants a snapshot of the cluster with its new learner.
+# BCM restarts all voters at once when an overlay gains a node, so the guard wants a snapshot. One from the start of the procedure serves.
 - name: Take a snapshot before BCM restarts the voters
-  etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
+  etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}", reuse: true }
 
 - name: Start {{ node }} as a learner
   cmsh_overlay:
@@ -13,9 +13,10 @@
         nodes: ["{{ node }}"]
         roles: [{ name: Etcd::Host, options_present: [--initial-cluster-state=existing] }]
 
-- name: Wait until etcd runs steadily on {{ node }}
-  systemd_check: { unit: etcd, stable_for: "{{ stable_for }}", timeout: "{{ start_timeout }}" }
+# Whether both last is watched before the promotion.
+- name: Wait until etcd runs on {{ node }}
+  systemd_check: { unit: etcd, timeout: "{{ start_timeout }}" }
   delegate_to: "{{ node }}"
 
 - name: Wait until all voters are healthy again
-  etcd_health: { stable_for: 2, timeout: "{{ start_timeout }}" }
+  etcd_health: { stable_for: 0, timeout: "{{ start_timeout }}" }

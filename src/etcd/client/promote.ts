@@ -54,7 +54,7 @@ export async function whyNotPromotable(client: Client, cluster: Cluster, learner
  * etcd-io/etcd #18347: a list can differ from what another member has, and from what raft has.
  */
 async function waitUntilVoter(host: Host, access: ClusterAccess, member: Member): Promise<void> {
-  const objection = await lastObjection(host, { times: 10, everyMs: 1000 }, () => whyNoVoter(host, access, member));
+  const objection = await lastObjection(host, { times: 20, everyMs: 500 }, () => whyNoVoter(host, access, member));
   if (objection === undefined) return;
   throw new Failure('not-settled', `${displayName(member)} was promoted, and ${objection}`, {
     hint: 'look at the cluster: quorate status',

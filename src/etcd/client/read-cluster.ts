@@ -4,7 +4,6 @@ import type { ClusterCache, Probe } from '../../core/host.ts';
 import type { Cluster, Health, Member, MemberStatus, ObservedMember } from '../model/cluster.ts';
 import { isStarted, votersOf } from '../model/cluster.ts';
 import { agreedList } from '../model/member-list.ts';
-import { problemsOf } from '../model/problems.ts';
 import { quorumStatusOf } from '../model/quorum-status.ts';
 import { type Answering, type Attempt, askHost, firstAnswer, NEEDS_LOGIN, settleWithin } from './ask-hosts.ts';
 import { applyAssumedChanges } from './assumed.ts';
@@ -14,6 +13,7 @@ import { nodeOf } from './find-member.ts';
 import { askAddresses, learnAddresses } from './host-access.ts';
 import { lookAgain } from './look-again.ts';
 import { type Answer, listMembers, readAlarms, readHealth, readStatus } from './reads.ts';
+import { noteLook } from './stability.ts';
 
 /** A cluster, and a client whose own endpoint answered. */
 export interface ClusterView {
@@ -29,9 +29,6 @@ const ALONE_MS = 1000;
 
 /** How long all hosts are waited for where one sees too few voters: as long as ssh takes to give up. */
 const EVERY_HOST_MS = 12_000;
-
-/** Looks further apart than this don't prove that a cluster was healthy in between. */
-const UNWATCHED_MS = 3000;
 
 /**
  * The cluster as it is now; in check mode, as it would be after the changes that were assumed. Asks all candidate hosts at
@@ -93,7 +90,7 @@ async function readNow(probe: Probe, access: ClusterAccess): Promise<ClusterView
   const { linearizable, members } = seen.cluster;
   if (linearizable && members.every(({ health }) => health === 'healthy')) looks.set(key, seen);
   else looks.delete(key);
-  noteHealth(probe, seen.cluster);
+  noteLook(probe, seen.cluster);
   return seen;
 }
 
@@ -187,20 +184,6 @@ async function locateMembers({ probe }: Client, access: ClusterAccess, members: 
     if (!isLocated())
       await settleWithin(LOCATE_MS, new Map(hosts.map(host => [host, askHost(probe, host, access)])), hosts, probe);
   });
-}
-
-function noteHealth({ clock, clusterCache }: Probe, cluster: Cluster): void {
-  const nowMs = clock.now();
-  const before = clusterCache.healthySince.get(cluster.id);
-  const watched = before !== undefined && nowMs - before.lastSeenMs <= UNWATCHED_MS;
-  if (problemsOf(cluster).length > 0) clusterCache.healthySince.delete(cluster.id);
-  else clusterCache.healthySince.set(cluster.id, { sinceMs: watched ? before.sinceMs : nowMs, lastSeenMs: nowMs });
-}
-
-/** For how long, up to the last look, every look of this run has found the cluster healthy. */
-export function healthyForMs({ clusterCache }: Probe, clusterId: string): number {
-  const seen = clusterCache.healthySince.get(clusterId);
-  return seen === undefined ? 0 : seen.lastSeenMs - seen.sinceMs;
 }
 
 interface Found {

@@ -91,6 +91,10 @@ export function fingerprint(members: readonly Member[]): string {
     .join(' ');
 }
 
+/** The raft term of the leader, which rises with every election; undefined without one. */
+export const termOf = ({ members, leaderId }: Cluster): number | undefined =>
+  members.find(({ id }) => id === leaderId)?.status?.raftTerm;
+
 function plainUrl(url: string): string {
   return url
     .trim()

@@ -10,8 +10,9 @@ import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
 import type { ClusterView } from '../../etcd/client/read-cluster.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams, alarmSchema, clusterResultProperties } from '../../etcd/client/schemas.ts';
+import { provenStableMs } from '../../etcd/client/stability.ts';
 import type { Alarm, Cluster, ObservedMember } from '../../etcd/model/cluster.ts';
-import { displayName, learnersOf, votersOf } from '../../etcd/model/cluster.ts';
+import { displayName, learnersOf, termOf, votersOf } from '../../etcd/model/cluster.ts';
 import { describeAlone, problemsOf } from '../../etcd/model/problems.ts';
 import { faultTolerance, quorumStatusOf } from '../../etcd/model/quorum-status.ts';
 import { compareVersions, versionsOf } from '../../etcd/model/version.ts';
@@ -26,6 +27,11 @@ const params = Type.Object(
       minimum: 0,
       description:
         'Seconds that the cluster must stay healthy without interruption. etcd itself requires 5 s before it adds a member.',
+    }),
+    count_proven: Type.Boolean({
+      default: false,
+      description:
+        'Whether `stable_for` includes the time before the task, as far as it is proven: all earlier looks of the run found these voters healthy in the same raft term, and none was restarted. Not for a change that takes effect later.',
     }),
     timeout: Type.Number({
       default: 60,
@@ -60,7 +66,7 @@ const returns = Type.Object({
   hash: Type.String({ description: 'The hash of the data, in hex; empty without `equal_hashes`.' }),
 });
 
-const POLL_MS = 1000;
+const POLL_MS = 500;
 
 type Params = Static<typeof params>;
 
@@ -83,7 +89,7 @@ export const etcdHealth = observe<typeof params, typeof returns>({
   summary: 'Waits until every voter of an etcd cluster is healthy, and fails if that does not happen in time.',
   description: [
     'The cluster is healthy if every voter answers a linearizable read at its own URLs, all agree on one leader, all belong to the same cluster, and no',
-    'alarm is raised. This must hold for `stable_for` seconds without interruption. Learners need not answer, and a learner that never started is',
+    'alarm is raised. This must hold for `stable_for` seconds without interruption or election. Learners need not answer, and a learner that never started is',
     'ignored.',
     '',
     'The task fails at once if waiting cannot help: for an alarm that is not in `known_alarms`, if another cluster answers at the URL of a member, for an',
@@ -105,13 +111,19 @@ export const etcdHealth = observe<typeof params, typeof returns>({
   ],
   async observe(probe, p) {
     const deadlineMs = probe.clock.now() + p.timeout * 1000;
-    let healthySinceMs: number | undefined;
+    let healthy: { readonly sinceMs: number; readonly term: number | undefined } | undefined;
     return await poll(probe, POLL_MS, async () => {
       const look = await lookAt(probe, p);
       const nowMs = probe.clock.now();
       if (look.wrong === undefined) {
-        healthySinceMs ??= nowMs;
-        const stableMs = nowMs - healthySinceMs;
+        const { cluster } = look.seen;
+        const term = termOf(cluster);
+        if (healthy === undefined || healthy.term !== term) {
+          if (healthy && nowMs >= deadlineMs) throw elections();
+          const counts = p.count_proven && p.stable_for > 0 && !probe.check;
+          healthy = { sinceMs: nowMs - (counts ? await provenStableMs(probe, cluster, 'voting') : 0), term };
+        }
+        const stableMs = nowMs - healthy.sinceMs;
         // In check mode no change follows, so there is no need to wait for stability.
         if (stableMs >= p.stable_for * 1000 || probe.check) return resultOf(look.seen, p);
         probe.progress({
@@ -119,7 +131,7 @@ export const etcdHealth = observe<typeof params, typeof returns>({
           fraction: stableMs / (p.stable_for * 1000),
         });
       } else {
-        healthySinceMs = undefined;
+        healthy = undefined;
         probe.progress({ text: look.wrong.message });
         if (look.final || nowMs >= deadlineMs || probe.assumed.length > 0) throw look.wrong;
       }
@@ -173,6 +185,9 @@ const final = (code: 'version-refused', message: string, hint: string): Look => 
   wrong: new Failure(code, message, { hint }),
   final: true,
 });
+
+const elections = (): Failure =>
+  new Failure('task-failed', 'the voters keep electing a new leader', { hint: 'to see why: quorate status' });
 
 const soon = (message: string): Look => ({
   wrong: new Failure('task-failed', message, { hint: 'to see the members: quorate status' }),

@@ -1,14 +1,14 @@
 import { posix } from 'node:path';
 import { AnswerLost, Cancelled, Failure, Unreachable } from '../../core/failure.ts';
-import { noRisks } from '../../core/guard.ts';
-import type { Host } from '../../core/host.ts';
+import { type Evidence, noRisks } from '../../core/guard.ts';
+import type { Host, Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { act } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import type { Client } from '../../etcd/client/client.ts';
-import { etcdctlHosts, openClient, otherHost } from '../../etcd/client/client.ts';
+import { describeFailure, etcdctlHosts, openClient, otherHost } from '../../etcd/client/client.ts';
 import { findMemberOrNode, MEMBER_PATTERN, nodeOf } from '../../etcd/client/find-member.ts';
 import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
@@ -17,6 +17,7 @@ import { accessParams } from '../../etcd/client/schemas.ts';
 import { saveSnapshot } from '../../etcd/client/snapshot/save.ts';
 import type { Cluster, ObservedMember } from '../../etcd/model/cluster.ts';
 import { displayName, fingerprint, votersOf } from '../../etcd/model/cluster.ts';
+import { bytesIn } from '../../host/transfer.ts';
 import { PATH } from '../paths.ts';
 import { deleteOlder, keepParam } from '../retention.ts';
 
@@ -44,6 +45,11 @@ const params = Type.Object(
       ...PATH,
       default: '/var/lib/etcd',
       description: "With `without_quorum`: etcd's data directory. Its database is copied if etcd does not answer.",
+    }),
+    reuse: Type.Boolean({
+      default: false,
+      description:
+        'Take no snapshot if the run has taken one of this cluster in the last five minutes, and it is still there. A restore sets its own members, so that one serves although members were added or removed since.',
     }),
     keep: keepParam('snapshots of the same member in `directory`'),
     ...accessParams,
@@ -79,7 +85,7 @@ export const etcdSnapshot = act<typeof params, typeof returns>({
     'down while it takes one, the unfinished file is deleted with the next snapshot on that node, or after a day with any other. If a run is killed, the snapshot is still completed.',
     'If the node goes down and `member` is not set, the snapshot is taken from another voter.',
     '',
-    'The guards allow a change that could interrupt the cluster for a moment only if there is a snapshot that was taken after the last membership change, and',
+    'The guards allow a change that could interrupt the cluster for a moment only if there is a snapshot that was taken or reused after the last membership change, and',
     'not more than ten minutes ago.',
   ].join('\n'),
   params,
@@ -101,6 +107,7 @@ export const etcdSnapshot = act<typeof params, typeof returns>({
     without_quorum === true && member === undefined
       ? [{ at: [], severity: 'error', message: '`without_quorum` needs `member`, the member whose data to save' }]
       : [],
+  done: async (probe, p) => (p.reuse && !p.without_quorum ? await reusable(probe, p) : undefined),
   apply: takeSnapshot,
   byHand(p, { cluster, etcdHosts: [first = ''] }) {
     const directory = shellCommand([p.directory]);
@@ -112,11 +119,39 @@ export const etcdSnapshot = act<typeof params, typeof returns>({
       },
     ];
   },
-  proves: result =>
-    result.membership === ''
-      ? []
-      : [{ kind: 'snapshot', takenAtMs: result.taken_at_ms, path: result.path, membership: result.membership }],
+  proves(result) {
+    const { taken_at_ms: takenAtMs, path, membership } = result;
+    const evidence: Evidence = { kind: 'snapshot', takenAtMs, path, membership };
+    results.set(evidence, result);
+    return membership === '' ? [] : [evidence];
+  },
 });
+
+/** The snapshots behind the evidence of this process. */
+const results = new WeakMap<Evidence, Static<typeof returns>>();
+
+/** Half of the time for which the guards accept a snapshot. */
+const REUSABLE_MS = 5 * 60_000;
+
+/** The last snapshot of the run, for the present members, if it still serves. */
+async function reusable(probe: Probe, p: Static<typeof params>): Promise<Static<typeof returns> | undefined> {
+  const last = probe.evidence?.at(-1);
+  if (last === undefined || probe.clock.now() - last.takenAtMs > REUSABLE_MS) return undefined;
+  if (last.assumedAfter !== undefined) return NOT_TAKEN_YET;
+  const earlier = results.get(last);
+  const { cluster } = await readCluster(probe, accessOf(probe, p));
+  if (earlier?.cluster_id !== cluster.id || earlier.unmounted !== '') return undefined;
+  const { dir, base } = posix.parse(earlier.path);
+  // The host that took it may be the one that has been removed since.
+  const bytes = await bytesIn(otherHost(probe, earlier.host), dir, base).catch(describeFailure);
+  return bytes === earlier.size ? { ...earlier, membership: fingerprint(cluster.members), deleted: [] } : undefined;
+}
+
+/** In check mode, for a snapshot that an earlier task would have taken. */
+const NOT_TAKEN_YET: Static<typeof returns> = {
+  ...{ path: '', sha256: '', member: '', member_id: '', host: '', cluster_id: '', membership: '', unmounted: '' },
+  ...{ size: 0, revision: 0, taken_at_ms: 0, deleted: [] },
+};
 
 export { params as snapshotParams, returns as snapshotResult };
 
@@ -143,6 +178,7 @@ async function take(host: Host, p: Static<typeof params>, failed: readonly strin
   try {
     const saved = await saveSnapshot(on, asked, {
       from: { endpoint: member.clientUrls[0] ?? '' },
+      bytes: member.status?.dbSizeBytes ?? 0,
       directory: p.directory,
       name,
     });
@@ -177,6 +213,7 @@ async function takeAlone(host: Host, { member = host.name, ...p }: Static<typeof
       : { database: posix.join(p.data_dir, 'member/snap/db') };
   const saved = await saveSnapshot(on, client, {
     from,
+    bytes: 'value' in status ? status.value.dbSizeBytes : 0,
     directory: p.directory,
     name: `etcd-${member}-${stampOf(takenAtMs)}`,
   });

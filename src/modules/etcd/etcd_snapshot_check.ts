@@ -5,7 +5,7 @@ import { Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { describeFailure, openClient, otherHost } from '../../etcd/client/client.ts';
 import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
-import { checkSnapshot, SAVE_TIMEOUT_MS, snapshotContents } from '../../etcd/client/snapshot/check.ts';
+import { checkSnapshot, snapshotContents } from '../../etcd/client/snapshot/check.ts';
 import { snapshotHolder, snapshotHosts } from '../../etcd/client/snapshot/copy.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { timeName } from '../paths.ts';
@@ -88,9 +88,7 @@ export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
       });
     const { size, sha256, hasChecksum } = await checkSnapshot(probe, path, without_checksum);
     const client = await openClient(probe, accessOf(probe, { environment_module }));
-    const { size: needed, ...contents } = await snapshotContents(client, path, argv =>
-      probe.read(readCommand(argv, { timeoutMs: SAVE_TIMEOUT_MS })),
-    );
+    const { size: needed, ...contents } = await snapshotContents(client, path, argv => probe.read(readCommand(argv)));
     if (!hasChecksum && (needed === 0 || needed > size))
       throw new Failure('task-failed', `${path} is cut off, damaged, or no database of etcd`, {
         hint: 'take the copy of another member, or a snapshot',

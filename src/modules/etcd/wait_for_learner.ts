@@ -1,10 +1,11 @@
 import { Failure } from '../../core/failure.ts';
-import type { Probe } from '../../core/host.ts';
+import type { Probe, Progress } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
-import { findMember, memberName } from '../../etcd/client/find-member.ts';
+import { describeFailure, otherHost } from '../../etcd/client/client.ts';
+import { findMember, memberName, nodeOf } from '../../etcd/client/find-member.ts';
 import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
 import type { LearnerProgress } from '../../etcd/client/progress.ts';
 import { inSync, readProgress, whyNotInSync } from '../../etcd/client/progress.ts';
@@ -15,6 +16,7 @@ import { accessParams } from '../../etcd/client/schemas.ts';
 import type { ObservedMember } from '../../etcd/model/cluster.ts';
 import { displayName, isStarted } from '../../etcd/model/cluster.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
+import { bytesIn, transferProgress } from '../../host/transfer.ts';
 
 const params = Type.Object(
   {
@@ -35,7 +37,16 @@ const params = Type.Object(
       minimum: 1,
       description: 'Seconds without progress after which the wait fails.',
     }),
-    timeout: Type.Number({ default: 3600, minimum: 1, description: 'Seconds after which the wait fails in any case.' }),
+    timeout: Type.Number({
+      default: 3600,
+      minimum: 0,
+      description: 'Seconds after which the wait fails even if the learner makes progress; 0 for no such limit.',
+    }),
+    data_dir: Type.String({
+      default: '/var/lib/etcd',
+      pattern: '^/',
+      description: "The learner's data directory. The growth of a snapshot that arrives there counts as progress.",
+    }),
     ...accessParams,
   },
   { additionalProperties: false },
@@ -110,7 +121,10 @@ export const waitForLearner = observe<typeof params, typeof returns>({
       follow(wait, progress, { nowMs: probe.clock.now(), maxLag: p.max_lag });
       if (look.kind === 'found' && progress && wait.inARow >= p.polls)
         return resultOf(probe, look.found.member, startMs, progress);
-      probe.progress(describeProgress(look, p, wait));
+      const receiving = look.kind === 'found' && progress?.replicating !== true;
+      probe.progress(
+        (receiving && (await followSnapshot(probe, look.found, p, wait))) || describeProgress(look, p, wait),
+      );
       failIfStuck(look, p, { wait, startMs, nowMs: probe.clock.now() });
       // List the members again only if the leader stops reporting the progress of this learner.
       const isUnchanged = progress?.answers === true && progress.source === 'debug/vars';
@@ -128,6 +142,8 @@ interface Wait {
   best: number;
   /** The number of polls in a row that found the learner in sync. */
   inARow: number;
+  /** The snapshot that is arriving from the leader. */
+  snapshot?: { readonly startMs: number; bytes: number };
 }
 
 interface Found extends ClusterView {
@@ -189,6 +205,25 @@ function follow(
   wait.best = Math.max(wait.best, progress.match);
 }
 
+/** While a learner receives a snapshot, its index stands still, and only a temporary file grows. Undefined if there is none. */
+async function followSnapshot(
+  probe: Probe,
+  { cluster, member }: Found,
+  p: Params,
+  wait: Wait,
+): Promise<Progress | undefined> {
+  const node = nodeOf(probe, member);
+  const bytes =
+    node && (await bytesIn(otherHost(probe, node), `${p.data_dir}/member/snap`, 'tmp').catch(describeFailure));
+  if (typeof bytes !== 'number' || bytes === 0) return undefined;
+  const nowMs = probe.clock.now();
+  wait.snapshot ??= { startMs: wait.movedMs, bytes: 0 };
+  // A transfer that begins again and again is no progress.
+  if (bytes > wait.snapshot.bytes) [wait.movedMs, wait.snapshot.bytes] = [nowMs, bytes];
+  const total = cluster.members.find(({ id }) => id === cluster.leaderId)?.status?.dbSizeBytes ?? 0;
+  return transferProgress({ what: `${node} receives the database`, total }, bytes, nowMs - wait.snapshot.startMs);
+}
+
 function describeProgress(look: Look, p: Params, { inARow }: Wait) {
   if (look.kind === 'blind') return { text: look.why };
   const name = displayName(look.found.member);
@@ -221,7 +256,7 @@ function failIfStuck(
         : logs,
     });
   }
-  if (nowMs - startMs >= p.timeout * 1000)
+  if (p.timeout > 0 && nowMs - startMs >= p.timeout * 1000)
     throw new Failure('timed-out', `${name} was not in sync within ${p.timeout} s: ${last}`, {
       hint: 'it may need more time: run the playbook again',
     });

@@ -8,9 +8,6 @@ import { readCommand } from '../../host/read-command.ts';
 /** In addition to the article's `-r`, which `-a` implies: hard links, ACLs and extended attributes. */
 export const COPY_FLAGS = ['--archive', '--hard-links', '--acls', '--xattrs'] as const;
 
-/** Computing checksums of a whole database takes as long as copying it. */
-const READ_TIMEOUT_MS = 60 * 60 * 1000;
-
 /** The relative paths of everything in a directory. Subdirectories end with a slash. */
 export interface Listing {
   readonly exists: boolean;
@@ -101,7 +98,7 @@ async function compare(probe: Probe, transfer: Transfer, exact: boolean): Promis
     ...exceptFlags(transfer),
     ...['--checksum', '--dry-run', '--itemize-changes', '--', `${from}/`, `${to}/`],
   ];
-  const out = await probe.read(readCommand(argv, { timeoutMs: READ_TIMEOUT_MS }));
+  const out = await probe.read(readCommand(argv));
   if (out.code !== 0) {
     throw new Failure(
       'unknown-state',
@@ -118,7 +115,7 @@ async function compare(probe: Probe, transfer: Transfer, exact: boolean): Promis
 export async function digestOf(probe: Probe, path: string, { entries }: Listing): Promise<string> {
   const files = entries.filter(entry => !entry.endsWith('/')).sort();
   const words = ['sha256sum', '--', ...files.map(file => `${path}/${file}`)];
-  const out = await probe.read(readCommand(words, { timeoutMs: READ_TIMEOUT_MS }));
+  const out = await probe.read(readCommand(words));
   if (out.code !== 0) {
     throw new Failure('unknown-state', `${path} on ${probe.name} cannot be read: ${out.stderr.trim()}`);
   }

@@ -1,13 +1,15 @@
 // Copies a directory for `rsync_dir`, and reports progress.
+
 import { Failure } from '../../core/failure.ts';
 import type { Host } from '../../core/host.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { transferProgress } from '../../host/transfer.ts';
 import { COPY_FLAGS, exceptFlags, type Transfer } from './rsync_dir-compare.ts';
 
 const POLL_MS = 1000;
 
 /** `  1,234,567  45%  12.34MB/s    0:00:01 (xfr#3, to-chk=5/10)` */
-const PROGRESS = /(?<![\d,])([\d,]+)\s+(\d+)%\s+(\S+\/s)/g;
+const PROGRESS = /(?<![\d,])([\d,]+)\s+(\d+)%/g;
 
 /**
  * Copies the contents of `from` to `to` on this host. rsync writes its progress to a file, because the output of a command is available only
@@ -27,6 +29,7 @@ export async function copy(
     ...exceptFlags(transfer),
     ...['--info=progress2', '--no-inc-recursive', '--', `${from}/`, `${to}/`],
   ];
+  const startMs = host.clock.now();
   let ended = false;
   const script = 'said=$1; shift; rsync "$@" >"$said"; code=$?; rm -f -- "$said"; exit "$code"';
   const copying = host.run(['sh', '-c', script, 'sh', progressFile, ...words]).finally(() => {
@@ -40,8 +43,9 @@ export async function copy(
     const out = await host.read(readCommand(['cat', '--', progressFile]));
     const last = [...out.stdout.matchAll(PROGRESS)].at(-1);
     if (last) {
-      const [, bytes = '', percent = '0', rate = ''] = last;
-      host.progress({ text: `${bytes} bytes copied, ${rate}`, fraction: Number(percent) / 100 });
+      const [bytes, percent] = [Number(last[1]?.replaceAll(',', '')), Number(last[2])];
+      const total = percent > 0 ? (bytes * 100) / percent : 0;
+      host.progress(transferProgress({ what: `copying ${from}`, total }, bytes, host.clock.now() - startMs));
     }
   }
   const out = await copying;

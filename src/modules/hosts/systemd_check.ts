@@ -5,6 +5,7 @@ import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
+import { unitAgeMs } from '../../host/unit-age.ts';
 
 const seconds = (fallback: number, description: string) => Type.Number({ minimum: 0, default: fallback, description });
 
@@ -20,6 +21,10 @@ const params = Type.Object(
     }),
     enabled: Type.Optional(Type.Boolean({ description: 'Whether the unit must start at boot.' })),
     stable_for: seconds(0, 'Seconds that the unit must keep the state, with the same main process.'),
+    count_proven: Type.Boolean({
+      default: false,
+      description: 'Whether `stable_for` includes the time for which the unit has already been active.',
+    }),
     timeout: seconds(300, 'Seconds to wait for the state, not including `stable_for`; 0 checks once.'),
     tolerate_for: seconds(90, 'Seconds to keep waiting for a failed unit, because BCM starts it again.'),
     other_than_pid: Type.Optional(
@@ -46,14 +51,14 @@ const returns = Type.Object({
 type Params = Static<typeof params>;
 type Unit = Omit<Static<typeof returns>, 'waited'>;
 
-const POLL_MS = 1_000;
+const POLL_MS = 250;
 const PROPERTIES = 'LoadState,ActiveState,SubState,MainPID,NRestarts,UnitFileState,Result';
 
 export const systemdCheck = observe({
   name: 'systemd_check',
   summary: 'Waits until a systemd unit has a state, and keeps it.',
   description: [
-    'Checks the unit once per second. When BCM sets up a new member, it starts etcd before the certificates exist, so etcd may fail repeatedly',
+    'Checks the unit four times a second. When BCM sets up a new member, it starts etcd before the certificates exist, so etcd may fail repeatedly',
     'in the first minute or so (section 6.3 of the article). A failed unit is therefore tolerated for `tolerate_for` seconds, and then fails the',
     'task at once.',
     '',
@@ -93,7 +98,9 @@ export const systemdCheck = observe({
     return await poll(probe, POLL_MS, async () => {
       const unit = await look(probe, given.unit);
       const nowMs = probe.clock.now();
-      if (before === undefined || !sameRun(before, unit)) since = nowMs;
+      const counts = before === undefined && given.count_proven && given.stable_for > 0;
+      if (before === undefined || !sameRun(before, unit))
+        since = nowMs - (counts ? await unitAgeMs(probe, given.unit) : 0);
       before = unit;
       const waitedMs = nowMs - startedMs;
       const missing = whyNotReady(unit, given);

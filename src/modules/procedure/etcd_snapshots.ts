@@ -27,7 +27,7 @@ export const etcdSnapshots = act<typeof params, typeof returns>({
   async apply(host, given) {
     const { members } = await readStatus(host, { without_quorum: 'fail' });
     const voters = members.filter(({ role }) => role === 'voter');
-    const common = { ...given, without_quorum: false, data_dir: '', environment_module: '' };
+    const common = { ...given, without_quorum: false, reuse: false, data_dir: '', environment_module: '' };
     const taking = voters
       .filter(({ health }) => health === 'healthy')
       .map(voter => takeSnapshot(host, { ...common, member: voter.peer_url }));

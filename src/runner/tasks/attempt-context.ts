@@ -44,6 +44,7 @@ export async function attemptContext(
     ...(connections.frozen ? { frozen: true } : {}),
     ...((task.diff ?? deps.options.diff) ? { diff: true } : {}),
     assumed: runState.assumed,
+    evidence: runState.evidence,
     ofTask: {
       host: taskHostOf(execution),
       localPath: path => deps.localPath(path, task.folders),

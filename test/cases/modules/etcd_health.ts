@@ -26,7 +26,7 @@ export const cases: readonly ModuleCase[] = [
     name: 'a break starts the six seconds anew',
     params: {},
     groups,
-    hosts: hosts([3, three], [1, oneDown], [1, three]),
+    hosts: hosts([6, three], [2, oneDown], [1, three]),
     expect: { sleptMs: 10_000, progress: [/^node003 does not answer$/], result: { voters: 3 } },
   },
   {

@@ -262,7 +262,7 @@ export const cases: readonly ModuleCase[] = [
     expect: {
       changes: [{ what: 'node003', before: 'learner', after: 'voter' }],
       runs: PROMOTED,
-      sleptMs: 2000,
+      sleptMs: 1000,
     },
   },
   {

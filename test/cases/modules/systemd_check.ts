@@ -11,9 +11,10 @@ function shown(active: string, sub: string, pid = 0, more: { restarts?: number; 
 const running = (pid: number, restarts = 0): string => shown('active', 'running', pid, { restarts });
 const failed = shown('failed', 'failed');
 
-/** A poll a second; the last answer is given from then on. */
-function polled(first: string, ...later: readonly string[]): NonNullable<ModuleCase['hosts']> {
-  const answer: Answer = { stdout: first, ...(later.length === 0 ? {} : { later: later.map(stdout => ({ stdout })) }) };
+/** Each answer for a second, which is four polls; the last one is given from then on. */
+function polled(first: string, ...others: readonly string[]): NonNullable<ModuleCase['hosts']> {
+  const later = [first, ...others].flatMap(text => times(4, text)).slice(1);
+  const answer: Answer = { stdout: first, later: later.map(stdout => ({ stdout })) };
   return { node003: { answers: { [SHOW]: answer } } };
 }
 

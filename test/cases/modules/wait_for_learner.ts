@@ -11,6 +11,7 @@ const hosts = (...phases: readonly (readonly [number, FakeCluster])[]) => ({
   headnode: {},
   node001: { answers: inTurn(...phases.map(([n, c]) => [n, answersOn('node001', c)] as const)) },
 });
+const arrived = (megabytes: number) => ({ stdout: `-rw------- 1 0 0 ${megabytes * 1e6} Apr  1 08:30 tmp123\n` });
 const groups = { etcd: ['node001'] };
 // readStatus is asked twice in a look: once for the picture, once with the progress.
 const twice = (n: number): number => n * 2;
@@ -49,6 +50,18 @@ export const cases: readonly ModuleCase[] = [
         hint: /etcdctl member remove 10cee25dc156ff4a/,
       },
     },
+  },
+  {
+    name: 'a snapshot that arrives is progress, until it stops growing',
+    params: { name: 'node002', stall: 3, timeout: 0, data_dir: '/data' },
+    groups,
+    hosts: {
+      ...hosts([1, at(0, 'StateSnapshot')]),
+      node002: {
+        answers: { 'ls -A -n -- /data/member/snap': { ...arrived(1), later: [2, 3, 4, 5, 6, 7].map(arrived) } },
+      },
+    },
+    expect: { failure: { code: 'stalled' }, sleptMs: 9000, progress: [/^node002 receives the database: 7 .*MB/] },
   },
   {
     name: 'a dead learner that the leader still takes for a live one',

@@ -30,6 +30,7 @@ export class Machine implements EtcdHost {
   etcdFailure: string | undefined;
   /** With which etcd was last started. */
   etcdCommand: readonly string[] = [];
+  etcdStartedAtMs = 0;
   readonly #etcd: Etcd;
   #openPaths: DataPaths | undefined;
   #boots = 0;
@@ -50,6 +51,11 @@ export class Machine implements EtcdHost {
   get bootId(): string {
     const [boots, number] = [this.#boots, this.address.split('.').at(-1)].map(String);
     return `${boots?.padStart(8, '0')}-0000-0000-0000-${number?.padStart(12, '0')}`;
+  }
+
+  /** As if it had booted when the clock began. */
+  get uptimeMs(): number {
+    return this.#etcd.now();
   }
 
   get server(): Server | undefined {
@@ -124,6 +130,7 @@ export class Machine implements EtcdHost {
       path => path && !this.disk.find(path),
     );
     this.etcdFailure = undefined;
+    this.etcdStartedAtMs = this.uptimeMs;
     if (missing !== undefined) {
       this.exited(`open ${missing}: no such file or directory`);
       return;

@@ -6,9 +6,6 @@ import type { Client } from '../client.ts';
 import { mapIn, numberIn, parseEtcdJson } from '../json.ts';
 import { snapshotHolder } from './copy.ts';
 
-/** A big database over a slow network; etcdctl itself sets no limit. */
-export const SAVE_TIMEOUT_MS = 30 * 60 * 1000;
-
 export interface SnapshotSums {
   /** Bytes. */
   readonly size: number;
@@ -38,7 +35,7 @@ export interface CheckedSnapshot extends SnapshotSums {
  */
 export async function checkSnapshot(probe: Probe, path: string, withoutChecksum: boolean): Promise<CheckedSnapshot> {
   const read = async (argv: readonly string[]): Promise<string> => {
-    const out = await probe.read(readCommand(argv, { timeoutMs: SAVE_TIMEOUT_MS }));
+    const out = await probe.read(readCommand(argv));
     if (out.code === 0) return out.stdout;
     const why = out.stderr.trim().split('\n')[0] || `status ${out.code}`;
     throw new Failure('task-failed', `the snapshot ${path} cannot be read on ${probe.name}: ${why}`, {

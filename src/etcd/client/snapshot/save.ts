@@ -1,10 +1,10 @@
 import { Failure } from '../../../core/failure.ts';
 import type { Host } from '../../../core/host.ts';
 import { SNAPSHOT_SUMS, WITHOUT_PROXY } from '../../../host/read-command.ts';
+import { bytesIn, watchTransfer } from '../../../host/transfer.ts';
 import type { Client } from '../client.ts';
 import { etcdctlArgv, lastLine } from '../client.ts';
-import { parseSnapshotSums, SAVE_TIMEOUT_MS, snapshotContents } from './check.ts';
-import { showGrowth } from './progress.ts';
+import { parseSnapshotSums, snapshotContents } from './check.ts';
 
 /** What BCM's head nodes share with the nodes. It need not be in /etc/fstab. */
 const SHARED_STORAGE = '/cm/shared';
@@ -70,24 +70,31 @@ export interface SavedSnapshot {
 
 /**
  * Takes a snapshot on `host` from one member and verifies it; only then it gets its name. Throws Failure `command-failed` where
- * a command fails, `task-failed` where the file is not a whole snapshot; nothing is left behind then.
+ * a command fails, `stalled` where no data arrives, `task-failed` where the file is not a whole snapshot; nothing is left behind then. `bytes` is the
+ * expected size, or 0.
  */
 export async function saveSnapshot(
   host: Host,
   client: Client,
-  o: { readonly from: SnapshotSource; readonly directory: string; readonly name: string },
+  o: { readonly from: SnapshotSource; readonly bytes: number; readonly directory: string; readonly name: string },
 ): Promise<SavedSnapshot> {
   const directory = o.directory.replace(/(?<!\/)\/+$/, '');
-  using _shown = showGrowth(host, directory, o.name);
-  host.progress({ text: `taking a snapshot on ${host.name}` });
   const save =
     'endpoint' in o.from
       ? etcdctlArgv(client, ['snapshot', 'save'], { endpoints: [o.from.endpoint] })
       : ['bash', '-c', COPY_DATABASE, 'bash', o.from.database];
-  const out = await host.run(['sh', '-c', SAVE_SNAPSHOT, 'sh', directory, o.name, ...save], {
-    timeoutMs: SAVE_TIMEOUT_MS,
-    environment: { ...WITHOUT_PROXY, ...client.login },
-  });
+  const transfer = {
+    what: `taking a snapshot on ${host.name}`,
+    total: o.bytes,
+    // Until a snapshot is whole, its name begins with a dot.
+    measure: () => bytesIn(host, directory, `.${o.name}.`),
+  };
+  const out = await watchTransfer(host, transfer, stop =>
+    host.run(['sh', '-c', SAVE_SNAPSHOT, 'sh', directory, o.name, ...save], {
+      stop,
+      environment: { ...WITHOUT_PROXY, ...client.login },
+    }),
+  );
   const [sums = '', path = '', point = ''] = out.stdout.split('\n');
   if (out.code !== 0)
     throw new Failure('command-failed', `no snapshot could be taken on ${host.name}: ${lastLine(out.stderr)}`, {
@@ -98,7 +105,7 @@ export async function saveSnapshot(
     sums,
     'is there room on that file system? df -h; then run the playbook again',
   );
-  const { revision } = await snapshotContents(client, path, argv => host.run(argv, { timeoutMs: SAVE_TIMEOUT_MS }));
+  const { revision } = await snapshotContents(client, path, argv => host.run(argv));
   const isExportedHere = point === SHARED_STORAGE && host.group('headnode').includes(host.name);
   return { path, revision, ...measured, unmounted: isExportedHere ? '' : point };
 }

@@ -13,6 +13,7 @@ import { accessParams } from '../../../etcd/client/schemas.ts';
 import { checkSameSnapshot } from '../../../etcd/client/snapshot/check.ts';
 import { fetchSnapshot } from '../../../etcd/client/snapshot/copy.ts';
 import { lastSegment, readWal, type WalIdentity } from '../../../etcd/model/wal.ts';
+import { bytesIn, watchTransfer } from '../../../host/transfer.ts';
 import { type Listing, list, segmentOf, whyInUse } from '../../files/rsync_dir-compare.ts';
 import { PATH, pathRefusal, plainPath, timeName } from '../../paths.ts';
 import { runChecked } from '../../run-checked.ts';
@@ -81,9 +82,6 @@ interface State {
   /** Of the snapshot, in bytes. */
   readonly size: number;
 }
-
-/** A large database takes long to read, write and hash. */
-const RESTORE_TIMEOUT_MS = 60 * 60 * 1000;
 
 export const etcdRestore = converge<typeof params, typeof returns, State>({
   name: 'etcd_restore',
@@ -184,11 +182,14 @@ export const etcdRestore = converge<typeof params, typeof returns, State>({
     await runChecked(host, ['mkdir', '-p', '-m', '0700', '--', dest]);
     // An interrupted restore leaves this directory behind, and etcdctl refuses an existing one.
     await runChecked(host, ['rm', '-rf', '--', fresh]);
-    host.progress({ text: `restoring ${given.snapshot} on ${host.name}` });
     const words = restoreWords(given, { peerUrls, dataDir: fresh, hasChecksum });
-    const restored = await host.run([tool, ...words], {
-      timeoutMs: RESTORE_TIMEOUT_MS,
-    });
+    const transfer = {
+      what: `restoring the snapshot on ${host.name}`,
+      // etcd cuts off the checksum.
+      total: size - (size % 512),
+      measure: () => bytesIn(host, `${fresh}/member/snap`, 'db'),
+    };
+    const restored = await watchTransfer(host, transfer, stop => host.run([tool, ...words], { stop }));
     if (restored.code !== 0) {
       const why = restored.stderr.trim().split('\n').at(-1) || `status ${restored.code}`;
       throw new Failure('command-failed', `the snapshot could not be restored on ${host.name}: ${why}`, {

@@ -32,6 +32,8 @@ export async function applyAct(module: ActModule, attempt: AttemptContext): Prom
   const doneResult = await module.done?.(recordingProbe, params);
   const interrupted = runState.resumeState.interruptedChange(where);
   if (doneResult !== undefined) {
+    if (module.proves && attempt.mode === 'check') assumeSnapshot(attempt);
+    else runState.evidence.push(...(module.proves?.(doneResult, runState.deps.clock.now()) ?? []));
     // If an earlier process of the run had started it, the change counts as this run's.
     const changes = interrupted?.changes ?? [];
     return { kind: 'done', changed: changes.length > 0, changes, result: resultMap(doneResult) };
@@ -150,13 +152,7 @@ async function assumeAction(
   await predictVerdicts(risks, attempt);
   runState.noteManualSteps(where, withTaskUser(module.byHand?.(params, context) ?? [], attempt.connectionOptions));
   if (module.proves) {
-    runState.assumeEvidence(where, {
-      kind: 'snapshot',
-      takenAtMs: runState.deps.clock.now(),
-      path: '',
-      membership: '',
-      assumedAfter: runState.assumed.length,
-    });
+    assumeSnapshot(attempt);
   } else {
     const [once, starts] = [mustRunOnce(module, risks, attempt), !saysNoChange(task)];
     runState.assumeChange({ where, changes, risks, once, observable: seen, starts });
@@ -223,3 +219,8 @@ function describeAction(module: ActModule, risks: readonly Risk[], { params }: A
 }
 
 const joinWords = (argv: Json | undefined): string | undefined => (Array.isArray(argv) ? argv.join(' ') : undefined);
+
+function assumeSnapshot({ runState, where }: AttemptContext): void {
+  const [takenAtMs, assumedAfter] = [runState.deps.clock.now(), runState.assumed.length];
+  runState.assumeEvidence(where, { kind: 'snapshot', takenAtMs, path: '', membership: '', assumedAfter });
+}

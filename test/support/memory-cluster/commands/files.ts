@@ -17,12 +17,13 @@ function forEachPath(known: string, action: (disk: Disk, path: string, flags: Op
 }
 
 const ls: Program = (words, { machine: { disk } }) => {
-  const { flags, operands } = optionsOf(words, 'A 1 R p t s block-size=');
+  const { flags, operands } = optionsOf(words, 'A 1 n R p t s block-size=');
   const [path = ''] = operands;
   const list = (directory: string): string => {
     const entries = disk.names(directory).map(name => ({ name, entry: disk.get(`${directory}/${name}`) }));
     if (flags.has('t')) entries.sort((a, b) => b.entry.modifiedAtMs - a.entry.modifiedAtMs);
     const shown = entries.map(({ name, entry }) => {
+      if (flags.has('n')) return `-rw------- 1 0 0 ${sizeOf(entry)} Jan  1 00:00 ${name}`;
       const size = flags.has('s') ? `${sizeOf(entry)} ` : '';
       return `${size}${name}${flags.has('p') && entry.kind === 'directory' ? '/' : ''}`;
     });
@@ -109,6 +110,8 @@ const rsync: Program = (words, { machine: { disk } }) => {
 
 const cat: Program = (words, { machine }) => {
   const [path = ''] = optionsOf(words, '').operands;
+  if (path === '/proc/uptime')
+    return `${machine.uptimeMs / 1000} 0\n1 (etcd) S ${'0 '.repeat(18)}${Math.floor(machine.etcdStartedAtMs / 10)} 0\n`;
   if (path === '/proc/locks') return machine.server ? '1: FLOCK  ADVISORY  WRITE 111 00:01:1 0 EOF\n' : '';
   return bytesOf(machine.disk.get(path)).toString();
 };

@@ -23,6 +23,7 @@ function propertiesOf(machine: Machine, unit: string): Readonly<Record<string, s
       Result: state === 'failed' ? 'exit-code' : 'success',
     },
     ...{ MainPID: pid ?? 0, InvocationID: pid ?? '', NRestarts: 0, NeedDaemonReload: 'no' },
+    ActiveEnterTimestampMonotonic: machine.etcdStartedAtMs * 1000,
   };
   if (!argv) return { ...process, LoadState: 'not-found' };
   return {

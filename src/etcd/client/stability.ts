@@ -1,0 +1,63 @@
+// For how long a cluster is proven to have been stable, so that a wait need not watch that time again. Between two looks that found a member
+// healthy, an unchanged raft term rules out an election, and the age of its process a restart.
+import type { ClusterCache, Probe } from '../../core/host.ts';
+import { unitAgeMs } from '../../host/unit-age.ts';
+import { type Cluster, type Member, termOf, votersOf } from '../model/cluster.ts';
+import { describeFailure, otherHost } from './client.ts';
+import { nodeOf } from './find-member.ts';
+
+/** Since when every look has found a member healthy: in any role, and as a voter. */
+interface Since {
+  readonly connected: number;
+  readonly voting: number | undefined;
+}
+
+interface Watch {
+  readonly term: number | undefined;
+  readonly members: ReadonlyMap<string, Since>;
+}
+
+/** By the ID of the cluster. */
+const watches = new WeakMap<ClusterCache, Map<string, Watch>>();
+
+/** Adds a look at the live cluster to what the run has seen of it. */
+export function noteLook({ clock, clusterCache }: Probe, cluster: Cluster): void {
+  const known = watches.get(clusterCache) ?? new Map<string, Watch>();
+  watches.set(clusterCache, known);
+  const before = known.get(cluster.id);
+  const term = termOf(cluster);
+  const isSound = cluster.linearizable && term !== undefined && cluster.alarms.length === 0;
+  // A single member has no elections, so the age of its process says all about the time before the first look.
+  const nowMs = before === undefined && cluster.members.length === 1 ? Number.NEGATIVE_INFINITY : clock.now();
+  const sinceOf = ({ id, role }: Member): [string, Since] => {
+    const earlier = before?.term === term ? before?.members.get(id) : undefined;
+    const voting = role === 'voter' ? (earlier?.voting ?? nowMs) : undefined;
+    return [id, { connected: earlier?.connected ?? nowMs, voting }];
+  };
+  const healthy = isSound ? cluster.members.filter(({ health }) => health === 'healthy') : [];
+  known.set(cluster.id, { term, members: new Map(healthy.map(sinceOf)) });
+}
+
+/**
+ * For how long all voters of `cluster`, which was read just now, have been healthy: as voters, or, with `connected`, also as learners. 0
+ * where that is not proven, as for a member whose host can't be asked.
+ */
+export async function provenStableMs(probe: Probe, cluster: Cluster, as: keyof Since): Promise<number> {
+  const nowMs = probe.clock.now();
+  const seen = watches.get(probe.clusterCache)?.get(cluster.id)?.members;
+  const voters = votersOf(cluster.members);
+  const seenMs = Math.min(...voters.map(({ id }) => nowMs - (seen?.get(id)?.[as] ?? nowMs)));
+  if (seenMs <= 0) return 0;
+  return Math.min(seenMs, ...(await Promise.all(voters.map(voter => ageOf(probe, voter)))));
+}
+
+async function ageOf(probe: Probe, member: Member): Promise<number> {
+  const node = nodeOf(probe, member);
+  if (node === undefined || probe.clusterCache.unresponsive.has(node)) return 0;
+  try {
+    return await unitAgeMs(otherHost(probe, node), 'etcd');
+  } catch (error) {
+    describeFailure(error);
+    return 0;
+  }
+}

@@ -1,0 +1,79 @@
+// Long transfers have no time limit: they show how far they have come, and fail only when they stand still.
+import prettyMilliseconds from 'pretty-ms';
+import { Cancelled, Failure } from '../core/failure.ts';
+import type { Probe, Progress } from '../core/host.ts';
+import { readCommand } from './read-command.ts';
+
+const LOOK_EVERY_MS = 1000;
+const STALL_MS = 5 * 60_000;
+
+export interface Transfer {
+  /** For example `taking a snapshot on node001`. */
+  readonly what: string;
+  /** The expected bytes; 0 if unknown. */
+  readonly total: number;
+  /** The bytes that have arrived. */
+  measure(): Promise<number>;
+}
+
+/** `what: 120 of 800 MB, 34s left`. */
+export function transferProgress(
+  { what, total }: Omit<Transfer, 'measure'>,
+  bytes: number,
+  elapsedMs: number,
+): Progress {
+  const megabytes = (count: number): number => Math.round(count / 1e6);
+  if (bytes >= total) return { text: `${what}: ${megabytes(bytes)} MB` };
+  const leftMs = Math.ceil((elapsedMs * (total - bytes)) / bytes / 1000) * 1000;
+  const left = bytes > 0 && leftMs > 0 ? `, ${prettyMilliseconds(leftMs, { unitCount: 2 })} left` : '';
+  return { text: `${what}: ${megabytes(bytes)} of ${megabytes(total)} MB${left}`, fraction: bytes / total };
+}
+
+/**
+ * Does `work`, which must end when its signal fires. Throws Failure `stalled` if no byte arrives for five minutes while some are still
+ * expected. Trouble in measuring ends the watch, not the work.
+ */
+export async function watchTransfer<T>(
+  probe: Probe,
+  transfer: Transfer,
+  work: (stop: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const [ended, stalled] = [new AbortController(), new AbortController()];
+  probe.progress({ text: transfer.what });
+  untilStalled(probe, transfer, ended.signal).then(
+    () => stalled.abort(),
+    () => undefined,
+  );
+  try {
+    return await work(stalled.signal);
+  } catch (error) {
+    if (!(stalled.signal.aborted && error instanceof Cancelled)) throw error;
+    throw new Failure('stalled', `${transfer.what} has made no progress for ${STALL_MS / 1000} s`, {
+      hint: `check the storage and the network of ${probe.name}, then run the playbook again`,
+    });
+  } finally {
+    ended.abort();
+  }
+}
+
+/** Rejects when `ended` fires. */
+async function untilStalled({ clock, progress }: Probe, transfer: Transfer, ended: AbortSignal): Promise<void> {
+  const startMs = clock.now();
+  let [most, movedMs] = [0, startMs];
+  for (let waitMs = 0; clock.now() - movedMs < STALL_MS; waitMs = LOOK_EVERY_MS) {
+    await clock.sleep(waitMs, ended);
+    const bytes = await transfer.measure();
+    ended.throwIfAborted();
+    // What follows the last byte, such as a checksum, shows no progress.
+    if (bytes > most || most >= transfer.total) movedMs = clock.now();
+    most = Math.max(most, bytes);
+    progress(transferProgress(transfer, most, clock.now() - startMs));
+  }
+}
+
+/** The bytes in the files of a directory whose names begin with `prefix`; 0 if there are none. */
+export async function bytesIn(probe: Probe, directory: string, prefix: string): Promise<number> {
+  const { stdout } = await probe.read(readCommand(['ls', '-A', '-n', '--', directory], { timeoutMs: 60_000 }));
+  const files = stdout.split('\n').map(line => line.split(/ +/));
+  return files.reduce((sum, [, , , , size, , , , name]) => sum + (name?.startsWith(prefix) ? Number(size) : 0), 0);
+}

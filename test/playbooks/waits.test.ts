@@ -1,0 +1,93 @@
+// Waits count the stability that is proven, and nothing else.
+import { expect, test } from 'vitest';
+import { leadingServer } from '../support/memory-cluster/by-hand.ts';
+import { type MemoryCluster, memoryCluster } from '../support/memory-cluster/cluster.ts';
+import { idOf } from '../support/memory-cluster/etcd.ts';
+import { ETCD_UNIT } from '../support/memory-cluster/machine.ts';
+import { runOn } from '../support/memory-cluster/runs.ts';
+
+const WAIT = 'etcd_health: { stable_for: 6, count_proven: true }';
+const LOOK_AND_PAUSE = 'etcd_status: {}, pause: { seconds: 10 }';
+
+/** The whole seconds that the last task takes. `meanwhile` happens during a pause, shortly before its end. */
+async function secondsOf(cluster: MemoryCluster, tasks: string, meanwhile = () => {}): Promise<number> {
+  cluster.clock.after(9000, meanwhile);
+  const { error, events } = await runOn(cluster, `- hosts: headnode\n  tasks: [${tasks}]\n`);
+  expect(error).toBeUndefined();
+  return Math.floor(events.findLast(event => event.type === 'ended').durationMs / 1000);
+}
+
+async function settled(voters: number): Promise<MemoryCluster> {
+  const cluster = await memoryCluster({ voters });
+  await cluster.pass(60);
+  return cluster;
+}
+
+const follower = (cluster: MemoryCluster) => cluster.healthyVoters.find(one => one !== leadingServer(cluster));
+const elect = (cluster: MemoryCluster) => cluster.etcd.moveLeader(leadingServer(cluster), idOf(follower(cluster)));
+
+test('the age of a single member proves its stability', async () => {
+  expect(await secondsOf(await settled(1), WAIT)).toBe(0);
+});
+
+test('the age of three members does not rule out an election before the first look', async () => {
+  expect(await secondsOf(await settled(3), WAIT)).toBe(6);
+});
+
+test('the time since an earlier look counts, but only on request', async () => {
+  expect(await secondsOf(await settled(3), `${LOOK_AND_PAUSE}, ${WAIT}`)).toBe(0);
+  expect(await secondsOf(await settled(3), `${LOOK_AND_PAUSE}, etcd_health: { stable_for: 6 }`)).toBe(6);
+});
+
+test('an election between two looks begins the time anew', async () => {
+  const cluster = await settled(3);
+  expect(await secondsOf(cluster, `${LOOK_AND_PAUSE}, ${WAIT}`, () => elect(cluster))).toBe(6);
+});
+
+test('so does one during the wait', async () => {
+  const cluster = await settled(3);
+  expect(await secondsOf(cluster, 'etcd_health: { stable_for: 10 }', () => elect(cluster))).toBeGreaterThan(15);
+});
+
+test('after a restart between two looks, only the age of the new process counts', async () => {
+  const cluster = await settled(3);
+  const restart = () => {
+    const machine = cluster.machine(follower(cluster).host.name);
+    machine.stop(ETCD_UNIT);
+    machine.start(ETCD_UNIT);
+  };
+  expect(await secondsOf(cluster, `${LOOK_AND_PAUSE}, ${WAIT}`, restart)).toBeOneOf([2, 3, 4, 5]);
+});
+
+test('a unit is steady for as long as it has been active', async () => {
+  const check = '{ systemd_check: { unit: etcd, stable_for: 30, count_proven: true }, delegate_to: node001 }';
+  const cluster = await settled(3);
+  cluster.machine('node001').stop(ETCD_UNIT);
+  cluster.machine('node001').start(ETCD_UNIT);
+  await cluster.pass(20);
+  expect(await secondsOf(cluster, check)).toBeOneOf([8, 9, 10]);
+});
+
+test('extend-to-three takes one snapshot, and watches the cluster after the last promotion', async () => {
+  const cluster = await settled(1);
+  const { error, events } = await runOn(cluster, 'extend-to-three', { nodes: ['node001', 'node002', 'node003'] });
+  expect(error).toBeUndefined();
+  const changes = events.filter(event => event.type === 'changing');
+  expect(changes.filter(({ where }) => where.module === 'etcd_snapshot')).toHaveLength(1);
+  const promoted = changes.findLast(({ where }) => where.name.startsWith('Promote'));
+  expect(events.at(-1).atMs - promoted.atMs).toBeGreaterThanOrEqual(6000);
+});
+
+test.each([
+  ['is reused', 10, false, 1],
+  ['is not reused after five minutes', 301, false, 2],
+  ['is not reused if it is gone', 10, true, 2],
+])('a snapshot %s', async (_, seconds, isDeleted, taken) => {
+  const cluster = await settled(3);
+  if (isDeleted) cluster.clock.after(9000, () => cluster.machine('headnode').disk.remove('/cm/shared/backup/etcd'));
+  const tasks = `etcd_snapshot: {}, pause: { seconds: ${seconds} }, etcd_snapshot: { reuse: true }`;
+  const { error, events } = await runOn(cluster, `- hosts: headnode\n  tasks: [${tasks}]\n`);
+  expect(error).toBeUndefined();
+  const snapshots = events.filter(event => event.type === 'changing' && event.where.module === 'etcd_snapshot');
+  expect(snapshots).toHaveLength(taken);
+});
