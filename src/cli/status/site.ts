@@ -1,4 +1,5 @@
 // The hosts and the cluster that `quorate status` looks at.
+
 import { hostname } from 'node:os';
 import type { Clusters } from '../../core/cluster.ts';
 import { type Diagnostic, hasErrors } from '../../core/diagnostic.ts';
@@ -8,6 +9,7 @@ import type { Inventory } from '../../core/inventory.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { hostsOfApiServer, inventoryOfLastKnown } from '../../diagnosis/evidence/last-known.ts';
 import { clustersOf, inventoryForCluster } from '../../platforms/clusters.ts';
+import { learnAddresses } from '../../platforms/describe.ts';
 import { Connections } from '../../runner/connections.ts';
 import { probeOf } from '../../runner/host.ts';
 import type { Io } from '../io.ts';
@@ -75,7 +77,7 @@ export async function withProbe<T>(
   signal: AbortSignal,
   work: (probe: Probe, connections: Connections) => Promise<T>,
 ): Promise<T> {
-  const connections = new Connections(site, 'status', connector(io, `status-${io.random(4)}`));
+  const connections = new Connections({ ...site, learnAddresses }, 'status', connector(io, `status-${io.random(4)}`));
   const [from = ''] = [...(site.inventory.groups.get('etcd') ?? []), ...site.inventory.hosts.keys()];
   const options = { connections, task: 'status', signal, clock: io.clock, check: false, assumed: [] };
   try {
