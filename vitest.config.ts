@@ -6,7 +6,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 const integration = 'test/**/*.integration.test.ts';
 const e2e = 'test/e2e/**';
 /** What releases made, which includes tests for `quorate test`. */
-const fixtures = 'test/compatibility/releases/**';
+const fixtures = 'test/compatibility/*releases/**';
 
 /** The files that run playbooks take longest: begun last, they would be waited for alone. */
 class PlaybooksFirst extends BaseSequencer {

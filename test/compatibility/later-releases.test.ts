@@ -1,0 +1,111 @@
+// Releases from 0.2.0 on. They are recorded like those in releases/, whose tests count on the task names and lint rules of 0.1.0.
+import { existsSync } from 'node:fs';
+import { cp, readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { Type } from '../../src/api.ts';
+import { withFormerResults } from '../../src/compatibility/modules.ts';
+import { modules } from '../../src/modules/index.ts';
+import { readJournal } from '../../src/runner/journal/read.ts';
+import { scenarios, staged, titleOf } from '../playbooks/scenarios.ts';
+import { type Site, site } from '../support/cli.ts';
+import { faultsIn } from '../support/journal-lines.ts';
+import { memoryCluster } from '../support/memory-cluster/cluster.ts';
+import type { AtMoment } from '../support/memory-cluster/process.ts';
+import { runOn } from '../support/memory-cluster/runs.ts';
+import { copyOfPlaybook, fixture, fixturePath } from './releases.ts';
+import { breaksOf, surfaceOf } from './surface.ts';
+
+/** With the task in which the recorded extend-to-three was killed. */
+const RELEASES = [
+  { commit: 'fd0cb673', killedIn: '6.3 Start node002' },
+  { commit: '543e2508', killedIn: 'Start node002' },
+];
+
+const nodes = ['node001', 'node002', 'node003'];
+
+async function emptySite(): Promise<Site> {
+  const here = await site();
+  onTestFinished(() => here.remove());
+  return here;
+}
+
+/** Puts a journal into the state directory, and returns the name of its run. */
+async function record(here: Site, journal: string): Promise<string> {
+  const { run } = JSON.parse(journal.slice(0, journal.indexOf('\n')));
+  await here.write(`state/runs/${run}/journal.jsonl`, journal);
+  return run;
+}
+
+describe.each(RELEASES)('of $commit', ({ commit, killedIn }) => {
+  const release = `../later-releases/${commit}`;
+
+  test('the public surface is still there', async () => {
+    const here = await emptySite();
+    const today = await surfaceOf({
+      root: fileURLToPath(new URL('../..', import.meta.url)),
+      modules: modules.map(withFormerResults),
+      builders: Object.keys(Type),
+      quorate: async (...words) => (await here.quorate(...words)).stdout,
+    });
+    expect(breaksOf(JSON.parse(fixture(release, 'surface.json')), today)).toEqual([]);
+  });
+
+  test('the baseline still silences lint', async () => {
+    const here = await emptySite();
+    await cp(fixturePath(release, 'site'), here.folder, { recursive: true });
+    expect((await here.quorate('lint', 'plays')).said).toMatch(/0 errors, 0 warnings, 1 ignored, \d+ in the baseline/);
+  });
+
+  test('every journal is valid today, and is shown with all that the release showed', async () => {
+    const here = await emptySite();
+    for (const name of await readdir(fixturePath(release, 'runs'))) {
+      const run = await record(here, fixture(release, `runs/${name}/journal.jsonl`));
+      expect(faultsIn((await readJournal(join(here.folder, 'state'), run)).events)).toEqual([]);
+      const { stdout } = await here.quorate('runs', 'show', run, '--json');
+      expect(JSON.parse(stdout)).toMatchObject(JSON.parse(fixture(release, `runs/${name}/show.json`)));
+    }
+  });
+
+  test('a killed extend-to-three resumes to three voters, and adds no member twice', async () => {
+    const cluster = await memoryCluster({ voters: 1 });
+    const at: AtMoment = moment =>
+      'event' in moment && moment.event.type === 'changing' && moment.event.where.name.startsWith(killedIn)
+        ? 'kill'
+        : undefined;
+    const killed = await runOn(cluster, copyOfPlaybook(release, 'extend-to-three'), { nodes }, { at });
+
+    // etcd derives the ID of a new member from the time, so it differs from that in the journal.
+    const idIn = (text: string): string => /"member_id":"(\w+)"[^\n]*"started":false/.exec(text)?.[1] ?? 'none';
+    const text = fixture(release, 'runs/extend-killed/journal.jsonl');
+    const here = await emptySite();
+    const run = await record(
+      here,
+      text.replaceAll(idIn(text), idIn(killed.events.map(event => JSON.stringify(event)).join('\n'))),
+    );
+    const { events } = await readJournal(join(here.folder, 'state'), run);
+    const { error, commands } = await killed.resume({ journal: events });
+    expect(error).toBeUndefined();
+    expect(cluster.healthyVoters.map(({ host }) => host.name)).toEqual(nodes);
+    expect(commands.flatMap(command => /member add (\w+)/.exec(command)?.[1] ?? [])).toEqual(['node003']);
+  });
+});
+
+// playbooks.test.ts has copies with the folder procedures/.
+describe('copies of the playbooks of 543e2508, with their steps', () => {
+  const firstOfEach = scenarios.filter(
+    (scenario, i) => scenarios.findIndex(({ playbook }) => playbook === scenario.playbook) === i,
+  );
+  const released = firstOfEach.filter(({ playbook }) =>
+    existsSync(fixturePath('../later-releases/543e2508', `playbooks/${playbook}.yml`)),
+  );
+
+  test.each(released.map(scenario => [titleOf(scenario), scenario] as const))('%s', async (_, scenario) => {
+    const { cluster, inputs } = await staged(scenario);
+    const copy = copyOfPlaybook('../later-releases/543e2508', scenario.playbook);
+    const { outcome, error } = await runOn(cluster, copy, inputs, { allow: scenario.allow ?? [] });
+    expect({ outcome, error }).toEqual({ outcome: 'done', error: undefined });
+    expect(cluster.healthyVoters.map(({ host }) => host.name)).toEqual(scenario.ends);
+  });
+});

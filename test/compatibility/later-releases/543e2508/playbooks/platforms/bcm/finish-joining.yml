@@ -1,0 +1,33 @@
+# Moves `node` to the overlay of the voters, which restarts its etcd. `seen` is the cluster before the addition, `added` its learner.
+- name: Note the process of etcd on {{ node }}
+  systemd_check: { unit: etcd, timeout: 60 }
+  delegate_to: "{{ node }}"
+  register: running
+
+# BCM restarts all other voters if it did not run etcd on this one before: it was started by hand, or its overlay had been emptied.
+- when: node in seen.voter_nodes and node not in site.nodes
+  block:
+    - name: Take a snapshot before BCM restarts the other voters
+      etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
+    - name: Move leadership to {{ node }}, which keeps running
+      etcd_move_leader: { to: "{{ node }}" }
+
+- name: Move {{ node }} to the voters' overlay
+  cmsh_overlay:
+    overlays:
+      - { name: "{{ site.learners_overlay }}", nodes_absent: ["{{ node }}"] }
+      - { name: "{{ site.overlay }}", nodes_present: ["{{ node }}"] }
+  register: moved
+
+- when: moved is changed
+  block:
+    # If BCM did not run etcd there before, it may leave the running process alone.
+    - name: Wait until BCM runs etcd on {{ node }}
+      systemd_check:
+        unit: etcd
+        other_than_pid: "{{ running.main_pid if node in site.nodes or not added.started else omit }}"
+        stable_for: "{{ stable_for }}"
+        timeout: "{{ start_timeout }}"
+      delegate_to: "{{ node }}"
+    - name: Wait until {{ node }} is in sync again
+      wait_for_learner: { peer_url: "{{ peer_url }}", stall: "{{ stall_timeout }}" }

@@ -1,0 +1,29 @@
+# What remove-member and cancel-add do once their preconditions hold. `plan` is the result of etcd_preconditions.
+- include_tasks: remove-member.yml
+  loop: "{{ plan.to_remove }}"
+  loop_control: { loop_var: node }
+  when: plan.unplaced_url == ''
+
+- name: Remove the member {{ id }}
+  when: plan.unplaced_url != ''
+  block:
+    - name: Take a snapshot before the removal
+      etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
+    - name: Remove the member {{ id }}
+      etcdctl_member: { peer_url: "{{ plan.unplaced_url }}", state: absent }
+    - name: Report that its host is unknown
+      debug: { msg: "the host of {{ plan.unplaced_url }} is not in the inventory: if etcd runs there, stop it yourself, and move its data aside" }
+
+- import_tasks: update-api-servers.yml
+
+- name: Verify
+  block:
+    - name: Check that the member is gone
+      etcd_postconditions: { gone: "{{ plan.gone }}", site: "{{ site }}" }
+      register: after
+    - name: Wait until the remaining voters hold the same data
+      etcd_health: { known_alarms: "{{ plan.alarms }}", equal_hashes: true, stable_for: 2, timeout: "{{ settle_timeout }}" }
+      when: after.all_healthy
+    - name: Report alarms
+      debug: { msg: "{{ after.alarm_advice }}" }
+      when: after.alarms != []
