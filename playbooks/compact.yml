@@ -26,7 +26,7 @@
 
     - name: Compact the history
       block:
-        - name: Wait for the minutes whose changes are kept
+        - name: Wait, so that the latest changes are kept
           pause: { minutes: "{{ minutes }}" }
           when: minutes > 0
         - name: Compact the history of the keys
@@ -43,7 +43,7 @@
           debug:
             msg: >-
               {{ free_mib }} MiB of the databases are unused now. {{ 'To return them to the file system: quorate run defragment' ~ plan.inputs
-              if after.fragmented else 'That is too little for a defragmentation' }}
+              if after.fragmented else 'That is too little to need a defragmentation' }}
           when: after is succeeded and not check_mode
           vars:
             free_mib: "{{ ((after.members | sum(attribute='size') - after.members | sum(attribute='in_use')) / 1048576) | round | int }}"

@@ -56,7 +56,7 @@
         - name: Check that etcd accepts writes
           assert:
             that: check_mode or after.percent < 100
-            fail_msg: "the data itself reaches the quota: {{ more_room }}"
+            fail_msg: "the data alone fills the quota: {{ more_room }}"
         - name: Warn if the quota is too small for the data
-          debug: { msg: "the data itself takes {{ after.percent }} % of the quota: {{ more_room }}" }
+          debug: { msg: "the data alone takes {{ after.percent }} % of the quota: {{ more_room }}" }
           when: after.percent >= full_at

@@ -23,7 +23,7 @@
         - name: Show how many failures the cluster tolerates
           debug:
             msg: >-
-              {{ seen.voters }} voters, quorum {{ seen.quorum }}, tolerates {{ seen.fault_tolerance }} failures; {{ seen.learners }} learners;
+              {{ seen.voters }} voters, quorum {{ seen.quorum }}, fault tolerance {{ seen.fault_tolerance }}; {{ seen.learners }} learners;
               etcd {{ seen.versions | join(', ') }}; leader {{ seen.leader }}
         - name: Warn about an even number of voters
           debug: { msg: "{{ seen.voters }} voters tolerate no more failures than {{ seen.voters - 1 }}: quorate run extend-to-three, or remove-member" }

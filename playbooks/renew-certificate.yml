@@ -38,10 +38,10 @@
           register: found
         - name: Show the state of the certificate
           debug:
-            msg: the certificate of {{ item.item }} {{ 'is valid until ' ~ item.expires ~ ' and is not replaced' if item.good else item.problem }}
+            msg: the certificate of {{ item.item }} {{ 'is valid until ' ~ item.expires ~ ' and is kept' if item.good else item.problem }}
           loop: "{{ found.results }}"
           loop_control: { label: "{{ item.item }}" }
-        - name: Announce that writes may pause
+        - name: Warn that writes may pause
           debug: { msg: "etcd 3.4 has no pre-vote, so a member that comes back can force elections: writes may pause for up to 10 s each time" }
           when: renews and plan.voters > 1 and plan.versions | select('version', '3.5', '<') | list != []
 

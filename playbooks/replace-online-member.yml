@@ -45,7 +45,7 @@
           when: not plan.has_stopped_voter
         - import_tasks: steps/check-nodes.yml
         - name: Report that {{ node }} is not reinstalled again
-          debug: { msg: "{{ node }} has rebooted since boot {{ boot }}, so it is not reinstalled; only the remaining steps are made" }
+          debug: { msg: "{{ node }} has rebooted since boot {{ boot }}, so it is not reinstalled; only the remaining steps run" }
           when: plan.boot_id not in [boot, '']
 
     - include_tasks: steps/backup-member.yml

@@ -27,5 +27,5 @@
           assert:
             that: api.unreachable == []
             fail_msg: >-
-              {{ api.unreachable | join(', ') }} do not answer, so an API server there may still be stopped. Run this again when they are back,
-              or name the hosts that count: quorate run start-api-servers -e api_hosts={{ api.hosts | join(',') }}{{ site.inputs }}
+              no answer from {{ api.unreachable | join(', ') }}, so an API server there may still be stopped. Run this again when those hosts are back,
+              or name only the hosts that answer: quorate run start-api-servers -e api_hosts={{ api.hosts | join(',') }}{{ site.inputs }}

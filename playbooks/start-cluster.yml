@@ -4,7 +4,7 @@
 # If some members still run, BCM restarts them when the others come back into the overlay, which needs --allow voters-down.
 #
 #   quorate run start-cluster -e nodes=node001,node002,node003
-- name: Start an etcd cluster with the data that it has
+- name: Start an etcd cluster with its existing data
   hosts: headnode
   expect_hosts: 1
   params:

@@ -1,8 +1,8 @@
-# Tells the API servers of Kubernetes who the members of etcd are, one after the other. Only BCM 10 and 11 need this. Playbooks that change the
+# Updates the list of etcd members in the Kubernetes API servers, one after the other. Only BCM 10 and 11 need this. Playbooks that change the
 # members do it themselves: run this after a change by other means, or if a host with an API server was off during a change.
 #
 #   quorate run update-api-servers
-- name: Tell the API servers of Kubernetes who the members of etcd are
+- name: Update the list of etcd members in the Kubernetes API servers
   hosts: headnode
   expect_hosts: 1
   common_params: [overlay, learners_overlay, etcd_cluster, spool, api_hosts, api_manifests]
@@ -21,4 +21,4 @@
     - name: Verify
       assert:
         that: told.unreachable == []
-        fail_msg: "{{ told.unreachable | join(', ') }} do not answer, so an API server there was not updated. Run this again when they are back"
+        fail_msg: "no answer from {{ told.unreachable | join(', ') }}, so an API server there was not updated. Run this again when those hosts are back"

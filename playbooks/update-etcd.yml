@@ -20,7 +20,7 @@
       block:
         - name: Check that all voters are healthy
           etcd_health: { stable_for: "{{ stable_for }}", timeout: "{{ settle_timeout }}" }
-        - name: Read the versions that run
+        - name: Read the running versions
           etcd_preconditions: { of: update-etcd }
           register: plan
         - name: Read the version that is installed on {{ item.node }}
@@ -37,8 +37,8 @@
         - name: Check that the same version is installed everywhere
           assert:
             that: versions | length == 1
-            fail_msg: "different versions are installed: {{ versions | join(', ') }}. Bring the same package cm-etcd to all nodes first: {{ image_update }}"
-        - name: Check that {{ item.item.node }} may go to that version
+            fail_msg: "different versions are installed: {{ versions | join(', ') }}. First install the same version of cm-etcd on all nodes: {{ image_update }}"
+        - name: Check that {{ item.item.node }} can be updated to that version
           assert: { that: item.problem == '', fail_msg: "{{ item.item.node }}: {{ item.problem }}" }
           loop: "{{ found.results }}"
           loop_control: { label: "{{ item.item.node }}" }

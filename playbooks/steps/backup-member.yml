@@ -32,7 +32,7 @@
     - name: Check that the other voters have a quorum
       etcd_postconditions: { site: "{{ site }}" }
       register: others
-    - name: Check that the copy is that of {{ node }}
+    - name: Check that the copy belongs to {{ node }}
       assert:
         that: others.member_ids[node] | default('') == backed_up.member_id
-        fail_msg: "the copy is of the member {{ backed_up.member_id }}, which is not the one on {{ node }}: quorate status"
+        fail_msg: "the copy belongs to the member {{ backed_up.member_id }}, not to the member on {{ node }}: quorate status"

@@ -13,6 +13,6 @@
   delegate_to: "{{ item }}"
   loop: "{{ plan.to_fill }}"
 
-- name: Check that the API servers can be told the new members
+- name: Check that the API servers can be updated
   api_server_status: { hosts: "{{ site.api_hosts }}", other_urls: "{{ site.taken_urls }}", updatable: true }
   when: site.platform == 'bcm' and api_manifests == 'regenerate'

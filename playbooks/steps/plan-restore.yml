@@ -58,7 +58,7 @@
           assert:
             that: silent is subset(lost)
             fail_msg: >-
-              {{ silent | difference(lost) | join(', ') }} do not answer. If they are only cut off, they may still have a quorum and serve
+              no answer from {{ silent | difference(lost) | join(', ') }}. If these nodes are only cut off, they may still have a quorum and serve
               clients. If they are off, or their data is lost, confirm it: -e lost={{ silent | join(',') }}
             again_with: -e lost={{ (lost + silent) | unique | join(',') }}
         - include_tasks: check-setup.yml
@@ -74,5 +74,5 @@
       debug:
         msg: >-
           this cluster is the one that an earlier run restored from {{ snapshot }}. It keeps its data, and only the remaining steps are
-          made. To go back to the snapshot once more, run the playbook again with -e despite_quorum=true
+          run. To restore the snapshot again, run the playbook again with -e despite_quorum=true
       when: not restore.restores

@@ -17,7 +17,7 @@
     - name: Report that {{ node }} does not answer
       debug:
         msg: >-
-          {{ node }} does not answer, so it is not checked that etcd stops there, and its data stays in {{ site.data_dirs[node] }}; add-member moves
+          {{ node }} does not answer, so quorate cannot verify that etcd has stopped there. Its data stays in {{ site.data_dirs[node] }}; add-member moves
           it aside
       when: answer is unreachable
 

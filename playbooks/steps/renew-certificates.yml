@@ -23,7 +23,7 @@
       assert:
         that: item.good
         fail_msg: >-
-          the new certificate of {{ item.item }} {{ item.problem }}: BCM issues it for what the role etcd::host and the device say, so correct the
+          the new certificate of {{ item.item }} {{ item.problem }}: BCM takes the address from the role etcd::host and the device, so correct the
           address there: cmsh -c "device; use {{ item.item }}; interfaces; list"
       loop: "{{ renewed.results }}"
       loop_control: { label: "{{ item.item }}" }

@@ -50,7 +50,7 @@
   block:
     - include_tasks: platforms/{{ site.platform }}/start-members.yml
       vars: { refill: "{{ restore.refill }}", members: "{{ restore.members }}" }
-    - name: Report that {{ site.overlay }} names its nodes now
+    - name: Report that {{ site.overlay }} now lists its nodes by name
       debug: { msg: "{{ site.overlay }} no longer applies to categories or head nodes, because that would start old members that are left out" }
       when: restore.record.bound_nodes != [] and restore.refill.categories is not defined
     - name: Wait until etcd runs on {{ item }}

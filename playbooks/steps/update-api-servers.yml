@@ -5,7 +5,7 @@
     - name: Read the voters
       etcd_status:
       register: current
-    - name: Tell the API servers the members
+    - name: Update the API servers' list of members
       api_server_members:
         hosts: "{{ site.api_hosts }}"
         other_urls: "{{ site.taken_urls }}"
@@ -15,7 +15,7 @@
     - name: Report API servers that must be updated later
       debug:
         msg: >-
-          {{ told.unreachable | join(', ') }} do not answer. If API servers of Kubernetes run there, tell them who the members are as soon as
+          no answer from {{ told.unreachable | join(', ') }}. If Kubernetes API servers run there, update their list of members as soon as
           the hosts are back: quorate run update-api-servers{{ site.inputs }}
       when: told.unreachable != []
 

@@ -36,7 +36,7 @@ export async function ask(
       signal: AbortSignal.any([ended.signal, ...(stop ? [stop] : [])]),
     });
   } catch (error) {
-    if (stop?.aborted || ended.signal.aborted) throw new Cancelled('interrupted at the question');
+    if (stop?.aborted || ended.signal.aborted) throw new Cancelled('interrupted at the prompt');
     throw error;
   } finally {
     lines.close();

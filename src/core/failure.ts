@@ -100,6 +100,9 @@ export class Cancelled extends Failure {
   }
 }
 
+/** How the message of `Cancelled` begins if the answer at the confirmation prompt was no. */
+export const DECLINED = 'the user did not confirm';
+
 /** A problem and the command that helps to investigate it. */
 export interface Trouble {
   /** The problem, as a clause. */

@@ -57,7 +57,7 @@ export async function judgeResult(
   }
   const drift = pass.history.at(access)?.memberDifferences ?? [];
   if (drift.length === 0 || pass.allowed.includes(CLUSTER_CHANGED)) return;
-  const message = `all tasks are done, but the cluster is not as the run has left it: ${drift.join('; ')}`;
+  const message = `all tasks are done, but the cluster has changed since the run's last change: ${drift.join('; ')}`;
   throw new Refused(message, hint, [], [pass.deps.suggestions.status]);
 }
 

@@ -46,7 +46,7 @@ export class Locks {
     } catch (error) {
       if (!(error instanceof Failure) || !errorsWithoutLock.has(error.code)) throw error;
       this.#warnOnce(
-        `the membership lock cannot be stored in etcd (${error.message}): only runs with the same state directory are locked out`,
+        `the membership lock cannot be stored in etcd (${error.message}): only runs that use the same state directory are blocked`,
       );
     }
   }

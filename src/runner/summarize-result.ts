@@ -39,7 +39,10 @@ export function withTrouble(summary: RunSummary, { why, hint }: Trouble): RunSum
   const { error } = summary;
   if (!error || NO_ROOM.test(error.message)) return summary;
   const combinedHint = error.hint === undefined ? hint : `${hint}; then ${error.hint}`;
-  return { ...summary, error: { ...error, message: `${error.message}; ${why}, which may be why`, hint: combinedHint } };
+  return {
+    ...summary,
+    error: { ...error, message: `${error.message}; ${why}, which may be the cause`, hint: combinedHint },
+  };
 }
 
 /**
@@ -56,7 +59,7 @@ export function withoutQuorum(summary: RunSummary, view: MembershipView | undefi
     ...summary,
     error: {
       ...error,
-      message: `${error.message}; there is no quorum, which may be why: ${down.join(', ')} ${down.length === 1 ? 'does' : 'do'} not answer`,
+      message: `${error.message}; there is no quorum, which may be the cause: ${down.join(', ')} ${down.length === 1 ? 'does' : 'do'} not answer`,
     },
   };
 }

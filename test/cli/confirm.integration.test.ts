@@ -31,19 +31,20 @@ const run = (answers: Answers) =>
 const first = /^Go ahead with this step\? Type yes or no: $/;
 const again = /^Type the full word: yes to continue, no to stop: $/;
 
-test.each<[string, Answers]>([
+test.each<[string, string, Answers]>([
   [
     'no, after a hasty y',
+    'Not confirmed',
     [
       [first, 'y\n'],
       [again, 'no\n'],
     ],
   ],
-  ['Ctrl-C', [[first, '\u0003']]],
-  ['the end of the input', [[first, '\u0004']]],
-])('%s changes nothing, and says so', async (_, answers) => {
+  ['Ctrl-C', 'Interrupted', [[first, '\u0003']]],
+  ['the end of the input', 'Interrupted', [[first, '\u0004']]],
+])('%s changes nothing, and says so: %s', async (_, word, answers) => {
   const { exitCode, shown } = await run(answers);
-  expect(shown.endsWith('\nInterrupted. Nothing was changed.\n')).toBe(true);
+  expect(shown.endsWith(`\n${word}. Nothing was changed.\n`)).toBe(true);
   expect(shown.match(/^Planned changes$/gm)).toHaveLength(1);
   expect(exitCode).toBe(130);
   expect((await here.quorate('runs')).stdout.split('\n')[1]).toMatch(/interrupted$/);

@@ -166,7 +166,7 @@ describeOnLab('dangers', () => {
       // The yes that restore-member needs, which is for a loss that heals by itself.
       const run = await runTasks(lab, [task], '--allow', 'voters-down');
       expect(run).toMatchObject({ ...UNTOUCHED, exitCode: 6 });
-      expect(run.said).toMatch(/1 of [23] voters would be healthy, and 2 must/);
+      expect(run.said).toMatch(/1 of [23] voters would be healthy, but the quorum is 2/);
       expect(await isActive(lab, 'node002')).toBe(true);
     });
 

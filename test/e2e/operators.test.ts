@@ -63,7 +63,7 @@ describeOnLab('two operators', () => {
     const second = await run('bob', GIVE_UP);
     expect(second.exitCode).toBe(7);
     expect(said(second)).toMatch(/another run is changing this cluster: \d{8}-\d{6}-ann-\w+, by root on headnode/);
-    expect(said(second)).toMatch(/its lock goes in \d+ s/);
+    expect(said(second)).toMatch(/its lock expires in \d+ s/);
     expect(await members()).toBe(before);
     await letGo();
     succeeded(await first);

@@ -42,7 +42,7 @@ describeOnLab('restore-cluster', () => {
     const insisted = ['-e', 'despite_quorum=true', '--yes', '--allow', 'quorum-lost'];
     const broken = await run('-e', `snapshot=${damaged}`, ...insisted);
     expect(broken.exitCode).toBe(4);
-    expect(said(broken)).toMatch(/etcd-damaged is not a whole snapshot: the checksum at its end/);
+    expect(said(broken)).toMatch(/etcd-damaged is not a complete snapshot: the checksum at its end/);
     expect(said(broken)).toContain('nothing was changed');
     for (const node of ['node001', 'node002', 'node003']) await lab.must(node, ['systemctl', 'is-active', 'etcd']);
   });

@@ -82,7 +82,7 @@ test('start-member fails while there is no quorum, and names the members that ar
 
 test.each([
   ['voters: [node004]', 'node004 is not a regular voter'],
-  ['gone: [node003]', 'node003 is not gone'],
+  ['gone: [node003]', 'node003 is still a member, or still set up for etcd'],
   ['settled: true', 'an addition is not complete'],
 ])('etcd_postconditions with %s fails beside a learner', async (wanted, reason) => {
   const cluster = await memoryCluster({ voters: 3 });

@@ -46,7 +46,9 @@ describe('an interrupted restore is finished by running it again', () => {
 
     const again = await runOn(cluster, 'restore-cluster', inputs, { allow });
     expect(endOf(again)).toBe('done');
-    expect(again.events.filter(event => event.type === 'warning' && /only a part/.test(event.message))).toEqual([]);
+    expect(again.events.filter(event => event.type === 'warning' && /plan is incomplete/.test(event.message))).toEqual(
+      [],
+    );
     expect(cluster.healthyVoters.map(({ host }) => host.name)).toEqual(inputs.nodes);
     expect(keysOf(cluster)).toEqual(['/registry/0']);
     expect(databaseOf(cluster).compactedAt).toBeGreaterThan(1_000_000_000);

@@ -45,6 +45,14 @@ describe('check_mode: true', () => {
     expect(eventsOf(outside.events, 'changing')).toEqual([]);
   });
 
+  test('says that the change was not made, unless changed_when denies that there is one', async () => {
+    const probe = brings({ value: 'old' }, 'new');
+    const outside = world();
+    await run(plan(play([task(probe, alone), task(probe, { ...alone, changedWhen: [lit(false)] })])), outside.deps);
+    const texts = eventsOf(outside.events, 'ended').map(({ text }) => text);
+    expect(texts).toEqual(['not changed: the task is in check mode', undefined]);
+  });
+
   test('an act is not begun, and what depends on its result is open', async () => {
     let begun = 0;
     const act = acts(async () => {

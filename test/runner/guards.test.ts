@@ -568,7 +568,7 @@ describe('the dry run', () => {
     );
     expect(outcome).toBe('done');
     expect(eventsOf(events, 'warning').map(event => event.message)).toEqual([
-      'only a part of the planned changes is known; later ones are checked when they are reached: f: told to fail',
+      'the plan is incomplete; later changes are checked when they are reached: f: told to fail',
     ]);
   });
 

@@ -245,7 +245,7 @@ describe('what is wrong with the machine that quorate runs on', () => {
   test('is told with what failed, and what to type about it comes first', async () => {
     const { error } = await end(new Failure('timed-out', 'etcd on node003 is not active', { hint: 'look there' }));
     expect(error).toMatchObject({
-      message: 'etcd on node003 is not active; the disk of headnode is full (/var), which may be why',
+      message: 'etcd on node003 is not active; the disk of headnode is full (/var), which may be the cause',
       hint: 'make room on headnode first: df -h /var; then look there',
     });
   });

@@ -51,10 +51,10 @@ const message = 'etcd on node003 is not active after 30 s: it is activating';
 test('the voters for lack of which there is no quorum are named', () => {
   const ended = withoutQuorum(words(message), view({ node001: 'healthy', node002: 'unknown' }));
   expect(ended).toEqual({
-    ...words(`${message}; there is no quorum, which may be why: node002 does not answer`),
+    ...words(`${message}; there is no quorum, which may be the cause: node002 does not answer`),
   });
   const both = withoutQuorum(words(message), view({ node001: 'healthy', node002: 'unknown', node004: 'unhealthy' }));
-  expect(both.error?.message).toMatch(/why: node002, node004 do not answer$/);
+  expect(both.error?.message).toMatch(/the cause: node002, node004 do not answer$/);
 });
 
 test.each<[string, RunSummary, MembershipView | undefined]>([

@@ -176,7 +176,7 @@ export const situations: readonly Situation[] = [
       await cmsh(lab, `${OVERLAY}; roles; use etcd::host; append options "--quota-backend-bytes=16777216"; commit`);
       const put = 'head -c 1000000 /dev/zero | etcdctl put filling';
       await until(
-        'etcd takes no writes',
+        'etcd accepts no writes',
         async () => {
           const { stderr } = await lab.exec('node001', ['bash', '--login', '-c', `module load etcd; ${put}`]);
           return stderr.includes('database space exceeded');

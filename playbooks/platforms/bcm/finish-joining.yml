@@ -1,5 +1,5 @@
 # Moves `node` to the overlay of the voters, which restarts its etcd. `seen` is the cluster before the addition, `added` its learner.
-- name: Note the process of etcd on {{ node }}
+- name: Read the process ID of etcd on {{ node }}
   systemd_check: { unit: etcd, timeout: 60 }
   delegate_to: "{{ node }}"
   register: running

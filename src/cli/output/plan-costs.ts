@@ -25,9 +25,9 @@ export function whyIrreversible({ risk }: Verdict): string | undefined {
     case 'service':
       switch (risk.effect) {
         case 'wipe':
-          return `the data of ${risk.hosts.join(', ')} is moved aside, and can't be used again once the cluster has changed without it`;
+          return `the data of ${risk.hosts.join(', ')} is moved aside, and cannot be used again once the cluster has changed without it`;
         case 'restore':
-          return `what was written after the snapshot is not in the new cluster; the old data of ${risk.hosts.join(', ')} stays aside`;
+          return `what was written after the snapshot is not in the new cluster; the old data of ${risk.hosts.join(', ')} is moved aside and kept`;
         case 'stop':
         case 'restart':
           return undefined;

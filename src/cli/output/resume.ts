@@ -31,6 +31,6 @@ export function decisionText({ where, decision, how }: RunEvent & { readonly typ
 export function recheckText(event: Extract<RunEvent, { type: 'cluster-changed' | 'rechecked' }>): string {
   if (event.type === 'cluster-changed') return `the cluster has changed: ${oneLine(event.differences.join('; '))}`;
   return event.holds
-    ? 'the checks of the run were made again, and hold'
+    ? 'the checks of the run were repeated, and passed'
     : 'going on, because of --allow cluster-changed';
 }

@@ -53,8 +53,8 @@ export async function addLearner(
 }
 
 function refusedAdd(peerUrl: string, why: string): Failure {
-  let hint = 'look at the cluster: quorate status';
-  if (/too many learner/.test(why)) hint = 'finish or remove the learner that is there first: quorate status';
+  let hint = 'to see the state of the cluster: quorate status';
+  if (/too many learner/.test(why)) hint = 'promote or remove the existing learner first: quorate status';
   if (/unhealthy cluster/.test(why)) hint = 'every voter must have been connected for 5 s: quorate status';
   return new Failure('task-failed', `etcd did not add ${peerUrl}: ${why}`, { hint });
 }
@@ -80,7 +80,7 @@ export async function removeMember(host: Host, access: ClusterAccess, id: string
   // `server stopped` and `member not found` are answers to a removal that was made.
   if (outcome.kind !== 'done' && (await membersAfter(host, access)).some(m => m.id === id))
     throw new Failure('task-failed', `etcd did not remove ${displayName(target)}: ${outcome.why}`, {
-      hint: 'look at the cluster: quorate status',
+      hint: 'to see the state of the cluster: quorate status',
     });
   await host.clock.sleep(AFTER_REMOVE_MS, host.signal);
 }
@@ -111,7 +111,7 @@ export async function moveLeader(
       'task-failed',
       `leadership was not moved from ${displayName(from)} to ${displayName(to)}: ${outcome.why}`,
       {
-        hint: 'look at the cluster: quorate status',
+        hint: 'to see the state of the cluster: quorate status',
       },
     );
 }

@@ -72,7 +72,7 @@ function fromEnvironment(
   const endpoints = environment.get('ETCDCTL_ENDPOINTS')?.split(',').filter(Boolean) ?? [];
   if (endpoints.length === 0) throw noModule(probe.name, module, 'it sets no ETCDCTL_ENDPOINTS');
   const etcdctl = access.etcdctl ?? environment.get('QUORATE_ETCDCTL');
-  if (!etcdctl) throw noModule(probe.name, module, 'it brings no etcdctl');
+  if (!etcdctl) throw noModule(probe.name, module, 'it provides no etcdctl');
   const [cacert, cert, key] = ['CACERT', 'CERT', 'KEY'].map(name => environment.get(`ETCDCTL_${name}`));
   return {
     probe,
@@ -88,7 +88,7 @@ function fromEnvironment(
 
 function noModule(host: string, module: string, why: string): Failure {
   return new Failure('task-failed', `${host}: the environment module ${module} cannot be used: ${why}`, {
-    hint: `see what there is with: ssh ${host} bash -lc 'module avail etcd'; or give endpoints, cacert, cert and key`,
+    hint: `to list the modules: ssh ${host} bash -lc 'module avail etcd'; or give endpoints, cacert, cert and key`,
   });
 }
 
@@ -197,5 +197,5 @@ export function describeFailure(error: unknown): string {
 /** The last line that is not empty: etcdctl logs warnings before its error. */
 export function lastLine(text: string): string {
   const lines = text.split('\n').map(line => line.trim());
-  return (lines.filter(Boolean).at(-1) ?? 'it said nothing').replace(/^Error: /, '');
+  return (lines.filter(Boolean).at(-1) ?? 'no output').replace(/^Error: /, '');
 }

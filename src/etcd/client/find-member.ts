@@ -76,6 +76,6 @@ function ambiguous(name: string, members: readonly Member[], parameter: string):
   const places = members.map(({ id, peerUrls }) => `${peerUrls.join(', ')} (ID ${id})`);
   const choices = members.map(({ peerUrls: [url = ''] }) => `${parameter}: ${url}`);
   return new Failure('ambiguous-member', `${members.length} members have the name ${name}: ${places.join('; ')}`, {
-    hint: `say which one by its peer URL: ${choices.join('  or  ')}`,
+    hint: `choose one by its peer URL: ${choices.join('  or  ')}`,
   });
 }

@@ -89,7 +89,7 @@ async function hashesAt(revision: number, client: Client, voters: readonly Obser
 
 function differ(hashes: readonly NamedHash[], revision: number): Failure {
   const each = hashes.map(h => `${h.name} ${h.hash.toString(16)}`).join(', ');
-  return new Failure('task-failed', `the data of the voters differ at revision ${revision}: ${each}`, {
+  return new Failure('task-failed', `the data of the voters differs at revision ${revision}: ${each}`, {
     hint: 'one of them has lost or corrupted data: find out which, remove that member and add it again with an empty directory',
   });
 }

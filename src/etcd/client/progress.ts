@@ -34,10 +34,10 @@ export function whyNotInSync(
   maxLag: number,
 ): string | undefined {
   if (!answers) return 'does not answer';
-  if (connected === false) return 'has no connection with the leader';
+  if (connected === false) return 'has no connection to the leader';
   if (replicating && lag <= maxLag) return undefined;
   const behind = `is ${lag} ${lag === 1 ? 'entry' : 'entries'} behind the leader`;
-  return replicating ? behind : `${behind}, and receives a snapshot or is looked for`;
+  return replicating ? behind : `${behind}, which is sending it a snapshot or probing it`;
 }
 
 /**
@@ -92,7 +92,7 @@ async function readOwnProgress(client: Client, leader: Member, learner: Member):
     const raft = mapIn(mapIn(parseEtcdJson(out.stdout))['raft.status']);
     const progress = mapIn(mapIn(raft.progress)[learner.id]);
     if (raft.raftState !== 'StateLeader' || progress.state === undefined)
-      return { why: `${leader.name} does not lead it` };
+      return { why: `${leader.name} does not track it as a follower` };
     const commit = numberIn(raft.commit);
     const match = numberIn(progress.match);
     const replicating = textIn(progress.state) === 'StateReplicate';

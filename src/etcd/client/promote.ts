@@ -56,8 +56,8 @@ export async function whyNotPromotable(client: Client, cluster: Cluster, learner
 async function waitUntilVoter(host: Host, access: ClusterAccess, member: Member): Promise<void> {
   const objection = await lastObjection(host, { times: 20, everyMs: 500 }, () => whyNoVoter(host, access, member));
   if (objection === undefined) return;
-  throw new Failure('not-settled', `${displayName(member)} was promoted, and ${objection}`, {
-    hint: 'look at the cluster: quorate status',
+  throw new Failure('not-settled', `${displayName(member)} was promoted, but ${objection}`, {
+    hint: 'to see the state of the cluster: quorate status',
   });
 }
 
@@ -74,7 +74,7 @@ async function whyNoVoter(host: Host, access: ClusterAccess, { id }: Member): Pr
   const written = await runChange(host, client, ['del', WRITTEN_THROUGH], voter.clientUrls);
   if (written.kind !== 'done') return `nothing can be written through it: ${written.why}`;
   const isVoter = await isVoterByLog(host, nodeOf(host, voter) ?? voter.name, id);
-  return isVoter === false ? 'its own log still has it as a learner' : undefined;
+  return isVoter === false ? 'its own log still lists it as a learner' : undefined;
 }
 
 const saysVoter = (list: Awaited<ReturnType<typeof listMembers>> | undefined, id: string): boolean =>

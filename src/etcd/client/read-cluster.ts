@@ -276,7 +276,7 @@ function twoClusters(one: Answering, other: Answering): Failure {
   const [a, b] = [one.client.probe.name, other.client.probe.name];
   const [oneId, otherId] = [one.status.clusterId, other.status.clusterId];
   return new Failure('wrong-cluster', `${a} belongs to the cluster ${oneId} and ${b} to another, ${otherId}`, {
-    hint: `stop etcd on the one that is not the cluster you mean, or name the hosts to ask with via`,
+    hint: `stop etcd on the host that belongs to the wrong cluster, or name the hosts to ask with via`,
   });
 }
 
@@ -294,7 +294,7 @@ function noneAnswers(attempts: readonly Attempt[], hint: string): Failure {
   if (attempts.every(a => a.kind === 'no-client'))
     return new Failure('task-failed', `etcdctl cannot be used: ${whys}`, { hint });
   return new Failure('no-quorum', `no member of etcd answers: ${whys}`, {
-    hint: `look at etcd on its nodes: ssh ${hosts[0]} systemctl status etcd`,
+    hint: `check etcd on its nodes: ssh ${hosts[0]} systemctl status etcd`,
   });
 }
 
@@ -304,5 +304,5 @@ function whereToAsk(probe: Probe, access: ClusterAccess): string {
     return `list the hosts of the members in the group ${access.group}; the inventory variables etcdctl_path and etcdctl_endpoints replace what is discovered`;
   if (!access.via && !access.endpoints && probe.group('etcd').length === 0)
     return `only ${first} was asked: name the nodes of etcd as the group etcd in the inventory, or in via`;
-  return `see what there is: ssh ${first} bash -lc 'module avail etcd'; or give endpoints, cacert, cert and key`;
+  return `to list the modules: ssh ${first} bash -lc 'module avail etcd'; or give endpoints, cacert, cert and key`;
 }

@@ -16,7 +16,7 @@ interface NoAnswer {
   readonly isClosed?: true;
 }
 
-const NO_ANSWER = 'it gave no JSON';
+const NO_ANSWER = 'its output is not JSON';
 
 /** The version of etcdctl itself, which may be another than that of any member; empty where it does not say. Asked once a host and run. */
 export function readEtcdctlVersion({ probe, etcdctl }: Client): Promise<string> {

@@ -93,7 +93,7 @@ export const clusterResultProperties = {
   peer_urls: Type.Array(Type.String(), { description: 'Of all members, unstarted ones included.' }),
   unstarted: Type.Boolean({ description: 'True where a member was added that never started.' }),
   versions: Type.Array(Type.String(), { description: 'The versions of etcd that run, each once, oldest first.' }),
-  warnings: Type.Array(Type.String(), { description: 'Known faults of these versions.' }),
+  warnings: Type.Array(Type.String(), { description: 'Known defects of these versions.' }),
   etcdctl_version: Type.String({ description: 'Of the etcdctl that was used; empty where it does not say.' }),
   etcdctl_warnings: Type.Array(Type.String(), {
     description: 'Known defects of that etcdctl, for people who type its commands. quorate works around them.',

@@ -27,7 +27,7 @@ export async function readSpace(client: Client, member: ObservedMember): Promise
     const size = metric('etcd_mvcc_db_total_size_in_bytes');
     const inUse = metric('etcd_mvcc_db_total_size_in_use_in_bytes');
     const quota = metric('etcd_server_quota_backend_bytes');
-    if ([size, inUse, quota].some(Number.isNaN)) return { why: 'its metrics do not tell the size of its database' };
+    if ([size, inUse, quota].some(Number.isNaN)) return { why: 'its metrics do not report the size of its database' };
     return { value: { size, inUse, quota } };
   } catch (error) {
     return { why: describeFailure(error) };

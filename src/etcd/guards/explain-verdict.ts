@@ -17,7 +17,7 @@ export function explainReason(reason: Reason, { cluster, step, assessment }: Ass
   const names = namesIn(step, cluster);
   switch (reason) {
     case 'no-vote':
-      return step.kind === 'add-learner' ? 'a learner has no vote' : 'it touches no member with a vote';
+      return step.kind === 'add-learner' ? 'a learner has no vote' : 'it affects no voter';
     case 'no-loss':
       return describeTolerance(before, after);
     case 'lost-already':
@@ -33,15 +33,15 @@ export function explainReason(reason: Reason, { cluster, step, assessment }: Ass
     case 'learner-down':
       return `${names} does not answer: as a voter it would count against the quorum at once`;
     case 'quorum-lost': {
-      const numbers = `${after.healthy} of ${after.voters} voters would be healthy, and ${after.quorum} must`;
-      return down === '' ? numbers : `${numbers}; down already: ${down}`;
+      const numbers = `${after.healthy} of ${after.voters} voters would be healthy, but the quorum is ${after.quorum}`;
+      return down === '' ? numbers : `${numbers}; already down: ${down}`;
     }
     case 'last-voter':
       return `${names} is the last voter: without it there is no cluster`;
     case 'has-quorum':
-      return `the cluster has a quorum, and a snapshot is older than what ${names} can have from the others`;
+      return `the cluster has a quorum, and ${names} can get newer data from the other members than a snapshot has`;
     case 'only-copy':
-      return `there is no quorum, and the data of ${names} may be the only way back to one`;
+      return `there is no quorum, and the data of ${names} may be needed to restore it`;
   }
 }
 
@@ -64,7 +64,7 @@ export function adviseInstead(reason: RefusalReason, { cluster, step }: Assessed
     case 'last-voter':
       return 'add another member first';
     case 'has-quorum':
-      return 'add the member anew from the others: quorate run replace-failed-member';
+      return 'replace the member, so that it gets its data from the others: quorate run replace-failed-member';
     case 'only-copy':
       return 'move the data aside instead of erasing it, and bring the voters back: quorate status';
   }

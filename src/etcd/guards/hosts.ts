@@ -29,7 +29,7 @@ export async function memberOn(probe: Probe, host: string, { members }: Cluster)
     if (!named && unaccounted.every(isPlaced))
       return members.find(m => hostsOf(m).some(at => probe.hostAt(at) === host));
     const who = (named ? [named, ...others] : unaccounted).map(m => m.name).join(', ');
-    throw new Failure('unknown-state', `whether ${host} runs ${who} cannot be told: ${describeFailure(error)}`, {
+    throw new Failure('unknown-state', `cannot tell whether ${host} runs ${who}: ${describeFailure(error)}`, {
       hint: named
         ? `several members have the name ${named.name}: bring ${host} back, so that its addresses tell which it is`
         : `name the member ${host} in the inventory as etcd does: ${who}`,
@@ -46,7 +46,7 @@ async function memberAt(
   const out = await probe.read(readCommand(['getent', 'ahosts', '--', host], { timeoutMs: 10_000 }));
   const addresses = out.stdout.split('\n').map(line => line.split(/\s/, 1)[0] ?? '');
   if (out.code === 0) return members.find(m => hostsOf(m).some(address => addresses.includes(address)));
-  throw new Failure('unknown-state', `whether ${host} runs a member cannot be told: ${probe.name} knows no such host`, {
+  throw new Failure('unknown-state', `cannot tell whether ${host} runs a member: ${probe.name} knows no such host`, {
     hint: 'name the host as the inventory does',
   });
 }

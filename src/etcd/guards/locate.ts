@@ -100,7 +100,7 @@ export async function strangerRefusals(
   const found = await Promise.all(others.map(async host => ({ host, etcd: (await settingsOn(host, probe))?.running })));
   const strangers = found.filter(({ etcd }) => etcd && !belongsTo(etcd, cluster)).map(({ host }) => host);
   if (strangers.length === 0) return [];
-  const reason = `etcd runs on ${strangers.join(', ')} and is no member of the cluster ${cluster.id}, so its own cluster cannot be checked`;
+  const reason = `etcd runs on ${strangers.join(', ')} but is not a member of the cluster ${cluster.id}, so its own cluster cannot be checked`;
   const next =
     'list the hosts of that cluster as the group etcd_NAME in the inventory, or name it with environment_module';
   return [{ name: 'unseen', reason, next }];

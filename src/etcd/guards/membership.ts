@@ -103,7 +103,7 @@ async function judgeOnCluster(risk: ClusterRisk, context: GuardContext): Promise
   const foreign = known ? drift(known, seen) : [];
   if (foreign.length === 0) return { verdict, seen };
   const reason = describeDrift(foreign);
-  const next = 'find out who, and look at the cluster: quorate status; then run the playbook again';
+  const next = 'find out who changed it, and check the cluster: quorate status; then run the playbook again';
   return { verdict: withRefusals(verdict, [{ name: 'cluster-changed', reason, next }, ...refusalsOf(verdict)]), seen };
 }
 
@@ -112,8 +112,7 @@ async function verdictOn(risk: ClusterRisk, context: GuardContext, { cluster, cl
   if (risk.kind === 'membership' && risk.answers) return untouched(risk, cluster, 'the member answers at its new URL');
   const { step, otherHosts } = await memberChangeOf(risk, probe, cluster);
   const strangers = await strangerRefusals(otherHosts, probe, { cluster, access: risk.access });
-  if (step === undefined)
-    return withRefusals(untouched(risk, cluster, 'it touches no member of the cluster'), strangers);
+  if (step === undefined) return withRefusals(untouched(risk, cluster, 'it affects no member'), strangers);
   // In check mode, a learner is taken to have been started and waited for: the real run looks at it again.
   const members = probe.check ? cluster.members.map(startedLearner) : cluster.members;
   const snapshotFresh = hasVerifiedSnapshot(context, fingerprint(cluster.members));
@@ -130,8 +129,10 @@ async function verdictWithoutCluster(risk: ClusterRisk, probe: Probe, error: Fai
     const safe = { kind: 'safe', risk, reason: `there is no quorum: ${error.message}` } as const;
     return withRefusals(safe, await quorumElsewhere(probe, risk));
   }
-  const next = error.hint ?? 'look at the cluster: quorate status';
-  return refusedVerdict({ risk }, [{ name: 'unseen', reason: `the cluster cannot be seen: ${error.message}`, next }]);
+  const next = error.hint ?? 'to see the state of the cluster: quorate status';
+  return refusedVerdict({ risk }, [
+    { name: 'unseen', reason: `the state of the cluster cannot be read: ${error.message}`, next },
+  ]);
 }
 
 function withRefusals(verdict: Verdict, [first, ...others]: readonly Refusal[]): Verdict {

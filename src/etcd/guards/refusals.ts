@@ -42,7 +42,7 @@ function quorumRefusal(name: RefusalReason, change: AssessedChange): Refusal {
 function tooFewSeen(cluster: Cluster): Refusal {
   return {
     name: 'unseen',
-    reason: `there is a quorum, and too few of its voters can be seen; without an answer: ${downVoters(cluster).join(', ')}`,
+    reason: `there is a quorum, but too few voters can be reached from here; no answer from ${downVoters(cluster).join(', ')}`,
     next: 'let this machine reach the nodes of etcd, or run quorate where it can: quorate status',
   };
 }
@@ -57,8 +57,8 @@ export async function quorumElsewhere(probe: Probe, { access, lost = [] }: Servi
   );
   if (silent.length < quorumOf(hosts.length)) return [];
   const names = silent.join(', ');
-  const reason = `${names} can't be asked: if only cut off, they may have a quorum and go on serving`;
-  const next = `reach them first; where they are off or their data is gone, say so: lost: [${names}]`;
+  const reason = `${names} cannot be reached: if they are only cut off, they may still have a quorum and serve clients`;
+  const next = `restore the connection first; if they are off or their data is lost, confirm it: lost: [${names}]`;
   return [{ name: 'unseen', reason, next }];
 }
 
@@ -68,14 +68,14 @@ const WITH_VOTERS_DOWN: ReadonlySet<Problem['kind']> = new Set(['voter-down', 'n
 /** Adds, promotions, and whatever stops a healthy voter, need one leader, one cluster, and no alarm. */
 function problemRefusals({ cluster, step, assessment }: AssessedChange): readonly Refusal[] {
   if (!needsHealth(step, cluster)) return [];
-  // Under NOSPACE etcd takes no writes. A restart makes that no worse, and a defragmentation, which counts as one, ends it.
+  // Under NOSPACE etcd accepts no writes. A restart makes that no worse, and a defragmentation, which counts as one, ends it.
   const alarms = cluster.alarms.filter(({ kind }) => step.kind !== 'restart' || kind !== 'NOSPACE');
   const lacksVoters = assessment.refusals.some(reason => reason === 'voters-down' || reason === 'quorum-lost');
   const problems = problemsOf({ ...cluster, alarms }).filter(({ kind }) => !lacksVoters || !WITH_VOTERS_DOWN.has(kind));
   return [...Map.groupBy(problems, ({ kind }) => kind)].map(([name, ofKind]) => ({
     name,
     reason: ofKind.map(({ text }) => text).join(', '),
-    next: 'find the cause and its remedy: quorate status',
+    next: 'to see the cause and what to do: quorate status',
   }));
 }
 
@@ -90,7 +90,7 @@ async function lagRefusals({ cluster, step, assessment }: AssessedChange, client
   const why = await outOfSync(step.id, { cluster, client });
   if (why === undefined) return [];
   const reason = `a learner is promoted only while it is alive and in sync: ${why}`;
-  return [{ name: 'not-in-sync', reason, next: 'wait for it with wait_for_learner, or look: quorate status' }];
+  return [{ name: 'not-in-sync', reason, next: 'wait for it with wait_for_learner; to see its state: quorate status' }];
 }
 
 /** Stopping the leader costs an election, which matters only if the voters that remain have a quorum. */

@@ -10,7 +10,7 @@ import { describeForcing, forcingSettings, isTrue, removeForcing } from '../mode
 import { type EtcdSettings, type HostSettings, parseOptions, type Setting } from '../model/settings.ts';
 
 const NEW_CLUSTER = 'new-cluster';
-const DELIBERATE = `Only to recover a cluster that is lost for good from this one member: --allow ${NEW_CLUSTER}`;
+const DELIBERATE = `Only to rebuild a lost cluster from this one member: --allow ${NEW_CLUSTER}`;
 
 /** The refusals for all hosts on which a change starts or restarts etcd. Needs no quorum, and reads no cluster. */
 export async function startRefusals(risk: Risk, probe: Probe): Promise<readonly Refusal[]> {
@@ -55,7 +55,7 @@ async function refusalOn(
     const why = describeFailure(error);
     // Nothing starts on a host that is off, and a host that only a command names cannot be asked.
     if (error instanceof Failure && (error.code === 'unreachable' || error.code === 'no-hosts')) return undefined;
-    const reason = `it is unknown with which settings etcd would start on ${host}: ${why}`;
+    const reason = `cannot read the settings with which etcd would start on ${host}: ${why}`;
     return { name: 'unseen', reason, next: `to see them: ssh ${host} systemctl cat etcd` };
   }
 }

@@ -24,6 +24,6 @@ export function describeForcing({ form, file }: Setting): string {
 export function removeForcing(host: string, { file }: Setting): string {
   const reload = `ssh ${host} systemctl daemon-reload`;
   return file === undefined
-    ? `have systemd read the files, which no longer have it: ${reload}`
+    ? `the files no longer have it, so reload them: ${reload}`
     : `remove it from that file, then: ${reload}`;
 }

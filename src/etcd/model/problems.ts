@@ -41,7 +41,7 @@ export function problemsOf(cluster: Cluster): readonly Problem[] {
 function whyDown(member: ObservedMember): string {
   if (!isStarted(member)) return `${displayName(member)} is a voter and has never started`;
   return member.status
-    ? `${displayName(member)} runs and does not answer reads`
+    ? `${displayName(member)} runs, but does not answer reads`
     : `${displayName(member)} does not answer`;
 }
 
@@ -58,7 +58,7 @@ function strangerAt(cluster: Cluster, { status, id, ...member }: ObservedMember)
 /** A problem by itself, without those that are listed beside it: of a lost quorum also whose answer is missing. */
 export function describeAlone({ kind, text }: Problem, cluster: Cluster): string {
   const silent = kind === 'no-quorum' ? downVoters(cluster) : [];
-  return silent.length === 0 ? text : `${text}; without an answer: ${silent.join(', ')}`;
+  return silent.length === 0 ? text : `${text}; no answer from ${silent.join(', ')}`;
 }
 
 /** All voters that are not healthy, as people call them. */

@@ -43,15 +43,15 @@ const SERVER_FAULTS: readonly KnownFault[] = [
   { what: 'a removed member can come back', source: '#13196', fixedIn: ['3.5.1'] },
   { what: 'data can be corrupted by a crash', source: '#13766', fixedIn: ['3.5.3'] },
   { what: 'a learner that never started can be promoted', source: '#15097', fixedIn: ['3.4.24', '3.5.7'] },
-  { what: 'a promotion may not be kept when it goes to 3.6', source: '#19557', fixedIn: ['3.5.20'] },
+  { what: 'a promotion can be lost in an update to 3.6', source: '#19557', fixedIn: ['3.5.20'] },
   {
     what: 'a defragmentation while a snapshot is received corrupts data',
     source: 'its changelog',
     fixedIn: ['3.4.38', '3.5.23', '3.6.5'],
   },
-  { what: 'its members must not go to 3.6 yet', source: '#20793, #20967', fixedIn: ['3.5.26'] },
+  { what: 'its members must not be updated to 3.6 yet', source: '#20793, #20967', fixedIn: ['3.5.26'] },
   { what: 'a crash during a compaction can lower the revision', source: '#17865', fixedIn: ['3.4.32', '3.5.14'] },
-  { what: 'an error during a defragmentation can end the member', source: '#18842', fixedIn: ['3.4.35', '3.5.17'] },
+  { what: 'an error during a defragmentation can crash the member', source: '#18842', fixedIn: ['3.4.35', '3.5.17'] },
   { what: 'a member may not start after a promotion', source: '#20387', fixedIn: ['3.6.4'] },
   {
     what: 'a promotion through a follower fails where authentication is on',
@@ -59,7 +59,7 @@ const SERVER_FAULTS: readonly KnownFault[] = [
     fixedIn: ['3.5.28', '3.6.6'],
     never: ['3.4'],
   },
-  { what: 'an add is refused while one member is down', source: '#21669', fixedIn: ['3.5.30', '3.6.11'] },
+  { what: 'adding a member is refused while one member is down', source: '#21669', fixedIn: ['3.5.30', '3.6.11'] },
   {
     what: '`member update` of a learner hides that it is one',
     source: '#21694',
@@ -92,7 +92,7 @@ const ETCDCTL_FAULTS: readonly KnownFault[] = [
     never: ['3.5', '3.6'],
   },
   {
-    what: '`snapshot status` takes a truncated file for a good one, or crashes',
+    what: '`snapshot status` accepts a truncated file, or crashes',
     source: 'measured',
     fixedIn: [],
     never: ['3.4', '3.5'],
@@ -140,10 +140,10 @@ export function updateProblem(from: string, to: string, others: readonly string[
   if (!before || !after) return `${before ? to : from} is not a version of etcd`;
   if (compareVersions(from, to) > 0) return wayBackProblem(from, to, others);
   if (before[0] !== after[0] || after[1] - before[1] > 1)
-    return `from ${from}, an update leads to ${before[0]}.${before[1] + 1} at most, not to ${to}: one minor version at a time`;
+    return `from ${from}, etcd can be updated to ${before[0]}.${before[1] + 1} at most, not to ${to}: one minor version at a time`;
   const ready = READY_FOR[seriesOf(after)];
   if (ready !== undefined && compareVersions(from, ready) < 0)
-    return `${from} must not go to ${to} directly: update to ${ready} or a later ${seriesOf(before)} first`;
+    return `${from} must not be updated to ${to} directly: update to ${ready} or a later ${seriesOf(before)} first`;
   return undefined;
 }
 

@@ -118,7 +118,7 @@ export const cmshDevice = converge<typeof params, typeof returns, State>({
       steps.push({
         host,
         command: cmsh(['device', confirmation(node)]),
-        until: 'the installer has asked and is answered',
+        until: 'the installer has accepted the confirmation',
       });
     }
     const status = `${cmsh(['device', `status -n ${node}`])} | grep -w UP`;
@@ -182,7 +182,7 @@ async function look(probe: Probe, given: Params, applied: State | undefined) {
 async function read(probe: Probe, given: Params): Promise<Provisioning> {
   const device = await readProvisioning(probe, given.cmsh, given.node);
   if (device !== undefined) return device;
-  throw new Failure('bcm-refused', `BCM on ${probe.name} does not know a node ${given.node}`, {
+  throw new Failure('bcm-refused', `BCM on ${probe.name} has no node ${given.node}`, {
     hint: 'to list the nodes: cmsh -c "device; list"',
   });
 }
@@ -284,9 +284,9 @@ async function confirmInstall(host: Host, given: Params): Promise<void> {
   }
   throw new Failure(
     'timed-out',
-    `the FULL install of ${given.node} has not ended within ${given.timeout} s${refusal}`,
+    `the FULL install of ${given.node} has not finished within ${given.timeout} s${refusal}`,
     {
-      hint: `cmsh -c "device; status -n ${given.node}"; the console of the node shows what it waits for`,
+      hint: `cmsh -c "device; status -n ${given.node}"; the node's console shows what it is waiting for`,
     },
   );
 }

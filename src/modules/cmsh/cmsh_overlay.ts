@@ -249,13 +249,9 @@ function refuseUnknownNodes(steps: readonly OverlayStep[], { devices }: NodeRole
     const added = (after?.nodes ?? []).filter(node => !(before?.nodes ?? []).includes(node));
     const unknown = added.find(node => !devices.some(device => device.name === node));
     if (unknown === undefined) continue;
-    throw new Failure(
-      'bcm-refused',
-      `BCM does not know a node ${unknown}, so it cannot be added to the overlay ${name}`,
-      {
-        hint: `the known nodes: ${devices.map(device => device.name).join(', ')}`,
-      },
-    );
+    throw new Failure('bcm-refused', `BCM has no node ${unknown}, so it cannot be added to the overlay ${name}`, {
+      hint: `the known nodes: ${devices.map(device => device.name).join(', ')}`,
+    });
   }
 }
 

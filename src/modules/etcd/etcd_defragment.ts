@@ -79,7 +79,7 @@ export const etcdDefragment = converge<typeof params, typeof returns, MemberData
   async apply(host, p, { urls, size }) {
     const { client } = await readCluster(host, accessOf(host, p));
     const argv = etcdctlArgv(client, ['defrag'], { endpoints: urls.slice(0, 1), timeoutS: TIMEOUT_S });
-    host.progress({ text: `${p.member} rewrites its database of ${inMib(size)}` });
+    host.progress({ text: `${p.member} is rewriting its database of ${inMib(size)}` });
     const out = await otherHost(host, client.probe.name).run(argv, {
       timeoutMs: (TIMEOUT_S + 10) * 1000,
       environment: { ...WITHOUT_PROXY, ...client.login },

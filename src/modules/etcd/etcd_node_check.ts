@@ -77,7 +77,7 @@ export const etcdNodeCheck = observe<typeof params, typeof returns>({
     if (free_mb < needed)
       throw new Failure(
         'task-failed',
-        `${probe.name} has ${free_mb} MB free for ${given.data_dir}, but needs ${needed}`,
+        `${probe.name} has ${free_mb} MB free for ${given.data_dir}, but needs ${needed} MB`,
         {
           hint: `free some disk space: ssh ${probe.name} df -h ${given.data_dir}; then quorate status`,
         },

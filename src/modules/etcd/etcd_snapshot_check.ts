@@ -90,8 +90,8 @@ export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
     const client = await openClient(probe, accessOf(probe, { environment_module }));
     const { size: needed, ...contents } = await snapshotContents(client, path, argv => probe.read(readCommand(argv)));
     if (!hasChecksum && (needed === 0 || needed > size))
-      throw new Failure('task-failed', `${path} is cut off, damaged, or no database of etcd`, {
-        hint: 'take the copy of another member, or a snapshot',
+      throw new Failure('task-failed', `${path} is truncated, damaged, or not an etcd database`, {
+        hint: "use another member's copy, or a snapshot",
       });
     const written_at = await modifiedAt(probe, path);
     return {

@@ -19,7 +19,7 @@ const returns = Type.Object({
   installed: Type.String({ description: 'The version that the next start of etcd would run.' }),
   differs: Type.Boolean({ description: 'Whether that is another version than the running one.' }),
   problem: Type.String({ description: 'Why the member must not go to the installed version; otherwise empty.' }),
-  warnings: Type.Array(Type.String(), { description: 'Known faults of the installed version, if it is another one.' }),
+  warnings: Type.Array(Type.String(), { description: 'Known defects of the installed version, if it is another one.' }),
 });
 
 export const etcdVersion = observe<typeof params, typeof returns>({
@@ -54,9 +54,9 @@ export const etcdVersion = observe<typeof params, typeof returns>({
     if (installed === undefined)
       throw new Failure(
         'task-failed',
-        `${program} on ${probe.name} does not tell its version: ${lastLine(out.stderr)}`,
+        `${program} on ${probe.name} does not report its version: ${lastLine(out.stderr)}`,
         {
-          hint: `is the package complete? ssh ${probe.name} ls -l ${program}`,
+          hint: `check that the package is fully installed: ssh ${probe.name} ls -l ${program}`,
         },
       );
     if (installed === running) return { installed, differs: false, problem: '', warnings: [] };

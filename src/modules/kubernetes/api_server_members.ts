@@ -68,7 +68,7 @@ interface State {
 
 export const apiServerMembers = converge<typeof params, typeof returns, State>({
   name: 'api_server_members',
-  summary: 'Tells the API servers of Kubernetes who the members of etcd are.',
+  summary: 'Updates the list of etcd members in the Kubernetes API servers.',
   description: [
     'With BCM 10 and 11, the list of etcd servers stands in the configuration of kubeadm and in the manifest of each API server, and nothing updates it',
     `after a change of members. This module runs BCM's \`cm-kubeadm-manage\` on the active head node: \`update_configmap\`, then \`update_apiserver\` for one`,

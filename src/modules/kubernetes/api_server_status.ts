@@ -86,7 +86,7 @@ export const apiServerStatus = observe<typeof params, typeof returns>({
   async observe(probe, { hosts, members, other_urls, timeout, required, updatable }) {
     const { found, others, unreachable } = await findApiServers(probe, hosts, other_urls);
     if (required && hosts.length > 0 && found.size + others.length === 0)
-      throw new Failure('task-failed', `no API server of Kubernetes is found on ${hosts.join(', ')}`, {
+      throw new Failure('task-failed', `no Kubernetes API server was found on ${hosts.join(', ')}`, {
         hint: 'there is neither a systemd unit kube-apiserver nor a static pod of that name. Name the hosts that have one: -e api_hosts=HOST,… If Kubernetes does not use this etcd: -e api_hosts=none',
       });
     if (updatable && [...found.values()].some(({ runsAs }) => runsAs === 'static pod'))

@@ -166,7 +166,7 @@ async function membersWith(probe: Probe, own: EtcdSettings): Promise<readonly st
   // Any client of etcd can choose a member's name and URL, and they are written into files here.
   const odd = others.flatMap(({ peerUrls }) => peerUrls).find(url => !/^https?:\/\/[\w.:[\]-]+$/.test(url));
   if (odd !== undefined)
-    throw new Failure('task-failed', `a member has the peer URL ${odd}, which is no plain address`, {
+    throw new Failure('task-failed', `a member has the peer URL ${odd}, which is not a plain address`, {
       hint: 'to see the members: quorate status',
     });
   const safeName = ({ name, id }: (typeof others)[number]): string => (/^[\w.-]+$/.test(name) ? name : id);

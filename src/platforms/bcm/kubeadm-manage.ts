@@ -11,7 +11,7 @@ export async function requireKubeadmManage(probe: Probe, otherwise = ''): Promis
   if ((await probe.read(readCommand(['test', '-x', KUBEADM_MANAGE]))).code === 0) return;
   throw new Failure(
     'task-failed',
-    `${probe.name} has no ${KUBEADM_MANAGE}, which tells the API servers who the new members are`,
+    `${probe.name} has no ${KUBEADM_MANAGE}, which updates the API servers' list of members`,
     {
       hint: `BCM has it since 10.25.06 and 11.25.05, and offers it as a download for earlier releases. Put it there with mode 755${otherwise}`,
     },

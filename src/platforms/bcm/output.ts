@@ -48,7 +48,7 @@ export function problemIn({ code, stdout, stderr }: CmshOutput): CmshProblem | u
   if (faults.length > 0) return { kind: 'refused', message: faults.join('; ') };
   if (code === 0) return undefined;
   if (code === 126 || code === 127) return { kind: 'no-cmsh', message: lines[0] ?? 'there is no cmsh here' };
-  return { kind: 'refused', message: lines[0] ?? `cmsh ended with status ${code} and said nothing` };
+  return { kind: 'refused', message: lines[0] ?? `cmsh ended with status ${code} and no output` };
 }
 
 /** The rows of the table with which cmsh answers a commit that it finds fault with, as `FIELD: MESSAGE`. */

@@ -29,7 +29,7 @@ export function deriveUnit(template: UnitFiles, from: HostIdentity, to: HostIden
   const taken = [...original.peerUrls, ...original.clientUrls].filter(url => !isLoopback(url));
   const same = [...peerUrls, ...clientUrls].find(url => taken.includes(url));
   if (same === undefined) return { unit, renaming };
-  throw new Failure('task-failed', `it is unknown which address of ${to.node} corresponds to ${same} of ${from.node}`, {
+  throw new Failure('task-failed', `cannot tell which address of ${to.node} corresponds to ${same} of ${from.node}`, {
     hint: `name it in the inventory: ${to.node} etcd_address=ADDRESS`,
   });
 }
@@ -43,7 +43,7 @@ export function withOptions(unit: UnitFiles, options: Readonly<Record<string, st
     if (edited) return edited;
     const place = settingsOf(files).values.get(name)?.file ?? posix.basename(files.files[0]?.path ?? 'the unit');
     throw new Failure('task-failed', `--${name} of etcd on ${node} cannot be set in ${place}`, {
-      hint: `set it there yourself, to ${value}, and run the same again`,
+      hint: `set it there yourself, to ${value}, and run the same command again`,
     });
   }, unit);
 }

@@ -94,7 +94,7 @@ function refuseBcm(hosts: readonly EtcdHost[]): void {
 }
 
 function noEtcd({ group }: EtcdCluster, hosts: readonly string[]): Failure {
-  return new Failure('task-failed', `no host of the group ${group} has an etcd: ${hosts.join(', ')}`, {
+  return new Failure('task-failed', `no host of the group ${group} runs etcd: ${hosts.join(', ')}`, {
     hint: 'list the hosts of the members there; for an etcd elsewhere, set etcdctl_endpoints in the inventory',
   });
 }

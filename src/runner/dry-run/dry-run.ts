@@ -79,7 +79,7 @@ export async function dryRun(plan: Plan, realRun: RunState): Promise<DryRunResul
   if (undecided) throw undecided.failure;
   const fault = faults[0];
   if (fault && fault.kind !== 'interrupted') {
-    const message = `only a part of the planned changes is known; later ones are checked when they are reached: ${fault.task ?? ''}: ${fault.failure.message}`;
+    const message = `the plan is incomplete; later changes are checked when they are reached: ${fault.task ?? ''}: ${fault.failure.message}`;
     deps.emit({ type: 'warning', message });
   }
   return { runState };

@@ -175,7 +175,9 @@ export async function recordMembership(
     runState.membership.record(access, view, 'between');
     if (drift.length > 0)
       runState.halt(
-        faultOf(new Failure('guard-refused', describeDrift(drift), { hint: 'find out who: quorate status' })),
+        faultOf(
+          new Failure('guard-refused', describeDrift(drift), { hint: 'find out who changed it: quorate status' }),
+        ),
       );
   }
 }

@@ -116,7 +116,7 @@ function evaluateConditions(execution: Execution, outcome: Done, once: OnceOnly,
   if (stops === false && task.failedWhen && once.isLast()) return { ...judged, isExhausted: true };
   if (stops === false) {
     const why = once.isFinal() ? ', and the task is not repeated, because it must run only once' : '';
-    throw conditionFailure(`its until is false${why}`, task.until, judged);
+    throw conditionFailure(`its \`until\` is false${why}`, task.until, judged);
   }
   const open = openConditions({ changes, hasFailed, stops });
   return open ? { ...judged, open } : judged;

@@ -90,7 +90,10 @@ function resultOf(task: Task, outcome: ModuleOutcome): ExecutionResult {
   }
   const { changed, result, facts, notMade, open, isExhausted: failed = false } = outcome;
   const register = withReachability(task, { ...commonFields({ changed, failed }, result), ...open?.fields }, false);
-  const texts = [text, open?.text].filter(line => line !== undefined);
+  const isWithheld = notMade && changed && task.module.kind === 'converge';
+  const texts = [isWithheld ? 'not changed: the task is in check mode' : text, open?.text].filter(
+    line => line !== undefined,
+  );
   // The effect of a converge module is predictable in any case, so its status is not unknown.
   const isOpen = open !== undefined && task.module.kind !== 'converge';
   const status = isOpen ? 'unknown' : changed ? 'changed' : 'ok';

@@ -86,6 +86,8 @@ export const cases: readonly ModuleCase[] = [
     name: 'none where there must be one',
     params: { hosts: ['node001'], required: true },
     hosts: { node001: { answers: seen(NO_API_SERVER) } },
-    expect: { failure: { code: 'task-failed', message: /no API server .* on node001/, hint: /-e api_hosts=none/ } },
+    expect: {
+      failure: { code: 'task-failed', message: /no Kubernetes API server .* on node001/, hint: /-e api_hosts=none/ },
+    },
   },
 ];

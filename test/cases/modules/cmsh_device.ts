@@ -54,7 +54,7 @@ export const cases: readonly ModuleCase[] = [
       },
       node003: node(),
     },
-    expect: { failure: { code: 'bcm-refused', message: /does not know a node node003/ } },
+    expect: { failure: { code: 'bcm-refused', message: /has no node node003/ } },
   },
   {
     name: 'sets a mode in one commit, and reads it back',
@@ -192,7 +192,7 @@ export const cases: readonly ModuleCase[] = [
     expect: {
       changes: [{ ...FULL, before: 'INSTALLING' }],
       runs: [],
-      failure: { code: 'timed-out', message: /the FULL install of node003 has not ended within 0 s/ },
+      failure: { code: 'timed-out', message: /the FULL install of node003 has not finished within 0 s/ },
     },
   },
   {

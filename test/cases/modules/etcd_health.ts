@@ -51,7 +51,7 @@ export const cases: readonly ModuleCase[] = [
     params: { timeout: 0 },
     groups,
     hosts: hosts([1, { members: [NODE1, { ...NODE2, down: true }] }]),
-    expect: { failure: { code: 'no-quorum', message: /1 of 2 voters answers?, 2 must; without an answer: node002$/ } },
+    expect: { failure: { code: 'no-quorum', message: /1 of 2 voters answers?, 2 must; no answer from node002$/ } },
   },
   {
     name: 'an alarm that was raised before',
@@ -95,13 +95,13 @@ export const cases: readonly ModuleCase[] = [
         warnings: [
           'etcd 3.5.5: the data of members can differ (its changelog; fixed in 3.5.6)',
           'etcd 3.5.5: a learner that never started can be promoted (etcd-io/etcd #15097; fixed in 3.5.7)',
-          'etcd 3.5.5: a promotion may not be kept when it goes to 3.6 (etcd-io/etcd #19557; fixed in 3.5.20)',
+          'etcd 3.5.5: a promotion can be lost in an update to 3.6 (etcd-io/etcd #19557; fixed in 3.5.20)',
           'etcd 3.5.5: a defragmentation while a snapshot is received corrupts data (its changelog; fixed in 3.5.23)',
-          'etcd 3.5.5: its members must not go to 3.6 yet (etcd-io/etcd #20793, #20967; fixed in 3.5.26)',
+          'etcd 3.5.5: its members must not be updated to 3.6 yet (etcd-io/etcd #20793, #20967; fixed in 3.5.26)',
           'etcd 3.5.5: a crash during a compaction can lower the revision (etcd-io/etcd #17865; fixed in 3.5.14)',
-          'etcd 3.5.5: an error during a defragmentation can end the member (etcd-io/etcd #18842; fixed in 3.5.17)',
+          'etcd 3.5.5: an error during a defragmentation can crash the member (etcd-io/etcd #18842; fixed in 3.5.17)',
           'etcd 3.5.5: a promotion through a follower fails where authentication is on (etcd-io/etcd #20757; fixed in 3.5.28)',
-          'etcd 3.5.5: an add is refused while one member is down (etcd-io/etcd #21669; fixed in 3.5.30)',
+          'etcd 3.5.5: adding a member is refused while one member is down (etcd-io/etcd #21669; fixed in 3.5.30)',
           'etcd 3.5.5: `member update` of a learner hides that it is one (etcd-io/etcd #21694; fixed in 3.5.31)',
         ],
       },
@@ -134,7 +134,10 @@ export const cases: readonly ModuleCase[] = [
     groups,
     hosts: hosts([1, { members: [NODE1, NODE2, { ...NODE3, hash: 1 }] }]),
     expect: {
-      failure: { code: 'task-failed', message: /differ at revision 42: node001 deadbeef, node002 deadbeef, node003 1/ },
+      failure: {
+        code: 'task-failed',
+        message: /differs at revision 42: node001 deadbeef, node002 deadbeef, node003 1/,
+      },
     },
   },
   {

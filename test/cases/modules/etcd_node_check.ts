@@ -104,7 +104,7 @@ export const cases: readonly ModuleCase[] = [
     expect: {
       failure: {
         code: 'task-failed',
-        message: /^node004 has 60 MB free for \/var\/lib\/etcd, but needs 328$/,
+        message: /^node004 has 60 MB free for \/var\/lib\/etcd, but needs 328 MB$/,
         hint: /df -h/,
       },
     },

@@ -236,7 +236,7 @@ export const cases: readonly ModuleCase[] = [
     name: 'a snapshot that was changed',
     params,
     ...on({ [list(SPOOL)]: absent, [sums]: `20512 ${SHA} ${SHA.replace('e3', 'e4')}\n` }),
-    expect: { failure: { code: 'task-failed', message: /is not a whole snapshot/ } },
+    expect: { failure: { code: 'task-failed', message: /is not a complete snapshot/ } },
   },
   {
     name: 'another file than the one that was checked',

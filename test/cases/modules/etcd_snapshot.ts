@@ -159,7 +159,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'a file that was cut off',
+    name: 'a truncated file',
     params: {},
     nowMs,
     groups: { etcd: ['node001'] },

@@ -44,7 +44,10 @@ export const cases: readonly ModuleCase[] = [
   },
   ...[
     { needs: 20480, expect: { result: { sha256: SHA, has_checksum: false, revision: 42 } } },
-    { needs: 40960, expect: { failure: { code: 'task-failed', message: /is cut off, damaged, or no database/ } } },
+    {
+      needs: 40960,
+      expect: { failure: { code: 'task-failed', message: /is truncated, damaged, or not an etcd database/ } },
+    },
   ].map(({ needs, expect }) => ({
     name: `a bare copy of 20480 bytes, of a database of ${needs}`,
     params: { path, without_checksum: true },
@@ -61,7 +64,7 @@ export const cases: readonly ModuleCase[] = [
     name: 'one that was cut off',
     params: { path },
     ...on({ [there]: '', [sums]: `20001 ${SHA} ${SHA}\n` }),
-    expect: { failure: { code: 'task-failed', message: /is not a whole snapshot: its size, 20001 bytes/ } },
+    expect: { failure: { code: 'task-failed', message: /is not a complete snapshot: its size, 20001 bytes/ } },
   },
   {
     name: 'one that was changed',

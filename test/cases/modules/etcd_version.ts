@@ -104,6 +104,6 @@ export const cases: readonly ModuleCase[] = [
     name: 'a program that says nothing',
     params: { running: '3.4.23' },
     hosts: node(PROGRAM),
-    expect: { failure: { code: 'task-failed', message: /does not tell its version/ } },
+    expect: { failure: { code: 'task-failed', message: /does not report its version/ } },
   },
 ];

@@ -167,7 +167,11 @@ export const cases: readonly ModuleCase[] = [
     expect: {
       changes: toLearner,
       runs: [`node001: ${add}`],
-      failure: { code: 'task-failed', message: /too many learner members/, hint: /finish or remove the learner/ },
+      failure: {
+        code: 'task-failed',
+        message: /too many learner members/,
+        hint: /promote or remove the existing learner/,
+      },
     },
   },
   {
@@ -394,7 +398,7 @@ export const cases: readonly ModuleCase[] = [
     expect: {
       failure: {
         code: 'no-quorum',
-        message: /1 of 2 voters answers, 2 must; without an answer: \S+; without a quorum/,
+        message: /1 of 2 voters answers, 2 must; no answer from \S+; without a quorum/,
       },
     },
   },

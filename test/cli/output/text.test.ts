@@ -187,7 +187,7 @@ test('a run that failed says one cause, what to type, and then the details', asy
       outcome: 'failed',
       durationMs: 12_000,
       totals: { node002: counts, node003: counts },
-      error: { ...error, message: `${error.message}; the disk is full, which may be why` },
+      error: { ...error, message: `${error.message}; the disk is full, which may be the cause` },
       next: ['quorate status', 'quorate resume r1'],
       details: 'quorate runs show r1',
       remaining: [{ where: where('promote'), steps: [] }],

@@ -30,7 +30,7 @@ describeOnLab('BCM 11', () => {
   test('an API server whose host is off is named, and updated later', async () => {
     await lab.lab('fault', 'power-off', 'node001');
     const removed = await lab.must('headnode', ['quorate', 'run', 'remove-member', '-e', 'node=node001', '--yes']);
-    expect(removed).toMatch(/node001 do not answer.*quorate run update-api-servers/s);
+    expect(removed).toMatch(/no answer from node001.*quorate run update-api-servers/s);
     await lab.lab('fault', 'power-on', 'node001');
     expect(await runPlaybook(lab, ['update-api-servers'])).toMatchObject({ exitCode: 0 });
     const both = [2, 3].map(number => `https://10.141.0.${number}:5001`).join(',');

@@ -66,7 +66,7 @@ describeOnLab('guards and locks', () => {
     const other = '- hosts: node001\n  tasks:\n    - systemd_service: { name: etcd, state: restarted }\n';
     await lab.must('headnode', ['tee', '/root/other.yml'], other);
     const { exitCode, said } = await run(removal, '--allow', 'leader');
-    expect(said).toMatch(/the lock on its membership is kept as its role quorate-lock,run=/);
+    expect(said).toMatch(/the membership lock is stored as the etcd role quorate-lock,run=/);
     expect(said).toMatch(/another run is changing this cluster: \S+-site-\w+, by root on headnode/);
     expect(exitCode).toBe(0);
     expect(await lab.etcdctl('node001', 'role list')).not.toContain('quorate-lock');
@@ -113,7 +113,7 @@ exec "$0.real" "$@"
 `;
     const { exitCode, said } = await run(restore, '--allow', 'quorum-lost', '--allow', 'voters-down');
     expect(said).toContain(
-      "node002, node003 can't be asked: if only cut off, they may have a quorum and go on serving",
+      'node002, node003 cannot be reached: if they are only cut off, they may still have a quorum and serve clients',
     );
     expect(exitCode).toBe(6);
     await onAll(['headnode', 'node001'], 'for n in 2 3; do ip route del blackhole 10.141.0.$n; done');

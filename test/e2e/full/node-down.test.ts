@@ -36,7 +36,7 @@ describeOnLab('a node down', () => {
       ['restore-member', ['node=node003', 'start_timeout=5'], 4],
     ])('%s stops, and has changed nothing', async (playbook, inputs, exitCode) => {
       const run = await runPlaybook(lab, [playbook, ...inputs.flatMap(input => ['-e', input])]);
-      expect(run.said).toMatch(/node002|1 of 3 voters would be healthy, and 2 must|has rebooted since boot/);
+      expect(run.said).toMatch(/node002|1 of 3 voters would be healthy, but the quorum is 2|has rebooted since boot/);
       expect(run).toMatchObject({ ...UNTOUCHED, exitCode });
       expect(await members()).toEqual(VOTERS);
     });

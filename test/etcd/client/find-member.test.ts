@@ -33,7 +33,7 @@ describe('a member is found', () => {
     const error = expect.objectContaining({
       code: 'ambiguous-member',
       message: '2 members have the name node002: https://10.141.0.2:2380 (ID b2); https://10.141.0.3:2380 (ID c3)',
-      hint: 'say which one by its peer URL: to: https://10.141.0.2:2380  or  to: https://10.141.0.3:2380',
+      hint: 'choose one by its peer URL: to: https://10.141.0.2:2380  or  to: https://10.141.0.3:2380',
     });
     expect(() => findMemberByName(members, 'node002', 'to')).toThrow(error);
     expect(findMemberByName(members, 'https://10.141.0.3:2380', 'to')?.id).toBe('c3');

@@ -120,7 +120,7 @@ describe('the lock on a membership', () => {
     await expect(etcdLock(owner('second')).take(host, access)).rejects.toMatchObject({
       code: 'locked',
       message: 'another run is changing this cluster: first, by root on headnode, since 2026-11-26T03:00:00.000Z',
-      hint: 'wait for its end, or stop it; if that run is dead, its lock goes in 87 s',
+      hint: 'wait until it ends, or stop it; if that run is dead, its lock expires in 87 s',
     });
     expect(etcd.leases.size).toBe(1);
     await held.release();
@@ -163,7 +163,7 @@ describe('the lock on a membership', () => {
     expect(JSON.parse(etcd.key?.value ?? '').process).toBe(next.process);
   });
 
-  describe('while etcd takes no writes (NOSPACE)', () => {
+  describe('while etcd accepts no writes (NOSPACE)', () => {
     const full = () => Object.assign(new FakeEtcd(), { full: true });
 
     test('is a role, which keeps others out, then and afterwards, until its run ends', async () => {
@@ -178,7 +178,7 @@ describe('the lock on a membership', () => {
         await expect(etcdLock(owner('second')).take(host, access)).rejects.toMatchObject({
           code: 'locked',
           message: expect.stringMatching(/changing this cluster: first, by root on headnode, since 2026-11-26T03/),
-          hint: `wait for its end, or stop it; if that run is dead, remove its lock: ssh node001 "bash -lc 'module load etcd/kube-default; etcdctl role delete ${role}'"`,
+          hint: `wait until it ends, or stop it; if that run is dead, remove its lock: ssh node001 "bash -lc 'module load etcd/kube-default; etcdctl role delete ${role}'"`,
         });
       }
       expect([...etcd.roles]).toEqual([role]);
@@ -232,7 +232,7 @@ describe('the lock on a membership', () => {
     await expect(etcdLock(owner('first')).take(hostOf(etcd, new HandClock(START_MS)), access)).rejects.toMatchObject({
       code: 'locked',
       message: expect.stringMatching(/^the key quorate\/lock in etcd is not a lock of quorate/),
-      hint: `see that nobody is changing this cluster, then remove it: ssh node001 "bash -lc 'module load etcd/kube-default; etcdctl del quorate/lock'"`,
+      hint: `make sure that nobody is changing this cluster, then remove it: ssh node001 "bash -lc 'module load etcd/kube-default; etcdctl del quorate/lock'"`,
     });
     expect([etcd.leases.size, etcd.key?.value]).toEqual([0, JSON.stringify(value)]);
   });

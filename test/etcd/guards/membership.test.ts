@@ -201,7 +201,7 @@ describe('an add', () => {
   test('of a voter to one is refused', async () => {
     const { verdict } = await judge({ risk: { ...add, change: 'add-voter' }, phases: [[1, one]] });
     expect(verdict).toMatchObject({ kind: 'refused', allowName: 'quorum-lost' });
-    expect(verdict.reason).toBe('1 of 2 voters would be healthy, and 2 must');
+    expect(verdict.reason).toBe('1 of 2 voters would be healthy, but the quorum is 2');
   });
 });
 
@@ -223,7 +223,7 @@ describe('a promotion', () => {
     const cut = { ...twoAndLearner, progress: { node003: { match: 1000, peers: 0 } } };
     const { verdict } = await judge({ risk: promote, phases: [[9, cut]] });
     expect(verdict).toMatchObject({ kind: 'refused', allowName: 'not-in-sync' });
-    expect(verdict.reason).toMatch(/node003 has no connection with the leader/);
+    expect(verdict.reason).toMatch(/node003 has no connection to the leader/);
   });
 
   test('of one that is dead is refused, though the server would do it', async () => {
@@ -279,7 +279,7 @@ describe('a stop', () => {
   test('that would cost the quorum is refused, and it says who is down already', async () => {
     const { verdict } = await judge({ risk: service('stop', 'node001'), phases: [[1, oneDown]] });
     expect(verdict).toMatchObject({ kind: 'refused', allowName: 'quorum-lost' });
-    expect(verdict.reason).toBe('1 of 3 voters would be healthy, and 2 must; down already: node003');
+    expect(verdict.reason).toBe('1 of 3 voters would be healthy, but the quorum is 2; already down: node003');
     expect(verdict.next).toBe('bring node003 back first: quorate status');
   });
 
@@ -314,7 +314,7 @@ describe('a stop', () => {
 
   test('of a learner is safe', async () => {
     const { verdict } = await judge({ risk: service('restart', 'node003'), phases: [[1, twoAndLearner]] });
-    expect(verdict).toMatchObject({ kind: 'safe', reason: 'it touches no member with a vote' });
+    expect(verdict).toMatchObject({ kind: 'safe', reason: 'it affects no voter' });
   });
 
   test('of a host that is no member is safe', async () => {
@@ -322,7 +322,7 @@ describe('a stop', () => {
       risk: service('restart', 'node003'),
       phases: [[1, { members: [NODE1, NODE2] }]],
     });
-    expect(verdict).toMatchObject({ kind: 'safe', reason: 'it touches no member of the cluster' });
+    expect(verdict).toMatchObject({ kind: 'safe', reason: 'it affects no member' });
   });
 
   test.each([
@@ -523,7 +523,7 @@ describe('a restore from a snapshot', () => {
   test('of a member of a cluster with quorum is refused', async () => {
     const { verdict } = await judge({ risk: service('restore', 'node003'), phases: [[1, oneDown]] });
     expect(verdict).toMatchObject({ kind: 'refused', allowName: 'has-quorum' });
-    expect(verdict.reason).toMatch(/^the cluster has a quorum, and a snapshot is older than what node003 can have/);
+    expect(verdict.reason).toMatch(/^the cluster has a quorum, and node003 can get newer data/);
   });
 
   test('is safe where nobody knows of a quorum: all of etcd is stopped then', async () => {
@@ -582,7 +582,9 @@ describe('blindness', () => {
       others: silent,
     });
     expect(verdict).toMatchObject({ kind: 'refused', allowName: 'unseen' });
-    expect(verdict.reason).toMatch(/^the cluster cannot be seen: no member of etcd answers: node001: deadline/);
+    expect(verdict.reason).toMatch(
+      /^the state of the cluster cannot be read: no member of etcd answers: node001: deadline/,
+    );
   });
 
   test('gives no view of the members', async () => {

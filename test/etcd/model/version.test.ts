@@ -38,7 +38,7 @@ test.each([
   ['3.6.11', '3.7.1', undefined],
   ['3.6.5', '3.7.1', /update to 3.6.11 or a later 3.6 first/],
   ['3.5.30', '3.6.14', /update to 3.5.32 or a later 3.5 first/],
-  ['3.4.23', '3.6.14', /leads to 3.5 at most, not to 3.6.14/],
+  ['3.4.23', '3.6.14', /can be updated to 3.5 at most, not to 3.6.14/],
   ['3.5.16', '3.4.23', /older/],
   ['3.5.16', '3.5.9', /older/],
   ['3.6.1', '4.0.0', /one minor version at a time/],

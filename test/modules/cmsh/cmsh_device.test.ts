@@ -108,7 +108,7 @@ describe.each(settings)('under %s', setting => {
     const { host } = cmshHost(newStore());
     await expect(module.observe(host, { ...given, node: 'node099' } as never)).rejects.toMatchObject({
       code: 'bcm-refused',
-      message: 'BCM on headnode does not know a node node099',
+      message: 'BCM on headnode has no node node099',
     });
   });
 });

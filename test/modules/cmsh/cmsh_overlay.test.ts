@@ -183,7 +183,7 @@ describe('what it refuses', () => {
   it('a node that BCM does not know', async () => {
     await expect(observed(store, asLearner('node099'))).rejects.toMatchObject({
       code: 'bcm-refused',
-      message: `BCM does not know a node node099, so it cannot be added to the overlay ${LEARNERS}`,
+      message: `BCM has no node node099, so it cannot be added to the overlay ${LEARNERS}`,
     });
   });
 

@@ -78,7 +78,7 @@ describe('problemIn', () => {
   });
 
   it.each([
-    [1, 'refused', 'cmsh ended with status 1 and said nothing'],
+    [1, 'refused', 'cmsh ended with status 1 and no output'],
     [127, 'no-cmsh', 'there is no cmsh here'],
   ])('goes by the status %i where nothing is said', (code, kind, message) => {
     expect(said('', code)).toEqual({ kind, message });

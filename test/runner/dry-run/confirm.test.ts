@@ -100,6 +100,6 @@ test('a run is not done if the members are not those that it has made', async ()
   const { outcome, error } = await runOn(cluster, playbook, {}, { at });
   expect(outcome).toBe('refused');
   expect(error.message).toBe(
-    'all tasks are done, but the cluster is not as the run has left it: node004 was added as a learner',
+    "all tasks are done, but the cluster has changed since the run's last change: node004 was added as a learner",
   );
 });

@@ -136,11 +136,7 @@ export function runEtcdctl(host: Host, client: Client, words: readonly string[],
 }
 
 function unreadable(out: Out): Failure {
-  return new Failure(
-    'unknown-state',
-    `etcd does not tell who holds the lock on its membership: ${lastLine(out.stderr)}`,
-    {
-      hint: 'look at the cluster: quorate status',
-    },
-  );
+  return new Failure('unknown-state', `cannot read who holds the membership lock: ${lastLine(out.stderr)}`, {
+    hint: 'to see the state of the cluster: quorate status',
+  });
 }

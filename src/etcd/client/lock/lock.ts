@@ -108,7 +108,7 @@ class Held implements HeldLock {
 
   get note(): string | undefined {
     if ('lease' in this.#kept) return undefined;
-    return `etcd takes no writes because of an alarm, so the lock on its membership is kept as its role ${this.#kept.role} until the end of the run`;
+    return `etcd accepts no writes because of an alarm, so the membership lock is stored as the etcd role ${this.#kept.role} until the end of the run`;
   }
 
   async confirm(): Promise<void> {
@@ -148,7 +148,7 @@ class Held implements HeldLock {
 async function takeOver(host: Host, access: ClusterAccess, owner: LockOwner, seen: ClusterView): Promise<Kept> {
   const { client, cluster } = seen;
   if (!cluster.linearizable)
-    throw new Failure('no-quorum', 'etcd has no quorum, so it cannot keep the lock on its membership');
+    throw new Failure('no-quorum', 'etcd has no quorum, so it cannot store the membership lock');
   const { run, who, sinceMs, process } = owner;
   const holder = { run, who, sinceMs, process, cluster: cluster.id };
   const free = () => freeLocks(client, cluster.id, owner, access);
@@ -175,9 +175,10 @@ async function takeOver(host: Host, access: ClusterAccess, owner: LockOwner, see
     throw error;
   }
   await drop(host, access, client, kept);
-  if ('role' in kept) throw new Failure('no-space', 'etcd takes no writes, because its database has reached its quota');
-  throw new Failure('unknown-state', 'the lock on the membership could not be taken, and nobody is seen to hold it', {
-    hint: 'look at the cluster, then run the playbook again: quorate status',
+  if ('role' in kept)
+    throw new Failure('no-space', 'etcd accepts no writes, because its database has reached its quota');
+  throw new Failure('unknown-state', 'the membership lock could not be taken, although no run appears to hold it', {
+    hint: 'check the cluster, then run the playbook again: quorate status',
   });
 }
 
@@ -205,7 +206,7 @@ async function freeLocks(client: Client, clusterId: string, owner: LockOwner, ac
   if (entry && !entry.holder) throw notALock(etcdctlOverSsh(client, access, `del ${LOCK_KEY}`));
   if (entry?.holder && !isFree(entry.holder)) {
     const ttlS = await readTtl(client, entry.lease);
-    throw locked(entry.holder, ttlS === undefined ? '' : `; if that run is dead, its lock goes in ${ttlS} s`);
+    throw locked(entry.holder, ttlS === undefined ? '' : `; if that run is dead, its lock expires in ${ttlS} s`);
   }
   const role = roles.find(({ holder }) => !isFree(holder));
   if (role) {
@@ -218,12 +219,14 @@ async function freeLocks(client: Client, clusterId: string, owner: LockOwner, ac
 function locked({ run, who, sinceMs }: ClusterLockHolder, ifDead: string): Failure {
   const since = new Date(sinceMs).toISOString();
   return new Failure('locked', `another run is changing this cluster: ${run}, by ${who}, since ${since}`, {
-    hint: `wait for its end, or stop it${ifDead}`,
+    hint: `wait until it ends, or stop it${ifDead}`,
   });
 }
 
 /** It would block every run forever, and its owner is unknown. */
 function notALock(remove: string): Failure {
   const what = `the key ${LOCK_KEY} in etcd is not a lock of quorate: it has no lease, or a value that quorate does not write`;
-  return new Failure('locked', what, { hint: `see that nobody is changing this cluster, then remove it: ${remove}` });
+  return new Failure('locked', what, {
+    hint: `make sure that nobody is changing this cluster, then remove it: ${remove}`,
+  });
 }

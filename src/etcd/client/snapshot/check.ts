@@ -13,11 +13,11 @@ export interface SnapshotSums {
   readonly sha256: string;
 }
 
-/** What SNAPSHOT_SUMS printed of the file at `path`. Throws Failure `task-failed` where it is not a whole snapshot. */
+/** What SNAPSHOT_SUMS printed of the file at `path`. Throws Failure `task-failed` where it is not a complete snapshot. */
 export function parseSnapshotSums(path: string, sums: string, hint: string): SnapshotSums {
   const [bytes = '', sum = '', end = ''] = sums.trim().split(' ');
   const size = Number(bytes);
-  const broken = (why: string) => new Failure('task-failed', `${path} is not a whole snapshot: ${why}`, { hint });
+  const broken = (why: string) => new Failure('task-failed', `${path} is not a complete snapshot: ${why}`, { hint });
   // A database is whole pages of 512 bytes or a multiple; etcd appends the 32 bytes of its SHA-256.
   if (size % 512 !== 32) throw broken(`its size, ${size} bytes, is not that of a database and a checksum`);
   if (sum !== end) throw broken(`the checksum at its end, ${end}, is not that of its content, ${sum}`);
@@ -39,17 +39,17 @@ export async function checkSnapshot(probe: Probe, path: string, withoutChecksum:
     if (out.code === 0) return out.stdout;
     const why = out.stderr.trim().split('\n')[0] || `status ${out.code}`;
     throw new Failure('task-failed', `the snapshot ${path} cannot be read on ${probe.name}: ${why}`, {
-      hint: `is the shared storage mounted there? ssh ${probe.name} ls -l ${path}`,
+      hint: `check that the shared storage is mounted there: ssh ${probe.name} ls -l ${path}`,
     });
   };
   const sums = await read(['sh', '-c', SNAPSHOT_SUMS, 'sh', path]);
   const size = Number.parseInt(sums, 10);
   if (size === 0 || size % 512 !== 0)
-    return { ...parseSnapshotSums(path, sums, 'take another one, such as the one before it'), hasChecksum: true };
+    return { ...parseSnapshotSums(path, sums, 'use another snapshot, such as the previous one'), hasChecksum: true };
   if (!withoutChecksum)
     throw new Failure(
       'task-failed',
-      `${path} is not a whole snapshot: it has no checksum, like a copy of a database (member/snap/db) or a file that was cut off`,
+      `${path} is not a complete snapshot: it has no checksum, like a copy of a database (member/snap/db) or a truncated file`,
       {
         hint: 'such a copy may lack the last writes, and damage may go unnoticed. If there is no snapshot: -e without_checksum=true',
       },

@@ -37,7 +37,7 @@ export async function fetchSnapshot(host: Host, path: string, size: number): Pro
       'command-failed',
       `${path} cannot be copied from ${holder.name} to ${host.name}: ${lastLine(out.stderr)}`,
       {
-        hint: `copy it there yourself, or make room on ${on.name}, and run the same again`,
+        hint: `copy it there yourself, or free space on ${on.name}, and run the same command again`,
       },
     );
   };

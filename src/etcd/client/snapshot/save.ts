@@ -70,7 +70,7 @@ export interface SavedSnapshot {
 
 /**
  * Takes a snapshot on `host` from one member and verifies it; only then it gets its name. Throws Failure `command-failed` where
- * a command fails, `stalled` where no data arrives, `task-failed` where the file is not a whole snapshot; nothing is left behind then. `bytes` is the
+ * a command fails, `stalled` where no data arrives, `task-failed` where the file is not a complete snapshot; nothing is left behind then. `bytes` is the
  * expected size, or 0.
  */
 export async function saveSnapshot(
@@ -98,12 +98,12 @@ export async function saveSnapshot(
   const [sums = '', path = '', point = ''] = out.stdout.split('\n');
   if (out.code !== 0)
     throw new Failure('command-failed', `no snapshot could be taken on ${host.name}: ${lastLine(out.stderr)}`, {
-      hint: `is ${directory} there and writable, and is there room? ssh ${host.name} df -h ${directory}`,
+      hint: `check that ${directory} exists, is writable and has free space: ssh ${host.name} df -h ${directory}`,
     });
   const measured = parseSnapshotSums(
     `${directory}/${o.name}`,
     sums,
-    'is there room on that file system? df -h; then run the playbook again',
+    'check the free space on that file system: df -h; then run the playbook again',
   );
   const { revision } = await snapshotContents(client, path, argv => host.run(argv));
   const isExportedHere = point === SHARED_STORAGE && host.group('headnode').includes(host.name);

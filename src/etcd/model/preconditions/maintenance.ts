@@ -108,6 +108,6 @@ export function* startCluster({ nodes }: Inputs, situation: Situation): Refusals
   const finish = restore && { nodes: restore.nodes, snapshot: restore.snapshot };
   yield refusal(
     `${held.join('; ')}; nothing was started`,
-    finish ? run('The restore has replaced data already. To finish it', 'restore-cluster', finish) : SEE_STATUS,
+    finish ? run('The restore has already replaced data. To finish it', 'restore-cluster', finish) : SEE_STATUS,
   );
 }

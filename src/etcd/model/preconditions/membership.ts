@@ -198,8 +198,8 @@ export function* replaceOnlineMember({ node, boot, way }: Inputs, situation: Sit
   yield* needsMember(node, situation);
   if (boot.length !== BOOT_ID_LENGTH)
     yield current === ''
-      ? refusal(`this wipes the disk of ${node}, and needs the ID of its boot; but it does not answer`, SEE_STATUS)
-      : refusal(`this wipes the disk of ${node}`, again('To confirm, name its current boot'));
+      ? refusal(`this wipes the disk of ${node}, and needs its boot ID, but the node does not answer`, SEE_STATUS)
+      : refusal(`this wipes the disk of ${node}`, again('To confirm, give its current boot ID'));
   const isStopped = isStoppedVoter(node, situation);
   const wasCopied = isStopped && !situation.site.joining_nodes.includes(node);
   if (current !== '' && current !== boot && !wasCopied && !situation.isRepeated)

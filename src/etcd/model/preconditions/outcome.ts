@@ -36,7 +36,8 @@ function* differences({ voters, gone, settled }: Outcome, situation: Situation):
     if (!isRegularVoter(node, situation) || site.joining_nodes.includes(node)) yield `${node} is not a regular voter`;
   for (const name of gone) {
     const isMember = memberOn(name, situation) !== undefined || members.some(({ id }) => id === name);
-    if (isMember || [...site.configured_nodes, ...site.joining_nodes].includes(name)) yield `${name} is not gone`;
+    if (isMember || [...site.configured_nodes, ...site.joining_nodes].includes(name))
+      yield `${name} is still a member, or still set up for etcd`;
   }
   if (!settled) return;
   if (site.joining_nodes.length > 0) yield 'an addition is not complete';

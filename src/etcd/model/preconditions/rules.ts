@@ -21,7 +21,7 @@ import {
 export function* needsQuorum(situation: Situation): Refusals {
   const { healthy, voters, quorum, spareVoters } = observedQuorumStatus(situation);
   if (spareVoters < 0)
-    yield refusal(`there is no quorum: ${healthy} of ${voters} voters are healthy, and it needs ${quorum}`, SEE_STATUS);
+    yield refusal(`there is no quorum: ${healthy} of ${voters} voters are healthy, and ${quorum} must be`, SEE_STATUS);
 }
 
 export function* needsNoAlarm({ alarms }: Situation): Refusals {

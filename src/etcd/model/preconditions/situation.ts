@@ -87,7 +87,7 @@ export const run = (purpose: string, playbook: string, inputs: Partial<Inputs> =
   command: { playbook, inputs },
 });
 
-export const SEE_STATUS: Remedy = { purpose: 'To see what helps', command: 'status' };
+export const SEE_STATUS: Remedy = { purpose: 'To see what to do', command: 'status' };
 
 export const refusal = (reason: string, ...remedies: readonly (Remedy | undefined)[]): Refusal => ({
   reason,

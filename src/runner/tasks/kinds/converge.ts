@@ -74,10 +74,8 @@ async function predictConverge(module: ConvergeModule, attempt: AttemptContext):
   }
   if (observation.kind === 'same') return unchangedOutcome(observation, attempt);
   const result = { ...unknownRegister(module, describeResult(where)), ...observation.foreseen };
-  if (attempt.mode === 'alone') {
-    const text = 'not changed: the task is in check mode';
-    return { kind: 'done', changed: true, changes: observation.changes, result, text, notMade: true };
-  }
+  if (attempt.mode === 'alone')
+    return { kind: 'done', changed: true, changes: observation.changes, result, notMade: true };
   const context = manualStepContext(attempt);
   const risks = await locateRisks(module.risks(attempt.params, observation.state), attempt);
   await predictCommand(risks, attempt);
