@@ -1,7 +1,7 @@
 # Has the members of an etcd cluster run the version of etcd that is installed on their nodes: one member after the other, the leader last, after
 # a snapshot. Refuses updates that etcd does not support: to an older version, or past a minor version.
 #
-# BCM brings the new version to the nodes, in its package cm-etcd; a running etcd keeps its version until it is restarted, which this playbook
+# Install the new version on the nodes first; BCM brings it in its package cm-etcd. A running etcd keeps its version until it is restarted, which this playbook
 # does. docs/operate/maintenance.md has the commands.
 #
 #   quorate run update-etcd
@@ -14,7 +14,10 @@
   vars:
     outdated: "{{ found.results | selectattr('differs') | map(attribute='item.node') | list }}"
     versions: "{{ found.results | map(attribute='installed') | unique | list }}"
-    image_update: cmsh -c "device; imageupdate -w -n {{ plan.member_nodes | sort | join(',') }}"
+    member_nodes: "{{ plan.member_nodes | sort | join(',') }}"
+    install: >-
+      {{ 'update the package cm-etcd in the software image of the nodes, then: cmsh -c "device; imageupdate -w -n ' ~ member_nodes ~ '"'
+      if plan.platform == 'bcm' else 'install it on ' ~ member_nodes ~ ', without restarting etcd' }}
   tasks:
     - name: Check the cluster
       block:
@@ -37,7 +40,7 @@
         - name: Check that the same version is installed everywhere
           assert:
             that: versions | length == 1
-            fail_msg: "different versions are installed: {{ versions | join(', ') }}. First install the same version of cm-etcd on all nodes: {{ image_update }}"
+            fail_msg: "different versions are installed: {{ versions | join(', ') }}. To get the same one everywhere, {{ install }}"
         - name: Check that {{ item.item.node }} can be updated to that version
           assert: { that: item.problem == '', fail_msg: "{{ item.item.node }}: {{ item.problem }}" }
           loop: "{{ found.results }}"
@@ -46,10 +49,7 @@
           debug: { msg: "{{ item }}" }
           loop: "{{ found.results | map(attribute='warnings') | flatten | unique | list }}"
         - name: Show how to get a newer version
-          debug:
-            msg: >-
-              all members run the installed version. To get a newer one, update the package cm-etcd in the software image of the nodes, then:
-              {{ image_update }}
+          debug: { msg: "all members run the installed version. To get a newer one, {{ install }}" }
           when: outdated == []
 
     - name: Take a snapshot

@@ -23,8 +23,8 @@
       assert:
         that: item.good
         fail_msg: >-
-          the new certificate of {{ item.item }} {{ item.problem }}: BCM takes the address from the role etcd::host and the device, so correct the
-          address there: cmsh -c "device; use {{ item.item }}; interfaces; list"
+          the new certificate of {{ item.item }} {{ item.problem }}: {{ 'correct the URLs that its etcd advertises' if plan.platform != 'bcm' else
+          'BCM takes the address from the role etcd::host and the device, so correct it there: cmsh -c "device; use ' ~ item.item ~ '; interfaces; list"' }}
       loop: "{{ renewed.results }}"
       loop_control: { label: "{{ item.item }}" }
       when: not check_mode
