@@ -3,7 +3,11 @@
 #
 #   quorate run schedule-snapshots -e every=12
 #
-# To end this again; the snapshots stay:
+# To run a program with each verified snapshot, such as one that copies it off the site. While it fails, no snapshot is deleted:
+#
+#   quorate run schedule-snapshots -e command=/usr/local/sbin/etcd-offsite
+#
+# To end the schedule; the snapshots stay:
 #
 #   quorate run schedule-snapshots -e every=never
 #
@@ -21,35 +25,37 @@
       type: integer
       minimum: 1
       default: 28
-    etcd_cluster:
-      description: The name of the etcd cluster in BCM, which is also the name of its environment module
+    command:
+      description: A program on the head nodes that gets the path of each verified snapshot; by default the one set before; `none` removes it
       type: string
-      pattern: "^[A-Za-z0-9_.-]+$"
-      default: kube-default
-    backup_dir:
-      description: The directory for snapshots, on storage that the head nodes share with the nodes
-      type: string
-      pattern: "^/[A-Za-z0-9_./-]+$"
-      default: /cm/shared/backup/etcd
+      pattern: "^(/[A-Za-z0-9_./+-]+|none)?$"
+      default: ""
+  common_params: [etcd_cluster, backup_dir]
   vars:
-    unit: "etcd-snapshot-{{ etcd_cluster }}"
+    unit: etcd-snapshot-{{ plan.etcd_cluster }}
     units: /etc/systemd/system
-    script: "/usr/local/sbin/{{ unit }}"
-    settings: "{{ [etcd_cluster, backup_dir, keep | string] + (groups.etcd | map('extract', hostvars, 'address') | list) }}"
+    script: /usr/local/sbin/{{ unit }}
+    # The start of the names of the schedule's files among the snapshots.
+    prefix: "{{ backup_dir }}/etcd-{{ plan.etcd_cluster }}"
   tasks:
-    - name: Check that there is a head node
-      etcd_preconditions: { of: schedule-snapshots }
-      when: groups.headnode is not defined
+    - name: Check the cluster
+      block:
+        - name: Check that there is a head node
+          etcd_preconditions: { of: schedule-snapshots }
+          register: plan
+        - name: Check that the names can be written into a unit
+          assert:
+            that:
+              - backup_dir is match('/[A-Za-z0-9_./-]+$')
+              - plan.etcd_cluster is match('[A-Za-z0-9_.-]+$')
+            fail_msg: backup_dir must be an absolute path; it and etcd_cluster may have only letters, digits and _ . - /
+        - name: Check that BCM runs members of the cluster
+          assert:
+            that: every == 'never' or groups.etcd | length > 0
+            fail_msg: "BCM runs no member of an etcd cluster {{ plan.etcd_cluster }}; to see the clusters: quorate inventory"
 
-    - name: "Does BCM run members of {{ etcd_cluster }}?"
-      assert:
-        that: every == 'never' or groups.etcd | length > 0
-        fail_msg: "BCM runs no member of an etcd cluster {{ etcd_cluster }}: quorate inventory"
-
-    - name: "Take a snapshot every {{ every }} h"
-      include_tasks: steps/schedule-snapshots.yml
+    - include_tasks: steps/schedule-snapshots.yml
       when: every != 'never'
 
-    - name: "End the schedule"
-      include_tasks: steps/end-schedule.yml
+    - include_tasks: steps/end-schedule.yml
       when: every == 'never'

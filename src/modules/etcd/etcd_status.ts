@@ -85,7 +85,7 @@ function catchNoQuorum(without: 'fail' | 'tell') {
   };
 }
 
-const NO_MEMBERS = {
+export const NO_MEMBERS = {
   ...{ cluster_id: '', leader: '', voters: 0, learners: 0, unstarted: false, etcdctl_version: '' },
   ...{ voter_names: [], learner_names: [], member_names: [], peer_urls: [], members: [] },
   ...{ member_nodes: [], voter_nodes: [], healthy_voter_nodes: [], has_quorum: false },

@@ -2,18 +2,19 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
-import { clusterInput } from '../../etcd/client/access.ts';
+import { clusterInput, undecidedCluster } from '../../etcd/client/access.ts';
 import { membersMeant } from '../../etcd/model/preconditions/membership.ts';
 import {
   beginsWithoutQuorum,
   type Procedure,
   procedureNames,
+  readsMembers,
   refusalOf,
 } from '../../etcd/model/preconditions/procedures.ts';
 import { type Inputs, NO_INPUTS, type Situation } from '../../etcd/model/preconditions/situation.ts';
 import { workOf } from '../../etcd/model/preconditions/work.ts';
 import { describeCluster } from '../../platforms/describe.ts';
-import { type ClusterStatus, readStatus, statusProperties } from '../etcd/etcd_status.ts';
+import { type ClusterStatus, NO_MEMBERS, readStatus, statusProperties } from '../etcd/etcd_status.ts';
 import { recordSchema } from '../etcd/restore/restore-record.ts';
 import { failureOf, findings, findingsOf, nodeList, type Site, siteSchema, situationOf } from './situation.ts';
 
@@ -66,6 +67,7 @@ const returns = Type.Object({
   }),
   answering: nodes('For `restore-cluster`: the nodes of old and new members that answer.'),
   silent: nodes('For `restore-cluster`: those that do not.'),
+  etcd_cluster: Type.String({ description: 'The name of the cluster.' }),
   platform: Type.String({ description: 'What starts and stops the members, such as `bcm`.' }),
   inputs: Type.String({
     description: 'What a command about the same etcd cluster must repeat, such as ` -e etcd_cluster=…`.',
@@ -110,10 +112,10 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
     const asked = nodesToAsk(probe, given, site);
     // Without a cluster, only the nodes that answer can tell what is left of it.
     const early = given.of === 'restore-cluster' ? await readBootIds(probe, asked) : undefined;
-    const status = await readStatus(probe, {
-      without_quorum: beginsWithoutQuorum(given.of) ? 'tell' : 'fail',
-      ...hostsToRead(given, site, answeringIn(early ?? {})),
-    });
+    const without_quorum = beginsWithoutQuorum(given.of) ? 'tell' : 'fail';
+    const status = readsMembers(given.of)
+      ? await readStatus(probe, { without_quorum, ...hostsToRead(given, site, answeringIn(early ?? {})) })
+      : unread(probe);
     const bootIds = early ?? (await readBootIds(probe, asked));
     const answering = answeringIn(bootIds);
     const situation: Situation = {
@@ -135,11 +137,17 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
       boot_id: bootIds[given.node] ?? '',
       answering,
       silent: asked.filter(node => !answering.includes(node)),
+      etcd_cluster: probe.cluster.name,
       platform: site.platform,
       inputs: site.inputs,
     };
   },
 });
+
+function unread(probe: Probe): ClusterStatus {
+  if (probe.cluster.name === '') throw undecidedCluster(probe);
+  return { ...NO_MEMBERS, unseen: 'the members were not asked' };
+}
 
 /** Enough for the procedures that work without asking BCM, whose group has exactly the nodes on which it runs etcd. */
 function siteFromInventory(probe: Probe): Site {

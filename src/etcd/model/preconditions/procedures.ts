@@ -9,6 +9,8 @@ interface Preconditions {
   readonly platforms?: readonly string[];
   /** True if it can begin although no member can list the others. */
   readonly withoutQuorum?: true;
+  /** True if the members are not even asked: it can begin although the cluster is gone. */
+  readonly withoutMembers?: true;
 }
 
 const quorum: Preconditions['rules'] = (_inputs, situation) => needsQuorum(situation);
@@ -34,7 +36,7 @@ const procedures = {
   'restart-api-server': { rules: quorum },
   'restore-cluster': { rules: maintenance.restoreCluster, platforms: MANAGED, withoutQuorum: true },
   'restore-member': { rules: maintenance.restoreMember, platforms: MANAGED },
-  'schedule-snapshots': { rules: () => [], platforms: ['bcm'], withoutQuorum: true },
+  'schedule-snapshots': { rules: () => [], platforms: ['bcm'], withoutQuorum: true, withoutMembers: true },
   snapshot: { rules: quorum },
   'start-api-servers': { rules: quorum },
   'start-cluster': { rules: maintenance.startCluster, platforms: MANAGED, withoutQuorum: true },
@@ -52,6 +54,8 @@ export const isProcedure = (name: string): name is Procedure => Object.hasOwn(pr
 export const procedureNames: readonly Procedure[] = Object.keys(procedures).filter(isProcedure);
 
 export const beginsWithoutQuorum = (procedure: Procedure): boolean => 'withoutQuorum' in procedures[procedure];
+
+export const readsMembers = (procedure: Procedure): boolean => !('withoutMembers' in procedures[procedure]);
 
 /** Why a procedure with these inputs must not begin in this situation; undefined if it may. */
 export function refusalOf(procedure: Procedure, inputs: Partial<Inputs>, situation: Situation): Refusal | undefined {
