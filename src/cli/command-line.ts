@@ -52,6 +52,8 @@ export async function suggestionsFor(
   const cluster = inputs.etcd_cluster;
   const site = [
     ...(options.inventory === undefined ? [] : ['-i', options.inventory]),
+    ...optionWords(runOptions.askBecomePass, options.askBecomePass),
+    ...optionWords(runOptions.becomePasswordFile, options.becomePasswordFile),
     ...(typeof cluster === 'string' && cluster !== '' ? ['--etcd-cluster', cluster] : []),
   ];
   return {

@@ -4,7 +4,7 @@ import { exit, type Io } from './io.ts';
 import { packageVersion } from './package.ts';
 import { positiveInteger, withOptions } from './run-options.ts';
 
-const { inventory, modules } = playbookOptions;
+const { inventory, modules, askBecomePass, becomePasswordFile } = playbookOptions;
 const RUN = 'the name of a run, the end of its name, or `last`';
 const shells = ['bash', 'zsh', 'fish'] as const;
 
@@ -246,7 +246,7 @@ export function createProgram(argv: readonly string[], io: Io) {
       code = await schemaCommand(io, name, options);
     });
 
-  withOptions(top.command('status'), { inventory })
+  withOptions(top.command('status'), { inventory, askBecomePass, becomePasswordFile })
     .description('show the cluster: its members, what is wrong and why, and the next command to type')
     .option('--etcd-cluster <name>', 'name of the etcd cluster in BCM, if BCM has several')
     .option('-w, --watch', 'refresh every two seconds until Ctrl-C')
@@ -263,6 +263,17 @@ export function createProgram(argv: readonly string[], io: Io) {
     .action(async options => {
       const { statusCommand } = await import('./commands/status.ts');
       code = await statusCommand(io, options);
+    });
+
+  withOptions(top.command('snapshots'), { inventory, askBecomePass, becomePasswordFile })
+    .description('list snapshots, the newest first: cluster, revision, age, size, place and last check')
+    .option('--etcd-cluster <name>', 'list only those of this etcd cluster')
+    .option('--directory <folder>', 'look only there (default: where playbooks and the schedule have put them)')
+    .option('--verify', 'read each file, and compare it with its checksum')
+    .option('--json', 'print JSON')
+    .action(async options => {
+      const { snapshotsCommand } = await import('./commands/snapshots.ts');
+      code = await snapshotsCommand(io, options);
     });
 
   withOptions(top.command('inventory'), { inventory })

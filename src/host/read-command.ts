@@ -28,6 +28,7 @@ const ruled: Readonly<Record<string, (argv: readonly string[], options: RunOptio
       (argv[2] === FILE_DETAILS && argv.length === 8 && /^((md5|sha\d+)sum)?$/.test(argv[5] ?? '')) ||
       (argv[2] === CERTIFICATES_IN && argv.length === 5) ||
       (argv[2] === SNAPSHOT_SUMS && argv.length === 5) ||
+      (argv[2] === FILE_BYTES && argv.length === 7) ||
       (argv[2] === EXAMINE_NODE && argv.length === 14) ||
       argv[2] === OLD_DATA ||
       (argv[2] === FIND_API_SERVER && argv.length === 3) ||
@@ -71,6 +72,10 @@ export const SNAPSHOT_SUMS =
   'sum=$(head -c "$((size - 32))" -- "$1" | sha256sum | cut -d " " -f 1) && ' +
   'end=$(tail -c 32 -- "$1" | od -An -v -tx1 | tr -d " \\n") && ' +
   'printf "%s %s %s\\n" "$size" "$sum" "$end"';
+
+/** Prints, in base64, `$3` bytes of the file `$1`, from the offset `$2` on. */
+export const FILE_BYTES =
+  'dd if="$1" iflag=skip_bytes,count_bytes,nonblock skip="$2" count="$3" bs=65536 status=none | base64';
 
 /**
  * Runs `$2 snapshot status` for the database `$1`. A running etcd locks its database, so this works on a temporary

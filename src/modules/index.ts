@@ -38,6 +38,7 @@ import { etcdctlMember } from './etcd/etcdctl_member.ts';
 import { etcdRestore } from './etcd/restore/etcd_restore.ts';
 import { etcdRestorePlan } from './etcd/restore/etcd_restore_plan.ts';
 import { etcdRestoreRecord } from './etcd/restore/etcd_restore_record.ts';
+import { etcdTestRestore } from './etcd/restore/etcd_test_restore.ts';
 import { waitForLearner } from './etcd/wait_for_learner.ts';
 import { waitForMember } from './etcd/wait_for_member.ts';
 import { copy } from './files/copy.ts';
@@ -98,6 +99,7 @@ export const modules: readonly Module[] = [
   etcdRestore,
   etcdRestorePlan,
   etcdRestoreRecord,
+  etcdTestRestore,
   etcdSettings,
   etcdSite,
   etcdSnapshot,

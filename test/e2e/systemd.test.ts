@@ -43,6 +43,14 @@ describeOnLab('etcd under systemd', () => {
     expect(await lab.must('headnode', ['quorate', 'status'])).toMatch(/all is well/i);
   });
 
+  test('the newest snapshot on the disks of the members is listed, and restores', async () => {
+    await etcdctlAt(lab, 'node001', 'put', '/registry/pods/default/a', 'b');
+    await mustRun(lab, 'snapshot');
+    expect(await lab.must('headnode', ['quorate', 'run', 'test-restore'])).toMatch(/can be restored.*pods 1/s);
+    const [newest] = JSON.parse(await lab.must('headnode', ['quorate', 'snapshots', '--json']));
+    expect(newest).toMatchObject({ cluster: 'etcd', hosts: [expect.any(String)], lastCheck: { kind: 'restore' } });
+  });
+
   test('a dead member is replaced, and the guards keep the quorum meanwhile', async () => {
     succeeded(await lab.lab('fault', 'power-off', 'node001'));
     await lab.must(

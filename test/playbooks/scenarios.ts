@@ -202,6 +202,7 @@ export const scenarios: readonly Scenario[] = [
     inputs: { node: nodes(3) },
     ends: THREE,
   },
+  { playbook: 'test-restore', inputs: cluster => ({ snapshot: saveSnapshot(cluster) }), ends: THREE },
   // With BCM 9, CMDaemon keeps the list, so this one finds nothing to change.
   { playbook: 'update-api-servers', ends: THREE },
   {

@@ -9,6 +9,7 @@ import { stateDirectory } from '../history/state.ts';
 import { exit, type Io, wantsColour } from '../io.ts';
 import { findCmsh } from '../load/hosts.ts';
 import { activeHeadElsewhere, adviceOnPassiveHead } from '../load/passive-head.ts';
+import { type SudoOptions, withSudoPassword } from '../load/read-conventions.ts';
 import { painter } from '../output/text/paint.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
 import { printDiagnostics, printFailure } from '../print-diagnostics.ts';
@@ -19,7 +20,7 @@ import { COPIES, foldersGiven, readMemory, readRecords, recentRuns, writeMemory 
 import { loadSite, type Site, type Wanted, withProbe } from '../status/site.ts';
 import { renderStatus } from '../status/status-report.ts';
 
-export interface StatusOptions extends Wanted {
+export interface StatusOptions extends Wanted, SudoOptions {
   readonly format?: 'text' | 'json' | 'prometheus' | 'nagios';
   readonly json?: true;
   readonly watch?: true;
@@ -35,7 +36,9 @@ const CLEAR = '\u001b[H\u001b[2J';
  * Implements `quorate status`. Returns 0 if there is no problem, 4 if there is one, and 5 if no host can be asked; the formats for
  * monitoring have their own codes. `watch` refreshes until it is interrupted, and then returns 0.
  */
-export async function statusCommand(io: Io, given: StatusOptions): Promise<number> {
+export async function statusCommand(caller: Io, given: StatusOptions): Promise<number> {
+  const io = await withSudoPassword(caller, given);
+  if (!io) return exit.invalid;
   const options = given.json ? { ...given, format: 'json' as const } : given;
   const { stop } = io.catchInterrupts();
   const withoutReport = (why: string): number =>

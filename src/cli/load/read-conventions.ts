@@ -55,6 +55,14 @@ export async function withConventionsOf(
   return await withConventions(io, { semantics, settings, modulePath: options.modulePath });
 }
 
+export type SudoOptions = Pick<RunCommandOptions, 'askBecomePass' | 'becomePasswordFile'>;
+
+/** For commands that only look at hosts. Undefined, with the reason printed, if the password cannot be had. */
+export async function withSudoPassword(io: Io, options: SudoOptions): Promise<Io | undefined> {
+  const { settings } = settingsOfOptions(io, options);
+  return Object.keys(settings).length === 0 ? io : await withConventions(io, { semantics: 'quorate', settings });
+}
+
 async function withConventions(io: Io, conventions: Conventions): Promise<Io | undefined> {
   const { become_password_file: file, become_ask_pass: asks = 'no' } = conventions.settings;
   if (file === undefined && !switchOf(asks)) return { ...io, conventions };

@@ -4,7 +4,7 @@ import { readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { EtcdCluster } from '../../core/cluster.ts';
 import { digest } from '../../core/digest.ts';
-import type { Snapshot, SnapshotStore } from '../../diagnosis/backups/choose.ts';
+import type { Snapshot, SnapshotDisks, SnapshotStore } from '../../diagnosis/backups/choose.ts';
 import { listSnapshotFiles, whyChecksumFails } from '../../diagnosis/backups/files.ts';
 import type { Records } from '../../diagnosis/evidence/history.ts';
 import { type Memory, memoryText, parseMemory } from '../../diagnosis/evidence/memory.ts';
@@ -27,15 +27,21 @@ export const COPIES = `${SHARED}/etcd-backups`;
 
 const RECENT_RUNS = 10;
 
-export async function recentRuns(state: string): Promise<readonly EarlierRun[]> {
+export async function recentRuns(state: string, count = RECENT_RUNS): Promise<readonly EarlierRun[]> {
   const runs: EarlierRun[] = [];
-  for await (const run of earlierRuns(state)) if (runs.push(run) === RECENT_RUNS) break;
+  for await (const run of earlierRuns(state)) if (runs.push(run) === count) break;
   return runs;
 }
 
 /** The folders that runs were given as this input. */
 export function foldersGiven(runs: readonly EarlierRun[], input: string): readonly string[] {
   return runs.map(({ header }) => header.about.inputs[input]).filter(folder => typeof folder === 'string');
+}
+
+/** Where the playbooks have put the snapshots of a cluster, as far as runs tell. */
+export function snapshotFolders({ directories }: EtcdCluster, runs: readonly EarlierRun[]): readonly string[] {
+  const folders = [directories?.backup_dir ?? SNAPSHOTS, ...foldersGiven(runs, 'backup_dir')];
+  return [...new Set(folders.filter(folder => folder.startsWith('/')).map(folder => resolve(folder)))];
 }
 
 export interface Subject {
@@ -72,7 +78,10 @@ export async function readRecords(
         .filter(({ isRestore }) => isRestore)
         .map(({ view, begunMs }) => ({ clusterId: view.clusterId, atMs: begunMs })),
     ],
-    snapshots: more => snapshotStore(io, [...new Set([...folders, ...more])], subject.isHeadNode),
+    snapshots: (more, disks) =>
+      disks
+        ? snapshotStore(io, snapshotFolders(subject.cluster, runs), false, disks)
+        : snapshotStore(io, [...new Set([...folders, ...more])], subject.isHeadNode),
     runningRun: await runningRun(state),
     stoppedForBackup: await stoppedForBackup(iterate(runs)),
     isDead: async ({ process, run }) => isDead(process) || (await isAbandoned(state, run)),
@@ -98,20 +107,27 @@ async function restoreIn(path: string): Promise<Records['restores']> {
 const ALWAYS_VERIFIED_BYTES = 32 * 1024 * 1024;
 const DAY_MS = 86_400_000;
 
-export function snapshotStore(io: Io, folders: readonly string[], isHeadNode: boolean): SnapshotStore | undefined {
+const THIS_MACHINE: SnapshotDisks = { list: listSnapshotFiles, whyChecksumFails };
+
+export function snapshotStore(
+  io: Io,
+  folders: readonly string[],
+  isHeadNode: boolean,
+  disks = THIS_MACHINE,
+): SnapshotStore | undefined {
   const verify = async (snapshot: Snapshot): Promise<string | undefined> => {
-    if (snapshot.sizeBytes <= ALWAYS_VERIFIED_BYTES) return await whyChecksumFails(snapshot);
+    if (snapshot.sizeBytes <= ALWAYS_VERIFIED_BYTES) return await disks.whyChecksumFails(snapshot);
     const { path, sizeBytes, writtenMs } = snapshot;
     const today = `${Math.floor(io.clock.now() / DAY_MS)} `;
     const line = `${today}${JSON.stringify([path, sizeBytes, writtenMs])}`;
     const verified = (await readState(io, 'verified-snapshots')).split('\n').filter(one => one.startsWith(today));
     if (verified.includes(line)) return undefined;
-    const why = await whyChecksumFails(snapshot);
+    const why = await disks.whyChecksumFails(snapshot);
     if (why === undefined) await writeState(io, 'verified-snapshots', [...verified, line].join('\n'));
     return why;
   };
   const isShared = isHeadNode && folders.at(-1)?.startsWith(`${SHARED}/`);
-  const list = () => listSnapshotFiles(folders);
+  const list = () => disks.list(folders);
   return folders.length === 0 ? undefined : { folders, sharedStorage: isShared ? SHARED : undefined, list, verify };
 }
 

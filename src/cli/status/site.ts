@@ -14,6 +14,7 @@ import { Connections } from '../../runner/connections.ts';
 import { probeOf } from '../../runner/host.ts';
 import type { Io } from '../io.ts';
 import { connector } from '../load/connector.ts';
+import { withRunDefaults } from '../load/conventions.ts';
 import { loadInventory, type Roles } from '../load/hosts.ts';
 import { readMemory, rememberedClusters } from './records.ts';
 
@@ -42,7 +43,7 @@ export async function loadSite(
   if (refusal && lastKnown) return { site: { ...lastKnown, platformProblem: refusal.message }, diagnostics: [] };
   if (!hosts || hasErrors(diagnostics)) return { diagnostics };
   const name = chosenName(hosts, wanted.etcdCluster);
-  const inventory = inventoryForCluster(hosts, name);
+  const inventory = withRunDefaults(io, inventoryForCluster(hosts, name), undefined);
   return { site: { inventory, clusters: clustersOf(inventory, { name }), roles }, diagnostics };
 }
 

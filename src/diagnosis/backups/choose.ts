@@ -11,6 +11,13 @@ export interface Snapshot extends DatabaseSummary {
   readonly damage?: string;
 }
 
+/** The disks on which snapshots are looked for. */
+export interface SnapshotDisks {
+  list(folders: readonly string[]): Promise<readonly Snapshot[]>;
+  /** Reads all of it. Undefined if its content matches its checksum. */
+  whyChecksumFails(snapshot: Snapshot): Promise<string | undefined>;
+}
+
 /** Where snapshots are kept. */
 export interface SnapshotStore {
   readonly folders: readonly string[];
@@ -41,6 +48,9 @@ export interface Lineage {
   readonly sinceMs?: number;
 }
 
+/** The cluster, member or node after which a snapshot is named; empty if it has another name than quorate gives. */
+export const ownerInName = (path: string): string => /\/etcd-([^/]+)-\d{14}[-\d]{0,4}$/.exec(path)?.[1] ?? '';
+
 export const newestFirst = (a: Snapshot, b: Snapshot): number => b.revision - a.revision || b.takenMs - a.takenMs;
 
 export async function chooseBackups(
@@ -49,9 +59,9 @@ export async function chooseBackups(
 ): Promise<Backups> {
   const isOwn = (snapshot: Snapshot): boolean =>
     snapshot.takenMs >= sinceMs - 1000 && snapshot.memberIds.some(id => memberIds.includes(id));
-  const isNamed = ({ path }: Snapshot): boolean =>
-    names.includes(/\/etcd-([^/]+)-\d{14}[-\d]{0,4}$/.exec(path)?.[1] ?? '');
-  const listed = (await store.list()).filter(one => isOwn(one) || isNamed(one)).toSorted(newestFirst);
+  const listed = (await store.list())
+    .filter(one => isOwn(one) || names.includes(ownerInName(one.path)))
+    .toSorted(newestFirst);
   const all = listed.filter(({ damage }) => damage === undefined);
   const { whole: newest, broken } = await firstWhole(all.filter(isOwn), store);
   const damaged = listed.find(({ damage, takenMs }) => damage !== undefined && takenMs >= (newest?.takenMs ?? 0));

@@ -2,18 +2,15 @@
 import { createHash } from 'node:crypto';
 import { constants, type FileHandle, open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readDatabase } from './bolt.ts';
 import type { Snapshot } from './choose.ts';
-
-const CHECKSUM_BYTES = 32;
-const NAME = /^etcd-[\w.-]+-(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)(-\d+)?$/;
+import { CHECKSUM_BYTES, describeSnapshot, isSnapshotName, unread } from './describe.ts';
 
 /** The files that the playbooks and the schedule have written, of whatever cluster. A folder that can't be read has none. */
 export async function listSnapshotFiles(folders: readonly string[]): Promise<readonly Snapshot[]> {
   const found: Snapshot[] = [];
   for (const folder of folders) {
     const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
-    const names = entries.filter(entry => entry.isFile() && NAME.test(entry.name)).map(({ name }) => name);
+    const names = entries.filter(entry => entry.isFile() && isSnapshotName(entry.name)).map(({ name }) => name);
     for (const name of names) found.push(await readSnapshotFile(join(folder, name)));
   }
   return found;
@@ -21,22 +18,13 @@ export async function listSnapshotFiles(folders: readonly string[]): Promise<rea
 
 /** Reads only a few pages. Never throws: `damage` says what is wrong. */
 export async function readSnapshotFile(path: string): Promise<Snapshot> {
-  const [, year, month, day, hour, minute, second] = NAME.exec(path.slice(path.lastIndexOf('/') + 1)) ?? [];
-  const stampMs = Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`) || 0;
-  let known: Snapshot = { path, sizeBytes: 0, takenMs: stampMs, writtenMs: 0, revision: 0, memberIds: [] };
   try {
     return await withFile(path, async file => {
       const { size, mtimeMs } = await file.stat();
-      known = { ...known, sizeBytes: size, takenMs: stampMs || mtimeMs, writtenMs: mtimeMs };
-      // A database is whole pages; etcd appends its SHA-256.
-      if (size % 512 === CHECKSUM_BYTES) return { ...known, ...(await readDatabase(readerOf(file))) };
-      return {
-        ...known,
-        damage: size === 0 ? 'it is empty' : 'it is cut off, or a copy of a database without a checksum',
-      };
+      return await describeSnapshot({ path, sizeBytes: size, writtenMs: mtimeMs }, readerOf(file));
     });
   } catch (error) {
-    return { ...known, damage: `it can't be read (${messageOf(error)})` };
+    return { ...unread({ path, sizeBytes: 0, writtenMs: 0 }), damage: `it can't be read (${messageOf(error)})` };
   }
 }
 

@@ -20,11 +20,16 @@ export const checkBackups: Check = evidence => {
     findings.push({
       kind: 'backup-missing',
       text: `there is no snapshot of this cluster in ${folders.join(' or ')}`,
-      hint: `To take them regularly: ${runCommand(evidence.site, 'schedule-snapshots')}`,
+      hint: howToTake(evidence),
     });
   const age = durationOf(nowMs - (newest?.takenMs ?? 0));
   return { findings, proof: `${newest?.path} is whole, has revision ${newest?.revision}, and is ${age} old` };
 };
+
+function howToTake({ site }: Evidence): string {
+  if ((site.cluster?.platform ?? 'bcm') !== 'bcm') return `To take one: ${runCommand(site, 'snapshot')}`;
+  return `To take them regularly: ${runCommand(site, 'schedule-snapshots')}`;
+}
 
 /** A node that has booted without the shared storage writes its snapshots into the empty mount point. */
 function notShared({ backups, nodes }: Evidence): readonly Finding[] {

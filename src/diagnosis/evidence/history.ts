@@ -2,7 +2,7 @@
 import type { MembershipView } from '../../core/guard.ts';
 import type { LockHolder } from '../../core/lock.ts';
 import { sameUrl } from '../../etcd/model/cluster.ts';
-import { type Backups, chooseBackups, type SnapshotStore } from '../backups/choose.ts';
+import { type Backups, chooseBackups, type SnapshotDisks, type SnapshotStore } from '../backups/choose.ts';
 import type { NodeState, PlacedCluster, Sighting, StoppedForBackup, UnfinishedRun } from '../situation.ts';
 import type { ScheduleFound } from '../snapshot-schedule.ts';
 import type { Memory } from './memory.ts';
@@ -23,8 +23,8 @@ export interface Records {
   /** The run that holds the lock of the state directory. */
   readonly runningRun?: LockHolder | undefined;
   readonly stoppedForBackup: readonly StoppedForBackup[];
-  /** With further folders. Undefined if this machine knows no folder with snapshots. */
-  snapshots(more: readonly string[]): SnapshotStore | undefined;
+  /** With further folders; on `disks` instead of this machine's. Undefined if this machine knows no folder with snapshots. */
+  snapshots(more: readonly string[], disks?: SnapshotDisks): SnapshotStore | undefined;
   isDead(holder: LockHolder): Promise<boolean>;
   unfinishedRun(now: MembershipView | undefined): Promise<UnfinishedRun | undefined>;
 }
@@ -34,6 +34,8 @@ interface Present {
   readonly cluster: PlacedCluster | undefined;
   readonly nodes: readonly NodeState[];
   readonly schedule: ScheduleFound;
+  /** Without shared storage, snapshots lie on the hosts that took them. */
+  readonly disks?: SnapshotDisks | undefined;
   /** When the look began: what was recorded later may rightly be ahead of it. */
   readonly askedMs: number;
 }
@@ -45,10 +47,10 @@ export interface History {
 
 export async function readHistory(
   records: Records,
-  { name, cluster, nodes, schedule, askedMs }: Present,
+  { name, cluster, nodes, schedule, disks, askedMs }: Present,
 ): Promise<History> {
   const { memory, views, restores } = records;
-  const snapshots = records.snapshots(typeof schedule === 'object' ? [schedule.directory] : []);
+  const snapshots = records.snapshots(typeof schedule === 'object' ? [schedule.directory] : [], disks);
   const members = cluster?.members ?? [];
   const owners = nodes.flatMap(({ report }) => report?.data.owner ?? []);
   const clusterIds = cluster ? [cluster.id] : owners.map(({ clusterId }) => clusterId);

@@ -11,6 +11,7 @@ import { problemsOf } from '../../etcd/model/problems.ts';
 import type { EffectiveRole } from '../../platforms/bcm/devices.ts';
 import { describeCluster } from '../../platforms/describe.ts';
 import type { ClusterDescription } from '../../platforms/description.ts';
+import { disksOf } from '../backups/on-hosts.ts';
 import { type BcmSite, readBcmSite } from '../bcm-site.ts';
 import { certificateFault } from '../certificate.ts';
 import { nodeApart } from '../checks/apart.ts';
@@ -97,8 +98,13 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   // What needs the nodes.
   const lock = locks?.lock ?? records.runningRun;
   const [snapshotSchedule] = await schedules;
+  const examined = nodes.states(site).flatMap(node => (node.report ? [node.name] : []));
+  const disks =
+    platform === 'bcm'
+      ? undefined
+      : disksOf(probe, [...new Set([...examined, ...[probe.hostAt('localhost') ?? []].flat()])]);
   const [history, isCompacted, unfinishedRun, servers] = await Promise.all([
-    readHistory(records, { name, cluster, nodes: states, schedule: snapshotSchedule, askedMs }),
+    readHistory(records, { name, cluster, nodes: states, schedule: snapshotSchedule, disks, askedMs }),
     quorate && lacksHistory(quorate, states),
     lock ? undefined : records.unfinishedRun(cluster && viewOf(cluster)),
     quorate ? apiServers : [],

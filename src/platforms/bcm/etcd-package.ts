@@ -6,6 +6,8 @@ import { PATTERN_MATCHES, readCommand } from '../../host/read-command.ts';
 /** The first is known from sites; the others are how BCM's packages are laid out otherwise. */
 const PROGRAMS = ['current/bin/etcd', '*/bin/etcd', 'bin/etcd'].map(path => `/cm/local/apps/etcd/${path}`);
 
+export const PACKAGED_ETCDCTL = '/cm/local/apps/etcd/current/bin/etcdctl';
+
 /** `program` is what the unit of the host starts, if it has one. */
 export async function hasEtcdPackage(probe: Probe, program?: string): Promise<boolean> {
   for (const pattern of program === undefined ? PROGRAMS : [...PROGRAMS, program]) {

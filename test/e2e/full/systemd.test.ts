@@ -67,6 +67,16 @@ describeOnLab('flags in the unit, with certificates for peers and for clients', 
     await mustRun(lab, 'start-member', '-e', 'node=node004');
     for (const playbook of ['verify', 'preflight']) await mustRun(lab, playbook);
   });
+
+  test('the members are updated, once all have the new version', async () => {
+    succeeded(await lab.lab('install-etcd', '3.5', 'node002'));
+    const refused = await runPlaybook(lab, ['update-etcd']);
+    expect(refused).toMatchObject({ exitCode: 4, changes: [] });
+    expect(refused.said).toContain('install it on node002,node003,node004');
+    succeeded(await lab.lab('install-etcd', '3.5'));
+    await whileWriting(lab, () => mustRun(lab, 'update-etcd'));
+    expect(await etcdctlAt(lab, 'node004', 'endpoint', 'status', '--cluster')).toMatch(/^(.*, 3\.5\.\d+, .*\n?){3}$/);
+  });
 });
 
 describeOnLab("Debian's unit with a configuration file, without TLS, with a password", () => {
@@ -109,6 +119,10 @@ describeOnLab("Debian's unit with a configuration file, without TLS, with a pass
     expect([JSON.stringify(run.events), ...kept].join()).not.toContain(PASSWORD);
     expect(await status(lab)).toMatchObject({ exitCode: 0 });
   });
+
+  test('a snapshot with authentication enabled is tested', async () => {
+    expect(JSON.stringify((await mustRun(lab, 'test-restore')).events)).toContain('can be restored');
+  });
 });
 
 describeOnLab('an etcd that something else starts', () => {
@@ -119,6 +133,7 @@ describeOnLab('an etcd that something else starts', () => {
     expect(await status(lab)).toMatchObject({ exitCode: 0 });
     for (const words of [
       ['snapshot'],
+      ['test-restore'],
       ['verify'],
       ['compact'],
       ['defragment'],

@@ -14,6 +14,7 @@ import { EXAMINE_NODE } from '../../../../src/host/scripts/examine-node.ts';
 import { FIND_API_SERVER } from '../../../../src/host/scripts/find-api-server.ts';
 import { READ_SETTINGS } from '../../../../src/host/scripts/read-settings.ts';
 import { SNAPSHOT_SCHEDULE } from '../../../../src/host/scripts/snapshot-schedule.ts';
+import { TEST_RESTORE } from '../../../../src/host/scripts/test-restore.ts';
 import { MODULE_DIRECTORY } from '../../../../src/lab/standin/cmdaemon/environment-module.ts';
 import { UNIT_PATH } from '../../../../src/lab/standin/cmdaemon/etcd-unit.ts';
 import { PUT_IN_PLACE } from '../../../../src/modules/etcd/restore/restore-target.ts';
@@ -136,6 +137,12 @@ const replaceCopy: Program = ([copy = ''], { machine: { disk } }) => {
   return '';
 };
 
+/** The scratch etcd is not modelled: it touches nothing that is. */
+const testRestore: Program = async (_, { wait }) => {
+  await wait(2);
+  return '{"header":{"revision":1},"count":0}\n';
+};
+
 /** By their text, or by a telling part of it where a module keeps its script to itself. */
 const scripts: readonly (readonly [text: string, Program])[] = [
   [MODULE_ENVIRONMENT, moduleEnvironment],
@@ -159,6 +166,7 @@ const scripts: readonly (readonly [text: string, Program])[] = [
     ([path = '', sum], { machine }) =>
       `rw-\n8 4096 0 0\n${sum && checksumOf(machine.disk.get(path), sum.replace('sum', ''))}\n\n\n`,
   ],
+  [TEST_RESTORE, testRestore],
   [PUT_IN_PLACE, putRestoredInPlace],
   ['mv -T -- "$1.partial" "$1"', replaceCopy],
   ['rsync "$@" >"$said"', ([, ...words], { run }) => run(['rsync', ...words])],

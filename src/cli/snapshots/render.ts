@@ -1,0 +1,44 @@
+import { basename, dirname } from 'node:path/posix';
+import { durationOf } from '../../diagnosis/words.ts';
+import { fitLines, fittedTable } from '../output/text/columns.ts';
+import { formatBytes } from '../output/text/format.ts';
+import type { Paint } from '../output/text/paint.ts';
+import type { ListedSnapshot } from './listing.ts';
+
+interface Style {
+  readonly paint: Paint;
+  readonly columns: number;
+  readonly nowMs: number;
+}
+
+/** A table for each cluster and directory. Ends with a newline. */
+export function renderSnapshots(snapshots: readonly ListedSnapshot[], style: Style): string {
+  const { paint, columns, nowMs } = style;
+  const head = ['NAME', 'REVISION', 'AGE', 'SIZE', 'ON', 'LAST CHECK'].map(title => paint('dim', title));
+  const sections = [...Map.groupBy(snapshots, headingOf)].map(([heading, group]) => {
+    const rows = group.map(snapshot => [
+      basename(snapshot.path),
+      snapshot.revision === 0 && snapshot.damage !== null ? '-' : String(snapshot.revision),
+      durationOf(nowMs - snapshot.takenMs),
+      formatBytes(snapshot.sizeBytes),
+      snapshot.hosts.length > 1 ? `${snapshot.hosts.length} hosts` : snapshot.hosts.join(),
+      checkText(snapshot, style),
+    ]);
+    const damages = group.flatMap(({ path, damage }) => (damage === null ? [] : [`${basename(path)}: ${damage}`]));
+    const table = fittedTable([head, ...rows], { columns, right: [1, 2, 3], optional: [3, 2] });
+    return [paint('bold', heading), ...table, ...damages.map(line => paint('red', line))].join('\n');
+  });
+  return `${fitLines(sections.join('\n\n'), columns)}\n`;
+}
+
+function headingOf({ cluster, isOfFormerMembers, path }: ListedSnapshot): string {
+  return `${cluster ?? 'unknown cluster'}${isOfFormerMembers ? ', with former members' : ''}: ${dirname(path)}`;
+}
+
+function checkText({ lastCheck, damage }: ListedSnapshot, { paint, nowMs }: Style): string {
+  if (damage !== null) return paint('red', 'damaged');
+  if (!lastCheck) return paint('yellow', 'none');
+  const { kind, atMs, passed } = lastCheck;
+  const age = durationOf(nowMs - atMs);
+  return passed ? `${kind}, ${age}` : paint('red', `${kind} failed, ${age}`);
+}

@@ -1,0 +1,29 @@
+import type { EtcdCluster } from '../../core/cluster.ts';
+import type { Probe } from '../../core/host.ts';
+import { otherHost } from '../../etcd/client/client.ts';
+import { readCluster } from '../../etcd/client/read-cluster.ts';
+import { readSettings } from '../../etcd/client/read-settings.ts';
+import type { Cluster } from '../../etcd/model/cluster.ts';
+import { effectiveSettings } from '../../etcd/model/settings.ts';
+import { orNothing } from '../evidence/or-nothing.ts';
+import type { Lineage } from './choose.ts';
+
+export interface ClusterLineage extends Lineage {
+  readonly cluster: string;
+  /** Undefined if the cluster is down, which is when snapshots matter most. Only their names then tell whose they are. */
+  readonly live?: Cluster | undefined;
+}
+
+/** How the snapshots of a cluster are told from others. */
+export async function readLineage(probe: Probe, { name, group, access }: EtcdCluster): Promise<ClusterLineage> {
+  const live = (await orNothing(() => readCluster(probe, access)))?.cluster;
+  const members = live?.members ?? [];
+  const hosts = probe.group(group);
+  const memberNames = live ? members.map(member => member.name) : await namesInSettings(probe, hosts);
+  return { cluster: name, live, memberIds: members.map(({ id }) => id), names: [name, ...hosts, ...memberNames] };
+}
+
+async function namesInSettings(probe: Probe, hosts: readonly string[]): Promise<readonly string[]> {
+  const found = await Promise.all(hosts.map(host => orNothing(() => readSettings(otherHost(probe, host)))));
+  return found.flatMap(settings => (settings && effectiveSettings(settings)?.name) || []);
+}

@@ -1,0 +1,110 @@
+// Snapshots in folders of hosts. This finds those that the machine on which quorate runs does not see: on a member's own disk.
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { describeFailure, lastLine, otherHost } from '../../etcd/client/client.ts';
+import { FILE_BYTES, readCommand, SNAPSHOT_SUMS } from '../../host/read-command.ts';
+import type { Snapshot, SnapshotDisks } from './choose.ts';
+import { describeSnapshot, isSnapshotName, type SnapshotFile } from './describe.ts';
+
+export interface PlacedSnapshot extends Snapshot {
+  /** Those of the hosts that see this file. */
+  readonly hosts: readonly string[];
+}
+
+export interface SnapshotsOnHosts {
+  readonly snapshots: readonly PlacedSnapshot[];
+  /** The hosts that could not be asked, with the reason. */
+  readonly unasked: ReadonlyMap<string, string>;
+}
+
+/** A shared file system whose server is gone blocks for ever. The messages are parsed. */
+const OPTIONS = { timeoutMs: 20_000, environment: { LC_ALL: 'C' } };
+
+/** The files that the playbooks and the schedule have written, of whatever cluster. Reads only a few pages of each. */
+export async function snapshotsOn(
+  probe: Probe,
+  hosts: readonly string[],
+  folders: readonly string[],
+): Promise<SnapshotsOnHosts> {
+  const unasked = new Map<string, string>();
+  const listings = hosts.map(async host => {
+    try {
+      return (await filesIn(otherHost(probe, host), folders)).map(file => ({ host, file }));
+    } catch (error) {
+      unasked.set(host, describeFailure(error));
+      return [];
+    }
+  });
+  const sightings = Map.groupBy((await Promise.all(listings)).flat(), ({ file }) => `${file.sizeBytes} ${file.path}`);
+  const snapshots: PlacedSnapshot[] = [];
+  for (const seen of sightings.values())
+    for (const { host, file } of seen) {
+      if (unasked.has(host)) continue;
+      try {
+        const snapshot = await describeSnapshot(file, readerOn(otherHost(probe, host), file.path));
+        snapshots.push({ ...snapshot, hosts: seen.map(one => one.host).filter(name => !unasked.has(name)) });
+        break;
+      } catch (error) {
+        unasked.set(host, describeFailure(error));
+      }
+    }
+  return { snapshots, unasked };
+}
+
+/** The disks of hosts that are known to answer. */
+export function disksOf(probe: Probe, hosts: readonly string[]): SnapshotDisks {
+  let listed: readonly PlacedSnapshot[] = [];
+  return {
+    async list(folders) {
+      listed = (await snapshotsOn(probe, hosts, folders)).snapshots;
+      return listed;
+    },
+    async whyChecksumFails(snapshot) {
+      const [host = probe.name] = listed.find(one => one === snapshot)?.hosts ?? [];
+      return await whyChecksumFailsOn(otherHost(probe, host), snapshot.path).catch(
+        error => `it can't be read on ${host} (${describeFailure(error)})`,
+      );
+    },
+  };
+}
+
+/** Reads all of it, on a host that has it. Undefined if its content matches its checksum. Throws Failure if it cannot be read. */
+export async function whyChecksumFailsOn(host: Probe, path: string): Promise<string | undefined> {
+  const out = await host.read(readCommand(['sh', '-c', SNAPSHOT_SUMS, 'sh', path]));
+  if (out.code !== 0) throw new Failure('command-failed', lastLine(out.stderr));
+  const [, sum, end] = out.stdout.trim().split(' ');
+  return sum === end ? undefined : 'its content does not match its checksum';
+}
+
+/** A folder that does not exist has none. */
+async function filesIn(host: Probe, folders: readonly string[]): Promise<readonly SnapshotFile[]> {
+  const conditions = ['-maxdepth', '1', '-type', 'f', '-name', 'etcd-*'];
+  const starts = folders.map(folder => (folder.endsWith('/') ? folder : `${folder}/`));
+  const argv = ['find', ...starts, ...conditions, '-printf', '%s %T@ %p\\0'];
+  const { stdout, stderr } = await host.read(readCommand(argv, OPTIONS));
+  const problem = stderr.split('\n').find(line => line !== '' && !line.endsWith('No such file or directory'));
+  if (problem !== undefined) throw new Failure('command-failed', problem);
+  return stdout.split('\0').flatMap(entry => {
+    const [size, seconds, ...words] = entry.split(' ');
+    const path = words.join(' ');
+    return isSnapshotName(path) ? [{ path, sizeBytes: Number(size), writtenMs: Number(seconds) * 1000 }] : [];
+  });
+}
+
+/** Two pages, so that a page and its header, or both headers of the file, take one command. */
+const BLOCK_BYTES = 8192;
+
+function readerOn(host: Probe, path: string): (position: number, length: number) => Promise<Buffer> {
+  let [start, block] = [0, Buffer.alloc(0)];
+  return async (position, length) => {
+    if (position < start || position + length > start + block.length) {
+      // The offsets come from the file, which may be damaged.
+      if (position > 2 ** 40) return Buffer.alloc(0);
+      const argv = ['sh', '-c', FILE_BYTES, 'sh', path, String(position), String(Math.max(length, BLOCK_BYTES))];
+      const { stdout, stderr } = await host.read(readCommand(argv, OPTIONS));
+      if (stdout === '' && /failed to open/.test(stderr)) throw new Failure('command-failed', lastLine(stderr));
+      [start, block] = [position, Buffer.from(stdout, 'base64')];
+    }
+    return block.subarray(position - start, position - start + length);
+  };
+}

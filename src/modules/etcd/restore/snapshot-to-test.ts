@@ -1,0 +1,89 @@
+// Which snapshot `etcd_test_restore` tests, and on which host.
+import { posix } from 'node:path';
+import { Failure } from '../../../core/failure.ts';
+import type { Probe } from '../../../core/host.ts';
+import { chooseBackups } from '../../../diagnosis/backups/choose.ts';
+import { readLineage } from '../../../diagnosis/backups/lineage.ts';
+import { snapshotsOn } from '../../../diagnosis/backups/on-hosts.ts';
+import { clusterInput, undecidedCluster } from '../../../etcd/client/access.ts';
+import { describeFailure, etcdctlHosts, otherHost } from '../../../etcd/client/client.ts';
+import { nodeOf } from '../../../etcd/client/find-member.ts';
+import type { Cluster } from '../../../etcd/model/cluster.ts';
+import { readCommand } from '../../../host/read-command.ts';
+
+interface Wanted {
+  readonly snapshot: string;
+  readonly directory: string;
+  readonly node: string;
+}
+
+interface Choice {
+  readonly path: string;
+  readonly node: string;
+}
+
+/** Throws Failure `task-failed` if there is none, or if the newest is visibly damaged. */
+export async function chooseSnapshot(probe: Probe, { snapshot, directory, node }: Wanted): Promise<Choice> {
+  if (probe.cluster.name === '') throw undecidedCluster(probe);
+  const lineage = await readLineage(probe, probe.cluster);
+  const hosts = node === '' ? followersFirst(probe, lineage.live) : [node];
+  if (snapshot !== '') return await whereIs(probe, posix.resolve(directory, snapshot), hosts);
+
+  const { snapshots, unasked } = await snapshotsOn(probe, hosts, [directory]);
+  const { newest, former, unusable } = await chooseBackups(
+    // The test itself verifies the one that is chosen.
+    { folders: [directory], list: async () => snapshots, verify: async () => undefined },
+    lineage,
+  );
+  const chosen = snapshots.find(one => one === (newest ?? former));
+  const damaged = snapshots.find(({ path }) => path === unusable?.path);
+  const takeOne = `quorate run snapshot${clusterInput(probe.cluster)}`;
+  if (damaged && damaged.takenMs >= (chosen?.takenMs ?? 0))
+    throw new Failure('task-failed', `the newest snapshot, ${damaged.path}, cannot be restored: ${damaged.damage}`, {
+      hint: `take another one: ${takeOne}; or name an older one in \`snapshot\``,
+      next: [takeOne],
+    });
+  if (chosen) return { path: chosen.path, node: chosen.hosts[0] ?? probe.name };
+  throw notFound(`no snapshot of this cluster in ${directory}`, hosts, unasked, {
+    hint: `take one: ${takeOne}`,
+    next: [takeOne],
+  });
+}
+
+/** A restore loads the disk, which delays all writes if it is the leader's. */
+function followersFirst(probe: Probe, cluster: Cluster | undefined): readonly string[] {
+  const leader = cluster?.members.find(({ id }) => id === cluster.leaderId);
+  const leading = leader && nodeOf(probe, leader);
+  return etcdctlHosts(probe, probe.cluster.access).toSorted((a, b) => Number(a === leading) - Number(b === leading));
+}
+
+async function whereIs(probe: Probe, path: string, hosts: readonly string[]): Promise<Choice> {
+  const unasked = new Map<string, string>();
+  for (const node of hosts) {
+    try {
+      if ((await otherHost(probe, node).read(readCommand(['test', '-f', path]))).code === 0) return { path, node };
+    } catch (error) {
+      unasked.set(node, describeFailure(error));
+    }
+  }
+  throw notFound(`no file ${path}`, hosts, unasked, {
+    hint: 'copy it to one of these hosts; to list the snapshots: quorate snapshots',
+    next: ['quorate snapshots'],
+  });
+}
+
+function notFound(
+  what: string,
+  hosts: readonly string[],
+  unasked: ReadonlyMap<string, string>,
+  advice: { readonly hint: string; readonly next: readonly string[] },
+): Failure {
+  const asked = hosts.filter(host => !unasked.has(host));
+  const problems = [...unasked].map(([host, why]) => `${host} cannot be asked: ${why}`);
+  if (asked.length === 0) return new Failure('task-failed', problems.join('; '), { hint: 'quorate status' });
+  return new Failure(
+    'task-failed',
+    [`there is ${what} on ${asked.toSorted().join(', ')}`, ...problems].join('; '),
+    advice,
+  );
+}
