@@ -24,20 +24,23 @@ type Engine = (typeof ENGINES)[number];
 /** What Ansible's modules need on a host. */
 const BASE = ['python3', 'python3-apt', 'sudo'];
 
-/** Makes the packages on stdin the only source of apt. */
+/** Makes the packages on stdin the only source of apt. Removes BCM's release file, whose version Ansible takes for that of Debian. */
 const SERVE = `set -e; mkdir -p /var/tmp/packages; cd /var/tmp/packages; tar -xf -
-rm -f /etc/apt/sources.list.d/*; echo 'deb [trusted=yes] file:/var/tmp/packages ./' > /etc/apt/sources.list
+rm -f /etc/cm-release /etc/apt/sources.list.d/*; echo 'deb [trusted=yes] file:/var/tmp/packages ./' > /etc/apt/sources.list
 apt-get -qq update; DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends ${BASE.join(' ')}`;
 
 const INDEX = `for file in *.deb; do dpkg-deb -f "$file"; echo "Filename: ./$file"; echo "Size: $(stat -c %s "$file")"
 echo "SHA256: $(sha256sum < "$file" | cut -c1-64)"; echo; done > Packages`;
 
-/** A line for each path that has changed: mode, owner, target, and a digest of the content without the name and address of the host. */
-const CHANGED_FILES = String.raw`find /etc /usr/local /opt /srv /home /root /var/spool/cron -cnewer /run/compare-mark ! -path /root ! -path '*/.ansible*' ! -name '*shadow*' 2>/dev/null |
+/** Takes out what differs between any two runs: the host's name and address, times, a backup's name, and crontab's heading. */
+const NEUTRAL = String.raw`sed -E 's/node00[0-9]/NODE/g; s/10\.141\.0\.[0-9]/ADDRESS/g; s/\.[0-9]+\.[0-9-]{10}@[0-9:]{8}~/.BACKUP~/; s/[0-9-]{10}T[0-9:.]{8,15}/TIME/; /^# \(.* installed on /d'`;
+
+/** A line for each path that has changed: target, mode, owner, and a digest of the content. */
+const CHANGED_FILES = `find /etc /usr/local /opt /srv /home /root /var/spool/cron -cnewer /run/compare-mark ! -path /root ! -path '*/.ansible*' ! -name '*shadow*' 2>/dev/null |
 sort | while read -r path; do
-  sum=$([ -f "$path" ] && sed 's/node00[0-9]/NODE/g; s/10\.141\.0\.[0-9]/ADDRESS/g' "$path" | md5sum | cut -c1-8)
+  sum=$([ -f "$path" ] && ${NEUTRAL} "$path" | md5sum | cut -c1-8)
   echo "$(stat -c '%N %a %U:%G' "$path") $sum"
-done`;
+done | ${NEUTRAL}`;
 
 const folder = await mkdtemp(join(tmpdir(), 'compare-roles-'));
 const { inNetwork, PATH } = await accessLab(values.lab, folder);
@@ -45,15 +48,14 @@ try {
   await servePackages([...BASE, ...values.packages.split(',').filter(Boolean)]);
   for (const playbook of playbooks) {
     const [theirs, ours] = await Promise.all([outcomeOf(ENGINES[0], playbook), outcomeOf(ENGINES[1], playbook)]);
-    const only = (some: readonly string[], others: readonly string[], who: string) =>
-      some.filter(line => !others.includes(line)).map(line => `  only ${who}: ${line}`);
-    const differences = [...only(theirs.facts, ours.facts, 'Ansible'), ...only(ours.facts, theirs.facts, 'quorate')];
+    const differences = differing(theirs.facts, ours.facts);
     const verdict = differences.length === 0 && theirs.error === '' ? 'the same' : 'differs';
     const errors = [theirs.error, ours.error].filter(Boolean);
     console.log(
       [
         `${basename(playbook)}: ${theirs.error === '' ? verdict : 'fails with Ansible'}`,
         ...differences,
+        ...(await differingContents(differences)),
         ...errors,
       ].join('\n'),
     );
@@ -61,6 +63,24 @@ try {
   }
 } finally {
   await rm(folder, { recursive: true, force: true });
+}
+
+function differing(theirs: readonly string[], ours: readonly string[]): string[] {
+  return [
+    ...theirs.filter(line => !ours.includes(line)).map(line => `  only Ansible: ${line}`),
+    ...ours.filter(line => !theirs.includes(line)).map(line => `  only quorate: ${line}`),
+  ];
+}
+
+/** The first lines that differ, in the files that both have changed. */
+async function differingContents(differences: readonly string[]): Promise<string[]> {
+  const paths = differences.flatMap(line => /: ('[^']+') /.exec(line)?.[1] ?? []);
+  const lines: string[] = [];
+  for (const path of paths.filter((one, index) => paths.indexOf(one) < index)) {
+    const linesOn = async ({ host }: Engine) => (await onHost(host, `${NEUTRAL} ${path} || true`)).split('\n');
+    lines.push(`  in ${path}:`, ...differing(await linesOn(ENGINES[0]), await linesOn(ENGINES[1])).slice(0, 10));
+  }
+  return lines;
 }
 
 async function onHost(host: string, script: string, input: Uint8Array = new Uint8Array()): Promise<string> {
