@@ -137,12 +137,12 @@ class StatementChecker {
     let left = defined;
     for (const { condition, body } of branches) {
       this.expression(condition, scope, left);
-      const inner = new StatementScope(scope);
+      const inner = new StatementScope(scope, { isBranch: true });
       this.body(body, inner, withDefined(left, condition, true));
       branchScopes.push(inner);
       left = withDefined(left, condition, false);
     }
-    const rest = new StatementScope(scope);
+    const rest = new StatementScope(scope, { isBranch: true });
     this.body(otherwise, rest, left);
     scope.join([...branchScopes, rest]);
   }
@@ -154,7 +154,7 @@ class StatementChecker {
   ): void {
     const type = this.expression(over, scope, defined);
     const item = isOpen(type) ? anything : itemsOf(type);
-    const inner = new StatementScope(scope);
+    const inner = new StatementScope(scope, { isBranch: true });
     assign(inner, targets, item);
     const kept = filter ? withDefined(defined, filter, true) : defined;
     if (filter) this.expression(filter, inner, defined);

@@ -31,6 +31,8 @@ export interface TypeScope {
   readonly undefinedNameIs?: 'error' | 'warning' | undefined;
   /** True if the task has a condition, and the playbook is not held to its `params`. */
   readonly isOptional?: boolean | undefined;
+  /** False if the playbook is not held to its `params`: then what is missing in a branch of a template or expression stops nothing. */
+  readonly isStrict?: boolean | undefined;
   /** Paths (`site.port`) that are surely defined, because a condition of the task tests them. */
   readonly testedPaths?: readonly string[] | undefined;
 }

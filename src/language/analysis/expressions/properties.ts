@@ -43,10 +43,14 @@ function definedType({ types, report }: Walk, name: string, at: Place, view: Vie
   if (view.defined.has(name)) return anything;
   if (view.tolerant) return nothing;
   const hint = knownReplacement(name) ?? didYouMean(name, types.names()) ?? types.hint;
-  const severity = types.isMisspelt?.(name) ? 'error' : (types.undefinedNameIs ?? 'error');
+  const usual = isBranch(types, view) ? 'warning' : (types.undefinedNameIs ?? 'error');
+  const severity = types.isMisspelt?.(name) ? 'error' : usual;
   report.add(severity, 'undefined-name', at, `\`${name}\` is not defined`, hint);
   return anything;
 }
+
+const isBranch = ({ isStrict }: Walk['types'], { isConditional }: View): boolean =>
+  isStrict === false && isConditional === true;
 
 /** The type of `a.b` or `a[b]`. */
 export function memberType(walk: Walk, node: AttributeNode | IndexNode, view: View): Type {
@@ -118,7 +122,8 @@ function propertyOf(walk: Walk, node: AttributeNode | IndexNode, of: Type, name:
   const method = methodsByName.has(name) ? `write .${name}() to call it` : undefined;
   const each = of.kind === 'list' ? `of each item: | map(attribute='${name}')` : undefined;
   // The condition may be there because the key is optional, and what replaces the default of a role may have more.
-  const isOptionalKey = walk.types.isOptional && of.kind === 'map' && !isResult(of) && !(near ?? method);
+  const isOptional = walk.types.isOptional || isBranch(walk.types, view);
+  const isOptionalKey = isOptional && of.kind === 'map' && !isResult(of) && !(near ?? method);
   const severity = isOptionalKey || isReplaceable(walk, node.of) ? 'warning' : 'error';
   report.add(severity, 'unknown-attribute', at, `${describe(of)} has no \`${name}\``, near ?? method ?? each);
   return anything;

@@ -5,9 +5,12 @@ import type { TypeScope } from './checked.ts';
 export class StatementScope implements TypeScope {
   readonly #outer: TypeScope;
   readonly #own = new Map<string, Type>();
+  readonly #isOptional: boolean;
 
-  constructor(outer: TypeScope) {
+  /** `isBranch`: these statements may never be reached. */
+  constructor(outer: TypeScope, { isBranch = false } = {}) {
     this.#outer = outer;
+    this.#isOptional = isBranch && outer.isStrict === false;
   }
 
   get(name: string, isTolerant?: boolean): Type | undefined {
@@ -27,11 +30,15 @@ export class StatementScope implements TypeScope {
   }
 
   get isOptional(): TypeScope['isOptional'] {
-    return this.#outer.isOptional;
+    return this.#isOptional || this.#outer.isOptional;
+  }
+
+  get isStrict(): TypeScope['isStrict'] {
+    return this.#outer.isStrict;
   }
 
   get undefinedNameIs(): TypeScope['undefinedNameIs'] {
-    return this.#outer.undefinedNameIs;
+    return this.#isOptional ? 'warning' : this.#outer.undefinedNameIs;
   }
 
   get testedPaths(): TypeScope['testedPaths'] {

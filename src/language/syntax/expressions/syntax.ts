@@ -150,6 +150,11 @@ export function definedWhere(node: Node, outcome: boolean): readonly string[] {
       const defined = (node.name.text === 'defined') !== node.negated;
       return defined === outcome ? pathsTo(node.of) : [];
     }
+    case 'filter': {
+      // `site.ports | default([])` is true only where they are there.
+      const isDefault = node.name.text === 'default' || node.name.text === 'd';
+      return outcome && isDefault && isEmpty(node.args.positional[0]) ? pathsTo(node.of) : [];
+    }
     case 'compare': {
       // `'port' in site` asks for `site.port`.
       const [only, more] = node.rest;
@@ -162,6 +167,12 @@ export function definedWhere(node: Node, outcome: boolean): readonly string[] {
     default:
       return [];
   }
+}
+
+function isEmpty(node: Node | undefined): boolean {
+  if (node?.kind === 'list') return node.items.length === 0;
+  if (node?.kind === 'map') return node.entries.length === 0;
+  return node === undefined || (node.kind === 'literal' && !node.value);
 }
 
 /** What is true as a whole where a condition came out as `outcome`: each `and`ed part of it, or the opposite of each `or`ed one. */
