@@ -62,8 +62,9 @@ const REQUEST = [
   '--input-type=module',
   '--eval',
   `const [url, headers] = process.argv.slice(1);
-const answer = await fetch(url, { headers: JSON.parse(headers) });
-if (!answer.ok) { process.stderr.write(answer.status + ' ' + answer.statusText); process.exit(1); }
+const fail = why => { process.stderr.write(why); process.exit(1); };
+const answer = await fetch(url, { headers: JSON.parse(headers) }).catch(error => fail((error.cause ?? error).message));
+if (!answer.ok) fail(answer.status + ' ' + answer.statusText);
 process.stdout.write(Buffer.from(await answer.arrayBuffer()));`,
   '--',
 ];

@@ -21,10 +21,7 @@ const settings: Readonly<Record<string, Value>> = {
 
 function configOfAnsible(call: Call): readonly Value[] {
   const { scope, from } = call.context;
-  const named = ['on_missing', 'plugin_type', 'plugin_name'].flatMap((name): readonly (readonly [string, Value])[] => {
-    const value = call.argument(name);
-    return value === null ? [] : [[name, value]];
-  });
+  const named = namedArguments(call, ['on_missing', 'plugin_type', 'plugin_name']);
   // Such as `ansible_ssh_port`, which settings of connections depend on.
   const names = [...(scope.names?.() ?? [])].filter(name => /^ansible_(?!facts$)\w+$/.test(name));
   const variables = Object.fromEntries(
@@ -36,10 +33,34 @@ function configOfAnsible(call: Call): readonly Value[] {
     }),
   );
   const found = call.machine().plugin({
-    ...{ kind: 'lookup', name: 'config', positional: flatTerms(call), named: new Map(named), variables, from },
+    ...{ kind: 'lookup', name: 'config', positional: flatTerms(call), named, variables, from },
   });
   return isList(found) ? found : [found];
 }
+
+const URL_OPTIONS_OF_ANSIBLE = [
+  'validate_certs',
+  'use_proxy',
+  'username',
+  'password',
+  'force',
+  'timeout',
+  'http_agent',
+  'follow_redirects',
+];
+
+function urlOfAnsible(call: Call): readonly Value[] {
+  const named = namedArguments(call, ['split_lines', 'headers', ...URL_OPTIONS_OF_ANSIBLE]);
+  const { from } = call.context;
+  const found = call
+    .machine()
+    .plugin({ kind: 'lookup', name: 'url', positional: flatTerms(call), named, variables: {}, from });
+  return isList(found) ? found : [found];
+}
+
+/** Those of these arguments that are set. */
+const namedArguments = (call: Call, names: readonly string[]): ReadonlyMap<string, Value> =>
+  new Map(names.map(name => [name, call.argument(name)] as const).filter(([, value]) => value !== null));
 
 /** Lookups that run something on the machine that runs quorate, or ask it. */
 export const machineLookups: readonly LookupSpec[] = [
@@ -79,25 +100,17 @@ export const machineLookups: readonly LookupSpec[] = [
   },
   {
     name: 'url',
-    summary: 'The text at a URL, by line unless `split_lines` is false.',
+    summary:
+      'The text at a URL, by line unless `split_lines` is false. Options besides that and `headers` need ansible-core.',
     example: "lookup('url', 'https://discovery.etcd.io/new?size=3', split_lines=false)",
     usesMachine: true,
     options: [
       option('split_lines', booleanType, true),
       option('headers', anyMap, {}),
-      // What Ansible has besides is taken, and means nothing here.
-      ...[
-        'validate_certs',
-        'use_proxy',
-        'username',
-        'password',
-        'force',
-        'timeout',
-        'http_agent',
-        'follow_redirects',
-      ].map(name => option(name, anything, null)),
+      ...URL_OPTIONS_OF_ANSIBLE.map(name => option(name, anything, null)),
     ],
     find: call => {
+      if (URL_OPTIONS_OF_ANSIBLE.some(name => call.argument(name) !== null)) return urlOfAnsible(call);
       const given = call.argument('headers');
       const headers = Object.fromEntries(Object.entries(given ?? {}).map(([name, value]) => [name, pythonText(value)]));
       return textTerms(call).flatMap((url): readonly Slot[] => {
