@@ -1,3 +1,4 @@
+import type { Form } from './ansible/forms.ts';
 import type { Code } from './codes.ts';
 import type { ClusterAccess, MembershipView, PlannedChange, Verdict } from './guard.ts';
 import type { Progress } from './host.ts';
@@ -216,6 +217,8 @@ export type RunEvent =
       readonly result: Json;
       /** Facts that it set, besides the registered result. */
       readonly facts?: Readonly<Record<string, Json>>;
+      /** What JSON has lost of the facts. */
+      readonly factsForm?: Form;
       /** Parts of the result or of the facts are omitted because they are secret. */
       readonly withheld?: true;
       /**

@@ -1,3 +1,4 @@
+import type { Form } from './ansible/forms.ts';
 import type { Clusters, EtcdCluster } from './cluster.ts';
 import type { Evidence, Risk } from './guard.ts';
 import type { InventoryHost } from './inventory.ts';
@@ -126,6 +127,8 @@ export interface Probe {
   readonly clock: Clock;
   /** With `delegate_to`, it is usually another one than this. Only absent in tests. */
   readonly taskHost?: TaskHost;
+  /** What JSON has lost of the task's parameters, such as the point of `8.0`. */
+  readonly paramsForm?: Form;
   /** True in check mode and in the dry run before a run: nothing changes, so there is no need to wait for effects. */
   readonly check: boolean;
   /** True with `--diff`: changes must include their texts. */

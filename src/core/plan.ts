@@ -22,8 +22,10 @@ export interface Play {
   readonly span: Span;
   /** Inventory hosts, in its order, after `--limit`. Empty only with `begin`. */
   readonly hosts: readonly string[];
-  /** The place of its pattern, if Ansible would take the hosts in another order. */
-  readonly reorderedPattern?: Span;
+  /** With `order`: the hosts before it, which is how `ansible_play_hosts` has them. */
+  readonly unordered?: readonly string[];
+  /** If Ansible would take other hosts, or take them in another order: these, and the place of the pattern. */
+  readonly otherHosts?: { readonly hosts: readonly string[]; readonly span: Span };
   /**
    * If the playbook adds hosts to the inventory, or the play's keywords use `hostvars`: the play with the hosts that there are when it
    * begins. Undefined if there are none. Throws Failure.
@@ -40,6 +42,10 @@ export interface Play {
    * an include are evaluated where they are used. Absent if it declares params.
    */
   readonly extraVars?: Readonly<Record<string, Json>>;
+  /** Those of `extraVars` that are evaluated at each use. */
+  readonly extraTemplates?: ReadonlyMap<string, Template>;
+  /** The play's own keywords of this kind. Its tasks have inherited them. */
+  readonly login?: LoginTemplates;
   /** The typed inputs, from `-e` and defaults; defaults may be expressions over earlier params. */
   readonly params: Readonly<Record<string, Json>>;
   readonly secretParams: readonly string[];

@@ -3,6 +3,10 @@
  * last two levels; declared params don't, so that an include can be used twice. The table in docs/reference/keywords.md is generated from this one.
  */
 export const levels = [
+  {
+    level: 'login',
+    about: '`ansible_connection`, `ansible_user` and `ansible_port` as keywords, flags and settings imply them',
+  },
   { level: 'role-defaults', about: '`defaults` of a role' },
   { level: 'inventory-all', about: "`vars` of the group `all`, in the inventory's file" },
   { level: 'inventory-groups', about: "`vars` of the other groups, in the inventory's file" },

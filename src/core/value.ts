@@ -13,13 +13,15 @@ export class Unknown {
 
 /**
  * A number that a JavaScript number would write differently: a whole one beyond 2^53, such as an ID of etcd, or with Ansible's semantics a float
- * such as `8.0`. Where JSON is needed, as in facts and parameters of modules, it becomes its text.
+ * such as `8.0` or an octal number such as `0644`. Where JSON is needed, it becomes the text that it was written as, and `ansible/forms.ts` brings it back.
  */
 export class ExactNumber {
+  readonly #written: string;
   readonly #text: string;
 
-  constructor(text: string) {
-    this.#text = text;
+  constructor(written: string) {
+    this.#written = written;
+    this.#text = /^0[0-7]+$/.test(written) ? String(Number.parseInt(written, 8)) : written;
   }
 
   /** Undefined for a float. */
@@ -36,7 +38,7 @@ export class ExactNumber {
   }
 
   toJSON(): string {
-    return this.#text;
+    return this.#written;
   }
 }
 

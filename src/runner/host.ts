@@ -1,3 +1,4 @@
+import type { Form } from '../core/ansible/forms.ts';
 import { Cancelled } from '../core/failure.ts';
 import type { Evidence, Risk } from '../core/guard.ts';
 import type { Clock, Host, LocalFiles, Out, PeerOptions, Probe, Progress, RunOptions, TaskHost } from '../core/host.ts';
@@ -46,6 +47,7 @@ export interface ConnectionOptions {
   readonly folder?: { readonly host: string; readonly path: string };
   /** Absent: the task names no local files. */
   readonly files?: LocalFiles;
+  readonly paramsForm?: Form;
   /** Set for the hosts that a module contacts besides that of its task. */
   readonly isPeer?: true;
   /** Absent outside of tasks. */
@@ -65,6 +67,7 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     check: connectionOptions.check,
     ...(connectionOptions.frozen ? { frozen: true } : {}),
     ...(connectionOptions.diff ? { diff: true } : {}),
+    ...(connectionOptions.paramsForm ? { paramsForm: connectionOptions.paramsForm } : {}),
     assumed: connectionOptions.assumed,
     evidence: connectionOptions.evidence ?? [],
     read: async command =>

@@ -6,6 +6,7 @@ import type { LoginTemplates, Task } from '../core/plan.ts';
 import type { Span } from '../core/source.ts';
 import type { Scope, Template } from '../core/template.ts';
 import { OMIT, Unknown, type Value } from '../core/value.ts';
+import { type Layer, valuesLayer, varsLayer } from './scope.ts';
 import { allHold, numberIfKnown, textOf } from './values.ts';
 
 const ROOT = 'root';
@@ -47,6 +48,26 @@ export function loginOf(
       `${host.name} cannot be reached: quorate has no connection \`${unsupportedConnection}\``,
     );
   return { login: { ...login, ...(become ? { become } : {}) }, becomePassword };
+}
+
+/** The variables that tell tasks how the inventory, flags and settings reach a host. */
+export function loginNamesOfHost({ connection, address, user, port }: InventoryHost): Layer {
+  return valuesLayer('login', {
+    ansible_connection: connection,
+    ansible_ssh_host: address,
+    ...(user === undefined ? {} : { ansible_user: user, ansible_ssh_user: user }),
+    ...(port === undefined ? {} : { ansible_port: port, ansible_ssh_port: port }),
+  });
+}
+
+/** The same for the keywords of a play or a task. */
+export function loginNamesOfKeywords({ connection, user, port }: LoginTemplates = {}): readonly Layer[] {
+  const templates = { ansible_user: user, ansible_ssh_user: user, ansible_port: port, ansible_ssh_port: port };
+  const given = Object.entries(templates).flatMap(([name, template]) => (template ? [[name, template] as const] : []));
+  return [
+    ...(connection ? [valuesLayer('login', { ansible_connection: connection })] : []),
+    ...varsLayer('login', new Map(given)),
+  ];
 }
 
 /** Lays the connection variables over what keywords say. What the inventory says already is left out. */

@@ -92,6 +92,11 @@ export class Names implements Scope {
     return new Names(this.#fixed, kept.toReversed(), { ...this.#options, extraVars: undefined });
   }
 
+  /** Without the names that only tell how a host is reached, and so must not decide it. */
+  withoutLogin(): Names {
+    return new Names(this.#fixed, this.#layers.filter(({ level }) => level !== 'login').toReversed(), this.#options);
+  }
+
   /** The names inside a role. */
   inRole({ params, blockVars, vars, defaults }: RoleScope): Names {
     return this.with(

@@ -21,7 +21,7 @@ export function withoutOmitted(value: Value): Value {
 export function jsonOf(value: Value): Json {
   if (value instanceof Unknown) return '(unknown)';
   if (isList(value)) return value.map(jsonOf);
-  if (value instanceof ExactNumber) return String(value);
+  if (value instanceof ExactNumber) return value.toJSON();
   if (isMap(value)) return mapFrom(entriesOf(value).map(([key, inner]) => [key, jsonOf(inner)]));
   return value;
 }

@@ -82,7 +82,7 @@ function patternOf(dice: Dice): string {
 /** Tasks that say where they run and what they see. */
 function reports(dice: Dice, label: string): readonly unknown[] {
   const seen =
-    "{{ colour | default('-') }} {{ shape | default('-') }} {{ ansible_play_batch | join('+') }} {{ ansible_play_hosts | length }}";
+    "{{ colour | default('-') }} {{ shape | default('-') }} {{ ansible_play_batch | join('+') }} {{ ansible_play_hosts | join('+') }} {{ ansible_play_name }}";
   const once = { ...dice.maybe(0.3, 'run_once', [true]), ...dice.maybe(0.3, 'when', ["'e' in inventory_hostname"]) };
   const login = {
     ...dice.maybe(0.3, 'remote_user', ['keyword']),

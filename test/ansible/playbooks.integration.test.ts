@@ -1,10 +1,11 @@
 // Each playbook in playbooks/ asserts its own outcome. With QUORATE_ORACLE=1, ansible-playbook runs them too.
 import { cp } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
+import { meanings } from '../../src/core/ansible/semantics.ts';
 import { ansiblePlaybook, siteWithFakeSsh } from '../support/ansible-site.ts';
 
 const PLAYBOOKS = ['hosts', 'settings', 'variables', 'values', 'files', 'units', 'facts', 'optional'];
-const EXTRA = ['-e', 'origin=extra'];
+const EXTRA = ['-e', 'origin=extra', '-e', '@vars/extra.yml'];
 
 async function project(files: Readonly<Record<string, string>> = {}) {
   const here = await siteWithFakeSsh({});
@@ -41,6 +42,64 @@ test('hash_behaviour merges the maps of all levels, and ansible_managed has the 
   expect((await here.quorate('run', 'site.yml')).stdout).toMatch(
     /\{"a": 1, "inner": \{"x": 1, "y": 2\}, "b": 2\} Keep off # \w/,
   );
+});
+
+test('tasks see how their host is reached, by settings and by keywords', async () => {
+  const seen = 'debug: { msg: "<{{ ansible_connection }} {{ ansible_user }} {{ ansible_port | default(0) }}>" }';
+  const here = await project({
+    'remote.ini': 'alpha\n',
+    ...play(`${seen}\n    - { ${seen}, connection: local, remote_user: ann, port: 2200 }`),
+  });
+  const { stdout } = await here.quorate('run', 'site.yml', '-i', 'remote.ini', '-u', 'bob');
+  expect(stdout.match(/<.*?>/g)).toEqual(['<ssh bob 0>', '<local ann 2200>']);
+});
+
+test('a resume has the facts and the values of -e with their types', async () => {
+  const tasks = [
+    'set_fact: { kept: { 443: 8.0, 80: 13803658152347727308 } }',
+    'command: test -e ready',
+    'debug: { msg: "<{{ kept }} {{ [ratio, own_name, is_wanted] }}>" }',
+  ];
+  const here = await project(play(tasks.join('\n    - ')));
+  expect((await here.quorate('run', 'site.yml', ...EXTRA)).exitCode).toBe(4);
+  await here.write('ready', '');
+  const { said } = await here.quorate('resume', '--yes');
+  expect(said).toContain("<{443: 8.0, 80: 13803658152347727308} [2.0, 'alpha', False]>");
+});
+
+test('an expression of -e that cannot be read is reported without its text', async () => {
+  const here = await project(play('debug: { msg: hello }'));
+  const { exitCode, said } = await here.quorate('run', 'site.yml', '-e', 'login=sesame{{');
+  expect({ exitCode, said }).toEqual({ exitCode: 3, said: expect.stringContaining('`-e login` cannot be read') });
+  expect(said).not.toContain('sesame');
+});
+
+test('variables beside an imported playbook are not passed over in silence', async () => {
+  const here = await project({
+    'site.yml': '- import_playbook: more/site.yml\n',
+    'more/site.yml': play('debug: { msg: hello }')['site.yml'],
+    'more/group_vars/all.yml': 'size: 1\n',
+    'group_vars/all.yml': 'size: 2\n',
+    'other/hosts.ini': 'alpha ansible_connection=local\n',
+  });
+  const warningsWith = async (inventory: string) =>
+    (await here.quorate('run', 'site.yml', '-i', inventory)).stderr.match(/(?<=warning: ).*(?=; in Ansible)/g);
+  expect(await warningsWith('hosts.ini')).toEqual(['more/group_vars is not read']);
+  expect(await warningsWith('other/hosts.ini')).toContain('this play has the variables of group_vars');
+});
+
+test('without the setting, each of these gets a notice and keeps the meaning of earlier releases', async () => {
+  const tasks = [
+    'file: { path: "{{ playbook_dir }}/out", state: directory, recurse: true }',
+    `debug: { msg: "<{{ ansible_play_hosts }} {{ format }} {{ mask }} {{ ('[13803658152347727308]' | from_json) }}>" }`,
+    'debug: { msg: "{{ unit.status.MainPID | default(\'\') }}" }',
+  ];
+  const { 'site.yml': text } = play(tasks.join('\n    - '), '  vars:\n    mask: 022\n');
+  const here = await project({ 'quorate.yml': '{}\n', 'site.yml': text.replace('alpha', 'a*') });
+  const { stdout, stderr } = await here.quorate('run', 'site.yml', '-e', 'format={{.ID}}');
+  expect(stdout).toContain("<['alpha'] {{.ID}} 22 ['13803658152347727308']>");
+  for (const name of ['pattern', 'extra-vars', 'octal', 'keys', 'unit-status', 'recurse-links'] as const)
+    expect(stderr).toContain(`here ${meanings[name].subject}`);
 });
 
 describe('under a condition, what is missing', () => {

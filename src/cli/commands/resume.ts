@@ -207,8 +207,9 @@ async function inputsAgain(io: Io, id: string, about: About, given: readonly str
     }
   }
   const text = typed?.source.text ?? '';
+  const written = { ...about.writtenInputs, ...typed?.written };
   return {
-    value: { source: { name: '-e', text }, values: { ...about.inputs, ...values }, isRecorded: true },
+    value: { source: { name: '-e', text }, values: { ...about.inputs, ...values }, written, isRecorded: true },
     diagnostics: problems,
   };
 }

@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { type Diagnostic, hasErrors, type Outcome } from '../../core/diagnostic.ts';
-import type { Inventory } from '../../core/inventory.ts';
 import type { Plan } from '../../core/plan.ts';
 import type { PlaybookOptions, RunCommandOptions } from '../../core/run-options.ts';
 import { type Inputs, withNodeNames } from '../../language/analysis/inputs.ts';
@@ -26,13 +25,14 @@ import { type FileLock, takeLock, trustedStateDirectory, withStateDirectory } fr
 import { exit, type Io } from '../io.ts';
 import { checkTopology } from '../load/connector.ts';
 import { withRunDefaults } from '../load/conventions.ts';
-import { loadInventory } from '../load/hosts.ts';
+import { type LoadedInventory, loadInventory } from '../load/hosts.ts';
 import { readLimit } from '../load/limit.ts';
 import { promptForInputs } from '../load/missing-inputs.ts';
 import { isShippedFile, type LoadOptions, loadPlaybook, playbookPath } from '../load/playbook.ts';
 import { prepareRun } from '../load/read-conventions.ts';
 import { runDeps } from '../load/run-deps.ts';
 import { aboutRun, type LoadedPlan, maskOf } from '../load/run-origin.ts';
+import { otherVarsFolders } from '../load/vars-folders.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
 import { terminalPrompts } from '../terminal-prompts.ts';
 import { chooseView } from '../views.ts';
@@ -124,7 +124,7 @@ export async function planFrom(
   io: Io,
   name: string,
   options: PlanOptions,
-  loaded: Outcome<Inventory>,
+  loaded: LoadedInventory,
   inputs: Outcome<Inputs>,
 ): Promise<LoadedPlan | number> {
   const named = loaded.value && isPath(name) ? withLocalhost(loaded.value) : loaded.value;
@@ -171,7 +171,8 @@ export async function planFrom(
         })
       : undefined;
   const findings = [...diagnostics, ...(plan?.diagnostics ?? [])];
-  await printDiagnostics(io, [...findings, ...notices(io, plan?.value, files)]);
+  const unread = plan?.value ? otherVarsFolders(io, plan.value, loaded.folders) : [];
+  await printDiagnostics(io, [...findings, ...unread, ...notices(io, plan?.value, files)]);
   if (!plan?.value || !playbook.value || !hosts.value || !asked) return statusOf(findings);
   return { plan: plan.value, playbook: playbook.value, inventory: hosts.value, inputs: asked, files };
 }

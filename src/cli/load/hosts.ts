@@ -23,6 +23,8 @@ const CMSH = '/cm/local/apps/cmd/bin/cmsh';
 /** An inventory, with the roles of the nodes if it came from cmsh, so that they need not be read again. */
 export interface LoadedInventory extends Outcome<Inventory> {
   readonly roles?: Roles;
+  /** The folders of its files. */
+  readonly folders?: readonly string[];
 }
 
 export type Roles = ReadonlyMap<string, readonly EffectiveRole[]>;
@@ -51,7 +53,8 @@ export async function loadInventory(io: Io, file: string | undefined, playbook?:
     given.unshift(...besides.flatMap(folder => varsBeside(folder, 'inventory', folders, found)));
     const { value, diagnostics } = readInventories(sources, validators.inventory, given, machineOf(io));
     const located = value && (await withPlatform(io, value));
-    return outcome(located?.value, [...diagnostics, ...found.diagnostics, ...(located?.diagnostics ?? [])]);
+    const all = [...diagnostics, ...found.diagnostics, ...(located?.diagnostics ?? [])];
+    return { ...outcome(located?.value, all), folders: besides };
   }
   const cmsh = await findCmsh(io);
   if (cmsh !== undefined) {

@@ -4,9 +4,12 @@ import { parse } from 'yaml';
 import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
 import type { Json } from '../../core/value.ts';
 import type { Inputs } from '../../language/analysis/inputs.ts';
+import { flowYaml } from '../../language/analysis/names/extra-vars.ts';
 import { type Cause, carriageReturns, falseSpaceInYaml, markdownFence } from '../../language/hints/pasted-text.ts';
+import { holdsExpression } from '../../language/syntax/document.ts';
 import { parsePairs } from '../../language/syntax/free-form.ts';
 import { isEncrypted } from '../../language/syntax/vault.ts';
+import { parseYaml } from '../../language/syntax/yaml.ts';
 import type { Io } from '../io.ts';
 
 /**
@@ -15,6 +18,7 @@ import type { Io } from '../io.ts';
  */
 export async function readInputs(io: Pick<Io, 'cwd' | 'vault'>, given: readonly string[]): Promise<Outcome<Inputs>> {
   const values: Record<string, Json> = {};
+  const written = new Map<string, string>();
   const texts: string[] = [];
   const diagnostics: Diagnostic[] = [];
   for (const text of given) {
@@ -28,17 +32,40 @@ export async function readInputs(io: Pick<Io, 'cwd' | 'vault'>, given: readonly 
       });
     } else {
       Object.assign(values, read.values);
+      for (const name of Object.keys(read.values)) written.delete(name);
+      for (const [name, yaml] of writtenIn(io, read)) written.set(name, yaml);
       texts.push(read.text);
       if (text.startsWith('@')) diagnostics.push(...misreadSpaces(text.slice(1), read.text));
     }
   }
-  return { value: { source: { name: '-e', text: texts.join('\n') }, values }, diagnostics };
+  const source = { name: '-e', text: texts.join('\n') };
+  return {
+    value: { source, values, ...(written.size > 0 ? { written: Object.fromEntries(written) } : {}) },
+    diagnostics,
+  };
 }
 
-async function readInput(
-  io: Pick<Io, 'cwd' | 'vault'>,
-  text: string,
-): Promise<{ values: Record<string, Json>; text: string } | string> {
+/** What one `-e` gives. */
+interface Given {
+  readonly values: Record<string, Json>;
+  readonly text: string;
+  readonly isYaml?: true;
+}
+
+/** The values of which Ansible reads more than JSON has. */
+function writtenIn(
+  { vault }: Pick<Io, 'vault'>,
+  { values, text, isYaml }: Given,
+): readonly (readonly [string, string])[] {
+  const document = isYaml ? text : JSON.stringify(values);
+  const root = parseYaml({ name: '-e', text: document }, { hasWords: !/^\s*\{\s*"/.test(document) }).value;
+  return (root?.kind === 'map' ? root.entries : []).flatMap(({ key, value }) => {
+    const yaml = flowYaml(value, encrypted => vault?.open(encrypted) ?? encrypted);
+    return holdsExpression(value) || yaml !== JSON.stringify(values[key]) ? [[key, yaml] as const] : [];
+  });
+}
+
+async function readInput(io: Pick<Io, 'cwd' | 'vault'>, text: string): Promise<Given | string> {
   if (text.startsWith('@')) {
     const path = text.slice(1);
     const content = await readFile(resolve(io.cwd, path), 'utf8').catch(() => undefined);
@@ -62,11 +89,7 @@ function pairsIn(text: string): readonly (readonly [string, string])[] | undefin
   return equals < 1 ? undefined : [[text.slice(0, equals), text.slice(equals + 1)]];
 }
 
-function objectIn(
-  { vault }: Pick<Io, 'vault'>,
-  text: string,
-  name: string,
-): { values: Record<string, Json>; text: string } | string {
+function objectIn({ vault }: Pick<Io, 'vault'>, text: string, name: string): Given | string {
   const opened = (_key: unknown, value: unknown): unknown => {
     // As text, a whole number beyond 2^53 stays exact.
     if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
@@ -75,7 +98,7 @@ function objectIn(
   try {
     // It would warn of the tag `!vault`.
     const values: unknown = parse(text, opened, { version: '1.2', logLevel: 'error', intAsBigInt: true });
-    if (isObject(values)) return { values, text };
+    if (isObject(values)) return { values, text, isYaml: true };
     return pastedFault(name, text) ?? `${name} does not contain names and values`;
   } catch (error) {
     const [why = ''] = error instanceof Error ? error.message.split('\n') : [];

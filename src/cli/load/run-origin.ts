@@ -36,6 +36,7 @@ export async function aboutRun(
   // Other inputs can contain a secret too, such as a URL with a password.
   const holding = given.filter(([, value]) => !isDeepStrictEqual(mask.apply(value), value)).map(([name]) => name);
   const secret = new Set([...plan.plays.flatMap(play => play.secretParams), ...holding]);
+  const written = Object.entries(inputs.written ?? {}).filter(([name]) => !secret.has(name));
   return {
     version: await packageVersion(io),
     user: io.user,
@@ -47,6 +48,7 @@ export async function aboutRun(
     ...(Object.keys(settings).length > 0 ? { settings } : {}),
     ...(io.seed ? { seed: io.seed() } : {}),
     inputs: Object.fromEntries(given.filter(([name]) => !secret.has(name))),
+    ...(written.length > 0 ? { writtenInputs: Object.fromEntries(written) } : {}),
     secrets: given.map(([name]) => name).filter(name => secret.has(name)),
     files: Object.fromEntries([...files].map(([path, text]) => [portablePath(io, path), mask.apply(text)])),
     inventory: mask.apply(inventoryOf(inventory)),

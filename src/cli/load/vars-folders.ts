@@ -1,5 +1,7 @@
-import { readdirSync, statSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
+import type { Diagnostic } from '../../core/diagnostic.ts';
+import type { Plan } from '../../core/plan.ts';
 import type { Listed, VarsFolders } from '../../language/inventory/vars-beside.ts';
 import type { Io } from '../io.ts';
 import { readOpened } from './vault.ts';
@@ -23,4 +25,36 @@ export function varsFolders(io: Io): VarsFolders {
 function listedAt(folder: string, name: string): Listed | undefined {
   const found = statSync(join(folder, name), { throwIfNoEntry: false });
   return found && { name, isFolder: found.isDirectory() };
+}
+
+/**
+ * Ansible gives each play the `group_vars` and `host_vars` beside its own file; a run has those beside its first playbook for all plays.
+ * Warns of each folder for which that matters. `ofInventory`: the folders whose variables all plays have anyway.
+ */
+export function otherVarsFolders(
+  { cwd }: Pick<Io, 'cwd'>,
+  { source, plays }: Plan,
+  ofInventory: readonly string[] = [],
+): readonly Diagnostic[] {
+  const varsIn = (folder: string) =>
+    ['group_vars', 'host_vars']
+      .map(name => resolve(cwd, folder, name))
+      .flatMap(path => (existsSync(path) ? realpathSync(path) : []));
+  const shared = ofInventory.flatMap(varsIn);
+  const first = varsIn(dirname(source.name));
+  // A playbook with params is not one of Ansible's.
+  const spans = plays.filter(play => play.extraVars).map(({ span }) => span);
+  return [...Map.groupBy(spans, span => dirname(span.source.name))].flatMap(([folder, [span]]) => {
+    const own = varsIn(folder);
+    const only = (some: readonly string[], others: readonly string[]) =>
+      some.filter(path => !others.includes(path) && !shared.includes(path)).map(path => relative(cwd, path));
+    const messages = [
+      ...only(own, first).map(path => `${path} is not read; in Ansible, this play has its variables`),
+      ...only(first, own).map(path => `this play has the variables of ${path}; in Ansible, it does not`),
+    ];
+    const hint = 'move them beside the inventory, where they count for all plays';
+    return span
+      ? messages.map(message => ({ code: 'invalid-inventory', severity: 'warning', message, span, hint }) as const)
+      : [];
+  });
 }

@@ -1,4 +1,5 @@
 import type { Diagnostic } from '../diagnostic.ts';
+import type { Probe } from '../host.ts';
 import type { Span } from '../source.ts';
 
 /** Whose meaning holds where quorate and Ansible differ on purpose. */
@@ -18,10 +19,10 @@ export const meanings = {
     quorate: 'runs once for all batches, on the first host whose conditions are true',
     ansible: 'runs in each batch, and only if the conditions are true on its first host',
   },
-  'pattern-order': {
+  pattern: {
     subject: 'the pattern in `hosts`',
-    quorate: 'gives hosts in the order of the inventory',
-    ansible: 'gives hosts in the order of its parts and of their groups',
+    quorate: 'gives hosts in the order of the inventory, and `a*` does not match the group `all`',
+    ansible: 'gives hosts in the order of its parts and of their groups, and `a*` matches `all`',
   },
   'play-hosts': {
     subject: '`play_hosts`',
@@ -46,11 +47,33 @@ export const meanings = {
     ansible: 'keeps its point',
     sign: /(?<=[:=,[-] {0,9})\d{1,20}\.0{1,9}(?= {0,9}(?:$|[,\]}#]))|(?:\| ?(?:round|float)(?:\([^()\n]{0,40}\))?|[\w)] \/ [\w.]{1,80}) ?\}\}/m,
   },
+  octal: {
+    subject: 'a number such as `0644`, except as a `mode`',
+    quorate: 'is 644',
+    ansible: 'is 420',
+    sign: /(?<=(?<!\bmode|\bdirectory_mode): {1,9})0[0-7]{2,10}(?= {0,9}(?:$|[,}#]))/m,
+  },
   keys: {
-    subject: 'a key such as `10`',
+    subject: 'a key such as `10`, or an integer beyond 2^53 in `from_json` and `from_yaml`',
     quorate: 'is a text',
     ansible: 'is a number',
-    sign: /(?<=^ {1,40})\d{1,15}(?=:(?: |$))/m,
+    sign: /(?<=^ {1,40})\d{1,15}(?=:(?: |$))|\bfrom_(?:json|yaml)\b/m,
+  },
+  'extra-vars': {
+    subject: '`{{ … }}` in a value of `-e`',
+    quorate: 'is text',
+    ansible: 'is evaluated, unless the playbook has `params`',
+  },
+  'unit-status': {
+    subject: '`status` in the result of `systemd`',
+    quorate: 'has the main properties of the unit after the change',
+    ansible: 'has all but its environment, from before the change',
+    sign: /\.status(?:\.|\[["'])[A-Z]\w{0,40}/,
+  },
+  'recurse-links': {
+    subject: '`file` with `recurse`',
+    quorate: 'follows no link in the directory',
+    ansible: 'follows links, unless `follow` is false',
   },
   'private-files': {
     subject: 'a new file without `mode`',
@@ -81,3 +104,6 @@ export function noticeOf(name: MeaningName, span: Span): Diagnostic {
     hint: 'choose with `semantics: ansible` or `semantics: quorate` in quorate.yml, or with QUORATE_SEMANTICS',
   };
 }
+
+/** For modules: true if Ansible's meanings hold for their task. */
+export const isAsInAnsible = (probe: Probe): boolean => probe.setting('quorate_semantics') === 'ansible';

@@ -33,6 +33,7 @@ import { collectRegisters, IncludeWalker, literalText, type ReachedRole } from '
 import { type Inherited, inherit } from './inherited.ts';
 import type { Inputs } from './inputs.ts';
 import { moduleDefaultsIn } from './modules/module-defaults.ts';
+import { extraVarsOf } from './names/extra-vars.ts';
 import type { PlacedLayer } from './names/layers.ts';
 import { Names, noResults, type Results } from './names/names.ts';
 import { namesOfRoles } from './names/role-names.ts';
@@ -64,6 +65,7 @@ export interface CheckedPlay {
   readonly params: readonly Param[];
   /** The values of `-e`; undefined if the playbook declares params. */
   readonly extraVars: Readonly<Record<string, Json>> | undefined;
+  readonly extraTemplates: ReadonlyMap<string, TypedTemplate>;
   /** As in `Play`. */
   readonly beginsPlaybook?: true;
   readonly lateFiles: readonly LateVarsFile[];
@@ -139,11 +141,14 @@ export function analyzePlay(
   const [listed, entered] = [roleHandlers.filter(one => one.isListed), roleHandlers.filter(one => !one.isListed)];
   const others = entered.toSorted((a, b) => Number(a.isIncluded) - Number(b.isIncluded));
   const handlers = handlersOf([...listed, { steps: ownHandlers, prefix: `${id}.h` }, ...others]);
-  const extraVars = state.declaresParams ? undefined : (state.inputs?.values ?? {});
+  const extra = state.declaresParams ? undefined : extraVarsOf(analysis, state.inputs);
+  const { values: extraVars, templates: extraTemplates = new Map<string, TypedTemplate>() } = extra ?? {};
+  for (const template of extraTemplates.values()) for (const { name } of template.uses()) state.used.add(name);
   const inputs: PlacedLayer = {
     level: 'params',
     names: new Map([
       ...Object.entries(extraVars ?? {}).map(([name, value]) => [name, widen(typeOfValue(value))] as const),
+      ...[...extraTemplates.keys()].map(name => [name, anything] as const),
       ...params.map(param => [param.name, param.type] as const),
     ]),
   };
@@ -196,6 +201,7 @@ export function analyzePlay(
       settings.lowersFaultTolerance || callsIn(tasks).some(call => call.procedure.lowersFaultTolerance),
     params,
     extraVars,
+    extraTemplates,
     vars,
     fileVars: fileVars.vars,
     lateFiles: fileVars.late,

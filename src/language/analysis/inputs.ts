@@ -14,6 +14,8 @@ import type { Param } from './params.ts';
 export interface Inputs {
   readonly source: Source;
   readonly values: Readonly<Record<string, Json>>;
+  /** Those of which Ansible reads more than `values` has, as YAML: `no`, `8.0`, expressions. Only playbooks without params use these. */
+  readonly written?: Readonly<Record<string, string>>;
   /** True for those of a journal: a node that has left the inventory since must not prevent the resume. */
   readonly isRecorded?: true;
 }

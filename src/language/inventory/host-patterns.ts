@@ -1,14 +1,13 @@
+import type { Semantics } from '../../core/ansible/semantics.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
 import { Fault } from '../runtime/fault.ts';
 import { backtrackingRisk, readPattern } from '../runtime/pattern.ts';
 import { expandRange } from './ranges.ts';
 
-/** What a pattern selects: hosts in the inventory's order, and the parts of it that match nothing, with a hint each. */
+/** What a pattern selects: hosts, and the parts of it that match nothing, with a hint each. */
 export interface Selected {
   readonly hosts: readonly string[];
-  /** The same hosts in Ansible's order: that of the parts, and within each that of its groups. */
-  readonly inPatternOrder: readonly string[];
   readonly unmatched: readonly Unmatched[];
 }
 
@@ -21,14 +20,19 @@ interface Unmatched {
 /**
  * Selects hosts as Ansible does: names, groups, `all` or `*`, globs, regular expressions after `~`, ranges, `group[0]` and
  * `group[1:3]`, joined with `,` or `:`; then `:&group` keeps those that are in it too, and `:!group` takes those away. A part that
- * matches nothing is reported, also in a `!`.
+ * matches nothing is reported, also in a `!`. With Ansible's semantics, the hosts have the order of the parts and their groups instead of the
+ * inventory's, and a glob or regular expression can match the group `all`.
  */
-export function selectHosts(patterns: readonly string[], inventory: Inventory): Selected {
+export function selectHosts(
+  patterns: readonly string[],
+  inventory: Inventory,
+  semantics: Semantics = 'quorate',
+): Selected {
   const parts = patterns.flatMap(text => (inventory.hosts.has(text.trim()) ? [text.trim()] : splitPattern(text)));
   const unmatched: Unmatched[] = [];
   const matching = (part: string): ReadonlySet<string> => {
     try {
-      const hosts = matchOne(part, inventory);
+      const hosts = matchOne(part, inventory, semantics);
       if (
         hosts.length === 0 &&
         !inventory.groups.has(part) &&
@@ -53,7 +57,8 @@ export function selectHosts(patterns: readonly string[], inventory: Inventory): 
   const isKept = (host: string) =>
     inventory.hosts.has(host) && kept.every(s => s.has(host)) && !away.some(s => s.has(host));
   const found = new Set(sets.flatMap(set => [...set]).filter(isKept));
-  return { hosts: [...inventory.hosts.keys()].filter(host => found.has(host)), inPatternOrder: [...found], unmatched };
+  const ordered = semantics === 'ansible' ? found : inventory.hosts.keys();
+  return { hosts: [...ordered].filter(host => found.has(host)), unmatched };
 }
 
 /** At `,`, `:` and blanks, but not in brackets, where they belong to a range, and in a `~` part in no parentheses either. */
@@ -86,7 +91,7 @@ export function splitPattern(pattern: string): readonly string[] {
 
 const lacksHeadNode = ({ clusters = [] }: Inventory): boolean => clusters.some(({ platform }) => platform !== 'bcm');
 
-function matchOne(part: string, inventory: Inventory): readonly string[] {
+function matchOne(part: string, inventory: Inventory, semantics: Semantics): readonly string[] {
   const { hosts, groups } = inventory;
   if (part === 'all' || part === '*') return groups.get('all') ?? [...hosts.keys()];
   const group = groups.get(part);
@@ -94,18 +99,23 @@ function matchOne(part: string, inventory: Inventory): readonly string[] {
   if (hosts.has(part)) return [part];
   // Procedures run on the head node. Other platforms than BCM have none, and use this machine.
   if (part === 'headnode' && lacksHeadNode(inventory)) return ['localhost'];
-  if (part.startsWith('~')) return matchedBy(startingWith(part.slice(1)), inventory);
+  if (part.startsWith('~')) return matchedBy(startingWith(part.slice(1)), inventory, semantics);
   const [, base = '', index = ''] = /^(.+)\[(-?\d+|\d+[:-]\d*)\]$/.exec(part) ?? [];
   // A host's name with brackets is a range: only of several hosts can some be chosen.
-  if (base === 'all' || groups.has(base) || /[*?]/.test(base)) return chosen(matchOne(base, inventory), index);
+  if (base === 'all' || groups.has(base) || /[*?]/.test(base))
+    return chosen(matchOne(base, inventory, semantics), index);
   const names = expandRange(part);
-  if (/[*?]/.test(part) || (part.includes('[') && !names)) return matchedBy(globOf(part), inventory);
+  if (/[*?]/.test(part) || (part.includes('[') && !names)) return matchedBy(globOf(part), inventory, semantics);
   return names?.every(name => hosts.has(name)) ? names : [];
 }
 
 /** Hosts whose names match, and those of groups whose names do. */
-function matchedBy(matches: (name: string) => boolean, { hosts, groups }: Inventory): readonly string[] {
-  const some = [...groups].filter(([name]) => name !== 'all' && matches(name));
+function matchedBy(
+  matches: (name: string) => boolean,
+  { hosts, groups }: Inventory,
+  semantics: Semantics,
+): readonly string[] {
+  const some = [...groups].filter(([name]) => (name !== 'all' || semantics === 'ansible') && matches(name));
   const named = [...hosts.values()].flatMap(({ name, isImplicit }) => (!isImplicit && matches(name) ? name : []));
   return [...new Set([...some.flatMap(([, inside]) => inside), ...named])];
 }

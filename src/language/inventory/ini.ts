@@ -1,6 +1,7 @@
 import { shellWords } from '../../core/ansible/shell-words.ts';
 import type { Source, Span } from '../../core/source.ts';
-import { isList, isMap, type Json } from '../../core/value.ts';
+import { entriesOf, isList, isMap, type Value } from '../../core/value.ts';
+import { isFloat } from '../runtime/numbers.ts';
 import { readIniLiteral } from '../runtime/python/literal.ts';
 import type { Entry, Node } from '../syntax/document.ts';
 import type { Findings } from '../syntax/findings.ts';
@@ -146,17 +147,22 @@ class IniReading {
     const keySpan = { ...span, end: Math.min(span.end, span.start + name.length) };
     const literal = readIniLiteral(text);
     if (isEncrypted(text)) this.#found.report(vaultDiagnostic(keySpan));
-    const value = nodeOf(literal === undefined ? text : literal, span);
-    const isWholeFloat = value.kind === 'scalar' && Number.isInteger(literal) && text.includes('.');
-    return { key: name, keySpan, value: isWholeFloat ? { ...value, exact: 'float' } : value };
+    return { key: name, keySpan, value: nodeOf(literal === undefined ? text : literal, span) };
   }
 }
 
-function nodeOf(value: Json, span: Span): Node {
+function nodeOf(value: Value, span: Span): Node {
   if (isList(value)) return { kind: 'list', span, items: value.map(item => nodeOf(item, span)) };
   if (isMap(value)) {
-    const entries = Object.entries(value).map(([key, inner]) => ({ key, keySpan: span, value: nodeOf(inner, span) }));
+    const entries = entriesOf(value).map(([key, inner]): Entry => {
+      const entry = { key: String(key), keySpan: span, value: nodeOf(inner, span) };
+      return typeof key === 'number' ? { ...entry, isNumber: true } : entry;
+    });
     return { kind: 'map', span, entries };
   }
-  return { kind: 'scalar', span, value, locate: () => span };
+  const scalar = { kind: 'scalar', span, locate: () => span } as const;
+  if (value === null || typeof value !== 'object') return { ...scalar, value };
+  return isFloat(value)
+    ? { ...scalar, value: Number(value), exact: 'float' }
+    : { ...scalar, value: String(value), exact: 'integer' };
 }

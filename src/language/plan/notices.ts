@@ -25,10 +25,14 @@ function usesInPlay(play: Play, sources: readonly Source[]): MeaningUses {
     steps.some(({ step }) => step.kind === 'task' && step.throttle !== undefined) ||
     sources.some(({ text }) => /play_(?:hosts|batch)/.test(text));
   const ends = steps.filter(({ step }) => step.kind === 'end' && step.of !== 'role' && play.handlers.length > 0);
+  const { otherHosts } = play;
+  const hasOthers = otherHosts?.hosts.toSorted().join() !== play.hosts.toSorted().join();
   return [
     ...differing.map(({ step }) => ['run-once', step.span] as const),
+    ...steps.flatMap(({ step }) => (recurses(step) ? [['recurse-links', step.span] as const] : [])),
+    ...(/\{[{%]/.test(JSON.stringify(play.extraVars ?? {})) ? [['extra-vars', play.span] as const] : []),
     ...ends.map(({ step }) => ['end-host', step.span] as const),
-    ...(play.reorderedPattern && seesOrder ? [['pattern-order', play.reorderedPattern] as const] : []),
+    ...(otherHosts && (seesOrder || hasOthers) ? [['pattern', otherHosts.span] as const] : []),
   ];
 }
 
@@ -36,6 +40,12 @@ function runsOnce(step: Step): boolean {
   if (step.kind === 'include') return step.runOnce !== undefined;
   if (step.kind !== 'task') return false;
   return step.runOnce !== undefined || (step.module.kind === 'control' && step.module.oncePerPlay === true);
+}
+
+function recurses(step: Step): boolean {
+  if (step.kind !== 'task' || step.module.name !== 'file') return false;
+  const given = new Set(step.args.entries?.map(([name]) => name));
+  return given.has('recurse') && !given.has('follow');
 }
 
 const isMeaning = (name: string): name is MeaningName => Object.hasOwn(meanings, name);

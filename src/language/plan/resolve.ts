@@ -20,7 +20,7 @@ import type { CheckedPlay } from '../analysis/analyze-play.ts';
 import type { Playbook } from '../analysis/analyze-playbook.ts';
 import { textOf } from '../analysis/context.ts';
 import { type Inputs, inputsOf, scopeOf, undeclaredInputs, withoutSecrets } from '../analysis/inputs.ts';
-import { ansibleValues } from '../analysis/names/ansible-names.ts';
+import { ansibleValues, type PlayFacts } from '../analysis/names/ansible-names.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
 import { type Selected, selectHosts } from '../inventory/host-patterns.ts';
 import { hostOrders } from '../syntax/parse-keywords.ts';
@@ -61,7 +61,7 @@ export function resolve(playbook: Playbook, given: ResolveOptions): Outcome<Plan
     }),
     ...emptyIncludes(allSteps, selection),
   ];
-  const limited = limit.length > 0 ? selectHosts(limit, inventory) : undefined;
+  const limited = limit.length > 0 ? selectHosts(limit, inventory, options.semantics) : undefined;
   diagnostics.push(
     ...noHosts(limited, inventory, '--limit', playbook.plays.some(isStrict) || limit.join().includes('!')),
   );
@@ -69,7 +69,7 @@ export function resolve(playbook: Playbook, given: ResolveOptions): Outcome<Plan
   const all = playbook.plays.flatMap(play =>
     hasNewHosts || dependsOnHosts(play)
       ? resolveLatePlay(play, options, diagnostics)
-      : resolvePlay(play, options, limited, diagnostics),
+      : resolvePlay(play, options, diagnostics),
   );
   const { startAt } = options;
   const plays = startAt === undefined ? all : (startingAt(all, startAt) ?? []);
@@ -114,20 +114,18 @@ function dependsOnHosts({ hosts, serial, vars, fileVars }: CheckedPlay): boolean
 
 /** A play whose hosts are only known when it begins. Until then, it has those that the inventory already shows. */
 function resolveLatePlay(play: CheckedPlay, options: ResolveOptions, diagnostics: Diagnostic[]): readonly Play[] {
-  const resolveWith = (now: ResolveOptions, found: Diagnostic[]): Play | undefined =>
-    resolvePlay(play, now, now.limit.length > 0 ? selectHosts(now.limit, now.inventory) : undefined, found)[0];
   const begin = (inventory: Inventory, hostvars: Value): Play | undefined | Unknown => {
     const now = { ...options, inventory, hostvars };
     const unknown = unknownIn(play.hosts.render(scopeOfPlay(play, now)));
     if (unknown) return unknown;
     const found: Diagnostic[] = [];
-    const begun = resolveWith(now, found);
+    const [begun] = resolvePlay(play, now, found);
     const error = found.find(({ severity, code }) => severity === 'error' && code !== 'no-hosts');
     if (error) throw new Failure(error.code, error.message, error.span ? { span: error.span } : {});
     return begun;
   };
   const found = dependsOnHosts(play) ? [...inputsOf(play, options.inputs, options.inventory).diagnostics] : [];
-  const known = dependsOnHosts(play) ? undefined : resolveWith(options, found);
+  const known = dependsOnHosts(play) ? undefined : resolvePlay(play, options, found)[0];
   diagnostics.push(...found.filter(({ code }) => code !== 'no-hosts' && code !== 'host-count'));
   return [{ ...(known ?? playWithoutHosts(play, options)), begin }];
 }
@@ -138,7 +136,7 @@ function paramsOf(play: CheckedPlay, { inputs, inventory }: ResolveOptions): Pla
 
 /** What a play is, whatever its hosts are. */
 function playWithoutHosts(play: CheckedPlay, options: ResolveOptions): Play {
-  const { id, name, span, vars, fileVars, lateFiles, extraVars, handlers } = play;
+  const { id, name, span, vars, fileVars, lateFiles, extraVars, extraTemplates, handlers, inherited } = play;
   const { semantics, mergesMaps, selection } = options;
   return {
     id,
@@ -156,19 +154,16 @@ function playWithoutHosts(play: CheckedPlay, options: ResolveOptions): Play {
     ...(fileVars.size > 0 ? { fileVars } : {}),
     ...(lateFiles.length > 0 ? { lateFiles } : {}),
     ...(extraVars ? { extraVars } : {}),
+    ...(extraTemplates.size > 0 ? { extraTemplates } : {}),
+    ...(inherited.login ? { login: inherited.login } : {}),
     ...(semantics === 'ansible' ? { semantics } : {}),
     ...(mergesMaps ? { mergesMaps } : {}),
     ...(play.beginsPlaybook ? { beginsPlaybook: true } : {}),
   };
 }
 
-function resolvePlay(
-  play: CheckedPlay,
-  options: ResolveOptions,
-  limited: Selected | undefined,
-  diagnostics: Diagnostic[],
-): readonly Play[] {
-  const { inventory, inputs, selection } = options;
+function resolvePlay(play: CheckedPlay, options: ResolveOptions, diagnostics: Diagnostic[]): readonly Play[] {
+  const { inventory, inputs, selection, limit, semantics = 'quorate' } = options;
   const given = inputsOf(play, inputs, inventory);
   diagnostics.push(...given.diagnostics);
   if (given.diagnostics.length > 0) return [];
@@ -189,14 +184,17 @@ function resolvePlay(
   const expected = render(play.expectHosts);
   const pattern = render(play.hosts);
   const patterns = (Array.isArray(pattern) ? pattern : [pattern]).flatMap(p => (typeof p === 'string' ? [p] : []));
-  const selected = selectHosts(patterns, inventory);
+  const selected = selectHosts(patterns, inventory, semantics);
   const problems = noHosts(selected, inventory, '`hosts`', isStrict(play)).map(d => ({ ...d, span: play.hosts.span }));
   diagnostics.push(...problems);
   const order = hostOrders.find(one => one === render(play.order));
-  const chosenFrom = (all: readonly string[]) =>
-    inOrder(limited ? all.filter(host => limited.hosts.includes(host)) : all, order);
-  const asInAnsible = chosenFrom(selected.inPatternOrder);
-  const hosts = options.semantics === 'ansible' ? asInAnsible : chosenFrom(selected.hosts);
+  const withinLimit = (all: readonly string[], meant: Semantics) => {
+    const allowed = new Set(limit.length > 0 ? selectHosts(limit, inventory, meant).hosts : all);
+    return all.filter(host => allowed.has(host));
+  };
+  const unordered = withinLimit(selected.hosts, semantics);
+  const hosts = inOrder(unordered, order);
+  const asInAnsible = inOrder(withinLimit(selectHosts(patterns, inventory, 'ansible').hosts, 'ansible'), order);
   const serial = serialOf(render(play.serial), play.serial, diagnostics);
   const maxFailPercentage = render(play.maxFailPercentage);
   const strategy = render(play.strategy) ?? 'linear';
@@ -209,7 +207,7 @@ function resolvePlay(
       severity: 'error',
       message: `the play must have ${expected} host${expected === 1 ? '' : 's'}; it has ${hosts.length}${hosts.length > 0 ? `: ${hosts.join(', ')}` : ''}`,
       span: play.expectHosts?.span ?? play.span,
-      ...(limited ? { hint: '--limit counts too' } : {}),
+      ...(limit.length > 0 ? { hint: '--limit counts too' } : {}),
     });
   }
   if (hosts.length === 0 && problems.length === 0) {
@@ -227,11 +225,19 @@ function resolvePlay(
       ...playWithoutHosts(play, options),
       name: typeof name === 'string' ? name : patterns.join(', '),
       hosts,
-      ...(hosts.join() === asInAnsible.join() ? {} : { reorderedPattern: play.hosts.span }),
+      ...(order === undefined ? {} : { unordered }),
+      ...(hosts.join() === asInAnsible.join() ? {} : { otherHosts: { span: play.hosts.span, hosts: asInAnsible } }),
       ...(typeof forks === 'number' && forks > 0 ? { forks } : {}),
       ...(serial.length > 0 ? { serial } : {}),
       ...(play.roleVars.size > 0 ? { roleVars: play.roleVars } : {}),
-      roleDefaults: new Map([...ansibleNamesOf(play, hosts, options), ...play.roleDefaults]),
+      roleDefaults: new Map([
+        ...ansibleNamesOf(
+          play,
+          { hosts: unordered, playName: typeof name === 'string' ? name : patterns.join() },
+          options,
+        ),
+        ...play.roleDefaults,
+      ]),
       ...(play.when.length > 0 ? { when: play.when } : {}),
       ...(strategy === 'linear' ? {} : { free: true }),
       ...(play.lowersFaultTolerance ? { lowersFaultTolerance: true } : {}),
@@ -244,7 +250,7 @@ function resolvePlay(
 
 /** What the keywords of a play see: values that are known before the run, and the play's own vars. */
 function scopeOfPlay(play: CheckedPlay, options: ResolveOptions): Scope {
-  const { vars, fileVars, span } = play;
+  const { vars, fileVars, extraTemplates, span } = play;
   const { inventory, hostvars, folder = '/' } = options;
   const values = new Map<string, Value | undefined>([
     ...Object.entries(paramsOf(play, options)),
@@ -256,7 +262,8 @@ function scopeOfPlay(play: CheckedPlay, options: ResolveOptions): Scope {
   const open = new Set<Template>();
   const scope: Scope = {
     get(name) {
-      const template = values.has(name) ? undefined : (fileVars.get(name) ?? vars.get(name));
+      const ofPlay = values.has(name) ? undefined : (fileVars.get(name) ?? vars.get(name));
+      const template = extraTemplates.get(name) ?? ofPlay;
       if (!template || open.has(template)) return values.get(name);
       open.add(template);
       try {
@@ -275,18 +282,17 @@ function isYes(value: Value | undefined): boolean {
 }
 
 function ansibleNamesOf(
-  { span, name }: CheckedPlay,
-  hosts: readonly string[],
+  { span }: CheckedPlay,
+  ofPlay: Pick<PlayFacts, 'hosts' | 'playName'>,
   { inventory: { origin }, selection, folder = '/' }: ResolveOptions,
 ): ReadonlyMap<string, Template> {
   const inventoryFile = posix.resolve(folder, origin);
   return ansibleValues({
     span,
-    hosts,
+    ...ofPlay,
     playbookDir: posix.resolve(folder, posix.dirname(span.source.name)),
     inventoryFile,
     inventoryDir: posix.dirname(inventoryFile),
-    playName: name?.literal ? String(name.render({ get: () => undefined })) : '',
     tags: selection.tags,
     skipTags: selection.skip,
   });

@@ -1,4 +1,5 @@
-import { isList, isMap, type Value } from '../../core/value.ts';
+import type { Scope } from '../../core/template.ts';
+import { entriesOf, isList, isMap, mapFrom, type Value } from '../../core/value.ts';
 import {
   anyList,
   anyMap,
@@ -12,19 +13,19 @@ import {
 } from '../types/types.ts';
 import { Fault } from './fault.ts';
 import { Missing } from './missing.ts';
+import { keyOf } from './numbers.ts';
 import { dateText, partsOf, strftime } from './python/date-format.ts';
 import type { FunctionSpec } from './signature.ts';
-import { pythonText } from './text.ts';
 
 const longestRange = 100_000;
 
 /** Lists of a key and a value each. Throws `Fault`. */
-export function pairsOf(items: readonly Value[]): readonly (readonly [string, Value])[] {
+export function pairsOf(items: readonly Value[], scope: Scope): readonly (readonly [string | number, Value])[] {
   return items.map(pair => {
     const [key = null, value] = isList(pair) ? pair : [];
     if (value === undefined || isList(key) || isMap(key))
       throw new Fault('`dict` wants a map, or pairs of a key and a value');
-    return [pythonText(key), value];
+    return [keyOf(key, scope), value];
   });
 }
 
@@ -67,8 +68,9 @@ export const functions: readonly FunctionSpec[] = [
     returns: () => anyMap,
     apply: call => {
       const base = call.argument('map');
-      const entries = base === null ? [] : isMap(base) ? Object.entries(base) : pairsOf(call.listArgument('map'));
-      return Object.fromEntries([...entries, ...call.named()]);
+      const entries =
+        base === null ? [] : isMap(base) ? entriesOf(base) : pairsOf(call.listArgument('map'), call.context.scope);
+      return mapFrom([...entries, ...call.named()]);
     },
   },
   {

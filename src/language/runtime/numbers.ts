@@ -1,12 +1,22 @@
 import type { Scope } from '../../core/template.ts';
 import { ExactNumber, type Value } from '../../core/value.ts';
+import { pythonText } from './text.ts';
 
 /** True if floats and keys of maps keep their types. */
 export const keepsTypes = ({ machine }: Scope): boolean => machine?.semantics === 'ansible';
 
 /** A float. With Ansible's semantics, a whole one keeps its point. */
 export function floatOf(value: number, scope: Scope): number | ExactNumber {
-  return keepsTypes(scope) && Number.isInteger(value) && Math.abs(value) < 1e16 ? new ExactNumber(`${value}.0`) : value;
+  return keepsTypes(scope) ? exactFloat(value) : value;
+}
+
+export function exactFloat(value: number): number | ExactNumber {
+  return Number.isInteger(value) && Math.abs(value) < 1e16 ? new ExactNumber(`${value}.0`) : value;
+}
+
+/** The key of a map that a value makes. With Ansible's semantics, a number stays one. */
+export function keyOf(value: Value, scope: Scope): string | number {
+  return typeof value === 'number' && keepsTypes(scope) ? value : pythonText(value);
 }
 
 export function integerOf(value: bigint): number | ExactNumber {
@@ -35,7 +45,9 @@ export function largeWholeOf(value: Value): bigint | undefined {
     : undefined;
 }
 
-/** A float such as `8.0` as a plain number, for what only calculates with it. */
+/** A number such as `8.0` or `0644` as a plain one, for what only calculates with it. */
 export function plainFloat(value: Value): Value {
-  return value instanceof ExactNumber && value.whole === undefined ? Number(value) : value;
+  return value instanceof ExactNumber && (value.whole === undefined || Number.isSafeInteger(Number(value)))
+    ? Number(value)
+    : value;
 }

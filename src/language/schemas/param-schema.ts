@@ -54,6 +54,8 @@ const isObject = (value: Json): value is { readonly [key: string]: Json } => jso
 export function faultOf(schema: Schema, value: Json): string | undefined {
   const { type } = schema;
   const wrong = `must be ${article(String(type))}, not ${JSON.stringify(value)}`;
+  if (typeof value === 'string' && (type === 'integer' || type === 'number') && isLong(value))
+    return 'is beyond 2^53, where a number loses digits; declare it with `type: string`';
   if (type === 'integer' ? !Number.isInteger(value) : type !== undefined && jsonType(value) !== type) return wrong;
   if (Array.isArray(schema.enum) && !schema.enum.some(allowed => same(allowed, value))) {
     return `must be one of ${schema.enum.map(String).join(', ')}, not ${JSON.stringify(value)}`;
@@ -63,6 +65,8 @@ export function faultOf(schema: Schema, value: Json): string | undefined {
   if (Array.isArray(value)) return faultOfList(schema, value);
   return isObject(value) ? faultOfObject(schema, value) : undefined;
 }
+
+const isLong = (text: string): boolean => /^[+-]?\d+$/.test(text) && !Number.isSafeInteger(Number(text));
 
 function faultOfText(schema: Schema, value: string): string | undefined {
   if (namesNodes(schema) && value !== '' && !isNodeName(value))
@@ -141,7 +145,7 @@ export function fromText(schema: Schema, text: string): Json {
       return booleanTexts[word.toLowerCase()] ?? text;
     case 'integer':
     case 'number':
-      return /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(word) ? Number(word) : text;
+      return /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(word) && !isLong(word) ? Number(word) : text;
     case 'array': {
       if (word.startsWith('[')) return parsed(word) ?? text;
       const items = isSchemaObject(schema.items) ? schema.items : {};

@@ -10,8 +10,8 @@ export interface ScalarNode {
   readonly value: null | boolean | number | string;
   /** How a boolean is written if it is neither `true` nor `false`: `yes`. */
   readonly word?: string;
-  /** For a number that `value` does not show: a whole float, or an integer beyond 2^53, whose `value` is its digits. */
-  readonly exact?: 'float' | 'integer';
+  /** For a number that `value` does not show: a whole float, one with a leading zero, or an integer beyond 2^53, whose `value` is its digits. */
+  readonly exact?: 'float' | 'octal' | 'integer';
   /** Tagged `!unsafe`: braces in it are text. */
   readonly isUnsafe?: true;
   /** Tagged `!vault`: Ansible Vault encrypted it. */

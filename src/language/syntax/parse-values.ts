@@ -1,7 +1,7 @@
 import type { Outcome } from '../../core/diagnostic.ts';
 import type { Machine, Scope } from '../../core/template.ts';
 import { ExactNumber } from '../../core/value.ts';
-import { floatOf } from '../runtime/numbers.ts';
+import { floatOf, keepsTypes } from '../runtime/numbers.ts';
 import {
   compileCondition,
   compileText,
@@ -96,7 +96,11 @@ function parseVaulted(parser: Parser, node: ScalarNode): TypedTemplate {
 
 function exactTemplate({ value, exact, span }: ScalarNode): TypedTemplate {
   if (exact === 'integer') return literalTemplate(new ExactNumber(String(value)), span);
-  return { ...literalTemplate(value, span), render: scope => floatOf(Number(value), scope) };
+  const render = (scope: Scope) => {
+    if (exact === 'float') return floatOf(Number(value), scope);
+    return keepsTypes(scope) ? new ExactNumber(`0${value}`) : value;
+  };
+  return { ...literalTemplate(value, span), render };
 }
 
 /** A scalar, with expressions in it if it is a text. */
@@ -107,6 +111,9 @@ export function parseScalar(parser: Parser, node: ScalarNode): TypedTemplate {
     ? compiled(parser, node, compileText(node.value, node.locate))
     : literalTemplate(node.value, node.span);
 }
+
+export const numberKeysOf = ({ entries }: MapNode): ReadonlySet<string> =>
+  new Set(entries.flatMap(({ key, isNumber }) => (isNumber ? key : [])));
 
 /** Any value, with expressions anywhere in it. */
 export function parseTemplate(parser: Parser, node: Node): TypedTemplate {
@@ -120,7 +127,7 @@ export function parseTemplate(parser: Parser, node: Node): TypedTemplate {
       return mapTemplate(
         node.entries.map(({ key, value }) => [key, parseTemplate(parser, value)]),
         node.span,
-        new Set(node.entries.flatMap(({ key, isNumber }) => (isNumber ? key : []))),
+        numberKeysOf(node),
       );
     case 'scalar':
       return parseScalar(parser, node);

@@ -72,10 +72,21 @@ const styles: Readonly<Record<string, ScalarStyle>> = {
   BLOCK_FOLDED: 'folded',
 };
 
+const BASE_60 = /^[1-9]\d{0,9}(?::[0-5]?\d){1,9}$/;
+
+const inBase60 = (span: Span): Diagnostic => ({
+  code: 'invalid-value',
+  severity: 'warning',
+  message: 'this is a text here, and a number in base 60 in Ansible',
+  span,
+  hint: 'quote it',
+});
+
 function numberNode(value: number, written: string, span: Span): Node {
   const node = { kind: 'scalar', span, value, locate: () => span } as const;
   if (!Number.isSafeInteger(value) && /^(?:[-+]?\d+|0x[\da-f]+)$/i.test(written))
     return { ...node, value: String(BigInt(written)), exact: 'integer' };
+  if (/^0[0-7]{2,10}$/.test(written) && value > 7) return { ...node, exact: 'octal' };
   return Number.isInteger(value) && written.includes('.') ? { ...node, exact: 'float' } : node;
 }
 
@@ -175,6 +186,7 @@ class Reading {
       const isPlain = style === 'plain' && from.tag === undefined;
       const word = this.#hasWords && isPlain ? booleanWord(value) : undefined;
       if (word !== undefined) return { kind: 'scalar', span, value: word, word: value, locate: () => span };
+      if (this.#hasWords && isPlain && BASE_60.test(value)) this.diagnostics.push(inBase60(span));
       const locate = locator(this.source, span.start, span.end, value, style);
       const isVaulted = from.tag === VAULT_TAG;
       return {

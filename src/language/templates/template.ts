@@ -113,7 +113,7 @@ function mixedTemplate(parts: readonly (string | TypedTemplate)[], span: Span): 
       if (value === OMIT) throw omittedInText(typeof part === 'string' ? span : part.span);
       text += textOf(value);
     }
-    return readLiteral(text) ?? text;
+    return readLiteral(text, keepsTypes(scope)) ?? text;
   };
   return createTemplate({
     span,

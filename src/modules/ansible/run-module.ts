@@ -1,3 +1,4 @@
+import { mapWithForm, pythonJson } from '../../core/ansible/forms.ts';
 import { Failure } from '../../core/failure.ts';
 import { INPUT_FILE, type Out, type Probe, type RunOptions } from '../../core/host.ts';
 import type { Json } from '../../core/value.ts';
@@ -32,7 +33,7 @@ export async function runPacked(
   { name, host, start, check }: Place,
 ): Promise<ModuleResult> {
   const args = {
-    ...params,
+    ...mapWithForm(params, host.paramsForm),
     ...options,
     _ansible_check_mode: check,
     _ansible_diff: host.diff === true,
@@ -40,7 +41,7 @@ export async function runPacked(
     _ansible_no_log: true,
     _ansible_remote_tmp: '/var/tmp',
   };
-  const head = `${id}\n${JSON.stringify({ ANSIBLE_MODULE_ARGS: args })}\n`;
+  const head = `${id}\n${pythonJson({ ANSIBLE_MODULE_ARGS: args })}\n`;
   // `auto` and the like leave the choice to Ansible.
   const named = host.setting('ansible_python_interpreter') ?? '';
   const python = PYTHON_PATH.test(named) ? named : '';

@@ -1,9 +1,11 @@
 import { bytesOfText } from '../../core/ansible/bytes.ts';
+import { mapWithForm, pythonJson } from '../../core/ansible/forms.ts';
 import { digest } from '../../core/digest.ts';
 import { Failure } from '../../core/failure.ts';
-import type { LocalFile, LocalFiles, Probe } from '../../core/host.ts';
+import type { LocalFile, Probe } from '../../core/host.ts';
 import { converge, type ModuleFinding } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
+import type { Json } from '../../core/value.ts';
 import { absolutePath } from '../../host/host-path.ts';
 import { DECRYPT } from '../common-params.ts';
 import {
@@ -21,6 +23,8 @@ import { FILE_MODE } from './file-params.ts';
 import { fileStatus } from './file-status.ts';
 import { type FileToWrite, writeParams, writeResult } from './write-file.ts';
 
+const anyJson = Type.Unsafe<Json>({});
+
 const params = Type.Object(
   {
     ...writeParams,
@@ -33,7 +37,7 @@ const params = Type.Object(
       }),
     ),
     content: Type.Optional(
-      Type.Union([Type.String(), Type.Record(Type.String(), Type.Unknown()), Type.Array(Type.Unknown())], {
+      Type.Union([Type.String(), Type.Record(Type.String(), anyJson), Type.Array(anyJson)], {
         description: 'The whole content of the file, in UTF-8. A map or a list is written as JSON.',
       }),
     ),
@@ -99,7 +103,7 @@ export const copy = converge<typeof params, typeof writeResult, CopyState>({
   async observe(probe, given) {
     const wrong = findings(given).find(({ severity }) => severity === 'error');
     if (wrong !== undefined) throw new Failure('invalid-value', wrong.message);
-    const { mode, ...wanted } = fileToWrite(given, probe.files);
+    const { mode, ...wanted } = fileToWrite(given, probe);
     const preserved = mode === 'preserve' ? await modeOfSource(probe, given) : mode;
     const complete = { ...wanted, ...(preserved === undefined ? {} : { mode: preserved }) };
     const hostFile = wanted.hostFile === undefined ? {} : { hostFile: await absolutePath(wanted.hostFile, probe) };
@@ -114,11 +118,13 @@ export const copy = converge<typeof params, typeof writeResult, CopyState>({
   settleMs: () => 0,
 });
 
-function fileToWrite(given: Params, files: LocalFiles): FileToWrite {
+function fileToWrite(given: Params, { files, paramsForm }: Probe): FileToWrite {
   const { content, src, remote_src } = given;
   const name = src?.replace(/^.*\//, '');
   if (content !== undefined) {
-    const text = typeof content === 'string' ? content : pythonJson(content);
+    // As Python writes it, so that a file that Ansible wrote stays as it is.
+    const text =
+      typeof content === 'string' ? content : pythonJson(mapWithForm({ content }, paramsForm).content ?? null);
     return { ...given, name: undefined, bytes: bytesOfText(text), isTyped: text.isWellFormed(), isPrivate: false };
   }
   if (remote_src) return { ...given, name, hostFile: src ?? '', isTyped: false, isPrivate: false };
@@ -126,13 +132,6 @@ function fileToWrite(given: Params, files: LocalFiles): FileToWrite {
   if (!file) throw new Failure('file-not-found', `there is no file ${src} on this machine`);
   refuseOtherChecksum(given, file);
   return { ...given, name, bytes: file.bytes, isTyped: false, isPrivate: file.private === true };
-}
-
-/** JSON with Python's spaces and escapes, so that a file that Ansible wrote stays as it is. */
-function pythonJson(value: unknown): string {
-  return JSON.stringify(value, undefined, 1)
-    .replaceAll(/(,?)\n */g, (_, comma: string) => (comma === '' ? '' : ', '))
-    .replaceAll(/[\x7f-\uffff]/g, unit => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
 function refuseOtherChecksum({ checksum }: Params, { path, bytes }: LocalFile): void {

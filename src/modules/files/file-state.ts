@@ -1,3 +1,4 @@
+import { isAsInAnsible } from '../../core/ansible/semantics.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -32,6 +33,8 @@ export interface PathState {
   readonly missingParents: readonly string[];
   /** With `recurse`: the number of entries with another mode or owner. */
   readonly differing: number;
+  /** True if `recurse` goes through the links in the directory. */
+  readonly followsLinks: boolean;
   /** True if the path is, contains, or is part of the data of an etcd member. */
   readonly holdsMember: boolean;
 }
@@ -51,6 +54,7 @@ export async function readPath(probe: Probe, given: Wanted): Promise<PathState |
   const destination =
     state === 'link' && given.follow && hasPermissions ? await fileStatus(probe, targetPath(given), true) : undefined;
   if (destination !== undefined && 'why' in destination) return destination;
+  const followsLinks = given.follow && isAsInAnsible(probe);
   return {
     ...(destination ? { destination } : {}),
     host: probe.name,
@@ -58,7 +62,8 @@ export async function readPath(probe: Probe, given: Wanted): Promise<PathState |
     target,
     isLinked,
     missingParents: isNew && hasPermissions ? await missingParents(probe, path) : [],
-    differing: given.recurse && status?.type === 'directory' ? await countDiffering(probe, given) : 0,
+    differing: given.recurse && status?.type === 'directory' ? await countDiffering(probe, given, followsLinks) : 0,
+    followsLinks,
     holdsMember: state === 'absent' && status !== undefined && (await touchesMember(probe, path, status)),
   };
 }
@@ -114,19 +119,50 @@ async function missingParents(probe: Probe, path: string): Promise<readonly stri
   return [...(await missingParents(probe, parent)), parent];
 }
 
-/** Counts the entries below a directory that don't have the wanted permissions. Links are left alone. */
-async function countDiffering(probe: Probe, { path, mode, owner, group }: Wanted): Promise<number> {
-  const format = '%m %y %u %U %g %G\\n';
-  const lines = (await read(probe, ['find', path, '-mindepth', '1', '!', '-type', 'l', '-printf', format])).split('\n');
+/** Counts the entries below a directory that don't have the wanted permissions. A link has an owner, and no mode. */
+async function countDiffering(
+  probe: Probe,
+  { path, mode, owner, group }: Wanted,
+  followsLinks: boolean,
+): Promise<number> {
+  const entries = async (option: '-H' | '-L') =>
+    (await read(probe, ['find', option, path, '-mindepth', '1', '-printf', '%m %y %u %U %g %G\\n'])).split('\n');
+  if (followsLinks) await refuseLinksToSystem(probe, path);
+  const links = followsLinks ? (await entries('-H')).filter(line => line.split(' ')[1] === 'l') : [];
+  const lines = [...links, ...(await entries(followsLinks ? '-L' : '-H'))];
   return lines.filter(line => {
     const [is = '', type, user, uid, itsGroup, gid] = line.split(' ');
     if (is === '') return false;
     const isDirectory = type === 'd';
     const hasMode =
-      mode === undefined || modeAfter(mode, { mode: is, isDirectory }) === Number.parseInt(is, 8).toString(8);
+      mode === undefined ||
+      type === 'l' ||
+      modeAfter(mode, { mode: is, isDirectory }) === Number.parseInt(is, 8).toString(8);
     const hasOwner = owner === undefined || owner === user || owner === uid;
     return !hasMode || !hasOwner || !(group === undefined || group === itsGroup || group === gid);
   }).length;
+}
+
+async function refuseLinksToSystem(probe: Probe, path: string): Promise<void> {
+  const targets = await read(probe, [
+    'find',
+    '-H',
+    path,
+    '-type',
+    'l',
+    '-xtype',
+    'd',
+    '-exec',
+    'readlink',
+    '-f',
+    '{}',
+    '+',
+  ]);
+  const system = targets.split('\n').find(target => target !== '' && isSystemDirectory(target));
+  if (system === undefined) return;
+  throw new Failure('invalid-value', `a link in ${path} on ${probe.name} leads to the system directory ${system}`, {
+    hint: 'set `follow: false`',
+  });
 }
 
 /** Resolves the path first, because a parent directory may be a link. Throws if it is a system directory. */

@@ -158,8 +158,14 @@ function permissionsFor({ path, follow, state, mode, owner, group, recurse }: Pa
   };
   const commands = permissionCommands([...found.missingParents, path], wanted, { ofLink: isLink });
   if (!recurse || found.differing === 0) return commands;
-  const within = permissionCommands([path], { ...wanted, ...(mode === undefined ? {} : { mode }) });
-  return [...commands, ...within.map(([program = '', ...args]) => [program, '-R', ...args])];
+  const within = { ...wanted, ...(mode === undefined ? {} : { mode }) };
+  const onEach = (option: string, tests: readonly string[], each: Commands): Commands =>
+    each.map(argv => ['find', option, path, '-mindepth', '1', ...tests, '-exec', ...argv, '+']);
+  return [
+    ...commands,
+    ...onEach('-H', ['-type', 'l'], permissionCommands(['{}'], within, { ofLink: true })),
+    ...onEach(found.followsLinks ? '-L' : '-H', ['!', '-type', 'l'], permissionCommands(['{}'], within)),
+  ];
 }
 
 /** `touch` with the times of a file; nothing if it exists and keeps both. A new file has the time now. */

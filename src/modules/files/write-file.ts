@@ -1,5 +1,6 @@
 // Longer than most files, because it is one thing: how `copy` and `template` bring a file to a host.
 
+import { isAsInAnsible } from '../../core/ansible/semantics.ts';
 import { digest } from '../../core/digest.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Risk } from '../../core/guard.ts';
@@ -12,7 +13,7 @@ import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { touchesDataDirectory } from '../../host/shell-analysis/data-directory.ts';
 import { splitWords } from '../commands/command-words.ts';
-import { HOST_PATH, timeName } from '../paths.ts';
+import { HOST_PATH } from '../paths.ts';
 import { runChecked } from '../run-checked.ts';
 import { MAX_TEXT_BYTES, withTexts } from '../texts.ts';
 import { permissionParams } from './file-params.ts';
@@ -37,7 +38,7 @@ export const writeParams = {
   }),
   backup: Type.Boolean({
     default: false,
-    description: 'Keep the old file next to the new one, with a timestamp in its name.',
+    description: 'Keep the old file next to the new one, as `NAME.NUMBER.YYYY-MM-DD@HH:MM:SS~` (UTC).',
   }),
   validate: Type.Optional(
     Type.String({
@@ -161,7 +162,7 @@ export async function writeFile(host: Host, given: FileToWrite, found: FileState
   const { path, status, same, mode, newDirectory } = found;
   const { bytes, hostFile = '', validate } = given;
   if (!same && validate !== undefined) await checkContent(host, validate, given);
-  const kept = given.backup && status !== undefined && !same ? `${path}.${timeName(host.clock.now())}` : '';
+  const kept = given.backup && status !== undefined && !same ? backupPath(path, host.clock.now()) : '';
   if (kept !== '') await runChecked(host, ['cp', '-p', '--', path, kept]);
   if (newDirectory !== undefined) await runChecked(host, ['mkdir', '-p', '--', newDirectory]);
   if (!same) {
@@ -175,6 +176,12 @@ export async function writeFile(host: Host, given: FileToWrite, found: FileState
   }
   for (const argv of permissionCommands([path], { ...ownership(given, status), mode })) await runChecked(host, argv);
   return kept === '' ? {} : { backup_file: kept };
+}
+
+/** Ansible's form, with the milliseconds where it has a process ID. Programs that read a whole directory pass over names that end with `~`. */
+function backupPath(path: string, nowMs: number): string {
+  const time = new Date(nowMs);
+  return `${path}.${time.getUTCMilliseconds()}.${time.toISOString().slice(0, 19).replace('T', '@')}~`;
 }
 
 /** Content up to this number of characters is shown in the manual command. */
@@ -192,7 +199,7 @@ export function stepsOfWriting(given: FileToWrite, host: string, found: FileStat
       ? `printf %s ${shellCommand([text ?? ''])} > ${to}`
       : `cp -- ${shellCommand([hostFile])} ${to}`;
   const commands = [
-    ...(backup && status !== undefined && !same ? [`cp -p -- ${to} ${to}.$(date -u +%Y%m%dT%H%M%SZ)`] : []),
+    ...(backup && status !== undefined && !same ? [`cp -p -- ${to} ${to}.$$.$(date -u +%F@%T)~`] : []),
     ...(newDirectory === undefined ? [] : [shellCommand(['mkdir', '-p', '--', newDirectory])]),
     ...(same ? [] : [written]),
     ...permissionCommands([path], { ...ownership(given, status), mode }).map(shellCommand),
@@ -241,7 +248,7 @@ const PRIVATE_MODE = '0600';
 /** The mode of a new file if `mode` is not given. */
 async function defaultMode(probe: Probe, { bytes, hostFile = '', isPrivate, newMode }: FileToWrite): Promise<string> {
   if (newMode !== undefined) return newMode.padStart(4, '0');
-  if (probe.setting('quorate_semantics') === 'ansible') return '0644';
+  if (isAsInAnsible(probe)) return '0644';
   if (bytes) {
     return isPrivate || (bytes.length <= MAX_TEXT_BYTES && holdsSecret(probe, bytes)) ? PRIVATE_MODE : '0644';
   }

@@ -1,3 +1,4 @@
+import { isAsInAnsible } from '../../core/ansible/semantics.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Risk, ServiceRisk } from '../../core/guard.ts';
 import type { Host, Probe } from '../../core/host.ts';
@@ -177,7 +178,7 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
     completed.add(unit);
     // As in Ansible, to reload systemd is no change.
     const isChange = commandsFor(unit, given).some(([verb]) => !verb?.startsWith('daemon-'));
-    return isChange ? undefined : { changed: false };
+    return { ...(isChange ? {} : { changed: false }), ...(isAsInAnsible(host) ? { status: unit.status } : {}) };
   },
   byHand: (given, { host }, unit) =>
     commandsFor(unit, given).map(words => ({
@@ -200,13 +201,24 @@ const NO_UNIT: Omit<Unit, 'host'> = {
 const scopeOption = ({ scope }: Pick<Params, 'scope'>): readonly string[] => (scope === 'system' ? [] : [`--${scope}`]);
 
 async function look(probe: Probe, name: string, given: Params): Promise<Unit> {
-  const argv = ['systemctl', ...scopeOption(given), 'show', `--property=${PROPERTIES}`, '--', name];
+  const argv = [
+    'systemctl',
+    ...scopeOption(given),
+    'show',
+    ...(isAsInAnsible(probe) ? [] : [`--property=${PROPERTIES}`]),
+    '--',
+    name,
+  ];
   const out = await probe.read(readCommand(argv));
   if (out.code !== 0) {
     throw new Failure('command-failed', `systemctl on ${probe.name}: ${out.stderr.trim() || `status ${out.code}`}`);
   }
+  // What is left out may hold secrets.
   const status = Object.fromEntries(
-    [...out.stdout.matchAll(/^(\w+)=(.*)$/gm)].map(([, property = '', value = '']) => [property, value]),
+    [...out.stdout.matchAll(/^(?!Environment=|SetCredential)(\w+)=(.*)$/gm)].map(([, property = '', value = '']) => [
+      property,
+      value,
+    ]),
   );
   const shown = (property: string): string => status[property] ?? '';
   if (shown('LoadState') === 'not-found' && (given.state ?? given.enabled ?? given.masked) !== undefined) {

@@ -3,7 +3,7 @@ import type { RecordedOptions } from '../../core/run-options.ts';
 import type { Json } from '../../core/value.ts';
 
 /** The version of the format in which journals are written. */
-export const VERSION = 4;
+export const VERSION = 5;
 
 /** The format of the first release. All from this one on are read, through `compatibility/journal.ts`. */
 export const OLDEST_VERSION = 2;
@@ -31,6 +31,8 @@ export interface About {
   readonly settings?: { readonly [name: string]: string };
   /** The inputs, except secret ones. */
   readonly inputs: { readonly [name: string]: Json };
+  /** As `written` of `Inputs`, except secret ones. */
+  readonly writtenInputs?: { readonly [name: string]: string };
   /** The names of the secret inputs, for which a resume asks again. */
   readonly secrets: readonly string[];
   /** The texts of the playbook and all included files, by path; paths of shipped ones begin with `playbooks/`. */

@@ -1,3 +1,4 @@
+import { mapWithForm } from '../../core/ansible/forms.ts';
 import { executionKey, type StampedEvent, type Where } from '../../core/event.ts';
 import {
   gathersFacts,
@@ -106,7 +107,9 @@ class RecordedResults {
     }
   }
 
-  #addEnd({ where, status, changes, result, facts = {}, withheld, notMade, error, atMs }: Ended): void {
+  #addEnd(ended: Ended): void {
+    const { where, status, changes, result, withheld, notMade, error, atMs } = ended;
+    const facts = mapWithForm(ended.facts ?? {}, ended.factsForm);
     const key = executionKey(where);
     this.#runsLive(where);
     // A failure before the change was started again says nothing about the change that an earlier process started.

@@ -230,6 +230,12 @@ export const events = {
     changes,
     result: Type.Unknown({ description: 'The registered result.' }),
     facts,
+    factsForm: optional(
+      Type.Unknown({
+        description:
+          'What JSON has lost of the facts: `number` for a text that is an exact number, or pairs of each key and its own form, or null.',
+      }),
+    ),
     withheld: optional(
       Type.Literal(true, { description: 'Parts of the result or the facts are missing, because they are secret.' }),
     ),
@@ -321,6 +327,7 @@ const header = object(
       semantics: optional(words(...semanticsNames)),
       settings: optional(Type.Record(Type.String(), Type.String())),
       inputs: byName,
+      writtenInputs: optional(Type.Record(Type.String(), Type.String())),
       secrets: texts,
       files: Type.Record(Type.String(), Type.String()),
       inventory: object({

@@ -2,6 +2,7 @@ import { groupsVariable, type Inventory, type InventoryHost } from '../../core/i
 import { CURRENT_FACTS, type LateVarsFile, type Play, type Step } from '../../core/plan.ts';
 import type { Template } from '../../core/template.ts';
 import { OMIT, type Value } from '../../core/value.ts';
+import { loginNamesOfHost, loginNamesOfKeywords } from '../login.ts';
 import type { RunState } from '../run-state.ts';
 import { type Layer, Names, valuesLayer, varsLayer } from '../scope.ts';
 import type { Batch } from './batch.ts';
@@ -82,11 +83,11 @@ function namesOf(state: PlayState, host: string, hostvars: Record<string, Value>
     render: value,
   });
   const hostLists = new Map([
-    ['ansible_play_hosts', changing(() => play.hosts.filter(isActive))],
+    ['ansible_play_hosts', changing(() => (play.unordered ?? play.hosts).filter(isActive))],
     ['ansible_play_batch', changing(activeInBatch)],
   ]);
   const { inventory } = runState;
-  const { isImplicit } = inventory.hosts.get(host) ?? {};
+  const known = inventory.hosts.get(host);
   const fixed = new Map<string, () => Value>([
     ['inventory_hostname', () => host],
     ['groups', () => groupsVariable(inventory)],
@@ -108,6 +109,8 @@ function namesOf(state: PlayState, host: string, hostvars: Record<string, Value>
   ]);
   const { diff = false, verbose = 0, limit } = runState.deps.options;
   const layers: readonly Layer[] = [
+    ...(known ? [loginNamesOfHost(known)] : []),
+    ...loginNamesOfKeywords(play.login),
     valuesLayer('role-defaults', {
       ansible_diff_mode: diff,
       ansible_forks: runState.forks,
@@ -117,7 +120,10 @@ function namesOf(state: PlayState, host: string, hostvars: Record<string, Value>
     ...varsLayer('role-defaults', hostLists),
     // There before any are gathered.
     valuesLayer('role-defaults', { ansible_facts: {} }),
-    valuesLayer('role-defaults', isImplicit && hasPython(runState) ? { ansible_python_interpreter: PYTHON } : {}),
+    valuesLayer(
+      'role-defaults',
+      known?.isImplicit && hasPython(runState) ? { ansible_python_interpreter: PYTHON } : {},
+    ),
     ...varsLayer('role-defaults', play.roleDefaults ?? new Map()),
     ...inventoryLayers(host, inventory),
     { level: 'facts', kind: 'values', values: runState.factsOf(host) },
@@ -128,6 +134,7 @@ function namesOf(state: PlayState, host: string, hostvars: Record<string, Value>
     { level: 'included-vars', kind: 'vars', vars: runState.includedVarsOf(host) },
     { level: 'found', kind: 'values', values: runState.hostVarsOf(host) },
     valuesLayer('params', play.params),
+    ...varsLayer('params', play.extraTemplates ?? noTemplates),
   ];
   const { derived, machine } = runState.deps;
   const { extraVars, mergesMaps, lateFiles = [] } = play;
@@ -214,5 +221,7 @@ function variablesOf(name: string, names: (host: string) => Names, { play, runSt
   const highest = Object.entries(play.extraVars ?? { address: host.address });
   for (const [name, value] of [...runState.hostVarsOf(host.name), ...highest])
     Object.defineProperty(all, name, { enumerable: true, configurable: true, value });
+  for (const [name, template] of play.extraTemplates ?? [])
+    Object.defineProperty(all, name, { get: () => template.render(names(host.name)) });
   return all;
 }

@@ -28,7 +28,7 @@ export async function runApart(
   stepContext: StepContext,
   run: (inside: StepContext) => Promise<Faults>,
 ): Promise<Faults> {
-  const { extraVars: _, ...play } = stepContext.play;
+  const { extraVars: _values, extraTemplates: _templates, ...play } = stepContext.play;
   const results = contexts.map(({ host }) => stepContext.runState.hostVarsOf(host));
   const ofCaller = results.map(live => ({ live, saved: new Map(live) }));
   for (const live of results) live.clear();

@@ -1,3 +1,4 @@
+import type { Form } from '../../core/ansible/forms.ts';
 import type { Where } from '../../core/event.ts';
 import type { LocalFiles, Probe, TaskHost } from '../../core/host.ts';
 import type { Json } from '../../core/value.ts';
@@ -25,10 +26,17 @@ export interface AttemptContext extends Execution {
   onceOnly(retry: Retry): void;
 }
 
+interface AttemptInputs {
+  readonly params: Params;
+  readonly form?: Form | null;
+  readonly variables: Variables;
+  readonly mode: Mode;
+}
+
 /** Prepares an attempt with valid parameters. Throws Failure `file-not-found`. */
 export async function attemptContext(
   execution: Execution,
-  { params, variables, mode }: { readonly params: Params; readonly variables: Variables; readonly mode: Mode },
+  { params, form, variables, mode }: AttemptInputs,
   signal: AbortSignal,
   onceOnly: AttemptContext['onceOnly'],
 ): Promise<AttemptContext> {
@@ -53,6 +61,7 @@ export async function attemptContext(
     ...(where.as ? { login: where.as } : {}),
     ...(Object.keys(environment).length > 0 ? { environment } : {}),
     ...localFolder(execution),
+    ...(form ? { paramsForm: form } : {}),
     files: await readLocalFiles(execution, params),
     progress: progress => runState.emit({ type: 'progress', where, progress }),
     holdsSecret: text => deps.mask(text) !== text,

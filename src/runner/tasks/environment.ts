@@ -3,7 +3,7 @@ import { VARIABLE_NAME } from '../../core/host.ts';
 import type { Task } from '../../core/plan.ts';
 import type { Span } from '../../core/source.ts';
 import type { Scope, Template } from '../../core/template.ts';
-import { isList, isMap, OMIT, Unknown, type Value } from '../../core/value.ts';
+import { ExactNumber, isList, isMap, OMIT, Unknown, type Value } from '../../core/value.ts';
 import { textOf, withoutOmitted } from '../values.ts';
 
 export type Variables = Readonly<Record<string, string>>;
@@ -46,7 +46,7 @@ function whereDefined(template: Template, scope: Scope): Value {
 function variableText(name: string, value: Value, span: Span): string {
   if (!VARIABLE_NAME.test(name)) throw invalid(`“${name}” cannot be the name of a variable`, span);
   if (typeof value === 'string') return value;
-  if (typeof value === 'number') return String(value);
+  if (typeof value === 'number' || value instanceof ExactNumber) return String(value);
   // As Python writes them.
   if (value === null) return 'None';
   if (typeof value === 'boolean') return value ? 'True' : 'False';

@@ -1,3 +1,4 @@
+import { formOf } from '../../core/ansible/forms.ts';
 import type { Where } from '../../core/event.ts';
 import type { Task } from '../../core/plan.ts';
 import type { Template } from '../../core/template.ts';
@@ -42,7 +43,7 @@ export function reportEnd(execution: Execution, result: ExecutionResult, startMs
     durationMs: runState.deps.clock.now() - startMs,
     changes,
     result: register instanceof Unknown ? {} : jsonOf(register),
-    ...(facts === undefined ? {} : { facts }),
+    ...(facts === undefined ? {} : recordedFacts(facts)),
     ...(answer === undefined ? {} : { answer }),
     ...(text === undefined ? {} : { text: status === 'unknown' ? text + describeNotified(execution, result) : text }),
     ...(notMade ? { notMade } : {}),
@@ -53,6 +54,12 @@ export function reportEnd(execution: Execution, result: ExecutionResult, startMs
   };
   const isCut = task.register === undefined && hasLongOutput(endedDetails.result);
   runState.taskEnded(isCut ? { ...endedDetails, cutInJournal: true } : endedDetails, register);
+}
+
+function recordedFacts(facts: ValueMap) {
+  const form = formOf(facts);
+  const json = Object.fromEntries(Object.entries(facts).map(([name, value]) => [name, jsonOf(value)]));
+  return { facts: json, ...(form ? { factsForm: form } : {}) };
 }
 
 /**

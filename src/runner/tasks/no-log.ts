@@ -16,7 +16,7 @@ export function withoutDetails(event: RunEvent): RunEvent | undefined {
       return { ...rest, changes: [{ what: HIDDEN }] };
     }
     case 'ended': {
-      const { text: _text, facts: _facts, answer: _answer, condition, ...rest } = event;
+      const { text: _text, facts: _facts, factsForm: _form, answer: _answer, condition, ...rest } = event;
       const why = condition ? { condition: { ...condition, values: {} } } : {};
       return { ...rest, ...why, changes: [], result: {}, withheld: true };
     }

@@ -3,7 +3,7 @@ import { Undefined } from '../../core/failure.ts';
 import type { Login } from '../../core/inventory.ts';
 import type { Change, Module } from '../../core/module.ts';
 import type { Task } from '../../core/plan.ts';
-import type { Json, Value, ValueMap } from '../../core/value.ts';
+import type { Value, ValueMap } from '../../core/value.ts';
 import { isMap, Unknown } from '../../core/value.ts';
 import { type Fault, isCatchable } from '../fault.ts';
 
@@ -15,7 +15,7 @@ export interface Done {
   /** The module's own return value. */
   readonly result: ValueMap;
   /** Facts that it set. */
-  readonly facts?: Readonly<Record<string, Json>>;
+  readonly facts?: ValueMap;
   /** As in the event `ended`. */
   readonly answer?: 'yes' | 'no';
   /** For people. */
@@ -59,7 +59,7 @@ export interface ExecutionResult {
   readonly changes: readonly Change[];
   /** The registered value. */
   readonly register: Value;
-  readonly facts?: Readonly<Record<string, Json>>;
+  readonly facts?: ValueMap;
   /** As in the event `ended`. */
   readonly answer?: 'yes' | 'no';
   readonly text?: string;

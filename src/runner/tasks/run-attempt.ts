@@ -1,3 +1,4 @@
+import { formOf } from '../../core/ansible/forms.ts';
 import { Failure } from '../../core/failure.ts';
 import { withPathsBeside } from '../../core/parameters/local-path.ts';
 import type { Template } from '../../core/template.ts';
@@ -54,7 +55,12 @@ export async function runAttempt(
   let outcome: ModuleOutcome;
   let isAccepted = false;
   try {
-    const attempt = await attemptContext(execution, { params, variables, mode }, timeout.signal, once.begin);
+    const attempt = await attemptContext(
+      execution,
+      { params, form: formOf(args), variables, mode },
+      timeout.signal,
+      once.begin,
+    );
     outcome = await applyModule(attempt);
   } catch (error) {
     outcome = acceptedFailure(execution, timeout.explain(error));

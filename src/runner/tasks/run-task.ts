@@ -1,5 +1,6 @@
 import type { Task } from '../../core/plan.ts';
 import type { Fault, Faults } from '../fault.ts';
+import { loginNamesOfKeywords } from '../login.ts';
 import { Semaphore, valuesOf } from '../parallel.ts';
 import type { RunState } from '../run-state.ts';
 import { varsLayer } from '../scope.ts';
@@ -125,7 +126,7 @@ async function runOnHost(
   try {
     if (runState.halted(cleaning)) return undefined;
     await runState.readAhead.start(task, { host, names: hostNames }, stepContext);
-    const names = hostNames.with(...varsLayer('task', task.vars));
+    const names = hostNames.with(...loginNamesOfKeywords(task.login), ...varsLayer('task', task.vars));
     const name = taskName(task, names);
     const phase = phaseOf(task, name, stepContext);
     const where = { task: task.id, name, module: task.module.name, host, on: host, within, ...phase };

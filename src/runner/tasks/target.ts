@@ -12,7 +12,7 @@ export function targetOn(execution: Execution, name: string): Target | Unknown {
   // A control module needs no connection, and may be about to set the variables for one.
   if (!host || task.module.kind === 'control') return { on: name };
   const ofHost = name === where.host ? names : names.onHost(namesOfHost(execution, name));
-  const reached = loginOf(task, names, host, ofHost);
+  const reached = loginOf(task, names, host, ofHost.withoutLogin());
   if (reached instanceof Unknown) return reached;
   const target = executionHost(host, reached.login, runState.inventory);
   if (reached.becomePassword !== undefined) {

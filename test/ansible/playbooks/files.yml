@@ -2,7 +2,7 @@
   hosts: alpha
   vars:
     out: "{{ playbook_dir }}/out"
-    settings: { on_disk: true, sizes: [1, null], name: "é" }
+    settings: { on_disk: true, sizes: [1, null, 2.0, 13803658152347727308], name: "é" }
   tasks:
     - shell: mkdir -p out/tree/closed; chmod 700 out/tree/closed; cd out; touch tree/run key; chmod 755 tree/run
     - copy: { src: "{{ out }}/tree/", dest: "{{ out }}/twin", remote_src: true }
@@ -23,3 +23,15 @@
           - seen.stdout_lines[:4] == ['700', '755', '640', 'gP8A']
           - seen.stdout_lines[4] == settings | to_json
           - header is not changed and prevented is skipped
+    - copy: { dest: "{{ out }}/header", content: other, backup: true, mode: "{{ permissions }}" }
+      vars: { permissions: 0777 }
+      register: replaced
+    - shell: cd out; mkdir linking; touch outside; chmod 644 outside; ln -s ../outside ../tree linking
+    - file: { path: "{{ out }}/linking", state: directory, recurse: true, follow: false, mode: go= }
+    - { shell: cd out; stat -c %a outside tree/run, register: unfollowed }
+    - file: { path: "{{ out }}/linking", state: directory, recurse: true, mode: go= }
+    - { shell: cd out; stat -c %a outside tree/run header, register: followed }
+    - assert:
+        that:
+          - replaced.backup_file is search('/header[.][0-9]+[.][0-9-]{10}@[0-9:]{8}~$')
+          - unfollowed.stdout_lines == ['644', '755'] and followed.stdout_lines == ['600', '700', '777']

@@ -32,3 +32,24 @@
           - lookup('template', 'option.j2') | trim == 'unset, Ansible managed'
     - debug: { msg: "{{ (owner | default({})).name }}" }
       when: (owner | default({})).name is defined
+    - set_fact: { kept: { release: "{{ release }}", member: "{{ member }}", 443: https, 80: http } }
+    - name: Types stay what they are in facts, inventories and parsed texts
+      assert:
+        that:
+          - "kept | string == \"{'release': 12.0, 'member': 13803658152347727308, 443: 'https', 80: 'http'}\""
+          - "weights | string == \"[1.0, 13803658152347727308, {10: 'ten'}]\""
+          - printed | from_json | to_json == printed and printed | from_yaml | to_json == printed
+          - "[ports | dict2items | items2dict, dict(ports), dict(ports.items()), ports.copy()] | map('list') | unique == [[443, 80]]"
+          - query('dict', ports) | map(attribute='key') | list == [443, 80]
+          - "[[release, 1] | sum, 2 | pow(3), 9 | root, release | quote, member | quote] | join(' ') == '13.0 8.0 3.0 12.0 ' ~ member"
+          - release | type_debug == 'float' and '%04o' | format(permissions) == '0777' and permissions + 1 == 512
+      vars:
+        printed: '{"id": 13803658152347727308, "9": 2.0, "1": "t"}'
+        permissions: 0777
+    - name: The values of -e
+      assert:
+        that:
+          - is_wanted is false and umask == 18 and day == '08' and ratio | string == '2.0'
+          - label == 'alpha-12.0' and hostvars.beta.own_name == 'beta' and braces | length == 7
+    - shell: test "$RELEASE $MEMBER" = '12.0 13803658152347727308'
+      environment: { RELEASE: "{{ release }}", MEMBER: "{{ member }}" }

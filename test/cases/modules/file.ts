@@ -38,6 +38,12 @@ function deleted(path: string, names: string, risks: readonly Risk[]): Omit<Modu
   };
 }
 
+const within = [
+  'find -H /d -mindepth 1 -type l -exec chown -h root -- {} +',
+  'find -H /d -mindepth 1 ! -type l -exec chown root -- {} +',
+  'find -H /d -mindepth 1 ! -type l -exec chmod u=rwX,go=rX -- {} +',
+];
+
 export const cases: readonly ModuleCase[] = [
   {
     name: 'as it is wanted already',
@@ -254,20 +260,17 @@ export const cases: readonly ModuleCase[] = [
     params: { path: '/d', state: 'directory', recurse: true, mode: 'u=rwX,go=rX', owner: 'root' },
     hosts: on({
       [ask('/d', '-L ')]: folder,
-      'find /d -mindepth 1 ! -type l -printf %m %y %u %U %g %G\\n': {
+      'find -H /d -mindepth 1 -printf %m %y %u %U %g %G\\n': {
         stdout: '755 d root 0 root 0\n644 f root 0 root 0\n600 f etcd 5 root 0\n',
         later: [{ stdout: '755 d root 0 root 0\n644 f root 0 root 0\n644 f root 0 root 0\n' }],
       },
       'chown root -- /d': '',
       'chmod 0755 -- /d': '',
-      'chown -R root -- /d': '',
-      'chmod -R u=rwX,go=rX -- /d': '',
+      ...Object.fromEntries(within.map(command => [command, ''])),
     }),
     expect: {
       changes: [{ what: '/d: mode and owner of 1 entry in it', after: 'as in the task' }],
-      runs: ['chown root', 'chmod 0755', 'chown -R root', 'chmod -R u=rwX,go=rX'].map(
-        words => `node001: ${words} -- /d`,
-      ),
+      runs: ['chown root -- /d', 'chmod 0755 -- /d', ...within].map(command => `node001: ${command}`),
     },
   },
   {

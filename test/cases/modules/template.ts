@@ -44,15 +44,19 @@ export const cases: readonly ModuleCase[] = [
     hosts: on({
       [ask('/a')]: there(),
       [sum('/a')]: { stdout: `${other}  /a\n`, later: [{ stdout: `${hello}  /a\n` }] },
-      'cp -p -- /a /a.20260401T083000Z': '',
+      'cp -p -- /a /a.0.2026-04-01@08:30:00~': '',
       'chown root:adm -- /a': '',
       'chmod 640 -- /a': '',
     }),
     expect: {
       changes: [{ what: '/a: content', before: '5 bytes', after: 'SHA-256 5891b5b522d5…' }],
       writes: { 'node001: /a': 'hello\n' },
-      runs: ['node001: cp -p -- /a /a.20260401T083000Z', 'node001: chown root:adm -- /a', 'node001: chmod 640 -- /a'],
-      result: { backup_file: '/a.20260401T083000Z' },
+      runs: [
+        'node001: cp -p -- /a /a.0.2026-04-01@08:30:00~',
+        'node001: chown root:adm -- /a',
+        'node001: chmod 640 -- /a',
+      ],
+      result: { backup_file: '/a.0.2026-04-01@08:30:00~' },
     },
   },
   {

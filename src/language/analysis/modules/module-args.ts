@@ -9,7 +9,14 @@ import { explain, nodeAt } from '../../schemas/schema-errors.ts';
 import { alternativesOf, at, below, isSchema, keysOf, type Schema } from '../../schemas/schema-walk.ts';
 import { describe, entry, type MapNode, type Node, type ScalarNode } from '../../syntax/document.ts';
 import { parseFreeForm, parsePairs } from '../../syntax/free-form.ts';
-import { compiled, parseBooleanWord, parseMap, parseScalar, parseTemplate } from '../../syntax/parse-values.ts';
+import {
+  compiled,
+  numberKeysOf,
+  parseBooleanWord,
+  parseMap,
+  parseScalar,
+  parseTemplate,
+} from '../../syntax/parse-values.ts';
 import {
   compileCondition,
   compileExpression,
@@ -212,7 +219,7 @@ class Args {
     });
     const parts = [...entries, ...written].map(([key, built]) => [key, built.template] as const);
     return {
-      template: mapTemplate(parts, node.span),
+      template: mapTemplate(parts, node.span, numberKeysOf(node)),
       json: Object.fromEntries([...entries, ...written].map(([key, built]) => [key, built.json])),
       parts: new Map(parts),
     };

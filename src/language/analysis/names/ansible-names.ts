@@ -21,6 +21,13 @@ const runNames = {
   ansible_limit: stringType,
   ansible_play_hosts: listOf(stringType),
   ansible_play_batch: listOf(stringType),
+  ansible_connection: stringType,
+  ansible_ssh_host: stringType,
+  // These four only where something names a user or a port.
+  ansible_user: stringType,
+  ansible_ssh_user: stringType,
+  ansible_port: integerType,
+  ansible_ssh_port: integerType,
   // Ansible sets it only for a `localhost` that is not in the inventory.
   ansible_python_interpreter: stringType,
 } as const satisfies Readonly<Record<string, Type>>;

@@ -144,7 +144,7 @@ export const collectionFilters: readonly FilterSpec[] = [
     input: anything,
     parameters: [],
     returns: () => stringType,
-    apply: call => pythonType(call.input),
+    apply: call => pythonType(call.exactInput),
   },
   {
     name: 'dict',
@@ -153,7 +153,7 @@ export const collectionFilters: readonly FilterSpec[] = [
     input: anyList,
     parameters: [],
     returns: () => anyMap,
-    apply: call => mapFrom(pairsOf(call.items())),
+    apply: call => mapFrom(pairsOf(call.items(), call.context.scope)),
   },
   {
     name: 'dict_kv',

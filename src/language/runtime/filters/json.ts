@@ -1,7 +1,9 @@
-import { isList, isMap, type Value } from '../../../core/value.ts';
+import type { Scope } from '../../../core/template.ts';
+import { isList, isMap, mapFrom, type Value } from '../../../core/value.ts';
 import { anything, booleanType, integerType, nullType, stringType, union } from '../../types/types.ts';
 import type { Call } from '../call.ts';
 import { Fault } from '../fault.ts';
+import { floatOf, integerOf, keepsTypes } from '../numbers.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 import { numberText } from '../text.ts';
 
@@ -50,45 +52,41 @@ function jsonText(text: string, { ascii }: Layout): string {
   return quoted.replace(/[\x7f-\uffff]/g, unit => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
-const number = /"(?:[^"\\]|\\[\s\S])*(?:"|\\?$)|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
+const token = /"(?:[^"\\]|\\[\s\S])*(?:"|\\?$)|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
 
-/**
- * Whole numbers that a number cannot hold exactly, such as etcd's 64-bit identifiers, are put in quotes before they are
- * read: as text they stay what they are.
- */
-function parseExact(text: string): unknown {
-  const exact = text.replace(number, token => {
-    if (token.startsWith('"') || !/^-?\d+$/.test(token) || Number.isSafeInteger(Number(token))) return token;
-    return `"${token}"`;
-  });
-  return JSON.parse(exact);
-}
+/** Makes a text of each text and number, with a letter before it. JSON.parse then loses no digits, and keeps the order of keys. */
+const marked = (json: string): string =>
+  json.replace(token, one => (one.startsWith('"') ? `"t${one.slice(1)}` : `"n${one}"`));
 
 /** Lists and maps within each other, as a host may print them. Whatever goes through a value later on needs some of the stack for each. */
 export const DEEPEST = 100;
 
-/** A value of the language out of what JSON.parse gave. */
-function asValue(parsed: unknown, depth = 0): Value {
+/** A value of the language out of marked JSON. */
+function asValue(parsed: unknown, scope: Scope, depth = 0): Value {
   if (depth > DEEPEST) throw new Fault(`the JSON has more than ${DEEPEST} lists and maps within each other`);
-  if (parsed === null || typeof parsed === 'boolean' || typeof parsed === 'number' || typeof parsed === 'string') {
-    return parsed;
-  }
-  if (Array.isArray(parsed)) return parsed.map(item => asValue(item, depth + 1));
-  if (typeof parsed !== 'object') throw new Fault('the text is not JSON');
-  return Object.fromEntries(Object.entries(parsed).map(([key, v]) => [key, asValue(v, depth + 1)]));
+  if (typeof parsed === 'string') return parsed.startsWith('t') ? parsed.slice(1) : numberOf(parsed.slice(1), scope);
+  if (typeof parsed !== 'object' || parsed === null) return parsed === null ? null : parsed === true;
+  if (Array.isArray(parsed)) return parsed.map(item => asValue(item, scope, depth + 1));
+  return mapFrom(Object.entries(parsed).map(([key, inner]) => [key.slice(1), asValue(inner, scope, depth + 1)]));
 }
 
-function fromJson(text: string): Value {
-  let parsed: unknown;
+/** With quorate's semantics, a whole number beyond 2^53, such as an ID of etcd, is a text. */
+function numberOf(written: string, scope: Scope): Value {
+  if (!/^-?\d+$/.test(written)) return floatOf(Number(written), scope);
+  const whole = integerOf(BigInt(written));
+  return typeof whole === 'number' || keepsTypes(scope) ? whole : written;
+}
+
+function fromJson(text: string, scope: Scope): Value {
   try {
-    parsed = parseExact(text);
+    JSON.parse(text);
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
     // The message of JSON.parse quotes the text, which may be secret: only the place is said.
     const place = /position (\d+)/.exec(error.message)?.[1];
     throw new Fault(`the text is not JSON${place === undefined ? '' : ` (from character ${Number(place) + 1} on)`}`);
   }
-  return asValue(parsed);
+  return asValue(JSON.parse(marked(text)), scope);
 }
 
 const layout = (indent: number | null, sorted: boolean, ascii: boolean): readonly ParameterSpec[] => [
@@ -129,6 +127,6 @@ export const jsonFilters: readonly FilterSpec[] = [
     input: stringType,
     parameters: [],
     returns: () => anything,
-    apply: call => fromJson(call.text()),
+    apply: call => fromJson(call.text(), call.context.scope),
   },
 ];

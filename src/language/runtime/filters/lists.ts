@@ -53,7 +53,7 @@ function sum(call: Call): Value {
   const path = call.argument('attribute');
   return call.items().reduce<Value>((total, item) => {
     const value = path === null ? item : need(followPath(item, path));
-    return arithmetic('+', total, value);
+    return arithmetic('+', total, value, call.context.scope);
   }, call.argument('start'));
 }
 

@@ -15,9 +15,10 @@ import {
 import { lookUp } from '../access.ts';
 import type { Call } from '../call.ts';
 import { Fault } from '../fault.ts';
+import { keyOf } from '../numbers.ts';
 import { equal } from '../operators.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
-import { kindOf, pythonText } from '../text.ts';
+import { kindOf } from '../text.ts';
 
 const keyName: ParameterSpec = { name: 'key_name', type: stringType, default: 'key' };
 const valueName: ParameterSpec = { name: 'value_name', type: stringType, default: 'value' };
@@ -68,14 +69,14 @@ function combined(call: Call): Value {
 function toMap(call: Call): Value {
   const key = call.textArgument('key_name');
   const value = call.textArgument('value_name');
-  const entries = call.items().map((item): [string, Value] => {
+  const entries = call.items().map((item): [string | number, Value] => {
     if (item instanceof Unknown) return ['', item];
     const k = lookUp(item, key);
     const v = lookUp(item, value);
     if (k === undefined || v === undefined)
       throw new Fault(`an item of \`items2dict\` has no \`${k === undefined ? key : value}\``);
     if (isList(k) || isMap(k)) throw new Fault(`a key must be a string, not ${kindOf(k)}`);
-    return [pythonText(k), v];
+    return [keyOf(k, call.context.scope), v];
   });
   return mapFrom(entries);
 }

@@ -1,5 +1,6 @@
 import { booleanType, integerType, nullType, numberType, stringType, union } from '../../types/types.ts';
 import { Fault } from '../fault.ts';
+import { floatOf } from '../numbers.ts';
 import { arithmetic } from '../operators.ts';
 import { shortNumber } from '../python/printf.ts';
 import type { FilterSpec } from '../signature.ts';
@@ -57,7 +58,7 @@ export const sizeFilters: readonly FilterSpec[] = [
     input: numberType,
     parameters: [{ name: 'y', type: numberType }],
     returns: () => numberType,
-    apply: call => arithmetic('**', call.number(), call.numberArgument('y')),
+    apply: call => floatOf(Number(arithmetic('**', call.number(), call.numberArgument('y'))), call.context.scope),
   },
   {
     name: 'root',
@@ -68,7 +69,10 @@ export const sizeFilters: readonly FilterSpec[] = [
     returns: () => numberType,
     apply: call => {
       const base = call.numberArgument('base');
-      return finite(base === 2 ? Math.sqrt(call.number()) : call.number() ** (1 / base), 'root');
+      return floatOf(
+        finite(base === 2 ? Math.sqrt(call.number()) : call.number() ** (1 / base), 'root'),
+        call.context.scope,
+      );
     },
   },
   {
@@ -81,9 +85,12 @@ export const sizeFilters: readonly FilterSpec[] = [
     apply: call => {
       const value = call.number();
       const base = call.argument('base') === null ? undefined : call.numberArgument('base');
-      if (base === 10) return finite(Math.log10(value), 'log');
-      if (base === 2) return finite(Math.log2(value), 'log');
-      return finite(base === undefined ? Math.log(value) : Math.log(value) / Math.log(base), 'log');
+      if (base === 10) return floatOf(finite(Math.log10(value), 'log'), call.context.scope);
+      if (base === 2) return floatOf(finite(Math.log2(value), 'log'), call.context.scope);
+      return floatOf(
+        finite(base === undefined ? Math.log(value) : Math.log(value) / Math.log(base), 'log'),
+        call.context.scope,
+      );
     },
   },
   {

@@ -1,4 +1,4 @@
-import type { Value } from '../../../core/value.ts';
+import { isList, isMap, type Value } from '../../../core/value.ts';
 import { anything, booleanType, integerType, listOf, nullType, stringType, union } from '../../types/types.ts';
 import type { Call } from '../call.ts';
 import { Fault } from '../fault.ts';
@@ -56,8 +56,7 @@ function shellWord(text: string): string {
 }
 
 function scalarText(value: Value): string {
-  if (value !== null && typeof value === 'object')
-    throw new Fault('only a single value can be quoted, not a list or a map');
+  if (isList(value) || isMap(value)) throw new Fault('only a single value can be quoted, not a list or a map');
   return textOf(value);
 }
 
@@ -142,7 +141,7 @@ export const textFilters: readonly FilterSpec[] = [
     input: union(stringType, integerType, booleanType, nullType),
     parameters: [],
     returns: () => stringType,
-    apply: call => shellWord(scalarText(call.input)),
+    apply: call => shellWord(scalarText(call.exactInput)),
   },
   {
     name: 'basename',

@@ -1,6 +1,6 @@
 import { parseAllDocuments, visit, YAMLParseError } from 'yaml';
 import { whyUnreadable } from '../../../core/limits/unreadable.ts';
-import { isList, isMap, mapFrom, type Value } from '../../../core/value.ts';
+import { ExactNumber, isList, isMap, mapFrom, type Value } from '../../../core/value.ts';
 import {
   anyList,
   anything,
@@ -14,6 +14,7 @@ import {
 import type { Call } from '../call.ts';
 import { Fault } from '../fault.ts';
 import { MAX_LENGTH } from '../limits.ts';
+import { exactFloat, integerOf, keepsTypes } from '../numbers.ts';
 import { booleanWord, plainNumber } from '../python/plain-scalars.ts';
 import { pythonYaml } from '../python/yaml.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
@@ -42,7 +43,7 @@ function write(call: Call, compact: boolean): string {
   const indent = call.wholeArgument('indent');
   if (indent < 1 || indent > 16) throw new Fault('`indent` is a number from 1 to 16');
   const style = call.argument('default_flow_style');
-  const text = pythonYaml(call.input, {
+  const text = pythonYaml(call.exactInput, {
     indent,
     width: Math.max(2 * indent, call.wholeArgument('width')),
     sorted: call.flag('sort_keys'),
@@ -53,7 +54,9 @@ function write(call: Call, compact: boolean): string {
 }
 
 /** The documents of a text, as PyYAML reads them: `no` is false. */
-function read(text: string): readonly Value[] {
+function read(call: Call): readonly Value[] {
+  const text = call.text();
+  const isTyped = keepsTypes(call.context.scope);
   const why = whyUnreadable({ name: '', text });
   if (why) throw new Fault(`the text cannot be read as YAML: ${why.message}`);
   const documents = parseAllDocuments(text, { version: '1.2', merge: true, intAsBigInt: true, prettyErrors: false });
@@ -67,10 +70,11 @@ function read(text: string): readonly Value[] {
         const { source, type, tag } = node;
         if (type === 'PLAIN' && tag === undefined && source !== undefined)
           node.value = booleanWord(source) ?? plainNumber(source) ?? node.value;
+        if (isTyped && typeof node.value === 'number' && source?.includes('.')) node.value = exactFloat(node.value);
       },
     });
     try {
-      return asValue(document.toJS({ mapAsMap: true, maxAliasCount: 100 }));
+      return asValue(document.toJS({ mapAsMap: true, maxAliasCount: 100 }), isTyped);
     } catch (thrown) {
       if (thrown instanceof Fault) throw thrown;
       throw new Fault('the YAML has aliases to nothing, or too many of them');
@@ -83,22 +87,25 @@ function notYaml(error: unknown): Fault {
   return new Fault(`the text is not YAML${place}`);
 }
 
-function asValue(parsed: unknown, depth = 0): Value {
+function asValue(parsed: unknown, isTyped: boolean, depth = 0): Value {
   if (depth > DEEPEST) throw new Fault(`the YAML has more than ${DEEPEST} lists and maps within each other`);
   if (parsed === null || parsed === undefined) return null;
   if (typeof parsed === 'bigint') {
-    const number = Number(parsed);
-    return Number.isSafeInteger(number) ? number : String(parsed);
+    const whole = integerOf(parsed);
+    return typeof whole === 'number' || isTyped ? whole : String(parsed);
   }
+  if (parsed instanceof ExactNumber) return parsed;
   if (typeof parsed === 'boolean' || typeof parsed === 'number' || typeof parsed === 'string') return parsed;
-  if (Array.isArray(parsed)) return parsed.map(item => asValue(item, depth + 1));
+  if (Array.isArray(parsed)) return parsed.map(item => asValue(item, isTyped, depth + 1));
   if (!(parsed instanceof Map)) throw new Fault('the YAML has a value that cannot stand here');
-  return mapFrom([...parsed].map(([key, inner]) => [keyOf(asValue(key)), asValue(inner, depth + 1)]));
+  return mapFrom(
+    [...parsed].map(([key, inner]) => [keyOf(asValue(key, isTyped), isTyped), asValue(inner, isTyped, depth + 1)]),
+  );
 }
 
-function keyOf(key: Value): string {
+function keyOf(key: Value, isTyped: boolean): string | number {
   if (isList(key) || isMap(key)) throw new Fault(`a key of the YAML is ${kindOf(key)}`);
-  return String(key);
+  return isTyped && typeof key === 'number' ? key : String(key);
 }
 
 export const yamlFilters: readonly FilterSpec[] = [
@@ -136,7 +143,7 @@ export const yamlFilters: readonly FilterSpec[] = [
     apply: call => {
       // As in Ansible, what is no text is there already.
       if (typeof call.input !== 'string') return call.input;
-      const documents = read(call.text());
+      const documents = read(call);
       if (documents.length > 1) throw new Fault('the text has several documents', 'read them with `| from_yaml_all`');
       return documents[0] ?? null;
     },
@@ -148,6 +155,6 @@ export const yamlFilters: readonly FilterSpec[] = [
     input: anything,
     parameters: [],
     returns: input => (input.kind === 'string' ? anyList : anything),
-    apply: call => (typeof call.input === 'string' ? read(call.text()) : call.input),
+    apply: call => (typeof call.input === 'string' ? read(call) : call.input),
   },
 ];

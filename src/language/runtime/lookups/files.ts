@@ -8,6 +8,7 @@ import type { Call } from '../call.ts';
 import { Fault, NotFound } from '../fault.ts';
 import { expandHome } from '../filters/local-files.ts';
 import { Missing, type Slot } from '../missing.ts';
+import { keepsTypes } from '../numbers.ts';
 import { matchWithTimeout, readPattern } from '../pattern.ts';
 import { readLiteral } from '../python/literal.ts';
 import { readPairs } from '../python/pairs.ts';
@@ -82,7 +83,7 @@ function rendered(call: Call, name: string): Slot {
     );
   const written = value.render(withVars(call.context.scope, call.argument('template_vars'), source.name));
   if (typeof written !== 'string') return written;
-  const literal = call.flag('convert_data') ? readLiteral(written) : undefined;
+  const literal = call.flag('convert_data') ? readLiteral(written, keepsTypes(call.context.scope)) : undefined;
   // As in Ansible, the text ends with at least as many line breaks as the file.
   return literal ?? written + '\n'.repeat(Math.max(0, breaksAtEnd(source.text) - breaksAtEnd(written)));
 }

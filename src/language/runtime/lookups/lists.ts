@@ -1,4 +1,4 @@
-import { isList, isMap, type Value } from '../../../core/value.ts';
+import { entriesOf, isList, isMap, type Value } from '../../../core/value.ts';
 import { anything, booleanType } from '../../types/types.ts';
 import type { Call } from '../call.ts';
 import { Fault } from '../fault.ts';
@@ -66,7 +66,7 @@ export const listLookups: readonly LookupSpec[] = [
     find: call =>
       flatTerms(call).flatMap(term => {
         if (!isMap(term)) throw new Fault(`\`dict\` wants a map, not ${kindOf(term)}`);
-        return Object.entries(term).map(([key, value]) => ({ key, value }));
+        return entriesOf(term).map(([key, value]) => ({ key, value }));
       }),
   },
   {

@@ -1,4 +1,4 @@
-import { entriesOf, isList, keysOfMap, type Value } from '../../../core/value.ts';
+import { entriesOf, isList, isMap, keysOfMap, mapFrom, type Value } from '../../../core/value.ts';
 import { anyList, anyMap, anything, integerType, listOf, stringType, union } from '../../types/types.ts';
 import { lookUp } from '../access.ts';
 import type { Call } from '../call.ts';
@@ -61,7 +61,7 @@ export const containerMethods: readonly MethodSpec[] = [
     input: union(anyList, anyMap),
     parameters: [],
     returns: input => input,
-    apply: ({ input }) => (isList(input) ? [...input] : Object.fromEntries(Object.entries(input ?? {}))),
+    apply: ({ input }) => (isMap(input) ? mapFrom(entriesOf(input)) : [input].flat()),
   },
   {
     name: 'items',

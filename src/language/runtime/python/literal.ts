@@ -1,7 +1,7 @@
 // Python's literals: numbers, quoted texts, `True`, `False`, `None`, and lists, tuples and maps of these.
-import { type Json, mapFrom, type Value } from '../../../core/value.ts';
+import { mapFrom, type Value } from '../../../core/value.ts';
 import { unquoted } from '../../syntax/expressions/tokens.ts';
-import { integerOf } from '../numbers.ts';
+import { exactFloat, integerOf } from '../numbers.ts';
 
 /** Deeper nesting than anyone writes: keeps the stack small. */
 const DEEPEST = 100;
@@ -17,43 +17,40 @@ const QUOTED = /"(?:\\[\s\S]|[^"\\])*"|'(?:\\[\s\S]|[^'\\])*'/y;
  * The value of a variable in an INI inventory. Undefined if the text is no literal, and so is itself the value, as `true`, `yes`,
  * `0644` and `10.141.0.1` are.
  */
-export function readIniLiteral(text: string): Json | undefined {
-  // Digits of a longer number would be lost.
-  return new Reader<never>(text, PYTHON_WORDS, () => undefined).commaSeparated();
+export function readIniLiteral(text: string): Value | undefined {
+  return new Reader(text, PYTHON_WORDS, true).commaSeparated();
 }
 
 /**
  * The list, map or boolean that a text is in Python's or JSON's notation; undefined if it is none. This is how Ansible makes a value
  * of what a template with several parts writes.
  */
-export function readLiteral(text: string): Value | undefined {
+export function readLiteral(text: string, keepsTypes = false): Value | undefined {
   if (text === 'True' || text === 'False') return text === 'True';
   if (!/^[[{]/.test(text)) return undefined;
-  const reader = new Reader(text, ALL_WORDS, integerOf);
+  const reader = new Reader(text, ALL_WORDS, keepsTypes);
   const value = reader.value(0);
   return reader.atEnd() ? value : undefined;
 }
 
-/** `Long` stands for an integer that a number can't hold. */
-type Literal<Long> = Long | null | boolean | number | string | Literal<Long>[] | { [key: string]: Literal<Long> };
-
 /** Each method gives undefined where the text is no literal. */
-class Reader<Long> {
+class Reader {
   readonly #text: string;
   readonly #words: ReadonlyMap<string, boolean | null>;
-  readonly #long: (integer: bigint) => Long | undefined;
+  /** True if a whole float keeps its point, and a key stays a number. */
+  readonly #keepsTypes: boolean;
   #at = 0;
 
-  constructor(text: string, words: Record<string, boolean | null>, long: (integer: bigint) => Long | undefined) {
+  constructor(text: string, words: Record<string, boolean | null>, keepsTypes: boolean) {
     this.#text = text;
     this.#words = new Map(Object.entries(words));
-    this.#long = long;
+    this.#keepsTypes = keepsTypes;
   }
 
   /** The whole text: one value, or several with commas between them, which are a tuple. A comment may follow. */
-  commaSeparated(): Literal<Long> | undefined {
+  commaSeparated(): Value | undefined {
     const endsHere = (): boolean => this.#take(/(?:#.*)?$/y) !== undefined;
-    const items: Literal<Long>[] = [];
+    const items: Value[] = [];
     do {
       if (items.length > 0 && endsHere()) return items;
       const item = this.value(0);
@@ -68,7 +65,7 @@ class Reader<Long> {
     return this.#take(/$/y) !== undefined;
   }
 
-  value(depth: number): Literal<Long> | undefined {
+  value(depth: number): Value | undefined {
     if (depth > DEEPEST) return undefined;
     if (this.#take(/\[/y)) return this.#items(/\]/y, () => this.value(depth + 1));
     if (this.#take(/\(/y)) return this.#tuple(depth + 1);
@@ -78,7 +75,7 @@ class Reader<Long> {
     return this.#quoted() ?? this.#number();
   }
 
-  #number(): number | Long | undefined {
+  #number(): Value | undefined {
     const written = this.#take(NUMBER)?.replaceAll(/[_\s]/g, '');
     if (written === undefined || /[\w.]/.test(this.#text.charAt(this.#at))) return undefined;
     const digits = written.replace(/^[+-]/, '');
@@ -88,8 +85,9 @@ class Reader<Long> {
     if (!Number.isFinite(size)) return undefined;
     const isNegative = written.startsWith('-') && size !== 0;
     const isInteger = /^(0[xob]|\d+$)/i.test(digits);
-    if (isInteger && !Number.isSafeInteger(size)) return this.#long(isNegative ? -BigInt(digits) : BigInt(digits));
-    return isNegative ? -size : size;
+    if (isInteger && !Number.isSafeInteger(size)) return integerOf(isNegative ? -BigInt(digits) : BigInt(digits));
+    const value = isNegative ? -size : size;
+    return isInteger || !this.#keepsTypes ? value : exactFloat(value);
   }
 
   /** Literals that follow each other are one text. */
@@ -112,7 +110,7 @@ class Reader<Long> {
   }
 
   /** One value in parentheses without a comma is that value. */
-  #tuple(depth: number): Literal<Long> | undefined {
+  #tuple(depth: number): Value | undefined {
     const items = this.#items(/\)/y, () => this.value(depth));
     const hasLastComma = this.#text
       .slice(0, this.#at - 1)
@@ -121,12 +119,12 @@ class Reader<Long> {
     return items?.length === 1 && !hasLastComma ? items[0] : items;
   }
 
-  #map(depth: number): Literal<Long> | undefined {
-    const entries = this.#items(/\}/y, (): [string, Literal<Long>] | undefined => {
+  #map(depth: number): Value | undefined {
+    const entries = this.#items(/\}/y, (): [string | number, Value] | undefined => {
       const key = this.value(depth);
       if (key === undefined || typeof key === 'object' || !this.#take(/:/y)) return undefined;
       const value = this.value(depth);
-      return value === undefined ? undefined : [String(key), value];
+      return value === undefined ? undefined : [typeof key === 'number' && this.#keepsTypes ? key : String(key), value];
     });
     return entries && mapFrom(entries);
   }

@@ -1,3 +1,4 @@
+import { mapWithForm } from '../../../core/ansible/forms.ts';
 import { unreachable } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { ControlModule, RunEffect } from '../../../core/module.ts';
@@ -13,7 +14,7 @@ import type { ModuleOutcome } from '../result.ts';
 export async function applyControl(module: ControlModule, attempt: AttemptContext): Promise<ModuleOutcome> {
   const texts: string[] = [];
   let result: ValueMap = {};
-  let facts: { readonly [key: string]: Json } | undefined;
+  let facts: ValueMap | undefined;
   let changed = false;
   for (const effect of module.control(attempt.params)) {
     switch (effect.kind) {
@@ -72,12 +73,12 @@ export async function applyControl(module: ControlModule, attempt: AttemptContex
 /** Returns the facts as the host has them now. */
 function setFacts(
   facts: Readonly<Record<string, Json>>,
-  { runState, task, where, play }: AttemptContext,
-): Readonly<Record<string, Json>> {
+  { runState, task, where, play, probe }: AttemptContext,
+): ValueMap {
   const host = factsHost(task, where);
   const earlier = runState.hostVarsOf(host);
-  const set = Object.entries(facts).map(
-    ([name, value]) => [name, play.mergesMaps ? jsonOf(mergedMaps(earlier.get(name), value)) : value] as const,
+  const set = Object.entries(mapWithForm(facts, probe.paramsForm)).map(
+    ([name, value]) => [name, play.mergesMaps ? mergedMaps(earlier.get(name), value) : value] as const,
   );
   for (const [name, value] of set) runState.setFact(host, name, value);
   return Object.fromEntries(set);

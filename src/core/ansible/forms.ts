@@ -1,0 +1,48 @@
+// Parameters of modules and the journal are JSON, which has no `8.0`, no 64-bit integers and no keys that are numbers.
+// A form travels beside such JSON, and gives back the value that it was made from.
+import { ExactNumber, entriesOf, isList, isMap, mapFrom, type Value, type ValueMap } from '../value.ts';
+
+/** What JSON loses of a value: that a text is an exact number, or the keys of a list or map, in order, with their own forms. */
+export type Form = 'number' | readonly (readonly [key: string | number, Form | null])[];
+
+/** Null if JSON loses nothing. */
+export function formOf(value: Value): Form | null {
+  if (value instanceof ExactNumber) return 'number';
+  if (!isList(value) && !isMap(value)) return null;
+  const entries = isList(value) ? [...value.entries()] : entriesOf(value);
+  const forms = entries.map(([key, inner]) => [key, formOf(inner)] as const);
+  const hasNumericKey = isMap(value) && entries.some(([key]) => /^-?\d+$/.test(String(key)));
+  return hasNumericKey || forms.some(([, form]) => form !== null) ? forms : null;
+}
+
+/** The value that JSON was made from. Parts that have been changed since stay as they are. */
+export function withForm(json: Value, form: Form | null): Value {
+  if (form === null) return json;
+  if (form === 'number') return typeof json === 'string' && /^-?\d+(?:\.0)?$/.test(json) ? new ExactNumber(json) : json;
+  if (isList(json)) return json.map((item, index) => withForm(item, form[index]?.[1] ?? null));
+  return isMap(json) ? mapWithForm(json, form) : json;
+}
+
+export function mapWithForm(map: ValueMap, form: Form | null | undefined): ValueMap {
+  if (!form || form === 'number') return map;
+  const known = form.filter(([key]) => Object.hasOwn(map, key));
+  const keys = new Set(known.map(([key]) => String(key)));
+  return mapFrom([
+    ...known.map(([key, inner]) => [key, withForm(map[key] ?? null, inner)] as const),
+    ...Object.entries(map).filter(([key]) => !keys.has(key)),
+  ]);
+}
+
+/** JSON with Python's spaces and escapes, in which exact numbers are numbers. */
+export function pythonJson(value: Value): string {
+  if (value instanceof ExactNumber) return String(value);
+  if (isList(value)) return `[${value.map(pythonJson).join(', ')}]`;
+  if (isMap(value)) {
+    const entries = Object.entries(value).map(([key, inner]) => `${pythonJson(key)}: ${pythonJson(inner)}`);
+    return `{${entries.join(', ')}}`;
+  }
+  return JSON.stringify(value).replaceAll(
+    /[\x7f-\uffff]/g,
+    unit => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
+}

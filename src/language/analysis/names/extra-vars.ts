@@ -1,0 +1,54 @@
+import type { Json } from '../../../core/value.ts';
+import { holdsExpression, type Node } from '../../syntax/document.ts';
+import { Findings } from '../../syntax/findings.ts';
+import { type Parser, parseTemplate } from '../../syntax/parse-values.ts';
+import { toJson } from '../../syntax/to-json.ts';
+import { parseYaml } from '../../syntax/yaml.ts';
+import type { TypedTemplate } from '../../templates/template.ts';
+import type { Inputs } from '../inputs.ts';
+
+/** The values of `-e` as Ansible reads them, for a playbook that declares no params. */
+export interface ExtraVars {
+  readonly values: Readonly<Record<string, Json>>;
+  /** Those that are more than their JSON. */
+  readonly templates: ReadonlyMap<string, TypedTemplate>;
+}
+
+export function extraVarsOf(parser: Parser, inputs: Inputs | undefined): ExtraVars {
+  const values = { ...inputs?.values };
+  const templates = new Map<string, TypedTemplate>();
+  for (const [name, text] of Object.entries(inputs?.written ?? {})) {
+    const node = parseYaml({ name: `-e ${name}`, text }).value;
+    if (!node) continue;
+    values[name] = toJson(node);
+    if (holdsExpression(node) && parser.machine?.semantics !== 'ansible') continue;
+    const found = Object.assign(new Findings(), { machine: parser.machine });
+    templates.set(name, parseTemplate(found, node));
+    // Without the place, whose text may be a secret.
+    for (const { code, severity } of found.diagnostics.filter(one => one.severity === 'error')) {
+      const message = `the expression in \`-e ${name}\` cannot be read`;
+      parser.report({
+        code,
+        severity,
+        message,
+        hint: 'if the braces are text, write the value with `!unsafe` in a file for -e @FILE',
+      });
+    }
+  }
+  return { values, templates };
+}
+
+/** A value as YAML on one line, in which it means the same. `open` gives the text of an encrypted value. */
+export function flowYaml(node: Node, open: (encrypted: string) => string): string {
+  if (node.kind === 'list') return `[${node.items.map(item => flowYaml(item, open)).join(',')}]`;
+  if (node.kind === 'map') {
+    const entries = node.entries.map(
+      ({ key, isNumber, value }) => `${isNumber ? `${key}: ` : `${JSON.stringify(key)}:`}${flowYaml(value, open)}`,
+    );
+    return `{${entries.join(',')}}`;
+  }
+  const { value, exact, isUnsafe, isVaulted } = node;
+  if (exact) return { integer: `${value}`, float: `${value}.0`, octal: `0${value}` }[exact];
+  const json = JSON.stringify(isVaulted ? open(String(value)) : value);
+  return isUnsafe || isVaulted ? `!unsafe ${json}` : json;
+}
