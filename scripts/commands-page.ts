@@ -8,6 +8,7 @@ import {
   exitCodes,
   parametersOf,
 } from '../src/cli/reference/command-reference.ts';
+import { traits } from '../src/lab/site/traits.ts';
 import { markdownTable } from './markdown-table.ts';
 
 const silent = { isTTY: false, columns: 80, write: () => {} };
@@ -38,6 +39,7 @@ export function commandsPage(notice: string): string {
     `## Exit codes\n\n${namedTable('code', exitCodes)}`,
     `## Environment variables\n\n${namedTable('variable', environmentVariables)}`,
     ...commands.map(section),
+    `## Traits of a site\n\nFor \`quorate lab up --site\`.\n\n${namedTable('trait', Object.entries(traits))}`,
   ].join('\n');
 }
 

@@ -25,6 +25,23 @@ test.each(playbooks)('a playbook of $page passes lint', async ({ yaml }) => {
   expect(await findingsIn(yaml)).toEqual([]);
 });
 
+function examplesLike(pattern: RegExp) {
+  return manualPages.flatMap(page => [...textOf(page).matchAll(pattern)].map(([, ...parts]) => ({ page, parts })));
+}
+
+test.each(examplesLike(/^```ini\n(\[etcd\][\s\S]*?)^```/gm))('an inventory of $page passes lint', async ({ parts }) => {
+  await here.write('hosts.ini', parts.join(''));
+  expect((await here.quorate('lint', 'hosts.ini')).stdout).toBe('1 file checked: 0 errors, 0 warnings');
+});
+
+// Commands after the prompt `$` need no cluster. Those of a head node are recorded by `npm run transcripts`.
+test.each(examplesLike(/^```console\n\$ quorate (.*)\n([\s\S]*?)\n```/gm))(
+  'a command of $page prints what the page shows',
+  async ({ parts: [line = '', output] }) => {
+    expect((await here.quorate(...line.split(' '))).stdout).toBe(output);
+  },
+);
+
 describe('the table of findings', () => {
   const rows = [...textOf('docs/write/language.md').matchAll(/^\| `(.+)` \| (error|warning) `(.+)` \|$/gm)];
 
@@ -39,7 +56,9 @@ describe('the table of findings', () => {
 /** Command lines at the start of a line of code, after a prompt, or between backticks. */
 function commandLinesOf(page: string): readonly string[] {
   const text = textOf(page);
-  const code = [...text.matchAll(/^```(?:sh|console)\n([\s\S]*?)^```/gm)].map(([, block]) => block).join('');
+  const code = [...text.matchAll(/^```(\w*)\n([\s\S]*?)^```/gm)]
+    .flatMap(([, language = '', block]) => (['', 'sh', 'console'].includes(language) ? [block] : []))
+    .join('');
   const lines = [
     ...code.matchAll(/^(?:\$ |\[.+\]# )?(quorate [^#|>\n]+)/gm),
     ...text.matchAll(/`(quorate [a-z][^`\n]*)`/g),
