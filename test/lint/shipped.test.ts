@@ -36,7 +36,7 @@ const start = 'platforms/bcm/start-learner.yml';
 const finish = 'platforms/bcm/finish-joining.yml';
 
 const instead = (from: RegExp | string, to: string) => (text: string) => text.replaceAll(from, to);
-const withoutWait = instead(/wait_for_learner: .*/g, 'etcd_status:');
+const withoutWait = instead(/wait_for_learner:.*(?:\n {8}.*)*/g, 'etcd_status:');
 const withoutSnapshot = instead(/etcd_snapshot: .*/g, 'etcd_status:');
 
 describe('shipped playbooks', () => {
