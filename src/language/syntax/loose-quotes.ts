@@ -1,4 +1,4 @@
-import type { Document } from 'yaml';
+import { CST, type Document, Lexer } from 'yaml';
 
 /** A document whose text has more blanks than the file. */
 export interface Reindented {
@@ -7,8 +7,22 @@ export interface Reindented {
   readonly original: (offset: number) => number;
 }
 
-/** More than anyone has in a file. */
-const MOST = 50;
+/** Blanks that are added at the start of a line. */
+interface Indent {
+  readonly at: number;
+  readonly blanks: number;
+}
+
+/** A quoted text of several lines, and the number of brackets that are open around it. */
+interface Quoted {
+  readonly start: number;
+  readonly text: string;
+  readonly brackets: number;
+}
+
+/** More than anyone has in a file: blanks to add, and loose texts within brackets, after each of which the rest of the file is copied. */
+const MOST_BLANKS = 1_000_000;
+const MOST_IN_BRACKETS = 50;
 
 const QUOTED = /"(?:[^"\\]|\\[\s\S])*"|'(?:[^']|'')*'/y;
 
@@ -17,56 +31,75 @@ const QUOTED = /"(?:[^"\\]|\\[\s\S])*"|'(?:[^']|'')*'/y;
  * not all that is wrong.
  */
 export function parseWithLooseQuotes(text: string, parse: (text: string) => Document): Reindented | undefined {
-  /** The blanks to add, by the offset of the line. */
-  const added = new Map<number, number>();
-  for (let round = 0; round < MOST; round += 1) {
-    const { written, original } = withBlanks(text, added);
-    const document = parse(written);
-    const error = document.errors.toSorted((a, b) => a.pos[0] - b.pos[0])[0];
-    if (!error) return { document, original };
-    const lines = /^Missing closing .quote/.test(error.message) ? linesOfQuoted(text, original(error.pos[0])) : [];
-    if (!lines.some(line => !added.has(line.at))) return undefined;
-    for (const { at, blanks } of lines) added.set(at, blanks);
+  const indents = indentsOf(text);
+  if (indents.length === 0 || indents.reduce((sum, { blanks }) => sum + blanks, 0) > MOST_BLANKS) return undefined;
+  const { written, original } = withBlanks(text, indents);
+  const document = parse(written);
+  return document.errors.length === 0 ? { document, original } : undefined;
+}
+
+/** Goes through the text once. The lexer is confused by a text that it cuts short, so a new one goes on after the closing quote. */
+function indentsOf(text: string): readonly Indent[] {
+  const indents: Indent[] = [];
+  let inBrackets = 0;
+  let quoted = nextQuoted(text, 0, 0);
+  while (quoted && inBrackets < MOST_IN_BRACKETS) {
+    const { start, brackets } = quoted;
+    // The column of the quote is deep enough for any collection around it.
+    const blanks = start - text.lastIndexOf('\n', start);
+    for (const { index } of quoted.text.matchAll(/\n/g)) indents.push({ at: start + index + 1, blanks });
+    if (brackets > 0) inBrackets += 1;
+    quoted = nextQuoted(text, start + quoted.text.length, brackets);
+  }
+  return indents;
+}
+
+/** The next quoted text that the lexer ends before its closing quote; within brackets, whose indentation it has lost, any of several lines. */
+function nextQuoted(text: string, from: number, open: number): Quoted | undefined {
+  let at = from - open;
+  let brackets = 0;
+  let isScalar = false;
+  for (const token of new Lexer().lex('['.repeat(open) + text.slice(from))) {
+    // What follows the mark of a scalar is its text, whatever that begins with.
+    const type: CST.TokenType | null = isScalar ? null : CST.tokenType(token);
+    isScalar = type === 'scalar';
+    if (type === 'flow-seq-start' || type === 'flow-map-start') brackets += 1;
+    if (type === 'flow-seq-end' || type === 'flow-map-end') brackets = Math.max(0, brackets - 1);
+    if (type === 'single-quoted-scalar' || type === 'double-quoted-scalar') {
+      QUOTED.lastIndex = at;
+      const [whole] = QUOTED.exec(text) ?? [];
+      if (whole === undefined) return undefined;
+      if (whole !== token || (open > 0 && brackets > 0 && whole.includes('\n')))
+        return { start: at, text: whole, brackets };
+    }
+    if (type !== 'scalar' && type !== 'doc-mode' && type !== 'flow-error-end') at += token.length;
   }
   return undefined;
 }
 
-/** Where the quote stands that is not closed in the same line. */
-function openQuote(line: string): number {
-  for (let at = 0; at < line.length; at += 1) {
-    const isQuote = /["']/.test(line[at] ?? '') && !/\w/.test(line[at - 1] ?? '');
-    const end = isQuote ? line.indexOf(line[at] ?? '', at + 1) : at;
-    if (end < 0) return at;
-    at = end;
-  }
-  return 0;
-}
-
-/** The lines after the first one of the quoted text that is still open at the end of a line. */
-function linesOfQuoted(text: string, end: number): readonly { readonly at: number; readonly blanks: number }[] {
-  const start = text.lastIndexOf('\n', end - 1) + 1;
-  const line = text.slice(start, end);
-  const blanks = line.length - line.trimStart().length + 1;
-  const open = openQuote(line);
-  QUOTED.lastIndex = start + open;
-  const quoted = QUOTED.exec(text)?.[0] ?? '';
-  return [...quoted.matchAll(/\n/g)].map(({ index }) => ({ at: start + open + index + 1, blanks }));
-}
-
-function withBlanks(text: string, added: ReadonlyMap<number, number>) {
-  const places = [...added].toSorted(([a], [b]) => a - b);
+function withBlanks(text: string, indents: readonly Indent[]) {
+  /** Where the blanks begin in the new text. */
+  const starts: number[] = [];
   let [written, from] = ['', 0];
-  for (const [at, blanks] of places) {
+  for (const { at, blanks } of indents) {
+    starts.push(written.length + at - from);
     written += text.slice(from, at) + ' '.repeat(blanks);
     from = at;
   }
   const original = (offset: number): number => {
-    let more = 0;
-    for (const [at, blanks] of places) {
-      if (offset - more <= at) break;
-      more += Math.min(blanks, offset - more - at);
-    }
-    return offset - more;
+    const last = countBelow(starts, offset) - 1;
+    const { at = 0, blanks = 0 } = indents[last] ?? {};
+    return at + Math.max(0, offset - (starts[last] ?? 0) - blanks);
   };
   return { written: written + text.slice(from), original };
+}
+
+function countBelow(sorted: readonly number[], limit: number): number {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((sorted[middle] ?? limit) < limit) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
