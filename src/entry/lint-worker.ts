@@ -1,4 +1,4 @@
-// The process that continues a lint that takes longer than usual (`cli/lint/lint-limits.ts`).
+// The process that continues a lint that is larger or slower than usual (`cli/lint/lint-limits.ts`).
 import type { Io, Terminal } from '../cli/io.ts';
 import { checkAll } from '../cli/lint/lint-check.ts';
 import { type LintAnswer, type LintWork, timeLimit } from '../cli/lint/lint-limits.ts';
@@ -7,19 +7,30 @@ const silent: Terminal = { isTTY: false, columns: 80, write: () => undefined };
 const never = new AbortController().signal;
 const answer = (message: LintAnswer): void => void process.send?.(message);
 
-process.once('message', async ({ cwd, packageRoot, paths, settings, longestMs }: LintWork) => {
+/** Included files are reported in groups of this size, which few playbooks reach. */
+const GROUP = 50;
+
+process.once('message', async ({ cwd, env, packageRoot, paths, settings, longestMs }: LintWork) => {
   const io: Io = {
     out: silent,
     err: silent,
     input: process.stdin,
-    env: {},
+    env,
     cwd,
     packageRoot,
-    clock: { now: () => 0, sleep: async () => undefined },
+    clock: { now: () => performance.now(), sleep: async () => undefined },
     user: '',
     random: () => '',
     catchInterrupts: () => ({ stop: never, abort: never }),
   };
-  const { limited } = timeLimit(longestMs, io);
-  answer({ checked: await checkAll(io, paths, settings, { begin: at => answer({ at }), limited }) });
+  let included = 0;
+  const begin = (at: string): void => {
+    included = 0;
+    answer({ at });
+  };
+  const include = (): void => {
+    included += 1;
+    if (included % GROUP === 0) answer({ included: GROUP });
+  };
+  answer({ checked: await checkAll(io, paths, settings, { ...timeLimit(longestMs, io), begin, include }) });
 });

@@ -24,6 +24,8 @@ export interface LintOptions extends ReadOptions {
   readonly passOver?: (file: FoundFile) => boolean;
   /** Called with each path before it is checked. */
   readonly begin?: (path: string) => void;
+  /** Called once for each further file that belongs to the one that is checked. */
+  readonly include?: () => void;
   /** Within `limited`: true if there is time for another file. By default, each file has a time limit of its own. */
   readonly hasTime?: () => boolean;
   /** Called with each valid playbook and its `planText`. */
@@ -120,23 +122,23 @@ export class Linter {
   }
 
   #record(path: string, check: (files: Files) => Awaitable<readonly Diagnostic[] | undefined>): Awaitable<void> {
-    const read = new Set([posix.normalize(path)]);
+    const read = new Set([path]);
+    const noting = <T>(file: string, content: T | undefined): T | undefined => {
+      const { size } = read;
+      read.add(file);
+      if (content !== undefined && read.size > size) this.#options.include?.();
+      return content;
+    };
     const files: Files = {
       rolesPath: this.#files.rolesPath,
       shipped: this.#files.shipped,
       knowsPlugin: this.#files.knowsPlugin,
       namesIn: folder => this.#files.namesIn(folder),
-      get: file => {
-        read.add(posix.normalize(file));
-        return this.#files.get(file);
-      },
-      text: file => {
-        read.add(posix.normalize(file));
-        return this.#files.text(file);
-      },
+      get: file => noting(file, this.#files.get(file)),
+      text: file => noting(file, this.#files.text(file)),
     };
     return whenReady(check(files), findings => {
-      if (findings) this.#checked.set(path, { findings, read });
+      if (findings) this.#checked.set(path, { findings, read: new Set([...read].map(file => posix.normalize(file))) });
     });
   }
 

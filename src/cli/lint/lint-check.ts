@@ -12,7 +12,7 @@ import { isQuotable, withoutForeignLines } from '../../lint/other-files.ts';
 import { type JudgedFinding, type LintReport, sortFindings } from '../../lint/report.ts';
 import type { Io } from '../io.ts';
 import { missingFolders } from '../load/own-modules.ts';
-import { inventoryOptions } from '../load/playbook.ts';
+import { inventoryOptions, isShippedFile } from '../load/playbook.ts';
 import { NAMES, pathFrom } from './lint-config.ts';
 import { filesToLint } from './lint-files.ts';
 import { inventoryFrom } from './lint-inventory.ts';
@@ -49,7 +49,13 @@ export interface Checked extends Pick<LintReport, 'files' | 'passedOver' | 'judg
 }
 
 /** Callbacks that observe and limit the work. */
-export type Watch = Pick<LintOptions, 'limited' | 'hasTime' | 'begin'>;
+export interface Watch extends Pick<LintOptions, 'limited' | 'hasTime' | 'begin' | 'include'> {
+  /** Called with the size of work before it is done. Shipped files do not count. */
+  readonly announce?: (characters: number) => void;
+}
+
+/** What a file counts before its size is known. */
+const CHARACTERS_OF_FILE = 1000;
 
 /**
  * Lints all files that the paths name, and applies ignore comments, the configuration and the baseline to the findings.
@@ -63,11 +69,13 @@ export async function checkAll(io: Io, paths: readonly string[], settings: Setti
     matchesAny(pathFrom(io, folder, file), config.exclude) && !isNamed(file);
   const there = await filesToLint(io, given, path => isConfig(path) || isExcluded(path));
   const files = [...new Set([...(settings.input === undefined ? [] : [settings.input]), ...there.files])];
+  watch.announce?.(files.length * CHARACTERS_OF_FILE);
   const found = new Findings();
   const folders = [...modules.trusted, ...modules.named];
   found.report(...(await missingFolders(io, folders, '--modules or quorate.yml')), ...there.missing);
   const sources = new Map<string, Source>();
-  const reading = { ...lintReading(io, new LintTree(io.cwd, settings.named), modules), ...watch };
+  const tree = new LintTree(io.cwd, settings.named);
+  const reading = { ...lintReading(io, tree, modules), ...watch };
   const inventory = settings.inventory && inventoryFrom(settings.inventory, reading);
   found.report(...(inventory?.diagnostics ?? []));
   const passedOver = new Set<string>();
@@ -78,7 +86,9 @@ export async function checkAll(io: Io, paths: readonly string[], settings: Setti
     isOutside: path => !texts.has(resolve(io.cwd, path)) && reading.isOutside(path),
     readFile: path => {
       const read = texts.get(resolve(io.cwd, path)) ?? reading.readFile(path);
-      if (read !== undefined) sources.set(path, { name: path, text: read });
+      if (read === undefined) return undefined;
+      if (!isShippedFile(io, path)) watch.announce?.(read.length);
+      sources.set(path, { name: path, text: read });
       return read;
     },
     ...(settings.withPlans
@@ -96,7 +106,7 @@ export async function checkAll(io: Io, paths: readonly string[], settings: Setti
   if (checked.length === 0 && there.missing.length === 0) found.report(nothingIn(paths, passedOver.size));
   const read = new Set([...sources.keys()].filter(name => !isExcluded(name)).map(name => resolve(io.cwd, name)));
   const mayQuote = (file: string): boolean => isQuotable(file) || isNamed(file);
-  const shown = onceEach(io, withoutForeignLines(found.diagnostics, mayQuote));
+  const shown = onceEach(tree, withoutForeignLines(found.diagnostics, mayQuote));
   // The files of an inventory were read before.
   for (const { span } of shown) if (span && !sources.has(span.source.name)) sources.set(span.source.name, span.source);
   const commented = [...sources.values()].filter(({ name }) => mayQuote(name) && !name.endsWith('.j2'));
@@ -121,10 +131,10 @@ function nothingIn(paths: readonly string[], passedOver: number): Diagnostic {
   return { code: 'file-not-found', severity: 'warning', message, hint };
 }
 
-/** A file can be reached by several paths, such as `a.yml` and `./a.yml`. */
-function onceEach(io: Io, findings: readonly Diagnostic[]): readonly Diagnostic[] {
+/** A file can be reached by several paths, such as `a.yml`, `./a.yml` and a link. */
+function onceEach(tree: LintTree, findings: readonly Diagnostic[]): readonly Diagnostic[] {
   const keyOf = ({ code, message, span }: Diagnostic): string =>
-    JSON.stringify([code, message, span && resolve(io.cwd, span.source.name), span?.start]);
+    JSON.stringify([code, message, span && tree.realPath(span.source.name), span?.start]);
   return [...Map.groupBy(findings, keyOf).values()].flatMap(
     alike => alike.find(({ severity }) => severity === 'error') ?? alike.slice(0, 1),
   );

@@ -9,32 +9,48 @@ import { type Checked, checkAll, type Settings } from './lint-check.ts';
 /** Limits for time and memory. */
 export interface LintLimits {
   /**
-   * Longer than linting a playbook takes. After this time, the work moves to a separate process, because starting one
-   * takes longer than most lints.
+   * Most lints are over before a separate process would have started. The work moves to one as soon as it turns out to have more
+   * characters than this, so that hardly any of it is done twice, or if a file still takes longer than this time.
    */
+  readonly usualCharacters: number;
   readonly usualMs: number;
-  /** Time limits in that process for one file, and for all. */
+  /** Time limits in that process: for one file, for each file that it includes, and for all. */
   readonly fileMs: number;
+  readonly includedMs: number;
   readonly allMs: number;
   readonly megabytes: number;
 }
 
 const START_FACTOR = 5;
-/** On a busy machine, a limit is extended to at most this multiple. */
-const BUSY_FACTOR = 5;
 
-const USUAL: LintLimits = { usualMs: 1500, fileMs: 6_000, allMs: 600_000, megabytes: 768 };
+const USUAL: LintLimits = {
+  usualCharacters: 100_000,
+  usualMs: 1500,
+  fileMs: 6_000,
+  includedMs: 100,
+  allMs: 600_000,
+  megabytes: 768,
+};
 
-/** The input of the process. It answers with the path that it is checking, and finally with all findings. */
+/** The input of the process. It answers with its progress, and finally with all findings. */
 export interface LintWork {
   readonly cwd: string;
+  readonly env: Io['env'];
   readonly packageRoot: string;
   readonly paths: readonly string[];
   readonly settings: Settings;
   /** The time limit for synchronous work in the process, in case its parent is gone and can't end it. */
   readonly longestMs: number;
 }
-export type LintAnswer = { readonly at: string } | { readonly checked: Checked };
+export type LintAnswer =
+  /** The file that it begins to check. */
+  | { readonly at: string }
+  /** That file includes so many more. */
+  | { readonly included: number }
+  | { readonly checked: Checked };
+
+/** Thrown when the work turns out to be too large for this process. */
+class TooLarge extends Error {}
 
 /** Checks the files within limits for time and memory that no file can exceed. */
 export async function check(
@@ -43,10 +59,15 @@ export async function check(
   settings: Settings,
   limits: LintLimits = USUAL,
 ): Promise<Checked> {
+  let left = limits.usualCharacters;
+  const announce = (characters: number): void => {
+    left -= characters;
+    if (left < 0) throw new TooLarge();
+  };
   try {
-    return await checkAll(io, paths, settings, timeLimit(limits.usualMs, io));
+    return await checkAll(io, paths, settings, { ...timeLimit(limits.usualMs, io), announce });
   } catch (error) {
-    if (error instanceof OutOfTime) return checkApart(io, { paths, settings }, limits);
+    if (error instanceof OutOfTime || error instanceof TooLarge) return checkApart(io, { paths, settings }, limits);
     throw error;
   }
 }
@@ -108,13 +129,14 @@ async function checkApart(
 async function runWorker(
   io: Io,
   { paths, settings }: Pick<LintWork, 'paths' | 'settings'>,
-  { fileMs, allMs, megabytes }: LintLimits,
+  { fileMs, includedMs, allMs, megabytes }: LintLimits,
 ): Promise<Checked | Exceeded> {
-  const longestMs = 2 * BUSY_FACTOR * fileMs;
-  const work: LintWork = { cwd: io.cwd, packageRoot: io.packageRoot, paths, settings, longestMs };
+  const { cwd, env, packageRoot } = io;
+  const work: LintWork = { cwd, env: { ...env }, packageRoot, paths, settings, longestMs: 2 * allMs };
   const { fork } = process.getBuiltinModule('node:child_process');
   const child = fork(join(io.packageRoot, 'dist/lint-worker.js'), [], {
-    execArgv: [`--max-old-space-size=${megabytes}`],
+    // Most of what the analysis allocates is garbage at once, and a larger young generation is collected less often.
+    execArgv: [`--max-old-space-size=${megabytes}`, '--min-semi-space-size=32'],
     serialization: 'advanced',
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   });
@@ -122,21 +144,25 @@ async function runWorker(
   let at = paths[0] ?? '';
   const end = (limit: string, isOverall = false): void => resolve({ path: at, limit, isOverall });
   const queuedMs = () => queuedMsOf(child.pid);
-  const within = (limitMs: number) =>
-    afterWorking(limitMs, queuedMs, () => end(`it takes more than ${limitMs / 1000} s`));
-  const cancelOverall = after(allMs, () => end(`all files take more than ${allMs / 60_000} minutes`, true));
+  let allowedMs = START_FACTOR * fileMs;
+  const endFile = () => end(`it takes more than ${allowedMs / 1000} s`);
+  const endAll = () => end(`all files take more than ${allMs / 60_000} minutes`, true);
+  const limitFile = () => afterWorking(() => allowedMs, queuedMs, endFile);
+  const cancelOverall = after(allMs, endAll);
   // Before the first file, the program starts and reads the inventory.
-  let cancelOfFile = within(START_FACTOR * fileMs);
+  let cancelOfFile = limitFile();
   let said = '';
   child.stderr?.on('data', (text: Buffer) => {
     said = `${said}${text}`.slice(0, 2000);
   });
   child.on('message', (answer: LintAnswer) => {
     if ('checked' in answer) resolve(answer.checked);
+    else if ('included' in answer) allowedMs += answer.included * includedMs;
     else {
       at = answer.at;
+      allowedMs = fileMs;
       cancelOfFile();
-      cancelOfFile = within(fileMs);
+      cancelOfFile = limitFile();
     }
   });
   child.on('error', reject);
@@ -155,17 +181,20 @@ async function runWorker(
   }
 }
 
-/** Like `after`, but the time in which a process waits for a processor does not count: a busy machine must not fail a playbook. */
-export function afterWorking(limitMs: number, queuedMs: () => number, expire: () => void): () => void {
+/**
+ * Like `after`, but the limit can grow, and the time in which a process waits for a processor does not count: a busy machine must not
+ * fail a playbook.
+ */
+export function afterWorking(limitMs: () => number, queuedMs: () => number, expire: () => void): () => void {
   const queuedBeforeMs = queuedMs();
-  let grantedMs = limitMs;
+  let grantedMs = limitMs();
   const extend = (): void => {
-    const restMs = Math.min(limitMs + queuedMs() - queuedBeforeMs, BUSY_FACTOR * limitMs) - grantedMs;
+    const restMs = limitMs() + queuedMs() - queuedBeforeMs - grantedMs;
     grantedMs += restMs;
     if (restMs < 1) expire();
     else cancel = after(restMs, extend);
   };
-  let cancel = after(limitMs, extend);
+  let cancel = after(grantedMs, extend);
   return () => cancel();
 }
 

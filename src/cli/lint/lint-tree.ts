@@ -42,6 +42,12 @@ export class LintTree {
     return this.#foldersWith(besides).some(folder => isInside(real, folder) && !isInside(real, join(folder, '.git')));
   }
 
+  /** The absolute path of a file, without links. */
+  realPath(path: string): string {
+    const written = resolve(this.#cwd, path);
+    return this.#realFile(written) ?? written;
+  }
+
   #foldersWith(besides: string | undefined): readonly string[] {
     const written = besides === undefined ? [...this.#roots] : [...this.#roots, besides];
     return written.flatMap(folder => this.#real(folder) ?? []);

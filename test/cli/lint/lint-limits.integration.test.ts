@@ -10,8 +10,15 @@ import { noConfig } from '../../../src/lint/config.ts';
 import { ioIn } from '../../support/lint-command.ts';
 
 const HANGS_MS = 180_000;
-/** So short that all goes on in the other process, where nothing but the one limit is reached. */
-const LIMITS: LintLimits = { usualMs: 1, fileMs: HANGS_MS, allMs: HANGS_MS, megabytes: 100 };
+/** So small that all goes on in the other process, where nothing but the one limit is reached. */
+const LIMITS: LintLimits = {
+  usualCharacters: 0,
+  usualMs: HANGS_MS,
+  fileMs: HANGS_MS,
+  includedMs: 0,
+  allMs: HANGS_MS,
+  megabytes: 100,
+};
 
 let folder = '';
 beforeEach(async () => {

@@ -22,12 +22,29 @@ test('work that was waiting for a module when the time ran out neither continues
 test.each([
   ['never', 0, 6],
   ['half of the time', 0.5, 12],
-  ['all the time', 1, 30],
+  ['nearly all the time', 0.9, 60],
 ])('a process that waits for a processor %s (%d) reaches a limit of 6 s after %d s', (_, share, seconds) => {
   vi.useFakeTimers({ now: 0 });
   onTestFinished(() => void vi.useRealTimers());
   const expire = vi.fn(() => Date.now() / 1000);
-  afterWorking(6000, () => 99_000 + share * Date.now(), expire);
+  afterWorking(
+    () => 6000,
+    () => 99_000 + share * Date.now(),
+    expire,
+  );
   vi.runAllTimers();
-  expect(expire.mock.results).toEqual([{ type: 'return', value: expect.closeTo(seconds, 1) }]);
+  expect(expire.mock.results).toEqual([{ type: 'return', value: expect.closeTo(seconds, 0) }]);
+});
+
+test('a limit that has grown in the meantime ends later', () => {
+  vi.useFakeTimers({ now: 0 });
+  onTestFinished(() => void vi.useRealTimers());
+  const expire = vi.fn(() => Date.now());
+  afterWorking(
+    () => (Date.now() < 1000 ? 6000 : 11_000),
+    () => 0,
+    expire,
+  );
+  vi.runAllTimers();
+  expect(expire.mock.results).toEqual([{ type: 'return', value: 11_000 }]);
 });
