@@ -18,12 +18,10 @@ export async function checkProcedure(
   const { checkProcedures } = await import('../lint/procedure/follow.ts');
   const found = checkProcedures(playbook.sequences()).map(({ diagnostic }) => diagnostic);
   if (found.length === 0) return true;
-  const { applyIgnores } = await import('../lint/ignores.ts');
-  const sources = [...files].map(([name, text]) => ({ name, text }));
-  const open = applyIgnores(found, sources).filter(({ finding, suppressed }) => !suppressed && found.includes(finding));
+  const { withoutIgnored } = await import('../lint/ignores.ts');
   // What a selection leaves out may be the mistake. About a refusal, the guard decides on the live cluster.
   const isWhole = tags.length === 0 && skipTags.length === 0 && startAtTask === undefined;
-  const shown = open.map(({ finding }): Diagnostic => {
+  const shown = withoutIgnored(found, files).map((finding): Diagnostic => {
     return isWhole && finding.code === 'impossible-step' ? finding : { ...finding, severity: 'warning' };
   });
   await printDiagnostics(io, shown);

@@ -1,13 +1,14 @@
 import type { Diagnostic } from '../core/diagnostic.ts';
 import type { Failure } from '../core/failure.ts';
 import { visibleLine } from '../core/visible.ts';
+import { withoutRepeats } from '../lint/repeats.ts';
 import { type Io, wantsColour } from './io.ts';
 
 /** Prints findings to stderr with their source lines. The renderer is loaded only if there are findings. */
 export async function printDiagnostics(io: Io, diagnostics: readonly Diagnostic[]): Promise<void> {
   if (diagnostics.length === 0) return;
   const { renderDiagnostics } = await import('./output/text/diagnostics.ts');
-  io.err.write(renderDiagnostics(diagnostics, { colour: wantsColour(io.err, io.env) }));
+  io.err.write(renderDiagnostics(withoutRepeats(diagnostics), { colour: wantsColour(io.err, io.env) }));
 }
 
 /** Prints why a command can't do what was asked, and what helps. */

@@ -50,6 +50,16 @@ export function applyIgnores(found: readonly Diagnostic[], sources: Iterable<Sou
   return [...judged, ...own.diagnostics.map(finding => ({ finding }))];
 }
 
+/** The findings that no comment suppresses, without any about the comments themselves. `files` has the texts by their names. */
+export function withoutIgnored(
+  found: readonly Diagnostic[],
+  files: ReadonlyMap<string, string>,
+): readonly Diagnostic[] {
+  const sources = [...files].map(([name, text]) => ({ name, text }));
+  const suppressed = new Set(applyIgnores(found, sources).flatMap(one => (one.suppressed ? [one.finding] : [])));
+  return found.filter(finding => !suppressed.has(finding));
+}
+
 function ignoresIn(source: Source, own: Findings): readonly Ignore[] {
   return commentsOf(source).flatMap(({ text, start, lines }) => {
     const content = new RegExp(`^#+\\s*${WORD}(?![\\w-])(.*)$`).exec(text)?.[1];

@@ -10,6 +10,7 @@ import { varsBeside } from '../../src/language/inventory/vars-beside.ts';
 import { resolve } from '../../src/language/plan/resolve.ts';
 import { Findings } from '../../src/language/syntax/findings.ts';
 import { lint } from '../../src/lint/lint.ts';
+import { withoutRepeats } from '../../src/lint/repeats.ts';
 import { unreadModule } from '../../src/sdk/custom/unread.ts';
 import { machineWith } from './machine.ts';
 import * as standIns from './playbook-world.ts';
@@ -39,7 +40,7 @@ type World = Pick<ReadOptions, 'modules' | 'validators'>;
 
 /** What is printed for a case. */
 export async function printed({ parts }: Case, world: World = standIns): Promise<string> {
-  return renderDiagnostics(await found(parts, world), { colour: false }) || 'nothing is wrong\n';
+  return renderDiagnostics(withoutRepeats(await found(parts, world)), { colour: false }) || 'nothing is wrong\n';
 }
 
 function inventoryFindings(source: Source, parts: Case['parts']): readonly Diagnostic[] {

@@ -4,7 +4,8 @@ import { type Diagnostic, hasErrors } from '../../core/diagnostic.ts';
 import { withEscapes } from '../../core/visible.ts';
 import { BASELINE, noConfig } from '../../lint/config.ts';
 import { excessWarningsText, summaryText } from '../../lint/formats/words.ts';
-import { countsOf, type LintReport } from '../../lint/report.ts';
+import { withoutRepeats } from '../../lint/repeats.ts';
+import { countsOf, type LintReport, sortFindings } from '../../lint/report.ts';
 import { exit, type Io } from '../io.ts';
 import type { Checked, Settings } from '../lint/lint-check.ts';
 import { loadConfig } from '../lint/lint-config.ts';
@@ -92,10 +93,16 @@ const onlyThese = (diagnostics: readonly Diagnostic[]): Checked => ({
   read: new Set(),
 });
 
+function eachCauseOnce(judged: Checked['judged']): Checked['judged'] {
+  const open = judged.flatMap(({ finding, suppressed }) => (suppressed ? [] : [finding]));
+  const suppressed = judged.filter(one => one.suppressed);
+  return sortFindings([...withoutRepeats(open).map(finding => ({ finding })), ...suppressed]);
+}
+
 /** Prints the findings and returns the exit code: 3 if there is an error, or more warnings than allowed. */
 async function show(io: Io, options: LintCommandOptions, checked: Checked, maxWarnings?: number): Promise<number> {
   const { format, output } = options;
-  const { judged } = checked;
+  const judged = eachCauseOnce(checked.judged);
   const counts = countsOf(judged);
   if (format === 'human' || output !== undefined) {
     const open = judged.flatMap(({ finding, suppressed }) => (suppressed ? [] : [finding]));

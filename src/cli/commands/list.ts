@@ -1,11 +1,14 @@
 import { type Diagnostic, hasErrors } from '../../core/diagnostic.ts';
+import type { Inventory } from '../../core/inventory.ts';
 import { keywordOf, type Step, type Task, tasksOf } from '../../core/plan.ts';
 import type { RunCommandOptions } from '../../core/run-options.ts';
 import type { Scope } from '../../core/template.ts';
 import type { CheckedPlay } from '../../language/analysis/analyze-play.ts';
+import type { Playbook } from '../../language/analysis/analyze-playbook.ts';
 import { inputsOf, scopeOf, undeclaredInputs, withoutSecrets } from '../../language/analysis/inputs.ts';
 import { nothingToRun } from '../../language/plan/resolve.ts';
 import { selectSteps, unknownTags } from '../../language/plan/tags.ts';
+import { Findings } from '../../language/syntax/findings.ts';
 import { stepName } from '../../runner/steps/step-name.ts';
 import { readInputsFor } from '../former-inputs.ts';
 import { exit, type Io } from '../io.ts';
@@ -64,7 +67,9 @@ async function ofText(io: Io, name: string, options: RunCommandOptions): Promise
   const { inventory: file, extraVars = [], tags = [], skipTags: skip = [], modules: folders } = options;
   const hosts = file === undefined ? undefined : await loadInventory(io, file, playbookPath(io, name));
   const inputs = await readInputsFor(io, name, extraVars);
+  const files = new Map<string, string>();
   const read = await loadPlaybook(io, name, {
+    files,
     inventory: hosts,
     inputs: inputs.value,
     folders,
@@ -93,8 +98,24 @@ async function ofText(io: Io, name: string, options: RunCommandOptions): Promise
     return [...tasksOf(tasks)].length === 0 ? [] : [{ play, number: i + 1, tasks, params: scopeOf(new Map(shown)) }];
   });
   if (!hasErrors(diagnostics) && chosen.length === 0) diagnostics.push(nothingToRun(selection, []));
-  await printDiagnostics(io, diagnostics);
+  const shown = options.syntaxCheck ? await asInLint(diagnostics, read.value, hosts?.value, files) : diagnostics;
+  await printDiagnostics(io, shown);
   return hasErrors(diagnostics) ? undefined : chosen;
+}
+
+/** Adds the findings of lint's rules, as warnings because a run accepts them, and leaves out what comments ignore. */
+async function asInLint(
+  diagnostics: readonly Diagnostic[],
+  playbook: Playbook | undefined,
+  inventory: Inventory | undefined,
+  files: ReadonlyMap<string, string>,
+): Promise<readonly Diagnostic[]> {
+  const { checkRules } = await import('../../lint/check-rules.ts');
+  const { withoutIgnored } = await import('../../lint/ignores.ts');
+  const ofRules = playbook ? checkRules(playbook.sequences(), inventory) : [];
+  const found = new Findings();
+  found.report(...diagnostics, ...ofRules.map((one): Diagnostic => ({ ...one, severity: 'warning' })));
+  return withoutIgnored(found.diagnostics, files);
 }
 
 function listed(chosen: Chosen, { listHosts, listTasks, listTags }: RunCommandOptions): ListedPlay {

@@ -12,3 +12,6 @@ export function knownReplacement(name: string): string | undefined {
   const here = Object.hasOwn(otherNames, name) ? otherNames[name] : undefined;
   return here === undefined ? undefined : `write \`${here}\``;
 }
+
+/** The hint for an undefined name that resembles no other, if there is no inventory. */
+export const NAME_INVENTORY = 'where it is a var of hosts, name their inventory with -i';

@@ -24,24 +24,8 @@ export function renderDiagnostics(
 ): string {
   if (diagnostics.length === 0) return '';
   const paint: Paint = (style, text) => (colour ? `\u001b[${styles[style]}m${text}\u001b[0m` : text);
-  const all = withStyleOnce(inOrder(diagnostics)).map(d => one(d, paint));
+  const all = inOrder(diagnostics).map(d => one(d, paint));
   return `${all.join('\n')}\n${counted(diagnostics)}\n`;
-}
-
-/** From this number on, findings about `yes` and `no` are shown as one. */
-const MANY_OF_STYLE = 5;
-
-function withStyleOnce(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
-  const ofStyle = new Set(
-    diagnostics.filter(({ code, severity }) => code === 'boolean-string' && severity === 'warning'),
-  );
-  if (ofStyle.size < MANY_OF_STYLE) return diagnostics;
-  const [first] = ofStyle;
-  const hint = `${first?.hint}, here and in ${ofStyle.size - 1} more places: quorate lint --fix`;
-  return diagnostics.flatMap(d => {
-    if (d === first) return { ...d, hint };
-    return ofStyle.has(d) ? [] : d;
-  });
 }
 
 function inOrder(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {

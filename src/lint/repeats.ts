@@ -1,0 +1,52 @@
+import type { Code } from '../core/codes.ts';
+import type { Diagnostic } from '../core/diagnostic.ts';
+import { NAME_INVENTORY } from '../language/hints/foreign-names.ts';
+
+/** From this number on, warnings with one cause are reported as one. */
+const MANY = 3;
+
+/** What the warnings of a code have in common if they have one cause. Those of other codes need attention in each place. */
+const causes: Partial<Record<Code, (warning: Diagnostic) => string | undefined>> = {
+  'boolean-string': () => '',
+  'unmasked-secret': ({ hint }) => hint,
+  'invalid-inventory': ({ hint, message }) => hint ?? message,
+  'undefined-name': ({ hint, message }) => (hint === NAME_INVENTORY ? hint : message),
+  'invalid-value': ({ message }) => message,
+  'unknown-keyword': ({ message }) => message,
+  'file-not-found': ({ message }) => message,
+};
+
+/** The most names that a hint lists. */
+const MOST_NAMES = 10;
+
+function causeOf(finding: Diagnostic): string | undefined {
+  const cause = finding.severity === 'warning' ? causes[finding.code]?.(finding) : undefined;
+  return cause === undefined ? undefined : `${finding.code} ${cause}`;
+}
+
+/** Keeps the first of many warnings with one cause, such as a matter of style or a missing inventory, and says there how many follow. */
+export function withoutRepeats(findings: readonly Diagnostic[]): readonly Diagnostic[] {
+  const shown = new Map<Diagnostic, readonly Diagnostic[]>();
+  for (const [cause, alike] of Map.groupBy(findings, causeOf)) {
+    if (cause === undefined || alike.length < MANY) continue;
+    const first = alike.reduce((one, other) => (isAbove(other, one) ? other : one));
+    const others = alike.filter(one => one !== first);
+    for (const other of others) shown.set(other, []);
+    shown.set(first, [{ ...first, hint: hintOf(first, others) }]);
+  }
+  return findings.flatMap(finding => shown.get(finding) ?? finding);
+}
+
+const isAbove = ({ span: a }: Diagnostic, { span: b }: Diagnostic): boolean =>
+  a !== undefined && a.source.name === b?.source.name && a.start < b.start;
+
+function hintOf({ code, message, hint }: Diagnostic, others: readonly Diagnostic[]): string {
+  const places = `${others.length} more places`;
+  if (code === 'boolean-string') return `${hint}, here and in ${places}: quorate lint --fix`;
+  const names = [
+    ...new Set(others.flatMap(one => (one.message === message ? [] : (/^`\w+`/.exec(one.message) ?? [])))),
+  ];
+  const listed = [...names.slice(0, MOST_NAMES), ...(names.length > MOST_NAMES ? ['…'] : [])].join(', ');
+  const repeated = names.length > 0 ? `the same in ${places}, also for ${listed}` : `the same in ${places}`;
+  return hint === undefined ? repeated : `${hint}; ${repeated}`;
+}
