@@ -25,6 +25,8 @@ export interface Finding {
   readonly occurrence: TaskOccurrence;
   readonly message: string;
   readonly hint: string;
+  /** That of the rule by default. */
+  readonly severity?: Diagnostic['severity'];
   /** The first line of the task by default. */
   readonly span?: Span;
   /** Another task that explains the finding. */
@@ -38,9 +40,10 @@ export function* occurrencesOf({ sequences }: LintedTasks): Generator<TaskOccurr
 
 /** A finding as it is shown: at the user's own line, with the way that leads there. */
 export function diagnosticOf(
-  { code, severity }: Pick<Rule, 'code' | 'severity'>,
-  { occurrence, message, hint, span, related }: Finding,
+  rule: Pick<Rule, 'code' | 'severity'>,
+  { occurrence, message, hint, span, related, severity = rule.severity }: Finding,
 ): Diagnostic {
+  const { code } = rule;
   const at = span ?? firstLine(occurrence.task.span);
   const way = occurrence.entered;
   const more = [

@@ -59,3 +59,17 @@ test.each([
   const findings = await findingsOf('a.yml', play('{ run: uptime, register: outcome }', `run: "{{ ${name} }}"`));
   expect(findings.filter(({ code }) => code === 'undefined-name')).toMatchObject([{ severity }]);
 });
+
+test.each([
+  ['with', { inventory: standIns.inventory }, 'error'],
+  ['without', {}, 'warning'],
+])(
+  '%s an inventory, a near miss of a var under a condition is judged by what else can define it',
+  async (_, known, severity) => {
+    const text = play('{ run: "{{ fodler }}", vars: { folder: /srv }, when: inventory_hostname == "a" }');
+    const { modules, validators } = standIns;
+    const linter = new Linter({ modules, validators, ...known, readFile: () => text });
+    await linter.check(['a.yml']);
+    expect(linter.findings.filter(({ code }) => code === 'undefined-name')).toMatchObject([{ severity }]);
+  },
+);

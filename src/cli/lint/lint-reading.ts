@@ -7,7 +7,7 @@ import type { Io } from '../io.ts';
 import { withAnsibleModules } from '../load/ansible-modules.ts';
 import { findModules } from '../load/own-modules.ts';
 import { readOptions, unlessShipped } from '../load/playbook.ts';
-import { rolesPathIn } from '../load/roles-path.ts';
+import { configIn, rolesPathIn } from '../load/roles-path.ts';
 import { varsFolders } from '../load/vars-folders.ts';
 import { isInside, type LintTree } from './lint-tree.ts';
 
@@ -40,12 +40,15 @@ export function lintReading(
   const findCustom = findModules(io, [...trusted, ...named], undefined, path =>
     trusted.some(folder => isInside(path, resolve(io.cwd, folder))),
   );
+  const config = configIn(folders.readFile);
+  const pluginFolders = (kind: string): readonly string[] =>
+    config.value({ keys: [`defaults.${kind}_plugins`], env: [], kind: 'paths' })?.split(':') ?? [];
   return {
     ...reading,
     readFile: folders.readFile,
     varsFolders: folders,
-    knowsPlugin: projectPlugins(folders),
-    rolesPath: rolesPathIn(folders.readFile),
+    knowsPlugin: projectPlugins(folders, pluginFolders),
+    rolesPath: rolesPathIn(config),
     isOutside: path => !tree.has(path),
     kindOf: path => (tree.has(path) ? reading.kindOf(path) : 'file'),
     findModule: withAnsibleModules(io, findCustom),

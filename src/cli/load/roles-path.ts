@@ -12,9 +12,14 @@ export function rolesPathOf(io: Io): readonly string[] {
   return foldersOf(ansibleConfig(io), USUAL_ROLES, USUAL_COLLECTIONS);
 }
 
-/** The same for lint, which reads only the files under lint. */
-export function rolesPathIn(readFile: ReadFile): readonly string[] {
-  return foldersOf(new AnsibleConfig('ansible.cfg', readFile('ansible.cfg') ?? '', {}), '', '');
+/** The configuration as lint sees it, which reads only the files under lint. */
+export function configIn(readFile: ReadFile): AnsibleConfig {
+  return new AnsibleConfig('ansible.cfg', readFile('ansible.cfg') ?? '', {});
+}
+
+/** The folders of `rolesPathOf` that such a configuration names. */
+export function rolesPathIn(config: AnsibleConfig): readonly string[] {
+  return foldersOf(config, '', '');
 }
 
 function foldersOf(config: AnsibleConfig, roles: string, collections: string): readonly string[] {

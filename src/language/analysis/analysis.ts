@@ -141,7 +141,7 @@ export class Analysis extends Findings {
 
   /** True where the playbook goes on after a failure. */
   get isFailureHandled(): boolean {
-    return this.#handled.codes.has('undefined-name');
+    return this.#handled.codes.size > 0;
   }
 
   /** Runs `inside`, where these errors are warnings. */
@@ -201,7 +201,7 @@ export class Analysis extends Findings {
         const folders = [...lookupFolders(span.source.name), ...lookupFolders(this.#options.path)];
         this.localFiles.push({ span, name: term, folders: [...new Set(folders)], isOptional });
       }
-      if (plugin !== 'env' || this.inSecret || !isSecretName(term) || /_(?:id|name|file)$/i.test(term)) continue;
+      if (plugin !== 'env' || this.inSecret || !isSecretName(term) || /_(?:id|name|file|path)$/i.test(term)) continue;
       this.warning('unmasked-secret', span, `what ${term} holds would be shown wherever it turns up`, {
         hint: 'take it as the default of a param with `secret: true`, which is masked',
       });

@@ -1,4 +1,6 @@
+import { switchOf } from '../../core/ansible/connection-vars.ts';
 import type { Include, Step } from '../../core/plan.ts';
+import { isMap } from '../../core/value.ts';
 import type { Node } from '../syntax/document.ts';
 import type { applyKeywords } from '../syntax/keywords.ts';
 import type { Keyworded } from '../syntax/parse-keywords.ts';
@@ -146,8 +148,11 @@ function analyzeLateRole(context: Context, include: RoleInclude, use: TypedTempl
       names.checkConditions(when);
       const late = lateSteps(context, use, (outer, value) => {
         const found = roleUseOf(value, map);
-        if (found) return analyzeRoleInclude(outer, { ...withoutLoop(include), use: found }, id);
-        outer.analysis.error('invalid-value', map.span, 'this is not the name of a role');
+        const isPublic = isMap(value) && value.public !== undefined ? switchOf(value.public) : include.isPublic;
+        if (found && isPublic !== undefined)
+          return analyzeRoleInclude(outer, { ...withoutLoop(include), use: found, isPublic }, id);
+        const message = found ? '`public` must be true or false' : 'this is not the name of a role';
+        outer.analysis.error('invalid-value', map.span, message);
         return [];
       });
       const base = { id, span: map.span, when, vars, tags: tagsOf(context, values.tags), file: 'a role', body: [] };
@@ -241,6 +246,7 @@ function openRole({ analysis, roots, roleDirs, path }: Context, use: RoleUse): R
         hint: 'install what requirements.yml lists: ansible-galaxy install -r',
       });
       analysis.lacksNames = true;
+      analysis.readsLater = true;
     } else analysis.missing(span, searched, `there is no role ${use.name}`, hint);
     return undefined;
   }

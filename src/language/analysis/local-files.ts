@@ -24,11 +24,15 @@ export interface NamedFile {
 export function foldersOf(path: readonly string[], roles: readonly string[] = []): readonly string[] {
   // A role can be in the folder of another one: the longest path is that of the innermost.
   const innermost = roles.toSorted((a, b) => b.length - a.length);
+  // The playbook can be in the folder of a role too, as that of its tests is.
   const beside = path
-    .toReversed()
-    .map(file => innermost.find(dir => file.startsWith(`${dir}/`)) ?? posix.dirname(file));
+    .map((file, i) => (i === 0 ? undefined : innermost.find(dir => isIn(dir, file))) ?? posix.dirname(file))
+    .toReversed();
   return [...new Set(beside.flatMap(folder => [posix.join(folder, 'files'), folder]))];
 }
+
+const isIn = (dir: string, file: string): boolean =>
+  dir === '.' ? !/^(?:\.\.)?\//.test(file) : file.startsWith(`${dir}/`);
 
 /** Where templates, or files of vars, are looked for: in a folder of that name where other local files may lie in `files/`. */
 export function foldersBeside(folders: readonly string[], kind: 'templates' | 'vars'): readonly string[] {

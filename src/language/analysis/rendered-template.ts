@@ -59,7 +59,9 @@ export function analyzeRendered(analysis: Analysis, rendering: Rendering, names:
     const source = findText(into, file, foldersBeside(folders, 'templates'), what);
     if (!source) return undefined;
     const beside = [...foldersBeside(folders, 'templates'), posix.dirname(source.name)];
-    const findOther = (other: string) => findText(into, other, beside, what);
+    const isThere = (other: string) => pathsOf(other, beside).some(path => into.files.text(path) !== undefined);
+    const findOther = (other: string, isQuiet: boolean) =>
+      isQuiet && !isThere(other) ? undefined : findText(into, other, beside, what);
     const { value, diagnostics } = compileTemplateFile(source, { whiteSpace, markers }, findOther, {
       name: file,
       dest,

@@ -3,7 +3,7 @@ import { entry, type Node } from '../syntax/document.ts';
 import type { Analysis } from './analysis.ts';
 
 /**
- * True in lint for a role that Galaxy installs: `requirements.yml` beside the playbook, in `roles/` there, or in the parent
+ * True in lint for a role that Galaxy installs: `requirements.yml` or `galaxy.yml` beside the playbook, in `roles/` there, or in the parent
  * folder lists it, or its name says that it is one of a collection. A run needs the role itself.
  */
 export function isRequired(analysis: Analysis, [playbook = '']: readonly string[], role: string): boolean {
@@ -11,7 +11,7 @@ export function isRequired(analysis: Analysis, [playbook = '']: readonly string[
   if (/^\w+\.\w+\.\w+$/.test(role)) return true;
   const folder = posix.dirname(playbook);
   const files = [folder, posix.join(folder, 'roles'), posix.join(folder, '..')].flatMap(one =>
-    ['requirements.yml', 'requirements.yaml'].map(name => posix.join(one, name)),
+    ['requirements.yml', 'requirements.yaml', 'galaxy.yml'].map(name => posix.join(one, name)),
   );
   return files.some(file => rolesIn(analysis.files.get(file)?.node).includes(role));
 }

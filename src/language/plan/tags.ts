@@ -34,7 +34,9 @@ function selectStep(step: Step, selection: Selection): Step | undefined {
         return isSelected(step.tags, selection) ? { ...step, late: { ...late, read } } : undefined;
       }
       const body = selectSteps(step.body, selection);
-      return body.length > 0 ? { ...step, body } : undefined;
+      // A public role without tasks still gives the play its variables.
+      const isNeeded = body.length > 0 || (step.mode === 'include' && step.exposes);
+      return isNeeded ? { ...step, body } : undefined;
     }
     case 'block': {
       const body = selectSteps(step.body, selection);

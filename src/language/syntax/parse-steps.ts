@@ -193,7 +193,7 @@ function parseRoleInclude(parser: Parser, written: MapNode, action: Entry, mode:
     ...include,
     use: isNamed && !lateUse ? parseRoleUse(parser, value, what) : undefined,
     ...(lateUse ? { lateUse } : {}),
-    isPublic: option('public') ?? false,
+    isPublic: !lateUse && (option('public') ?? false),
     runsOnce: option('allow_duplicates') === false,
     isChecked: option('rolespec_validate') ?? true,
     ...(mode === 'include' ? { ...parseApply(parser, value), ...parseLoop(parser, map, loop) } : {}),

@@ -20,9 +20,12 @@ const OF_COLLECTION = /^(?!ansible\.builtin\.)\w+\.\w+\.\w+$/;
 
 /**
  * Knows the plugins of collections by their full names, and those of a project by its files: in `filter_plugins` and the
- * like beside a file, in a folder above it, or in a role there. No code runs, so only names are known.
+ * like beside a file, in a folder above it, or in a role there, or in the `configured` folders. No code runs, so only names are known.
  */
-export function projectPlugins(folders: Folders): KnowsPlugin {
+export function projectPlugins(
+  folders: Folders,
+  configured: (kind: MissingPlugin['kind']) => readonly string[] = () => [],
+): KnowsPlugin {
   const namesIn = (folder: string, ofFolders: boolean) =>
     (folders.list(folder) ?? []).filter(({ isFolder }) => isFolder === ofFolders).map(({ name }) => name);
   const filesOf = cached((folder: string) =>
@@ -33,15 +36,16 @@ export function projectPlugins(folders: Folders): KnowsPlugin {
   const rolesIn = cached((folder: string) => namesIn(posix.join(folder, 'roles'), true));
   return ({ kind, name }, file) => {
     if (OF_COLLECTION.test(name)) return true;
+    const has = (folder: string): boolean =>
+      filesOf(folder).some(one => (kind === 'lookup' ? one.name === name : defines(one.text, kind, name)));
+    if (configured(kind).some(has)) return true;
     return foldersAbove(file).some(above =>
       [
         ...PLAYBOOKS.map(folder => posix.join(above, folder)),
         ...rolesIn(above).map(role => posix.join(above, 'roles', role)),
       ]
         .flatMap(place => [posix.join(place, `${kind}_plugins`), posix.join(place, 'plugins', kind)])
-        .some(folder =>
-          filesOf(folder).some(one => (kind === 'lookup' ? one.name === name : defines(one.text, kind, name))),
-        ),
+        .some(has),
     );
   };
 }

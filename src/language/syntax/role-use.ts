@@ -30,8 +30,8 @@ export function parseRoleUse(parser: Parser, node: Node, what: string): RoleUse 
   return undefined;
 }
 
-/** The keys that say which role and which of its files are meant. */
-const useKeys = ['role', 'name', ...roleParts.map(part => `${part}_from`)];
+/** The keys that say which role and which of its files are meant, and who sees its variables. */
+const useKeys = ['role', 'name', 'public', ...roleParts.map(part => `${part}_from`)];
 
 /** What a map says of a role, if it contains expressions. */
 export function parseLateRoleUse(parser: Parser, map: MapNode): TypedTemplate | undefined {

@@ -38,7 +38,8 @@ function collectionPaths(collection: string, roots: readonly string[]): readonly
 }
 
 /** The folders in which a role may be. One of a collection is named in full: `NAMESPACE.COLLECTION.ROLE`. */
-export function roleFolders(name: string, roots: readonly string[]): readonly string[] {
+export function roleFolders(written: string, roots: readonly string[]): readonly string[] {
+  const name = written.replace(/(?<=.)\/$/, '');
   const [, collection = '', role = ''] = /^(\w+\.\w+)\.(\w+)$/.exec(name) ?? [];
   const ofCollection = role === '' ? [] : collectionPaths(collection, roots).map(one => posix.join(one, 'roles', role));
   if (posix.isAbsolute(name)) return [posix.normalize(name)];

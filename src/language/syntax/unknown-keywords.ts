@@ -29,6 +29,9 @@ export function checkKeywords(
   }
 }
 
+/** Ansible accepts these on an import. */
+const IDLE_ON_IMPORTS = ['async', 'poll', 'register'];
+
 export function reportUnknownKeyword(
   findings: Findings,
   key: string,
@@ -38,6 +41,10 @@ export function reportUnknownKeyword(
 ): void {
   if (Object.hasOwn(withoutEffect, key)) {
     findings.warning('unknown-keyword', span, `\`${key}\` has no effect`, { hint: `remove it: ${withoutEffect[key]}` });
+    return;
+  }
+  if (what.startsWith('`import_') && IDLE_ON_IMPORTS.includes(key)) {
+    findings.warning('unknown-keyword', span, `\`${key}\` has no effect on ${what}`, { hint: 'write it on each task' });
     return;
   }
   const names = Object.keys(keywords);

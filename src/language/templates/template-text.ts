@@ -1,13 +1,15 @@
 import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
+import { Failure } from '../../core/failure.ts';
 import type { Locate, Source } from '../../core/source.ts';
 import type { Value } from '../../core/value.ts';
 import { checkStatements } from '../analysis/expressions/check-statements.ts';
+import { Fault } from '../runtime/fault.ts';
 import { readLiteral } from '../runtime/python/literal.ts';
 import { Renderer } from '../runtime/statements/renderer.ts';
 import { withStandardMarkers } from '../syntax/expressions/statements/markers.ts';
 import { parseStatements } from '../syntax/expressions/statements/parser.ts';
 import { splitTemplate } from '../syntax/expressions/statements/segments.ts';
-import type { ParsedTemplate, TemplateOptions } from '../syntax/expressions/statements/syntax.ts';
+import type { ParsedTemplate, TemplateLoader, TemplateOptions } from '../syntax/expressions/statements/syntax.ts';
 import type { Node } from '../syntax/expressions/syntax.ts';
 import { ExpressionSyntaxError } from '../syntax/expressions/syntax-error.ts';
 import { anything } from '../types/types.ts';
@@ -58,7 +60,7 @@ export function withBreaksOf(template: string, written: string): string {
 }
 
 /** Parses a template, and those that it names, each once. */
-class Loader {
+class Loader implements TemplateLoader {
   readonly #options: TemplateOptions;
   readonly #loaded = new Map<string, ParsedTemplate | 'in work'>();
   /** Syntax errors in the other templates; each has a place of its own. */
@@ -75,20 +77,36 @@ class Loader {
     }
     const { whiteSpace, markers = {} } = this.#options;
     const own = withStandardMarkers(text.slice(from), markers, (start, end) => locate(start + from, end + from));
-    return parseStatements(splitTemplate(own.text, whiteSpace), own.locate, name => this.#load(name));
+    return parseStatements(splitTemplate(own.text, whiteSpace), own.locate, this);
   }
 
-  #load(name: Node): ParsedTemplate | undefined {
+  named(name: Node, mayBeMissing = false): ParsedTemplate | undefined {
     const fail = (message: string, hint?: string) => new ExpressionSyntaxError(message, name.start, name.end, hint);
     const file = nameIn(name);
-    if (file === undefined) throw fail('which template it is must be written out', "{% include 'name.j2' %}");
+    if (file === undefined)
+      throw fail('which template it is must be written out', 'only `include` takes an expression');
     const known = this.#loaded.get(file);
     if (known === 'in work') throw fail(`the template ${file} includes itself`, 'write a macro that calls itself');
     if (known) return known;
-    const source = this.#options.find?.(file);
+    const source = this.#options.find?.(file, mayBeMissing);
+    if (!source && mayBeMissing) return undefined;
     if (!source) throw fail(`there is no template ${file} that can be read`);
     this.#loaded.set(file, 'in work');
     const parsed = this.#parseOther(source);
+    if (parsed) this.#loaded.set(file, parsed);
+    return parsed;
+  }
+
+  computed(file: string, mayBeMissing: boolean): ParsedTemplate | undefined {
+    const known = this.#loaded.get(file);
+    if (typeof known === 'object') return known;
+    const source = this.#options.find?.(file, true);
+    if (!source && mayBeMissing) return undefined;
+    if (!source) throw new Fault(`there is no template ${file} that can be read`);
+    const before = this.diagnostics.length;
+    const parsed = this.#parseOther(source);
+    const [error] = this.diagnostics.splice(before);
+    if (error) throw new Failure(error.code, error.message, error);
     if (parsed) this.#loaded.set(file, parsed);
     return parsed;
   }

@@ -16,6 +16,8 @@ export interface MaybeUndefined {
   readonly at: Span;
   /** For a skipped task: the task runs if all of these are true. */
   readonly unless?: readonly Conjunct[];
+  /** Any condition around the use settles it. */
+  readonly yieldsToAnyCondition?: true;
 }
 
 /** A property of a map: `optional` where it may be absent. */
@@ -188,6 +190,8 @@ export function itemsOf(type: Type): Type {
   if (isOpen(type)) return type;
   const items = alternatives(type).flatMap(t => {
     if (t.kind === 'list') return [t.items];
+    // Whether such a key is a number depends on `semantics`.
+    if (t.kind === 'map' && [...t.properties.keys()].some(key => /^\d+$/.test(key))) return [anything];
     return t.kind === 'map' || t.kind === 'string' ? [stringType] : [];
   });
   const found = union(...items);

@@ -1,4 +1,3 @@
-import { hasHole } from '../../language/analysis/occurrences/static-values.ts';
 import type { TaskOccurrence } from '../../language/analysis/occurrences/task-occurrence.ts';
 import { occurrencesOf, type Rule } from '../rule.ts';
 import { hasWords, programOf } from '../task-effects.ts';
@@ -103,10 +102,6 @@ function ofFiles(words: readonly string[]): Replacement | undefined {
     case 'mkdir':
       return paths.length === 1 && first.startsWith('/') && flags.every(flag => /^(-p|--parents)$/.test(flag))
         ? { command: 'mkdir', module: 'directory' }
-        : undefined;
-    case 'cat':
-      return paths.length === 1 && flags.length === 0 && !hasHole(first)
-        ? { command: 'cat', module: 'read_file' }
         : undefined;
     default:
       return undefined;

@@ -1,4 +1,5 @@
 import { hasHole, isHole } from '../../language/analysis/occurrences/static-values.ts';
+import type { TaskOccurrence } from '../../language/analysis/occurrences/task-occurrence.ts';
 import { occurrencesOf, type Rule } from '../rule.ts';
 import { describeMember, hasWords, memberChangesOf } from '../task-effects.ts';
 
@@ -12,6 +13,7 @@ export const voterAdded: Rule = {
         if (change !== 'add-voter' || occurrence.commands.some(mayBeLearner)) continue;
         yield {
           occurrence,
+          severity: mayNeverRun(occurrence) ? 'warning' : 'error',
           message: `${describeMember(member)} is added as a voter, which counts for the quorum before it has started`,
           hint: 'add it as a learner: `etcdctl_member` with `state: learner`, then `wait_for_learner`, then `state: voter`',
         };
@@ -19,6 +21,9 @@ export const voterAdded: Rule = {
     }
   },
 };
+
+/** As for what is missing, a playbook that declares params is held to more. */
+const mayNeverRun = ({ conditions, play }: TaskOccurrence): boolean => conditions.size > 0 && !play?.params.length;
 
 /** True if an expression in the command could expand to `--learner`. */
 function mayBeLearner(words: readonly string[]): boolean {

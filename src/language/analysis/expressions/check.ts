@@ -30,6 +30,16 @@ const stringCondition: readonly [string, string] = [
   'write `| bool` for a word such as yes, `| length > 0` for "is not empty", or compare it with ==',
 ];
 
+/** True for the output of a command, and for a variable with one text that is no word for true or false. */
+function asksIfEmpty(node: Node, kinds: readonly Type[]): boolean {
+  if (node.kind === 'attribute' && ['stdout', 'stderr'].includes(node.name.text)) return true;
+  const isNoWord = (text: string): boolean => !/^(?:true|false|yes|no|on|off|0|1)$/i.test(text);
+  return (
+    node.kind === 'name' &&
+    kinds.every(type => type.kind === 'string' && type.values?.length === 1 && type.values.every(isNoWord))
+  );
+}
+
 /**
  * Walks through an expression once: works out its type, lists the names and lookups that it uses, and reports what is surely
  * wrong. The rules about types are in `type-rules.ts`.
@@ -84,7 +94,7 @@ class Checker implements Walk {
         break;
       default: {
         const kinds = alternatives(this.type(node, inside));
-        if (kinds.length > 0 && kinds.every(({ kind }) => kind === 'string')) {
+        if (kinds.length > 0 && kinds.every(({ kind }) => kind === 'string') && !asksIfEmpty(node, kinds)) {
           this.report.add('warning', 'type-mismatch', node, ...stringCondition);
         }
       }

@@ -20,7 +20,7 @@ export function compareType(walk: Walk, node: CompareNode, view: View): Type {
         ? `\`${operator}\` cannot look for ${a} in ${b}`
         : `${a} and ${b} have no order`;
       walk.report.mismatch(at, message, comparisonHint(left, right));
-    } else if (is === 'never' && !operands.some(one => isReplaceable(walk, one))) {
+    } else if (is === 'never' && !isSwitch(left, right) && !operands.some(one => isReplaceable(walk, one))) {
       const outcome = operator === '==' || operator === 'in' ? 'always false' : 'always true';
       walk.report.add('warning', 'type-mismatch', at, `this is ${outcome}: ${a} against ${b}`, neverHint(left, right));
     }
@@ -28,6 +28,12 @@ export function compareType(walk: Walk, node: CompareNode, view: View): Type {
     start = operand.start;
   }
   return booleanType;
+}
+
+/** A variable with one text is compared with another text because `-e` or an edit can change it, unless they are nearly the same. */
+function isSwitch(left: Type, right: Type): boolean {
+  const isOneText = (type: Type): boolean => type.kind === 'string' && type.values?.length === 1;
+  return isOneText(left) && isOneText(right) && neverHint(left, right) === undefined;
 }
 
 function neverHint(left: Type, right: Type): string | undefined {

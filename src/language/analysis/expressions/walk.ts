@@ -47,9 +47,19 @@ export function where(view: View, condition: Node, outcome: boolean): View {
  * `added.*` stands for all that the result `added` may lack, because the condition asks how its task ended.
  */
 export function withDefined(defined: ReadonlySet<string>, condition: Node, outcome: boolean): ReadonlySet<string> {
+  const known = outcome ? toldIfTrue : toldIfFalse;
+  const told = known.get(condition) ?? tells(condition, outcome);
+  known.set(condition, told);
+  return new Set([...defined, ...told]);
+}
+
+// The expression of a variable is checked again at each of its uses.
+const toldIfTrue = new WeakMap<Node, readonly string[]>();
+const toldIfFalse = new WeakMap<Node, readonly string[]>();
+
+function tells(condition: Node, outcome: boolean): readonly string[] {
   const asked = testedResults(condition).map(path => `${path}.*`);
-  const parts = partsWhere(condition, outcome).map(identityOf);
-  return new Set([...defined, ...definedWhere(condition, outcome), ...asked, ...parts]);
+  return [...definedWhere(condition, outcome), ...asked, ...partsWhere(condition, outcome).map(identityOf)];
 }
 
 export function literalText(node: Node | undefined): string | undefined {

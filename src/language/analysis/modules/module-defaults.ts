@@ -6,6 +6,7 @@ import type { MapNode, Node } from '../../syntax/document.ts';
 import { parseMap } from '../../syntax/parse-values.ts';
 import { withoutPrefix } from '../../syntax/prefix.ts';
 import type { Context } from '../context.ts';
+import { isAnsibleModule } from './ansible-modules.ts';
 import { reportUnknownModule } from './unknown-module.ts';
 
 /** Default parameters of tasks, by the name of their module. */
@@ -24,7 +25,7 @@ export function moduleDefaultsIn({ analysis, moduleDefaults }: Context, node: No
     const module = analysis.modules.get(name);
     if (name.startsWith('group/')) {
       analysis.error('invalid-value', entry.keySpan, 'there are no groups of modules', { hint: 'name each module' });
-    } else if (!module) reportUnknownModule(analysis, entry);
+    } else if (!module && isMisspelt(name, analysis.modules.keys())) reportUnknownModule(analysis, entry);
     const map = parseMap(analysis, entry.value, `what ${what} gives ${name}`, 'a map of parameters');
     if (!module || !map) continue;
     const known = keysOf(at(module.params, []));
@@ -40,6 +41,10 @@ export function moduleDefaultsIn({ analysis, moduleDefaults }: Context, node: No
   }
   return defaults;
 }
+
+/** Other modules are loaded only if a task uses them, and that task is where a missing one is reported. */
+const isMisspelt = (name: string, known: Iterable<string>): boolean =>
+  !isAnsibleModule(name) && didYouMean(name, known) !== undefined;
 
 /** The parameters, with defaults for those that are missing. */
 export function withDefaults(map: MapNode, defaults: MapNode | undefined): MapNode {

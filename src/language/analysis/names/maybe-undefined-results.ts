@@ -83,6 +83,16 @@ export class MaybeUndefinedResults {
     if (mayFail) return { because: 'failed', at };
     return mayBeUnset ? { because: 'unreached', at } : undefined;
   }
+
+  /**
+   * True if a result's task may have been left out, and its use has no condition besides those of that task. Any other condition may
+   * imply that the task ran, and in playbooks that were written for Ansible it nearly always does.
+   */
+  isUnguarded(name: string, { because }: MaybeUndefined, circumstances: PathConditions): boolean {
+    const ofTask = new Set(this.conditionsOf(name).map(({ identity }) => identity));
+    const isLeftOut = because === 'skipped' || because === 'untagged';
+    return isLeftOut && circumstances.conditions.every(({ identity }) => ofTask.has(identity));
+  }
 }
 
 /** Of a fact: where one of its conditions asks for it (`x is not defined`), it is there in any case. */

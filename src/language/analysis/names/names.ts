@@ -1,6 +1,7 @@
 import { insertLayer, type Level } from '../../../core/precedence.ts';
 import type { Span } from '../../../core/source.ts';
 import { surelyMeant } from '../../hints/did-you-mean.ts';
+import { NAME_INVENTORY } from '../../hints/foreign-names.ts';
 import { magicNames } from '../../syntax/identifiers.ts';
 import type { TypedTemplate } from '../../templates/template.ts';
 import {
@@ -103,7 +104,8 @@ export class Names implements TypeScope {
     const magic = typesOfMagicNames.get(name);
     if (magic) return magic;
     if (this.circumstances.isOfTestedType(name)) return anything;
-    const isExtraVar = Object.hasOwn(this.start.extraVars ?? {}, name);
+    const { extraVars } = this.start;
+    const isExtraVar = extraVars !== undefined && Object.hasOwn(extraVars, name);
     for (const { names, level, loop } of this.layers) {
       const named = names.get(name);
       if (!named || this.underway.has(named) || (isExtraVar && !loop && level !== 'params')) continue;
@@ -145,7 +147,8 @@ export class Names implements TypeScope {
     );
     // Roles often have both `port` and `ports`, or `port` and `_port`.
     const stem = (one: string) => one.replace(/^_+/, '').replace(/[s\d]$/, '');
-    return meant !== undefined && stem(meant) !== stem(name);
+    // Two more letters, as in `ceph_pools` and `cephfs_pools`, make another name.
+    return meant !== undefined && stem(meant) !== stem(name) && Math.abs(meant.length - name.length) < 2;
   }
 
   names(): Iterable<string> {
@@ -155,7 +158,7 @@ export class Names implements TypeScope {
   }
 
   get hint(): string | undefined {
-    return this.analysis.hosts === 'unknown' ? 'where it is a var of hosts, name their inventory with -i' : undefined;
+    return this.analysis.hosts === 'unknown' ? NAME_INVENTORY : undefined;
   }
 
   /** Checks a template at this place, reports what is wrong, and gives its type. */
@@ -180,7 +183,7 @@ export class Names implements TypeScope {
         );
       }
     }
-    this.analysis.noteLookups(lookups, this.isOptional);
+    if (lookups.length > 0) this.analysis.noteLookups(lookups, this.isOptional || this.analysis.isFailureHandled);
     this.analysis.report(...diagnostics);
     return type;
   }
@@ -212,7 +215,7 @@ export class Names implements TypeScope {
 
   /** True if this place may never be reached, so that what is missing here need not stop the run. Never in a playbook that declares params. */
   get isOptional(): boolean {
-    return !this.start.isStrict && this.circumstances.written.length > 0;
+    return !this.start.isStrict && this.circumstances.hasWritten;
   }
 
   /** Checks conditions one after the other: what one tests with `is defined` counts as defined for those after it. */
@@ -382,11 +385,11 @@ export class Names implements TypeScope {
     if (isFirst) this.doubts.set(name, factSet(name, { conditions: this.conditions, mayBeUntagged, at: span }));
   }
 
-  /** Of a fact that nothing else gives a value. */
+  /** Of a fact that nothing else gives a value. Without params, an inventory or a role may give it one. */
   unset(name: string): MaybeUndefined | undefined {
     if (this.trusting || this.assumed.some(a => a.has(name))) return undefined;
     if (this.layers.some(({ names }) => names !== this.results && names.has(name))) return undefined;
-    return this.doubts.about(name, 'fact', this.circumstances);
+    return this.isStrict ? this.doubts.about(name, 'fact', this.circumstances) : undefined;
   }
 
   /** As `MaybeUndefinedResults.doubt`. */
@@ -420,7 +423,9 @@ export class Names implements TypeScope {
     if (this.trusting || this.circumstances.isAsked(name)) return withoutMaybeUndefined(type);
     const doubt = isResult ? this.doubts.about(name, 'result', this.circumstances) : undefined;
     if (!doubt || (isSettledByDefined(doubt) && this.assumed.some(a => a.has(name)))) return type;
-    return withMaybeUndefined(type, doubt);
+    if (this.isStrict) return withMaybeUndefined(type, doubt);
+    const isUnguarded = this.doubts.isUnguarded(name, doubt, this.circumstances);
+    return isUnguarded ? withMaybeUndefined(type, { ...doubt, yieldsToAnyCondition: true }) : type;
   }
 
   private isSet(name: string): boolean {

@@ -54,6 +54,10 @@ export class PathConditions {
     return this.#frames.flatMap(({ written }) => written);
   }
 
+  get hasWritten(): boolean {
+    return this.#frames.some(({ written }) => written.length > 0);
+  }
+
   supposeTagged(): void {
     const frame = this.#frames.at(-1);
     if (frame) frame.tagged = true;

@@ -19,7 +19,8 @@ export function warnOfUnused(
     const hint = 'remove it, or name it in a `notify`';
     analysis.warning('unused-name', span, 'no task notifies this handler', { hint });
   }
-  if (used.has(EVERY_NAME)) return;
+  // What was not read may use any of them.
+  if (used.has(EVERY_NAME) || analysis.readsLater || analysis.lacksRoles) return;
   const isUnused = (name: string, at: Source) => at === source && !used.has(name) && !name.startsWith('ansible_');
   for (const { name, span } of plays.flatMap(play => play.params)) {
     if (used.has(name) || name === CLUSTER_PARAM) continue;

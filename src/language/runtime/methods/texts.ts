@@ -9,6 +9,8 @@ import { charactersOf } from '../text.ts';
 
 const chars: ParameterSpec = { name: 'chars', type: union(stringType, nullType), default: null };
 
+const reversed = (text: string): string => [...text].toReversed().join('');
+
 function trimming(name: string, ends: 'both' | 'left' | 'right', example: string, value: string): MethodSpec {
   return {
     name,
@@ -245,16 +247,14 @@ export const textMethods: readonly MethodSpec[] = [
     examples: [{ expression: "'a.b.c'.rsplit('.', 1)", value: ['a.b', 'c'] }],
     input: stringType,
     parameters: [
-      { name: 'sep', type: stringType },
+      { name: 'sep', type: union(stringType, nullType), default: null },
       { name: 'maxsplit', type: integerType, default: -1 },
     ],
     returns: () => listOf(stringType),
     apply: call => {
-      const separator = call.textArgument('sep');
-      const parts = split(call.text(), separator, -1);
-      const most = call.wholeArgument('maxsplit');
-      const whole = most < 0 ? 0 : Math.max(0, parts.length - most - 1);
-      return [parts.slice(0, whole + 1).join(separator), ...parts.slice(whole + 1)];
+      const separator = call.optionalText('sep');
+      const parts = split(reversed(call.text()), separator && reversed(separator), call.wholeArgument('maxsplit'));
+      return parts.map(reversed).toReversed();
     },
   },
   atEnd('startswith', "'node001'.startswith('node')"),

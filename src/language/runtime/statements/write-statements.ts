@@ -193,6 +193,14 @@ export class Writer implements OwnFunctions {
         const included = this.#renderer.other(statement.template);
         return frame => frame.budget.call(() => textOf(known(included.render(frame))));
       }
+      case 'include-named': {
+        const name = this.#value(statement.name);
+        return frame =>
+          this.#at(statement.name, () => {
+            const found = statement.load(textOf(known(name(frame))));
+            return found ? frame.budget.call(() => textOf(known(this.#renderer.other(found).render(frame)))) : '';
+          });
+      }
       case 'import': {
         const imported = this.#renderer.other(statement.template);
         return frame => {

@@ -93,6 +93,7 @@ describe('other templates', () => {
     ["a{% include 'plain.j2' %}b", 'an=3b'],
     ["{% set n = 4 %}{% include 'plain.j2' with context %}", 'n=4'],
     ["a{% include 'gone.j2' ignore missing %}b", 'ab'],
+    ["{% for one in ['plain', 'gone'] %}{% include one ~ '.j2' ignore missing %}{% endfor %}", 'n=3'],
     ["{% import 'macros.j2' as m %}{{ m.url('a') }} {{ m.port }}", 'a:80 80'],
     ["{% from 'macros.j2' import url as u, port %}{{ u('a', 1) }} {{ u('b') }} {{ port }}", 'a:1 b:80 80'],
     ["{% extends 'base.j2' %}{% block title %}{{ s }}{% endblock %}", '<x|3>'],
@@ -100,6 +101,14 @@ describe('other templates', () => {
     const { value, diagnostics } = compiledWithFiles(text);
     expect(diagnostics).toEqual([]);
     expect(value?.render(scopeOf(variables))).toBe(wanted);
+  });
+
+  test.each([
+    ['gone', 'there is no template gone.j2 that can be read'],
+    ['broken', 'a value is missing at the end of the expression'],
+  ])('one that an expression names fails when it is rendered: %s', (name, message) => {
+    const { value } = compiledWithFiles(`{% include '${name}' ~ '.j2' %}`);
+    expect(() => value?.render(scopeOf(variables))).toThrow(message);
   });
 
   test('what is wrong in them has its place there', () => {
@@ -128,7 +137,7 @@ describe('what cannot be read says where and why', () => {
     ['{% macro m1«%}»{% endmacro %}', 'the parameters of the macro stand in parentheses', '{% macro m1() %}'],
     ['{% macro m1(a, «a») %}{% endmacro %}', 'the parameter `a` stands there twice'],
     ['{% include «"x"» %}', 'there is no template x'],
-    ['{% include «n» %}', 'which template it is must be written out'],
+    ['{% extends «n» %}', 'which template it is must be written out'],
     ['{% «break» %}', '`break` stands in no loop'],
     ['{% «trans» %}', 'there is no statement `trans`', 'write the text itself'],
     ['{% «fro» x %}', 'there is no statement `fro`', 'there are if, for, set'],

@@ -17,7 +17,7 @@ import {
   wordAt,
 } from './parse-arguments.ts';
 import type { Segment } from './segments.ts';
-import type { Body, IfStatement, LoadTemplate, MacroStatement, ParsedTemplate, Statement } from './syntax.ts';
+import type { Body, IfStatement, MacroStatement, ParsedTemplate, Statement, TemplateLoader } from './syntax.ts';
 
 /** Deeper nesting than anyone writes: keeps the stack small. */
 const deepest = 50;
@@ -45,7 +45,7 @@ const known = [
 ];
 
 /** Reads the statements of a template. Throws `ExpressionSyntaxError`. */
-export function parseStatements(segments: readonly Segment[], locate: Locate, load: LoadTemplate): ParsedTemplate {
+export function parseStatements(segments: readonly Segment[], locate: Locate, load: TemplateLoader): ParsedTemplate {
   const reader = new Reader(segments, load);
   const body = reader.whole();
   const { macros, imported, extended } = reader;
@@ -64,13 +64,13 @@ class Reader {
   readonly imported = new Map<string, { readonly template: ParsedTemplate; readonly name: string }>();
   extended: ParsedTemplate | undefined;
   readonly #segments: readonly Segment[];
-  readonly #load: LoadTemplate;
+  readonly #load: TemplateLoader;
   readonly #namespaces = new Set<string>();
   #at = 0;
   #depth = 0;
   #loops = 0;
 
-  constructor(segments: readonly Segment[], load: LoadTemplate) {
+  constructor(segments: readonly Segment[], load: TemplateLoader) {
     this.#segments = segments;
     this.#load = load;
   }
@@ -150,11 +150,13 @@ class Reader {
       }
       case 'include': {
         const { template: name, ignoresMissing } = parseIncludeArguments(tokens);
-        const found = ignoresMissing ? attempt(() => this.#load(name)) : this.#load(name);
+        if (name.kind !== 'literal')
+          return { kind: 'include-named', name, load: file => this.#load.computed(file, ignoresMissing) };
+        const found = this.#load.named(name, ignoresMissing);
         return found && { kind: 'include', template: found };
       }
       case 'extends':
-        this.extended = this.#load(parseExpression(tokens));
+        this.extended = this.#load.named(parseExpression(tokens));
         return undefined;
       case 'import':
       case 'from':
@@ -166,7 +168,7 @@ class Reader {
 
   #import(tokens: readonly Token[], word: 'import' | 'from'): Statement | undefined {
     const { template: named, as, names } = parseImportArguments(tokens, word);
-    const template = this.#load(named);
+    const template = this.#load.named(named);
     if (!template) return undefined;
     for (const name of [...template.imported.keys(), ...template.macros.keys()]) {
       const called = as === undefined ? names.get(name) : `${as}.${name}`;
@@ -231,16 +233,6 @@ class Reader {
 }
 
 const segmentTokens = (segment: Segment): readonly Token[] => (segment.kind === 'text' ? [] : segment.tokens);
-
-/** For `ignore missing`. */
-function attempt<T>(work: () => T): T | undefined {
-  try {
-    return work();
-  } catch (error) {
-    if (error instanceof ExpressionSyntaxError) return undefined;
-    throw error;
-  }
-}
 
 function neverEnded(opened: Segment, by: string): ExpressionSyntaxError {
   const [start, end] = opened.kind === 'text' ? [0, 0] : [opened.start, opened.end];

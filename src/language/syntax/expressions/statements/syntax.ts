@@ -57,6 +57,8 @@ export type Statement =
   | { readonly kind: 'call'; readonly call: Node; readonly parameters: readonly MacroParameter[]; readonly body: Body }
   /** Another template in its place. */
   | { readonly kind: 'include'; readonly template: ParsedTemplate }
+  /** The same for a name that an expression gives. */
+  | { readonly kind: 'include-named'; readonly name: Node; readonly load: (file: string) => ParsedTemplate | undefined }
   /** What another template sets, by the names that it gets here, or as one map. Its macros are called by name. */
   | {
       readonly kind: 'import';
@@ -89,14 +91,19 @@ export interface ParsedTemplate {
   readonly locate: Locate;
 }
 
-/** Finds the template that a statement names. Throws `ExpressionSyntaxError`. */
-export type LoadTemplate = (name: Node) => ParsedTemplate | undefined;
+/** Finds the templates that statements name. */
+export interface TemplateLoader {
+  /** While the template is read, by a literal. Undefined if it is missing and may be, or has errors of its own. Throws `ExpressionSyntaxError`. */
+  named(name: Node, mayBeMissing?: boolean): ParsedTemplate | undefined;
+  /** While the template is rendered, by the value of an expression. Throws `Fault`, or `Failure` for an error in the other template. */
+  computed(file: string, mayBeMissing: boolean): ParsedTemplate | undefined;
+}
 
 /** The name of what a block of text became, in the expression that filters it. Nobody can write it. */
 export const BODY = '\u0001body';
 
-/** Finds the text of a template that another one names; undefined where there is none. */
-export type FindTemplate = (name: string) => Source | undefined;
+/** Finds the text of a template that another one names; undefined where there is none, which is reported unless `isQuiet`. */
+export type FindTemplate = (name: string, isQuiet: boolean) => Source | undefined;
 
 export interface TemplateOptions {
   readonly whiteSpace: WhiteSpace;
