@@ -22,7 +22,7 @@
       when: answer is unreachable
 
     - name: Take a snapshot before the removal
-      etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
+      etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}", not_from: "{{ node }}" }
       when: node in seen.member_nodes or site.peer_urls[node] in seen.peer_urls
 
     - name: Move leadership away from {{ node }}

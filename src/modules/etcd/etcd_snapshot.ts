@@ -10,6 +10,7 @@ import { accessOf } from '../../etcd/client/access.ts';
 import type { Client } from '../../etcd/client/client.ts';
 import { describeFailure, etcdctlHosts, openClient, otherHost } from '../../etcd/client/client.ts';
 import { findMemberOrNode, MEMBER_PATTERN, nodeOf } from '../../etcd/client/find-member.ts';
+import { readHashes } from '../../etcd/client/hashes.ts';
 import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { readStatus } from '../../etcd/client/reads.ts';
@@ -33,7 +34,13 @@ const params = Type.Object(
       Type.String({
         pattern: MEMBER_PATTERN,
         description:
-          'The name, the node or the peer URL of the voter to take the snapshot from. Default: a healthy voter, preferably a follower.',
+          'The name, the node or the peer URL of the voter to take the snapshot from. Default: a healthy voter, preferably a follower; under the alarm CORRUPT, one that has the data of the majority.',
+      }),
+    ),
+    not_from: Type.Optional(
+      Type.String({
+        description:
+          'A node whose member is used only if no other is healthy, such as one that is about to be removed.',
       }),
     ),
     without_quorum: Type.Boolean({
@@ -170,7 +177,7 @@ type Taken = Omit<Static<typeof returns>, 'deleted'>;
 /** Tries another voter if one fails, because it can be the one with the problem. `failed` are the IDs of those that did. */
 async function take(host: Host, p: Static<typeof params>, failed: readonly string[]): Promise<Taken> {
   const { cluster, client } = await readCluster(host, accessOf(host, p));
-  const member = selectMember(host, cluster, p, failed);
+  const member = selectMember(host, cluster, p, failed, await suspectsIn(cluster, client));
   const asked = await clientFor(host, p, { member, client });
   const takenAtMs = host.clock.now();
   const name = `etcd-${member.name}-${stampOf(takenAtMs)}`;
@@ -224,12 +231,30 @@ async function takeAlone(host: Host, { member = host.name, ...p }: Static<typeof
 const healthyVoters = (cluster: Cluster, except: readonly string[]): readonly ObservedMember[] =>
   votersOf(cluster.members).filter(m => m.health === 'healthy' && !except.includes(m.id));
 
+/** The IDs of the voters whose data may be the corrupt ones. The alarm itself may name any member, or none. */
+async function suspectsIn(cluster: Cluster, client: Client): Promise<readonly string[]> {
+  const alarmed = cluster.alarms.filter(({ kind }) => kind === 'CORRUPT').map(({ memberId }) => memberId);
+  if (alarmed.length === 0) return [];
+  const hashes = (await readHashes(client, healthyVoters(cluster, []))) ?? [];
+  const groups = [...Map.groupBy(hashes, ({ hash }) => hash).values()];
+  const majority = groups.find(group => group.length * 2 > hashes.length);
+  return majority ? hashes.filter(one => !majority.includes(one)).map(({ memberId }) => memberId) : alarmed;
+}
+
 /** The requested voter, or any healthy one, preferably a follower, which has less load. */
-function selectMember(host: Host, cluster: Cluster, p: Static<typeof params>, lost: readonly string[]): ObservedMember {
+function selectMember(
+  host: Host,
+  cluster: Cluster,
+  p: Static<typeof params>,
+  lost: readonly string[],
+  suspects: readonly string[],
+): ObservedMember {
   const healthy = healthyVoters(cluster, lost);
   const named = p.member === undefined ? undefined : findMemberOrNode(host, cluster.members, p.member, 'member');
   const wanted = p.member === undefined ? healthy : healthy.filter(m => m.id === named?.id);
-  const member = wanted.find(m => m.id !== cluster.leaderId) ?? wanted[0];
+  const sound = wanted.filter(m => !suspects.includes(m.id));
+  const staying = sound.filter(m => p.not_from === undefined || nodeOf(host, m) !== p.not_from);
+  const member = staying.find(m => m.id !== cluster.leaderId) ?? staying[0] ?? sound[0] ?? wanted[0];
   if (member) return member;
   const who = p.member === undefined ? 'there is no healthy voter' : `${p.member} is not a healthy voter`;
   const silent = votersOf(cluster.members)

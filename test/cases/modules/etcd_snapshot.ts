@@ -1,7 +1,7 @@
 import { COPY_DATABASE, SAVE_SNAPSHOT } from '../../../src/etcd/client/snapshot/save.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import type { FakeCluster } from '../../support/etcd-answers.ts';
-import { answersOn, CLUSTER_ID, environment, etcdctl, NODE1, NODE2 } from '../../support/etcd-answers.ts';
+import { answersOn, CLUSTER_ID, environment, etcdctl, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
 
 const two: FakeCluster = { members: [NODE1, NODE2] };
 const nowMs = Date.UTC(2022, 3, 5, 12, 37, 13);
@@ -73,6 +73,25 @@ export const cases: readonly ModuleCase[] = [
     },
     expect: { runs: on('node001', ['save', 'status']), result: { path: pathOf('node001'), unmounted } },
   })),
+  ...[
+    { name: 'not from a follower that is about to be removed', params: { not_from: 'node002' }, alarms: [] },
+    {
+      name: 'under the alarm CORRUPT, not from the member that differs, whomever the alarm names',
+      params: {},
+      alarms: [{ member: 'node003', kind: 2 }],
+    },
+  ].map(({ name, params, alarms }) => {
+    const cluster: FakeCluster = { members: [NODE1, { ...NODE2, hash: 1 }, NODE3], alarms };
+    const host = (node: string) => ({ answers: { ...answersOn(node, cluster), ...taking(node) } });
+    return {
+      name,
+      params,
+      nowMs,
+      groups: { etcd: ['node001', 'node002', 'node003'] },
+      hosts: { headnode: {}, node001: host('node001'), node002: host('node002'), node003: host('node003') },
+      expect: { runs: on('node003', ['save', 'status']), result: { member: 'node003' } },
+    };
+  }),
   {
     name: 'proves what guards rely on',
     params: { member: 'node001' },
