@@ -38,7 +38,10 @@
           delegate_to: "{{ item.item }}"
           loop: "{{ started.results }}"
           loop_control: { label: "{{ item.item }}" }
-          when: item is not changed and item.status.ActiveState == 'active' and item.item in plan.unhealthy_nodes
+          when:
+            - item is not changed and item.status.ActiveState == 'active' and item.item in plan.unhealthy_nodes
+            # Otherwise the platform has just started it.
+            - plan.has_quorum or node is subset(groups.etcd | default([]))
 
     - name: Verify
       block:

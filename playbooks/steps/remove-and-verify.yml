@@ -14,7 +14,12 @@
     - name: Report that its host is unknown
       debug: { msg: "the host of {{ plan.unplaced_url }} is not in the inventory: if etcd runs there, stop it yourself, and move its data aside" }
 
+# Their configuration is stored in etcd, which takes no writes under an alarm. They work with a member too many in their list.
 - import_tasks: update-api-servers.yml
+  when: plan.alarms == []
+- name: Report that the API servers must be updated later
+  debug: { msg: "the API servers of Kubernetes may still list the removed member. When the alarm is cleared: quorate run update-api-servers{{ site.inputs }}" }
+  when: plan.alarms != [] and site.platform == 'bcm'
 
 - name: Verify
   block:

@@ -57,6 +57,11 @@
       systemd_check: { unit: etcd, timeout: "{{ start_timeout }}" }
       delegate_to: "{{ item }}"
       loop: "{{ nodes }}"
+    # A snapshot holds the alarms of the old cluster. If this fails, the next task says why.
+    - name: Clear the NOSPACE alarm of the old cluster
+      etcd_disarm: { via: "{{ nodes }}" }
+      failed_when: false
+      when: not check_mode
     - name: Wait until the new cluster has a quorum
       etcd_health: { via: "{{ nodes }}", voters: "{{ nodes | length }}", stable_for: 0, timeout: "{{ start_timeout }}" }
       when: not check_mode

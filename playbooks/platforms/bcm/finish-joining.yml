@@ -12,6 +12,11 @@
     - name: Move leadership to {{ node }}, which keeps running
       etcd_move_leader: { to: "{{ node }}" }
 
+# It has a vote already if it was added by hand.
+- name: Move leadership away from {{ node }}, which restarts
+  etcd_move_leader: { away_from: "{{ node }}" }
+  when: node in seen.voter_nodes and node in site.joining_nodes
+
 - name: Move {{ node }} to the voters' overlay
   cmsh_overlay:
     overlays:

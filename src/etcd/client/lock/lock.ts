@@ -127,7 +127,12 @@ class Held implements HeldLock {
     this.#over.abort();
     const kept = this.#kept;
     if ('lease' in kept) await revokeLease(this.#host, this.#access, kept.lease);
-    else await readThroughAny(this.#host, this.#access, client => deleteLockRole(this.#host, client, kept.role));
+    else
+      await readThroughAny(this.#host, this.#access, async client => {
+        // Throws on a host whose member is gone, where the deletion would fail unnoticed.
+        await readLock(client);
+        await deleteLockRole(this.#host, client, kept.role);
+      });
   }
 
   /** Until the release. The next `confirm` reports failures. */

@@ -18,9 +18,11 @@ export interface Work {
 const NO_WORK: Work = { toAdd: [], toFill: [], unlisted: [], toRemove: [], hasStoppedVoter: false };
 
 function adding(nodes: readonly string[], situation: Situation): Work {
+  // etcd takes one learner at a time, so one that is there already comes first.
+  const isListed = (node: string): number => Number(memberOn(node, situation) !== undefined);
   return {
     ...NO_WORK,
-    toAdd: nodes.filter(node => !isRegularVoter(node, situation)),
+    toAdd: nodes.filter(node => !isRegularVoter(node, situation)).toSorted((a, b) => isListed(b) - isListed(a)),
     toFill: nodes.filter(node => !isVoter(node, situation)),
     unlisted: nodes.filter(node => !memberOn(node, situation)),
   };
