@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { thisMachine, thisProcess } from '../src/lab/machine.ts';
 import { installMissing, labRequirements, type Missing } from '../src/lab/requirements.ts';
 import { installKubernetes } from './kubernetes.ts';
+import { installPromtool } from './promtool.ts';
 
 /** The packages that tests need besides those of the practice cluster, each with a path that shows it is installed. */
 const testPackages = {
@@ -39,6 +40,7 @@ const lacking = [
 ];
 const mayInstall = process.getuid?.() === 0 && existsSync('/usr/bin/apt-get');
 const missing = mayInstall ? await installMissing(machine, lacking) : lacking;
+if (isFull && mayInstall) await installPromtool(machine);
 if (isFull && mayInstall) missing.push(...(await installKubernetes(machine)));
 for (const { what, remedy } of missing) console.log(`setup: ${what} is missing: ${remedy}`);
 if (missing.length > 0) console.log('setup: without it the tests that need it are skipped; under CI=true they fail');

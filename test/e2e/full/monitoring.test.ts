@@ -1,20 +1,18 @@
 // The metrics of `quorate status` and the manual's alert rules, judged by Prometheus's own tool.
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { PROMTOOL } from '../../../scripts/promtool.ts';
 import { prometheusText } from '../../../src/cli/status/monitoring.ts';
 import { healthySite, NOW_MS, reportOn } from '../../diagnosis/world.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'quorate-promtool-'));
 const promtool = (words: readonly string[], input = '') =>
-  execa(join(folder, 'usr/bin/promtool'), words, { cwd: folder, input, all: true, reject: false });
+  execa(PROMTOOL, words, { cwd: folder, input, all: true, reject: false });
 
-// Unpacked, because installing Debian's package would start a server.
 beforeAll(async () => {
-  await execa('apt-get', ['download', 'prometheus'], { cwd: folder });
-  await execa('dpkg-deb', ['--extract', ...(await readdir(folder)), '.'], { cwd: folder });
   const page = await readFile(new URL('../../../docs/operate/monitoring.md', import.meta.url), 'utf8');
   await writeFile(join(folder, 'rules.yml'), /```yaml\n([^`]*)/.exec(page)?.[1] ?? '');
 });
