@@ -84,6 +84,12 @@ describe.runIf(existsSync('/usr/bin/apt-get'))('without root', () => {
     expect(await memberNames()).toEqual(['node001', 'node002', 'node004']);
   });
 
+  test('a second demo is a new cluster, not one that has lost its data', async () => {
+    expect((await asUser('bin/quorate', 'demo', '--platform', 'local', '--no-run')).exitCode).toBe(0);
+    const { causes } = await status();
+    expect(causes.map(({ kind }: { kind: string }) => kind)).toEqual(['voters-few', 'backup-missing']);
+  });
+
   test('--down leaves no process and no file', async () => {
     const pid = (await readFile(join(folder(), 'node001/pid'), 'utf8')).trim();
     expect((await asUser('bin/quorate', 'demo', '--down')).exitCode).toBe(0);

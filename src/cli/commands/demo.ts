@@ -13,6 +13,7 @@ import { readRecord } from '../../lab/record.ts';
 import { labRequirements } from '../../lab/requirements.ts';
 import { foundText, writtenText } from '../../lab/writing.ts';
 import { exit, type Io } from '../io.ts';
+import { forgetEarlierCluster } from '../status/site.ts';
 import { whyDistrusted } from '../trust.ts';
 
 export interface DemoOptions {
@@ -147,6 +148,7 @@ async function runLocally(demo: Demo): Promise<number> {
     await removeOwnFolder(demo);
     throw error;
   });
+  await forgetEarlierCluster(io, inventory);
   const job = ['run', ...EXTEND, '-i', inventory];
   try {
     if (!run) return exit.done;

@@ -3,11 +3,11 @@
 import { hostname } from 'node:os';
 import type { Clusters } from '../../core/cluster.ts';
 import { type Diagnostic, hasErrors } from '../../core/diagnostic.ts';
-import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import type { Inventory } from '../../core/inventory.ts';
-import { shellCommand } from '../../core/manual-steps.ts';
+import { clusterToShow } from '../../diagnosis/cluster-to-show.ts';
 import { hostsOfApiServer, inventoryOfLastKnown } from '../../diagnosis/evidence/last-known.ts';
+import { acceptedAt } from '../../diagnosis/evidence/memory.ts';
 import { clustersOf, inventoryForCluster } from '../../platforms/clusters.ts';
 import { learnAddresses } from '../../platforms/describe.ts';
 import { Connections } from '../../runner/connections.ts';
@@ -16,7 +16,7 @@ import type { Io } from '../io.ts';
 import { connector } from '../load/connector.ts';
 import { withRunDefaults } from '../load/conventions.ts';
 import { loadInventory, type Roles } from '../load/hosts.ts';
-import { readMemory, rememberedClusters } from './records.ts';
+import { readMemory, rememberedClusters, writeMemory } from './records.ts';
 
 export interface Site {
   readonly inventory: Inventory;
@@ -42,21 +42,15 @@ export async function loadSite(
   const lastKnown = refusal && (await lastKnownSite(io, wanted, stop));
   if (refusal && lastKnown) return { site: { ...lastKnown, platformProblem: refusal.message }, diagnostics: [] };
   if (!hosts || hasErrors(diagnostics)) return { diagnostics };
-  const name = chosenName(hosts, wanted.etcdCluster);
+  const name = clusterToShow(hosts, wanted.etcdCluster);
   const inventory = withRunDefaults(io, inventoryForCluster(hosts, name), undefined);
   return { site: { inventory, clusters: clustersOf(inventory, { name }), roles }, diagnostics };
 }
 
-/** Looking costs nothing, so of several clusters without a default, the one with most nodes is shown. */
-function chosenName({ clusters = [], groups }: Inventory, named: string | undefined): string | undefined {
-  const names = clusters.map(({ name }) => name);
-  if (named !== undefined && names.length > 0 && !names.includes(named))
-    throw new Failure('no-hosts', `this site has no member of an etcd cluster ${named}`, {
-      hint: names.map(name => shellCommand(['quorate', 'status', '--etcd-cluster', name])).join('; '),
-    });
-  if (named !== undefined || clusters.some(({ isDefault }) => isDefault)) return named;
-  const sizeOf = (group: string): number => groups.get(group)?.length ?? 0;
-  return clusters.toSorted((a, b) => sizeOf(b.group) - sizeOf(a.group))[0]?.name;
+/** For a cluster that was just made: what was recorded of an earlier one in its place no longer counts. */
+export async function forgetEarlierCluster(io: Io, inventory: string): Promise<void> {
+  const { value: hosts } = await loadInventory(io, inventory);
+  if (hosts) await writeMemory(io, { cluster: clustersOf(hosts)[0], inventory }, acceptedAt(io.clock.now()));
 }
 
 async function lastKnownSite(io: Io, { etcdCluster }: Wanted, stop: AbortSignal): Promise<Site | undefined> {
@@ -64,7 +58,7 @@ async function lastKnownSite(io: Io, { etcdCluster }: Wanted, stop: AbortSignal)
   const [only, ...others] = await rememberedClusters(io);
   const alone = inventoryOfLastKnown(head, []);
   const [cluster] = clustersOf(alone, { name: etcdCluster ?? (others.length === 0 ? only : undefined) });
-  const { hosts } = await readMemory(io, { cluster, inventory: undefined, isHeadNode: true });
+  const { hosts } = await readMemory(io, { cluster, inventory: undefined });
   const members =
     hosts.length > 0 ? hosts : await withProbe(io, { inventory: alone, clusters: [cluster] }, stop, hostsOfApiServer);
   const clusters: Clusters = [etcdCluster === undefined ? { ...cluster, isDefault: true } : cluster];
