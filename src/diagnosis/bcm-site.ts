@@ -55,11 +55,12 @@ export async function readBcmSite(
     return [node, role ? { from: role.from, name: role.source } : null];
   });
   const names = new Map<string, Promise<string | undefined>>();
-  const clusterOf = (source: EtcdRoleSource): Promise<string | undefined> => {
+  const clusterOf = async (source: EtcdRoleSource): Promise<string | undefined> => {
+    if (head.clusters.length === 1 && !head.cluster.isAssumed) return head.cluster.name;
     const key = JSON.stringify(source);
     const name = names.get(key) ?? ask(clusterQuestion(source));
     names.set(key, name);
-    return name;
+    return await name;
   };
   const clusters = sources.map(async ([node, role]): Promise<readonly [string, string][]> => {
     const name = role ? await clusterOf(role) : undefined;

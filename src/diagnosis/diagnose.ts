@@ -81,7 +81,7 @@ export function diagnose(situation: Situation, site: SiteInputs, nowMs: number):
 
 function evidenceOf(situation: Situation, site: SiteInputs, nowMs: number): Evidence {
   const nodes = withoutHearsay(situation.nodes);
-  const cluster = situation.cluster ?? presumedCluster(nodes);
+  const cluster = situation.cluster ?? presumedCluster(nodes, situation.lastHosts);
   return { ...situation, nodes, cluster, isPresumed: !situation.cluster, site, nowMs: nowMs - ownClockOffset(nodes) };
 }
 

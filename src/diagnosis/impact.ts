@@ -1,7 +1,7 @@
 import { votersOf } from '../etcd/model/cluster.ts';
 import { faultTolerance, observedQuorumStatus, quorumOf } from '../etcd/model/quorum-status.ts';
 import { type Evidence, labelOf, nodeOfMember } from './checks/check.ts';
-import type { PlacedMember } from './situation.ts';
+import type { PlacedCluster, PlacedMember } from './situation.ts';
 
 /** What clients notice, and how close the cluster is to worse. `unknown`: quorate cannot see enough to tell. */
 export interface Impact {
@@ -11,25 +11,28 @@ export interface Impact {
 
 export function impactOf(evidence: Evidence): Impact {
   const { cluster } = evidence;
+  if (cluster.linearizable) return impactWithQuorum(cluster);
   const voters = votersOf(cluster.members);
-  if (cluster.linearizable) {
-    const spare = faultTolerance(observedQuorumStatus(cluster));
-    const margin =
-      spare === 0
-        ? 'one more failure would stop the cluster'
-        : `${spare} of ${voters.length} voters may ${voters.every(isHealthy) ? '' : 'still '}fail`;
-    const alarms = [...new Set(cluster.alarms.map(({ kind }) => kind))];
-    if (alarms.length === 0) return { service: 'read-write', text: `clients can read and write; ${margin}` };
-    return {
-      service: 'read-only',
-      text: `clients can read, but etcd accepts no writes (alarm ${alarms.join(', ')}); ${margin}`,
-    };
-  }
   const unseen = voters.filter(member => mayServe(member, evidence));
   if (voters.length > 0 && unseen.length < quorumOf(voters.length))
     return { service: 'down', text: 'clients can neither read nor write: there is no quorum' };
   const why = unseen.length > 0 ? `${unseen.map(labelOf).join(', ')} can't be asked` : 'no member was found';
   return { service: 'unknown', text: `it is unknown whether clients can read and write: ${why}` };
+}
+
+export function impactWithQuorum(cluster: PlacedCluster): Impact {
+  const voters = votersOf(cluster.members);
+  const spare = faultTolerance(observedQuorumStatus(cluster));
+  const margin =
+    spare === 0
+      ? 'one more failure would stop the cluster'
+      : `${spare} of ${voters.length} voters may ${voters.every(isHealthy) ? '' : 'still '}fail`;
+  const alarms = [...new Set(cluster.alarms.map(({ kind }) => kind))];
+  if (alarms.length === 0) return { service: 'read-write', text: `clients can read and write; ${margin}` };
+  return {
+    service: 'read-only',
+    text: `clients can read, but etcd accepts no writes (alarm ${alarms.join(', ')}); ${margin}`,
+  };
 }
 
 const isHealthy = ({ health }: PlacedMember): boolean => health === 'healthy';

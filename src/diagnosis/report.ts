@@ -5,9 +5,10 @@ import { daysLeft } from './certificate.ts';
 import type { SiteInputs } from './commands.ts';
 import { type Diagnosis, diagnose } from './diagnose.ts';
 import { effectOf, type Finding, inOrder, KINDS, merged } from './finding.ts';
+import { impactWithQuorum } from './impact.ts';
 import type { Step } from './plan/planner.ts';
 import type { StatusReport } from './report-schema.ts';
-import type { PlacedCluster, PlacedMember, Situation } from './situation.ts';
+import type { NodeState, PlacedCluster, PlacedMember, Situation } from './situation.ts';
 
 export type { StatusReport };
 
@@ -31,7 +32,7 @@ export function statusReport(situation: Situation, site: SiteInputs, nowMs: numb
     ...(fallback && { fallback: { nodes: [...fallback.nodes], plan: fallback.steps.map(shown) } }),
     checks: [...checks],
     members: [],
-    ...(cluster && membersOf(cluster, situation)),
+    ...(cluster && membersOf(cluster, situation.nodes)),
     ...(backup && { backup: { path: backup.path, revision: backup.revision, takenMs: backup.takenMs } }),
     ...(typeof snapshotSchedule === 'object' && { snapshotSchedule }),
     ...(lock && { lock }),
@@ -41,6 +42,15 @@ export function statusReport(situation: Situation, site: SiteInputs, nowMs: numb
     exposedKeys: [],
   };
 }
+
+/** The beginning of a report. */
+export type Overview = Pick<StatusReport, 'impact' | 'members' | 'clusterId' | 'quorumStatus'>;
+
+/** Of a cluster that has a quorum, its members tell that much. */
+export const overviewOf = (cluster: PlacedCluster): Overview => ({
+  impact: impactWithQuorum(cluster),
+  ...membersOf(cluster, []),
+});
 
 const instructions = ({ command, hint }: Pick<Step, 'command' | 'hint'>) => ({
   ...(command !== undefined && { command }),
@@ -90,17 +100,20 @@ export function ifNeverBack(nodes: readonly string[]): string {
   return `Only if ${nodes.join(', ') || 'it'} never ${nodes.length > 1 ? 'come' : 'comes'} back`;
 }
 
-function membersOf(cluster: PlacedCluster, situation: Situation): Partial<StatusReport> {
+function membersOf(
+  cluster: PlacedCluster,
+  nodes: readonly NodeState[],
+): Omit<Overview, 'impact'> & Pick<StatusReport, 'faultTolerance'> {
   const { clusterId, members, quorumStatus } = viewOf(cluster);
   return {
     clusterId,
-    members: members.map((member, i) => ({ ...member, ...detailsOf(cluster.members[i], cluster, situation) })),
+    members: members.map((member, i) => ({ ...member, ...detailsOf(cluster.members[i], cluster, nodes) })),
     quorumStatus,
     faultTolerance: faultTolerance(quorumStatus),
   };
 }
 
-function detailsOf(member: PlacedMember | undefined, cluster: PlacedCluster, { nodes }: Situation) {
+function detailsOf(member: PlacedMember | undefined, cluster: PlacedCluster, nodes: readonly NodeState[]) {
   const { node, status } = member ?? {};
   const report = nodes.find(({ name }) => name === node)?.report;
   const certificates = [report?.certificate, report?.peerCertificate].flatMap(one => one ?? []);

@@ -117,6 +117,8 @@ export interface Situation {
   readonly cannotAsk?: string | undefined;
   /** Those that were examined: the members' nodes, and those on which the platform runs etcd. */
   readonly nodes: readonly NodeState[];
+  /** The hosts of the members at the last look. */
+  readonly lastHosts?: readonly string[] | undefined;
   /** Nodes that are up and have nothing to do with etcd, those most like the members first. */
   readonly spares: readonly string[];
   /** How the platform runs the cluster; read only if a playbook may be needed. */

@@ -5,7 +5,7 @@ import { statusReport } from '../../src/diagnosis/report.ts';
 import { bcmCluster } from '../../src/platforms/bcm/cluster.ts';
 import { type CauseCase, causeCases } from './cases.ts';
 import { follow, see } from './effects.ts';
-import { DISARM, type FakeSite, healthySite, NOW_MS, nodeIn, reportOn, situationOf } from './world.ts';
+import { DISARM, type FakeSite, healthySite, idOf, NOW_MS, nodeIn, reportOn, situationOf } from './world.ts';
 
 /** Follows the advice until there is none; gives what was typed or done, in order. Fails where the same comes twice. */
 function heal(site: FakeSite): readonly string[] {
@@ -240,4 +240,31 @@ test('where a minority lost its data and the others have just started, they are 
   delete nodeIn(site, 'node002').data;
   const { advice } = statusReport({ ...situationOf(site), cluster: undefined }, {}, NOW_MS);
   expect(advice).toEqual({ command: null, reason: expect.stringMatching(/^the voters do not agree on a leader/) });
+});
+
+test.each([true, false])(
+  'a voter that BCM is starting has lost nothing (members are listed: %s)',
+  tellsWithoutQuorum => {
+    const site = { ...healthySite(1, 3), tellsWithoutQuorum };
+    site.members.push({ id: 'fe', node: 'node002', role: 'voter', started: false });
+    const situation = situationOf(site);
+    const role = { from: 'overlay', name: 'kube-default-etcd-learners' };
+    const nodes = situation.nodes.map(node => (node.name === 'node002' ? { ...node, role } : node));
+    const { advice } = statusReport({ ...situation, nodes }, {}, NOW_MS);
+    expect(advice).toMatchObject({ command: null, reason: expect.stringMatching(/^BCM is starting .* node002/) });
+  },
+);
+
+test('without quorum, a member that two logs know to be removed is not started again', () => {
+  const site = { ...healthySite(3), tellsWithoutQuorum: false };
+  for (const node of site.nodes) node.etcd = 'stopped';
+  const situation = situationOf(site);
+  const removed = { sinceStart: new Set<string>(), ever: new Set([idOf('node002')]) };
+  const nodes = situation.nodes.map(({ report, ...node }) => ({
+    ...node,
+    ...(report && { report: { ...report, removed } }),
+  }));
+  expect(statusReport({ ...situation, nodes }, {}, NOW_MS).advice.command).toBe(
+    'quorate run start-member -e node=node001,node003',
+  );
 });

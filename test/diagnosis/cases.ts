@@ -287,7 +287,7 @@ export const causeCases: readonly CauseCase[] = [
     title: 'A voter that does not answer, on a host that BCM does not know',
     breaks: site => site.members.push({ id: 'fe', node: 'old-node', role: 'voter', started: true }),
     cause: 'host-unknown',
-    command: 'quorate run remove-member -e id=fe',
+    command: null,
   },
   {
     title: 'The database or the write-ahead log of a member is damaged',

@@ -146,7 +146,9 @@ const NODE_REPAIRS: Repairs = {
 };
 
 /** What a person does who is told that there is nothing to type: exactly what the finding names. Meanwhile, members finish starting. */
-export function see(site: FakeSite, { kind, node: name }: Finding): void {
+export function see(site: FakeSite, { kind, node: name, memberId }: Finding): void {
+  // Its host is gone, so the person takes the plan for the worst case.
+  if (kind === 'host-unknown') site.members = site.members.filter(({ id }) => id !== memberId);
   Object.assign(site, SITE_REPAIRS[kind]);
   for (const node of site.nodes.filter(one => one.name === (name ?? one.name))) {
     Object.assign(node, NODE_REPAIRS[kind]);

@@ -3,22 +3,26 @@ import { Cancelled, Failure, Unreachable } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { acceptedAt } from '../../diagnosis/evidence/memory.ts';
 import { inBackground } from '../../diagnosis/evidence/or-nothing.ts';
+import type { Surroundings } from '../../diagnosis/evidence/read-situation.ts';
 import { type Look, lookAt } from '../../diagnosis/look.ts';
+import { overviewOf } from '../../diagnosis/report.ts';
+import type { PlacedCluster } from '../../diagnosis/situation.ts';
 import { takesSshConnections } from '../../host/transports/ssh-port.ts';
+import { BCM_DIRECTORIES } from '../../platforms/bcm/cluster.ts';
 import { stateDirectory } from '../history/state.ts';
 import { exit, type Io, wantsColour } from '../io.ts';
 import { findCmsh } from '../load/hosts.ts';
 import { activeHeadElsewhere, adviceOnPassiveHead } from '../load/passive-head.ts';
 import { type SudoOptions, withSudoPassword } from '../load/read-conventions.ts';
-import { painter } from '../output/text/paint.ts';
+import { type Paint, painter } from '../output/text/paint.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
 import { printDiagnostics, printFailure } from '../print-diagnostics.ts';
 import { foldersWithKeys } from '../status/exposed-keys.ts';
 import { withoutRepeatedAdvice } from '../status/failed-advice.ts';
 import { type NagiosResult, nagiosReport, nagiosResult, prometheusText } from '../status/monitoring.ts';
-import { COPIES, foldersGiven, readMemory, readRecords, recentRuns, writeMemory } from '../status/records.ts';
+import { foldersGiven, readMemory, readRecords, recentRuns, writeMemory } from '../status/records.ts';
 import { loadSite, type Site, type Wanted, withProbe } from '../status/site.ts';
-import { renderStatus } from '../status/status-report.ts';
+import { renderOverview, renderStatus } from '../status/status-report.ts';
 
 export interface StatusOptions extends Wanted, SudoOptions {
   readonly format?: 'text' | 'json' | 'prometheus' | 'nagios';
@@ -40,23 +44,30 @@ export async function statusCommand(caller: Io, given: StatusOptions): Promise<n
   const io = await withSudoPassword(caller, given);
   if (!io) return exit.invalid;
   const options = given.json ? { ...given, format: 'json' as const } : given;
+  const { format = 'text' } = options;
   const { stop } = io.catchInterrupts();
   const withoutReport = (why: string): number =>
-    options.format === 'nagios' ? print(io, nagiosResult('UNKNOWN', withVisibleText(why))) : exit.invalid;
+    format === 'nagios' ? print(io, nagiosResult('UNKNOWN', withVisibleText(why))) : exit.invalid;
   try {
     const { site, diagnostics } = await loadSite(io, options, stop);
     await printDiagnostics(io, diagnostics);
     if (!site) return withoutReport(diagnostics[0]?.message ?? 'there is no inventory');
     const active = activeHeadElsewhere(site.inventory, diagnostics);
     return await withProbe(io, site, stop, async (probe, connections) => {
-      const lookFromHere = async (from: Site): Promise<Look> => {
-        const looked = look(io, probe, from, options);
+      const lookFromHere = async (from: Site, onQuorum?: Surroundings['onQuorum']): Promise<Look> => {
+        const looked = look(io, probe, { ...from, onQuorum }, options);
         return active === undefined ? await looked : await onPassiveHead(looked, active, connections.to(active));
       };
-      if (!options.watch) return show(io, options, await lookFromHere(site));
+      let begun = '';
+      const begin = (cluster: PlacedCluster): void => {
+        if (format !== 'text') return;
+        begun = renderOverview(withVisibleText(overviewOf(cluster)), paintOf(io), columnsOf(io));
+        io.out.write(begun);
+      };
+      if (!options.watch) return show(io, options, await lookFromHere(site, begin), begun);
       for (;;) {
         const looked = await lookFromHere({ ...site, roles: undefined });
-        if (io.out.isTTY && options.format !== 'json') io.out.write(CLEAR);
+        if (io.out.isTTY && format !== 'json') io.out.write(CLEAR);
         show(io, options, looked);
         await io.clock.sleep(REDRAW_MS, stop);
       }
@@ -69,8 +80,13 @@ export async function statusCommand(caller: Io, given: StatusOptions): Promise<n
   }
 }
 
-async function look(io: Io, probe: Probe, site: Site, options: StatusOptions): Promise<Look> {
-  const { inventory, roles, platformProblem } = site;
+async function look(
+  io: Io,
+  probe: Probe,
+  site: Site & Pick<Surroundings, 'onQuorum'>,
+  options: StatusOptions,
+): Promise<Look> {
+  const { inventory, roles, platformProblem, onQuorum } = site;
   const { cluster } = probe;
   const cmsh = cluster.platform === 'bcm' ? await findCmsh(io) : undefined;
   const subject = { cluster, inventory: options.inventory, isHeadNode: cmsh !== undefined };
@@ -81,7 +97,7 @@ async function look(io: Io, probe: Probe, site: Site, options: StatusOptions): P
     const host = inventory.hosts.get(name);
     return host === undefined || (await takesSshConnections(host, { environment: io.env }));
   };
-  const surroundings = { inventory, roles, platformProblem, records, takesConnections };
+  const surroundings = { inventory, roles, platformProblem, records, takesConnections, onQuorum };
   const isAskable = platformProblem === undefined && inventory.hosts.values().some(host => host.connection === 'local');
   const looked = await lookAt(probe, { ...surroundings, cmsh: isAskable ? cmsh : undefined }, subject);
   const isStored = looked.memory === memory ? false : await writeMemory(io, subject, looked.memory);
@@ -93,7 +109,9 @@ async function look(io: Io, probe: Probe, site: Site, options: StatusOptions): P
         hint: 'see what is wrong: quorate status',
       },
     );
-  const exposedKeys = [...(await foldersWithKeys([COPIES, ...foldersGiven(await runs, 'copies_dir')]))];
+  const exposedKeys = [
+    ...(await foldersWithKeys([BCM_DIRECTORIES.copies_dir, ...foldersGiven(await runs, 'copies_dir')])),
+  ];
   return {
     ...looked,
     report: withoutRepeatedAdvice({ ...looked.report, exposedKeys }, (await runs)[0], io.clock.now()),
@@ -110,8 +128,16 @@ async function onPassiveHead(looking: Promise<Look>, active: string, connecting:
   return { ...rest, report: { ...report, advice: adviceOnPassiveHead(report.advice, active, await answers) } };
 }
 
-/** Prints the report and returns the exit code. */
-function show(io: Io, { format = 'text', watch, details }: StatusOptions, { report, failure }: Look): number {
+const paintOf = (io: Io): Paint => painter(wantsColour(io.out, io.env));
+const columnsOf = ({ out }: Io): number | undefined => (out.isTTY ? out.columns : undefined);
+
+/** Prints the report and returns the exit code. `begun`: its first lines, if they are printed already. */
+function show(
+  io: Io,
+  { format = 'text', watch, details }: StatusOptions,
+  { report, failure }: Look,
+  begun = '',
+): number {
   switch (format) {
     case 'nagios':
       return print(io, nagiosReport(withVisibleText(report)));
@@ -122,14 +148,7 @@ function show(io: Io, { format = 'text', watch, details }: StatusOptions, { repo
       io.out.write(`${JSON.stringify(withFormerStatusFields(report), undefined, watch ? undefined : 2)}\n`);
       break;
     case 'text':
-      io.out.write(
-        renderStatus(
-          withVisibleText(report),
-          painter(wantsColour(io.out, io.env)),
-          details,
-          io.out.isTTY ? io.out.columns : undefined,
-        ),
-      );
+      io.out.write(renderStatus(withVisibleText(report), paintOf(io), details, columnsOf(io)).slice(begun.length));
       break;
   }
   if (failure && details) io.err.write(`quorate: ${withVisibleText(failure.message)}\n`);

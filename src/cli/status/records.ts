@@ -10,6 +10,7 @@ import type { Records } from '../../diagnosis/evidence/history.ts';
 import { type Memory, memoryText, parseMemory } from '../../diagnosis/evidence/memory.ts';
 import { drift } from '../../etcd/guards/drift.ts';
 import { parseRecord } from '../../modules/etcd/restore/restore-record.ts';
+import { BCM_DIRECTORIES, SHARED_STORAGE } from '../../platforms/bcm/cluster.ts';
 import { stoppedForBackup } from '../../runner/history/backed-up.ts';
 import type { EarlierRun } from '../../runner/history/earlier-run.ts';
 import { unfinishedRun } from '../../runner/history/unfinished-run.ts';
@@ -19,11 +20,6 @@ import { earlierRuns } from '../history/recorded-runs.ts';
 import { isAbandoned, runningRun, stateDirectory } from '../history/state.ts';
 import type { Io } from '../io.ts';
 import { whyDistrusted } from '../trust.ts';
-
-/** The storage that BCM's head nodes share with the nodes, and the default folders of the shipped playbooks on it. */
-const SHARED = '/cm/shared';
-const SNAPSHOTS = `${SHARED}/backup/etcd`;
-export const COPIES = `${SHARED}/etcd-backups`;
 
 const RECENT_RUNS = 10;
 
@@ -40,7 +36,7 @@ export function foldersGiven(runs: readonly EarlierRun[], input: string): readon
 
 /** Where the playbooks have put the snapshots of a cluster, as far as runs tell. */
 export function snapshotFolders({ directories }: EtcdCluster, runs: readonly EarlierRun[]): readonly string[] {
-  const folders = [directories?.backup_dir ?? SNAPSHOTS, ...foldersGiven(runs, 'backup_dir')];
+  const folders = [(directories ?? BCM_DIRECTORIES).backup_dir, ...foldersGiven(runs, 'backup_dir')];
   return [...new Set(folders.filter(folder => folder.startsWith('/')).map(folder => resolve(folder)))];
 }
 
@@ -48,17 +44,19 @@ export interface Subject {
   readonly cluster: EtcdCluster;
   /** The inventory file; absent on a head node that asks BCM. */
   readonly inventory: string | undefined;
-  readonly isHeadNode: boolean;
 }
 
 export async function readRecords(
   io: Io,
-  subject: Subject,
+  subject: Subject & { readonly isHeadNode: boolean },
   runs: readonly EarlierRun[],
   memory: Memory,
 ): Promise<Records> {
   const state = stateDirectory(io);
-  const folders = [...(subject.isHeadNode ? [SNAPSHOTS] : []), ...foldersGiven(runs, 'backup_dir').filter(existsSync)];
+  const folders = [
+    ...(subject.isHeadNode ? [BCM_DIRECTORIES.backup_dir] : []),
+    ...foldersGiven(runs, 'backup_dir').filter(existsSync),
+  ];
   const views = runs.flatMap(({ run, events }) => {
     const seen = events.findLast(event => event.type === 'membership');
     const isRestore = events.some(
@@ -126,9 +124,9 @@ export function snapshotStore(
     if (why === undefined) await writeState(io, 'verified-snapshots', [...verified, line].join('\n'));
     return why;
   };
-  const isShared = isHeadNode && folders.at(-1)?.startsWith(`${SHARED}/`);
-  const list = () => disks.list(folders);
-  return folders.length === 0 ? undefined : { folders, sharedStorage: isShared ? SHARED : undefined, list, verify };
+  const isShared = isHeadNode && folders.at(-1)?.startsWith(`${SHARED_STORAGE}/`);
+  const sharedStorage = isShared ? SHARED_STORAGE : undefined;
+  return folders.length === 0 ? undefined : { folders, sharedStorage, list: () => disks.list(folders), verify };
 }
 
 /** Inventory files can describe different sites under the same name. */

@@ -1,6 +1,6 @@
 // The report of `quorate status` for people.
 import { shellCommand } from '../../core/manual-steps.ts';
-import { ifNeverBack, type StatusReport, statusReport } from '../../diagnosis/report.ts';
+import { ifNeverBack, type Overview, type StatusReport, statusReport } from '../../diagnosis/report.ts';
 import { timeOf } from '../../diagnosis/words.ts';
 import { renderMembership } from '../output/membership.ts';
 import { cut, table } from '../output/text/columns.ts';
@@ -20,11 +20,9 @@ export function renderStatus(
   details = false,
   columns = Number.POSITIVE_INFINITY,
 ): string {
-  const { impact, advice, causes, plan, fallback, notes, bcmVersion, otherClusters, exposedKeys } = report;
+  const { advice, causes, plan, fallback, notes, bcmVersion, otherClusters, exposedKeys } = report;
   const last = report.snapshotSchedule?.last;
   const lines = [
-    paint(IMPACT_STYLES[impact.service], oneLine(impact.text)),
-    ...memberLines(report, paint, columns),
     ...(bcmVersion === undefined ? [] : [`BCM ${bcmVersion}`]),
     ...(causes.length === 0 ? [advice.reason] : causes.flatMap(cause => causeLines(cause, paint))),
     ...(details ? checkTable(report) : checkSummary(report)),
@@ -43,14 +41,16 @@ export function renderStatus(
     ...(fallback ? [paint('bold', `${ifNeverBack(fallback.nodes)}:`), ...stepLines(fallback.plan, true)] : []),
     ...(advice.command === null ? [] : [`${paint('bold', 'type next:')} ${advice.command}`]),
   ];
-  return `${lines.join('\n')}\n`;
+  return `${renderOverview(report, paint, columns)}${lines.join('\n')}\n`;
 }
 
-function memberLines(
-  { clusterId, members, quorumStatus }: StatusReport,
-  paint: Paint,
-  columns: number,
-): readonly string[] {
+/** The first lines of `renderStatus`. */
+export function renderOverview(overview: Overview, paint: Paint, columns = Number.POSITIVE_INFINITY): string {
+  const { service, text } = overview.impact;
+  return `${[paint(IMPACT_STYLES[service], oneLine(text)), ...memberLines(overview, paint, columns)].join('\n')}\n`;
+}
+
+function memberLines({ clusterId, members, quorumStatus }: Overview, paint: Paint, columns: number): readonly string[] {
   if (clusterId === undefined || !quorumStatus) return [];
   const lags = new Map(members.flatMap(({ id, lag }) => (lag === undefined ? [] : [[id, lag] as const])));
   // Findings and commands name nodes.

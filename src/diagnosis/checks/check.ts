@@ -1,3 +1,4 @@
+import { isStarted } from '../../etcd/model/cluster.ts';
 import type { SiteInputs } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeReport } from '../node-report.ts';
@@ -27,6 +28,9 @@ export type ExaminedNode = NodeState & { readonly report: NodeReport };
 
 export const isExamined = (node: NodeState | undefined): node is ExaminedNode => node?.report !== undefined;
 
+/** BCM runs its etcd as a new member of an existing cluster. */
+export const isJoining = (node: NodeState | undefined): boolean => node?.role?.name.endsWith('-learners') === true;
+
 export const nodeOfMember = ({ nodes }: Situation, member: PlacedMember): NodeState | undefined =>
   nodes.find(({ name }) => name === member.node);
 
@@ -36,6 +40,12 @@ export function examinedMembers(evidence: Evidence): readonly { member: PlacedMe
     const node = nodeOfMember(evidence, member);
     return isExamined(node) ? [{ member, node }] : [];
   });
+}
+
+/** The nodes that could not be examined, and on which a member may run whose host is unknown. */
+export function possibleHosts({ cluster: { members }, nodes }: Evidence): readonly NodeState[] {
+  if (!members.some(member => isStarted(member) && member.node === undefined)) return [];
+  return nodes.filter(({ name, report }) => !report && !members.some(({ node }) => node === name));
 }
 
 /** The gap of every check that needs to look at the members' nodes. */

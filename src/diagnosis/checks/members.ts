@@ -12,8 +12,10 @@ import {
   type ExaminedNode,
   examinedMembers,
   isExamined,
+  isJoining,
   labelOf,
   nodeOfMember,
+  possibleHosts,
   unexamined,
 } from './check.ts';
 import { differences } from './compare.ts';
@@ -41,22 +43,11 @@ export function findingsOf(member: PlacedMember, evidence: Evidence): readonly F
 }
 
 function whyDown(member: PlacedMember, node: NodeState | undefined, evidence: Evidence): readonly Finding[] {
-  if (!isStarted(member) && !node?.report?.unit.hasProcess) return [neverStarted(member, evidence)];
-  const platform = evidence.site.cluster?.platform ?? 'bcm';
-  if (!node && platform === 'bcm' && evidence.platformProblem === undefined && evidence.site.inventory === undefined)
-    return [{ kind: 'host-unknown', text: `the voter ${member.name} does not answer, and BCM has no such node` }];
-  // An inventory may just be incomplete, which is no evidence against the member.
-  if (!node)
-    return [
-      {
-        kind: 'node-unreachable',
-        text: `the voter ${member.name} does not answer, and its host is not in the inventory`,
-        hint: 'Look at etcd on that host, or add the host to the inventory',
-      },
-    ];
+  if (!isStarted(member) && !node?.report?.unit.hasProcess) return [neverStarted(member, node, evidence)];
+  if (!node) return [hostUnknown(member, evidence)];
   if (!isExamined(node)) return [whyUnexamined(node)];
   // Without a process or a unit, nothing says where its data should be.
-  if (platform === 'external' && !node.report.unit.hasProcess)
+  if (evidence.site.cluster?.platform === 'external' && !node.report.unit.hasProcess)
     return [
       { kind: 'etcd-crashes', text: `etcd does not run on ${node.name}`, hint: 'Look at whatever starts it there' },
     ];
@@ -72,12 +63,35 @@ function whyDown(member: PlacedMember, node: NodeState | undefined, evidence: Ev
   return obstacles.length > 0 ? obstacles : whySilent(member, node, evidence);
 }
 
+/** No evidence against the member: the inventory may be incomplete, or etcd uses addresses that only the host itself can tell. */
+function hostUnknown({ name, peerUrls }: PlacedMember, evidence: Evidence): Finding {
+  const text = `the voter ${name} does not answer, and no host that answers has its address, ${peerUrls.join(', ')}`;
+  const silent = possibleHosts(evidence).map(node => node.name);
+  if (silent.length === 0)
+    return { kind: 'host-unknown', text, hint: 'Look at etcd on that host, or add the host to the inventory' };
+  return {
+    kind: 'host-unknown',
+    text: `${text}. It may be on ${silent.join(' or ')}, which can't be asked`,
+    hint: `Check the power, the network and the ssh login of ${silent.join(' and ')}`,
+  };
+}
+
 /** With a quorum it is removed. Without, it may be the vote that is missing. */
-function neverStarted(member: PlacedMember, { cluster, site, overlay }: Evidence): Finding {
+function neverStarted(
+  member: PlacedMember,
+  node: NodeState | undefined,
+  { cluster, site, overlay }: Evidence,
+): Finding {
   const text = `${labelOf(member)} was added as a voter but never started`;
   const started = votersOf(cluster.members).filter(isStarted);
   if (started.length * 2 > votersOf(cluster.members).length || member.node === undefined)
     return { kind: 'voter-never-started', text: `${text}: it only makes the quorum harder to reach` };
+  if (node && isJoining(node))
+    return {
+      kind: 'etcd-starting',
+      text: `BCM is starting the new voter on ${node.name}, and there is no quorum without it`,
+      hint: `Wait until it answers. If that takes more than two minutes, see why: ${onNode(node, 'journalctl -u etcd -n 50')}`,
+    };
   return {
     kind: 'voter-not-joined',
     text: `${text}, and there is no quorum without it. Starting it brings the quorum back, with all data`,

@@ -2,7 +2,16 @@
 import { isStarted, learnersOf, votersOf } from '../../etcd/model/cluster.ts';
 import { effectOf, type Finding } from '../finding.ts';
 import type { PlacedMember } from '../situation.ts';
-import { about, type Check, type Evidence, isExamined, labelOf, nodeOfMember, WITHOUT_QUORUM } from './check.ts';
+import {
+  about,
+  type Check,
+  type Evidence,
+  isExamined,
+  labelOf,
+  nodeOfMember,
+  possibleHosts,
+  WITHOUT_QUORUM,
+} from './check.ts';
 import { findingsOf } from './members.ts';
 
 export const checkMembership: Check = evidence => {
@@ -10,7 +19,8 @@ export const checkMembership: Check = evidence => {
   const proof = 'no learner is left over, and etcd runs on no other node';
   if (!cluster.linearizable) return { findings: [], gaps: [WITHOUT_QUORUM], proof };
   const others = nodes.filter(({ name }) => !cluster.members.some(({ node }) => node === name));
-  const leftOver = others.filter(({ role, report }) => role || report?.unit.hasProcess);
+  const possible = possibleHosts(evidence);
+  const leftOver = others.filter(node => (node.role || node.report?.unit.hasProcess) && !possible.includes(node));
   return {
     findings: [
       ...leftOver.map(

@@ -1,16 +1,21 @@
 import type { NodeState, PlacedCluster, PlacedMember } from '../situation.ts';
+import { isJoining } from './check.ts';
 
 /** The cluster where nobody lists its members: the nodes that run etcd or should, and whom their logs name. */
-export function presumedCluster(nodes: readonly NodeState[]): PlacedCluster {
+export function presumedCluster(nodes: readonly NodeState[], lastHosts: readonly string[] = []): PlacedCluster {
   const peers = new Map(nodes.flatMap(({ report }) => [...(report?.peers ?? [])]));
   const peerOn = (node: NodeState) => [...peers].find(([, url]) => isAt(node, url));
+  const hasTrace = (node: NodeState) => node.role !== null || node.report?.data.owner || peerOn(node);
+  // If nothing is left of the cluster, only the last look tells where it was.
+  const isVanished = !nodes.some(hasTrace);
   const known = nodes.flatMap((node): readonly PlacedMember[] => {
     const { name, role, report, status } = node;
     const owner = report?.data.owner;
     const [peerId, peerUrl] = peerOn(node) ?? [];
-    if (role === null && !owner && peerId === undefined) return [];
+    if (!(isVanished ? lastHosts.includes(name) : hasTrace(node)) || wasRemoved(owner?.memberId ?? '', nodes))
+      return [];
     const urls = report?.settings.get('initial-advertise-peer-urls')?.split(',');
-    const neverStarted = role === null && report !== undefined && !owner;
+    const neverStarted = (role === null || isJoining(node)) && report !== undefined && !owner && !isVanished;
     return [
       {
         id: owner?.memberId ?? peerId ?? name,
@@ -27,7 +32,11 @@ export function presumedCluster(nodes: readonly NodeState[]): PlacedCluster {
   const absent = [...peers].filter(
     ([id, url]) => !known.some(one => one.id === id) && !nodes.some(node => isAt(node, url)),
   );
-  const strangers = absent.map(
+  // A node that does not answer may have any of these addresses, and is counted already.
+  const silent = known.filter(
+    ({ peerUrls, node }) => peerUrls.length === 0 && !nodes.some(one => one.name === node && one.report),
+  );
+  const strangers = absent.slice(silent.length).map(
     ([id, url]): PlacedMember => ({
       id,
       name: '',
@@ -41,7 +50,11 @@ export function presumedCluster(nodes: readonly NodeState[]): PlacedCluster {
   return { id, members: [...known, ...strangers], alarms: [], linearizable: false };
 }
 
+/** One log is not enough: a member that is started with --force-new-cluster logs the removal of all others. */
+const wasRemoved = (memberId: string, nodes: readonly NodeState[]): boolean =>
+  nodes.filter(({ report }) => report?.removed.ever.has(memberId)).length > 1;
+
 function isAt({ name, address, report }: NodeState, url: string): boolean {
   const own = report?.settings.get('initial-advertise-peer-urls')?.split(',');
-  return own?.includes(url) || [name, address].includes(URL.parse(url)?.hostname ?? '');
+  return own?.includes(url) || [name, address, ...(report?.addresses ?? [])].includes(URL.parse(url)?.hostname ?? '');
 }

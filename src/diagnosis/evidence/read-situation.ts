@@ -7,6 +7,7 @@ import { nodeOf } from '../../etcd/client/find-member.ts';
 import { etcdctlOverSsh } from '../../etcd/client/manual-steps.ts';
 import type { ClusterView } from '../../etcd/client/read-cluster.ts';
 import { viewOf } from '../../etcd/guards/view.ts';
+import { isStarted } from '../../etcd/model/cluster.ts';
 import { problemsOf } from '../../etcd/model/problems.ts';
 import type { EffectiveRole } from '../../platforms/bcm/devices.ts';
 import { describeCluster } from '../../platforms/describe.ts';
@@ -45,6 +46,8 @@ export interface Surroundings {
   readonly records: Promise<Records>;
   /** Whether ssh can connect to a host at all, which is known earlier than why it can't. */
   readonly takesConnections: (host: string) => Promise<boolean>;
+  /** Called as soon as a quorum is known, which may be long before it is known what is wrong with the other members. */
+  readonly onQuorum?: ((cluster: PlacedCluster) => void) | undefined;
 }
 
 export interface Gathered {
@@ -71,18 +74,22 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   const apiHosts = platform === 'bcm' ? [...nodes.heads.slice(0, 1), ...site.apiHosts] : nodes.listed;
   const apiServers = inBackground(nodes.onEach(apiHosts, examineApiServer));
   await nodes.wait(site, NODES_MS);
+  const askPlatform = () =>
+    platformProblem ? undefined : inBackground(describe(otherHost(probe, head ?? probe.name)));
+  const describing = nodes.states(site).every(({ report }) => report) ? undefined : askPlatform();
   const seen = await readAgreedMembers(probe, nodes.states(site), nodes.listed, early);
   const view = 'failure' in seen ? undefined : seen;
   const failure = 'failure' in seen ? seen.failure : undefined;
   const cluster = view && placed(view, probe, nodes.states(site));
   const quorate = view?.cluster.linearizable ? view : undefined;
+  if (cluster?.linearizable) surroundings.onQuorum?.(cluster);
 
   // What needs the members.
   const records = await surroundings.records;
   const memberNodes = nodesOf(cluster?.members ?? lastKnownMembers(nodes.states(site), records.memory, probe));
   nodes.add(memberNodes);
   const [description, hashes, locks, readings] = await Promise.all([
-    needsNoPlaybook(cluster) || platformProblem ? undefined : describe(otherHost(probe, head ?? probe.name)),
+    needsNoPlaybook(cluster) ? undefined : (describing ?? askPlatform()),
     quorate && compareData(quorate),
     quorate && readLocks(quorate, records),
     view && cluster ? readAllMetrics(view, cluster, nodes.states(site)) : [],
@@ -126,6 +133,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
     },
     ...{ authentication, ...locks, lock, unfinishedRun, stoppedForBackup: records.stoppedForBackup },
     ...history,
+    lastHosts: records.memory.hosts.map(host => host.name),
     cannotAsk: failure && whyCannotAsk(failure, certificates, askedMs),
     overlay: description?.overlay || overlayIn(site, names).overlay,
     spares: sparesAmong(description?.free_nodes ?? nodes.free, { members: names, inventory, site }),
@@ -148,9 +156,11 @@ function involved(
   known: readonly string[],
   cluster: PlacedCluster | undefined,
 ): readonly NodeState[] {
-  const found = nodes.filter(
-    ({ name, report }) => known.includes(name) || report?.unit.hasProcess || (!cluster && report?.data.owner),
-  );
+  const isUnplaced = cluster?.members.some(member => isStarted(member) && member.node === undefined);
+  const found = nodes.filter(({ name, report }) => {
+    if (known.includes(name)) return true;
+    return report ? report.unit.hasProcess || (!cluster && report.data.owner) : isUnplaced;
+  });
   return found.length > 0 || cluster ? found : nodes.filter(({ report }) => !report);
 }
 

@@ -7,7 +7,7 @@ import type { PlacedMember } from '../situation.ts';
 import type { Proposal, Remedy } from './remedy.ts';
 import { blockersOf, isLost, memberOf, type PlanState, withMembers, withVoters } from './state.ts';
 
-const AWAY: readonly FindingKind[] = ['node-off', 'node-unreachable', 'storage-fault'];
+const AWAY: readonly FindingKind[] = ['node-off', 'node-unreachable', 'host-unknown', 'storage-fault'];
 
 const aboutMember = ({ open }: PlanState, { id }: PlacedMember): readonly Finding[] =>
   open.filter(({ memberId }) => memberId === id);
@@ -52,6 +52,8 @@ const replace: Remedy = {
     const [replacement] = isReusable(member, state, evidence) ? [node] : state.spares;
     // etcd adds nobody while a voter is down.
     if (replacement === undefined || votersOf(others).some(({ health }) => health !== 'healthy')) return undefined;
+    // A new member is started with the platform's list of members, which must be complete.
+    if (state.open.some(({ kind }) => kind === 'outside-overlay')) return undefined;
     // Data that lie there keep the playbook from replacing a member; here it is known that they are no good.
     const hasData = finding.kind === 'data-corrupt' || nodeOfMember(evidence, member)?.report?.data.owner !== undefined;
     const inputs = { node, replacement: replacement !== node && replacement, despite_data: hasData };
@@ -67,7 +69,7 @@ const replace: Remedy = {
 };
 
 const removeLost: Remedy = {
-  cures: ['data-corrupt', 'data-gone', 'voter-never-started', 'host-unknown', ...AWAY],
+  cures: ['data-corrupt', 'data-gone', 'voter-never-started', ...AWAY],
   propose(finding, state, evidence) {
     const member = memberOf(state, finding);
     return member && isLost(state, member) ? removal(member, state, evidence, 'remove-member') : undefined;

@@ -6,6 +6,7 @@ import { revisionOf } from '../checks/identity.ts';
 import { findSplit } from '../checks/started-empty.ts';
 import { runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
+import type { NodeState } from '../situation.ts';
 import { timeOf } from '../words.ts';
 import type { Proposal, Remedy } from './remedy.ts';
 import { blockersOf, type PlanState, withMembers, withoutAlarms, withVoters } from './state.ts';
@@ -21,15 +22,16 @@ function isNewer({ revision = -1, report }: ExaminedNode, snapshot: Snapshot | u
 
 /** The nodes of the restored cluster, an odd number; and those that ran the old one and do not answer. */
 function nodesFor(state: PlanState, { nodes }: Evidence): { nodes: readonly string[]; lost: readonly string[] } {
-  const isBack = (name: string): boolean => {
-    const id = state.cluster.members.find(({ node }) => node === name)?.id ?? name;
-    return !blockersOf(state, id).some(({ kind }) => kind.startsWith('node-') || kind === 'storage-fault');
+  const isBack = ({ name, report }: NodeState): boolean => {
+    const member = state.cluster.members.find(({ node }) => node === name);
+    if (!member) return report !== undefined;
+    return !blockersOf(state, member.id).some(({ kind }) => kind.startsWith('node-') || kind === 'storage-fault');
   };
-  const usable = nodes.map(({ name }) => name).filter(isBack);
+  const usable = nodes.filter(isBack).map(({ name }) => name);
   const filled = usable.length % 2 === 1 ? usable : [...usable, ...state.spares.slice(0, 1)];
   return {
     nodes: filled.length % 2 === 1 ? filled : filled.slice(0, -1),
-    lost: nodes.filter(node => !isExamined(node) && !isBack(node.name)).map(({ name }) => name),
+    lost: nodes.filter(node => !isExamined(node) && !isBack(node)).map(({ name }) => name),
   };
 }
 
@@ -63,6 +65,7 @@ function restore(
   evidence: Evidence,
   allow: readonly string[] = [],
 ): Proposal {
+  if (evidence.site.cluster?.platform === 'external') return restoreByHand(snapshot?.path ?? 'that snapshot');
   const { nodes } = nodesFor(state, evidence);
   const source = snapshot ? `the snapshot of ${timeOf(snapshot.takenMs)}` : 'that snapshot';
   return {
@@ -76,6 +79,13 @@ function restore(
   };
 }
 
+const restoreByHand = (source: string): Proposal => ({
+  action: 'restore the cluster by hand',
+  hint: `On the platform external, quorate cannot stop or start members. With whatever runs them, restore the cluster from ${source}`,
+  cures: [],
+  isLast: true,
+});
+
 const deadEnd = (finding: Finding, hint: string): Proposal => ({
   action: 'decide what to restore',
   hint: [hint, finding.hint].filter(Boolean).join('. '),
@@ -84,6 +94,7 @@ const deadEnd = (finding: Finding, hint: string): Proposal => ({
 });
 
 function noSnapshot(finding: Finding, state: PlanState, evidence: Evidence): Proposal {
+  if (evidence.site.cluster?.platform === 'external') return restoreByHand('a snapshot');
   const { nodes } = nodesFor(state, evidence);
   const command = restoreCommand('FILE', state, evidence);
   if (nodes.length === 0) return deadEnd(finding, 'Find a snapshot, and nodes to restore the cluster on');

@@ -3,6 +3,15 @@ import { CLUSTER_GROUP_PREFIX, ETCD_GROUP, type EtcdCluster } from '../../core/c
 /** The name that BCM's setup proposes. Of several clusters, a command that names none means this one. */
 export const USUAL_NAME = 'kube-default';
 
+/** The storage that the head nodes share with the nodes. */
+export const SHARED_STORAGE = '/cm/shared';
+
+/** The defaults of the common inputs that name directories. */
+export const BCM_DIRECTORIES = {
+  backup_dir: `${SHARED_STORAGE}/backup/etcd`,
+  copies_dir: `${SHARED_STORAGE}/etcd-backups`,
+} as const;
+
 /** BCM names the environment module after the cluster. */
 export function bcmCluster(name: string, group = ETCD_GROUP): EtcdCluster {
   return { name, platform: 'bcm', group, access: { module: `etcd/${name}` }, isDefault: name === USUAL_NAME };

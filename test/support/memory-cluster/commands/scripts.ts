@@ -70,6 +70,11 @@ const examineNode: Program = (_, { machine, cluster }) => {
   const [segment] = disk.find(wal) ? disk.below(wal).values() : [];
   const directory = flags.get('data-dir') ?? '/var/lib/etcd';
   const seconds = cluster.clock.now() / 1000;
+  const members = segment?.kind === 'log' ? segment.log.members : [];
+  const said = [
+    ...members.map(({ id, peerUrls }) => `added member ${id} [${peerUrls.join(' ')}] to cluster`),
+    ...(machine.etcdFailure === undefined ? [] : [machine.etcdFailure]),
+  ];
   const sections = {
     clock: `${seconds}\n1000 1000`,
     addresses: machine.address,
@@ -89,7 +94,7 @@ const examineNode: Program = (_, { machine, cluster }) => {
     ]),
     'server-certificate': disk.text(flags.get('cert-file') ?? '') ?? '',
     'server-authority': disk.text(flags.get('trusted-ca-file') ?? '') ?? '',
-    log: machine.etcdFailure === undefined ? '' : journalLine(seconds * 1000, `etcd[1]: ${machine.etcdFailure}`),
+    log: lines(said.map(text => journalLine(seconds * 1000, `etcd[1]: ${text}`))),
     end: '',
   };
   return lines(Object.entries(sections).map(([name, text]) => `\n== ${name}\n${text}`));
@@ -115,7 +120,12 @@ const readSettings: Program = (_, { machine }) => {
   ].join('');
 };
 
-const putRestoredInPlace: Program = ([directory = '', temporary, time, walDir = ''], { machine: { disk } }) => {
+const putRestoredInPlace: Program = async (
+  [directory = '', temporary, time, walDir = ''],
+  { machine: { disk }, wait },
+) => {
+  // A restore takes time, in which BCM notices that the overlay was emptied.
+  await wait(2);
   for (const old of [walDir, directory].filter(path => path !== '' && disk.find(path))) {
     for (const name of disk.names(old).filter(one => one !== temporary)) {
       disk.makeDirectory(`${old}.aside/${time}`, 0o700);

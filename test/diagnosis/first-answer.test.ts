@@ -1,0 +1,14 @@
+import { expect, test } from 'vitest';
+import { memoryCluster } from '../support/memory-cluster/cluster.ts';
+import { statusOn } from '../support/memory-cluster/status.ts';
+
+test.each(['node001', 'node003'])('the members are told without waiting for %s, which is silent', async node => {
+  const cluster = await memoryCluster({ voters: 3 });
+  cluster.machine(node).setCut(true);
+  await cluster.pass(10);
+  const askedMs = cluster.clock.now();
+  const waits: number[] = [];
+  await statusOn(cluster, () => waits.push(cluster.clock.now() - askedMs));
+  expect(waits).toHaveLength(1);
+  expect(waits[0]).toBeLessThan(2500);
+});
