@@ -29,6 +29,20 @@ export async function replaceFile(io: Io, path: string, text: string): Promise<s
     return undefined;
   } catch (error) {
     if (made !== undefined) await rm(made, { force: true });
-    return error instanceof Error ? error.message : String(error);
+    return reasonOf(error);
   }
+}
+
+/** Node's messages name the temporary file, which the user never asked for. */
+const reasons: ReadonlyMap<unknown, string> = new Map([
+  ['ENOENT', 'its folder does not exist'],
+  ['EISDIR', 'it is a folder; name a file in it'],
+  ['EACCES', 'permission denied'],
+  ['EROFS', 'the file system is read-only'],
+  ['ENOSPC', 'no space left on device'],
+]);
+
+function reasonOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  return reasons.get('code' in error ? error.code : undefined) ?? error.message;
 }

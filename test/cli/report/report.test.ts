@@ -99,7 +99,11 @@ test.each(globSync('test/compatibility/releases/*/runs/*/journal.jsonl'))('%s gi
       expect(text).not.toMatch(/undefined|NaN|\[object/);
       for (const [, sha256 = ''] of journal.matchAll(/"sha256":"(\w+)"/g)) expect(text).toContain(sha256);
     }
-    expect((await here.quorate('report', 'old', '--output', 'no/such/folder')).exitCode).toBe(4);
+    expect(await here.quorate('report', 'old', '--output', 'no/such/folder')).toMatchObject({
+      exitCode: 4,
+      stderr: "quorate: no/such/folder can't be written: its folder does not exist",
+    });
+    expect((await here.quorate('report', 'old', '--output', '.')).stderr).toContain('it is a folder');
   } finally {
     await here.remove();
   }
