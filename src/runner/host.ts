@@ -136,7 +136,7 @@ export async function connectionTo(
   const login = asRoot ? { become: { user: 'root', flags: ['-H'] }, ...given } : given;
   let stop = (): void => {};
   const stopped = new Promise<never>((_, reject) => {
-    stop = () => reject(new Cancelled(`the connection to ${name} was no longer waited for`));
+    stop = () => reject(new Cancelled(`cancelled while connecting to ${name}`));
   });
   signal.addEventListener('abort', stop, { once: true });
   try {

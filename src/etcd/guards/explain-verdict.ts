@@ -75,6 +75,7 @@ function namesIn(step: MemberChange, cluster: Cluster): string {
   return cluster.members
     .filter(m => ids.includes(m.id))
     .map(displayName)
+    .toSorted()
     .join(', ');
 }
 

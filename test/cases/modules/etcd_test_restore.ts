@@ -53,7 +53,7 @@ export const cases: readonly ModuleCase[] = [
     name: 'one that does not match its checksum is not restored',
     params: named,
     ...site({ [SUMS]: `20512 ${SHA} ${'0'.repeat(64)}\n` }),
-    expect: { failure: { code: 'task-failed', message: /is not a whole snapshot/, hint: /quorate snapshots/ } },
+    expect: { failure: { code: 'task-failed', message: /is not a complete snapshot/, hint: /quorate snapshots/ } },
   },
   {
     name: 'etcd does not start with it',

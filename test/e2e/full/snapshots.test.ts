@@ -88,7 +88,7 @@ describeOnLab('backups', () => {
     succeeded(await type(`printf x | dd of=${newest} bs=1 seek=$(($(stat -c %s ${newest}) - 40)) conv=notrunc`));
     expect(await type('quorate run test-restore')).toMatchObject({
       exitCode: 4,
-      stdout: expect.stringContaining(`${newest} is not a whole snapshot`),
+      stdout: expect.stringContaining(`${newest} is not a complete snapshot`),
     });
     expect(await type('quorate snapshots --verify')).toMatchObject({
       exitCode: 4,

@@ -152,8 +152,7 @@ class Held implements HeldLock {
 /** Takes the lock if it is free or can be taken over. */
 async function takeOver(host: Host, access: ClusterAccess, owner: LockOwner, seen: ClusterView): Promise<Kept> {
   const { client, cluster } = seen;
-  if (!cluster.linearizable)
-    throw new Failure('no-quorum', 'etcd has no quorum, so it cannot store the membership lock');
+  if (!cluster.linearizable) throw new Failure('no-quorum', 'there is no quorum');
   const { run, who, sinceMs, process } = owner;
   const holder = { run, who, sinceMs, process, cluster: cluster.id };
   const free = () => freeLocks(client, cluster.id, owner, access);
