@@ -18,7 +18,7 @@ export interface Shown {
 /** Chooses live progress at a terminal, plain lines elsewhere, and JSON lines with `--json`. */
 export async function chooseView(
   io: Io,
-  options: Pick<RunCommandOptions, 'json' | 'diff' | 'verbose'>,
+  options: Pick<RunCommandOptions, 'json' | 'diff' | 'verbose' | 'allow'>,
   loaded: LoadedPlan,
 ): Promise<Shown> {
   const asIs = async <T>(ask: () => Promise<T>) => ask();
@@ -46,12 +46,12 @@ export async function chooseView(
 /** A shipped playbook is shown briefly, unless `-v` is given. */
 export function detailOf(
   io: Io,
-  { verbose = 0 }: Pick<RunCommandOptions, 'verbose'>,
+  { verbose = 0, allow: allowed = [] }: Pick<RunCommandOptions, 'verbose' | 'allow'>,
   { plan, inputs }: LoadedPlan,
 ): Detail {
   const { name } = plan.source;
-  if (verbose > 0 || !isShippedFile(io, name)) return { verbose };
-  return { brief: { playbook: basename(name, '.yml'), givenInputs: Object.keys(inputs.values) } };
+  if (verbose > 0 || !isShippedFile(io, name)) return { verbose, allowed };
+  return { allowed, brief: { playbook: basename(name, '.yml'), givenInputs: Object.keys(inputs.values) } };
 }
 
 /** Returns a view of the progress of a plan. It shows something only at a terminal, and clears it at the end. */

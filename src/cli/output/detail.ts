@@ -9,6 +9,8 @@ import type { Paint } from './text/paint.ts';
 export interface Detail {
   /** The number of `-v` options. */
   readonly verbose?: number;
+  /** The risks that `--allow` names. */
+  readonly allowed?: readonly string[];
   /** Renders the differences of a change; absent without `--diff`. */
   readonly patch?: (change: Change) => readonly string[];
   /** For a shipped playbook without `-v`: its inputs, members, planned changes and summary are shown briefly too. */

@@ -90,7 +90,9 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): V
           event,
           'planned',
           countOf(event.steps.length, 'step'),
-          renderPlannedChanges(event.steps, { isBrief }).trimEnd().split('\n'),
+          renderPlannedChanges(event.steps, { ...detail, isBrief })
+            .trimEnd()
+            .split('\n'),
         );
       case 'confirmed':
         if (isBrief && event.to.length > 1) return line(event, 'confirmed', `${event.how}: ${event.to.length} steps`);

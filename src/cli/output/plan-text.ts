@@ -43,7 +43,7 @@ export function renderPlan(report: PlanReport, options: Detail & Partial<Omit<La
       ...(skipped > 0 ? [paint('dim', `${countOf(skipped, 'task')} not needed`)] : []),
     ],
     plannedChanges.length > 0
-      ? [paint('bold', 'Planned changes'), renderPlannedChanges(plannedChanges, layout).trimEnd()]
+      ? [paint('bold', 'Planned changes'), renderPlannedChanges(plannedChanges, { ...options, ...layout }).trimEnd()]
       : [],
     costs(steps, 'noReturn', 'Cannot be undone', paint, columns),
     costs(steps, 'interruption', 'Writes pause', paint, columns),

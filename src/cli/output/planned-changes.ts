@@ -1,5 +1,5 @@
 import { type PlannedChange, type QuorumStatus, refusalsOf } from '../../core/guard.ts';
-import type { Layout } from './detail.ts';
+import type { Detail, Layout } from './detail.ts';
 import { fittedTable, width, wrap } from './text/columns.ts';
 import { oneLine, titleWithItem, verdictStyle } from './text/format.ts';
 import { unpainted } from './text/paint.ts';
@@ -8,8 +8,8 @@ import { unpainted } from './text/paint.ts';
  * Renders the planned changes as a table: the cluster after each change, and the verdict with its reason. The first row
  * is the current state. The brief form does not explain routine changes. Ends with a newline.
  */
-export function renderPlannedChanges(steps: readonly PlannedChange[], options: Partial<Layout> = {}): string {
-  const { paint = unpainted, columns = 120, isBrief = false } = options;
+export function renderPlannedChanges(steps: readonly PlannedChange[], options: Partial<Layout> & Detail = {}): string {
+  const { paint = unpainted, columns = 120, isBrief = false, allowed = [] } = options;
   const now = steps.find(s => s.verdict.before)?.verdict.before;
   // The host column is left out if there is only one host.
   const hosts = new Set(steps.map(step => step.host));
@@ -28,7 +28,7 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: P
     const [title = '', ...rest] = wrap(titleWithItem(step.name, step.within), room);
     rows.push([`${i + 1}.`, title, ...host(step.host), ...numbers(after), paint(verdictStyle[kind], kind)]);
     for (const more of rest) rows.push(['', more]);
-    below.set(rows.length - 1, isBrief && isRoutine(step) ? [] : notes(step));
+    below.set(rows.length - 1, isBrief && isRoutine(step) ? [] : notes(step, allowed));
   }
   const right = ['', 'VOTERS', 'LEARNERS', 'QUORUM', 'TOLERANCE'].map(title => head.indexOf(title));
   const optional = ['QUORUM', 'LEARNERS'].map(title => head.indexOf(title));
@@ -61,11 +61,14 @@ function numbers(quorumStatus: QuorumStatus | undefined): string[] {
   ];
 }
 
-function notes({ verdict }: PlannedChange): string[] {
+function notes({ verdict }: PlannedChange, allowed: readonly string[]): string[] {
   const refusals = refusalsOf(verdict);
   if (refusals.length === 0) return verdict.reason === '' ? [] : [oneLine(verdict.reason)];
+  const risks = refusals.map(({ name }) => name);
+  if (risks.every(risk => allowed.includes(risk)))
+    return [...refusals.map(({ reason }) => oneLine(reason)), `permitted by --allow ${risks.join(',')}`];
   return [
     ...refusals.flatMap(({ reason, next }) => [oneLine(reason), `next: ${oneLine(next)}`]),
-    `to permit it: --allow ${refusals.map(({ name }) => name).join(',')}`,
+    `to permit it: --allow ${risks.join(',')}`,
   ];
 }

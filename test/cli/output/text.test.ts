@@ -258,6 +258,13 @@ describe('the planned changes', () => {
     await expect(text).toMatchFileSnapshot('expected/course-refused.txt');
   });
 
+  test('does not ask for an --allow that was given', () => {
+    const text = renderPlannedChanges([step], { allowed: ['quorum-lost'] });
+    expect(text).toContain('permitted by --allow quorum-lost');
+    expect(text).not.toMatch(/to permit it|next:/);
+    expect(renderPlannedChanges([step], { allowed: ['alarm'] })).toContain('to permit it');
+  });
+
   test('of several hosts names them, and breaks long steps where the terminal is narrow', async () => {
     const long = { ...step, name: '6.3 Start node002 through the overlay kube-default-etcd-learners', host: 'other' };
     await expect(renderPlannedChanges([step, long], { columns: 80 })).toMatchFileSnapshot('expected/course-hosts.txt');

@@ -42,7 +42,7 @@ export function terminalView(out: Output, { colour, clock, unicode = true, ...de
   );
   const story = new RunProgress();
   const tree = new RunTree(screen, clock, detail);
-  const layout = () => ({ paint, columns: screen.look.columns, isBrief: brief !== undefined });
+  const layout = () => ({ ...detail, paint, columns: screen.look.columns, isBrief: brief !== undefined });
   const title = ({ playbook, run }: { readonly playbook: string; readonly run: string }, how: string) =>
     `${paint('bold', brief?.playbook ?? playbook)}  ${paint('dim', run)}${paint('cyan', how)}`;
 
