@@ -104,10 +104,7 @@ export const etcdSnapshot = act<typeof params, typeof returns>({
     },
   ],
   leaves: ({ host, path }) => [{ host, path }],
-  warning: ({ host, path, unmounted }) =>
-    unmounted
-      ? `${unmounted} is not mounted on ${host}, so the snapshot ${path} is on that node's own disk and would be lost with it; copy it elsewhere before you mount ${unmounted}`
-      : undefined,
+  warning: ownDiskWarning,
   repeat: () => 'safe',
   risks: noRisks,
   lint: ({ without_quorum, member }) =>
@@ -161,6 +158,11 @@ const NOT_TAKEN_YET: Static<typeof returns> = {
 };
 
 export { params as snapshotParams, returns as snapshotResult };
+
+export function ownDiskWarning({ host, path, unmounted }: Static<typeof returns>): string | undefined {
+  if (!unmounted) return undefined;
+  return `${unmounted} is not mounted on ${host}, so the snapshot ${path} is on that node's own disk and would be lost with it; copy it elsewhere before you mount ${unmounted}`;
+}
 
 export async function takeSnapshot(host: Host, p: Static<typeof params>): Promise<Static<typeof returns>> {
   const taken = p.without_quorum ? await takeAlone(host, p) : await take(host, p, []);
