@@ -28,7 +28,6 @@
             directory: "{{ backup_dir }}"
             node: "{{ node }}"
             scratch_dir: "{{ scratch_dir }}"
-          changed_when: false
           register: tested
         - name: Report what it holds
           debug:

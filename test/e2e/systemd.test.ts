@@ -1,5 +1,6 @@
 // The shipped playbooks on an etcd that systemd runs as kubespray sets it up, with no stand-in. Other installations are in full/systemd.
 import { expect, test } from 'vitest';
+import type { ListedSnapshot } from '../../src/cli/snapshots/listing.ts';
 import { describeOnLab, succeeded, testInFull, withLab } from '../support/lab.ts';
 import { disturb, newestRun, quickly, runPlaybook } from '../support/runs.ts';
 import { etcdctlAt, mustRun, newestSnapshot, votersAt, whileWriting } from '../support/systemd-lab.ts';
@@ -47,8 +48,11 @@ describeOnLab('etcd under systemd', () => {
     await etcdctlAt(lab, 'node001', 'put', '/registry/pods/default/a', 'b');
     await mustRun(lab, 'snapshot');
     expect(await lab.must('headnode', ['quorate', 'run', 'test-restore'])).toMatch(/can be restored.*pods 1/s);
-    const [newest] = JSON.parse(await lab.must('headnode', ['quorate', 'snapshots', '--json']));
-    expect(newest).toMatchObject({ cluster: 'etcd', hosts: [expect.any(String)], lastCheck: { kind: 'restore' } });
+    const listed: ListedSnapshot[] = JSON.parse(await lab.must('headnode', ['quorate', 'snapshots', '--json']));
+    // The snapshots of the three members have the same revision.
+    expect(listed.filter(({ lastCheck }) => lastCheck?.kind === 'restore')).toMatchObject([
+      { cluster: 'etcd', hosts: [expect.any(String)], revision: listed[0]?.revision },
+    ]);
   });
 
   test('a dead member is replaced, and the guards keep the quorum meanwhile', async () => {

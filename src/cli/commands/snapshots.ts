@@ -3,8 +3,8 @@ import { Cancelled, Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { readLineage } from '../../diagnosis/backups/lineage.ts';
 import { snapshotsOn, whyChecksumFailsOn } from '../../diagnosis/backups/on-hosts.ts';
+import { runCommand } from '../../diagnosis/commands.ts';
 import { readSchedule } from '../../diagnosis/snapshot-schedule.ts';
-import { clusterInput } from '../../etcd/client/access.ts';
 import { describeFailure, otherHost } from '../../etcd/client/client.ts';
 import type { EarlierRun } from '../../runner/history/earlier-run.ts';
 import { stateDirectory } from '../history/state.ts';
@@ -61,7 +61,7 @@ async function list(io: Io, probe: Probe, options: SnapshotsOptions): Promise<nu
     columns: io.out.isTTY ? io.out.columns || 80 : Number.POSITIVE_INFINITY,
     nowMs: io.clock.now(),
   };
-  const none = `there is no snapshot in ${folders.join(', ')}; to take one: quorate run snapshot${clusterInput(probe.cluster)}`;
+  const none = `there is no snapshot in ${folders.join(', ')}; to take one: ${runCommand({ inventory: options.inventory, cluster: probe.cluster }, 'snapshot')}`;
   if (options.json) io.out.write(`${JSON.stringify(listed, undefined, 2)}\n`);
   else if (listed.length > 0) io.out.write(renderSnapshots(withVisibleText(listed), style));
   else if (unasked.size < hosts.size) io.out.write(`${withVisibleText(none)}\n`);

@@ -61,7 +61,7 @@ export const cases: readonly ModuleCase[] = [
     ...failing(SNAPSHOT_FAILS, 'etcd does not start with it: panic: page 7 already freed\n'),
     expect: {
       runs,
-      failure: { code: 'task-failed', message: /failed on node002: etcd does not start with it: panic/ },
+      failure: { code: 'task-failed', message: /cannot be restored on node002: etcd does not start with it: panic/ },
     },
   },
   {

@@ -86,11 +86,7 @@ export const etcdTestRestore = act<typeof params, typeof returns>({
     host.progress({ text: `verifying ${path} on ${node}` });
     const { size, sha256 } = await checkSnapshot(host, path, false).catch((error: unknown) => {
       if (!(error instanceof Failure) || error.code !== 'task-failed') throw error;
-      throw new Failure(error.code, error.message, {
-        hint: 'to see the other snapshots: quorate snapshots',
-        next: ['quorate snapshots'],
-        result: { path },
-      });
+      throw unusable(path, error.message);
     });
     host.progress({ text: `restoring ${path} on ${node}` });
     const neededKib = Math.ceil((2 * size) / 1024) + RESERVE_KIB;
@@ -112,12 +108,10 @@ async function restoreAndRead(host: Host, snapshot: string, given: Static<typeof
     environment: { ...loginVariables(host) },
     timeoutMs: TIMEOUT_MS,
   });
+  const why = lastLine(out.stderr);
+  if (out.code === SNAPSHOT_FAILS) throw unusable(snapshot, `${snapshot} cannot be restored on ${host.name}: ${why}`);
   if (out.code !== 0)
-    throw new Failure('task-failed', `the test of ${snapshot} failed on ${host.name}: ${lastLine(out.stderr)}`, {
-      hint: hintFor(lastLine(out.stderr)),
-      // Only this says something about the snapshot.
-      result: out.code === SNAPSHOT_FAILS ? { path: snapshot } : {},
-    });
+    throw new Failure('task-failed', `${snapshot} could not be tested on ${host.name}: ${why}`, { hint: hintFor(why) });
   const [range = '', ...counts] = out.stdout.trimEnd().split('\n');
   const { header, count } = mapIn(parseEtcdJson(range));
   const resources = counts.map(line => ({
@@ -128,9 +122,19 @@ async function restoreAndRead(host: Host, snapshot: string, given: Static<typeof
   return { revision: numberIn(mapIn(header).revision), key_count: numberIn(count), resources, seconds };
 }
 
+/** `quorate snapshots` finds the path in the journal, and shows the failed check. */
+function unusable(path: string, message: string): Failure {
+  const next = 'quorate snapshots';
+  return new Failure('task-failed', message, {
+    hint: `to see the other snapshots: ${next}`,
+    next: [next],
+    result: { path },
+  });
+}
+
 function hintFor(why: string): string {
   if (NEEDS_LOGIN.test(why)) return 'set etcdctl_user and etcdctl_password for the group etcd in the inventory';
-  return 'for another place, set `node` or `scratch_dir`; to see the other snapshots: quorate snapshots';
+  return 'for another place, set `node` or `scratch_dir`';
 }
 
 /** The etcd that a real restore would start on this host; where no unit has one, that beside etcdctl. */
