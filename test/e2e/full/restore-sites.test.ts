@@ -63,11 +63,11 @@ describeOnLab('restore-cluster on other sites', () => {
   });
 
   test('a snapshot that one node does not see, because it has another /cm/shared, is copied to it', async () => {
-    await lab.etcdctl('node001', 'del k');
+    await lab.etcdctl('node002', 'put k seen && etcdctl snapshot save /cm/shared/seen.db && etcdctl del k');
     await sh('node001', 'mount -t tmpfs other /cm/shared');
-    await restore('/cm/shared/k.db');
-    expect(await valueOn('node001')).toBe('1');
-    await sh('node001', 'test -s /cm/shared/k.db && umount /cm/shared');
+    await restore('/cm/shared/seen.db');
+    expect(await valueOn('node001')).toBe('seen');
+    await sh('node001', 'test -s /cm/shared/seen.db && umount /cm/shared');
   });
 
   test('what an interrupted restore leaves is undone by the command that the next run names', async () => {

@@ -1,10 +1,12 @@
 // etcd_site against the practice cluster's cmsh.
+
 import { describe, expect, it } from 'vitest';
 import { Unreachable } from '../../../src/core/failure.ts';
 import { desiredUnits } from '../../../src/lab/standin/cmdaemon/etcd-unit.ts';
 import { applySetting } from '../../../src/lab/standin/cmdaemon/settings.ts';
 import { etcdHostRole, type State } from '../../../src/lab/standin/state.ts';
 import { etcdSite } from '../../../src/modules/etcd/etcd_site.ts';
+import { learnAddresses } from '../../../src/platforms/describe.ts';
 import { cmshHost, runCmsh } from '../../support/cmsh-host.ts';
 import { memoryStore } from '../../support/memory-store.ts';
 import { settingsPrinted } from '../../support/settings-printed.ts';
@@ -231,3 +233,13 @@ it.each(['10.141.0', '10.142.0'])(
     expect(host.clusterCache.addresses.get('10.142.0.4')).toBe(network === '10.142.0' ? 'node004' : undefined);
   },
 );
+
+it('BCM tells the other addresses of the hosts in the inventory, without any of them being asked', async () => {
+  const { host } = cmshHost(memoryStore(clusterState(THREE, { site: ['second-network'] })));
+  const listed = new Map([
+    ['node003', 'node003'],
+    ['10.141.0.3', 'node003'],
+  ]);
+  await learnAddresses({ ...host, group: () => ['headnode'], hostAt: name => listed.get(name) });
+  expect([...host.clusterCache.addresses]).toEqual([['10.142.0.3', 'node003']]);
+});
