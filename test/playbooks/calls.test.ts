@@ -1,6 +1,7 @@
 // Users' playbooks call the shipped procedures by name.
 import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
+import { planView } from '../../src/cli/output/plan.ts';
 import { site } from '../support/cli.ts';
 import { leadingServer } from '../support/memory-cluster/by-hand.ts';
 import type { MemoryCluster } from '../support/memory-cluster/cluster.ts';
@@ -23,6 +24,16 @@ describe('the first example of the manual', () => {
     const { error, commands } = await runOn(cluster, example, { node: 'node003' });
     expect({ error, voters: voters(cluster).length }).toEqual({ error: undefined, voters: 3 });
     expect(own(commands)).toEqual(['kubectl drain', 'wall']);
+  });
+
+  test('has the changes of the procedure in its plan, between its own', async () => {
+    const cluster = await clusterOf('two');
+    const view = planView();
+    for (const event of (await runOn(cluster, example, { node: 'node003' }, { check: true })).events) view.event(event);
+    const { outcome, steps } = view.report();
+    const modules = steps.map(({ where }) => where.module).join(' ');
+    expect(modules).toMatch(/^command .*etcdctl_member .*cmsh_overlay .*etcdctl_member .*command$/);
+    expect([outcome, voters(cluster).length]).toEqual(['done', 2]);
   });
 
   test('is resumed inside the procedure', async () => {
