@@ -13,6 +13,7 @@ const causes: Partial<Record<Code, (warning: Diagnostic) => string | undefined>>
   'undefined-name': ({ hint, message }) => (hint === NAME_INVENTORY ? hint : message),
   'invalid-value': ({ message }) => message,
   'unknown-keyword': ({ message }) => message,
+  'unknown-attribute': ({ message }) => message,
   'file-not-found': ({ message }) => message,
 };
 

@@ -1,4 +1,6 @@
 import type { Locate } from '../../../core/source.ts';
+import { EVERY_NAME } from '../../../core/template.ts';
+import { changingMethods } from '../../runtime/methods/changes.ts';
 import { macroSignatures } from '../../runtime/statements/macros.ts';
 import {
   BODY,
@@ -11,6 +13,7 @@ import {
 import type { Node, Word } from '../../syntax/expressions/syntax.ts';
 import {
   alternatives,
+  anyList,
   anyMap,
   anything,
   booleanType,
@@ -49,8 +52,10 @@ class StatementChecker {
   readonly found: Checked[] = [];
   readonly #locate: Locate;
   readonly #macros: ReturnType<typeof macroSignatures>;
+  readonly #changesValues: boolean;
 
   constructor(template: ParsedTemplate) {
+    this.#changesValues = changingMethods.some(({ name }) => template.words.has(name));
     this.#locate = template.locate;
     this.#macros = macroSignatures(template);
   }
@@ -85,9 +90,11 @@ class StatementChecker {
       case 'for':
         this.#for(statement, scope, defined);
         break;
-      case 'set':
-        assign(scope, statement.targets, this.expression(statement.value, scope, defined));
+      case 'set': {
+        const type = this.expression(statement.value, scope, defined);
+        assign(scope, statement.targets, this.#changesValues ? withAnyContent(type) : type);
         break;
+      }
       case 'set-member':
         this.expression(statement.value, scope, defined);
         scope.set(statement.of.text, anyMap);
@@ -111,6 +118,14 @@ class StatementChecker {
       case 'include':
         this.other(checkStatements(statement.template, scope), scope);
         break;
+      case 'include-named': {
+        this.expression(statement.name, scope, defined);
+        // Like a lookup of a template, it may use any name.
+        const span = this.#locate(statement.name.start, statement.name.end);
+        const uses = [{ name: EVERY_NAME, span, tolerant: true }];
+        this.found.push({ ...checkedAs(stringType), uses, lookups: [{ plugin: 'template', span, tolerant: true }] });
+        break;
+      }
       case 'import':
         // It sees no names from here, so only what is wrong in any case is reported.
         this.found.push({ ...checkStatements(statement.template, anyNames), uses: [], lookups: [] });
@@ -169,6 +184,12 @@ class StatementChecker {
     inner.set(BODY, stringType);
     return this.expression(filtered, inner, defined);
   }
+}
+
+/** A method such as `update` or `append` can put anything into a map or a list. */
+function withAnyContent(type: Type): Type {
+  if (type.kind === 'map') return anyMap;
+  return type.kind === 'list' ? anyList : type;
 }
 
 function assign(scope: StatementScope, targets: readonly Word[], type: Type): void {

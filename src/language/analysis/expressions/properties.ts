@@ -163,6 +163,7 @@ function reportIfMaybeUndefined(
 /** True where a condition asked how the task ended, or for something that the result holds; for a name that may not be set, whether it is. */
 function isTested(path: string | undefined, doubt: MaybeUndefined, defined: ReadonlySet<string>): boolean {
   const { because, unless = [] } = doubt;
+  if (doubt.yieldsToAnyCondition && defined.size > 0) return true;
   if (because === 'skipped' && unless.every(({ identity }) => defined.has(identity))) return true;
   if (path === undefined) return false;
   return (isSettledByDefined(doubt) && defined.has(path)) || [...defined].some(one => one.startsWith(`${path}.`));

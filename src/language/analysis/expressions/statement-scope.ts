@@ -25,8 +25,16 @@ export class StatementScope implements TypeScope {
     return !this.#own.has(name) && this.#outer.isReplaceable?.(name) === true;
   }
 
+  isMisspelt(name: string): boolean {
+    return this.#outer.isMisspelt?.(name) === true;
+  }
+
   names(): Iterable<string> {
     return [...this.#own.keys(), ...this.#outer.names()];
+  }
+
+  get hint(): TypeScope['hint'] {
+    return this.#outer.hint;
   }
 
   get isOptional(): TypeScope['isOptional'] {

@@ -1,0 +1,77 @@
+// What projects that were written for Ansible do all the time: lint reports only what can go wrong in them.
+import { expect, test } from 'vitest';
+import { withoutRepeats } from '../../src/lint/repeats.ts';
+import { modules } from '../../src/modules/index.ts';
+import { found } from '../support/diagnostic-case.ts';
+import { validatorsOf } from '../support/playbook-world.ts';
+
+type Files = Readonly<Record<string, string>>;
+
+const world = { modules: new Map(modules.map(module => [module.name, module])), validators: validatorsOf(modules) };
+
+const play = (keywords: string, ...tasks: string[]): string =>
+  `- hosts: all\n  ${keywords}\n  tasks:\n${tasks.map(task => `    - ${task}\n`).join('')}`;
+
+const site = (keywords: string, ...tasks: string[]): Files => ({ 'site.yml': play(keywords, ...tasks) });
+
+const withTemplate = (text: string): Files => ({
+  ...site('', '{ command: uptime, register: outcome }', 'template: { src: a.j2, dest: "/{{ outcome.rc }}" }'),
+  'a.j2': text,
+});
+
+const withRoleAbove = (folder: string): Files => ({
+  [`${folder}tests/site.yml`]: '- hosts: all\n  roles: [../../]\n',
+  [`${folder}tasks/main.yml`]: '- template: { src: a.j2, dest: /a }\n',
+  [`${folder}templates/a.j2`]: 'text\n',
+});
+
+const MAYBE = '{ command: uptime, register: up, when: inventory_hostname == "a" }';
+
+async function findingsOf(files: Files) {
+  const [playbook = ''] = Object.keys(files);
+  return found(new Map([...Object.entries(files), ['lint', playbook]]), world);
+}
+
+test.each<[string, Files]>([
+  ['a role that its test names by a relative path', withRoleAbove('web/')],
+  ['the same from the folder of the role', withRoleAbove('')],
+  ['defaults for modules that no task uses', site('module_defaults: { dnf: { state: present }, zypper: {} }', 'ping:')],
+  ['`public` from an expression', site('', 'include_role: { name: web, public: "{{ true }}" }')],
+  ['a template that an expression names', withTemplate('{% include outcome.stdout %}')],
+  ['a template that may be missing', withTemplate("{% include 'gone.j2' ignore missing %}")],
+  ['a map that is updated', withTemplate("{% set a = {} %}{% set _ = a.update({'b': 1}) %}{{ a.b }}")],
+  ['a split at white space from the right', withTemplate("{{ 'a b'.rsplit(None, 1)[0] }}")],
+  ['a var for a role that is read later', site('vars: { port: 80 }', 'include_role: { name: "{{ group_names[0] }}" }')],
+  ['a result in a branch of an expression', site('', MAYBE, 'debug: { msg: "{{ up.rc if group_names else 0 }}" }')],
+  ['a variable as a switch', site('vars: { plugin: calico }', `{ ping: , when: plugin == 'flannel' }`)],
+  ['output as a condition', site('', '{ command: uptime, register: up }', '{ ping: , when: up.stdout }')],
+  [
+    'a result under a condition of its own',
+    site('', MAYBE, '{ debug: { msg: "{{ up.rc }}" }, when: groups.all | length == 1 }'),
+  ],
+])('finds nothing in %s', async (_, files) => {
+  expect(await findingsOf(files)).toEqual([]);
+});
+
+test.each<[string, string, Files]>([
+  ['error', 'unknown-module', site('module_defaults: { comand: { chdir: / } }', 'ping:')],
+  ['error', 'undefined-name', withTemplate('{{ outcmoe }}')],
+  ['error', 'voter-added', site('', 'command: etcdctl member add a --peer-urls=https://a:2380')],
+  ['warning', 'voter-added', site('', '{ command: "etcdctl member add a --peer-urls=https://a:2380", when: 1 < 2 }')],
+  ['warning', 'type-mismatch', site('vars: { plugin: calico }', `{ ping: , when: plugin == 'calcio' }`)],
+  ['warning', 'type-mismatch', site('vars: { wanted: "no" }', '{ ping: , when: wanted }')],
+  ['warning', 'file-not-found', site('', '{ include_vars: gone.yml, failed_when: false }')],
+  ['warning', 'file-not-found', { ...site('roles: [ntp]', 'ping:'), 'galaxy.yml': 'roles: [{ name: ntp }]' }],
+  ['warning', 'unknown-keyword', { ...site('', '{ import_tasks: a.yml, async: 9 }'), 'a.yml': '- ping:' }],
+  ['warning', 'unsure-result', site('', MAYBE, 'debug: { msg: "{{ up.rc }}" }')],
+])('still reports the %s %s', async (severity, code, files) => {
+  expect(await findingsOf(files)).toContainEqual(expect.objectContaining({ severity, code }));
+});
+
+test('says once that an inventory may define names, and apart from that which ones are nearly known', async () => {
+  const findings = await findingsOf(site('vars: { folder: a }', 'command: a {{ one ~ one ~ two ~ folder ~ fodler }}'));
+  expect(withoutRepeats(findings)).toMatchObject([
+    { message: '`one` is not defined', hint: expect.stringMatching(/-i; the same in 2 more places, also for `two`$/) },
+    { message: '`fodler` is not defined' },
+  ]);
+});
