@@ -5,7 +5,7 @@ import { type LintAnswer, type LintWork, timeLimit } from '../cli/lint/lint-limi
 
 const silent: Terminal = { isTTY: false, columns: 80, write: () => undefined };
 const never = new AbortController().signal;
-const answer = (message: LintAnswer): void => void process.send?.(message);
+const answer = (message: LintAnswer, then = (): void => undefined): void => void process.send?.(message, then);
 
 /** Included files are reported in groups of this size, which few playbooks reach. */
 const GROUP = 50;
@@ -32,5 +32,7 @@ process.once('message', async ({ cwd, env, packageRoot, paths, settings, longest
     included += 1;
     if (included % GROUP === 0) answer({ included: GROUP });
   };
-  answer({ checked: await checkAll(io, paths, settings, { ...timeLimit(longestMs, io), begin, include }) });
+  const checked = await checkAll(io, paths, settings, { ...timeLimit(longestMs, io), begin, include });
+  // A custom module may have left a timer running.
+  answer({ checked }, () => process.exit());
 });

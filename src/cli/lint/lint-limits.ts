@@ -151,12 +151,13 @@ async function runWorker(
   const cancelOverall = after(allMs, endAll);
   // Before the first file, the program starts and reads the inventory.
   let cancelOfFile = limitFile();
+  let checked: Checked | undefined;
   let said = '';
   child.stderr?.on('data', (text: Buffer) => {
     said = `${said}${text}`.slice(0, 2000);
   });
   child.on('message', (answer: LintAnswer) => {
-    if ('checked' in answer) resolve(answer.checked);
+    if ('checked' in answer) checked = answer.checked;
     else if ('included' in answer) allowedMs += answer.included * includedMs;
     else {
       at = answer.at;
@@ -168,7 +169,9 @@ async function runWorker(
   child.on('error', reject);
   // Node aborts if its heap is full, and the system kills a process that takes all memory.
   child.on('close', (code, signal) => {
-    if (signal !== null || code === 134) end(`it takes more than ${megabytes} MiB of memory`);
+    // Only now, because it keeps its compiled code while it exits.
+    if (checked) resolve(checked);
+    else if (signal !== null || code === 134) end(`it takes more than ${megabytes} MiB of memory`);
     else reject(new Error(`lint ended with status ${code}: ${said}`));
   });
   child.send(work);
