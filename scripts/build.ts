@@ -61,7 +61,9 @@ await build({
 });
 const [bundle] = outputFiles;
 if (!bundle) throw new Error('esbuild made no bundle');
-await writeFile(join(made, 'bundle.cjs'), bundle.contents);
+// esbuild leaves other characters in tagged templates, and a single one makes V8 decode and keep the whole source at two bytes each.
+const escaped = (unit: string): string => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+await writeFile(join(made, 'bundle.cjs'), bundle.text.replaceAll(/[\u0080-\uffff]/g, escaped));
 await build({
   ...options,
   splitting: false,
