@@ -14,7 +14,7 @@ const causes: Partial<Record<Code, (warning: Diagnostic) => string | undefined>>
   'invalid-value': ({ message }) => message,
   'unknown-keyword': ({ message }) => message,
   'unknown-attribute': ({ message }) => message,
-  'file-not-found': ({ message }) => message,
+  'file-not-found': ({ hint, message }) => (hint?.includes('ansible-galaxy') ? hint : message),
 };
 
 /** The most names that a hint lists. */

@@ -43,6 +43,11 @@ test.each<[string, Files]>([
   ['a split at white space from the right', withTemplate("{{ 'a b'.rsplit(None, 1)[0] }}")],
   ['a var for a role that is read later', site('vars: { port: 80 }', 'include_role: { name: "{{ group_names[0] }}" }')],
   ['a result in a branch of an expression', site('', MAYBE, 'debug: { msg: "{{ up.rc if group_names else 0 }}" }')],
+  [
+    'false for a value that is not set',
+    site('vars: { to: false }', `debug: { msg: "{{ '-t ' + to if to else '' }}" }`),
+  ],
+  ['none for a value that is not set', site('vars: { more: }', '{ debug: { msg: "{{ more.items() }}" }, when: more }')],
   ['a variable as a switch', site('vars: { plugin: calico }', `{ ping: , when: plugin == 'flannel' }`)],
   ['output as a condition', site('', '{ command: uptime, register: up }', '{ ping: , when: up.stdout }')],
   [

@@ -1,5 +1,5 @@
 import type { Locate } from '../../../core/source.ts';
-import type { MapNode, Node } from '../../syntax/expressions/syntax.ts';
+import { identityOf, type MapNode, type Node } from '../../syntax/expressions/syntax.ts';
 import {
   alternatives,
   anyList,
@@ -107,8 +107,15 @@ class Checker implements Walk {
     switch (node.kind) {
       case 'literal':
         return node.decimal ? numberType : typeOfValue(node.value);
-      case 'name':
-        return nameType(this, node.name, node, view);
+      case 'name': {
+        const type = nameType(this, node.name, node, view);
+        // None and false stand for "not set": where a condition has found a value, it is another one.
+        const isReplaced =
+          (type.kind === 'null' || type.kind === 'boolean') &&
+          view.defined.size > 0 &&
+          view.defined.has(identityOf(node));
+        return isReplaced ? anything : type;
+      }
       case 'list':
         return listOf(union(...node.items.map(item => this.type(item, inside))));
       case 'map':

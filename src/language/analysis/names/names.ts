@@ -112,6 +112,7 @@ export class Names implements TypeScope {
       const type = this.inDoubt(name, isTolerant ? this.tolerated(named) : this.typeOf(named), names === this.results);
       // Other levels can add to it.
       if (type.kind === 'map' && this.analysis.machine?.mergesMaps) return anyMap;
+      if (type.kind === 'null' && this.conditions.some(({ text }) => text === name)) return anything;
       return level === 'role-defaults' ? replaceable(type) : type;
     }
     const fact = this.analysis.factType(name);
