@@ -35,6 +35,11 @@ export const meanings = {
     quorate: 'still runs the notified handlers',
     ansible: 'discards the notified handlers',
   },
+  flush: {
+    subject: '`meta: flush_handlers` under a condition',
+    quorate: 'always runs',
+    ansible: 'runs only where the condition is true',
+  },
   address: {
     subject: '`hostvars[HOST].address`',
     quorate: 'is the address of a host that has no such variable',

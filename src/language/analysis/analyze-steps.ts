@@ -119,10 +119,10 @@ function doubtResults({ names }: Context, body: readonly Step[]): () => void {
 
 function analyzeMeta(context: Context, { map, values, action }: MetaSyntax, id: string): Step | readonly Step[] {
   const { analysis, names } = context;
-  const { name, when = [], tags } = values;
+  const { name, when = [], tags, vars = new Map() } = values;
   if (name) names.checkTitle(name);
-  names.within('handed', new Map(), () => names.checkConditions(when));
-  const base = { id, span: map.span, ...defined({ name }), when, vars: new Map(), tags: tagsOf(context, tags) };
+  names.within('task', vars, () => names.checkConditions(when));
+  const base = { id, span: map.span, ...defined({ name }), when, vars, tags: tagsOf(context, tags) };
   const known = metaActions.find(one => action.kind === 'scalar' && action.value === one);
   switch (known) {
     case 'end_host':
@@ -138,7 +138,7 @@ function analyzeMeta(context: Context, { map, values, action }: MetaSyntax, id: 
     case 'clear_host_errors':
       return { kind: 'clear', what: 'failures', ...base };
     case 'flush_handlers':
-      if (when.length > 0) {
+      if (when.length > 0 && analysis.machine?.semantics !== 'ansible') {
         const span = entry(map, 'when')?.keySpan ?? map.span;
         analysis.warning('invalid-value', span, '`flush_handlers` has no conditions: it always runs', {
           hint: 'remove it: which handlers are done, the tasks that notify them decide',

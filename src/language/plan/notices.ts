@@ -25,12 +25,14 @@ function usesInPlay(play: Play, sources: readonly Source[]): MeaningUses {
     steps.some(({ step }) => step.kind === 'task' && step.throttle !== undefined) ||
     sources.some(({ text }) => /play_(?:hosts|batch)/.test(text));
   const ends = steps.filter(({ step }) => step.kind === 'end' && step.of !== 'role' && play.handlers.length > 0);
+  const flushes = steps.filter(({ step, isConditional }) => step.kind === 'flush' && isConditional);
   const { otherHosts } = play;
   const hasOthers = otherHosts?.hosts.toSorted().join() !== play.hosts.toSorted().join();
   return [
     ...differing.map(({ step }) => ['run-once', step.span] as const),
     ...steps.flatMap(({ step }) => (recurses(step) ? [['recurse-links', step.span] as const] : [])),
     ...(/\{[{%]/.test(JSON.stringify(play.extraVars ?? {})) ? [['extra-vars', play.span] as const] : []),
+    ...flushes.map(({ step }) => ['flush', step.span] as const),
     ...ends.map(({ step }) => ['end-host', step.span] as const),
     ...(otherHosts && (seesOrder || hasOthers) ? [['pattern', otherHosts.span] as const] : []),
   ];

@@ -256,11 +256,10 @@ export const metaActions = [
 ] as const;
 
 export const metaKeywords = {
-  name: common.name,
-  tags: common.tags,
+  ...common,
   when: {
     shape: 'conditions',
-    about: 'Only if this expression (or all of a list) is true. Not with `flush_handlers`.',
+    about: 'Only if this expression (or all of a list) is true. With `flush_handlers`, only under `semantics: ansible`.',
   },
   meta: {
     shape: 'meta',

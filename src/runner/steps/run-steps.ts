@@ -1,5 +1,5 @@
 import { unreachable } from '../../core/event.ts';
-import type { Block, Clear, End, Step } from '../../core/plan.ts';
+import type { Block, Clear, End, Flush, Step } from '../../core/plan.ts';
 import { Unknown } from '../../core/value.ts';
 import { type Fault, type Faults, faultOf, isCatchable } from '../fault.ts';
 import { valuesLayer, varsLayer } from '../scope.ts';
@@ -54,11 +54,7 @@ export function runStep(
     case 'include':
       return (step.mode === 'import' ? runImport : runInclude)(step, contexts, stepContext, runSteps);
     case 'flush':
-      return runHandlers(
-        contexts.map(({ host }) => host),
-        stepContext,
-        runStep,
-      );
+      return runFlush(step, contexts, stepContext);
     case 'end':
       return runEnd(step, contexts, stepContext);
     case 'clear':
@@ -68,16 +64,36 @@ export function runStep(
   }
 }
 
+/** Evaluates the conditions of `meta`, with the inherited ones. Throws Failure. */
+function isDue({ when, vars }: Flush | End | Clear, { names }: HostContext, { conditions }: StepContext): boolean | Unknown {
+  return allHold([...conditions, ...when], names.with(...varsLayer('task', vars)));
+}
+
+/** Runs the notified handlers. Conditions count only with Ansible's semantics, and an unknown one counts as true. */
+async function runFlush(step: Flush, contexts: readonly HostContext[], stepContext: StepContext): Promise<Faults> {
+  const faults: Faults = new Map();
+  const due = contexts.filter(context => {
+    try {
+      return stepContext.play.semantics !== 'ansible' || isDue(step, context, stepContext) !== false;
+    } catch (error) {
+      faults.set(context.host, faultOf(error));
+      return false;
+    }
+  });
+  const hosts = due.map(({ host }) => host);
+  return new Map([...faults, ...(await runHandlers(hosts, stepContext, runStep))]);
+}
+
 /**
  * Ends the play if the conditions are true. For a batch or a play they are evaluated on the first host, as in Ansible.
  * An unknown condition ends nothing, and a warning says so.
  */
 function runEnd(step: End, contexts: readonly HostContext[], stepContext: StepContext): Faults {
-  const { batch, conditions, runState, endedRole } = stepContext;
+  const { batch, runState, endedRole } = stepContext;
   const faults: Faults = new Map();
   const isMet = (context: HostContext): boolean => {
     try {
-      const result = allHold([...conditions, ...step.when], context.names);
+      const result = isDue(step, context, stepContext);
       if (result instanceof Unknown) {
         const message = `whether the ${step.of} ends here depends on ${result.dependsOn}; the following tasks are shown for ${context.host} as if it did not`;
         runState.emit({ type: 'warning', message });
@@ -96,16 +112,18 @@ function runEnd(step: End, contexts: readonly HostContext[], stepContext: StepCo
 
 /** Forgets facts on the hosts whose conditions are true, all failures so far, or the inventory. */
 async function runClear(
-  { what, when }: Clear,
+  step: Clear,
   contexts: readonly HostContext[],
   stepContext: StepContext,
 ): Promise<Faults> {
-  const { batch, conditions, runState } = stepContext;
+  const { batch, runState } = stepContext;
+  const { what } = step;
   const faults: Faults = new Map();
   // There is one inventory for all hosts.
-  for (const { host, names } of what === 'inventory' ? contexts.slice(0, 1) : contexts) {
+  for (const context of what === 'inventory' ? contexts.slice(0, 1) : contexts) {
+    const { host } = context;
     try {
-      if (allHold([...conditions, ...when], names) !== true) continue;
+      if (isDue(step, context, stepContext) !== true) continue;
       if (what === 'facts') runState.clearFacts(host);
       else if (what === 'inventory') await runState.refreshInventory();
       else {

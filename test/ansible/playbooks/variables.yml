@@ -21,3 +21,15 @@
       args: { apply: { tags: [counted] } }
     - assert: { that: count | int == 4 }
       loop_control: { label: unused }
+
+- name: The conditions of meta
+  hosts: alpha
+  tasks:
+    - { command: "true", notify: count }
+    - { block: [meta: flush_handlers], when: is_wanted }
+    - assert: { that: is_handled is not defined }
+    - { meta: flush_handlers, when: is_due, vars: { is_due: true } }
+    - { meta: end_host, when: is_over, vars: { is_over: "{{ is_handled }}" } }
+    - fail:
+  handlers:
+    - { name: count, set_fact: { is_handled: true } }
