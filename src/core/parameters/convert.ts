@@ -35,6 +35,9 @@ export const PARAMETER_KEYWORDS = [
   'x-quorate-beside-playbook',
 ];
 
+/** The parameter in which `package` gets the `module_defaults` of package managers, by module. */
+export const MANAGER_DEFAULTS = '_defaults_of_managers';
+
 type ModuleParams = Pick<Module, 'params'>;
 
 /** The parameters of a module by name, with what their schemas say. */

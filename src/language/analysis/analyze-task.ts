@@ -28,7 +28,7 @@ import { type Inherited, inherit, settingsOf } from './inherited.ts';
 import { foldersOf } from './local-files.ts';
 import { isAnsibleModule } from './modules/ansible-modules.ts';
 import { analyzeArgs, type ModuleArgs } from './modules/module-args.ts';
-import { moduleDefaultsIn } from './modules/module-defaults.ts';
+import { defaultsOf, moduleDefaultsIn } from './modules/module-defaults.ts';
 import { reportUnknownModule, standInFor } from './modules/unknown-module.ts';
 import { mayFail } from './names/maybe-undefined-results.ts';
 import { resultType } from './names/registers.ts';
@@ -142,7 +142,7 @@ function argsOf(
   folders: readonly string[],
 ): ModuleArgs {
   const { analysis, names } = context;
-  const defaults = moduleDefaultsIn(context, task.values.module_defaults).get(module.name);
+  const defaults = defaultsOf(module.name, moduleDefaultsIn(context, task.values.module_defaults));
   const call = { module, key: given.keySpan, node: given.value, more: task.values.args, defaults, folders };
   return analyzeArgs(analysis, call, names);
 }

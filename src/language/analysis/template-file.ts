@@ -107,6 +107,7 @@ function asFile(template: TypedTemplate, source: Source, { name: path = source.n
         hint: types.hint,
         undefinedNameIs: types.undefinedNameIs,
         isOptional: types.isOptional,
+        isStrict: types.isStrict,
         testedPaths: types.testedPaths,
       });
       return { ...checked, uses: checked.uses.filter(use => !isOwnName(use.name)) };

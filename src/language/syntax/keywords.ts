@@ -259,7 +259,8 @@ export const metaKeywords = {
   ...common,
   when: {
     shape: 'conditions',
-    about: 'Only if this expression (or all of a list) is true. With `flush_handlers`, only under `semantics: ansible`.',
+    about:
+      'Only if this expression (or all of a list) is true. With `flush_handlers`, only under `semantics: ansible`.',
   },
   meta: {
     shape: 'meta',

@@ -1,9 +1,11 @@
 import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Locate, Source } from '../../core/source.ts';
+import type { Scope } from '../../core/template.ts';
 import type { Value } from '../../core/value.ts';
 import { checkStatements } from '../analysis/expressions/check-statements.ts';
 import { Fault } from '../runtime/fault.ts';
+import { keepsTypes } from '../runtime/numbers.ts';
 import { readLiteral } from '../runtime/python/literal.ts';
 import { Renderer } from '../runtime/statements/renderer.ts';
 import { withStandardMarkers } from '../syntax/expressions/statements/markers.ts';
@@ -44,13 +46,14 @@ export function compileStatements(text: string, locate: Locate): TypedTemplate {
     ...template,
     render: scope => {
       const written = template.render(scope);
-      return typeof written === 'string' ? asValue(written, text) : written;
+      return typeof written === 'string' ? asValue(written, text, scope) : written;
     },
     check: types => ({ ...template.check(types), type: anything }),
   };
 }
 
-const asValue = (written: string, template: string): Value => readLiteral(written) ?? withBreaksOf(template, written);
+const asValue = (written: string, template: string, scope: Scope): Value =>
+  readLiteral(written, keepsTypes(scope)) ?? withBreaksOf(template, written);
 
 const breaksAtEnd = (text: string): number => /(?<!\n)\n*$/.exec(text.replaceAll('\r\n', '\n'))?.[0].length ?? 0;
 

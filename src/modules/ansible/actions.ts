@@ -1,5 +1,6 @@
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import { MANAGER_DEFAULTS } from '../../core/parameters/convert.ts';
 import type { Json } from '../../core/value.ts';
 import { absolutePath } from '../../host/host-path.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -85,13 +86,15 @@ async function whyCreated({ creates }: Params, probe: Probe): Promise<ModuleResu
 }
 
 async function managerFor(
-  { use, use_backend: backend, ...params }: Params,
+  { use, use_backend: backend, [MANAGER_DEFAULTS]: defaults, ...params }: Params,
   probe: Probe,
   isKnown: (module: string) => boolean,
 ): Promise<Work> {
   const wanted = String(use ?? backend ?? 'auto');
   const module = wanted === 'auto' ? await findManager(probe, isKnown) : wanted;
-  return { module: module.replace(/^(?:dnf|yum)4$/, 'dnf'), params };
+  const short = (name: string) => name.replace(/^.*\./, '');
+  const own = Object.entries(defaults ?? {}).find(([name]) => short(name) === short(module))?.[1];
+  return { module: module.replace(/^(?:dnf|yum)4$/, 'dnf'), params: { ...own, ...params } };
 }
 
 async function findManager(probe: Probe, isKnown: (module: string) => boolean): Promise<string> {

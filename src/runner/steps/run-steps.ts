@@ -65,7 +65,11 @@ export function runStep(
 }
 
 /** Evaluates the conditions of `meta`, with the inherited ones. Throws Failure. */
-function isDue({ when, vars }: Flush | End | Clear, { names }: HostContext, { conditions }: StepContext): boolean | Unknown {
+function isDue(
+  { when, vars }: Flush | End | Clear,
+  { names }: HostContext,
+  { conditions }: StepContext,
+): boolean | Unknown {
   return allHold([...conditions, ...when], names.with(...varsLayer('task', vars)));
 }
 
@@ -111,11 +115,7 @@ function runEnd(step: End, contexts: readonly HostContext[], stepContext: StepCo
 }
 
 /** Forgets facts on the hosts whose conditions are true, all failures so far, or the inventory. */
-async function runClear(
-  step: Clear,
-  contexts: readonly HostContext[],
-  stepContext: StepContext,
-): Promise<Faults> {
+async function runClear(step: Clear, contexts: readonly HostContext[], stepContext: StepContext): Promise<Faults> {
   const { batch, runState } = stepContext;
   const { what } = step;
   const faults: Faults = new Map();

@@ -11,3 +11,10 @@
       when: item.owner is defined or item.mode is defined
     - { copy: { src: absent.txt, dest: unused }, ignore_errors: true }
     - assert: { that: reply.role == 'own_module' }
+
+- name: What is missing in a branch of a template stops nothing
+  hosts: alpha
+  vars: { site: { name: north } }
+  tasks:
+    - template: { src: branches.j2, dest: "{{ playbook_dir }}/branches" }
+    - assert: { that: "lookup('file', 'branches') | trim == 'north'" }

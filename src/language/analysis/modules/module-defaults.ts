@@ -1,8 +1,8 @@
-import { parameterName } from '../../../core/parameters/convert.ts';
+import { MANAGER_DEFAULTS, parameterName } from '../../../core/parameters/convert.ts';
 import { didYouMean } from '../../hints/did-you-mean.ts';
 import { spellingFix } from '../../hints/fixes.ts';
 import { at, keysOf } from '../../schemas/schema-walk.ts';
-import type { MapNode, Node } from '../../syntax/document.ts';
+import type { Entry, MapNode, Node } from '../../syntax/document.ts';
 import { parseMap } from '../../syntax/parse-values.ts';
 import { withoutPrefix } from '../../syntax/prefix.ts';
 import type { Context } from '../context.ts';
@@ -27,6 +27,7 @@ export function moduleDefaultsIn({ analysis, moduleDefaults }: Context, node: No
       analysis.error('invalid-value', entry.keySpan, 'there are no groups of modules', { hint: 'name each module' });
     } else if (!module && isMisspelt(name, analysis.modules.keys())) reportUnknownModule(analysis, entry);
     const map = parseMap(analysis, entry.value, `what ${what} gives ${name}`, 'a map of parameters');
+    if (map) defaults.set(name, map);
     if (!module || !map) continue;
     const known = keysOf(at(module.params, []));
     for (const { key, keySpan } of map.entries) {
@@ -37,7 +38,6 @@ export function moduleDefaultsIn({ analysis, moduleDefaults }: Context, node: No
         fix: spellingFix(keySpan, key, known),
       });
     }
-    defaults.set(name, map);
   }
   return defaults;
 }
@@ -45,6 +45,18 @@ export function moduleDefaultsIn({ analysis, moduleDefaults }: Context, node: No
 /** Other modules are loaded only if a task uses them, and that task is where a missing one is reported. */
 const isMisspelt = (name: string, known: Iterable<string>): boolean =>
   !isAnsibleModule(name) && didYouMean(name, known) !== undefined;
+
+/** The defaults of a module. `package` also carries those of the package managers, because the host decides which of them runs. */
+export function defaultsOf(module: string, all: ModuleDefaults): MapNode | undefined {
+  const own = all.get(module);
+  const managers =
+    module === 'package' ? [...all].filter(([name]) => /(?:^|\.)(?:apt|dnf5?|yum|zypper|apk|pacman)$/.test(name)) : [];
+  const span = managers[0]?.[1].span;
+  if (!span) return own;
+  const entries = managers.map(([key, value]) => ({ key, keySpan: span, value }));
+  const carried: Entry = { key: MANAGER_DEFAULTS, keySpan: span, value: { kind: 'map', span, entries } };
+  return { kind: 'map', span, entries: [...(own?.entries ?? []), carried] };
+}
 
 /** The parameters, with defaults for those that are missing. */
 export function withDefaults(map: MapNode, defaults: MapNode | undefined): MapNode {
