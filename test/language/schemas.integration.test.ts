@@ -110,6 +110,7 @@ describe('the schemas that others rely on', () => {
       'urn:quorate:schema:config:1',
       'urn:quorate:schema:lint:1',
       'urn:quorate:schema:journal:1',
+      'urn:quorate:schema:status:1',
     ]);
   });
 
