@@ -79,7 +79,11 @@ export function diagnose(situation: Situation, site: SiteInputs, nowMs: number):
   };
 }
 
-function evidenceOf(situation: Situation, site: SiteInputs, nowMs: number): Evidence {
+function evidenceOf(situation: Situation, given: SiteInputs, nowMs: number): Evidence {
+  // The hosts may show that something else than systemd starts the members.
+  const isExternal = situation.description?.platform === 'external';
+  const site: SiteInputs =
+    isExternal && given.cluster ? { ...given, cluster: { ...given.cluster, platform: 'external' } } : given;
   const nodes = withoutHearsay(situation.nodes);
   const cluster = situation.cluster ?? presumedCluster(nodes, situation.lastHosts);
   return { ...situation, nodes, cluster, isPresumed: !situation.cluster, site, nowMs: nowMs - ownClockOffset(nodes) };

@@ -101,6 +101,11 @@ test('where the data alone take up the quota it is raised, after a defragmentati
   expect(heal(site)).toEqual(['quorate run defragment', 'quorate run raise-quota']);
 });
 
+test('a database at its quota gets room before a member is added, even without the alarm', () => {
+  const site = { ...healthySite(1, 3), sizeBytes: 1e8 };
+  expect(reportOn(site).advice.command).toBe('quorate run defragment');
+});
+
 test('a negative quota is none', () => {
   expect(reportOn(Object.assign(healthySite(3), { quotaBytes: -1 })).causes).toEqual([]);
 });

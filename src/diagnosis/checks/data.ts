@@ -44,6 +44,11 @@ export const checkAlarms: Check = ({ cluster, nodes, isCompacted }) => {
       kind: 'quota-exceeded',
       text: `etcd accepts no writes (alarm NOSPACE): its database has ${size}, and the quota is ${quota}${isByData ? '. A defragmentation would not free enough' : ''}`,
     });
+  else if (space.sizeBytes >= space.quotaBytes)
+    findings.push({
+      kind: 'quota-exceeded',
+      text: `the next write raises the alarm NOSPACE: the database of etcd has ${size}, and the quota is ${quota}`,
+    });
   else if (isNear(space.sizeBytes, space.quotaBytes))
     findings.push(
       isByData

@@ -48,9 +48,7 @@ function whyDown(member: PlacedMember, node: NodeState | undefined, evidence: Ev
   if (!isExamined(node)) return [whyUnexamined(node)];
   // Without a process or a unit, nothing says where its data should be.
   if (evidence.site.cluster?.platform === 'external' && !node.report.unit.hasProcess)
-    return [
-      { kind: 'etcd-crashes', text: `etcd does not run on ${node.name}`, hint: 'Look at whatever starts it there' },
-    ];
+    return [{ ...notRunning([node.name]), shared: notRunning }];
   const steps = manualSteps(evidence.site, evidence.overlay);
   const wanted = evidence.isPresumed ? {} : { memberId: member.id, clusterId: evidence.cluster.id };
   const hidden = whatHidesData(node, wanted, steps);
@@ -187,6 +185,12 @@ function whyStopped(node: ExaminedNode, obstacles: readonly Finding[], evidence:
 const stopped = (nodes: readonly string[], lastExit?: string): Finding => ({
   kind: 'etcd-stopped',
   text: `etcd on ${nodes.join(', ')} is stopped${lastExit ? ` (${lastExit})` : ''}; its data are there, and nothing prevents it from starting`,
+});
+
+const notRunning = (nodes: readonly string[]): Finding => ({
+  kind: 'etcd-crashes',
+  text: `etcd does not run on ${nodes.join(', ')}`,
+  hint: 'Look at whatever starts it there',
 });
 
 const outside = (nodes: readonly string[]): Finding => ({

@@ -95,7 +95,9 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
     view && cluster ? readAllMetrics(view, cluster, nodes.states(site)) : [],
     nodes.wait(site, SLOW_NODES_MS, memberNodes.length > 0 ? memberNodes : undefined),
   ]);
-  const configured = platform === 'bcm' ? nodes.listed : (description?.configured_nodes ?? []);
+  // Without a list of members, the platform cannot tell a spare host from that of a member that is down. Logs and the last look can.
+  const described = !cluster && memberNodes.length > 0 ? undefined : description?.configured_nodes;
+  const configured = platform === 'bcm' ? nodes.listed : (described ?? []);
   const states = await withoutQuorum(
     involved(nodes.states(site), [...memberNodes, ...configured], cluster),
     cluster,

@@ -144,7 +144,7 @@ const disarm: Remedy = {
     }
     return {
       action: 'clear the alarm',
-      hint: 'The remaining voters hold the same data, so the alarm can be cleared',
+      hint: 'It may be cleared only when all voters hold the same data, as they do at that step',
       command: disarmCommand,
       cures: [finding],
       effect: now => withoutAlarms(now, kind => kind !== 'NOSPACE'),
