@@ -31,7 +31,7 @@
         - name: Take a snapshot
           etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
         - name: Compact the history of the keys
-          etcd_compact: { history: "{{ 0 if before.nospace else 10 }}" }
+          etcd_compact: { history: "{{ 0 if before.nospace or before.percent >= 100 else 10 }}" }
           register: compacted
 
     - include_tasks: steps/defragment-member.yml
