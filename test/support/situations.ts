@@ -103,7 +103,7 @@ export const situations: readonly Situation[] = [
       await stopForGood(lab, ['node002']);
       await sh(lab, 'node002', 'ln -sf /dev/null /etc/systemd/system/etcd.service; systemctl daemon-reload');
     },
-    advice: /unit with which BCM starts etcd is missing on node002.*reboot/,
+    advice: /unit that starts etcd is missing on node002.*reboot/,
     outside: lab => cmsh(lab, 'device; use node002; reboot'),
   },
   {
