@@ -8,6 +8,7 @@ const MANY = 3;
 /** What the warnings of a code have in common if they have one cause. Those of other codes need attention in each place. */
 const causes: Partial<Record<Code, (warning: Diagnostic) => string | undefined>> = {
   'boolean-string': () => '',
+  'command-for-module': ({ hint }) => hint,
   'unmasked-secret': ({ hint }) => hint,
   'invalid-inventory': ({ hint, message }) => hint ?? message,
   'undefined-name': ({ hint, message }) => (hint === NAME_INVENTORY ? hint : message),
@@ -45,7 +46,7 @@ function hintOf({ code, message, hint }: Diagnostic, others: readonly Diagnostic
   const places = `${others.length} more places`;
   if (code === 'boolean-string') return `${hint}, here and in ${places}: quorate lint --fix`;
   const names = [
-    ...new Set(others.flatMap(one => (one.message === message ? [] : (/^`\w+`/.exec(one.message) ?? [])))),
+    ...new Set(others.flatMap(one => (one.message === message ? [] : (/^`[\w -]+`/.exec(one.message) ?? [])))),
   ];
   const listed = [...names.slice(0, MOST_NAMES), ...(names.length > MOST_NAMES ? ['…'] : [])].join(', ');
   const repeated = names.length > 0 ? `the same in ${places}, also for ${listed}` : `the same in ${places}`;

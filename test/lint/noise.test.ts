@@ -68,6 +68,14 @@ test.each<[string, string, Files]>([
   ['warning', 'file-not-found', site('', '{ include_vars: gone.yml, failed_when: false }')],
   ['warning', 'file-not-found', { ...site('roles: [ntp]', 'ping:'), 'galaxy.yml': 'roles: [{ name: ntp }]' }],
   ['warning', 'unknown-keyword', { ...site('', '{ import_tasks: a.yml, async: 9 }'), 'a.yml': '- ping:' }],
+  [
+    'warning',
+    'missing-parameter',
+    {
+      ...site('roles: [web]', 'ping:'),
+      'roles/web/meta/argument_specs.yml': 'argument_specs: { main: { options: { port: { required: true } } } }',
+    },
+  ],
   ['warning', 'unsure-result', site('', MAYBE, 'debug: { msg: "{{ up.rc }}" }')],
 ])('still reports the %s %s', async (severity, code, files) => {
   expect(await findingsOf(files)).toContainEqual(expect.objectContaining({ severity, code }));

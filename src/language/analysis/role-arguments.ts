@@ -44,7 +44,9 @@ export function argumentsTask(context: Context, role: Role, entrance: RoleEntran
     const type = names.get(key);
     if (type === undefined) {
       if (!isRequired(value)) continue;
-      analysis.error('missing-parameter', headOf(node), `the role ${use.name} needs \`${key}\``, { related });
+      // Like any other name, it may come from an inventory.
+      const more = { related, hint: names.hint };
+      analysis[names.undefinedNameIs]('missing-parameter', headOf(node), `the role ${use.name} needs \`${key}\``, more);
       continue;
     }
     const declared = fromSchema(schemaOfOption(toJson(value)));
