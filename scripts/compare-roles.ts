@@ -72,12 +72,13 @@ function differing(theirs: readonly string[], ours: readonly string[]): string[]
   ];
 }
 
-/** The first lines that differ, in the files that both have changed. */
+/** The first lines that differ, in the files that both have changed, if these are texts that everybody may read. */
 async function differingContents(differences: readonly string[]): Promise<string[]> {
   const paths = differences.flatMap(line => /: ('[^']+') /.exec(line)?.[1] ?? []);
   const lines: string[] = [];
   for (const path of paths.filter((one, index) => paths.indexOf(one) < index)) {
-    const linesOn = async ({ host }: Engine) => (await onHost(host, `${NEUTRAL} ${path} || true`)).split('\n');
+    const script = `find ${path} -maxdepth 0 -type f -perm -o+r -exec grep -I '' {} + | ${NEUTRAL}`;
+    const linesOn = async ({ host }: Engine) => (await onHost(host, script)).split('\n');
     lines.push(`  in ${path}:`, ...differing(await linesOn(ENGINES[0]), await linesOn(ENGINES[1])).slice(0, 10));
   }
   return lines;
