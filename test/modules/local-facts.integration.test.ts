@@ -34,3 +34,11 @@ test('programs are run, and a file without a last line break hides nothing after
   });
   expect(env).toMatchObject({ FROM_TEST: 'a value' });
 });
+
+test.each([
+  ['systemd-nspawn', 'container'],
+  ['vmware', 'VMware'],
+  ['kvm', 'kvm'],
+])('the virtualization %s has the name that Ansible gives it', (detected, name) => {
+  expect(parseFacts(`== virt\n${detected}\n`).virtualization_type).toBe(name);
+});

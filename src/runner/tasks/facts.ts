@@ -51,7 +51,10 @@ export function addFacts(
   const host = factsHost(task, where);
   const known = runState.hostVarsOf(host).get('ansible_facts');
   const named = Object.entries(gathered).map(([name, value]) => [name.replace(/^ansible_/, ''), value]);
-  const all: ValueMap = { ...(known !== undefined && isMap(known) ? known : {}), ...Object.fromEntries(named) };
+  // In Ansible, this one keeps its prefix.
+  const local = named.flatMap(([name, value]) => (name === 'local' ? [['ansible_local', value]] : []));
+  const earlier = known !== undefined && isMap(known) ? known : {};
+  const all: ValueMap = { ...earlier, ...Object.fromEntries([...named, ...local]) };
   const variables = { ansible_facts: all, ...(module.setsFacts === 'as-named' ? gathered : {}) };
   for (const [name, value] of Object.entries(variables)) runState.setFact(host, name, value);
   return Object.fromEntries(Object.entries(variables).map(([name, value]) => [name, jsonOf(value)]));

@@ -18,7 +18,7 @@ test('facts of a module have its own names', async () => {
     7,
     '6.1',
     'AAAA',
-    { rack: 7, kernel: '6.1', ssh_host_key_rsa_public: 'AAAA', local: { a: 1 } },
+    { rack: 7, kernel: '6.1', ssh_host_key_rsa_public: 'AAAA', local: { a: 1 }, ansible_local: { a: 1 } },
   ]);
 });
 

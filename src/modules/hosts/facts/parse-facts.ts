@@ -70,9 +70,23 @@ function commandLine(text: string): Readonly<Record<string, Json>> {
   );
 }
 
+/** Ansible's names where they differ from those of systemd-detect-virt. */
+const virtualizations: ReadonlyMap<string | undefined, string> = new Map([
+  ['systemd-nspawn', 'container'],
+  ['container-other', 'container'],
+  ['amazon', 'kvm'],
+  ['qemu', 'kvm'],
+  ['microsoft', 'VirtualPC'],
+  ['oracle', 'virtualbox'],
+  ['vmware', 'VMware'],
+]);
+
 function virtualization(text: string): Facts {
   const type = linesOf(text).find(line => line !== 'none' && line !== '');
-  return { virtualization_type: type ?? 'NA', virtualization_role: type === undefined ? 'NA' : 'guest' };
+  return {
+    virtualization_type: virtualizations.get(type) ?? type ?? 'NA',
+    virtualization_role: type === undefined ? 'NA' : 'guest',
+  };
 }
 
 const families: Readonly<Record<string, string>> = {
