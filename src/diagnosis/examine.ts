@@ -18,7 +18,7 @@ export interface Examination {
   readonly found: ReadonlyMap<string, Examined>;
   /** Those that can't be reached. A node that is in neither after some seconds is there, and slow. */
   readonly unreachable: ReadonlySet<string>;
-  /** Those that ssh can't log in to, though they may be on, and why. */
+  /** Those on which ssh or sudo refuses the user, though they may be on, and why. */
   readonly locked: ReadonlyMap<string, LoginProblem>;
   /** Waits for the answers of `nodes`, and not for long. */
   wait(nodes: readonly string[], limitMs: number): Promise<void>;
@@ -42,6 +42,7 @@ export function examineNodes(
       };
       const examined = tryToExamine(probe).then(result => {
         if (!(result instanceof Failure)) found.set(node, result);
+        else if (result.code === 'become-failed') locked.set(node, { why: result.message, fix: result.hint ?? '' });
         else if (!(result instanceof Unreachable) || result.presence === 'busy') return;
         else if (result.presence === 'locked') locked.set(node, { why: result.why, fix: result.hint ?? '' });
         else isAway();

@@ -116,7 +116,7 @@ function whyUnexamined(node: NodeState): Finding {
   if (loginProblem)
     return {
       kind: 'login-fails',
-      text: `etcd on ${name} can't be examined, because ssh does not get in: ${loginProblem.why}`,
+      text: `etcd on ${name} can't be examined, because the login fails: ${loginProblem.why}`,
       hint: sentence(loginProblem.fix),
     };
   if (deviceStatus !== 'DOWN')
