@@ -43,7 +43,7 @@ export function findingsOf(member: PlacedMember, evidence: Evidence): readonly F
 }
 
 function whyDown(member: PlacedMember, node: NodeState | undefined, evidence: Evidence): readonly Finding[] {
-  if (!isStarted(member) && !node?.report?.unit.hasProcess) return [neverStarted(member, node, evidence)];
+  if (!isStarted(member) && !node?.report?.unit.hasProcess) return neverStarted(member, node, evidence);
   if (!node) return [hostUnknown(member, evidence)];
   if (!isExamined(node)) return [whyUnexamined(node)];
   // Without a process or a unit, nothing says where its data should be.
@@ -75,26 +75,33 @@ function hostUnknown({ name, peerUrls }: PlacedMember, evidence: Evidence): Find
 }
 
 /** With a quorum it is removed. Without, it may be the vote that is missing. */
-function neverStarted(
-  member: PlacedMember,
-  node: NodeState | undefined,
-  { cluster, site, overlay }: Evidence,
-): Finding {
+function neverStarted(member: PlacedMember, node: NodeState | undefined, evidence: Evidence): readonly Finding[] {
+  const { cluster, site, overlay } = evidence;
   const text = `${labelOf(member)} was added as a voter but never started`;
   const started = votersOf(cluster.members).filter(isStarted);
-  if (started.length * 2 > votersOf(cluster.members).length || member.node === undefined)
-    return { kind: 'voter-never-started', text: `${text}: it only makes the quorum harder to reach` };
-  if (node && isJoining(node))
-    return {
+  const isNeeded = started.length * 2 <= votersOf(cluster.members).length;
+  // etcd lets it join only with the complete list of members, and the platform does not know another that never started.
+  const isOnlyOne = cluster.members.every(other => other === member || isStarted(other));
+  if (!isNeeded || !isOnlyOne || member.node === undefined)
+    return [{ kind: 'voter-never-started', text: `${text}: it only makes the quorum harder to reach` }];
+  if (!node || !isJoining(node))
+    return [
+      {
+        kind: 'voter-not-joined',
+        text: `${text}, and there is no quorum without it. Starting it brings the quorum back, with all data`,
+        ...manualSteps(site, overlay).join(member.node),
+      },
+    ];
+  // It cannot join while they are down, and BCM gives up on it meanwhile.
+  if (started.some(other => nodeOfMember(evidence, other)?.report?.unit.hasProcess === false))
+    return [{ kind: 'voter-never-started', text: `${text}, and it can't join while the other voters are down` }];
+  return [
+    {
       kind: 'etcd-starting',
       text: `BCM is starting the new voter on ${node.name}, and there is no quorum without it`,
       hint: `Wait until it answers. If that takes more than two minutes, see why: ${onNode(node, 'journalctl -u etcd -n 50')}`,
-    };
-  return {
-    kind: 'voter-not-joined',
-    text: `${text}, and there is no quorum without it. Starting it brings the quorum back, with all data`,
-    ...manualSteps(site, overlay).join(member.node),
-  };
+    },
+  ];
 }
 
 const isInstalling = (deviceStatus = ''): boolean => /^(INSTALL|BOOT|GOING|BURNING)/.test(deviceStatus);
