@@ -3,7 +3,7 @@
   block:
     - import_tasks: read-site.yml
     - name: Wait until all voters are healthy and hold the same data
-      etcd_health: { via: "{{ nodes }}", learners: 0, equal_hashes: true, stable_for: "{{ stable_for }}", timeout: "{{ start_timeout }}" }
+      etcd_health: { via: "{{ nodes }}", learners: 0, equal_hashes: true, stable_for: "{{ stable_for }}", count_proven: true, timeout: "{{ start_timeout }}" }
       register: seen
     - name: Check that this is the restored cluster
       assert:
