@@ -68,6 +68,9 @@ export async function play(
 ): Promise<Trial> {
   await practice.lab('restore', from);
   await practice.lab('writer', 'start');
+  // With their role, two empty nodes of three would form a cluster of their own.
+  const leave = `configurationoverlay; use kube-default-etcd; removefrom nodes ${wiped.join(' ')}; commit`;
+  if (wiped.length > 1) await practice.on('headnode', 'cmsh', '-c', leave);
   for (const node of wiped) await practice.lab('fault', 'wipe', node);
   for (const node of wiped) await practice.lab('fault', 'power-on', node);
   await practice.settle();
