@@ -1,6 +1,6 @@
 import { Failure } from '../../../core/failure.ts';
 import { noRisks } from '../../../core/guard.ts';
-import type { Host, Probe } from '../../../core/host.ts';
+import type { Host } from '../../../core/host.ts';
 import { act } from '../../../core/module.ts';
 import { type Static, Type } from '../../../core/schema.ts';
 import { orNothing } from '../../../diagnosis/evidence/or-nothing.ts';
@@ -96,14 +96,17 @@ export const etcdTestRestore = act<typeof params, typeof returns>({
 
 async function restoreAndRead(host: Host, snapshot: string, given: Static<typeof params>, neededKib: number) {
   // A host of BCM without a member has the package, but not the environment module.
-  const etcdctl = (await orNothing(() => openClient(host, host.cluster.access)))?.etcdctl ?? PACKAGED_ETCDCTL;
+  const client = await orNothing(() => openClient(host, host.cluster.access));
+  const etcdctl = client?.etcdctl ?? PACKAGED_ETCDCTL;
+  // The program that a real restore would start; a unit that no member uses says nothing about it.
+  const etcd = (client && (await readSettings(host)).nextStart?.program) ?? etcdctl.replace(/etcdctl$/, 'etcd');
   const tool = await findRestoreTool(host, { endpoints: [], etcdctl });
   const { name, peerUrl, dataDir } = SCRATCH;
   const restore = restoreWords(
     { snapshot, name, members: [`${name}=${peerUrl}`], token: name, bump_revision: 0 },
     { peerUrls: [peerUrl], dataDir, hasChecksum: true },
   );
-  const words = [given.scratch_dir, String(neededKib), await serverOn(host, etcdctl), etcdctl, tool.path, ...restore];
+  const words = [given.scratch_dir, String(neededKib), etcd, etcdctl, tool.path, ...restore];
   const out = await host.run(['sh', '-c', TEST_RESTORE, 'sh', ...words], {
     environment: { ...loginVariables(host) },
     timeoutMs: TIMEOUT_MS,
@@ -135,9 +138,4 @@ function unusable(path: string, message: string): Failure {
 function hintFor(why: string): string {
   if (NEEDS_LOGIN.test(why)) return 'set etcdctl_user and etcdctl_password for the group etcd in the inventory';
   return 'for another place, set `node` or `scratch_dir`';
-}
-
-/** The etcd that a real restore would start on this host; where no unit has one, that beside etcdctl. */
-async function serverOn(host: Probe, etcdctl: string): Promise<string> {
-  return (await readSettings(host)).nextStart?.program ?? etcdctl.replace(/etcdctl$/, 'etcd');
 }
