@@ -22,8 +22,14 @@ const testPackages = {
   'python3-passlib': '/usr/lib/python3/dist-packages/passlib',
 };
 
-/** The manual's example for copies of snapshots off the site. */
-const fullPackages = { age: '/usr/bin/age', rclone: '/usr/bin/rclone' };
+const fullPackages = {
+  // The manual's example for copies of snapshots off the site.
+  age: '/usr/bin/age',
+  rclone: '/usr/bin/rclone',
+  // Ansible's `synchronize`.
+  ansible: '/usr/lib/python3/dist-packages/ansible_collections/ansible/posix',
+  rsync: '/usr/bin/rsync',
+};
 const isFull = process.argv.includes('--full');
 
 const machine = thisMachine({
