@@ -42,8 +42,8 @@ async function shown(...words: string[]): Promise<readonly string[]> {
   return events.flatMap(event => (event.type === 'ended' && event.where.module === 'debug' ? [event.text] : []));
 }
 
-// Roles and facts are placed by their level alone: test/core/precedence.test.ts.
-const given = levels.map(({ level }) => level).filter(level => !level.startsWith('role-') && level !== 'facts');
+// Roles, facts and the login are placed by their level alone: test/core/precedence.test.ts.
+const given = levels.map(({ level }) => level).filter(level => !/^(role-.*|facts|login)$/.test(level));
 
 describe('each level in turn wins over all below it', () => {
   /** A var for each level, which it and all below it give a value: its own name. */
