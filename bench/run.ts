@@ -86,11 +86,16 @@ export async function compareRuns(scratch: string, alone: boolean): Promise<void
 export async function compareManyHosts(scratch: string, alone: boolean): Promise<void> {
   const hasPdsh = !alone && (await isInstalled('pdsh'));
   await using site = await startSite({ nodes: 200, gateways: 4 });
-  printHead('1 command on', 'floor', 'quorate', 'quorate through 4 gateways', ...(hasPdsh ? ['pdsh'] : []));
-  for (const hosts of [50, 200]) {
-    const { floor, quorate, pdsh } = waysToRun(echoes(1, hosts), site, scratch);
+  printHead('commands × hosts', 'floor', 'quorate', 'quorate through 4 gateways', ...(hasPdsh ? ['pdsh'] : []));
+  for (const [commands, hosts] of [
+    [3, 50],
+    [3, 100],
+    [3, 200],
+    [1, 200],
+  ] as const) {
+    const { floor, quorate, pdsh } = waysToRun(echoes(commands, hosts), site, scratch);
     const ways = [floor, quorate, [...quorate, '--via', 'clustershell'], ...(hasPdsh ? [pdsh] : [])];
     const [floorMs, ...times] = await medianTimes(ways);
-    printRow(`${hosts} hosts`, seconds(floorMs), ...times.map(ms => ratio(ms, floorMs)));
+    printRow(`${commands} × ${hosts}`, seconds(floorMs), ...times.map(ms => ratio(ms, floorMs)));
   }
 }
