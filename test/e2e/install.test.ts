@@ -91,6 +91,7 @@ describe.each(full ? routes : routes.slice(0, 1))('installed $title', ({ command
     expect(await readFile(join(place, 'said'), 'utf8')).toBe('hello\n');
   });
 
+  if (!full) return;
   describeOnLab('on a practice cluster', () => {
     const lab = (verb: string, ...words: string[]) => quorate('lab', verb, '--name', 'e2e-install', ...words);
     afterAll(() => lab('down'));

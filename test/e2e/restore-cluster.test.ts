@@ -125,7 +125,7 @@ describeOnLab('restore-cluster', () => {
     expect(await sh('node003', 'ls /var/lib/etcd.aside/*')).toContain('member');
   });
 
-  test('a second restore from the same snapshot restores, or fails and says that it did not', async () => {
+  testInFull('a second restore from the same snapshot restores, or fails and says that it did not', async () => {
     await lab.etcdctl('node001', 'del in-the-snapshot');
     const restoredId = await clusterId();
     const words = ['-e', `snapshot=${snapshot}`, '-e', 'lost=node003', '-e', 'stable_for=1', '--yes'];

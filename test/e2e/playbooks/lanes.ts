@@ -1,4 +1,4 @@
-// Which playbooks run on which practice clusters. `.ci/run` runs each playbook once, so that every profile of cmsh, version of
+// Which playbooks run on which practice clusters. `.ci/run` runs most playbooks once, so that every profile of cmsh, version of
 // etcd and release of BCM occurs. `npm run e2e:full` has every two values of all five meet, `npm run e2e:every` all
 // combinations there are. Playbooks of one combination share a lab.
 import process from 'node:process';
@@ -19,20 +19,17 @@ const FACTORS = {
 
 /**
  * `extend-to-three` and `restore-cluster` have files of their own; `restore-member` runs `backup-member` first, and the advice of status
- * leads to `start-member` and `renew-certificate`.
+ * leads to `start-member` and `renew-certificate`. `cancel-add` and `replace-online-member` consist of steps that the others run.
  */
 const ONCE: readonly Combination<typeof FACTORS>[] = [
   ...['preflight', 'snapshot', 'verify', 'remove-member', 'restore-member'].map(
     playbook => ({ playbook, members: 3, profile: 'strict', etcd: '3.5', bcm: '9' }) as const,
   ),
-  ...['defragment', 'move-leader', 'cancel-add', 'replace-failed-member'].map(
+  ...['defragment', 'move-leader', 'replace-failed-member'].map(
     playbook => ({ playbook, members: 3, profile: 'lax', etcd: '3.4', bcm: '9' }) as const,
   ),
   ...['migrate-member'].map(playbook => ({ playbook, members: 3, profile: 'silent', etcd: '3.5', bcm: '11' }) as const),
   ...['add-member'].map(playbook => ({ playbook, members: 1, profile: 'silent', etcd: '3.4', bcm: '11' }) as const),
-  ...['replace-online-member'].map(
-    playbook => ({ playbook, members: 3, profile: 'silent', etcd: '3.4', bcm: '9' }) as const,
-  ),
 ];
 
 /**

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { execa } from 'execa';
 import { afterAll, expect, test } from 'vitest';
-import { describeOnLab, full, labNamed, projectRoot, quorate, succeeded, testInFull, withLab } from '../support/lab.ts';
-import { tracesOf } from '../support/traces.ts';
+import { describeOnLab, labNamed, projectRoot, quorate, succeeded, withLab } from '../../support/lab.ts';
+import { tracesOf } from '../../support/traces.ts';
 
 /** One line a write that the practice cluster's writer was told is done. */
 const ACKNOWLEDGED = '/var/lib/quorate-writer/acknowledged';
@@ -122,7 +122,7 @@ describeOnLab('a lab of three members', () => {
     expect(await lab.must('node002', ['pgrep', '-x', 'etcd'])).not.toBe(before);
   });
 
-  testInFull('a host that is cut off neither answers nor serves, until it is healed', async () => {
+  test('a host that is cut off neither answers nor serves, until it is healed', async () => {
     succeeded(await lab.lab('fault', 'cut', 'node003'));
     expect((await lab.exec('headnode', ['ssh', '-o', 'ConnectTimeout=1', 'node003', 'true'])).exitCode).toBe(255);
     expect(await statusOf('node003')).toMatchObject({ power: 'on', cut: true, etcd: 'active' });
@@ -131,7 +131,7 @@ describeOnLab('a lab of three members', () => {
     await eventually(etcdOn('node003'), 'serving');
   });
 
-  testInFull('an etcd that is frozen runs and answers nothing, until it is thawed', async () => {
+  test('an etcd that is frozen runs and answers nothing, until it is thawed', async () => {
     succeeded(await lab.lab('fault', 'freeze-etcd', 'node003'));
     expect((await statusOf('node003')).etcd).toBe('active');
     expect((await statusOf('node001')).etcd).toBe('serving');
@@ -162,7 +162,7 @@ describeOnLab('a lab of three members', () => {
     );
   });
 
-  testInFull('where /run is full, quorate says so', async () => {
+  test('where /run is full, quorate says so', async () => {
     succeeded(await lab.lab('fault', 'fill-run', 'node003'));
     const playbook = '- hosts: node003\n  tasks:\n    - command: id\n';
     await lab.must('headnode', ['tee', '/root/id.yml'], playbook);
@@ -181,7 +181,7 @@ describeOnLab('a lab of three members', () => {
     expect(await lab.must('headnode', ['ssh', 'node003', 'hostname'])).toBe('node003');
   });
 
-  testInFull('a head node that is cut off reaches nobody', async () => {
+  test('a head node that is cut off reaches nobody', async () => {
     succeeded(await lab.lab('fault', 'cut', 'headnode'));
     expect((await lab.exec('headnode', ['ssh', '-o', 'ConnectTimeout=1', 'node003', 'true'])).exitCode).toBe(255);
     expect((await statusOf('node003')).etcd).toBe('serving');
@@ -209,7 +209,7 @@ describeOnLab('a lab of three members', () => {
     await eventually(etcdOn('node003'), 'serving');
   });
 
-  testInFull('a host may be rebooted and shut down from within', async () => {
+  test('a host may be rebooted and shut down from within', async () => {
     const booted = () => lab.exec('node003', ['cat', '/proc/sys/kernel/random/boot_id']).then(one => one.stdout);
     const before = await booted();
     await lab.exec('headnode', ['ssh', 'node003', 'systemctl', 'reboot']);
@@ -264,7 +264,7 @@ describeOnLab('a lab of three members', () => {
     expect(robbed.stdout).toContain(`LOST: 1 of them, such as ${line?.split(' ')[1]}`);
   });
 
-  testInFull('a wiped host comes back with an empty disk and its identity', async () => {
+  test('a wiped host comes back with an empty disk and its identity', async () => {
     succeeded(await lab.lab('fault', 'wipe', 'node003'));
     succeeded(await lab.lab('fault', 'power-on', 'node003'));
     expect(
@@ -296,7 +296,7 @@ describeOnLab('the life of a lab', () => {
     expect((await life.lab('down')).stderr).toBe('lab: there is no lab "e2e-life"');
   });
 
-  testInFull('a lab whose processes are gone is cleared by the next `up`', async () => {
+  test('a lab whose processes are gone is cleared by the next `up`', async () => {
     await other.etcdctl('node001', 'put old thing');
     for (const trace of await tracesOf('e2e-other')) {
       const pid = /^process (\d+)/.exec(trace)?.[1];
@@ -328,7 +328,7 @@ describeOnLab('the life of a lab', () => {
     return code;
   };
 
-  test.each(full ? [150, 250, 350, 450, 600, 900, 1400, 2200] : [350, 1400])(
+  test.each([150, 250, 350, 450, 600, 900, 1400, 2200])(
     'an `up` killed after %i ms leaves only what `down` removes',
     async ms => {
       expect(await upUntil(() => sleep(ms), 'SIGKILL')).toBe(null);

@@ -1,14 +1,14 @@
-// `--via clustershell` with the real clush, 4 gateways, and an sshd for each node: 200 nodes in `npm run e2e:full`, otherwise 24.
+// `--via clustershell` with the real clush, 4 gateways, and an sshd for each of 200 nodes.
 // Each command appends a word to a counter on its node, which shows that none ran twice and none was forgotten.
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { full, projectRoot } from '../support/lab.ts';
-import { type Site, siteMissing, startSite } from '../support/site.ts';
+import { projectRoot } from '../../support/lab.ts';
+import { type Site, siteMissing, startSite } from '../../support/site.ts';
 
-const NODES = full ? 200 : 24;
+const NODES = 200;
 
 /** The run waits at three gates, until the test opens them: before the second command, in it, and after it. */
 const COUNT = `
@@ -104,14 +104,10 @@ describe.skipIf(siteMissing && process.env.CI !== 'true')(`${NODES} nodes behind
     ['killed', 'after', 'gw2'],
     ['frozen', 'before', 'gw4'],
     ['cut off', 'during', 'gw2'],
-    ...(full
-      ? ([
-          ['killed', 'during', 'gw1'],
-          ['killed', 'during', 'gw1 gw2 gw3 gw4'],
-          ['frozen', 'during', 'gw1 gw2'],
-          ['cut off', 'before', 'gw3 gw4'],
-        ] satisfies [keyof typeof faults, Gate, string][])
-      : []),
+    ['killed', 'during', 'gw1'],
+    ['killed', 'during', 'gw1 gw2 gw3 gw4'],
+    ['frozen', 'during', 'gw1 gw2'],
+    ['cut off', 'before', 'gw3 gw4'],
   ])('gateways %s %s a task: %s', async (fault, gate, names) => {
     const gateways = names.split(' ');
     const open = await close(gate);
