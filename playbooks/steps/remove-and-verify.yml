@@ -27,8 +27,11 @@
       etcd_postconditions: { gone: "{{ plan.gone }}", site: "{{ site }}" }
       register: after
     - name: Wait until the remaining voters hold the same data
-      etcd_health: { known_alarms: "{{ plan.alarms }}", equal_hashes: true, stable_for: 2, timeout: "{{ settle_timeout }}" }
+      etcd_health: { known_alarms: "{{ plan.alarms }}", equal_hashes: "{{ not plan.data_differ }}", stable_for: 2, timeout: "{{ settle_timeout }}" }
       when: after.all_healthy
+    - name: Report that their data differ
+      debug: { msg: "the remaining voters hold different data, as they did before the removal. To see what to do: quorate status" }
+      when: plan.data_differ
     - name: Report alarms
       debug: { msg: "{{ after.alarm_advice }}" }
       when: after.alarms != []

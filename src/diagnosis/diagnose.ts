@@ -1,11 +1,12 @@
 // From evidence to advice: the checks give findings, and the planner orders their remedies.
 import { checkApiServers, checkRuns } from './checks/access.ts';
+import { checkAlarms } from './checks/alarms.ts';
 import { clusterApart, withoutHearsay } from './checks/apart.ts';
 import { checkBackups } from './checks/backups.ts';
 import { checkCertificates } from './checks/certificates.ts';
 import { type Check, type Evidence, examinedMembers } from './checks/check.ts';
 import { checkClocks, ownClockOffset } from './checks/clocks.ts';
-import { checkAlarms, checkData } from './checks/data.ts';
+import { checkData } from './checks/data.ts';
 import { checkIdentity } from './checks/identity.ts';
 import { checkLinks } from './checks/links.ts';
 import { checkMembers } from './checks/members.ts';
@@ -96,10 +97,12 @@ const HALF_DONE: ReadonlySet<FindingKind> = new Set([
 ]);
 
 function startOf(found: readonly Finding[], situation: Situation, evidence: Evidence): PlanState {
-  const { cluster, spares, site, overlay, unfinishedRun } = evidence;
+  const { cluster, spares, site, overlay } = evidence;
+  // While the data differ, a resumed run would fail at its verification, or copy corrupt data to a new member.
+  const unfinishedRun = found.some(({ kind }) => kind === 'data-differ') ? undefined : evidence.unfinishedRun;
   const apart = clusterApart(situation.nodes, manualSteps(site, overlay));
   const isHalfDone = ({ kind, node = '' }: Finding): boolean =>
-    HALF_DONE.has(kind) && unfinishedRun?.nodes.includes(node) === true;
+    unfinishedRun ? HALF_DONE.has(kind) && unfinishedRun.nodes.includes(node) : kind === 'run-unfinished';
   const open = [...(apart ? [apart] : []), ...found].filter(finding => !isHalfDone(finding));
   const state = settled({ cluster, open, spares, givesUp: false });
   // Enough members run for a quorum, and nothing is seen to keep them from it.

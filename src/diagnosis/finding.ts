@@ -74,8 +74,9 @@ export const KINDS = {
   'voter-never-started': error('lost'),
   'data-corrupt': error('lost'),
   'data-gone': error('lost'),
-  'data-differ': error(),
+  // First, because etcd ends as soon as it misses its directory, and no healthy voter can be removed then.
   'data-deleted': error(),
+  'data-differ': error(),
   'learner-wanted': warning(),
   'outside-overlay': warning(),
   'voters-few': warning(),

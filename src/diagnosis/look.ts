@@ -1,5 +1,7 @@
 // One look at a cluster, from gathering the evidence to what is remembered of it.
+
 import type { Probe } from '../core/host.ts';
+import { disputeAfter } from './checks/data.ts';
 import { revisionOf } from './checks/identity.ts';
 import type { SiteInputs } from './commands.ts';
 import type { Memory } from './evidence/memory.ts';
@@ -33,6 +35,7 @@ export async function lookAt(probe: Probe, surroundings: Surroundings, site: Sit
       acceptedMs: memory.acceptedMs,
       hosts: nodes.map(({ name, address }) => ({ name, address })),
       samples: readings.flatMap(reading => samplesToKeep(reading, memory.samples)),
+      dispute: disputeAfter({ ...situation, cluster }),
     },
   };
 }

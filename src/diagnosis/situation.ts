@@ -1,5 +1,5 @@
 import type { LockHolder } from '../core/lock.ts';
-import type { Cluster, MemberStatus, ObservedMember } from '../etcd/model/cluster.ts';
+import type { Cluster, MemberHash, MemberStatus, ObservedMember } from '../etcd/model/cluster.ts';
 import type { ClusterDescription } from '../platforms/description.ts';
 import type { Backups } from './backups/choose.ts';
 import type { Certificate } from './certificate.ts';
@@ -62,10 +62,12 @@ export interface StoppedForBackup {
 /** A run's lock on the membership. `remove` removes it where its run is dead; absent where it goes by itself then. */
 export type KeptLock = LockHolder & { readonly remove?: string };
 
-/** What the data of a voter hash to. */
-export interface MemberHash {
-  readonly memberId: string;
-  readonly hash: number;
+/** What was found when the data of the voters were first seen to differ. */
+export interface Dispute {
+  /** The members that were compared. */
+  readonly memberIds: readonly string[];
+  /** Those of them that a majority has proven right; empty while there has been none. */
+  readonly soundIds: readonly string[];
 }
 
 /** A member, with the host of the inventory on which it runs. */
@@ -98,6 +100,8 @@ export interface MemberMetrics {
   readonly windowMs: number;
   /** Whether it has a connection, by the ID of the peer. */
   readonly links: ReadonlyMap<string, boolean>;
+  /** Since its start, it has replaced its data with a copy of the leader's. */
+  readonly hasCopied?: boolean | undefined;
   readonly latencies: Readonly<Record<'fsync' | 'commit' | 'peer', Latency>>;
 }
 
@@ -137,6 +141,10 @@ export interface Situation {
   readonly stoppedForBackup?: readonly StoppedForBackup[] | undefined;
   /** Of the healthy voters, at one revision. */
   readonly hashes?: readonly MemberHash[] | undefined;
+  /** From an earlier look. */
+  readonly dispute?: Dispute | undefined;
+  /** If the hashes differ, by the ID of the voter: prints its keys at their revision, from this machine. */
+  readonly dumpCommands?: ReadonlyMap<string, string> | undefined;
   /** By the ID of the member. */
   readonly metrics?: ReadonlyMap<string, MemberMetrics> | undefined;
   readonly clientCertificates?: readonly ClientCertificate[] | undefined;

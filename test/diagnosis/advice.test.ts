@@ -1,7 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { disputeAfter } from '../../src/diagnosis/checks/data.ts';
 import { diagnose } from '../../src/diagnosis/diagnose.ts';
+import { memoryText, parseMemory } from '../../src/diagnosis/evidence/memory.ts';
 import { KINDS } from '../../src/diagnosis/finding.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
+import type { Situation } from '../../src/diagnosis/situation.ts';
 import { bcmCluster } from '../../src/platforms/bcm/cluster.ts';
 import { type CauseCase, causeCases } from './cases.ts';
 import { follow, see } from './effects.ts';
@@ -138,6 +141,53 @@ test('nothing restarts the voters while one of them would not come back', () => 
     'quorate run remove-member -e node=node002',
     'quorate run extend-to-three -e nodes=node001,node002,node003',
   ]);
+});
+
+describe('while the data of one voter are corrupt', () => {
+  const withOdd = (members: number) => Object.assign(healthySite(members), { odd: 'node001' });
+  const planOf = (site: FakeSite, more: Partial<Situation> = {}) =>
+    commandsOf(statusReport({ ...situationOf(site), ...more }, {}, NOW_MS).plan);
+  const ids = (site: FakeSite, ...nodes: string[]) =>
+    site.members.filter(({ node }) => nodes.includes(node)).map(({ id }) => id);
+
+  test('a member whose directory was deleted goes first, and the verdict outlasts the majority', () => {
+    const site = withOdd(3);
+    nodeIn(site, 'node002').deleted = true;
+    const [first = '', ...rest] = planOf(site);
+    expect(first).toBe('quorate run remove-member -e node=node002');
+    expect(rest[0]).toBe('quorate run remove-member -e node=node001');
+    const { cluster, hashes } = situationOf(site);
+    const { dispute } = parseMemory(
+      memoryText({ ...parseMemory(''), dispute: cluster && disputeAfter({ cluster, hashes }) }),
+    );
+    follow(site, first);
+    expect(planOf(site, { dispute })).toEqual(rest);
+    expect(planOf(site)).toEqual([undefined]);
+  });
+
+  test('without a majority, no member is added, and no healthy one removed', () => {
+    const site = withOdd(3);
+    Object.assign(nodeIn(site, 'node003'), { etcd: 'stopped', data: undefined });
+    nodeIn(site, 'node002').deleted = true;
+    expect(planOf(site)).toEqual(['quorate run remove-member -e node=node003', undefined]);
+  });
+
+  test('a member that has copied the data of the leader since makes no majority', () => {
+    const site = withOdd(3);
+    const dispute = { memberIds: ids(site, 'node001', 'node002'), soundIds: [] };
+    const metrics = new Map(
+      situationOf(site)
+        .metrics?.entries()
+        .map(([id, one]) => [id, { ...one, hasCopied: true }]),
+    );
+    expect(planOf(site, { dispute })[0]).toBe('quorate run remove-member -e node=node001');
+    expect(planOf(site, { dispute, metrics })).toEqual([undefined]);
+  });
+
+  test('no unfinished run is resumed', () => {
+    const unfinishedRun = { run: 'a-run', playbook: 'add-member', nodes: ['node004'] };
+    expect(planOf(withOdd(3), { unfinishedRun })[0]).toBe('quorate run remove-member -e node=node001');
+  });
 });
 
 describe('the impact', () => {

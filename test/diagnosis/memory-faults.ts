@@ -42,6 +42,14 @@ export const faults: Readonly<Record<string, Fault>> = {
       cluster.write();
     },
   },
+  'with a spoilt value': {
+    isEarly: true,
+    strike(_, { server, name }) {
+      if (!server) return;
+      server.data = { ...server.data, database: { ...server.data.database, flaw: name } };
+      server.host.save(server.data);
+    },
+  },
   'with a key in the place of the lock': {
     isEarly: true,
     strike: cluster => cluster.etcd.update(leadingServer(cluster), database => withKey(database, 'quorate/lock', 'x')),

@@ -18,6 +18,7 @@ const readingAt = (minutes: number, fast: number, slow: number, started = '1.798
         `etcd_network_peer_round_trip_time_seconds_bucket{To="${to}",le="0.2048"} 7`,
         `etcd_network_peer_round_trip_time_seconds_bucket{To="${to}",le="+Inf"} 10`,
       ]),
+      'etcd_network_snapshot_receive_success{From="b2"} 1',
       `process_start_time_seconds ${started}`,
     ].join('\n'),
     'a1',
@@ -27,6 +28,7 @@ const readingAt = (minutes: number, fast: number, slow: number, started = '1.798
 test('without an earlier look, the window begins at the start of the member', () => {
   expect(overWindow(readingAt(60, 900, 100), [])).toEqual({
     windowMs: 60 * MINUTE_MS,
+    hasCopied: true,
     links: new Map([
       ['b2', true],
       ['c3', false],
@@ -52,6 +54,13 @@ test('the samples of an earlier process do not count', () => {
   expect(overWindow(readingAt(60, 900, 100), earlier).latencies.fsync).toEqual({ count: 1000, slow: 100 });
 });
 
-test.each(['{', '[]', 'null', '{"format":2,"acceptedMs":5}'])('a memory that cannot be used is empty: %s', text => {
+test.each(['{', '[]', 'null', '{"format":3,"acceptedMs":5}'])('a memory that cannot be used is empty: %s', text => {
   expect(parseMemory(text)).toEqual(parseMemory(''));
+});
+
+test('a memory of format 1 is still read', () => {
+  expect(parseMemory('{"format":1,"acceptedMs":5,"memberIds":["a1"]}')).toMatchObject({
+    acceptedMs: 5,
+    memberIds: ['a1'],
+  });
 });

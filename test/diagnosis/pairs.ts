@@ -66,6 +66,12 @@ export async function leadsToHealth({ title, voters, pair, nodes }: Trial): Prom
   expect(cluster.write(), story).toBe(true);
   for (const { data } of cluster.healthyVoters)
     expect(keysOf(data.database), story).toEqual(expect.arrayContaining([...surviving]));
+  // A single voter has nobody to differ from.
+  if (voters > 1)
+    expect(
+      cluster.healthyVoters.flatMap(({ data }) => data.database.flaw ?? []),
+      story,
+    ).toEqual([]);
   // A cluster that keeps its quorum is never restored.
   if (voters === 5 && !title.includes('never started')) expect(story).not.toContain('restore-cluster');
 }
@@ -104,7 +110,8 @@ async function follow(
       ({ fault, machine }) => fault.shownAs?.some(kind => kind === cause.kind) && cause.text.includes(machine.name),
     );
     const repairable = shown.filter(one => unrepaired.delete(one));
-    const command = shown.length > 0 ? report.fallback?.plan[0]?.command : report.advice.command;
+    const advised = shown.length > 0 ? report.fallback?.plan[0]?.command : report.advice.command;
+    const command = advised ?? decision(cluster, report);
     const step = (repairable.length === 0 && command) || report.advice.reason;
     if (steps.includes(step) || steps.length === MOST_STEPS)
       throw new Error(`a circle or a dead end: ${step}\n${steps.join('\n')}`);
@@ -113,6 +120,13 @@ async function follow(
     if (step === command) await type(cluster, command, steps);
     await cluster.pass(90);
   }
+}
+
+/** Where no majority tells whose data are right, a person finds out. */
+function decision({ healthyVoters }: MemoryCluster, { advice }: StatusReport): string | undefined {
+  const spoilt = healthyVoters.find(({ data }) => data.database.flaw !== undefined);
+  const [command] = /quorate run remove-member -e node=NODE/.exec(advice.reason) ?? [];
+  return spoilt && command?.replace('NODE', spoilt.host.name);
 }
 
 async function type(cluster: MemoryCluster, command: string, steps: readonly string[]): Promise<void> {

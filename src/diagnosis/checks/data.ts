@@ -1,85 +1,26 @@
-// The databases: alarms, space, and whether all voters hold the same.
-import { type ObservedMember, votersOf } from '../../etcd/model/cluster.ts';
+// Whether all voters hold the same data, and if not, whose are right.
+import { type MemberHash, votersOf } from '../../etcd/model/cluster.ts';
 import { runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
-import type { NodeState } from '../situation.ts';
-import { sizeOf } from '../words.ts';
-import { about, type Check, labelOf, WITHOUT_QUORUM } from './check.ts';
+import type { Dispute, PlacedMember } from '../situation.ts';
+import { about, type Check, type Evidence, labelOf, WITHOUT_QUORUM } from './check.ts';
 
-/** etcd's own, where it is not told another. */
-const DEFAULT_QUOTA_BYTES = 2 * 1024 ** 3;
-const NEAR = 0.8;
+type Comparison = Pick<Evidence, 'cluster' | 'hashes' | 'dispute' | 'metrics'>;
 
-/** What the databases take, and what they may take. */
-export function spaceOf(members: readonly ObservedMember[], nodes: readonly Pick<NodeState, 'report'>[]) {
-  const statuses = members.flatMap(({ status }) => status ?? []);
-  const given = nodes.flatMap(({ report }) => (report ? Number(report.settings.get('quota-backend-bytes') ?? 0) : []));
-  // A negative quota is none.
-  const quotas = given.map(bytes => (bytes < 0 ? Number.POSITIVE_INFINITY : bytes || DEFAULT_QUOTA_BYTES));
-  return {
-    sizeBytes: Math.max(0, ...statuses.map(status => status.dbSizeBytes)),
-    inUseBytes: Math.max(0, ...statuses.map(status => status.dbInUseBytes ?? status.dbSizeBytes)),
-    quotaBytes: quotas.length > 0 ? Math.min(...quotas) : DEFAULT_QUOTA_BYTES,
-  };
-}
-
-export const isNear = (bytes: number, quotaBytes: number): boolean => bytes > quotaBytes * NEAR;
-
-/** True if a defragmentation would give less than a tenth back. */
-export function isFullOfData(space: ReturnType<typeof spaceOf>, isCompacted = false): boolean {
-  const { sizeBytes, inUseBytes, quotaBytes } = space;
-  return isCompacted && (isNear(inUseBytes, quotaBytes) || sizeBytes - inUseBytes < sizeBytes / 10);
-}
-
-export const checkAlarms: Check = ({ cluster, nodes, isCompacted }) => {
-  const space = spaceOf(cluster.members, nodes);
-  const [size, inUse, quota] = [space.sizeBytes, space.inUseBytes, space.quotaBytes].map(sizeOf);
-  const proof = `none; the database has ${size}${Number.isFinite(space.quotaBytes) ? ` of ${quota}` : ''}`;
-  if (!cluster.linearizable) return { findings: [], gaps: [WITHOUT_QUORUM], proof };
-  const alarms = new Set(cluster.alarms.map(({ kind }) => kind));
-  const isByData = isFullOfData(space, isCompacted);
-  const findings: Finding[] = [];
-  if (alarms.delete('NOSPACE'))
-    findings.push({
-      kind: 'quota-exceeded',
-      text: `etcd accepts no writes (alarm NOSPACE): its database has ${size}, and the quota is ${quota}${isByData ? '. A defragmentation would not free enough' : ''}`,
-    });
-  else if (space.sizeBytes >= space.quotaBytes)
-    findings.push({
-      kind: 'quota-exceeded',
-      text: `the next write raises the alarm NOSPACE: the database of etcd has ${size}, and the quota is ${quota}`,
-    });
-  else if (isNear(space.sizeBytes, space.quotaBytes))
-    findings.push(
-      isByData
-        ? { kind: 'quota-small', text: `the data in etcd take ${inUse}; at ${quota} it accepts no more writes` }
-        : { kind: 'quota-near', text: `the database of etcd has ${size}; at ${quota} it accepts no more writes` },
-    );
-  if (alarms.size > 0)
-    findings.push({
-      kind: 'alarm-raised',
-      text: `etcd accepts no writes (alarm ${[...alarms].join(', ')}): it has found that its members hold different data`,
-    });
-  return { findings, proof };
-};
-
-export const checkData: Check = ({ cluster, hashes, site }) => {
+export const checkData: Check = evidence => {
+  const { cluster, hashes, site } = evidence;
   const voters = votersOf(cluster.members);
   const proof = voters.length > 1 ? 'the voters hold the same data' : 'a single voter has nobody to differ from';
   if (voters.length === 1) return { findings: [], proof };
   if (!cluster.linearizable) return { findings: [], gaps: [WITHOUT_QUORUM], proof };
   if (!hashes) return { findings: [], gaps: [`the voters were not compared: ${runCommand(site, 'verify')}`], proof };
-  const groups = [...Map.groupBy(hashes, ({ hash }) => hash).values()];
-  const compared = voters.filter(({ id }) => hashes.some(({ memberId }) => memberId === id));
+  const groups = groupsOf(hashes);
+  const compared = voters.filter(({ id }) => groups.flat().includes(id));
   const gaps = compared.length < voters.length ? ['only the healthy voters were compared'] : [];
   if (groups.length < 2) return { findings: [], gaps, proof };
-  const majority = groups.find(group => group.length * 2 > voters.length);
-  const undecided: Finding = {
-    kind: 'data-differ',
-    text: `the data of ${compared.map(labelOf).join(', ')} differ, and no majority has the same`,
-    hint: 'Change nothing until you know which are right, and keep a snapshot of each',
-  };
-  const odd = compared.filter(({ id }) => !majority?.some(({ memberId }) => memberId === id));
+  const sound = soundGroup(evidence);
+  if (!sound) return { findings: [undecided(compared, groups, evidence)], gaps, proof };
+  const odd = compared.filter(({ id }) => !sound.includes(id));
   const findings = odd.map(
     (member): Finding => ({
       kind: 'data-differ',
@@ -87,5 +28,48 @@ export const checkData: Check = ({ cluster, hashes, site }) => {
       text: `the data of ${labelOf(member)} differ from those of the majority`,
     }),
   );
-  return { findings: majority ? findings : [undecided], gaps, proof };
+  return { findings, gaps, proof };
 };
+
+/** What a later look must know: by then, members of today's majority may be gone. */
+export function disputeAfter(comparison: Comparison): Dispute | undefined {
+  const { cluster, hashes = [], dispute } = comparison;
+  const voters = votersOf(cluster.members).length;
+  if (groupsOf(hashes).length < 2) return voters === 1 || hashes.length === voters ? undefined : dispute;
+  return {
+    memberIds: dispute?.memberIds ?? hashes.map(({ memberId }) => memberId),
+    soundIds: soundGroup(comparison) ?? [],
+  };
+}
+
+/** The IDs of the members, grouped by their data. */
+const groupsOf = (hashes: readonly MemberHash[]): readonly (readonly string[])[] =>
+  [...Map.groupBy(hashes, ({ hash }) => hash).values()].map(group => group.map(({ memberId }) => memberId));
+
+/** The members whose data a majority of the voters has, or had at an earlier look. */
+function soundGroup({ cluster, hashes = [], dispute, metrics }: Comparison): readonly string[] | undefined {
+  const groups = groupsOf(hashes);
+  const proven = groups.filter(group => group.some(id => dispute?.soundIds.includes(id)));
+  if (proven.length === 1) return proven[0];
+  // A member that came back far behind has got the data of the leader, and so says nothing about them.
+  const isWitness = (id: string): boolean => !dispute || dispute.memberIds.includes(id) || !metrics?.get(id)?.hasCopied;
+  return groups.find(group => group.filter(isWitness).length * 2 > votersOf(cluster.members).length);
+}
+
+function undecided(
+  compared: readonly PlacedMember[],
+  groups: readonly (readonly string[])[],
+  { site, dumpCommands }: Evidence,
+): Finding {
+  const [one, other] = groups.flatMap(([id = '']) => dumpCommands?.get(id) ?? []);
+  const how = other === undefined ? '' : `: diff -a <(${one}) <(${other})`;
+  return {
+    kind: 'data-differ',
+    text: `the data of ${compared.map(labelOf).toSorted().join(', ')} differ, and no majority proves which are right`,
+    hint: [
+      `Add no member. Keep a snapshot of each: ${runCommand(site, 'snapshot')}`,
+      `Find out which are wrong${how}`,
+      `Then remove that member: ${runCommand(site, 'remove-member', { node: 'NODE' })}`,
+    ].join('. '),
+  };
+}

@@ -1,10 +1,11 @@
 // What status keeps of a cluster from one look to the next, in the state directory.
 import type { Json } from '../../core/value.ts';
 import { listIn, mapIn, numberIn, textIn, textsIn } from '../../etcd/client/json.ts';
-import type { Latency } from '../situation.ts';
+import type { Dispute, Latency } from '../situation.ts';
 import type { Sample } from './metrics.ts';
 
-const FORMAT = 1;
+/** Format 1 has no `dispute`. */
+const FORMAT = 2;
 
 export interface Memory {
   /** The cluster when it last had a quorum and was the one that it should be. Its ID is empty if it was never seen. */
@@ -15,6 +16,8 @@ export interface Memory {
   /** The hosts of the members, for when the platform does not answer. */
   readonly hosts: readonly { readonly name: string; readonly address: string }[];
   readonly samples: readonly Sample[];
+  /** Until all voters hold the same data again. */
+  readonly dispute?: Dispute | undefined;
 }
 
 /** A memory that begins now. */
@@ -25,14 +28,16 @@ export const memoryText = (memory: Memory): string => `${JSON.stringify({ format
 /** It only adds evidence, so one that is missing, damaged or of a later format counts as empty. */
 export function parseMemory(text: string): Memory {
   const read = mapIn(jsonIn(text));
-  const fields = read.format === FORMAT ? read : {};
+  const fields = read.format === 1 || read.format === FORMAT ? read : {};
   const seen = mapIn(fields.seen);
+  const { memberIds, soundIds } = mapIn(fields.dispute);
   return {
     seen: { clusterId: textIn(seen.clusterId), revision: numberIn(seen.revision), atMs: numberIn(seen.atMs) },
     memberIds: textsIn(fields.memberIds),
     acceptedMs: numberIn(fields.acceptedMs),
     hosts: listIn(fields.hosts).map(host => ({ name: textIn(mapIn(host).name), address: textIn(mapIn(host).address) })),
     samples: listIn(fields.samples).map(sampleIn),
+    dispute: memberIds === undefined ? undefined : { memberIds: textsIn(memberIds), soundIds: textsIn(soundIds) },
   };
 }
 

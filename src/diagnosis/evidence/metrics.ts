@@ -12,9 +12,7 @@ export interface Sample {
   readonly latencies: MemberMetrics['latencies'];
 }
 
-export interface Reading extends Sample {
-  readonly links: MemberMetrics['links'];
-}
+export interface Reading extends Sample, Pick<MemberMetrics, 'links' | 'hasCopied'> {}
 
 /** A shorter window has too few operations. */
 const WINDOW_MS = 5 * 60_000;
@@ -42,6 +40,7 @@ export function parseMetrics(page: string, memberId: string, atMs: number): Read
     atMs,
     startedMs: Math.round(total(series('process_start_time_seconds ')) * 1000),
     links: new Map(links),
+    hasCopied: total(series('etcd_network_snapshot_receive_success{')) > 0,
     latencies: {
       fsync: latency('etcd_disk_wal_fsync_duration_seconds', LATENCY_LIMITS.fsync),
       commit: latency('etcd_disk_backend_commit_duration_seconds', LATENCY_LIMITS.commit),
@@ -63,6 +62,7 @@ export function overWindow(reading: Reading, earlier: readonly Sample[]): Member
   return {
     windowMs: reading.atMs - (base?.atMs ?? reading.startedMs),
     links: reading.links,
+    hasCopied: reading.hasCopied,
     latencies: { fsync: since('fsync'), commit: since('commit'), peer: since('peer') },
   };
 }
@@ -70,6 +70,7 @@ export function overWindow(reading: Reading, earlier: readonly Sample[]): Member
 /** Two samples a window apart are enough for every later look. */
 export function samplesToKeep(reading: Reading, earlier: readonly Sample[]): readonly Sample[] {
   const own = ofSameProcess(reading, earlier);
-  const { links: _, ...sample } = reading;
+  const { memberId, startedMs, atMs, latencies } = reading;
+  const sample = { memberId, startedMs, atMs, latencies };
   return reading.atMs - (own.at(-1)?.atMs ?? 0) < WINDOW_MS ? own : [...own.slice(-1), sample];
 }

@@ -1,19 +1,23 @@
 // What only a cluster with a quorum can tell.
+
 import { Failure } from '../../core/failure.ts';
-import { type Client, readEtcdctl } from '../../etcd/client/client.ts';
+import type { Probe } from '../../core/host.ts';
+import { type Client, openClient, otherHost, readEtcdctl } from '../../etcd/client/client.ts';
+import { nodeOf } from '../../etcd/client/find-member.ts';
 import { readHashes } from '../../etcd/client/hashes.ts';
 import { mapIn, parseEtcdJson } from '../../etcd/client/json.ts';
 import { observeLocks } from '../../etcd/client/lock/lock.ts';
+import { etcdctlOverSsh } from '../../etcd/client/manual-steps.ts';
 import type { ClusterView } from '../../etcd/client/read-cluster.ts';
 import { isCompacted } from '../../etcd/client/space.ts';
-import { votersOf } from '../../etcd/model/cluster.ts';
-import { isNear, spaceOf } from '../checks/data.ts';
+import { type Member, votersOf } from '../../etcd/model/cluster.ts';
+import { isNear, spaceOf } from '../checks/alarms.ts';
 import { revisionOf } from '../checks/identity.ts';
-import type { MemberHash, NodeState, Situation } from '../situation.ts';
+import type { NodeState, Situation } from '../situation.ts';
 import type { Records } from './history.ts';
 import { orNothing } from './or-nothing.ts';
 
-/** Computing a hash reads the whole database, so larger ones are compared only on suspicion. */
+/** Computing a hash reads the whole database, so larger ones are compared only for a reason. */
 const HASHED_BYTES = 256 * 1024 * 1024;
 
 export async function readLocks(
@@ -30,13 +34,30 @@ export async function readLocks(
   }
 }
 
-export async function compareData({ client, cluster }: ClusterView): Promise<readonly MemberHash[] | undefined> {
+/** `isWanted`: whatever the size, as by a playbook that adds a member. */
+export async function compareData(
+  { client, cluster }: ClusterView,
+  isWanted: boolean,
+): Promise<Pick<Situation, 'hashes' | 'dumpCommands'>> {
   const voters = votersOf(cluster.members).filter(({ health }) => health === 'healthy');
   const sizes = voters.map(({ status }) => status?.dbInUseBytes ?? status?.dbSizeBytes ?? 0);
   const largest = Math.max(...sizes);
   // Equal data take about the same space.
-  const isSuspicious = Math.min(...sizes) < largest / 2 || cluster.alarms.some(({ kind }) => kind === 'CORRUPT');
-  return voters.length > 1 && (largest <= HASHED_BYTES || isSuspicious) ? await readHashes(client, voters) : undefined;
+  const isSuspicious = Math.min(...sizes) < largest / 2;
+  if (voters.length < 2 || !(largest <= HASHED_BYTES || isSuspicious || isWanted)) return {};
+  const hashes = await readHashes(client, voters);
+  if (new Set(hashes?.map(({ hash }) => hash)).size < 2) return { hashes };
+  const words = `get --from-key / --rev=${Math.min(...voters.map(({ status }) => status?.revision ?? 0))}`;
+  const commands = await Promise.all(voters.map(voter => orNothing(() => commandOn(voter, client.probe, words))));
+  return { hashes, dumpCommands: new Map(commands.filter(command => command !== undefined)) };
+}
+
+/** A command of etcdctl that this very member answers, by the member's ID. */
+async function commandOn(member: Member, probe: Probe, words: string): Promise<[string, string] | undefined> {
+  const { access } = probe.cluster;
+  const node = nodeOf(probe, member);
+  if (node === undefined || access.endpoints) return undefined;
+  return [member.id, etcdctlOverSsh(await openClient(otherHost(probe, node), access), access, words)];
 }
 
 /** Asked only if the answer matters: if the databases are near their quota. */

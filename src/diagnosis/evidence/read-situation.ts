@@ -88,9 +88,9 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   const records = await surroundings.records;
   const memberNodes = nodesOf(cluster?.members ?? lastKnownMembers(nodes.states(site), records.memory, probe));
   nodes.add(memberNodes);
-  const [description, hashes, locks, readings] = await Promise.all([
+  const [description, compared, locks, readings] = await Promise.all([
     needsNoPlaybook(cluster) ? undefined : (describing ?? askPlatform()),
-    quorate && compareData(quorate),
+    quorate && compareData(quorate, !needsNoPlaybook(cluster) || records.memory.dispute !== undefined),
     quorate && readLocks(quorate, records),
     view && cluster ? readAllMetrics(view, cluster, nodes.states(site)) : [],
     nodes.wait(site, SLOW_NODES_MS, memberNodes.length > 0 ? memberNodes : undefined),
@@ -128,7 +128,8 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
       nodes: states,
       platformProblem,
       description,
-      hashes,
+      ...compared,
+      dispute: records.memory.dispute,
       isCompacted,
       hangingApiServers,
       snapshotSchedule,

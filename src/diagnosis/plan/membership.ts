@@ -76,16 +76,24 @@ const removeLost: Remedy = {
   },
 };
 
+const SPOILT: readonly FindingKind[] = ['data-deleted', 'data-differ'];
+
 const removeSpoilt: Remedy = {
-  cures: ['data-differ', 'data-deleted'],
+  cures: SPOILT,
   propose(finding, state, evidence) {
+    const voters = votersOf(state.cluster.members);
+    if (voters.some(({ health }) => health !== 'healthy')) return undefined;
+    const doubts = state.open.filter(({ kind }) => SPOILT.includes(kind));
+    const undecided = doubts.find(({ memberId }) => memberId === undefined);
+    const isSound = ({ id }: PlacedMember): boolean => !undecided && !doubts.some(({ memberId }) => memberId === id);
     const member = memberOf(state, finding);
-    const isSound = ({ id }: PlacedMember): boolean =>
-      !state.open.some(({ kind, memberId }) => memberId === id && kind === finding.kind);
-    const areAllUp = votersOf(state.cluster.members).every(({ health }) => health === 'healthy');
-    if (!areAllUp) return undefined;
-    if (!member || !votersOf(state.cluster.members).some(isSound))
-      return { action: 'decide how to save the data', hint: finding.hint, cures: [finding], isLast: true };
+    if (!member || !voters.some(isSound))
+      return {
+        action: 'decide how to save the data',
+        hint: (undecided ?? finding).hint,
+        cures: [finding],
+        isLast: true,
+      };
     const proposal = removal(member, state, evidence, 'remove-member');
     return proposal && { ...proposal, hint: 'A later step adds it again, with the data of the others' };
   },

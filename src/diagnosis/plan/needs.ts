@@ -29,7 +29,10 @@ function byPlaybook({ run }: Proposal, state: PlanState, evidence: Evidence): st
 }
 
 /** Where the platform has not described the cluster, it is taken to run the members as they are. */
-function situationIn({ cluster, spares }: PlanState, { description, nodes, site, overlay = '' }: Evidence): Situation {
+function situationIn(
+  { cluster, spares }: PlanState,
+  { description, nodes, site, hashes, overlay = '' }: Evidence,
+): Situation {
   const members = cluster.members.map(member => {
     const planned = member.peerUrls.length === 0 ? description?.peer_urls[member.node ?? ''] : undefined;
     // A refusal may name a member, and what a member calls itself must get into no hint.
@@ -44,6 +47,7 @@ function situationIn({ cluster, spares }: PlanState, { description, nodes, site,
   return {
     ...cluster,
     members,
+    hashes,
     site: {
       platform: site.cluster?.platform ?? 'bcm',
       overlay,

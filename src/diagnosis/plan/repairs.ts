@@ -1,6 +1,6 @@
 // Remedies that keep all members and their data.
 import { votersOf } from '../../etcd/model/cluster.ts';
-import { isFullOfData, spaceOf } from '../checks/data.ts';
+import { isFullOfData, spaceOf } from '../checks/alarms.ts';
 import { isLinkDown } from '../checks/links.ts';
 import { runCommand } from '../commands.ts';
 import { effectOf, type Finding, type FindingKind, nodesOf } from '../finding.ts';

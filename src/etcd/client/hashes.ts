@@ -1,5 +1,5 @@
 import { Failure } from '../../core/failure.ts';
-import type { Cluster, ObservedMember } from '../model/cluster.ts';
+import type { Cluster, MemberHash, ObservedMember } from '../model/cluster.ts';
 import { displayName, votersOf } from '../model/cluster.ts';
 import type { Client } from './client.ts';
 import { readHash, readStatus } from './reads.ts';
@@ -45,7 +45,7 @@ export async function readEqualHash(
 export async function readHashes(
   client: Client,
   voters: readonly ObservedMember[],
-): Promise<readonly { readonly memberId: string; readonly hash: number }[] | undefined> {
+): Promise<readonly MemberHash[] | undefined> {
   const looked = await hashesAt(Math.min(...voters.map(({ status }) => status?.revision ?? 0)), client, voters);
   if ('why' in looked || new Set(looked.hashes.map(hash => hash.compactRevision)).size > 1) return undefined;
   return looked.hashes.map(({ hash }, i) => ({ memberId: voters[i]?.id ?? '', hash }));

@@ -101,3 +101,9 @@ function plainUrl(url: string): string {
     .toLowerCase()
     .replace(/(?<!\/)\/+$/, '');
 }
+
+/** What the data of a voter hash to. */
+export interface MemberHash {
+  readonly memberId: string;
+  readonly hash: number;
+}

@@ -2,16 +2,20 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
-import { clusterInput, undecidedCluster } from '../../etcd/client/access.ts';
+import { accessOf, clusterInput, undecidedCluster } from '../../etcd/client/access.ts';
+import { readHashes } from '../../etcd/client/hashes.ts';
+import { readCluster } from '../../etcd/client/read-cluster.ts';
+import { type MemberHash, votersOf } from '../../etcd/model/cluster.ts';
 import { membersMeant } from '../../etcd/model/preconditions/membership.ts';
 import {
   beginsWithoutQuorum,
+  comparesData,
   type Procedure,
   procedureNames,
   readsMembers,
   refusalOf,
 } from '../../etcd/model/preconditions/procedures.ts';
-import { type Inputs, NO_INPUTS, type Situation } from '../../etcd/model/preconditions/situation.ts';
+import { differingVoters, type Inputs, NO_INPUTS, type Situation } from '../../etcd/model/preconditions/situation.ts';
 import { workOf } from '../../etcd/model/preconditions/work.ts';
 import { describeCluster } from '../../platforms/describe.ts';
 import { type ClusterStatus, NO_MEMBERS, readStatus, statusProperties } from '../etcd/etcd_status.ts';
@@ -59,6 +63,9 @@ const returns = Type.Object({
   }),
   gone: nodes('The nodes and member IDs that must be gone at the end.'),
   has_stopped_voter: Type.Boolean({ description: 'True if an earlier run has stopped a voter on purpose.' }),
+  data_differ: Type.Boolean({
+    description: 'For `remove-member` and `cancel-add`: true if the voters that stay already hold different data.',
+  }),
   leader_last: nodes('`nodes`, or else the nodes of all members, with the leader last.'),
   db_size: Type.Integer({ description: 'The size of the largest database, in bytes.' }),
   revision: Type.Integer({ description: 'The newest revision.' }),
@@ -121,6 +128,7 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
     const situation: Situation = {
       ...situationOf(status, site),
       bootIds,
+      hashes: comparesData(given.of) && status.quorum_status.healthy > 1 ? await compareVoters(probe) : undefined,
       isRepeated: given.repeated,
       startableNodes: given.startable ? [given.node] : [],
       ...storedData(given),
@@ -143,6 +151,12 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
     };
   },
 });
+
+async function compareVoters(probe: Probe): Promise<readonly MemberHash[] | undefined> {
+  const { client, cluster } = await readCluster(probe, accessOf(probe, {}));
+  const healthy = votersOf(cluster.members).filter(({ health }) => health === 'healthy');
+  return cluster.linearizable ? await readHashes(client, healthy) : undefined;
+}
 
 function unread(probe: Probe): ClusterStatus {
   if (probe.cluster.name === '') throw undecidedCluster(probe);
@@ -224,6 +238,7 @@ function workResult(of: Procedure, given: Inputs, situation: Situation) {
     unplaced_url: unplaced?.peerUrls[0] ?? '',
     gone: [...toRemove.filter(node => !toAdd.includes(node)), ...leaving.map(({ id }) => id)],
     has_stopped_voter: hasStoppedVoter,
+    data_differ: differingVoters(situation, leaving[0]).length > 0,
   };
 }
 

@@ -14,7 +14,19 @@ export interface Fault {
 
 export const faults: Readonly<Record<string, Fault>> = {
   'quota-exceeded': { isEarly: true, strike: exceedQuota },
-  'value-spoilt': { isEarly: true, strike: spoilValue },
+  'value-spoilt': {
+    isEarly: true,
+    strike: spoilValue,
+    // Without a majority, a person compares the keys, and removes the member whose value is wrong.
+    repairs: (lab, node) => ({
+      'data-differ': async ({ advice }) => {
+        const [compare = 'true'] = /diff -a <\(.*\)(?=\. Then)/.exec(advice.reason) ?? [];
+        const difference = await on(lab, 'headnode', compare);
+        if (!difference.includes('AAAABBBBCCCX')) throw new Error(`${compare} shows: ${difference}`);
+        await lab.must('headnode', ['quorate', 'run', 'remove-member', '-e', `node=${node}`, '--yes']);
+      },
+    }),
+  },
   'peer-url-wrong': { isEarly: true, strike: misplace },
   'lock-broken': { isEarly: true, strike: (lab, node) => on(lab, node, 'etcdctl put quorate/lock nobody') },
   'learner-forgotten': {

@@ -46,6 +46,8 @@ export interface Database {
   readonly historyBytes: number;
   /** The file shrinks only when it is defragmented. */
   readonly fileBytes: number;
+  /** Damage that only the hash shows. Replication leaves it where it is, and copies it to a new member. */
+  readonly flaw?: string | undefined;
 }
 
 export interface Data {

@@ -236,9 +236,10 @@ export class Etcd {
     for (const server of group) {
       if (server.leader === leader && server.data.log.index === index) continue;
       const fileBytes = Math.max(server.data.database.fileBytes, inUse);
+      const { flaw } = server.data.log.index === 0 ? database : server.data.database;
       server.data = {
         log: { ...log, index, members, memberId: idOf(server) },
-        database: { ...database, fileBytes, memberIds: members.map(({ id }) => id) },
+        database: { ...database, fileBytes, flaw, memberIds: members.map(({ id }) => id) },
       };
       server.isReady = true;
       server.leader = leader;

@@ -2,6 +2,7 @@
 import { votersOf } from '../cluster.ts';
 import {
   needsAnotherVoter,
+  needsEqualData,
   needsFreeNodes,
   needsHealthyVoters,
   needsMember,
@@ -37,6 +38,7 @@ function* needsSoundCluster(nodes: readonly string[], situation: Situation): Ref
   yield* needsQuorum(situation);
   yield* needsNoAlarm(situation);
   yield* needsHealthyVoters(situation);
+  yield* needsEqualData(situation);
 }
 
 export function* addMember({ node, even }: Inputs, situation: Situation): Refusals {
@@ -143,6 +145,7 @@ export function* replaceFailedMember(inputs: Inputs, situation: Situation): Refu
         : run('To move it to another node', 'migrate-member', { from: node, to: replacement }),
     );
   if (!isSameNode) yield* needsNewVoter(replacement, node, situation, onSpare);
+  yield* needsEqualData(situation);
   yield* needsRoomFor([node, replacement], situation);
   const [spare] = spareNodes(situation, [replacement]);
   if (isSilent(replacement, situation))
@@ -179,6 +182,7 @@ export function* migrateMember({ from, to }: Inputs, situation: Situation): Refu
     );
   yield* needsMember(from, situation, to);
   yield* needsNewVoter(to, from, situation, spare => run(`To use ${spare}`, 'migrate-member', { from, to: spare }));
+  yield* needsEqualData(situation);
   yield* needsRoomFor([to], situation);
 }
 
@@ -205,6 +209,7 @@ export function* replaceOnlineMember({ node, boot, way }: Inputs, situation: Sit
   if (current !== '' && current !== boot && !wasCopied && !situation.isRepeated)
     yield refusal(`${node} has rebooted since boot ${boot}, and is a member`, again('To reinstall it now'));
   if (isStopped) yield* needsHealthyVoters(situation, node);
+  yield* needsEqualData(situation, memberOn(node, situation));
   yield* needsRoomFor([node], situation);
   if (way === 'rsync' && current === '' && situation.site.configured_nodes.includes(node))
     yield refusal(

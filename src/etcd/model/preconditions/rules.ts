@@ -2,6 +2,7 @@
 import { displayName, hasPeerUrl, isStarted, votersOf } from '../cluster.ts';
 import { observedQuorumStatus } from '../quorum-status.ts';
 import {
+  differingVoters,
   isVoter,
   labelOf,
   listOf,
@@ -34,6 +35,16 @@ export function* needsHealthyVoters(situation: Situation, except = ''): Refusals
   const down = votersOf(situation.members).filter(({ health }) => health !== 'healthy');
   const others = down.map(member => labelOf(member, situation)).filter(label => label !== except);
   if (others.length > 0) yield refusal(`every voter must be healthy first; not healthy: ${listOf(others)}`, SEE_STATUS);
+}
+
+/** A new member gets the data of the leader, right or wrong, and can make the wrong ones those of the majority. */
+export function* needsEqualData(situation: Situation, leaving?: PlacedMember): Refusals {
+  const labels = differingVoters(situation, leaving).map(member => labelOf(member, situation));
+  if (labels.length > 0)
+    yield refusal(
+      `the data of ${listOf(labels.toSorted())} differ, and a new member could copy corrupt data`,
+      SEE_STATUS,
+    );
 }
 
 /** A node can be a member of only one cluster. */

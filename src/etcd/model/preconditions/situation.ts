@@ -1,5 +1,5 @@
 // What the preconditions of the shipped procedures are decided on, and what they answer.
-import { type Cluster, hasPeerUrl, type ObservedMember, votersOf } from '../cluster.ts';
+import { type Cluster, hasPeerUrl, type MemberHash, type ObservedMember, votersOf } from '../cluster.ts';
 import { observedQuorumStatus } from '../quorum-status.ts';
 
 /** A member with the host on which it runs; absent or empty if the inventory has none at its URLs. */
@@ -34,6 +34,8 @@ export interface Situation extends Pick<Cluster, 'alarms' | 'linearizable'> {
   readonly startableNodes?: readonly string[];
   /** By node: the ID of the cluster whose data it holds; empty if it holds none. */
   readonly dataClusterIds?: Readonly<Record<string, string>>;
+  /** Of the data of the healthy voters, at one revision; absent if they were not compared. */
+  readonly hashes?: readonly MemberHash[] | undefined;
   /** A restore that was interrupted, with the ID of the cluster that it was to create. */
   readonly unfinishedRestore?: Pick<Inputs, 'nodes' | 'snapshot'> & { readonly clusterId: string };
 }
@@ -122,6 +124,13 @@ export const memberLabels = (situation: Situation): readonly string[] =>
 
 export const voterLabels = (situation: Situation): readonly string[] =>
   memberLabels({ ...situation, members: votersOf(situation.members) });
+
+/** The voters besides `leaving` that were compared, if they do not all hold the same data. */
+export function differingVoters({ members, hashes = [] }: Situation, leaving?: PlacedMember): readonly PlacedMember[] {
+  const hashOf = ({ id }: PlacedMember) => hashes.find(({ memberId }) => memberId === id)?.hash;
+  const compared = members.filter(member => member !== leaving && hashOf(member) !== undefined);
+  return new Set(compared.map(hashOf)).size > 1 ? compared : [];
+}
 
 export const isSilent = (node: string, { bootIds = {} }: Situation): boolean => bootIds[node] === '';
 

@@ -125,10 +125,11 @@ const endpointRequests: Readonly<Record<string, (server: Server, url: string, fl
     server.leader && isVoter(server) ? { endpoint, health: true, took: '2ms' } : undefined,
   hashkv: (server, Endpoint, flags) => {
     if (!isVoter(server)) return undefined;
-    const { keys, compactedAt } = server.data.database;
+    const { keys, compactedAt, flaw = '' } = server.data.database;
     const upTo = [...keys].filter(([, { revision }]) => revision <= Number(flags.get('rev')));
     const hash = createHash('sha1')
       .update(upTo.map(([key, { revision }]) => `${key} ${revision}`).join())
+      .update(flaw)
       .digest();
     return {
       Endpoint,

@@ -1,0 +1,63 @@
+// The alarms of etcd, and the space that its databases have left.
+import type { ObservedMember } from '../../etcd/model/cluster.ts';
+import type { Finding } from '../finding.ts';
+import type { NodeState } from '../situation.ts';
+import { sizeOf } from '../words.ts';
+import { type Check, WITHOUT_QUORUM } from './check.ts';
+
+/** etcd's own, where it is not told another. */
+const DEFAULT_QUOTA_BYTES = 2 * 1024 ** 3;
+const NEAR = 0.8;
+
+/** What the databases take, and what they may take. */
+export function spaceOf(members: readonly ObservedMember[], nodes: readonly Pick<NodeState, 'report'>[]) {
+  const statuses = members.flatMap(({ status }) => status ?? []);
+  const given = nodes.flatMap(({ report }) => (report ? Number(report.settings.get('quota-backend-bytes') ?? 0) : []));
+  // A negative quota is none.
+  const quotas = given.map(bytes => (bytes < 0 ? Number.POSITIVE_INFINITY : bytes || DEFAULT_QUOTA_BYTES));
+  return {
+    sizeBytes: Math.max(0, ...statuses.map(status => status.dbSizeBytes)),
+    inUseBytes: Math.max(0, ...statuses.map(status => status.dbInUseBytes ?? status.dbSizeBytes)),
+    quotaBytes: quotas.length > 0 ? Math.min(...quotas) : DEFAULT_QUOTA_BYTES,
+  };
+}
+
+export const isNear = (bytes: number, quotaBytes: number): boolean => bytes > quotaBytes * NEAR;
+
+/** True if a defragmentation would give less than a tenth back. */
+export function isFullOfData(space: ReturnType<typeof spaceOf>, isCompacted = false): boolean {
+  const { sizeBytes, inUseBytes, quotaBytes } = space;
+  return isCompacted && (isNear(inUseBytes, quotaBytes) || sizeBytes - inUseBytes < sizeBytes / 10);
+}
+
+export const checkAlarms: Check = ({ cluster, nodes, isCompacted }) => {
+  const space = spaceOf(cluster.members, nodes);
+  const [size, inUse, quota] = [space.sizeBytes, space.inUseBytes, space.quotaBytes].map(sizeOf);
+  const proof = `none; the database has ${size}${Number.isFinite(space.quotaBytes) ? ` of ${quota}` : ''}`;
+  if (!cluster.linearizable) return { findings: [], gaps: [WITHOUT_QUORUM], proof };
+  const alarms = new Set(cluster.alarms.map(({ kind }) => kind));
+  const isByData = isFullOfData(space, isCompacted);
+  const findings: Finding[] = [];
+  if (alarms.delete('NOSPACE'))
+    findings.push({
+      kind: 'quota-exceeded',
+      text: `etcd accepts no writes (alarm NOSPACE): its database has ${size}, and the quota is ${quota}${isByData ? '. A defragmentation would not free enough' : ''}`,
+    });
+  else if (space.sizeBytes >= space.quotaBytes)
+    findings.push({
+      kind: 'quota-exceeded',
+      text: `the next write raises the alarm NOSPACE: the database of etcd has ${size}, and the quota is ${quota}`,
+    });
+  else if (isNear(space.sizeBytes, space.quotaBytes))
+    findings.push(
+      isByData
+        ? { kind: 'quota-small', text: `the data in etcd take ${inUse}; at ${quota} it accepts no more writes` }
+        : { kind: 'quota-near', text: `the database of etcd has ${size}; at ${quota} it accepts no more writes` },
+    );
+  if (alarms.size > 0)
+    findings.push({
+      kind: 'alarm-raised',
+      text: `etcd accepts no writes (alarm ${[...alarms].join(', ')}): it has found that its members hold different data`,
+    });
+  return { findings, proof };
+};

@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest';
+import { leadingServer } from '../support/memory-cluster/by-hand.ts';
+import { memoryCluster } from '../support/memory-cluster/cluster.ts';
+import { runOn } from '../support/memory-cluster/runs.ts';
+import { faults } from './memory-faults.ts';
+
+test('no playbook adds a member while the data of the voters differ', async () => {
+  const cluster = await memoryCluster({ voters: 3 });
+  const strike = (fault: string, node: string) => faults[fault]?.strike(cluster, cluster.machine(node));
+  const { members } = leadingServer(cluster).data.log;
+  const isRefused = async (playbook: string, inputs: Record<string, string>): Promise<void> => {
+    const { error } = await runOn(cluster, playbook, inputs);
+    expect(error?.message, playbook).toMatch(/^the data of node001, node002.* differ, and a new member could copy/);
+    expect(leadingServer(cluster).data.log.members).toEqual(members);
+  };
+  await strike('with a spoilt value', 'node001');
+  await isRefused('add-member', { node: 'node004', even: 'true' });
+  await isRefused('extend-to-three', { nodes: 'node001,node002,node003,node004,node005' });
+  await isRefused('migrate-member', { from: 'node003', to: 'node004' });
+  await strike('with a new disk', 'node003');
+  await cluster.pass(30);
+  await isRefused('replace-failed-member', { node: 'node003' });
+});
