@@ -1,6 +1,6 @@
 import { dirname } from 'node:path/posix';
 import type { LeftFile } from '../../core/event.ts';
-import { formatBytes } from './text/format.ts';
+import { formatBytes } from '../../core/units/bytes.ts';
 
 /**
  * Lists the files that a run left on disks, so that they can be removed later. Files in the same folder share a row.

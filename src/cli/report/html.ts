@@ -1,8 +1,10 @@
 // `html` escapes every value that is not itself made by `html`.
+
 import { html, raw } from 'hono/html';
 import type { Verdict } from '../../core/guard.ts';
 import type { Change } from '../../core/module.ts';
-import { formatBytes, formatDuration } from '../output/text/format.ts';
+import { formatBytes } from '../../core/units/bytes.ts';
+import { formatDuration } from '../output/text/format.ts';
 import type { ReportedChange } from './changes.ts';
 import type { ClusterState, MemberState, MembershipHistory } from './membership.ts';
 import { dateAndTime, type RunReport } from './report.ts';

@@ -1,4 +1,5 @@
-import { changeLine, formatBytes, formatDuration } from '../output/text/format.ts';
+import { formatBytes } from '../../core/units/bytes.ts';
+import { changeLine, formatDuration } from '../output/text/format.ts';
 import type { ReportedChange } from './changes.ts';
 import { dateAndTime, type RunReport } from './report.ts';
 

@@ -1,7 +1,7 @@
 import { basename, dirname } from 'node:path/posix';
-import { durationOf } from '../../diagnosis/words.ts';
+import { formatBytes } from '../../core/units/bytes.ts';
+import { ageOf } from '../../diagnosis/words.ts';
 import { fitLines, fittedTable } from '../output/text/columns.ts';
-import { formatBytes } from '../output/text/format.ts';
 import type { Paint } from '../output/text/paint.ts';
 import type { ListedSnapshot } from './listing.ts';
 
@@ -19,7 +19,7 @@ export function renderSnapshots(snapshots: readonly ListedSnapshot[], style: Sty
     const rows = group.map(snapshot => [
       basename(snapshot.path),
       snapshot.revision === 0 && snapshot.damage !== null ? '-' : String(snapshot.revision),
-      durationOf(nowMs - snapshot.takenMs),
+      ageOf(nowMs - snapshot.takenMs),
       formatBytes(snapshot.sizeBytes),
       snapshot.hosts.length > 1 ? `${snapshot.hosts.length} hosts` : snapshot.hosts.join(),
       checkText(snapshot, style),
@@ -39,6 +39,6 @@ function checkText({ lastCheck, damage }: ListedSnapshot, { paint, nowMs }: Styl
   if (damage !== null) return paint('red', 'damaged');
   if (!lastCheck) return paint('yellow', 'none');
   const { kind, atMs, passed } = lastCheck;
-  const age = durationOf(nowMs - atMs);
+  const age = ageOf(nowMs - atMs);
   return passed ? `${kind}, ${age}` : paint('red', `${kind} failed, ${age}`);
 }

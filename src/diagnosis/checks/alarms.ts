@@ -1,8 +1,8 @@
 // The alarms of etcd, and the space that its databases have left.
+import { formatBytes } from '../../core/units/bytes.ts';
 import type { ObservedMember } from '../../etcd/model/cluster.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState } from '../situation.ts';
-import { sizeOf } from '../words.ts';
 import { type Check, WITHOUT_QUORUM } from './check.ts';
 
 /** etcd's own, where it is not told another. */
@@ -32,7 +32,9 @@ export function isFullOfData(space: ReturnType<typeof spaceOf>, isCompacted = fa
 
 export const checkAlarms: Check = ({ cluster, nodes, isCompacted }) => {
   const space = spaceOf(cluster.members, nodes);
-  const [size, inUse, quota] = [space.sizeBytes, space.inUseBytes, space.quotaBytes].map(sizeOf);
+  const [size, inUse, quota] = [space.sizeBytes, space.inUseBytes, space.quotaBytes].map(bytes =>
+    formatBytes(bytes, ' '),
+  );
   const proof = `none; the database has ${size}${Number.isFinite(space.quotaBytes) ? ` of ${quota}` : ''}`;
   if (!cluster.linearizable) return { findings: [], gaps: [WITHOUT_QUORUM], proof };
   const alarms = new Set(cluster.alarms.map(({ kind }) => kind));

@@ -2,7 +2,7 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import { onNode, runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import { isLate, type SnapshotSchedule } from '../snapshot-schedule.ts';
-import { durationOf, timeOf } from '../words.ts';
+import { ageOf, timeOf } from '../words.ts';
 import { type Check, type Evidence, isExamined } from './check.ts';
 
 export const checkBackups: Check = evidence => {
@@ -22,7 +22,7 @@ export const checkBackups: Check = evidence => {
       text: `there is no snapshot of this cluster in ${folders.join(' or ')}`,
       hint: howToTake(evidence),
     });
-  const age = durationOf(nowMs - (newest?.takenMs ?? 0));
+  const age = ageOf(nowMs - (newest?.takenMs ?? 0));
   return { findings, proof: `${newest?.path} is whole, has revision ${newest?.revision}, and is ${age} old` };
 };
 

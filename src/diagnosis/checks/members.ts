@@ -1,9 +1,10 @@
-// Why members do not serve, and what threatens those that do.
+// Why members do not serve.
+
 import { isStarted, votersOf } from '../../etcd/model/cluster.ts';
 import { manualSteps, onNode, runCommand } from '../commands.ts';
-import { effectOf, type Finding } from '../finding.ts';
+import type { Finding } from '../finding.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
-import { sentence } from '../words.ts';
+import { hostUnknown, neverStarted, whyUnexamined } from './absent.ts';
 import { certificateObstacles } from './certificates.ts';
 import {
   about,
@@ -12,23 +13,17 @@ import {
   type ExaminedNode,
   examinedMembers,
   isExamined,
-  isJoining,
-  labelOf,
   nodeOfMember,
-  possibleHosts,
   unexamined,
 } from './check.ts';
 import { differences } from './compare.ts';
 import { whyCutOff } from './links.ts';
 import { currentSigns, isRepairedSince, obstaclesOn, whatHidesData } from './obstacles.ts';
 import { wrongPeerUrl } from './peer-url.ts';
+import { MANY_FAILURES, threats } from './threats.ts';
 
 /** How long a start may take before etcd that does not answer counts as hanging. */
 const STARTING_MS = 30_000;
-/** So many failures in ten minutes are no accident. A new member fails up to three times, until BCM has issued its certificate. */
-const MANY_FAILURES = 3;
-/** Who has run for so long since has probably been put right. */
-const STEADY_MS = 60_000;
 
 export const checkMembers: Check = evidence => ({
   findings: votersOf(evidence.cluster.members).flatMap(member => findingsOf(member, evidence)),
@@ -59,85 +54,6 @@ function whyDown(member: PlacedMember, node: NodeState | undefined, evidence: Ev
   if (loss) return [...obstacles, loss];
   if (!node.report.unit.hasProcess) return [...obstacles, ...whyStopped(node, obstacles, evidence)];
   return obstacles.length > 0 ? obstacles : whySilent(member, node, evidence);
-}
-
-/** No evidence against the member: the inventory may be incomplete, or etcd uses addresses that only the host itself can tell. */
-function hostUnknown({ name, peerUrls }: PlacedMember, evidence: Evidence): Finding {
-  const text = `the voter ${name} does not answer, and no host that answers has its address, ${peerUrls.join(', ')}`;
-  const silent = possibleHosts(evidence).map(node => node.name);
-  if (silent.length === 0)
-    return { kind: 'host-unknown', text, hint: 'Look at etcd on that host, or add the host to the inventory' };
-  return {
-    kind: 'host-unknown',
-    text: `${text}. It may be on ${silent.join(' or ')}, which can't be asked`,
-    hint: `Check the power, the network and the ssh login of ${silent.join(' and ')}`,
-  };
-}
-
-/** With a quorum it is removed. Without, it may be the vote that is missing. */
-function neverStarted(member: PlacedMember, node: NodeState | undefined, evidence: Evidence): readonly Finding[] {
-  const { cluster, site, overlay } = evidence;
-  const text = `${labelOf(member)} was added as a voter but never started`;
-  const started = votersOf(cluster.members).filter(isStarted);
-  const isNeeded = started.length * 2 <= votersOf(cluster.members).length;
-  // etcd lets it join only with the complete list of members, and the platform does not know another that never started.
-  const isOnlyOne = cluster.members.every(other => other === member || isStarted(other));
-  if (!isNeeded || !isOnlyOne || member.node === undefined)
-    return [{ kind: 'voter-never-started', text: `${text}: it only makes the quorum harder to reach` }];
-  if (!node || !isJoining(node))
-    return [
-      {
-        kind: 'voter-not-joined',
-        text: `${text}, and there is no quorum without it. Starting it brings the quorum back, with all data`,
-        ...manualSteps(site, overlay).join(member.node),
-      },
-    ];
-  // It cannot join while they are down, and BCM gives up on it meanwhile.
-  if (started.some(other => nodeOfMember(evidence, other)?.report?.unit.hasProcess === false))
-    return [{ kind: 'voter-never-started', text: `${text}, and it can't join while the other voters are down` }];
-  return [
-    {
-      kind: 'etcd-starting',
-      text: `BCM is starting the new voter on ${node.name}, and there is no quorum without it`,
-      hint: `Wait until it answers. If that takes more than two minutes, see why: ${onNode(node, 'journalctl -u etcd -n 50')}`,
-    },
-  ];
-}
-
-const isInstalling = (deviceStatus = ''): boolean => /^(INSTALL|BOOT|GOING|BURNING)/.test(deviceStatus);
-
-function whyUnexamined(node: NodeState): Finding {
-  const { name, deviceStatus, isSlow, loginProblem } = node;
-  if (isInstalling(deviceStatus))
-    return {
-      kind: 'node-starting',
-      text: `${name} is booting or being installed (status in BCM: ${deviceStatus})`,
-      hint: 'Wait until it is up',
-    };
-  if (isSlow)
-    return {
-      kind: 'node-slow',
-      text: `${name} is up, but too slow to be examined`,
-      hint: `Wait, then run quorate status again. If it stays slow, find out why: ${onNode(node, 'top')}`,
-    };
-  if (loginProblem)
-    return {
-      kind: 'login-fails',
-      text: `etcd on ${name} can't be examined, because the login fails: ${loginProblem.why}`,
-      hint: sentence(loginProblem.fix),
-    };
-  if (deviceStatus !== 'DOWN')
-    return {
-      kind: 'node-unreachable',
-      text: `${name} does not answer over ssh`,
-      hint: 'Check its power and its network',
-    };
-  return {
-    kind: 'node-off',
-    text: `${name} is off`,
-    hint: 'Switch it on',
-    shared: nodes => ({ text: `${nodes.join(', ')} are off`, hint: 'Switch them on' }),
-  };
 }
 
 function awaitsRestore({ name, role }: ExaminedNode, evidence: Evidence): Finding | undefined {
@@ -238,40 +154,4 @@ function whySilent(member: PlacedMember, node: ExaminedNode, evidence: Evidence)
   // start-member restarts only what the others list as unhealthy.
   const command = evidence.isPresumed ? onNode(node, 'systemctl restart --no-block etcd') : undefined;
   return [{ kind: 'etcd-hangs', text: `etcd on ${name} runs, but does not answer`, command }];
-}
-
-/** What will keep a member that is healthy now from staying so, or from coming back after a reboot. */
-function threats(member: PlacedMember, node: NodeState | undefined, evidence: Evidence): readonly Finding[] {
-  if (!isExamined(node)) return [];
-  const { name, role, report } = node;
-  const { unit, data, recentFailures, clockMs } = report;
-  const misplaced = wrongPeerUrl(member, node);
-  const found = [
-    ...obstaclesOn(node, manualSteps(evidence.site, evidence.overlay)),
-    ...certificateObstacles(node, evidence),
-    ...(misplaced ? [misplaced] : []),
-  ];
-  if (data.deleted)
-    found.push({
-      kind: 'data-deleted',
-      text: `etcd on ${name} still runs, but its data in ${data.directory} were deleted: once it stops, it can't be started again`,
-      hint: `Don't stop it. Save its data: ${runCommand(evidence.site, 'snapshot')}. Then restore the cluster from that snapshot`,
-    });
-  if (unit.masked)
-    found.push({
-      kind: 'unit-masked',
-      text: `etcd on ${name} runs, but its unit is masked: once it stops, it can't be started again`,
-    });
-  if (recentFailures > MANY_FAILURES && clockMs - unit.sinceMs < STEADY_MS && !found.some(effectOf))
-    found.push({
-      kind: 'etcd-unsteady',
-      text: `etcd on ${name} runs, but failed ${recentFailures} times in the last ten minutes`,
-      hint: `Find out why: ${onNode(node, 'journalctl -u etcd -n 50')}`,
-    });
-  if (role === null)
-    found.push({
-      kind: 'outside-overlay',
-      text: `no configuration overlay makes BCM run etcd on ${name}, so it won't start after a reboot`,
-    });
-  return found;
 }

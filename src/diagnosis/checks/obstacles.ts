@@ -1,12 +1,13 @@
 // What keeps etcd on a node from running, whatever its data are like. All of it is measured now; the log counts only while nothing has changed.
+
 import { shellCommand } from '../../core/manual-steps.ts';
+import { formatBytes } from '../../core/units/bytes.ts';
 import { describeForcing, removeForcing } from '../../etcd/model/new-cluster.ts';
 import type { DataOwner } from '../../etcd/model/wal.ts';
 import type { LogSign } from '../../host/scripts/examine-node.ts';
 import { type ManualSteps, onNode } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeReport } from '../node-report.ts';
-import { sizeOf } from '../words.ts';
 import type { ExaminedNode } from './check.ts';
 
 /** Below this etcd may not be able to write its next log segment, which takes 64 MB at once. */
@@ -71,7 +72,7 @@ function diskFull(node: ExaminedNode): Finding {
   const room =
     disk.freeInodes < LEAST_FREE_INODES
       ? 'has no free inodes'
-      : `has ${sizeOf(disk.freeBytes)} of ${sizeOf(disk.sizeBytes)} free`;
+      : `has ${formatBytes(disk.freeBytes, ' ')} of ${formatBytes(disk.sizeBytes, ' ')} free`;
   return {
     kind: 'disk-full',
     text: `the disk of ${node.name} is full: the file system of ${data.directory} ${room}`,

@@ -2,7 +2,7 @@
 import { onNode } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { Latency, MemberMetrics } from '../situation.ts';
-import { durationOf } from '../words.ts';
+import { ageOf } from '../words.ts';
 import { about, type Check, examinedMembers, labelOf, nodeOfMember, unexamined, WITHOUT_QUORUM } from './check.ts';
 
 /** In ten minutes. One failure of a leader causes one or two. */
@@ -49,7 +49,7 @@ export const checkLatency: Check = evidence => {
     const metrics = evidence.metrics?.get(member.id);
     if (!metrics) return [];
     const node = nodeOfMember(evidence, member);
-    const window = `in the last ${durationOf(metrics.windowMs)}`;
+    const window = `in the last ${ageOf(metrics.windowMs)}`;
     const disk = [...slowShare(metrics, 'fsync', 'writes of the log'), ...slowShare(metrics, 'commit', 'commits')];
     const peers = slowShare(metrics, 'peer', 'round trips');
     const found: Finding[] = [];

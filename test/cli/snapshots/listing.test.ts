@@ -33,22 +33,22 @@ test('snapshots are listed by cluster and revision, with those of former members
   const text = renderSnapshots(listSnapshots(snapshots, lineages, checks), style);
   expect(text.replaceAll('\u00a0', ' ')).toBe(`blue: /backups
 NAME                         REVISION  AGE   SIZE  ON       LAST CHECK
-etcd-node001-20260101150000       700  9 h  21 kB  node001  restore, 60 s
-etcd-blue-20260101200000          600  4 h  21 kB  2 hosts  checksum, 4 h
-etcd-node001-20260101190000         -  5 h    0 B  2 hosts  damaged
+etcd-node001-20260101150000       700   9h  21 kB  node001  restore, 1m
+etcd-blue-20260101200000          600   4h  21 kB  2 hosts  checksum, 3h 59m
+etcd-node001-20260101190000         -   5h    0 B  2 hosts  damaged
 etcd-node001-20260101190000: it is empty
 
 blue, with former members: /backups
-NAME                      REVISION   AGE   SIZE  ON       LAST CHECK
-etcd-blue-20251231180000      8000  30 h  21 kB  2 hosts  checksum, 30 h
+NAME                      REVISION    AGE   SIZE  ON       LAST CHECK
+etcd-blue-20251231180000      8000  1d 6h  21 kB  2 hosts  checksum, 1d 5h
 
 green: /backups
 NAME                       REVISION  AGE   SIZE  ON       LAST CHECK
-etcd-green-20260101210000      9000  3 h  21 kB  2 hosts  checksum, 3 h
+etcd-green-20260101210000      9000   3h  21 kB  2 hosts  checksum, 2h 59m
 
 unknown cluster: /backups
 NAME                       REVISION  AGE   SIZE  ON       LAST CHECK
-etcd-other-20260101180000         1  6 h  21 kB  2 hosts  none
+etcd-other-20260101180000         1   6h  21 kB  2 hosts  none
 `);
 });
 

@@ -132,14 +132,6 @@ export const verdictStyle: Readonly<Record<VerdictKind, Style>> = {
   refused: 'red',
 };
 
-/** Formats a size in powers of 1000, as disk makers do: `512 kB`, `1.2 GB`. The no-break space keeps it on one line. */
-export function formatBytes(bytes: number): string {
-  const units = ['B', 'kB', 'MB', 'GB', 'TB'];
-  const at = Math.min(units.length - 1, bytes < 1 ? 0 : Math.floor(Math.log10(bytes) / 3));
-  const number = bytes / 1000 ** at;
-  return `${number < 10 && at > 0 ? number.toFixed(1) : Math.round(number)}\u00a0${units[at]}`;
-}
-
 /** `1 voter`, `3 voters`. */
 export function countOf(n: number, one: string, many = `${one}s`): string {
   return `${n} ${n === 1 ? one : many}`;

@@ -1,0 +1,90 @@
+// Members of which nothing can be examined: they never started, or their host is unknown or does not answer.
+import { isStarted, votersOf } from '../../etcd/model/cluster.ts';
+import { manualSteps, onNode } from '../commands.ts';
+import type { Finding } from '../finding.ts';
+import type { NodeState, PlacedMember } from '../situation.ts';
+import { sentence } from '../words.ts';
+import { type Evidence, isJoining, labelOf, nodeOfMember, possibleHosts } from './check.ts';
+
+/** No evidence against the member: the inventory may be incomplete, or etcd uses addresses that only the host itself can tell. */
+export function hostUnknown({ name, peerUrls }: PlacedMember, evidence: Evidence): Finding {
+  const text = `the voter ${name} does not answer, and no host that answers has its address, ${peerUrls.join(', ')}`;
+  const silent = possibleHosts(evidence).map(node => node.name);
+  if (silent.length === 0)
+    return { kind: 'host-unknown', text, hint: 'Look at etcd on that host, or add the host to the inventory' };
+  return {
+    kind: 'host-unknown',
+    text: `${text}. It may be on ${silent.join(' or ')}, which can't be asked`,
+    hint: `Check the power, the network and the ssh login of ${silent.join(' and ')}`,
+  };
+}
+
+/** With a quorum it is removed. Without, it may be the vote that is missing. */
+export function neverStarted(
+  member: PlacedMember,
+  node: NodeState | undefined,
+  evidence: Evidence,
+): readonly Finding[] {
+  const { cluster, site, overlay } = evidence;
+  const text = `${labelOf(member)} was added as a voter but never started`;
+  const started = votersOf(cluster.members).filter(isStarted);
+  const isNeeded = started.length * 2 <= votersOf(cluster.members).length;
+  // etcd lets it join only with the complete list of members, and the platform does not know another that never started.
+  const isOnlyOne = cluster.members.every(other => other === member || isStarted(other));
+  if (!isNeeded || !isOnlyOne || member.node === undefined)
+    return [{ kind: 'voter-never-started', text: `${text}: it only makes the quorum harder to reach` }];
+  if (!node || !isJoining(node))
+    return [
+      {
+        kind: 'voter-not-joined',
+        text: `${text}, and there is no quorum without it. Starting it brings the quorum back, with all data`,
+        ...manualSteps(site, overlay).join(member.node),
+      },
+    ];
+  // It cannot join while they are down, and BCM gives up on it meanwhile.
+  if (started.some(other => nodeOfMember(evidence, other)?.report?.unit.hasProcess === false))
+    return [{ kind: 'voter-never-started', text: `${text}, and it can't join while the other voters are down` }];
+  return [
+    {
+      kind: 'etcd-starting',
+      text: `BCM is starting the new voter on ${node.name}, and there is no quorum without it`,
+      hint: `Wait until it answers. If that takes more than two minutes, see why: ${onNode(node, 'journalctl -u etcd -n 50')}`,
+    },
+  ];
+}
+
+const isInstalling = (deviceStatus = ''): boolean => /^(INSTALL|BOOT|GOING|BURNING)/.test(deviceStatus);
+
+export function whyUnexamined(node: NodeState): Finding {
+  const { name, deviceStatus, isSlow, loginProblem } = node;
+  if (isInstalling(deviceStatus))
+    return {
+      kind: 'node-starting',
+      text: `${name} is booting or being installed (status in BCM: ${deviceStatus})`,
+      hint: 'Wait until it is up',
+    };
+  if (isSlow)
+    return {
+      kind: 'node-slow',
+      text: `${name} is up, but too slow to be examined`,
+      hint: `Wait, then run quorate status again. If it stays slow, find out why: ${onNode(node, 'top')}`,
+    };
+  if (loginProblem)
+    return {
+      kind: 'login-fails',
+      text: `etcd on ${name} can't be examined, because the login fails: ${loginProblem.why}`,
+      hint: sentence(loginProblem.fix),
+    };
+  if (deviceStatus !== 'DOWN')
+    return {
+      kind: 'node-unreachable',
+      text: `${name} does not answer over ssh`,
+      hint: 'Check its power and its network',
+    };
+  return {
+    kind: 'node-off',
+    text: `${name} is off`,
+    hint: 'Switch it on',
+    shared: nodes => ({ text: `${nodes.join(', ')} are off`, hint: 'Switch them on' }),
+  };
+}
