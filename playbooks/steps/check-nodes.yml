@@ -14,5 +14,5 @@
   loop: "{{ plan.to_fill }}"
 
 - name: Check that the API servers can be updated
-  api_server_status: { hosts: "{{ site.api_hosts }}", other_urls: "{{ site.taken_urls }}", updatable: true }
+  api_server_status: { hosts: "{{ site.api_hosts }}", other_urls: "{{ site.taken_urls }}", updatable: true, readiness: false }
   when: site.platform == 'bcm' and api_manifests == 'regenerate'

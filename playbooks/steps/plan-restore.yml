@@ -24,6 +24,7 @@
         hosts: "{{ (site.api_hosts + plan.answering + plan.silent) | unique if site.api_hosts else [] }}"
         other_urls: "{{ site.taken_urls }}"
         required: true
+        readiness: false
       register: api
     - name: Read the overlay
       cmsh_overlay: { overlays: [{ name: "{{ site.overlay }}" }] }

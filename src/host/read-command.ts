@@ -36,8 +36,8 @@ const ruled: Readonly<Record<string, (argv: readonly string[], options: RunOptio
       (argv[2] === GATHER_FACTS && argv.length === 3) ||
       (argv[2] === SNAPSHOT_SCHEDULE && argv.length === 5) ||
       (argv[2] === CLUSTER_LOOK &&
-        /(^|\/)etcdctl$/.test(argv[6] ?? '') &&
-        argv.slice(7).every(word => word.startsWith('--'))) ||
+        /(^|\/)etcdctl$/.test(argv[7] ?? '') &&
+        argv.slice(8).every(word => word.startsWith('--'))) ||
       (argv[2] === COPY_STATUS && argv.length === 6 && /\/etcd(ctl|utl)$/.test(argv[5] ?? ''))),
   cmsh: (argv, options) =>
     argv.includes(INPUT_FILE) &&
@@ -65,11 +65,13 @@ export const MODULE_ENVIRONMENT =
 
 /**
  * Prints the size of `$1`, the SHA-256 of all but its last 32 bytes, and these 32 bytes in hex. `snapshot status` does
- * not verify the checksum: etcdctl 3.5 accepted a corrupted file and crashed on a truncated one.
+ * not verify the checksum: etcdctl 3.5 accepted a corrupted file and crashed on a truncated one. openssl uses the processor's
+ * instructions for SHA-256, and is five times as fast as sha256sum of coreutils 9.1.
  */
 export const SNAPSHOT_SUMS =
   'size=$(stat -c %s -- "$1") && ' +
-  'sum=$(head -c "$((size - 32))" -- "$1" | sha256sum | cut -d " " -f 1) && ' +
+  'if openssl dgst -sha256 -r < /dev/null > /dev/null 2>&1; then hash="openssl dgst -sha256 -r"; else hash=sha256sum; fi && ' +
+  'sum=$(head -c "$((size - 32))" -- "$1" | $hash | cut -d " " -f 1) && ' +
   'end=$(tail -c 32 -- "$1" | od -An -v -tx1 | tr -d " \\n") && ' +
   'printf "%s %s %s\\n" "$size" "$sum" "$end"';
 
@@ -89,15 +91,15 @@ rm -rf -- "$copy"
 exit $status`;
 
 /**
- * Prints, as lines of JSON in any order, what the endpoint `$1` tells of the members and the alarms, and the status and the health of
- * each of the endpoints `$2`. The other arguments are an etcdctl with its flags.
+ * Prints, as lines of JSON in any order, what the endpoint `$1` tells of the members and the alarms, the status of the endpoints `$2`, and the
+ * health of the endpoints `$3`: a learner would refuse that until the time is over. The other arguments are an etcdctl with its flags.
  */
-export const CLUSTER_LOOK = `own=--endpoints=$1 all=--endpoints=$2
-shift 2
+export const CLUSTER_LOOK = `own=--endpoints=$1 all=--endpoints=$2 voters=--endpoints=$3
+shift 3
 "$@" "$own" member list &
 "$@" "$own" alarm list &
 "$@" "$all" endpoint status &
-"$@" "$all" endpoint health &
+"$@" "$voters" endpoint health &
 wait`;
 
 /** Prints the certificates in the file `$1`, without a private key that may stand beside them. */

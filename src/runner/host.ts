@@ -6,6 +6,7 @@ import { PRIVATE_KEY } from '../core/host.ts';
 import type { Login } from '../core/inventory.ts';
 import type { Connection, Job } from '../core/transport.ts';
 import type { Value } from '../core/value.ts';
+import { forgetSharedReads } from '../host/shared-reads.ts';
 import type { Connections } from './connections.ts';
 import { loginOfGuards, loginOfPeers } from './login.ts';
 import type { Variables } from './tasks/environment.ts';
@@ -103,6 +104,7 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
 /** Access that can change a host; only `apply` in a real run gets one. */
 export function hostOf(name: string, connectionOptions: ConnectionOptions): Host {
   const { connections, signal } = connectionOptions;
+  const changed = (): void => forgetSharedReads(connections.clusterCache);
   return {
     ...probeOf(name, connectionOptions),
     run: async (argv: readonly string[], { stop, ...options }: RunOptions = {}) =>
@@ -113,9 +115,11 @@ export function hostOf(name: string, connectionOptions: ConnectionOptions): Host
         id: connectionOptions.jobId ?? connections.nextJob(name, connectionOptions.task, true),
         signal: stop ? AbortSignal.any([signal, stop]) : signal,
         ...(options.showsOutput ? { onOutput: (text: string) => connectionOptions.progress({ text }) } : {}),
-      }),
-    writeFile: async (path, bytes, mode) =>
-      await (await connectionTo(name, routeFor([path, bytes], connectionOptions))).writeFile(path, bytes, mode, signal),
+      }).finally(changed),
+    writeFile: async (path, bytes, mode) => {
+      const connection = await connectionTo(name, routeFor([path, bytes], connectionOptions));
+      await connection.writeFile(path, bytes, mode, signal).finally(changed);
+    },
     peer: (peer, options) => hostOf(peer, forPeers(connectionOptions, options)),
   };
 }

@@ -91,3 +91,22 @@ test.each([
   const snapshots = events.filter(event => event.type === 'changing' && event.where.module === 'etcd_snapshot');
   expect(snapshots).toHaveLength(taken);
 });
+
+test('a member is not added within two seconds of a removal', async () => {
+  const cluster = await settled(1);
+  const member = state => `etcdctl_member: { name: node002, peer_url: "https://10.141.0.2:2380", state: ${state} }`;
+  const tasks = ['learner', 'absent', 'learner'].map(member).join(', ');
+  const { error, events } = await runOn(cluster, `- hosts: headnode\n  tasks: [${tasks}]\n`);
+  expect(error).toBeUndefined();
+  const [, removed, added] = events.filter(event => event.type === 'ended');
+  expect(removed.durationMs).toBeLessThan(2000);
+  expect(added.atMs - removed.atMs).toBeGreaterThan(1500);
+});
+
+test('the age of a voter counts although its etcd did not answer earlier in the run', async () => {
+  const { events } = await runOn(await settled(1), 'extend-to-three', { nodes: ['node001', 'node002', 'node003'] });
+  const waits = events.filter(
+    ({ type, where }) => type === 'ended' && where.name === 'Wait until the voters are stable',
+  );
+  expect(waits.map(({ durationMs }) => durationMs < 1000)).toEqual([true, true]);
+});

@@ -10,7 +10,14 @@ import { scriptedHost } from '../../src/sdk/testing/scripted-host.ts';
 
 /** A head node whose `cmsh` is the practice cluster's, run in this process on `store`; it answers nothing else. */
 export function cmshHost(store: Store, assumed: readonly Risk[] = []): { host: Host; scripts: string[] } {
-  const scene: ModuleCase = { name: 'cmsh', params: {}, hosts: { headnode: {} }, assumed, expect: {} };
+  const scene: ModuleCase = {
+    name: 'cmsh',
+    params: {},
+    hosts: { headnode: {} },
+    assumed,
+    check: assumed.length > 0,
+    expect: {},
+  };
   const scripts: string[] = [];
   const execute = async (argv: readonly string[], options: RunOptions): Promise<Out> => {
     if (argv[0] === 'test') return { code: 1, stdout: '', stderr: '', durationMs: 1 };

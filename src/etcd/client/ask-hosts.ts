@@ -4,7 +4,7 @@ import type { Probe } from '../../core/host.ts';
 import type { MemberStatus } from '../model/cluster.ts';
 import type { Client } from './client.ts';
 import { describeFailure, openClient, otherHost } from './client.ts';
-import { readLinearizable, readStatus } from './reads.ts';
+import { type Answer, readLinearizable, readStatus } from './reads.ts';
 
 /** How long an answer is waited for where members say that they know of no quorum. */
 const WITHOUT_ANSWER_MS = 4000;
@@ -29,7 +29,23 @@ export async function askHost(probe: Probe, host: string, access: ClusterAccess)
   const done = await attemptOn(probe, host, access);
   if (done.kind === 'answers') unresponsive.delete(done.host);
   else unresponsive.add(done.host);
+  if (done.kind === 'no-client' && done.unreachable) unresponsive.add(loginTo(host));
+  else unresponsive.delete(loginTo(host));
   return done;
+}
+
+/** In `unresponsive`, for a host that could not be reached at all. Its bare name stands there even if only its etcd did not answer. */
+export const loginTo = (host: string): string => `login to ${host}`;
+
+/** A member that knows no leader may be in an election, so the read is waited for: once, until it has had a leader again. */
+async function readWithQuorum(client: Client, { leaderId }: MemberStatus): Promise<Answer<true>> {
+  const { unresponsive } = client.probe.clusterCache;
+  const key = `leader of ${client.endpoints.join()}`;
+  if (leaderId === undefined && unresponsive.has(key)) return { why: 'it has no leader' };
+  const read = await readLinearizable(client);
+  if ('why' in read && !NEEDS_LOGIN.test(read.why)) unresponsive.add(key);
+  else unresponsive.delete(key);
+  return read;
 }
 
 async function attemptOn(probe: Probe, host: string, access: ClusterAccess): Promise<Attempt> {
@@ -44,7 +60,7 @@ async function attemptOn(probe: Probe, host: string, access: ClusterAccess): Pro
       if ('value' in status && status.value.role === 'learner')
         return { host, kind: 'no-read', client: own, why: 'it is a learner', answers: true };
       answers ||= 'value' in status;
-      const read = 'value' in status ? await readLinearizable(own) : status;
+      const read = 'value' in status ? await readWithQuorum(own, status.value) : status;
       if ('value' in status && 'value' in read) return { host, kind: 'answers', client: own, status: status.value };
       if ('why' in read) why = read.why;
       // That says nothing about the quorum.

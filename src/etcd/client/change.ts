@@ -1,6 +1,6 @@
 import { AnswerLost, Failure } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
-import type { Host } from '../../core/host.ts';
+import type { ClusterCache, Host } from '../../core/host.ts';
 import { WITHOUT_PROXY } from '../../host/read-command.ts';
 import { AGAIN, poll, retry } from '../../host/retry.ts';
 import type { Cluster, Member, ObservedMember } from '../model/cluster.ts';
@@ -19,6 +19,9 @@ const UNHEALTHY_PAUSE_MS = 2000;
 /** A member's ID is made of its URLs and the second: the same URL must not be added in the second it was removed in. */
 const AFTER_REMOVE_MS = 2000;
 
+/** When the run last removed a member. */
+const removals = new WeakMap<ClusterCache, number>();
+
 /** How a change ended: told by the answer, or unknown (a timeout, a crash, a lost answer) until the members are listed. */
 export type Outcome = { readonly kind: 'done' } | { readonly kind: 'refused' | 'unknown'; readonly why: string };
 
@@ -36,6 +39,8 @@ export async function addLearner(
     otherPeerUrls = [],
   }: { readonly name: string; readonly peerUrl: string; readonly otherPeerUrls?: readonly string[] },
 ): Promise<void> {
+  const waitMs = (removals.get(host.clusterCache) ?? -Infinity) + AFTER_REMOVE_MS - host.clock.now();
+  if (waitMs > 0) await host.clock.sleep(waitMs, host.signal);
   let retries = 0;
   await poll(host, UNHEALTHY_PAUSE_MS, async () => {
     const { client, cluster } = await readCluster(host, access);
@@ -61,7 +66,7 @@ function refusedAdd(peerUrl: string, why: string): Failure {
 
 /**
  * Removes a member, through another one; where it leads, leadership is moved first (a gap of 0.1 s in writes instead of 2 s).
- * Then waits until its URL may be added again. Throws Failure `task-failed` where the server refuses.
+ * Throws Failure `task-failed` where the server refuses.
  */
 export async function removeMember(host: Host, access: ClusterAccess, id: string): Promise<void> {
   const { client, cluster } = await readCluster(host, access);
@@ -82,7 +87,7 @@ export async function removeMember(host: Host, access: ClusterAccess, id: string
     throw new Failure('task-failed', `etcd did not remove ${displayName(target)}: ${outcome.why}`, {
       hint: 'to see the state of the cluster: quorate status',
     });
-  await host.clock.sleep(AFTER_REMOVE_MS, host.signal);
+  removals.set(host.clusterCache, host.clock.now());
 }
 
 /** Has another member lead, where it does not lead already. Throws as `moveLeader` does. */
@@ -143,7 +148,7 @@ export async function runChange(
 /** The members after a change whose outcome is not known; retried while the cluster elects a leader. */
 export async function membersAfter(host: Host, access: ClusterAccess): Promise<readonly Member[]> {
   const shouldRetry = (error: Error): boolean => error instanceof Failure && error.code === 'no-quorum';
-  const { cluster } = await retry(host, { retries: 5, delayMs: 1000, shouldRetry }, () => readCluster(host, access));
+  const { cluster } = await retry(host, { retries: 20, delayMs: 1000, shouldRetry }, () => readCluster(host, access));
   return cluster.members;
 }
 

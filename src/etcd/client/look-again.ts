@@ -1,45 +1,85 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Json } from '../../core/value.ts';
 import { CLUSTER_LOOK, readCommand } from '../../host/read-command.ts';
-import { type Cluster, type ObservedMember, votersOf } from '../model/cluster.ts';
+import { type Cluster, isStarted, type ObservedMember, votersOf } from '../model/cluster.ts';
 import { type Client, describeFailure } from './client.ts';
 import { listIn, mapIn, parseEtcdJson, textIn } from './json.ts';
-import { alarmsIn, isHealthy, memberIn, statusIn } from './reads.ts';
+import { alarmsIn, isHealthy, memberIn, readStatus, statusIn } from './reads.ts';
 
 const TIMEOUT_S = 1;
 
+/** How much longer than the others a member may take that hung in the last look. */
+const GRACE_MS = 200;
+
+/** True if the cluster has a quorum, and each member either is healthy or says nothing at all. */
+export const canLookAgain = ({ linearizable, members }: Cluster): boolean =>
+  linearizable && members.every(({ health, status }) => health === 'healthy' || status === undefined);
+
 /**
- * A healthy cluster as it is now, if it still has the same members and all are healthy; undefined otherwise. It asks everything at once, on
- * one host, and so takes a fraction of the time of a look that also finds out who answers, and why others don't.
+ * The cluster as it is now, if it still has the same members and the same ones are healthy; undefined otherwise. It asks everything at once,
+ * on one host, and so takes a fraction of the time of a look that also finds out who answers, and why others don't. `outdated` is called if a
+ * member that is down answers after all, even later than this returns.
  */
-export async function lookAgain(client: Client, last: Cluster): Promise<Cluster | undefined> {
-  const urls = last.members.map(({ clientUrls }) => clientUrls[0] ?? '');
-  const answers = await askAll(client, urls);
+export async function lookAgain(client: Client, last: Cluster, outdated: () => void): Promise<Cluster | undefined> {
+  const [up, down] = [last.members.filter(isUp), last.members.filter(member => !isUp(member))];
+  const { clock } = client.probe;
+  const startMs = clock.now();
+  const answers = await askAll(client, up);
   const list = answers.find(({ members }) => members !== undefined);
   // Without any, etcd 3.4 prints {}.
   const alarms = answers.find(answer => answer !== list && !answer.Status && !answer.endpoint);
   const statuses = answers.flatMap(({ Status }) => (Status === undefined ? [] : [statusIn(Status)]));
   const healthy = new Set(answers.filter(isHealthy).map(({ endpoint }) => textIn(endpoint)));
-  const members = listIn(list?.members).map((value, i): ObservedMember => {
+  const members = listIn(list?.members).map((value): ObservedMember => {
     const member = memberIn(value);
+    const before = down.find(({ id }) => id === member.id);
+    if (before) return { ...before, ...member };
     const status = statuses.find(({ memberId, clusterId }) => memberId === member.id && clusterId === last.id);
-    const reads = member.role === 'learner' || healthy.has(urls[i] ?? '');
+    const reads = member.role === 'learner' || healthy.has(member.clientUrls[0] ?? '');
     return status && reads ? { ...member, health: 'healthy', status } : { ...member, health: 'unhealthy' };
   });
-  const [leaderId, ...others] = new Set(votersOf(members).map(({ status }) => status?.leaderId));
+  const [leaderId, ...others] = new Set(votersOf(members.filter(isUp)).map(({ status }) => status?.leaderId));
   const isSame = isDeepStrictEqual(members.map(withoutStatus), last.members.map(withoutStatus));
-  if (!isSame || !alarms || leaderId === undefined || others.length > 0) return undefined;
+  const hasLeader = leaderId !== undefined && others.length === 0 && members.some(({ id }) => id === leaderId);
+  if (!isSame || !alarms || !hasLeader) return undefined;
+  const limitMs = clock.now() - startMs + GRACE_MS;
+  const stillDown = await Promise.all(down.map(member => isStillDown(client, member, limitMs, outdated)));
+  if (stillDown.includes(false)) return undefined;
   return { id: last.id, members, leaderId, alarms: alarmsIn(alarms), linearizable: true };
 }
 
+const isUp = ({ health }: ObservedMember): boolean => health === 'healthy';
+
 const withoutStatus = ({ status: _, ...member }: ObservedMember) => member;
 
+/** True if its port is still closed, or it still hangs. One that hangs has had its full time once, and now gets `limitMs`. */
+async function isStillDown(
+  client: Client,
+  member: ObservedMember,
+  limitMs: number,
+  outdated: () => void,
+): Promise<boolean> {
+  if (!isStarted(member)) return true;
+  const asking = readStatus(client, member.clientUrls).then(answer => {
+    const isSame = 'why' in answer && answer.isClosed === member.isClosed;
+    if (!isSame) outdated();
+    return isSame;
+  });
+  if (member.isClosed) return await asking;
+  const { clock, signal } = client.probe;
+  return await Promise.race([asking, clock.sleep(limitMs, signal).then(() => true)]);
+}
+
 /** All answers in one list: each is an object, or an array with one for each endpoint. Empty if they can't be had. */
-async function askAll(client: Client, urls: readonly string[]): Promise<readonly Readonly<Record<string, Json>>[]> {
+async function askAll(
+  client: Client,
+  members: readonly ObservedMember[],
+): Promise<readonly Readonly<Record<string, Json>>[]> {
   const { cacert, cert, key } = client.tls;
   const tls = Object.entries({ cacert, cert, key }).flatMap(([name, path]) => (path ? [`--${name}=${path}`] : []));
   const etcdctl = [client.etcdctl, ...tls, `--command-timeout=${TIMEOUT_S}s`, '--write-out=json'];
-  const argv = ['sh', '-c', CLUSTER_LOOK, 'look', client.endpoints.join(','), urls.join(','), ...etcdctl];
+  const urls = [members, votersOf(members)].map(some => some.map(({ clientUrls }) => clientUrls[0]).join(','));
+  const argv = ['sh', '-c', CLUSTER_LOOK, 'look', client.endpoints.join(','), ...urls, ...etcdctl];
   try {
     const { stdout } = await client.probe.read(
       readCommand(argv, { environment: { ...client.login }, timeoutMs: 10_000 }),

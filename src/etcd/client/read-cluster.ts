@@ -1,6 +1,7 @@
 import { Failure, Unreachable } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { ClusterCache, Probe } from '../../core/host.ts';
+import { sharedRead } from '../../host/shared-reads.ts';
 import type { Cluster, Health, Member, MemberStatus, ObservedMember } from '../model/cluster.ts';
 import { isStarted, votersOf } from '../model/cluster.ts';
 import { agreedList } from '../model/member-list.ts';
@@ -11,7 +12,7 @@ import type { Client } from './client.ts';
 import { etcdctlHosts, otherHost, rememberMembers } from './client.ts';
 import { nodeOf } from './find-member.ts';
 import { askAddresses, learnAddresses } from './host-access.ts';
-import { lookAgain } from './look-again.ts';
+import { canLookAgain, lookAgain } from './look-again.ts';
 import { type Answer, listMembers, readAlarms, readHealth, readStatus } from './reads.ts';
 import { noteLook } from './stability.ts';
 
@@ -42,53 +43,30 @@ const EVERY_HOST_MS = 12_000;
  */
 export async function readCluster(probe: Probe, access: ClusterAccess): Promise<ClusterView> {
   const look = () => readNow(probe, access);
-  if (!probe.check && !probe.frozen) {
-    const { client, cluster } = await look();
-    return { client, cluster: applyAssumedChanges(cluster, probe) };
-  }
-  const { client, cluster } = probe.frozen
-    ? await probe.memo(`cluster ${JSON.stringify(access)}`, look)
-    : await lookOrReuse(probe, access, look);
+  const key = `cluster ${JSON.stringify(access)}`;
+  const { client, cluster } = await (probe.frozen ? probe.memo(key, look) : sharedRead(probe, key, SHARED_MS, look));
   return {
     client: { ...client, probe: otherHost(probe, client.probe.name) },
     cluster: applyAssumedChanges(cluster, probe),
   };
 }
 
-/** In check mode nothing is changed, so tasks that follow each other within this time share a look. */
+/** In check mode, tasks that follow each other within this time share a look. */
 const SHARED_MS = 1000;
 
-const lastLooks = new WeakMap<ClusterCache, Map<string, { readonly atMs: number; readonly seen: ClusterView }>>();
+/** The last looks that a short one can confirm. */
+const lastLooks = new WeakMap<ClusterCache, Map<string, ClusterView>>();
 
-async function lookOrReuse(
-  probe: Probe,
-  access: ClusterAccess,
-  look: () => Promise<ClusterView>,
-): Promise<ClusterView> {
-  const looks = lastLooks.get(probe.clusterCache) ?? new Map<string, { atMs: number; seen: ClusterView }>();
-  lastLooks.set(probe.clusterCache, looks);
-  const key = JSON.stringify(access);
-  const last = looks.get(key);
-  if (last && probe.clock.now() - last.atMs < SHARED_MS) return last.seen;
-  const seen = await look();
-  looks.set(key, { atMs: probe.clock.now(), seen });
-  return seen;
-}
-
-/** The last looks in which all members were healthy. */
-const healthyLooks = new WeakMap<ClusterCache, Map<string, ClusterView>>();
-
-/** The cluster as it is now. If it was healthy before, a short look may be enough. */
+/** The cluster as it is now. If it is as before, a short look is enough. */
 async function readNow(probe: Probe, access: ClusterAccess): Promise<ClusterView> {
-  const looks = healthyLooks.get(probe.clusterCache) ?? new Map<string, ClusterView>();
-  healthyLooks.set(probe.clusterCache, looks);
+  const looks = lastLooks.get(probe.clusterCache) ?? new Map<string, ClusterView>();
+  lastLooks.set(probe.clusterCache, looks);
   const key = JSON.stringify(access);
   const last = probe.frozen ? undefined : looks.get(key);
   const client = last && { ...last.client, probe: otherHost(probe, last.client.probe.name) };
-  const cluster = client && (await lookAgain(client, last.cluster));
+  const cluster = client && (await lookAgain(client, last.cluster, () => looks.delete(key)));
   const seen = cluster ? { client, cluster } : await readWhole(probe, access);
-  const { linearizable, members } = seen.cluster;
-  if (linearizable && members.every(({ health }) => health === 'healthy')) looks.set(key, seen);
+  if (canLookAgain(seen.cluster) && !seesTooFew(seen.cluster)) looks.set(key, seen);
   else looks.delete(key);
   noteLook(probe, seen.cluster);
   return seen;

@@ -1,8 +1,10 @@
 // For how long a cluster is proven to have been stable, so that a wait need not watch that time again. Between two looks that found a member
 // healthy, an unchanged raft term rules out an election, and the age of its process a restart.
+
 import type { ClusterCache, Probe } from '../../core/host.ts';
 import { unitAgeMs } from '../../host/unit-age.ts';
 import { type Cluster, type Member, termOf, votersOf } from '../model/cluster.ts';
+import { loginTo } from './ask-hosts.ts';
 import { describeFailure, otherHost } from './client.ts';
 import { nodeOf } from './find-member.ts';
 
@@ -53,7 +55,7 @@ export async function provenStableMs(probe: Probe, cluster: Cluster, as: keyof S
 
 async function ageOf(probe: Probe, member: Member): Promise<number> {
   const node = nodeOf(probe, member);
-  if (node === undefined || probe.clusterCache.unresponsive.has(node)) return 0;
+  if (node === undefined || probe.clusterCache.unresponsive.has(loginTo(node))) return 0;
   try {
     return await unitAgeMs(otherHost(probe, node), 'etcd');
   } catch (error) {

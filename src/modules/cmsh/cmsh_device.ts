@@ -82,7 +82,7 @@ export const cmshDevice = converge<typeof params, typeof returns, State>({
       );
     }
     try {
-      if (await isOnlyForNodes(probe, given)) return unchangedHeadNode(given.node);
+      if (!applied && (await isOnlyForNodes(probe, given))) return unchangedHeadNode(given.node);
       return await look(probe, given, applied);
     } catch (error) {
       if (error instanceof Unreadable) return { kind: 'unknown', why: error.message };

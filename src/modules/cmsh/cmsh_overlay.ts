@@ -8,7 +8,14 @@ import { type Static, Type } from '../../core/schema.ts';
 import { bcmCluster } from '../../platforms/bcm/cluster.ts';
 import { assumedOverlays, type Overlay, sameName, wantedOverlay } from '../../platforms/bcm/overlay.ts';
 import { changeCommands, differences, type OverlayStep, overlayText } from '../../platforms/bcm/overlay-change.ts';
-import { change, readDevices, readEffectiveRoles, readOverlay, Unreadable } from '../../platforms/bcm/session.ts';
+import {
+  alongside,
+  change,
+  readDevices,
+  readEffectiveRoles,
+  readOverlay,
+  Unreadable,
+} from '../../platforms/bcm/session.ts';
 import {
   contradictions,
   type DesiredOverlay,
@@ -150,17 +157,15 @@ export const cmshOverlay = converge<typeof params, typeof returns, State>({
 });
 
 async function look(probe: Probe, given: Params) {
-  const found = await readOverlays(probe, given);
+  const nodeRoles = given.overlays.every(isReadOnly) ? undefined : readNodeRoles(probe, given);
+  const found = await alongside(nodeRoles, readOverlays(probe, given));
   const steps = given.overlays.map(entry => stepOf(entry, found, probe));
   const changes: readonly Change[] = steps.flatMap(step => changesOf(step, probe));
   const result = resultOf(steps.map(step => [step.name, step.before]));
   const names = steps.flatMap(step => [...(step.before?.roles ?? []), ...(step.after?.roles ?? [])]).map(r => r.name);
   const touchesEtcd = names.some(name => sameName(name, given.etcd_role));
-  const asksNothing = given.overlays.every(isReadOnly);
-  const seen =
-    asksNothing || (changes.length === 0 && !touchesEtcd)
-      ? undefined
-      : await readNodeRoles(probe, given, changes.length > 0);
+  const isNeeded = changes.length > 0;
+  const seen = isNeeded || touchesEtcd ? await nodeRoles?.catch(error => unreadable(error, isNeeded)) : undefined;
   const assumed = assumedOverlays(probe);
   const before: KnownOverlays = new Map([...assumed, ...steps.map(step => [step.name, step.before] as const)]);
   const after: KnownOverlays = new Map([...before, ...steps.map(step => [step.name, step.after] as const)]);
@@ -228,20 +233,16 @@ function stepOf(entry: DesiredOverlay, found: KnownOverlays, probe: Probe): Over
   return { name, before, after: wantedOverlay(entry, undefined, cloned), clonedFrom: clone_from };
 }
 
-/** Reads all nodes and their roles. If this fails and no change is `needed`, returns undefined. */
-async function readNodeRoles(probe: Probe, given: Params, needed: boolean): Promise<NodeRoles | undefined> {
-  try {
-    const devices = await readDevices(probe, given.cmsh);
-    const roles = await readEffectiveRoles(
-      probe,
-      given.cmsh,
-      devices.map(device => device.name),
-    );
-    return { devices, roles };
-  } catch (error) {
-    if (error instanceof Unreadable && !needed) return undefined;
-    throw error;
-  }
+async function readNodeRoles(probe: Probe, given: Params): Promise<NodeRoles> {
+  const devices = await readDevices(probe, given.cmsh);
+  const names = devices.map(device => device.name);
+  return { devices, roles: await readEffectiveRoles(probe, given.cmsh, names) };
+}
+
+/** Without a change to make, the roles can be done without. */
+function unreadable(error: unknown, isNeeded: boolean): undefined {
+  if (error instanceof Unreadable && !isNeeded) return undefined;
+  throw error;
 }
 
 function refuseUnknownNodes(steps: readonly OverlayStep[], { devices }: NodeRoles): void {

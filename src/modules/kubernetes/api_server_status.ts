@@ -26,6 +26,11 @@ const params = Type.Object(
       minimum: 0,
       description: 'How many seconds to wait until all are ready.',
     }),
+    readiness: Type.Boolean({
+      default: true,
+      description:
+        'Whether to ask if they are ready, which takes seconds while etcd is down. If not, `ready` is false.',
+    }),
     required: Type.Boolean({
       default: false,
       description: 'Fail if there is no API server on any of the `hosts`: one may run in a way that is not recognised.',
@@ -83,7 +88,7 @@ export const apiServerStatus = observe<typeof params, typeof returns>({
       ].join('\n'),
     },
   ],
-  async observe(probe, { hosts, members, other_urls, timeout, required, updatable }) {
+  async observe(probe, { hosts, members, other_urls, timeout, readiness, required, updatable }) {
     const { found, others, unreachable } = await findApiServers(probe, hosts, other_urls);
     if (required && hosts.length > 0 && found.size + others.length === 0)
       throw new Failure('task-failed', `no Kubernetes API server was found on ${hosts.join(', ')}`, {
@@ -93,7 +98,7 @@ export const apiServerStatus = observe<typeof params, typeof returns>({
       await requireKubeadmManage(probe);
     const deadlineMs = probe.clock.now() + (probe.check ? 0 : timeout * 1000);
     const servers = await Promise.all(
-      [...found.keys()].map(async host => await untilReady(probe.peer(host), deadlineMs)),
+      [...found.keys()].map(async host => await untilReady(probe.peer(host), deadlineMs, readiness)),
     );
     return {
       servers,
@@ -106,11 +111,11 @@ export const apiServerStatus = observe<typeof params, typeof returns>({
 });
 
 /** The API server of a host, as soon as it is ready, or when the time is over. */
-async function untilReady(probe: Probe, deadlineMs: number): Promise<Server> {
+async function untilReady(probe: Probe, deadlineMs: number, asks: boolean): Promise<Server> {
   return await poll(probe, POLL_MS, async () => {
     const server = await readApiServer(probe);
-    const ready = server?.pid !== undefined && (await askIfReady(probe, server)) === 'ready';
-    if (ready || probe.clock.now() >= deadlineMs)
+    const ready = asks && server?.pid !== undefined && (await askIfReady(probe, server)) === 'ready';
+    if (ready || !asks || probe.clock.now() >= deadlineMs)
       return {
         host: probe.name,
         runs_as: server?.runsAs ?? '',

@@ -66,16 +66,20 @@ async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Prom
   const role = await reader.read({ from: 'overlay', name: overlay });
   if (role?.etcdCluster !== given.etcd_cluster) throw await noOverlay(given, role, reader);
   const learners = given.learners_overlay || `${overlay}-learners`;
-  refuseOtherSettings(learners, await reader.read({ from: 'overlay', name: learners }), { name: overlay, role });
-  const [voting = [], joining = []] = await Promise.all(
-    [overlay, learners].map(async name => await reader.nodesNamedBy(name)),
-  );
-  const addressed = await withEtcdAddresses(
-    probe,
-    given.cmsh,
-    devices,
-    members.map(({ device }) => device),
-  );
+  const nodes = members.map(({ device }) => device.name);
+  const [learnersRole, voting, joining, addressed, api_hosts] = await Promise.all([
+    reader.read({ from: 'overlay', name: learners }),
+    reader.nodesNamedBy(overlay),
+    reader.nodesNamedBy(learners),
+    withEtcdAddresses(
+      probe,
+      given.cmsh,
+      devices,
+      members.map(({ device }) => device),
+    ),
+    apiHosts(probe, given, roles, nodes),
+  ]);
+  refuseOtherSettings(learners, learnersRole, { name: overlay, role });
   const ownRoles = new Map(members.map(member => [member.device.name, member.role]));
   const urlsOf = (urls: (of: EtcdRole) => readonly string[]): Record<string, string[]> =>
     Object.fromEntries(
@@ -84,7 +88,6 @@ async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Prom
   const peerUrls = urlsOf(({ advertisePeerUrls }) => advertisePeerUrls);
   const isOtherSource = ({ role: name, from, source }: EffectiveRole): boolean =>
     sameName(name, 'Etcd::Host') && !(from === 'overlay' && [overlay, learners].includes(source));
-  const nodes = members.map(({ device }) => device.name);
   const taken = nodeRoles.filter(({ role: own }) => own && own.etcdCluster !== given.etcd_cluster);
   const bound = nodes.filter(node => !voting.includes(node) && !joining.includes(node));
   const assumed = assumedOverlays(probe);
@@ -115,7 +118,7 @@ async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Prom
     peer_urls: firstOfEach(peerUrls),
     all_peer_urls: peerUrls,
     client_urls: firstOfEach(urlsOf(({ advertiseClientUrls }) => advertiseClientUrls)),
-    api_hosts: await apiHosts(probe, given, roles, nodes),
+    api_hosts,
     nodes,
     configured_nodes: [...nodesBy(overlay, voting), ...bound].filter(node => !joiningNodes.includes(node)),
     joining_nodes: [...joiningNodes],

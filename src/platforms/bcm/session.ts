@@ -4,6 +4,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Host, Probe, RunOptions } from '../../core/host.ts';
 import { INPUT_FILE } from '../../core/host.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { sharedRead } from '../../host/shared-reads.ts';
 import { nodesWithApiServer } from './control-plane.ts';
 import {
   type Device,
@@ -46,6 +47,9 @@ const INSTALLED = '/cm/local/apps/cmd/bin/cmsh';
 const READ_LIMIT_MS = 60_000;
 const COMMIT_LIMIT_MS = 180_000;
 
+/** Long enough for a dry run. Each change reads again before it is made. */
+const SHARED_MS = 10_000;
+
 /** cmsh did not run, or its output could not be parsed. */
 export class Unreadable extends Error {}
 
@@ -53,7 +57,8 @@ export class Unreadable extends Error {}
 async function ask(probe: Probe, cmsh: string, commands: readonly string[]): Promise<string | undefined> {
   const path = await pathOf(probe, cmsh);
   const options: RunOptions = { input: scriptText(commands), timeoutMs: READ_LIMIT_MS };
-  const out = await probe.read(readCommand(invocation(INPUT_FILE, path), options));
+  const read = () => probe.read(readCommand(invocation(INPUT_FILE, path), options));
+  const out = await sharedRead(probe, JSON.stringify([probe.name, path, commands]), SHARED_MS, read);
   const problem = problemIn(out);
   if (problem === undefined) return out.stdout;
   if (problem.kind === 'missing') return undefined;
@@ -92,6 +97,12 @@ function pathOf(probe: Probe, cmsh: string): Promise<string> {
   });
 }
 
+/** Waits for `read`, and for one that is made at the same time because it will probably be needed. Only the errors of `read` count here. */
+export async function alongside<T>(ahead: Promise<unknown> | undefined, read: Promise<T>): Promise<T> {
+  await Promise.allSettled([ahead, read]);
+  return await read;
+}
+
 /** True where BCM has installed cmsh. */
 export const hasCmsh = async (probe: Probe): Promise<boolean> => (await pathOf(probe, 'cmsh')) === INSTALLED;
 
@@ -123,7 +134,9 @@ export async function readOverlay(
   roles: readonly string[],
   etcdRole: string,
 ): Promise<Overlay | undefined> {
-  const values = await readObject(probe, cmsh, overlayPath(name), ['priority', 'allheadnodes', 'nodes', 'categories']);
+  const found = Promise.all(roles.map(role => readRole(probe, cmsh, name, role, etcdRole)));
+  const properties = ['priority', 'allheadnodes', 'nodes', 'categories'];
+  const values = await alongside(found, readObject(probe, cmsh, overlayPath(name), properties));
   if (values === undefined) return undefined;
   const priority = readInteger(values.get('priority') ?? []);
   const allHeadNodes = readYesNo(values.get('allheadnodes') ?? []);
@@ -132,14 +145,13 @@ export async function readOverlay(
     const shown = JSON.stringify(Object.fromEntries(values));
     throw new Unreadable(`cannot parse what cmsh on ${probe.name} prints for the overlay ${name}: ${shown}`);
   }
-  const found = await Promise.all(roles.map(role => readRole(probe, cmsh, name, role, etcdRole)));
   return {
     name,
     priority,
     allHeadNodes,
     nodes,
     categories: readNames(values.get('categories') ?? []),
-    roles: found.filter(role => role !== undefined),
+    roles: (await found).filter(role => role !== undefined),
   };
 }
 
@@ -178,15 +190,17 @@ export function readOverlayNames(probe: Probe, cmsh: string): Promise<readonly s
 
 /** Reads the install modes and the status of a node. Undefined if BCM does not know the node. */
 export async function readProvisioning(probe: Probe, cmsh: string, node: string): Promise<Provisioning | undefined> {
-  const values = await readObject(probe, cmsh, devicePath(node), ['installmode', 'nextinstallmode', 'datanode']);
+  const question = statusQuestion(node);
+  const told = ask(probe, cmsh, question.commands);
+  const properties = ['installmode', 'nextinstallmode', 'datanode'];
+  const values = await alongside(told, readObject(probe, cmsh, devicePath(node), properties));
   if (values === undefined) return undefined;
   const dataNode = readYesNo(values.get('datanode') ?? []);
   if (dataNode === undefined) {
     const shown = JSON.stringify(Object.fromEntries(values));
     throw new Unreadable(`cannot parse what cmsh on ${probe.name} prints for ${node}: ${shown}`);
   }
-  const question = statusQuestion(node);
-  const status = question.parse((await ask(probe, cmsh, question.commands)) ?? '') ?? '';
+  const status = question.parse((await told) ?? '') ?? '';
   const { own: installMode, inherited: inheritedInstallMode } = readInherited(values.get('installmode') ?? []);
   const nextInstallMode = readInherited(values.get('nextinstallmode') ?? []).own;
   return { status, installMode, inheritedInstallMode, nextInstallMode, dataNode };

@@ -40,7 +40,12 @@ export async function planChanges(
 async function confirmPlannedChanges(plan: Plan, changes: readonly PlannedChange[], runState: RunState): Promise<void> {
   if (changes.length === 0) return;
   // Take the locks first, so that nobody else changes the cluster while the user reads the planned changes.
-  for (const { host, verdict } of changes) await holdLocks({ host }, [verdict.risk], runState);
+  for (const [host, ofHost] of Map.groupBy(changes, change => change.host))
+    await holdLocks(
+      { host },
+      ofHost.map(({ verdict }) => verdict.risk),
+      runState,
+    );
   showPlannedChanges(plan, changes, runState);
   if (!needsGuard(changes.map(({ verdict }) => verdict.risk))) return;
   await confirmChanges(changes, runState);

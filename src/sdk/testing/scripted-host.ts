@@ -1,7 +1,7 @@
 import { AnswerLost, Cancelled, Failure } from '../../core/failure.ts';
 import type { Clock, Host, LocalFile, LocalFiles, Out, RunOptions } from '../../core/host.ts';
 import { INPUT_FILE, newClusterCache } from '../../core/host.ts';
-import { CLUSTER_LOOK, MODULE_ENVIRONMENT } from '../../host/read-command.ts';
+import { CLUSTER_LOOK, FILE_BYTES, MODULE_ENVIRONMENT } from '../../host/read-command.ts';
 import { bcmCluster, USUAL_NAME } from '../../platforms/bcm/cluster.ts';
 import type { Answer, ModuleCase } from './module-case.ts';
 
@@ -47,6 +47,11 @@ export function scriptedHost(scene: ModuleCase): { host: Host; recording: Record
     return { code, stdout, stderr, durationMs };
   };
 
+  const fileOn = (host: string, path: string): Uint8Array | undefined => {
+    const text = recording.writes[`${host}: ${path}`] ?? hosts[host]?.files?.[path];
+    return typeof text === 'string' ? new TextEncoder().encode(text) : text;
+  };
+
   const make = (name: string): Host => ({
     name,
     signal,
@@ -55,7 +60,8 @@ export function scriptedHost(scene: ModuleCase): { host: Host; recording: Record
     ...(scene.diff ? { diff: true } : {}),
     assumed: scene.assumed ?? [],
     holdsSecret: text => scene.secrets?.some(secret => text.includes(secret)) ?? false,
-    read: async command => answer(name, commandText(command.argv, command)),
+    read: async command =>
+      partOfFile(command.argv, path => fileOn(name, path)) ?? answer(name, commandText(command.argv, command)),
     run: async (argv, options = {}) => {
       const text = commandText(argv, options);
       recording.runs.push(`${name}: ${text}`);
@@ -63,10 +69,7 @@ export function scriptedHost(scene: ModuleCase): { host: Host; recording: Record
       await moment();
       return answer(name, text);
     },
-    readFile: async path => {
-      const text = recording.writes[`${name}: ${path}`] ?? hosts[name]?.files?.[path];
-      return typeof text === 'string' ? new TextEncoder().encode(text) : text;
-    },
+    readFile: async path => fileOn(name, path),
     writeFile: async (path, bytes) => {
       recording.writes[`${name}: ${path}`] = new TextDecoder().decode(bytes);
     },
@@ -118,6 +121,13 @@ const moment = (): Promise<void> => new Promise(resolve => setImmediate(resolve)
 function notOfEtcd(text: string): Answer | undefined {
   if (text.startsWith(`bash -lc ${MODULE_ENVIRONMENT} `)) return { code: 1, stderr: 'no such module' };
   return text.startsWith(`sh -c ${CLUSTER_LOOK} `) ? { stdout: '' } : undefined;
+}
+
+/** Answers the command that reads a part of a file, if the case has that file. */
+function partOfFile(argv: readonly string[], fileAt: (path: string) => Uint8Array | undefined): Out | undefined {
+  const [, , script, , path = '', position, length] = argv;
+  const part = script === FILE_BYTES ? fileAt(path)?.subarray(Number(position)).subarray(0, Number(length)) : undefined;
+  return part && { code: 0, stdout: Buffer.from(part).toString('base64'), stderr: '', durationMs: 1 };
 }
 
 /** Nodes have the article's addresses: node001 is 10.141.0.1. */

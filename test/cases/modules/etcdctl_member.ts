@@ -346,7 +346,7 @@ export const cases: readonly ModuleCase[] = [
         `node002: ${etcdctl(['node002', 'node003'], `member remove ${NODE1.id}`, 10)}`,
       ],
       result: { role: 'absent', member_id: '' },
-      sleptMs: 2000,
+      sleptMs: 0,
     },
   },
   {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { readCluster } from '../../../src/etcd/client/read-cluster.ts';
 import { CLUSTER_LOOK } from '../../../src/host/read-command.ts';
-import { scriptedHost } from '../../../src/sdk/testing/scripted-host.ts';
+import { commandText, scriptedHost } from '../../../src/sdk/testing/scripted-host.ts';
 import { answersOn, clientUrlOf, etcdctl, type FakeCluster, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
 
 const LEARNER = { id: 'feed', name: 'node004', learner: true };
@@ -24,27 +24,38 @@ function printed(cluster: FakeCluster): string {
   ].join('\n');
 }
 
-/** Reads a healthy cluster, and again after it has become like `now`. Returns how many commands the second look took. */
-async function readAgain(now: FakeCluster) {
-  const urls = nodes.map(clientUrlOf).join(',');
+/** The short look at a cluster that was like this. */
+function shortLook({ members }: FakeCluster): string {
+  const up = members.filter(({ down }) => !down);
+  const urls = [up, up.filter(({ learner }) => !learner)].map(some => some.map(({ name }) => clientUrlOf(name)).join());
   const tls = '--cacert=/etc/ca.pem --cert=/etc/client.pem --key=/etc/client.key';
-  const short = `sh -c ${CLUSTER_LOOK} look ${clientUrlOf('node001')} ${urls} /cm/etcdctl ${tls} --command-timeout=1s --write-out=json`;
-  const { host } = scriptedHost({
-    name: '',
-    params: {},
-    hosts: { node001: { answers: { ...answersOn('node001', before), [short]: printed(now) } } },
-    groups: { etcd: ['node001'] },
-    expect: {},
-  });
-  await readCluster(host, access);
-  let commands = 0;
-  const counted: typeof host.read = command => {
-    commands += 1;
-    return host.read(command);
+  return `sh -c ${CLUSTER_LOOK} look ${clientUrlOf('node001')} ${urls.join(' ')} /cm/etcdctl ${tls} --command-timeout=1s --write-out=json`;
+}
+
+/** A host whose answers can be replaced, also by promises. `asked` has the commands of the last look. */
+function watched(cluster: FakeCluster) {
+  const answers = answersOn('node001', cluster);
+  const { host } = scriptedHost({ hosts: { node001: { answers } }, groups: { etcd: ['node001'] } });
+  const asked = [];
+  const read = async command => {
+    const text = commandText(command.argv, command);
+    asked.push(text);
+    if (answers[text] instanceof Promise) answers[text] = await answers[text];
+    return await host.read(command);
   };
-  const counting = { ...host, read: counted };
-  const { cluster } = await readCluster(counting, access);
-  return { cluster, commands };
+  const look = async () => {
+    asked.length = 0;
+    return (await readCluster({ ...host, read }, access)).cluster;
+  };
+  return { answers, asked, look };
+}
+
+/** Reads a cluster, and again after it has become like `now`. Returns how many commands the second look took. */
+async function readAgain(now: FakeCluster, first: FakeCluster = before) {
+  const { answers, asked, look } = watched(first);
+  await look();
+  Object.assign(answers, first === before ? {} : answersOn('node001', now), { [shortLook(first)]: printed(now) });
+  return { cluster: await look(), commands: asked.length };
 }
 
 test('a healthy cluster is looked at again with one command', async () => {
@@ -64,4 +75,46 @@ test.each<[string, FakeCluster]>([
   ['there is no leader', { ...before, leader: 'none' }],
 ])('with all commands if %s', async (_, now) => {
   expect((await readAgain(now)).commands).toBeGreaterThan(1);
+});
+
+const three = { members: [NODE1, NODE2, NODE3] };
+const oneDown = { members: [NODE1, NODE2, { ...NODE3, down: true }] };
+const healthOf = ({ members }) => members.map(({ health }) => health);
+
+test('of a member that is still down, only the port is tried', async () => {
+  const { cluster, commands } = await readAgain(oneDown, oneDown);
+  expect([commands, healthOf(cluster)]).toEqual([2, ['healthy', 'healthy', 'unhealthy']]);
+});
+
+test('a member that is back is seen at once', async () => {
+  expect(healthOf((await readAgain(three, oneDown)).cluster)).toEqual(['healthy', 'healthy', 'healthy']);
+});
+
+test('a member that hangs is not waited for again, and its late answer counts in the next look', async () => {
+  const { answers, look } = watched(three);
+  const status = etcdctl(['node003'], 'endpoint status --write-out=json', 3);
+  const answer = answers[status];
+  Object.assign(answers, {
+    [status]: { code: 1, stderr: 'Error: context deadline exceeded' },
+    [etcdctl(['node001', 'node002'], 'endpoint health --write-out=json', 3)]: printed(oneDown).split('\n')[2],
+    [shortLook(oneDown)]: printed(oneDown),
+  });
+  await look();
+  const late = Promise.withResolvers();
+  answers[status] = late.promise;
+  expect(healthOf(await look())).toEqual(['healthy', 'healthy', 'unhealthy']);
+  late.resolve(answer);
+  await new Promise(resolve => setImmediate(resolve));
+  // Again too late for a short look.
+  answers[status] = new Promise(resolve => setTimeout(resolve, 20, answer));
+  expect(healthOf(await look())).toEqual(['healthy', 'healthy', 'healthy']);
+});
+
+test('a member without a leader is asked for a read once, and again when it has one', async () => {
+  const { answers, asked, look } = watched({ members: [NODE1, { ...NODE2, down: true }], leader: 'none' });
+  const reads = () => asked.filter(text => text.includes('get health')).length;
+  expect([(await look()).linearizable, reads()]).toEqual([false, 1]);
+  expect([(await look()).linearizable, reads()]).toEqual([false, 0]);
+  Object.assign(answers, answersOn('node001', { members: [NODE1, NODE2] }));
+  expect([(await look()).linearizable, reads()]).toEqual([true, 1]);
 });

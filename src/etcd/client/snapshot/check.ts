@@ -1,7 +1,9 @@
 // What makes a file a whole snapshot, for the one that was just taken and for the one that is to be restored.
+
 import { Failure } from '../../../core/failure.ts';
 import type { Out, Probe } from '../../../core/host.ts';
 import { readCommand, SNAPSHOT_SUMS } from '../../../host/read-command.ts';
+import { sharedRead } from '../../../host/shared-reads.ts';
 import type { Client } from '../client.ts';
 import { mapIn, numberIn, parseEtcdJson } from '../json.ts';
 import { snapshotHolder } from './copy.ts';
@@ -24,6 +26,9 @@ export function parseSnapshotSums(path: string, sums: string, hint: string): Sna
   return { size, sha256: sum };
 }
 
+/** A dry run reads a large file once on each host. */
+const SHARED_MS = 10 * 60_000;
+
 /** A file to be restored: a snapshot, or a bare copy of `member/snap/db`. */
 export interface CheckedSnapshot extends SnapshotSums {
   readonly hasChecksum: boolean;
@@ -35,7 +40,9 @@ export interface CheckedSnapshot extends SnapshotSums {
  */
 export async function checkSnapshot(probe: Probe, path: string, withoutChecksum: boolean): Promise<CheckedSnapshot> {
   const read = async (argv: readonly string[]): Promise<string> => {
-    const out = await probe.read(readCommand(argv));
+    const out = await sharedRead(probe, JSON.stringify([probe.name, argv]), SHARED_MS, () =>
+      probe.read(readCommand(argv)),
+    );
     if (out.code === 0) return out.stdout;
     const why = out.stderr.trim().split('\n')[0] || `status ${out.code}`;
     throw new Failure('task-failed', `the snapshot ${path} cannot be read on ${probe.name}: ${why}`, {

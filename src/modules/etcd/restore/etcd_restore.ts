@@ -12,7 +12,8 @@ import { initialIds, initialMember } from '../../../etcd/client/restored-ids.ts'
 import { accessParams } from '../../../etcd/client/schemas.ts';
 import { checkSameSnapshot } from '../../../etcd/client/snapshot/check.ts';
 import { fetchSnapshot } from '../../../etcd/client/snapshot/copy.ts';
-import { lastSegment, readWal, type WalIdentity } from '../../../etcd/model/wal.ts';
+import { type DataOwner, lastSegment, ownerOfWal, readWal } from '../../../etcd/model/wal.ts';
+import { readBytes } from '../../../host/read-bytes.ts';
 import { bytesIn, watchTransfer } from '../../../host/transfer.ts';
 import { type Listing, list, segmentOf, whyInUse } from '../../files/rsync_dir-compare.ts';
 import { PATH, pathRefusal, plainPath, timeName } from '../../paths.ts';
@@ -243,16 +244,25 @@ function newIdentity({ dest, members, name, token }: Params) {
   };
 }
 
+/** A segment has 64 MB. What a restore writes to it takes less than a kilobyte. */
+const LOG_START_BYTES = 65_536;
+
+interface Identity extends DataOwner {
+  /** Unknown for a long log. */
+  readonly lastIndex?: number;
+}
+
 /** Whose data a directory holds, by its log; undefined without a database or a readable log. `separate`: the log's own directory. */
 async function identityIn(
   probe: Probe,
   path: string,
   { entries }: Listing,
   separate: (Listing & { readonly path: string }) | undefined,
-): Promise<WalIdentity | undefined> {
+): Promise<Identity | undefined> {
   const segment = separate ? lastSegment(separate.entries) : segmentOf(entries);
   if (segment === undefined || !entries.includes('member/snap/db')) return undefined;
-  const bytes = await probe.readFile(`${separate?.path ?? path}/${segment}`);
-  const log = readWal(posix.basename(segment), bytes ?? new Uint8Array());
-  return typeof log === 'string' ? undefined : log;
+  const bytes = await readBytes(probe, `${separate?.path ?? path}/${segment}`, 0, LOG_START_BYTES);
+  const log = readWal(posix.basename(segment), bytes);
+  const isWhole = bytes.length < LOG_START_BYTES || bytes.subarray(-512).every(byte => byte === 0);
+  return typeof log === 'string' || !isWhole ? ownerOfWal(bytes) : log;
 }

@@ -5,6 +5,7 @@ import {
   CERTIFICATES_IN,
   CLUSTER_LOOK,
   COPY_STATUS,
+  FILE_BYTES,
   FILE_DETAILS,
   MODULE_ENVIRONMENT,
   PATTERN_MATCHES,
@@ -34,8 +35,8 @@ const moduleEnvironment: Program = ([name = ''], { machine: { disk } }) => {
   return `${variables.join('')}QUORATE_ETCDCTL=${/^prepend-path PATH (.*)$/m.exec(text)?.[1]}/etcdctl\0`;
 };
 
-const clusterLook: Program = async ([own, all, ...etcdctl], { run }) => {
-  const questions = [`${own} member list`, `${own} alarm list`, `${all} endpoint status`, `${all} endpoint health`];
+const clusterLook: Program = async ([own, all, voters, ...etcdctl], { run }) => {
+  const questions = [`${own} member list`, `${own} alarm list`, `${all} endpoint status`, `${voters} endpoint health`];
   const exits = await Promise.all(questions.map(words => run([...etcdctl, ...`--endpoints=${words}`.split(' ')])));
   return exits.map(({ stdout }) => stdout).join('');
 };
@@ -159,6 +160,11 @@ const scripts: readonly (readonly [text: string, Program])[] = [
   [CLUSTER_LOOK, clusterLook],
   [SAVE_SNAPSHOT, saveSnapshot],
   [SNAPSHOT_SUMS, ([path = ''], { machine }) => sumsOf(machine.disk.get(path))],
+  [
+    FILE_BYTES,
+    ([path = '', position, length], { machine }) =>
+      bytesOf(machine.disk.get(path)).subarray(Number(position)).subarray(0, Number(length)).toString('base64'),
+  ],
   [COPY_DATABASE, copyDatabase],
   [COPY_STATUS, ([path = '', tool = ''], { run }) => run([tool, 'snapshot', 'status', path, '--write-out=json'])],
   [EXAMINE_NODE, examineNode],
