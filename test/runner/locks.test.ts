@@ -37,7 +37,7 @@ describe('the lock on the membership', () => {
       },
     });
     expect(outcome).toBe('done');
-    expect(log).toEqual(['take', 'confirm', 'asked', 'confirm', 'confirm', 'release']);
+    expect(log).toEqual(['take', 'asked', 'confirm', 'confirm', 'release']);
   });
 
   test('is not taken where nothing is to be changed, nor in check mode', async () => {
@@ -98,13 +98,11 @@ describe('the lock on the membership', () => {
   });
 
   test('that is lost under the run stops it before the next change', async () => {
-    let confirmed = 0;
     const lost: MembershipLock = {
       ...freeLock(),
       take: async () => ({
         confirm: async () => {
-          confirmed += 1;
-          if (confirmed > 1) throw new Failure('locked', 'another run is changing this cluster: r0');
+          throw new Failure('locked', 'another run is changing this cluster: r0');
         },
         release: async () => {},
       }),
