@@ -177,6 +177,14 @@ describe('layers', () => {
     expect(wrong).toEqual([]);
   });
 
+  test('nothing needs the data of locales, which take 10 ms to load', async () => {
+    const wrong: string[] = [];
+    for (const file of files) {
+      if (/\bIntl\.|\.toLocale|\.localeCompare/.test(await readFile(join(root, file), 'utf8'))) wrong.push(file);
+    }
+    expect(wrong).toEqual([]);
+  });
+
   test('lint loads nothing at its start that runs programs, encrypts or asks: that takes longer than to lint', async () => {
     const slow = /^(execa|node:(child_process|crypto|http|https|net|readline|stream|tls|worker_threads)(\/.*)?)$/;
     const open = ['entry/cli.ts', 'cli/commands/lint.ts'];

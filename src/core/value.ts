@@ -118,3 +118,8 @@ export function mergedMaps(lower: Value | undefined, higher: Value): Value {
   ]);
   return { ...lower, ...Object.fromEntries(merged) };
 }
+
+/** Orders texts by their code units. `localeCompare` would first load the data of all locales, which takes 10 ms. */
+export function compareTexts(a: string, b: string): number {
+  return Number(a > b) - Number(a < b);
+}

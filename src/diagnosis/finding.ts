@@ -1,3 +1,5 @@
+import { compareTexts } from '../core/value.ts';
+
 /** What a finding means for the plan. */
 export type Effect =
   /** Its member cannot serve until it is fixed. */
@@ -123,7 +125,7 @@ const ORDER: readonly string[] = Object.keys(KINDS);
 export const inOrder = (findings: readonly Finding[]): readonly Finding[] =>
   findings.toSorted((a, b) => ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind) || byNode(a, b));
 
-const byNode = (a: Finding, b: Finding): number => (a.node ?? '').localeCompare(b.node ?? '', 'en');
+const byNode = (a: Finding, b: Finding): number => compareTexts(a.node ?? '', b.node ?? '');
 
 export const nodesOf = (findings: readonly Pick<Finding, 'node'>[]): readonly string[] => [
   ...new Set(findings.flatMap(({ node }) => node ?? [])),

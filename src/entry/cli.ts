@@ -1,4 +1,5 @@
 // argv → command → exit code. The only file that uses `process`.
+import { closeSync, openSync, readSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import type { Io, Terminal } from '../cli/io.ts';
@@ -48,8 +49,15 @@ function userName(): string {
   }
 }
 
-/** Takes several milliseconds when it is first called, which most commands never do. */
-const random = (bytes: number): string => Buffer.from(crypto.getRandomValues(new Uint8Array(bytes))).toString('hex');
+/** From the kernel, because loading Node's cryptography takes 5 ms. */
+function random(length: number): string {
+  const bytes = Buffer.alloc(length);
+  const device = openSync('/dev/urandom', 'r');
+  readSync(device, bytes);
+  closeSync(device);
+  return bytes.toString('hex');
+}
+
 let seed: string | undefined;
 
 const io: Io = {

@@ -34,10 +34,7 @@ export function loadBundle(folder: string, command: string | undefined): typeof 
   const own = readKept(kept);
   // Installers run a lint, so that users who cannot write there find compiled code too.
   const found = own ?? readKept(pathFor('lint'));
-  const script = new Script(
-    `(function (exports, require, module, __filename, __dirname) {${readFileSync(file, 'utf8')}\n})`,
-    { filename: file, ...(found && { cachedData: found.code }) },
-  );
+  const script = new Script(asFunction(file), { filename: file, ...(found && { cachedData: found.code }) });
   const additions = script.cachedDataRejected ? 0 : (own?.additions ?? 0);
   if (additions < (use === 'other' ? 1 : MOST_ADDITIONS)) process.once('exit', () => keep(kept, script, additions + 1));
   const require = createRequire(file);
@@ -46,6 +43,12 @@ export function loadBundle(folder: string, command: string | undefined): typeof 
   require.cache[file] = module;
   script.runInThisContext()(module.exports, require, module, file, folder);
   return module.exports;
+}
+
+/** The bundle is ASCII. A large text in Latin-1 stays outside V8's heap, and is not copied again. */
+function asFunction(file: string): string {
+  const head = Buffer.from('(function (exports, require, module, __filename, __dirname) {');
+  return Buffer.concat([head, readFileSync(file), Buffer.from('\n})')]).toString('latin1');
 }
 
 /** V8 itself would run damaged code. */

@@ -1,5 +1,5 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, extname, join, parse, resolve } from 'node:path';
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import type { FindModule } from '../../language/analysis/modules/own-modules.ts';
@@ -25,24 +25,17 @@ export function findModules(
   const named = new Set(folders.map(folder => resolve(io.cwd, folder)));
   const loaded = new Map<string, ReturnType<FindModule>>();
   // Most of the requested names are not custom modules, so each folder is listed only once.
-  const listed = new Map<string, Promise<ReadonlySet<string>>>();
-  const namesIn = (folder: string): Promise<ReadonlySet<string>> => {
-    const names =
-      listed.get(folder) ??
-      readdir(resolve(io.cwd, folder)).then(
-        all => new Set(all),
-        () => new Set<string>(),
-      );
-    listed.set(folder, names);
-    return names;
+  const listed = new Map<string, Promise<readonly Candidate[]>>();
+  const candidatesFor = (beside: string): Promise<readonly Candidate[]> => {
+    const candidates =
+      listed.get(beside) ?? candidatesIn(io, [join(beside, 'modules'), join(beside, '..', 'modules'), ...folders]);
+    listed.set(beside, candidates);
+    return candidates;
   };
   return async (name, playbook) => {
     if (!MODULE_NAME.test(name)) return undefined;
-    const beside = dirname(playbook);
-    const places = [join(beside, 'modules'), join(beside, '..', 'modules'), ...folders];
-    for (const [folder, ending] of places.flatMap(folder => MODULE_ENDINGS.map(ending => [folder, ending] as const))) {
-      const shown = join(folder, `${name}.${ending}`);
-      if (!(await namesIn(folder)).has(`${name}.${ending}`) || kindOf(shown) !== 'file') continue;
+    for (const { module, folder, shown } of await candidatesFor(dirname(playbook))) {
+      if (module !== name || kindOf(shown) !== 'file') continue;
       const path = resolve(io.cwd, shown);
       if (!mayRun(path)) {
         const { unreadModule } = await import('../../sdk/custom/unread.ts');
@@ -59,12 +52,32 @@ export function findModules(
       }
       files?.set(shown, await readFile(path, 'utf8').catch(() => ''));
       const { loadModule } = await import('../../sdk/custom/load.ts');
-      const module = loaded.get(path) ?? loadModule({ name, path, shown }, join(io.packageRoot, 'dist'));
-      loaded.set(path, module);
-      return await module;
+      const loading = loaded.get(path) ?? loadModule({ name, path, shown }, join(io.packageRoot, 'dist'));
+      loaded.set(path, loading);
+      return await loading;
     }
     return undefined;
   };
+}
+
+/** A file that may define a module. */
+interface Candidate {
+  readonly module: string;
+  readonly folder: string;
+  readonly shown: string;
+}
+
+/** In the order of the folders, and in each by the order of the endings. */
+async function candidatesIn(io: Io, folders: readonly string[]): Promise<readonly Candidate[]> {
+  const found = folders.map(async folder => {
+    const files = await readdir(resolve(io.cwd, folder)).catch(() => []);
+    return MODULE_ENDINGS.flatMap(ending => files.filter(file => extname(file) === `.${ending}`)).map(file => ({
+      module: parse(file).name,
+      folder,
+      shown: join(folder, file),
+    }));
+  });
+  return (await Promise.all(found)).flat();
 }
 
 /** Returns a finding for each folder that does not exist; `by` says where it was named. */

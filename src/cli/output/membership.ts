@@ -1,4 +1,5 @@
 import type { MembershipView, QuorumStatus } from '../../core/guard.ts';
+import { compareTexts } from '../../core/value.ts';
 import type { Layout } from './detail.ts';
 import { fittedTable, labelledRows } from './text/columns.ts';
 import { countOf, oneLine } from './text/format.ts';
@@ -69,9 +70,7 @@ export function memberNames(view: MembershipView): string {
 
 /** Sorts by name; members that never started have no name and come last. */
 function inOrder(view: MembershipView): MembershipView['members'] {
-  return view.members.toSorted(
-    (a, b) => Number(a.name === '') - Number(b.name === '') || a.name.localeCompare(b.name, 'en'),
-  );
+  return view.members.toSorted((a, b) => Number(a.name === '') - Number(b.name === '') || compareTexts(a.name, b.name));
 }
 
 const healthStyle = { healthy: 'green', unhealthy: 'red', unknown: 'yellow' } as const;

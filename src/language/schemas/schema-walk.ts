@@ -1,3 +1,5 @@
+import { onceFor } from '../types/once-for.ts';
+
 /** A JSON Schema, as far as it is walked here. */
 export type Schema = Readonly<Record<string, unknown>>;
 
@@ -7,12 +9,15 @@ export function isSchema(value: unknown): value is Schema {
 
 /** The schemas that a value may be taken to fulfil: the alternatives of `anyOf`, `oneOf`, `allOf`, or the schema itself. */
 export function alternativesOf(schema: unknown): readonly Schema[] {
-  if (!isSchema(schema)) return [];
+  return isSchema(schema) ? flattened(schema) : [];
+}
+
+const flattened = onceFor((schema: Schema): readonly Schema[] => {
   const parts = [schema.anyOf, schema.oneOf, schema.allOf].flatMap(list => (Array.isArray(list) ? list : []));
   return parts.length === 0
     ? [schema]
     : [...(isSchema(schema.properties) ? [schema] : []), ...parts.flatMap(alternativesOf)];
-}
+});
 
 /** The schemas of what stands below a key of a map, or in a list (`key` is then an index). Empty: nothing is known. */
 export function below(schemas: readonly Schema[], key: string): readonly unknown[] {

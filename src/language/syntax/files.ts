@@ -65,6 +65,7 @@ export class FileLoader implements Files {
   readonly #source: FileSource;
   readonly #parsed = new Map<string, ParsedFile | undefined>();
   readonly #texts = new Map<string, string | undefined>();
+  readonly #listed = new Map<string, readonly string[]>();
 
   constructor(source: FileSource) {
     this.#source = source;
@@ -75,7 +76,10 @@ export class FileLoader implements Files {
   }
 
   namesIn(folder: string): readonly string[] {
-    return (this.#source.varsFolders?.list(folder) ?? []).map(({ name }) => name).toSorted();
+    const names =
+      this.#listed.get(folder) ?? (this.#source.varsFolders?.list(folder) ?? []).map(({ name }) => name).toSorted();
+    this.#listed.set(folder, names);
+    return names;
   }
 
   get(path: string): ParsedFile | undefined {
@@ -95,6 +99,7 @@ export class FileLoader implements Files {
   forget(path: string): void {
     this.#parsed.delete(path);
     this.#texts.delete(path);
+    this.#listed.delete(posix.dirname(path));
   }
 
   #parse(path: string): ParsedFile | undefined {

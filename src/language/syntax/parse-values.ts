@@ -11,6 +11,7 @@ import {
   type TypedTemplate,
 } from '../templates/template.ts';
 import { invalidTemplate } from '../templates/typed-template.ts';
+import { onceFor } from '../types/once-for.ts';
 import {
   describe,
   holdsExpression,
@@ -108,9 +109,11 @@ export function parseScalar(parser: Parser, node: ScalarNode): TypedTemplate {
   if (node.isVaulted) return parseVaulted(parser, node);
   if (node.exact) return exactTemplate(node);
   return typeof node.value === 'string' && !node.isUnsafe
-    ? compiled(parser, node, compileText(node.value, node.locate))
+    ? compiled(parser, node, compileScalar(node))
     : literalTemplate(node.value, node.span);
 }
+
+const compileScalar = onceFor(({ value, locate }: ScalarNode) => compileText(String(value), locate));
 
 export const numberKeysOf = ({ entries }: MapNode): ReadonlySet<string> =>
   new Set(entries.flatMap(({ key, isNumber }) => (isNumber ? key : [])));

@@ -1,3 +1,4 @@
+import { onceFor } from './once-for.ts';
 import {
   anything,
   booleanType,
@@ -36,14 +37,10 @@ function isSchema(value: unknown): value is Schema {
  * `additionalProperties` allows them: what a module returns is what it declares. What is not understood is `any`.
  */
 export function fromSchema(schema: unknown): Type {
-  if (!isSchema(schema)) return anything;
-  const known = types.get(schema) ?? typeOf(schema);
-  types.set(schema, known);
-  return known;
+  return isSchema(schema) ? knownTypeOf(schema) : anything;
 }
 
-/** Schemas don't change, and each task asks for those of its module. */
-const types = new WeakMap<Schema, Type>();
+const knownTypeOf = onceFor(typeOf);
 
 function typeOf(schema: Schema): Type {
   if ('const' in schema) return ofConstants([schema.const]);

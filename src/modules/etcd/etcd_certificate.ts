@@ -2,6 +2,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
+import { compareTexts } from '../../core/value.ts';
 import { type Certificate, certificateFault, expiresWithin } from '../../diagnosis/certificate.ts';
 import { hostsOf } from '../../diagnosis/checks/certificates.ts';
 import { CLOCK_LIMIT_MS } from '../../diagnosis/checks/clocks.ts';
@@ -78,7 +79,7 @@ export const etcdCertificate = observe<typeof params, typeof returns>({
       return [{ ...judge(probe, own, examined, given), certificate: file, key }];
     });
     const wrong = results.filter(({ problem }) => problem !== '');
-    const [shown] = wrong.length > 0 ? wrong : results.toSorted((a, b) => a.expires.localeCompare(b.expires));
+    const [shown] = wrong.length > 0 ? wrong : results.toSorted((a, b) => compareTexts(a.expires, b.expires));
     if (!shown)
       throw new Failure('task-failed', `etcd on ${probe.name} is started without a certificate`, {
         hint: `to see its unit: ssh ${probe.name} systemctl cat etcd`,

@@ -2,6 +2,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
+import { compareTexts } from '../../core/value.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { describeFailure, openClient, otherHost } from '../../etcd/client/client.ts';
 import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
@@ -113,7 +114,7 @@ async function newestSnapshots(probe: Probe, hosts: readonly string[], directory
   const found = [...new Set(outs.flatMap(out => out.split('\n')).filter(name => /^etcd-.*\d$/.test(name)))];
   // Between hosts, only the time in the name tells.
   const stampOf = (name: string): string => /\d{14}/.exec(name)?.[0] ?? '';
-  const names = hosts.length > 1 ? found.toSorted((a, b) => stampOf(b).localeCompare(stampOf(a))) : found;
+  const names = hosts.length > 1 ? found.toSorted((a, b) => compareTexts(stampOf(b), stampOf(a))) : found;
   if (names.length === 0) return `${directory} on ${hosts.join(', ')} has no snapshots; give the path of one elsewhere`;
   return `the newest snapshots, latest first: ${names
     .slice(0, MAX_LISTED)

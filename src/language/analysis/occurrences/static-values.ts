@@ -1,6 +1,7 @@
 import type { Template } from '../../../core/template.ts';
 import { ExactNumber, isList, isMap, type Json, Unknown, type Value } from '../../../core/value.ts';
 import { outlined } from '../../templates/template.ts';
+import { onceFor } from '../../types/once-for.ts';
 
 /** Looks up the value of a variable in the playbook's text; undefined if it is known only in a run. */
 export type StaticNames = (name: string) => Json | undefined;
@@ -48,7 +49,8 @@ export function staticValue(template: Template, names: StaticNames): Json {
   return asJson(outlined(template, expression => knownExpression(expression, names)));
 }
 
-function knownExpression({ span, uses }: Template, names: StaticNames): Json {
+/** An expression as it is written. `path` is empty unless it is only a name with attributes. */
+const writtenAs = onceFor(({ span }: Template) => {
   const text = span.source.text
     .slice(span.start, span.end)
     // The header of a block scalar.
@@ -56,24 +58,31 @@ function knownExpression({ span, uses }: Template, names: StaticNames): Json {
     .trim()
     .replace(/^["']?\{\{-?|-?\}\}["']?$/g, '')
     .trim();
-  const [first = '', ...path] = text.split('.');
-  const value = /^[A-Za-z_]\w*(\.[A-Za-z_]\w*)*$/.test(text) ? names(first) : undefined;
-  if (value !== undefined) {
-    const found = path.reduce<Json | undefined>((inside, key) => itemOf(inside, key), value);
-    if (found !== undefined) return found;
-  }
-  const mayBeKnown = text.match(/[A-Za-z_]\w*/g)?.some(word => names(word) !== undefined);
-  const used = mayBeKnown ? new Set(uses().map(use => use.name)) : [];
+  const path = /^[A-Za-z_]\w*(\.[A-Za-z_]\w*)*$/.test(text) ? text.split('.') : [];
+  return { path, words: text.match(/[A-Za-z_]\w*/g) ?? [], inHole: forHole(text) };
+});
+
+const forHole = (text: string): string =>
+  text.replaceAll('|', FILTER_MARK).replace(/[\s"'`;&|\\\u{E000}\u{E001}]+/gu, '');
+
+function knownExpression(expression: Template, names: StaticNames): Json {
+  const { path, words, inHole } = writtenAs(expression);
+  const [first] = path;
+  const value = first === undefined ? undefined : names(first);
+  const found = value === undefined ? undefined : path.slice(1).reduce(itemOf, value);
+  if (found !== undefined) return found;
+  const mayBeKnown = words.some(word => names(word) !== undefined);
+  const used = mayBeKnown ? new Set(expression.uses().map(use => use.name)) : [];
   const of = [...used].flatMap(name => {
     const known = names(name);
-    return known === undefined ? [] : [`${name}=${JSON.stringify(known)}`];
+    return known === undefined ? [] : [forHole(`@${name}=${JSON.stringify(known)}`)];
   });
-  const expression = [text, ...of].join('@').replaceAll('|', FILTER_MARK);
-  return `\u{E000}${expression.replace(/[\s"'`;&|\\\u{E000}\u{E001}]+/gu, '')}\u{E001}`;
+  return `\u{E000}${inHole}${of.join('')}\u{E001}`;
 }
 
 function itemOf(value: Json | undefined, key: string): Json | undefined {
-  return Object.entries(mapOrEmpty(value)).find(([name]) => name === key)?.[1];
+  const map = mapOrEmpty(value);
+  return Object.hasOwn(map, key) ? map[key] : undefined;
 }
 
 /** The value if it is a map, otherwise an empty map. */

@@ -30,7 +30,7 @@ export const etcdRestorePlan = observe<typeof params, typeof returns>({
     'a node sees another snapshot, has no program to restore it, has another data directory, or keeps the role Etcd::Host when',
     'the overlays are emptied, and if static pods would need `cm-kubeadm-manage` and it is missing.',
     '',
-    `The new cluster begins ${REVISION_MARGIN.toLocaleString('en')} revisions above the highest one known, if all nodes have ${BUMP_VERSIONS}.`,
+    `The new cluster begins ${REVISION_MARGIN / 1e9} billion revisions above the highest one known, if all nodes have ${BUMP_VERSIONS}.`,
   ].join('\n'),
   params,
   returns,

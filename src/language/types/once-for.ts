@@ -1,0 +1,15 @@
+/**
+ * Computes once for each key, which must never change. A file that many playbooks include has one syntax tree, but is analyzed for
+ * each of them.
+ */
+export function onceFor<K extends object, T extends object | string>(compute: (key: K) => T): (key: K) => T {
+  const known = new WeakMap<K, T>();
+  return key => {
+    let value = known.get(key);
+    if (value === undefined) {
+      value = compute(key);
+      known.set(key, value);
+    }
+    return value;
+  };
+}
