@@ -1,5 +1,6 @@
 import { Failure } from '../../core/failure.ts';
 import type { Clock } from '../../core/host.ts';
+import { NOT_NEEDED } from '../../core/timer.ts';
 import type { Child } from './child.ts';
 import { driver, type RecordsOf, recordName } from './driver.ts';
 
@@ -102,7 +103,7 @@ export class Channel {
       child.kill();
       throw new NoDriver('its shell prints without end instead of answering', undefined, '');
     } finally {
-      patience.abort();
+      patience.abort(NOT_NEEDED);
       signal?.removeEventListener('abort', giveUp);
     }
     const { code, stderr } = await child.ended;
@@ -168,8 +169,8 @@ export class Channel {
     const patience = new AbortController();
     const tooLong = clock.sleep(limitMs, patience.signal).catch(() => {});
     await Promise.race([this.#child.ended, tooLong]);
-    patience.abort();
-    this.#over.abort();
+    patience.abort(NOT_NEEDED);
+    this.#over.abort(NOT_NEEDED);
     this.#child.kill();
   }
 

@@ -38,7 +38,9 @@
 IFS= read -r host || exit 0
 trap : PIPE
 umask=$(umask); umask 077; set -C
-for variable in $(env | sed -n 's/^\(ETCDCTL_[A-Za-z0-9_]*\)=.*/\1/p'); do unset "$variable"; done
+case $(export -p) in *ETCDCTL_*)
+  for variable in $(env | sed -n 's/^\(ETCDCTL_[A-Za-z0-9_]*\)=.*/\1/p'); do unset "$variable"; done
+esac
 LC_ALL=C; export LC_ALL
 case :$PATH: in *:/usr/sbin:*) ;; *) PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin; export PATH ;; esac
 nl='
@@ -69,7 +71,8 @@ mkdir -p "$base" && own "$root" && [ -O "$base" ] || {
 read -r stat < /proc/self/stat
 stat=${stat##*) }
 set -- $stat
-echo "$boot/$$/${20}" 2>/dev/null > "$base/.name"
+since=${20}
+echo "$boot/$$/$since" 2>/dev/null > "$base/.name"
 tries=0
 until [ -s "$base/.name" ] || [ "$tries" -gt 20 ]; do sleep 0.1; tries=$((tries + 1)); done
 read -r name < "$base/.name" || {
@@ -245,10 +248,6 @@ leave() {
   case $root in *-"$run") rmdir "$root" ;; esac
 }
 
-read -r stat < /proc/self/stat
-stat=${stat##*) }
-set -- $stat
-since=${20}
 echo "$since $boot" >| "$base/$$.driver"
 others=
 for folder in "$root"/*; do
