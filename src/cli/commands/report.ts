@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { commandLine } from '../command-line.ts';
 import { journalOf } from '../history/recorded-runs.ts';
 import { isLocked, trustedStateDirectory } from '../history/state.ts';
 import { exit, type Io } from '../io.ts';
@@ -12,8 +13,17 @@ interface ReportOptions {
   readonly format?: 'html' | 'markdown';
 }
 
+/** Formats that people ask for, and that quorate does not write. */
+const DOCUMENT = /\.(?:pdf|docx?|odt|rtf|json)$/i;
+
 /** Implements `quorate report RUN`. */
 export async function reportCommand(io: Io, name: string, { output, format }: ReportOptions): Promise<number> {
+  if (output !== undefined && format === undefined && DOCUMENT.test(output)) {
+    const again = commandLine(io, ['report', name, '--output', output.replace(DOCUMENT, '.html')]);
+    io.err.write(`quorate: a report is HTML or Markdown, and no program would open that as ${output}\n`);
+    io.err.write(`  → type ${again}; a browser prints that page as PDF\n`);
+    return exit.usage;
+  }
   const state = trustedStateDirectory(io);
   const journal = await journalOf(io, state, name);
   if (!journal) return exit.invalid;

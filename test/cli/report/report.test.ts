@@ -86,6 +86,17 @@ test('in Markdown, text forms no link, tag, cell or heading', async () => {
   expect(text).not.toMatch(/\[a\]|<img>|\*c\*|`d`|^\\?# e/m);
 });
 
+test('a page is not written under the name of a PDF', async () => {
+  const here = await site({});
+  try {
+    const { exitCode, stderr } = await here.quorate('report', 'last', '--output', 'CHG-1.pdf');
+    expect(exitCode).toBe(2);
+    expect(stderr).toContain('quorate report last --output CHG-1.html; a browser prints that page as PDF');
+  } finally {
+    await here.remove();
+  }
+});
+
 test.each(globSync('test/compatibility/releases/*/runs/*/journal.jsonl'))('%s gives a report', async path => {
   const journal = readFileSync(path, 'utf8');
   const here = await site({ 'state/runs/old/journal.jsonl': journal });
