@@ -117,10 +117,10 @@ function hasQuorum(given: Params): Failure {
   const state = `${healthy} of ${voters} voters are healthy, so the cluster has a quorum, and its data is newer than the snapshot`;
   if (isRestoredCluster(given))
     return new Failure('task-failed', `nothing was restored: ${state}, from which it was restored before`, {
-      hint: `${undoHint(given)}To restore the snapshot again: -e despite_quorum=true`,
+      hint: `${undoHint(given)}To restore the snapshot again, type the same command with -e despite_quorum=true`,
     });
   return new Failure('task-failed', state, {
-    hint: `${undoHint(given)}To see what is wrong: quorate status. To restore the snapshot anyway: -e despite_quorum=true`,
+    hint: `${undoHint(given)}To see what is wrong: quorate status. To restore the snapshot anyway, type the same command with -e despite_quorum=true`,
   });
 }
 
