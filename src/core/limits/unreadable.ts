@@ -23,7 +23,7 @@ export function whyUnreadable(source: Source): Diagnostic | undefined {
   if (text.length > MOST_CHARACTERS)
     return fault(0, `the file has more than ${MOST_CHARACTERS} characters`, 'split it');
   const bracket = tooManyOpen(text);
-  if (bracket !== undefined) return fault(bracket, 'brackets are nested too deeply', 'close them');
+  if (bracket !== undefined) return fault(bracket, `more than ${MOST_BRACKETS} brackets are open`, 'close them');
   const mark = tooManyMarks(text);
   if (mark !== undefined) return fault(mark, `the file has more than ${MOST_MARKS} lines, items and keys`, 'split it');
   const at = text.search(NO_TEXT);

@@ -2,7 +2,7 @@ import type { Scope } from '../../core/template.ts';
 import { ExactNumber, isList, isMap, keysOfMap, Unknown, unknownIn, type Value } from '../../core/value.ts';
 import type { ArithmeticOperator, CompareOperator } from '../syntax/expressions/syntax.ts';
 import { Fault } from './fault.ts';
-import { MAX_LENGTH } from './limits.ts';
+import { listTooLong, MAX_LENGTH, textTooLong } from './limits.ts';
 import { timeBetween } from './methods/dates.ts';
 import { floatOf, integerOf, largeWholeOf, wholeOf } from './numbers.ts';
 import { placesIn, sprintf } from './python/printf.ts';
@@ -112,7 +112,7 @@ function repeated(value: Value, times: number): Value {
   }
   if (!Number.isInteger(times)) throw new Fault('only a whole number can say how often something is repeated');
   const count = Math.max(0, times);
-  if (sizeOf(value) * count > MAX_LENGTH) throw new Fault('the repeated value would be too long');
+  if (sizeOf(value) * count > MAX_LENGTH) throw typeof value === 'string' ? textTooLong() : listTooLong();
   return typeof value === 'string' ? value.repeat(count) : Array.from({ length: count }, () => value).flat();
 }
 

@@ -23,9 +23,13 @@ export function duplicateKey(span: Span): Diagnostic {
   return { code: 'yaml-syntax', severity: 'warning', message, span, hint: 'remove one of them, or rename it' };
 }
 
+/** Deeper nesting than anyone writes: keeps the stack small of whatever walks through the nodes. */
+export const DEEPEST = 100;
+
 /** At the beginning: where the parser's stack ends is not always the same place. */
 export function tooDeep(source: Source): Diagnostic {
-  return { code: 'yaml-syntax', severity: 'error', message: 'the file is nested too deeply', span: startOf(source) };
+  const message = `the file is nested more than ${DEEPEST} deep`;
+  return { code: 'yaml-syntax', severity: 'error', message, span: startOf(source) };
 }
 
 /** One error of the parser as a diagnostic, with the likely cause where it is a habit of Ansible's users. */

@@ -19,13 +19,10 @@ import { type Entry, type MapNode, type Node, shortened, startOf } from './docum
 import { locator, type ScalarStyle } from './locate.ts';
 import { parseWithLooseQuotes } from './loose-quotes.ts';
 import { isEncrypted, vaultDiagnostic } from './vault.ts';
-import { duplicateKey, misreadSpace, syntaxError, tooDeep, unquoted } from './yaml-errors.ts';
+import { DEEPEST, duplicateKey, misreadSpace, syntaxError, tooDeep, unquoted } from './yaml-errors.ts';
 
 /** Most nodes a file may stand for once its aliases are followed and its maps merged; more is a trap, not a playbook. */
 const MOST_NODES = 100_000;
-
-/** Deeper nesting than anyone writes: keeps the stack small of whatever walks through the nodes. */
-const DEEPEST = 100;
 
 /**
  * Reads YAML 1.2 (core schema, with `<<` merges) into nodes with places. As for Ansible, `yes` and the like are booleans, and

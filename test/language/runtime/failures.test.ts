@@ -102,11 +102,15 @@ describe('what cannot be compiled', () => {
     const nested = `{{ ${'('.repeat(5000)}1${')'.repeat(5000)} }}`;
     expect(compileText(nested, locateIn(nested)).diagnostics[0]?.message).toMatch(/too (deeply|long)/);
     const signs = `{{ ${'-'.repeat(1500)}1 }}`;
-    expect(compileText(signs, locateIn(signs)).diagnostics[0]?.message).toBe('the expression is nested too deeply');
+    expect(compileText(signs, locateIn(signs)).diagnostics[0]?.message).toBe(
+      'the expression is nested more than 100 deep',
+    );
     const long = `{{ 1${' + 1'.repeat(900)} }}`;
     expect(compiled(compileText, long).render(scopeOf({}))).toBe(901);
     const tooLong = `{{ 1${' + 1'.repeat(1100)} }}`;
-    expect(compileText(tooLong, locateIn(tooLong)).diagnostics[0]?.message).toBe('the expression is too long');
+    expect(compileText(tooLong, locateIn(tooLong)).diagnostics[0]?.message).toBe(
+      'the expression has more than 2000 words and signs',
+    );
   });
 });
 

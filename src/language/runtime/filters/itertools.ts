@@ -15,12 +15,15 @@ import {
 import { followPath, lookUp, whyMissing } from '../access.ts';
 import type { Call } from '../call.ts';
 import { Fault } from '../fault.ts';
-import { MAX_LENGTH } from '../limits.ts';
+import { listTooLong, MAX_LENGTH } from '../limits.ts';
 import { Missing, need } from '../missing.ts';
 import { equal, order } from '../operators.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 import { kindOf, pythonText } from '../text.ts';
 import { caseSensitive } from './keys.ts';
+
+/** Of `combinations` and `permutations`. */
+const MOST_CHOICES = 100_000;
 
 const iterable = union(anyList, anyMap);
 const fill: ParameterSpec = { name: 'fill_with', type: anything, default: null };
@@ -53,7 +56,7 @@ function batches(call: Call): Value {
   return Array.from({ length: Math.ceil(items.length / size) }, (_, i) => {
     const batch = items.slice(i * size, (i + 1) * size);
     const lacking = filling === null ? 0 : size - batch.length;
-    if (lacking > MAX_LENGTH) throw new Fault('the list would be too long');
+    if (lacking > MAX_LENGTH) throw listTooLong();
     return [...batch, ...Array.from({ length: lacking }, () => filling)];
   });
 }
@@ -102,7 +105,7 @@ function othersOf(call: Call): readonly (readonly Value[])[] {
 /** Every choice of one item of each list, the last list's changing fastest. */
 function product(call: Call): Value {
   const lists = [call.items(), ...othersOf(call)];
-  if (lists.reduce((sum, list) => sum * list.length, 1) > MAX_LENGTH) throw new Fault('the list would be too long');
+  if (lists.reduce((sum, list) => sum * list.length, 1) > MAX_LENGTH) throw listTooLong();
   return lists.reduce<readonly (readonly Value[])[]>(
     (chosen, list) => chosen.flatMap(before => list.map(item => [...before, item])),
     [[]],
@@ -113,7 +116,7 @@ function chosen(items: readonly Value[], size: number, ordered: boolean): readon
   if (size < 0) throw new Fault('so many items cannot be chosen');
   let count = 1;
   for (let i = 0; i < size; i += 1) count *= ordered ? items.length - i : (items.length - i) / (i + 1);
-  if (count > 100_000) throw new Fault('the list would be too long');
+  if (count > MOST_CHOICES) throw listTooLong(MOST_CHOICES);
   if (size > items.length) return [];
   const indices = (taken: readonly number[]): readonly (readonly number[])[] => {
     if (taken.length === size) return [taken];

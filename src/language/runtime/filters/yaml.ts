@@ -13,7 +13,7 @@ import {
 } from '../../types/types.ts';
 import type { Call } from '../call.ts';
 import { Fault } from '../fault.ts';
-import { MAX_LENGTH } from '../limits.ts';
+import { MAX_LENGTH, textTooLong } from '../limits.ts';
 import { exactFloat, integerOf, keepsTypes } from '../numbers.ts';
 import { booleanWord, plainNumber } from '../python/plain-scalars.ts';
 import { pythonYaml } from '../python/yaml.ts';
@@ -49,7 +49,7 @@ function write(call: Call, compact: boolean): string {
     sorted: call.flag('sort_keys'),
     compact: style === null ? compact : style === true,
   });
-  if (text.length > MAX_LENGTH) throw new Fault('the text would be too long');
+  if (text.length > MAX_LENGTH) throw textTooLong();
   return (call.flag('explicit_start') ? '---\n' : '') + text + (call.flag('explicit_end') ? '...\n' : '');
 }
 

@@ -1,6 +1,6 @@
 import { ExactNumber, type Value } from '../../../core/value.ts';
 import { Fault } from '../fault.ts';
-import { MAX_LENGTH } from '../limits.ts';
+import { MAX_LENGTH, textTooLong } from '../limits.ts';
 import { largeWholeOf } from '../numbers.ts';
 import { charactersOf, kindOf, numberText, textOf } from '../text.ts';
 
@@ -34,7 +34,7 @@ export function sprintf(text: string, values: readonly Value[], named: ReadonlyM
     },
   );
   if (named.size === 0 && next < values.length) throw new Fault('there are more values than the text has places for');
-  if (result.length > MAX_LENGTH) throw new Fault('the text would be too long');
+  if (result.length > MAX_LENGTH) throw textTooLong();
   return result;
 }
 

@@ -27,7 +27,7 @@ export class Budget {
 
   call<T>(work: () => T): T {
     this.#calls += 1;
-    if (this.#calls > deepestCalls) throw new Fault('the macros call each other too deeply');
+    if (this.#calls > deepestCalls) throw new Fault(`the macros call each other more than ${deepestCalls} deep`);
     try {
       return work();
     } finally {

@@ -48,6 +48,9 @@ class LoopExit extends Error {
   }
 }
 
+/** Stands for the place of plain text, which is not kept. */
+const BEGINNING = { start: 0, end: 0 };
+
 /** One case for each kind of statement. */
 export class Writer implements OwnFunctions {
   readonly #locate: Locate;
@@ -106,7 +109,7 @@ export class Writer implements OwnFunctions {
   #statement(statement: Statement): Write {
     switch (statement.kind) {
       case 'text':
-        return frame => spent(frame, statement.text);
+        return frame => this.#at(BEGINNING, () => spent(frame, statement.text));
       case 'output': {
         const evaluate = this.#evaluator.value(statement.of);
         return frame => {
@@ -224,7 +227,7 @@ export class Writer implements OwnFunctions {
     return frame => need(evaluate(frame));
   }
 
-  #at<T>(node: Node, work: () => T): T {
+  #at<T>(node: Pick<Node, 'start' | 'end'>, work: () => T): T {
     try {
       return work();
     } catch (error) {

@@ -114,7 +114,7 @@ class Parser {
 
   #nested<T>(read: () => T): T {
     this.#depth += 1;
-    if (this.#depth > deepest) throw this.#problem('the expression is nested too deeply');
+    if (this.#depth > deepest) throw this.#problem(`the expression is nested more than ${deepest} deep`);
     const result = read();
     this.#depth -= 1;
     return result;

@@ -92,7 +92,8 @@ export function tokenize(text: string, start: number, opened?: number, closer: C
       if (token.text === '}') depth = Math.max(0, depth - 1);
     }
     tokens.push(token);
-    if (tokens.length > mostTokens) throw new ExpressionSyntaxError('the expression is too long', start, at);
+    if (tokens.length > mostTokens)
+      throw new ExpressionSyntaxError(`the expression has more than ${mostTokens} words and signs`, start, at);
     at = token.end;
   }
   tokens.push({ kind: 'end', text: '', start: text.length, end: text.length });

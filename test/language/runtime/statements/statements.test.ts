@@ -159,7 +159,7 @@ describe('what cannot be read says where and why', () => {
 
   test('nesting is bounded', () => {
     const deep = `${'{% if n %}'.repeat(60)}${'{% endif %}'.repeat(60)}`;
-    expect(compiled(deep).diagnostics[0]?.message).toBe('the template is nested too deeply');
+    expect(compiled(deep).diagnostics[0]?.message).toBe('the template is nested more than 50 deep');
   });
 });
 
@@ -171,7 +171,7 @@ describe('what fails says where and why', () => {
     ['{% macro m1(a) %}{{ «a» }}{% endmacro %}{{ m1() }}', '`a` is not defined'],
     ['{% for a, b in «[[1]]» %}{% endfor %}', '2 names are set by a list of as many, not by a list of 1'],
     ['{% set a, b = «n» %}', '2 names are set by a list of as many, not by an integer'],
-    ['{% macro r(x) %}{{ «r(x)» }}{% endmacro %}{{ r(1) }}', 'the macros call each other too deeply'],
+    ['{% macro r(x) %}{{ «r(x)» }}{% endmacro %}{{ r(1) }}', 'the macros call each other more than 50 deep'],
     ['{% for x in [1] %}{% set y = x %}{% endfor %}{{ «y» }}', '`y` is not defined'],
     ['{% macro m1(a) %}{{ «a» }}{% endmacro %}{{ m1(missing) }}', '`a` is not defined'],
   ])('%s', (withMark, message) => {
@@ -191,7 +191,9 @@ describe('what fails says where and why', () => {
   test.each([
     ['{% for a in range(1000) %}{% for b in range(1000) %}{% endfor %}{% endfor %}', 'more than 100000 rounds'],
     ["{% for a in range(1000) %}{{ 'abcdefghij' * 1000 }}{% endfor %}", 'becomes longer than 1000000 characters'],
+    [`{% for a in range(20000) %}${'x'.repeat(60)}{% endfor %}`, 'becomes longer than 1000000 characters'],
   ])('bounded: %s', (text, message) => {
+    expect(() => rendered(text)).toThrow(Failure);
     expect(() => rendered(text)).toThrow(message);
   });
 });

@@ -102,7 +102,8 @@ class Reader {
             throw problemAt(tokens, 0, `\`${word}\` stands alone`);
           return { body, end: { word, tokens } };
         }
-        if (this.#depth > deepest) throw problemAt(segment.tokens, 0, 'the template is nested too deeply');
+        if (this.#depth > deepest)
+          throw problemAt(segment.tokens, 0, `the template is nested more than ${deepest} deep`);
         const statement = this.#statement(word, tokens, segment, ends);
         if (statement) body.push(statement);
       }
