@@ -5,7 +5,7 @@ import { compareGuards } from './guards.ts';
 import { compareLint } from './lint.ts';
 import { measureLongRun } from './long-run.ts';
 import { compareProcedures } from './procedures.ts';
-import { compareManyHosts, compareRuns } from './run.ts';
+import { compareGateways, compareManyHosts, compareRuns } from './run.ts';
 import { compareStatus } from './status.ts';
 
 const parts = new Map<string, (scratch: string, alone: boolean) => Promise<void>>([
@@ -15,6 +15,7 @@ const parts = new Map<string, (scratch: string, alone: boolean) => Promise<void>
   ['runs', compareRuns],
   ['lint', compareLint],
   ['hosts', compareManyHosts],
+  ['gateways', compareGateways],
   ['guards', compareGuards],
   ['long', measureLongRun],
 ]);

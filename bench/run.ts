@@ -59,18 +59,25 @@ export function waysToRun(load: Load, site: Site, scratch: string) {
   return {
     floor: site.onHead(['sh', '-c', sessions]),
     quorate: site.onHead([`QUORATE_STATE_DIR=${scratch}/state`, resolve('bin/quorate'), 'run', ...run]),
-    pdsh: () => site.onHead([`PDSH_SSH_ARGS_APPEND=${reuse()}`, 'sh', '-ec', pdsh]),
+    pdsh: () => site.onHead([`PDSH_SSH_ARGS_APPEND=${load.commands.length > 1 ? reuse() : ''}`, 'sh', '-ec', pdsh]),
     'ansible-playbook': () => site.onHead([`ANSIBLE_SSH_ARGS=${reuse()}`, ...ansible, ...run, '-f', `${load.hosts}`]),
   } satisfies Record<string, Command>;
 }
 
-/** quorate beside the other tools that are installed, unless it is measured `alone`. */
-export async function compareRuns(scratch: string, alone: boolean): Promise<void> {
-  const others: ('pdsh' | 'ansible-playbook')[] = [];
-  for (const tool of alone ? [] : (['pdsh', 'ansible-playbook'] as const)) {
-    if (await isInstalled(tool)) others.push(tool);
+type Tool = 'pdsh' | 'ansible-playbook';
+
+async function installed(tools: readonly Tool[]): Promise<readonly Tool[]> {
+  const found: Tool[] = [];
+  for (const tool of tools) {
+    if (await isInstalled(tool)) found.push(tool);
     else console.error(`${tool} is not installed, and is left out`);
   }
+  return found;
+}
+
+/** quorate beside the other tools that are installed, unless it is measured `alone`. */
+export async function compareRuns(scratch: string, alone: boolean): Promise<void> {
+  const others = await installed(alone ? [] : ['pdsh', 'ansible-playbook']);
   await using site = await startSite({ nodes: 10, gateways: 0 });
   // The first starts after a build also write compiled code.
   await medianTimes([waysToRun(echoes(1, 1), site, scratch).quorate]);
@@ -82,20 +89,23 @@ export async function compareRuns(scratch: string, alone: boolean): Promise<void
   }
 }
 
-/** Direct connections beside pdsh and ClusterShell's tree. */
+/** One command on 200 hosts by plain ssh, beside pdsh. */
 export async function compareManyHosts(scratch: string, alone: boolean): Promise<void> {
-  const hasPdsh = !alone && (await isInstalled('pdsh'));
+  const others = await installed(alone ? [] : ['pdsh']);
+  await using site = await startSite({ nodes: 200, gateways: 0 });
+  const ways = waysToRun(echoes(1, 200), site, scratch);
+  const [floorMs, ...times] = await medianTimes([ways.floor, ways.quorate, ...others.map(tool => ways[tool])]);
+  printHead('1 command on', 'floor', 'quorate', ...others);
+  printRow('200 hosts', seconds(floorMs), ...times.map(ms => ratio(ms, floorMs)));
+}
+
+/** Direct connections beside ClusterShell's tree. */
+export async function compareGateways(scratch: string): Promise<void> {
   await using site = await startSite({ nodes: 200, gateways: 4 });
-  printHead('commands × hosts', 'floor', 'quorate', 'quorate through 4 gateways', ...(hasPdsh ? ['pdsh'] : []));
-  for (const [commands, hosts] of [
-    [3, 50],
-    [3, 100],
-    [3, 200],
-    [1, 200],
-  ] as const) {
-    const { floor, quorate, pdsh } = waysToRun(echoes(commands, hosts), site, scratch);
-    const ways = [floor, quorate, [...quorate, '--via', 'clustershell'], ...(hasPdsh ? [pdsh] : [])];
-    const [floorMs, ...times] = await medianTimes(ways);
-    printRow(`${commands} × ${hosts}`, seconds(floorMs), ...times.map(ms => ratio(ms, floorMs)));
+  printHead('3 commands on', 'floor', 'quorate', 'quorate through 4 gateways');
+  for (const hosts of [50, 100, 200]) {
+    const { floor, quorate } = waysToRun(echoes(3, hosts), site, scratch);
+    const [floorMs, ...times] = await medianTimes([floor, quorate, [...quorate, '--via', 'clustershell']]);
+    printRow(`${hosts} hosts`, seconds(floorMs), ...times.map(ms => ratio(ms, floorMs)));
   }
 }
