@@ -32,6 +32,17 @@ const apart: Plugin = {
   },
 };
 
+/** commander loads `child_process` for subcommands that are programs, which quorate has not. That takes 4 ms of each start. */
+const withoutSubprograms: Plugin = {
+  name: 'without-subprograms',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^node:child_process$/ }, ({ path, importer }) =>
+      importer.includes('/node_modules/commander/') ? { path, namespace: 'unused' } : undefined,
+    );
+    onLoad({ filter: /./, namespace: 'unused' }, () => ({ contents: 'export default {};' }));
+  },
+};
+
 // Built beside, then put in place, so that a failed build leaves the last one.
 const made = 'dist.new';
 await rm(made, { recursive: true, force: true });
@@ -49,7 +60,7 @@ const { outputFiles } = await build({
   alias: { yaml: './node_modules/yaml/browser/index.js' },
   // `import()` becomes `require`: code with a cache of its own cannot import.
   supported: { 'dynamic-import': false },
-  plugins: [apart],
+  plugins: [apart, withoutSubprograms],
   banner: { js: "const import_meta_url = require('node:url').pathToFileURL(__filename).href;" },
   define: { 'import.meta.url': 'import_meta_url' },
   write: false,

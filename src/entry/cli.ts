@@ -63,7 +63,10 @@ let seed: string | undefined;
 const io: Io = {
   out: terminal(process.stdout),
   err: terminal(process.stderr),
-  input: process.stdin,
+  // Opening it takes 3 ms.
+  get input() {
+    return process.stdin;
+  },
   env: process.env,
   cwd: process.cwd(),
   packageRoot: fileURLToPath(new URL('..', import.meta.url)),
