@@ -5,7 +5,7 @@ import { type Static, Type } from '../../core/schema.ts';
 import { accessOf, clusterInput, undecidedCluster } from '../../etcd/client/access.ts';
 import { readHashes } from '../../etcd/client/hashes.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
-import { type MemberHash, votersOf } from '../../etcd/model/cluster.ts';
+import type { MemberHash } from '../../etcd/model/cluster.ts';
 import { membersMeant } from '../../etcd/model/preconditions/membership.ts';
 import {
   beginsWithoutQuorum,
@@ -154,8 +154,9 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
 
 async function compareVoters(probe: Probe): Promise<readonly MemberHash[] | undefined> {
   const { client, cluster } = await readCluster(probe, accessOf(probe, {}));
-  const healthy = votersOf(cluster.members).filter(({ health }) => health === 'healthy');
-  return cluster.linearizable ? await readHashes(client, healthy) : undefined;
+  // In check mode, a member that would be a voter by now has no data to compare yet.
+  const healthy = cluster.members.filter(({ health, status }) => health === 'healthy' && status?.role === 'voter');
+  return cluster.linearizable && healthy.length > 1 ? await readHashes(client, healthy) : undefined;
 }
 
 function unread(probe: Probe): ClusterStatus {
