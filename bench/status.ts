@@ -3,6 +3,7 @@ import { printHead, printRow, ratio, seconds } from './compare-times.ts';
 import { Practice } from './practice.ts';
 
 const ROUNDS = 7;
+const WARM_UP_ROUNDS = 5;
 const FLOOR = ['ssh', 'node001', 'module load etcd; etcdctl endpoint status --cluster'];
 
 /** Prints the milliseconds until the first line of output and until the end, and the exit status. */
@@ -18,7 +19,10 @@ print((first - start) * 1000, (time.time() - start) * 1000, process.returncode)`
 export async function compareStatus(): Promise<void> {
   await using practice = await Practice.up('bench-status', '--nodes', '3', '--members', '3');
   await practice.on('headnode', 'quorate', 'run', 'snapshot', '--yes');
+  // An installation keeps its compiled code from the first runs on. The lab's is mounted read-only.
+  await practice.on('headnode', 'mount', '-t', 'tmpfs', 'tmpfs', '/opt/quorate/dist/compiled');
   await practice.settle();
+  for (let round = 0; round < WARM_UP_ROUNDS; round += 1) await practice.on('headnode', 'quorate', 'status');
   printHead('`status`', 'floor', 'first answer', 'whole answer');
   const floors: Times[] = [];
   const healthy: Times[] = [];

@@ -9,7 +9,6 @@ import { describeFailure, otherHost } from '../../etcd/client/client.ts';
 import type { EarlierRun } from '../../runner/history/earlier-run.ts';
 import { stateDirectory } from '../history/state.ts';
 import { exit, type Io, wantsColour } from '../io.ts';
-import { type SudoOptions, withSudoPassword } from '../load/read-conventions.ts';
 import { painter } from '../output/text/paint.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
 import { printDiagnostics, printFailure } from '../print-diagnostics.ts';
@@ -17,6 +16,7 @@ import { type ListedSnapshot, listSnapshots, recordedChecks } from '../snapshots
 import { renderSnapshots } from '../snapshots/render.ts';
 import { recentRuns, snapshotFolders } from '../status/records.ts';
 import { loadSite, type Wanted, withProbe } from '../status/site.ts';
+import { type SudoOptions, withSudoPassword } from '../sudo-password.ts';
 
 export interface SnapshotsOptions extends Wanted, SudoOptions {
   readonly directory?: string;

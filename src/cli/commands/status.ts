@@ -13,7 +13,6 @@ import { stateDirectory } from '../history/state.ts';
 import { exit, type Io, wantsColour } from '../io.ts';
 import { findCmsh } from '../load/hosts.ts';
 import { activeHeadElsewhere, adviceOnPassiveHead } from '../load/passive-head.ts';
-import { type SudoOptions, withSudoPassword } from '../load/read-conventions.ts';
 import { type Paint, painter } from '../output/text/paint.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
 import { printDiagnostics, printFailure } from '../print-diagnostics.ts';
@@ -23,6 +22,7 @@ import { type NagiosResult, nagiosReport, nagiosResult, prometheusText } from '.
 import { foldersGiven, readMemory, readRecords, recentRuns, writeMemory } from '../status/records.ts';
 import { loadSite, type Site, type Wanted, withProbe } from '../status/site.ts';
 import { renderOverview, renderStatus } from '../status/status-report.ts';
+import { type SudoOptions, withSudoPassword } from '../sudo-password.ts';
 
 export interface StatusOptions extends Wanted, SudoOptions {
   readonly format?: 'text' | 'json' | 'prometheus' | 'nagios';

@@ -9,13 +9,12 @@ import {
   runSettings,
 } from '../../modules/ansible/settings.ts';
 import type { About } from '../../runner/journal/format.ts';
-import { ask } from '../ask.ts';
 import type { Io } from '../io.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
+import { withConventions } from '../sudo-password.ts';
 import { type AnsibleConfig, ansibleConfig, distrustedConfig, type GivenSetting } from './ansible-config.ts';
-import type { Conventions } from './conventions.ts';
 import { chosenSemantics } from './semantics.ts';
-import { passwordIn, withVault } from './vault.ts';
+import { withVault } from './vault.ts';
 
 /** A command's process and options, with what the configuration adds to them. */
 interface Prepared<Options> {
@@ -53,32 +52,6 @@ export async function withConventionsOf(
   { semantics = 'quorate', settings = {}, options }: About,
 ): Promise<Io | undefined> {
   return await withConventions(io, { semantics, settings, modulePath: options.modulePath });
-}
-
-export type SudoOptions = Pick<RunCommandOptions, 'askBecomePass' | 'becomePasswordFile'>;
-
-/** For commands that only look at hosts. Undefined, with the reason printed, if the password cannot be had. */
-export async function withSudoPassword(io: Io, options: SudoOptions): Promise<Io | undefined> {
-  const { settings } = settingsOfOptions(io, options);
-  return Object.keys(settings).length === 0 ? io : await withConventions(io, { semantics: 'quorate', settings });
-}
-
-async function withConventions(io: Io, conventions: Conventions): Promise<Io | undefined> {
-  const { become_password_file: file, become_ask_pass: asks = 'no' } = conventions.settings;
-  if (file === undefined && !switchOf(asks)) return { ...io, conventions };
-  const becomePassword =
-    file === undefined
-      ? await ask(io, 'BECOME password: ', { secret: true })
-      : passwordIn(io, file, '--become-password-file');
-  if (becomePassword !== undefined && !becomePassword.includes('\n'))
-    return { ...io, conventions: { ...conventions, becomePassword } };
-  const message =
-    file === undefined
-      ? 'the password of sudo cannot be asked for without a terminal'
-      : `${file} has more than one line`;
-  const hint = 'name a file with only the password: --become-password-file FILE';
-  await printDiagnostics(io, [{ code: 'missing-input', severity: 'error', message, hint }]);
-  return undefined;
 }
 
 interface ReadSettings {

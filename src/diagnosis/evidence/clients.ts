@@ -1,10 +1,11 @@
 // The clients of etcd: the API servers of Kubernetes, and etcdctl.
+import type { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { openClient } from '../../etcd/client/client.ts';
 import { CERTIFICATES_IN, readCommand } from '../../host/read-command.ts';
 import { type ApiServer, askIfReady, etcdServersOf, readApiServer } from '../../platforms/kubernetes/api-server.ts';
-import { readCertificate } from '../certificate.ts';
-import type { ClientCertificate } from '../situation.ts';
+import { certificateFault, readCertificate } from '../certificate.ts';
+import type { ClientCertificate, NodeState } from '../situation.ts';
 import { orNothing } from './or-nothing.ts';
 
 /** It asks a member after the other, and waits up to two seconds for each. */
@@ -55,4 +56,21 @@ async function clientCertificate(host: Probe, client: string, file?: string): Pr
   const argv = ['sh', '-c', CERTIFICATES_IN, 'sh', file];
   const found = readCertificate((await host.read(readCommand(argv, { timeoutMs: 5000 }))).stdout, '', '');
   return found && { client, node: host.name, certificate: { ...found, file } };
+}
+
+export function whyCannotAsk(
+  failure: Failure,
+  certificates: readonly ClientCertificate[],
+  nowMs: number,
+): string | undefined {
+  const isTurnedAway =
+    certificates.length > 0 && certificates.every(({ certificate }) => certificateFault(certificate, [], nowMs));
+  if (isTurnedAway) return 'etcd does not accept the certificate of etcdctl';
+  return failure.code === 'no-quorum' ? undefined : failure.message;
+}
+
+/** etcdctl may use a certificate of the member, which is checked as such. */
+export function isOfMember({ node, certificate: { file } }: ClientCertificate, nodes: readonly NodeState[]): boolean {
+  const report = nodes.find(({ name }) => name === node)?.report;
+  return [report?.certificate, report?.peerCertificate].some(one => one && one.file === file);
 }

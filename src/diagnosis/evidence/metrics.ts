@@ -1,8 +1,11 @@
 // etcd counts since its start. A recent window comes from the difference to what an earlier look has stored, so nothing has to be watched.
-import { type Client, curlArgv } from '../../etcd/client/client.ts';
+
+import { type Client, curlArgv, openClient, otherHost } from '../../etcd/client/client.ts';
+import type { ClusterView } from '../../etcd/client/read-cluster.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { LATENCY_LIMITS } from '../checks/performance.ts';
-import type { Latency, MemberMetrics } from '../situation.ts';
+import type { Latency, MemberMetrics, NodeState, PlacedCluster } from '../situation.ts';
+import { orNothing } from './or-nothing.ts';
 
 /** The counters of one process of etcd at one time. */
 export interface Sample {
@@ -17,7 +20,7 @@ export interface Reading extends Sample, Pick<MemberMetrics, 'links' | 'hasCopie
 /** A shorter window has too few operations. */
 const WINDOW_MS = 5 * 60_000;
 
-export async function readMetrics(client: Client, memberId: string, url: string): Promise<Reading | undefined> {
+async function readMetrics(client: Client, memberId: string, url: string): Promise<Reading | undefined> {
   const out = await client.probe.read(readCommand(curlArgv(client, url, 'metrics'), { timeoutMs: 10_000 }));
   return out.code === 0 ? parseMetrics(out.stdout, memberId, client.probe.clock.now()) : undefined;
 }
@@ -73,4 +76,25 @@ export function samplesToKeep(reading: Reading, earlier: readonly Sample[]): rea
   const { memberId, startedMs, atMs, latencies } = reading;
   const sample = { memberId, startedMs, atMs, latencies };
   return reading.atMs - (own.at(-1)?.atMs ?? 0) < WINDOW_MS ? own : [...own.slice(-1), sample];
+}
+
+/** On its own node where that is possible: the way from another one may be what is broken. */
+export async function readAllMetrics(
+  { client }: ClusterView,
+  { members }: PlacedCluster,
+  nodes: readonly NodeState[],
+): Promise<readonly Reading[]> {
+  const readings = members.map(async ({ id, node, status, clientUrls: [url] }) => {
+    if (!status || url === undefined) return undefined;
+    const own = nodes.find(({ name, report }) => name === node && report);
+    return await orNothing(async () => {
+      const { probe } = client;
+      return await readMetrics(
+        own ? await openClient(otherHost(probe, own.name), probe.cluster.access) : client,
+        id,
+        url,
+      );
+    });
+  });
+  return (await Promise.all(readings)).filter(reading => reading !== undefined);
 }

@@ -3,9 +3,10 @@ import type { Inventory } from '../../core/inventory.ts';
 import { openClient, otherHost } from '../../etcd/client/client.ts';
 import { reachableEndpoints } from '../../etcd/client/reachable-endpoints.ts';
 import { readStatus } from '../../etcd/client/reads.ts';
+import { isStarted } from '../../etcd/model/cluster.ts';
 import type { BcmSite } from '../bcm-site.ts';
 import type { Examination } from '../examine.ts';
-import type { NodeState } from '../situation.ts';
+import type { NodeState, PlacedCluster } from '../situation.ts';
 import { readDataRevision } from './data-revision.ts';
 import { orNothing } from './or-nothing.ts';
 
@@ -36,7 +37,7 @@ export function nodeState(
 }
 
 /** Where nobody lists the members: what the etcd of a node says of itself, or whether another node can connect to it at all. */
-export async function withOwnAnswer(node: NodeState, running: readonly string[], probe: Probe): Promise<NodeState> {
+async function withOwnAnswer(node: NodeState, running: readonly string[], probe: Probe): Promise<NodeState> {
   const { name, report } = node;
   if (!report?.unit.hasProcess) return node;
   const urlsOf = (setting: string): readonly string[] => report.settings.get(setting)?.split(',') ?? [];
@@ -58,7 +59,7 @@ export async function withOwnAnswer(node: NodeState, running: readonly string[],
 }
 
 /** Without quorum, it decides whose data are the newest. */
-export async function withRevision(node: NodeState, probe: Probe): Promise<NodeState> {
+async function withRevision(node: NodeState, probe: Probe): Promise<NodeState> {
   const { name, report, status } = node;
   if (!report) return node;
   if (status || report.data.writtenMs === 0) return { ...node, revision: status?.revision ?? 0 };
@@ -90,4 +91,35 @@ export function overlayIn({ roles }: BcmSite, nodes: readonly string[]): { reado
   const counts = [...Map.groupBy(names, name => name)].toSorted(([, a], [, b]) => b.length - a.length);
   const [overlay] = counts.find(([name]) => !name.endsWith('-learners')) ?? [];
   return overlay === undefined ? {} : { overlay };
+}
+
+/** Without the hosts that have nothing to do with the cluster. If none is known to, any that does not answer may. */
+export function involved(
+  nodes: readonly NodeState[],
+  known: readonly string[],
+  cluster: PlacedCluster | undefined,
+): readonly NodeState[] {
+  const isUnplaced = cluster?.members.some(member => isStarted(member) && member.node === undefined);
+  const found = nodes.filter(({ name, report }) => {
+    if (known.includes(name)) return true;
+    return report ? report.unit.hasProcess || (!cluster && report.data.owner) : isUnplaced;
+  });
+  return found.length > 0 || cluster ? found : nodes.filter(({ report }) => !report);
+}
+
+/** Adds what only matters if there is no quorum. */
+export async function withoutQuorum(
+  nodes: readonly NodeState[],
+  cluster: PlacedCluster | undefined,
+  probe: Probe,
+): Promise<readonly NodeState[]> {
+  if (cluster?.linearizable) return nodes;
+  const running = nodes.filter(({ report }) => report?.unit.hasProcess).map(({ name }) => name);
+  const mayBeLost = nodes.some(({ report }) => !report?.data.owner || !report.unit.hasProcess);
+  const completed = nodes.map(async node => {
+    const status = cluster?.members.find(member => member.node === node.name)?.status;
+    const asked = cluster ? { ...node, ...(status && { status }) } : await withOwnAnswer(node, running, probe);
+    return mayBeLost ? await withRevision(asked, probe) : asked;
+  });
+  return await Promise.all(completed);
 }

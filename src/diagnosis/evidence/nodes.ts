@@ -1,4 +1,5 @@
 // Which hosts are looked at, and what is known of them so far.
+
 import { ETCD_GROUP } from '../../core/cluster.ts';
 import type { Probe } from '../../core/host.ts';
 import type { Inventory } from '../../core/inventory.ts';
@@ -8,9 +9,13 @@ import type { BcmSite } from '../bcm-site.ts';
 import { type Examination, examineNodes } from '../examine.ts';
 import type { NodeState } from '../situation.ts';
 import { nodeState } from './node-states.ts';
+import { inBackground } from './or-nothing.ts';
 
 /** The number of nodes to examine if nothing says which of them run etcd. */
 const MANY_NODES = 32;
+
+/** A host that has taken no connection by then is probably silent, so the questions to its member get less time. */
+const USUAL_CONNECT_MS = 500;
 
 /** Begins to examine the hosts of the probe's cluster at once. */
 export class Nodes {
@@ -65,8 +70,18 @@ export class Nodes {
   }
 
   #takesConnections(host: string): Promise<boolean> {
-    const answer = this.#connectable.get(host) ?? this.#tryToConnect(host);
+    const answer = this.#connectable.get(host) ?? this.#connect(host);
     this.#connectable.set(host, answer);
     return answer;
+  }
+
+  async #connect(host: string): Promise<boolean> {
+    const { clock, signal, clusterCache } = this.#probe;
+    const answered = new AbortController();
+    const late = clock.sleep(USUAL_CONNECT_MS, AbortSignal.any([signal, answered.signal]));
+    inBackground(late.then(() => clusterCache.unresponsive.add(host)));
+    const isOpen = await this.#tryToConnect(host).finally(() => answered.abort());
+    if (isOpen) clusterCache.unresponsive.delete(host);
+    return isOpen;
   }
 }

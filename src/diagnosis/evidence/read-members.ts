@@ -1,8 +1,12 @@
 import { Cancelled, Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { openClient, otherHost } from '../../etcd/client/client.ts';
+import { nodeOf } from '../../etcd/client/find-member.ts';
 import { type ClusterView, readCluster, readThrough } from '../../etcd/client/read-cluster.ts';
 import { listMembers, readStatus } from '../../etcd/client/reads.ts';
+import { nodeApart } from '../checks/apart.ts';
+import type { NodeState, PlacedCluster } from '../situation.ts';
+import type { Memory } from './memory.ts';
 
 /** What the members tell, or why they can't be read. */
 export type Seen = ClusterView | { readonly failure: Failure };
@@ -40,4 +44,55 @@ export async function readLastMembers(probe: Probe, hosts: readonly string[]): P
     if (!(failure instanceof Failure) || failure instanceof Cancelled) throw failure;
     return undefined;
   }
+}
+
+/** The members as those tell them that are the cluster. `early` has asked all hosts, before anything was known of them. */
+export async function readAgreedMembers(
+  probe: Probe,
+  nodes: readonly NodeState[],
+  listed: readonly string[],
+  early: Promise<Seen>,
+): Promise<Seen> {
+  const namesOf = (isMeant: (node: NodeState) => unknown): readonly string[] =>
+    nodes.filter(isMeant).map(({ name }) => name);
+  // A member that forms its own cluster would answer instead of the others. If no node is set up to run etcd, those with data know the members.
+  const apart = nodeApart(nodes);
+  const mayRun = ({ report }: NodeState) =>
+    listed.length > 0 ? !report || report.unit.exists || report.unit.hasProcess : report?.data.owner;
+  const via = namesOf(node => node !== apart && mayRun(node));
+  const running = namesOf(({ name, report }) => via.includes(name) && report?.unit.state === 'active');
+  const ended = namesOf(
+    ({ name, report, isSlow, loginProblem }) =>
+      via.includes(name) && (report ? !running.includes(name) : !isSlow && !loginProblem),
+  );
+  const last = ended.length > via.length / 2 && running.length > 0 ? await readLastMembers(probe, running) : undefined;
+  const seen = last ?? (await (apart || listed.length === 0 ? readMembers(probe, via) : early));
+  // On a busy machine, members can take longer than the time limit.
+  const isInDoubt =
+    'failure' in seen
+      ? running.length > via.length / 2
+      : seen.cluster.members.some(
+          member => !member.status && !member.isClosed && running.includes(nodeOf(probe, member) ?? ''),
+        );
+  return isInDoubt ? await readMembers(probe, via) : seen;
+}
+
+/** If etcd uses another network than the inventory, only the data on a node may tell whose it is. */
+export const placed = ({ cluster }: ClusterView, probe: Probe, nodes: readonly NodeState[]): PlacedCluster => ({
+  ...cluster,
+  members: cluster.members.map(member => ({
+    ...member,
+    node: nodeOf(probe, member) ?? nodes.find(({ report }) => report?.data.owner?.memberId === member.id)?.name,
+  })),
+});
+
+/** Whom the logs of the nodes name; without any, the members of the last look. */
+export function lastKnownMembers(
+  nodes: readonly NodeState[],
+  memory: Memory,
+  probe: Probe,
+): readonly { node: string | undefined }[] {
+  const urls = nodes.flatMap(({ report }) => [...(report?.peers.values() ?? [])]);
+  const named = urls.map(url => nodeOf(probe, { id: '', name: '', role: 'voter', peerUrls: [url], clientUrls: [] }));
+  return (named.length > 0 ? named : memory.hosts.map(({ name }) => probe.hostAt(name))).map(node => ({ node }));
 }

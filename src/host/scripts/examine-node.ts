@@ -48,20 +48,31 @@ LC_ALL=C TZ=UTC; export LC_ALL TZ
 data=$1 wal=$2 file=$3 program=$4
 shift 4
 section() { printf '\n== %s\n' "$1"; }
-section clock; date +%s.%N; cat /proc/uptime
+read -r uptime </proc/uptime
+section clock; date +%s.%N; echo "$uptime"
 section addresses; hostname -I 2>/dev/null
 # TCP ports that listen (state 0A), in hexadecimal.
-section ports; cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '$4 == "0A" { print substr($2, length($2) - 3) }' | sort -u | head -n 500
+section ports; cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '$4 == "0A" { port = substr($2, length($2) - 3); if (!seen[port]++ && n++ < 500) print port }'
 unit=$(systemctl show etcd --property=LoadState,ActiveState,SubState,Result,ExecMainCode,ExecMainStatus,MainPID,DropInPaths,EnvironmentFiles,Requires,BindsTo,Requisite \
   --property=ActiveEnterTimestampMonotonic,ActiveExitTimestampMonotonic,InactiveEnterTimestampMonotonic,InactiveExitTimestampMonotonic \
   --property=${COMPARED_PROPERTIES.join(',')})
-property() { printf '%s\n' "$unit" | sed -n "s/^$1=//p"; }
-load=$(property LoadState) state=$(property ActiveState) changed=$(property DropInPaths)
+load= state= changed= pid= needed= variables=
+while IFS== read -r name value; do
+  case $name in
+    LoadState) load=$value ;;
+    ActiveState) state=$value ;;
+    DropInPaths) changed=$value ;;
+    MainPID) pid=$value ;;
+    Requires | BindsTo | Requisite) [ -z "$value" ] || needed="$needed $value" ;;
+    EnvironmentFile*) [ -z "$value" ] || variables="$variables $(echo "$value" | cut -d ' ' -f 1)" ;;
+  esac
+done <<END
+$unit
+END
 section unit; printf '%s\n' "$unit" | grep -v -E '^(DropInPaths|EnvironmentFile|Requires|BindsTo|Requisite)'
 echo "file=$file"
 [ -n "$changed" ] && grep -lE 'data-dir|DATA_DIR|config-file' -- $changed | sed 's/^/drop-in=/'
 if [ "$state" != active ]; then
-  needed=$(property Requires; property BindsTo; property Requisite)
   [ -n "$needed" ] && systemctl show --property=Id,ActiveState -- $needed | awk -F= '
     $1 == "Id" { id = $2 } $1 == "ActiveState" { state = $2 } $0 == "" { if (state == "failed") print "failed-need=" id; state = "" }
     END { if (state == "failed") print "failed-need=" id }'
@@ -77,17 +88,17 @@ stat -L -c '%n=%s bytes, mode %a' -- "$program" 2>/dev/null
 stat -L -c '%n=owner %U, mode %a' -- "$data" "$data/member/snap/db" "$wal" "$@" 2>/dev/null
 # When anything that a repair would touch was last changed. Removing a file changes its directory.
 section changed
-stat -L -c %z -- /etc/systemd/system /etc/systemd/system/etcd.service.d "$file" $changed $(printf '%s\n' "$unit" | sed -n 's/^EnvironmentFiles\{0,1\}=\([^ ]*\).*/\1/p') \
+stat -L -c %z -- /etc/systemd/system /etc/systemd/system/etcd.service.d "$file" $changed $variables \
   "$program" "$data" "$data/member" "$data/member/snap/db" "$wal" "$@" 2>/dev/null | sort | tail -n 1
-section mounts; awk '$2 !~ /^\/(proc|sys|dev|run|var\/lib)\// { print $2 }' /proc/mounts 2>/dev/null | head -n 200
+section mounts; awk '$2 !~ /^\/(proc|sys|dev|run|var\/lib)\// && n++ < 200 { print $2 }' /proc/mounts 2>/dev/null
 
 section data
 echo "directory=$data"
 [ -d "$data" ] && echo there=yes && { [ -w "$data" ] || echo writable=no; }
 # The beginning of the newest file of a write-ahead log tells whose it is.
 beginning() {
-  last=$(ls -- "$1" 2>/dev/null | grep '\.wal$' | tail -n 1)
-  [ -n "$last" ] && head -c 512 -- "$1/$last" | od -An -v -tx1 | tr -d ' \n'
+  for last in "$1"/*.wal; do :; done
+  [ -e "$last" ] && od -An -v -tx1 -N 512 -- "$last" | tr -d ' \n'
 }
 begun=$(beginning "$wal")
 echo "wal=$begun"
@@ -103,11 +114,10 @@ case $created in
 esac
 [ -f "$data/member/snap/db" ] && echo "written=$(date -r "$data/member/snap/db" +%s.%N)"
 # Its files can be deleted while it runs: it keeps using them until its next start.
-ls -l "/proc/$(property MainPID)/fd" 2>/dev/null | grep -q '/member/snap/db (deleted)$' && echo deleted=yes
+ls -l "/proc/$pid/fd" 2>/dev/null | grep -q '/member/snap/db (deleted)$' && echo deleted=yes
 on=$data
 while [ ! -e "$on" ]; do on=$(dirname -- "$on"); done
-df -Pk -- "$on" | awk 'NR == 2 { print "size-kib=" $2; print "free-kib=" $4; print "file-system=" $6 }'
-df -Pi -- "$on" | awk 'NR == 2 && $2 > 0 { print "free-inodes=" $4 }'
+{ df -Pk -- "$on"; df -Pi -- "$on"; } | awk 'NR == 2 { print "size-kib=" $2; print "free-kib=" $4 } NR == 4 && $2 > 0 { print "free-inodes=" $4 }'
 [ -z "$begun" ] && findmnt --fstab --noheadings --raw --output TARGET,OPTIONS 2>/dev/null | while read -r place options; do
   case "$data/,$options," in "$place"/*,noauto,*) ;; "$place"/*) mountpoint -q -- "$place" || echo "unmounted=$place" ;; esac
 done
@@ -129,9 +139,12 @@ section elsewhere
   [ -n "$there" ] && printf '%s=%s\n' "$other" "$there"
 done
 
-# Only certificates: a key may stand in the same file.
+# Only certificates: a key may stand in the same file. Those for peers are left out if they are the same.
+shown=
 certificates() { [ -n "$2" ] && section "$1" && sed -n '/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/p' "$2" 2>/dev/null | head -c 20000; }
 for kind in server peer; do
+  [ "$1 $2 $3" = "$shown" ] && break
+  shown="$1 $2 $3"
   certificates "$kind-certificate" "$1"
   certificates "$kind-authority" "$2"
   [ -n "$3" ] && command -v openssl >/dev/null && section "$kind-key" && openssl pkey -in "$3" -pubout 2>/dev/null </dev/null

@@ -1,0 +1,39 @@
+import { resolve } from 'node:path';
+import { switchOf } from '../core/ansible/connection-vars.ts';
+import type { RunCommandOptions } from '../core/run-options.ts';
+import { ask } from './ask.ts';
+import type { Io } from './io.ts';
+import type { Conventions } from './load/conventions.ts';
+import { passwordIn } from './load/vault.ts';
+import { printDiagnostics } from './print-diagnostics.ts';
+
+export type SudoOptions = Pick<RunCommandOptions, 'askBecomePass' | 'becomePasswordFile'>;
+
+/** For commands that only look at hosts. Undefined, with the reason printed, if the password cannot be had. */
+export async function withSudoPassword(
+  io: Io,
+  { askBecomePass, becomePasswordFile: file }: SudoOptions,
+): Promise<Io | undefined> {
+  if (!askBecomePass && file === undefined) return io;
+  const settings = file === undefined ? { become_ask_pass: 'true' } : { become_password_file: resolve(io.cwd, file) };
+  return await withConventions(io, { semantics: 'quorate', settings });
+}
+
+/** Adds the password of sudo, if the settings ask for one. */
+export async function withConventions(io: Io, conventions: Conventions): Promise<Io | undefined> {
+  const { become_password_file: file, become_ask_pass: asks = 'no' } = conventions.settings;
+  if (file === undefined && !switchOf(asks)) return { ...io, conventions };
+  const becomePassword =
+    file === undefined
+      ? await ask(io, 'BECOME password: ', { secret: true })
+      : passwordIn(io, file, '--become-password-file');
+  if (becomePassword !== undefined && !becomePassword.includes('\n'))
+    return { ...io, conventions: { ...conventions, becomePassword } };
+  const message =
+    file === undefined
+      ? 'the password of sudo cannot be asked for without a terminal'
+      : `${file} has more than one line`;
+  const hint = 'name a file with only the password: --become-password-file FILE';
+  await printDiagnostics(io, [{ code: 'missing-input', severity: 'error', message, hint }]);
+  return undefined;
+}
