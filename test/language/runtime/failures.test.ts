@@ -100,7 +100,7 @@ describe('what cannot be compiled', () => {
 
   test('nesting and length have bounds', () => {
     const nested = `{{ ${'('.repeat(5000)}1${')'.repeat(5000)} }}`;
-    expect(compileText(nested, locateIn(nested)).diagnostics[0]?.message).toMatch(/too (deeply|long)/);
+    expect(compileText(nested, locateIn(nested)).diagnostics[0]?.message).toMatch(/more than 2000 words/);
     const signs = `{{ ${'-'.repeat(1500)}1 }}`;
     expect(compileText(signs, locateIn(signs)).diagnostics[0]?.message).toBe(
       'the expression is nested more than 100 deep',
