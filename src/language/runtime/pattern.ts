@@ -1,5 +1,6 @@
 import { OutOfTime, withinTime } from '../../core/limits/time-limit.ts';
 import { Fault } from './fault.ts';
+import { atomOf, ESCAPE, type Mode } from './python/pattern-atoms.ts';
 
 /** Longest text that a pattern is tried on, and longest pattern, in characters. */
 const longestText = 100_000;
@@ -16,33 +17,38 @@ interface Group {
   /** The first characters of its alternatives; undefined where one is not a plain character. */
   firsts: (string | undefined)[];
   atStart: boolean;
+  /** JavaScript lets only a plain group be repeated, so one stands around this. */
+  readonly looksAround?: boolean;
 }
 
 /**
  * A regular expression of Python as one of JavaScript. The differences that show in playbooks are translated
- * (`(?P<name>…)`, `(?i)`, `\A`, `\Z`, `$` before a last line break); `\w`, `\d` and `\s` know ASCII only where Python's
- * know Unicode. Matching can take time exponential in the text, so it belongs in `matchWithTimeout`.
+ * (`(?P<name>…)`, `(?i)`, `\A`, `\Z`, what ends a line, and Unicode in `\w`, `\d`, `\s` and `\b`).
+ * Matching can take time exponential in the text, so it belongs in `matchWithTimeout`.
  * Throws `Fault`.
  */
 export function readPattern(pattern: string, flags: PatternFlags): RegExp {
   if (pattern.length > longestPattern) throw new Fault(`the pattern is longer than ${longestPattern} characters`);
   const inline = /^\(\?([aimsu]+)\)/.exec(pattern);
   const letters = inline?.[1] ?? '';
-  const multiline = flags.multiline || letters.includes('m');
-  const dotAll = letters.includes('s');
-  const body = translate(pattern.slice(inline?.[0].length ?? 0), multiline, dotAll, () => {});
-  const set = `${flags.ignorecase || letters.includes('i') ? 'i' : ''}${multiline ? 'm' : ''}`;
+  const mode: Mode = {
+    multiline: flags.multiline || letters.includes('m'),
+    dotAll: letters.includes('s'),
+    ascii: letters.includes('a'),
+  };
+  const body = translate(pattern.slice(inline?.[0].length ?? 0), mode, () => {});
   try {
-    return new RegExp(body, set);
+    return new RegExp(body, flags.ignorecase || letters.includes('i') ? 'iv' : 'v');
   } catch (error) {
-    throw new Fault(`the pattern cannot be read: ${error instanceof Error ? error.message : String(error)}`);
+    // The message begins with the translation, which the user has not written.
+    throw new Fault(`the pattern \`${pattern}\` cannot be read: ${String(error).split(': ').at(-1)}`);
   }
 }
 
 /** Why matching a pattern could take for ever; undefined where nothing tells that it could. */
 export function backtrackingRisk(pattern: string): Fault | undefined {
   try {
-    translate(pattern, false, false, refuseExplosive);
+    translate(pattern, { multiline: false, dotAll: false, ascii: false }, refuseExplosive);
   } catch (error) {
     if (error instanceof Explosion) return error;
   }
@@ -66,10 +72,12 @@ export function matchWithTimeout<T>(text: string, work: (text: string) => T, lim
   }
 }
 
-const part =
-  /\\[\s\S]|\[\^?\]?(?:\\[\s\S]|[^\]\\])*(?:\]|$)|\(\?P<\w+>|\(\?P=\w+\)|\(\?#[^)]*(?:\)|$)|\(\?<?[=!]|\(\?:|\((?!\?)|\(\?[^)]*|[*+?]|\{\d*,?\d*\}|[\s\S]/g;
+const part = new RegExp(
+  String.raw`${ESCAPE}|\[\^?\]?(?:\\[\s\S]|[^\]\\])*(?:\]|$)|\(\?P<\w+>|\(\?P=\w+\)|\(\?#[^)]*(?:\)|$)|\(\?<?[=!]|\(\?:|\((?!\?)|\(\?[^)]*|[*+?]|\{\d*,?\d*\}|[\s\S]`,
+  'gu',
+);
 
-function translate(pattern: string, multiline: boolean, dotAll: boolean, repeatsGroup: (group: Group) => void): string {
+function translate(pattern: string, mode: Mode, repeatsGroup: (group: Group) => void): string {
   const groups: Group[] = [{ repeats: false, firsts: [], atStart: true }];
   let closed: Group | undefined;
   let result = '';
@@ -87,15 +95,16 @@ function translate(pattern: string, multiline: boolean, dotAll: boolean, repeats
     if (piece.startsWith('(') && !piece.startsWith('(?#') && !piece.startsWith('(?P=')) {
       if (group.atStart) group.firsts.push(undefined);
       group.atStart = false;
-      groups.push({ repeats: false, firsts: [], atStart: true });
-      result += opening(piece);
+      const looksAround = /[=!]$/.test(piece);
+      groups.push({ repeats: false, firsts: [], atStart: true, looksAround });
+      result += `${looksAround ? '(?:' : ''}${opening(piece)}`;
     } else if (piece === ')') {
       if (group.atStart) group.firsts.push(undefined);
       groups.pop();
       closed = group;
       const around = groups.at(-1);
       if (around) around.repeats ||= group.repeats;
-      result += piece;
+      result += group.looksAround ? '))' : ')';
     } else if (piece === '|') {
       if (group.atStart) group.firsts.push(undefined);
       group.atStart = true;
@@ -103,7 +112,7 @@ function translate(pattern: string, multiline: boolean, dotAll: boolean, repeats
     } else {
       if (group.atStart) group.firsts.push(/^[\w\s,;:"'#%&/=@_~-]$/.test(piece) ? piece.toLowerCase() : undefined);
       group.atStart = false;
-      result += plain(piece, multiline, dotAll);
+      result += atomOf(piece, mode);
     }
   }
   return result;
@@ -139,17 +148,6 @@ function opening(piece: string): string {
     throw new Fault('the pattern has `(?<`, which is not supported', 'name a group by (?P<name>…)');
   if (/^\(\?[^:=!<]/.test(piece)) throw new Fault(`the pattern has \`${piece.slice(0, 4)}\`, which is not supported`);
   return piece;
-}
-
-function plain(piece: string, multiline: boolean, dotAll: boolean): string {
-  if (piece === '\\A') return '(?<![\\s\\S])';
-  if (piece === '\\Z') return '(?![\\s\\S])';
-  if (piece === '$' && !multiline) return '(?=\\n?(?![\\s\\S]))';
-  if (piece === '.') return dotAll ? '[\\s\\S]' : '[^\\n]';
-  if (piece.startsWith('(?P=')) return `\\k<${piece.slice(4, -1)}>`;
-  if (piece.startsWith('(?#')) return '';
-  // A bracket that comes first in a class stands for itself in Python; JavaScript would close the class there.
-  return piece.replace(/^\[(\^?)\]/, '[$1\\]');
 }
 
 /** Fills a match into a replacement: `\1`, `\g<1>`, `\g<name>`; `\n`, `\t` and `\\` as in Python. Throws `Fault`. */

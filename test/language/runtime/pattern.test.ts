@@ -31,6 +31,22 @@ describe('a pattern of Python', () => {
     ['(?:ab)*', 'ababa', 'abab'],
     ['^(\\S+)\\s+(\\S+)', 'a b c', 'a b'],
     ['(a{2}b)+', 'aabaab', 'aabaab'],
+    ['\\w+', 'Zoë_7 x', 'Zoë_7'],
+    ['(?a)\\w+', 'Zoë_7', 'Zo'],
+    ['[^\\W\\d]+', '7müller9', 'müller'],
+    ['[\\w.-]+', ' bücher-1.example ', 'bücher-1.example'],
+    ['\\d+', 'x٤٢', '٤٢'],
+    ['a\\sb', 'a\x1fb', 'a\x1fb'],
+    ['a\\sb', 'a\ufeffb', null],
+    ['\\bber\\b', 'über', null],
+    ['\\Bber\\b', 'über', 'ber'],
+    ['^.$', '😀', '😀'],
+    ['(?m)^a$', 'a\r\n', null],
+    ['(?m)^b', 'a\rb', null],
+    ['\\x41\\u00e4\\U0001f600\\101\\0\\a', 'Aä😀A\0\x07', 'Aä😀A\0\x07'],
+    ['\\-\\ \\"{x}]{}', '- "{x}]{}', '- "{x}]{}'],
+    ['[(){}/|[&\\b-]+', 'x(){}/|[&\b-', '(){}/|[&\b-'],
+    ['(a)\\1(?=b)?', 'aa', 'aa'],
   ])('%s on %j gives %j', (pattern, text, wanted) => {
     expect(readPattern(pattern, plain).exec(text)?.[0] ?? null).toBe(wanted);
   });
