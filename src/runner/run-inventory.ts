@@ -1,7 +1,6 @@
 import type { Inventory, InventoryHost } from '../core/inventory.ts';
-import type { Json } from '../core/value.ts';
-
-type Vars = Readonly<Record<string, Json>>;
+import type { ValueMap } from '../core/value.ts';
+import { jsonOf } from './values.ts';
 
 /** The inventory of one pass: tasks such as `add_host` and `group_by` add hosts and groups to it. */
 export class RunInventory implements Inventory {
@@ -13,7 +12,7 @@ export class RunInventory implements Inventory {
   /** Hosts that tasks have added. */
   readonly #added = new Set<string>();
   /** The variables that tasks have added, by host. */
-  readonly #vars = new Map<string, Vars>();
+  readonly #vars = new Map<string, ValueMap>();
   /** The groups that tasks have put others into, by the group inside. */
   readonly #parents = new Map<string, ReadonlySet<string>>();
   /** The same for hosts. */
@@ -44,7 +43,7 @@ export class RunInventory implements Inventory {
   }
 
   /** Adds a host, or variables to one that is there. Returns whether that changes something. */
-  addHost(name: string, vars: Vars): boolean {
+  addHost(name: string, vars: ValueMap): boolean {
     const isNew = !this.hosts.has(name);
     const known = this.hosts.get(name)?.vars ?? {};
     const differs = Object.entries(vars).some(([key, value]) => JSON.stringify(known[key]) !== JSON.stringify(value));
@@ -54,6 +53,11 @@ export class RunInventory implements Inventory {
     if (isNew) this.#join(name, 'all');
     this.#workOut(name);
     return true;
+  }
+
+  /** The variables of a host that have no expressions. Those that tasks have added keep what JSON loses. */
+  valuesOf({ name, vars }: InventoryHost): ValueMap {
+    return { ...vars, ...this.#vars.get(name) };
   }
 
   /** Adds a host to a group and to those above it. Returns whether it was not in it. */
@@ -100,7 +104,9 @@ export class RunInventory implements Inventory {
   /** The host with the variables of its groups, which may also say how it is reached. */
   #workOut(name: string): void {
     const groups = [...this.groups].filter(([, hosts]) => hosts.includes(name)).map(([group]) => group);
-    const vars = this.#vars.get(name) ?? {};
+    const vars = Object.fromEntries(
+      Object.entries(this.#vars.get(name) ?? {}).map(([key, value]) => [key, jsonOf(value)]),
+    );
     const host = this.#given.grownHost?.(name, { vars, groups, parentsOf: group => this.#parentsOf(group) });
     this.hosts.set(name, host ?? { ...(this.hosts.get(name) ?? { name, connection: 'ssh', address: name }), vars });
   }

@@ -15,6 +15,11 @@ export function formOf(value: Value): Form | null {
   return hasNumericKey || forms.some(([, form]) => form !== null) ? forms : null;
 }
 
+export function isForm(value: unknown): value is Form {
+  const isEntry = (entry: unknown) => Array.isArray(entry) && (entry[1] === null || isForm(entry[1]));
+  return value === 'number' || (Array.isArray(value) && value.every(isEntry));
+}
+
 /** The value that JSON was made from. Parts that have been changed since stay as they are. */
 export function withForm(json: Value, form: Form | null): Value {
   if (form === null) return json;

@@ -1,15 +1,17 @@
+import { formOf, isForm, mapWithForm } from '../../core/ansible/forms.ts';
 import type { RunEffect } from '../../core/module.ts';
-import { isMap, type Json, type Value } from '../../core/value.ts';
+import { isMap, type Value, type ValueMap } from '../../core/value.ts';
 import type { RunInventory } from '../run-inventory.ts';
 import type { RunState } from '../run-state.ts';
-import { jsonOf } from '../values.ts';
 
-type Growth = Extract<RunEffect, { kind: 'add-host' | 'join-group' }>;
+type Growth =
+  | Extract<RunEffect, { kind: 'join-group' }>
+  | (Omit<Extract<RunEffect, { kind: 'add-host' }>, 'vars'> & { readonly vars: ValueMap });
 
 interface Grown {
   readonly changed: boolean;
   /** As Ansible's `add_host` and `group_by` return it. */
-  readonly result: { readonly [key: string]: Json };
+  readonly result: ValueMap;
 }
 
 /** Adds a host or a group to the inventory of the run. */
@@ -31,7 +33,10 @@ function joinGroup({ group, parents }: Extract<Growth, { kind: 'join-group' }>, 
 
 function addHost({ name, groups, vars }: Extract<Growth, { kind: 'add-host' }>, inventory: RunInventory): Grown {
   const changes = [inventory.addHost(name, vars), ...groups.map(group => inventory.joinGroup(name, group))];
-  return { changed: changes.includes(true), result: { add_host: { host_name: name, groups, host_vars: vars } } };
+  // The journal keeps a result as JSON, from which a resume adds the host again.
+  const form = formOf(vars);
+  const added = { host_name: name, groups, host_vars: vars, ...(form ? { host_vars_form: form } : {}) };
+  return { changed: changes.includes(true), result: { add_host: added } };
 }
 
 /** Does again what a task did in an earlier process of the run, by its recorded result. */
@@ -42,7 +47,8 @@ export function restoreGrowth(host: string, result: Value, runState: RunState): 
     growInventory({ kind: 'join-group', group, parents: textsIn(parents) }, host, runState);
   }
   if (added === undefined || !isMap(added)) return;
-  const vars = jsonOf(added.host_vars ?? {}) as Readonly<Record<string, Json>>;
+  const { host_vars: json = {}, host_vars_form: form } = added;
+  const vars = isMap(json) ? mapWithForm(json, isForm(form) ? form : null) : {};
   growInventory(
     { kind: 'add-host', name: String(added.host_name), groups: textsIn(added.groups), vars },
     host,

@@ -3,6 +3,7 @@ import { CURRENT_FACTS, type LateVarsFile, type Play, type Step } from '../../co
 import type { Template } from '../../core/template.ts';
 import { OMIT, type Value } from '../../core/value.ts';
 import { loginNamesOfHost, loginNamesOfKeywords } from '../login.ts';
+import type { RunInventory } from '../run-inventory.ts';
 import type { RunState } from '../run-state.ts';
 import { type Layer, Names, valuesLayer, varsLayer } from '../scope.ts';
 import type { Batch } from './batch.ts';
@@ -159,7 +160,8 @@ function lateFileLayer(read: LateVarsFile, names: Names): Layer {
 }
 
 /** The variables of a host, which tasks can add to: `group_by`, `add_host`. */
-function inventoryLayers(host: string, { hosts }: Inventory): readonly Layer[] {
+function inventoryLayers(host: string, inventory: RunInventory): readonly Layer[] {
+  const { hosts } = inventory;
   let known: InventoryHost | undefined;
   let values = new Map<string, Value>();
   const level = 'hosts-beside-playbook';
@@ -169,7 +171,7 @@ function inventoryLayers(host: string, { hosts }: Inventory): readonly Layer[] {
       kind: 'values',
       get values() {
         const current = hosts.get(host);
-        if (current !== known) values = new Map(Object.entries(current?.vars ?? {}));
+        if (current !== known) values = new Map(Object.entries(current ? inventory.valuesOf(current) : {}));
         known = current;
         return values;
       },
@@ -207,7 +209,7 @@ function variablesOf(name: string, names: (host: string) => Names, { play, runSt
     group_names: groupsOf(name, inventory),
     groups: groupsVariable(inventory),
     ...(play.semantics === 'ansible' ? {} : { address: host.address }),
-    ...host.vars,
+    ...inventory.valuesOf(host),
   };
   for (const [name, template] of [...(host.templates ?? []), ...runState.includedVarsOf(host.name)]) {
     Object.defineProperty(all, name, {

@@ -28,7 +28,9 @@ export async function applyControl(module: ControlModule, attempt: AttemptContex
         break;
       case 'add-host':
       case 'join-group': {
-        const grown = growInventory(effect, attempt.where.host, attempt.runState);
+        const growth =
+          effect.kind === 'add-host' ? { ...effect, vars: mapWithForm(effect.vars, attempt.probe.paramsForm) } : effect;
+        const grown = growInventory(growth, attempt.where.host, attempt.runState);
         changed ||= grown.changed;
         result = { ...result, ...grown.result };
         break;
