@@ -42,3 +42,11 @@ test.each([
 ])('the virtualization %s has the name that Ansible gives it', (detected, name) => {
   expect(parseFacts(`== virt\n${detected}\n`).virtualization_type).toBe(name);
 });
+
+test("`lsb` is what lsb_release prints; without that, only quorate's semantics fill it", () => {
+  const release = '== os-release\nNAME="Rocky Linux"\nVERSION_ID="9.5"\n';
+  const printed = `${release}== lsb\nDistributor ID:\tRockyLinux\nRelease:\t9.5\n`;
+  expect(parseFacts(printed).lsb).toEqual({ id: 'RockyLinux', release: '9.5', major_release: '9' });
+  expect(parseFacts(release).lsb).toMatchObject({ id: 'Rocky', release: '9.5' });
+  expect(parseFacts(release, 'ansible').lsb).toEqual({});
+});

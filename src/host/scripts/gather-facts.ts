@@ -1,6 +1,6 @@
 /**
  * Prints what Ansible's `setup` reports about the host on which it runs, as raw text: sections that begin with `== NAME`.
- * It changes nothing, runs the host's own programs in `facts.d` as Ansible does, and needs neither Python nor root. `src/modules/setup-facts.ts` parses the output.
+ * It changes nothing, runs the host's own programs in `facts.d` as Ansible does, and needs neither Python nor root. `parse-facts.ts` parses the output.
  */
 export const GATHER_FACTS = String.raw`
 export LC_ALL=C
@@ -10,6 +10,8 @@ section uname; uname -s; uname -n; uname -r; uname -v; uname -m
 section os-release; cat /etc/os-release
 section debian-version; cat /etc/debian_version
 section redhat-release; cat /etc/redhat-release
+section lsb; lsb_release -a
+section lsb-release; cat /etc/lsb-release
 section fqdn; hostname -f
 section cpuinfo; cat /proc/cpuinfo
 section nproc; nproc
@@ -23,8 +25,11 @@ section route4; ip -4 route show default
 section route6; ip -6 route show default
 section resolv; cat /etc/resolv.conf
 section mounts; cat /proc/mounts
-section df; df -P -k
-section inodes; df -P -i
+section sizes
+sed -En '/^(\/|\\|[^ ]*:\/)/ { s/^[^ ]* ([^ ]*).*/\1/; s/\\/\\0/g; p; }' /proc/mounts | while read -r point; do printf '%b\0' "$point"; done |
+  timeout 10 xargs -0 -r stat -f -c '%S %s %b %a %c %d %n'
+section uuids; lsblk --list --noheadings --paths --output NAME,UUID
+section binds; findmnt --raw --noheadings --output TARGET,SOURCE | grep '\]$'
 section date; date '+%Y %m %d %H %M %S %s %Z %z %A %w %W'; date -u '+%Y-%m-%dT%H:%M:%S'
 section id; id -u; id -g; id -un
 section passwd; getent passwd "$(id -u)"

@@ -1,3 +1,4 @@
+import { isAsInAnsible } from '../../core/ansible/semantics.ts';
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
@@ -72,7 +73,8 @@ export const setup = observe<typeof params, typeof returns>({
     }
     const { code, stdout, stderr } = await probe.read(readCommand(['sh', '-c', GATHER_FACTS]));
     if (code !== 0) throw new Failure('task-failed', `the facts of ${probe.name} cannot be read: ${stderr.trim()}`);
-    return { ansible_facts: selected(parseFacts(stdout), [filter].flat()) };
+    const facts = parseFacts(stdout, isAsInAnsible(probe) ? 'ansible' : 'quorate');
+    return { ansible_facts: selected(facts, [filter].flat()) };
   },
 });
 

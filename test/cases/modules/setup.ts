@@ -39,9 +39,16 @@ default via 10.141.255.254 dev eth0 proto static
 == mounts
 /dev/vda1 /a\\040b xfs rw,relatime 0 0
 tmpfs /run tmpfs rw 0 0
-== df
-Filesystem 1024-blocks Used Available Capacity Mounted on
-/dev/vda1 1000 250 750 25% /a b
+== sizes
+4096 4096 250 150 80 50 /a b
+== uuids
+/dev/vda
+/dev/vda1 0a1b
+== binds
+/a\\x20b /dev/vda1[/srv]
+== lsb-release
+DISTRIB_ID=Rocky
+DISTRIB_RELEASE="9.5"
 == init
 systemd
 == managers
@@ -103,22 +110,17 @@ export const cases: readonly ModuleCase[] = [
     },
     br_0: { device: 'br-0', active: false, type: 'ether', mtu: 1500, promisc: false, macaddress: '02:fc:00:00:00:02' },
   }),
+  selecting('lsb, from its file', 'lsb', { lsb: { id: 'Rocky', release: '9.5', major_release: '9' } }),
   selecting('file systems, and the facts of the site', ['mounts', 'local'], {
     mounts: [
       {
         mount: '/a b',
         device: '/dev/vda1',
         fstype: 'xfs',
-        options: 'rw,relatime',
-        inode_total: 0,
-        inode_used: 0,
-        inode_available: 0,
-        size_total: 1_024_000,
-        size_available: 768_000,
-        block_size: 1024,
-        block_total: 1000,
-        block_used: 250,
-        block_available: 750,
+        options: 'rw,relatime,bind',
+        uuid: '0a1b',
+        ...{ inode_total: 80, inode_used: 30, inode_available: 50, size_total: 1_024_000, size_available: 614_400 },
+        ...{ block_size: 4096, block_total: 250, block_used: 100, block_available: 150 },
       },
     ],
     local: { site: { rack: 7 }, old: { general: { owner: 'ops' } } },

@@ -66,7 +66,7 @@ export const factsSchema = Type.Object(
     memtotal_mb: whole(),
     mounts: Type.Optional(
       Type.Array(Type.Record(Type.String(), Type.Unknown()), {
-        description: 'Each with `mount`, `device`, `fstype`, `options`, `size_total` and `size_available`.',
+        description: 'Each with `mount`, `device`, `fstype`, `options`, `uuid`, and numbers such as `size_available`.',
       }),
     ),
     nodename: text(),

@@ -72,34 +72,36 @@ export function hardwareFacts(section: Sections): Facts {
   return { ...missing, ...dmi, system_vendor: sys_vendor, ...Object.fromEntries(keys) };
 }
 
+/** As in Ansible: file systems with a device or of the network, and of several at one place the last. */
 export function mountsOf(section: Sections): NonNullable<Facts['mounts']> {
-  const tableOf = (name: string) =>
-    new Map(
-      linesOf(section(name))
-        .slice(1)
-        .map(line => {
-          const fields = line.split(/\s+/);
-          return [fields.slice(5).join(' '), fields.slice(1, 4).map(Number)] as const;
-        }),
-    );
-  const [sizes, inodes] = [tableOf('df'), tableOf('inodes')];
-  return linesOf(section('mounts')).flatMap(line => {
-    const [device = '', written = '', fstype = '', options = ''] = line.split(' ');
-    const mount = written.replace(/\\([0-7]{3})/g, (_all, code: string) =>
-      String.fromCharCode(Number.parseInt(code, 8)),
-    );
-    // As in Ansible: file systems with a device, or of the network.
-    if (!/^\/|:/.test(device)) return [];
-    const [total = 0, used = 0, available = 0] = sizes.get(mount) ?? [];
-    const [inode_total = 0, inode_used = 0, inode_available = 0] = inodes.get(mount) ?? [];
-    return [
-      {
-        ...{ mount, device, fstype, options, inode_total, inode_used, inode_available },
-        size_total: total * 1024,
-        size_available: available * 1024,
-        block_size: 1024,
-        ...{ block_total: total, block_used: used, block_available: available },
-      },
-    ];
+  const sizes = new Map(linesOf(section('sizes')).map(sizeOf));
+  const uuids = new Map(linesOf(section('uuids')).map(line => pairOf(line, ' ')));
+  const binds = new Set(linesOf(section('binds')).map(line => unescaped(pairOf(line, ' ')[0])));
+  const mounts = linesOf(section('mounts')).flatMap(line => {
+    const [device = '', mount = '', fstype = '', written = ''] = line.split(' ').map(unescaped);
+    if (!/^[/\\]|:\//.test(device) || fstype === 'none') return [];
+    const options = binds.has(mount) ? `${written},bind` : written;
+    return [{ mount, device, fstype, options, ...sizes.get(mount), uuid: uuids.get(device) || 'N/A' }];
   });
+  return [...new Map(mounts.map(one => [one.mount, one])).values()];
+}
+
+/** The kernel writes a space as `\040`, and findmnt as `\x20`. */
+const unescaped = (text: string): string =>
+  text.replace(/\\(?:([0-7]{3})|x([0-7][\da-f]))/g, (_all, octal?: string, hex = '') =>
+    String.fromCharCode(octal ? Number.parseInt(octal, 8) : Number.parseInt(hex, 16)),
+  );
+
+function sizeOf(line: string): readonly [mount: string, Readonly<Record<string, number>>] {
+  const fields = line.split(' ');
+  const [unit = 0, block_size = 0, block_total = 0, block_available = 0, inode_total = 0, inode_available = 0] =
+    fields.map(Number);
+  return [
+    fields.slice(6).join(' '),
+    {
+      ...{ size_total: unit * block_total, size_available: unit * block_available },
+      ...{ block_size, block_total, block_available, block_used: block_total - block_available },
+      ...{ inode_total, inode_available, inode_used: inode_total - inode_available },
+    },
+  ];
 }

@@ -1,3 +1,4 @@
+import type { Semantics } from '../../../core/ansible/semantics.ts';
 import type { Json } from '../../../core/value.ts';
 import type { Facts } from './facts-schema.ts';
 import { hardwareFacts, memoryFacts, mountsOf, processorFacts } from './hardware-facts.ts';
@@ -5,7 +6,7 @@ import { networkFacts } from './network-facts.ts';
 import { linesOf, pairOf, type Sections, settings } from './sections.ts';
 
 /** Parses the output of `GATHER_FACTS`. What the host does not tell is left out. */
-export function parseFacts(output: string): Facts {
+export function parseFacts(output: string, semantics: Semantics = 'quorate'): Facts {
   const sections = new Map(
     output.split(/^== /m).map(part => {
       const end = part.indexOf('\n');
@@ -15,7 +16,7 @@ export function parseFacts(output: string): Facts {
   const section: Sections = name => sections.get(name) ?? '';
   const facts = {
     ...systemFacts(section),
-    ...distributionFacts(section),
+    ...distributionFacts(section, semantics),
     ...processorFacts(section),
     ...memoryFacts(section),
     ...networkFacts(section),
@@ -112,7 +113,7 @@ const distributions: Readonly<Record<string, string>> = {
 
 const managers: Readonly<Record<string, string>> = { 'apt-get': 'apt', dnf5: 'dnf5' };
 
-function distributionFacts(section: Sections): Facts {
+function distributionFacts(section: Sections, semantics: Semantics): Facts {
   const release = settings(section('os-release'));
   const { ID = '', ID_LIKE = '', NAME = '', VERSION = '', VERSION_CODENAME = '' } = release;
   const [, code = ''] = /\(([^()]+)\)/.exec(VERSION) ?? [];
@@ -121,6 +122,13 @@ function distributionFacts(section: Sections): Facts {
   const version = /^\d/.test(exact) ? exact : (release.VERSION_ID ?? '');
   const [major = '', minor] = version.split('.');
   const manager = section('managers').split('\n')[0]?.replace(/^.*\//, '') ?? '';
+  const likeLsb = {
+    id: NAME.replace(/ .*/, ''),
+    codename: VERSION_CODENAME || code,
+    description: release.PRETTY_NAME ?? NAME,
+    release: release.VERSION_ID ?? '',
+    major_release: major,
+  };
   return {
     distribution: distributions[ID] ?? NAME,
     distribution_version: version,
@@ -129,14 +137,22 @@ function distributionFacts(section: Sections): Facts {
     distribution_release: VERSION_CODENAME || code,
     os_family: [ID, ...ID_LIKE.split(' ')].map(id => families[id]).find(family => family !== undefined) ?? NAME,
     pkg_mgr: managers[manager] ?? manager,
-    lsb: {
-      id: NAME.replace(/ .*/, ''),
-      codename: VERSION_CODENAME || code,
-      description: release.PRETTY_NAME ?? NAME,
-      release: release.VERSION_ID ?? '',
-      major_release: major,
-    },
+    lsb: lsbOf(section) ?? (semantics === 'ansible' ? {} : likeLsb),
   };
+}
+
+/** The names of the parts of `lsb` in the output of `lsb_release`; /etc/lsb-release has them as `DISTRIB_ID` and so on. */
+const lsbLabels = { id: 'Distributor ID', description: 'Description', release: 'Release', codename: 'Codename' };
+
+function lsbOf(section: Sections): Readonly<Record<string, string>> | undefined {
+  const printed = new Map(linesOf(section('lsb')).map(line => pairOf(line, ':')));
+  const written = settings(section('lsb-release'));
+  const parts = Object.entries(lsbLabels).flatMap(([name, label]) => {
+    const value = printed.size > 0 ? printed.get(label) : written[`DISTRIB_${name.toUpperCase()}`];
+    if (value === undefined) return [];
+    return [[name, value], ...(name === 'release' ? [['major_release', value.replace(/\..*/, '')]] : [])];
+  });
+  return parts.length > 0 ? Object.fromEntries(parts) : undefined;
 }
 
 function dateFacts(section: Sections): Facts {
