@@ -19,8 +19,8 @@ export interface LintReport {
   /** YAML files in linted folders that are not for quorate. */
   readonly passedOver: readonly string[];
   readonly judged: readonly JudgedFinding[];
-  /** How many warnings are allowed; by default any number. */
-  readonly maxWarnings?: number | undefined;
+  /** Says so if there are more warnings than allowed. */
+  readonly excess?: string | undefined;
   /** Converts the name of a file to its path from the top of the repository. */
   readonly repositoryPath: (name: string) => string;
 }

@@ -104,6 +104,7 @@ async function show(io: Io, options: LintCommandOptions, checked: Checked, maxWa
   const { format, output } = options;
   const judged = eachCauseOnce(checked.judged);
   const counts = countsOf(judged);
+  const excess = excessWarningsText(counts, maxWarnings);
   if (format === 'human' || output !== undefined) {
     const open = judged.flatMap(({ finding, suppressed }) => (suppressed ? [] : [finding]));
     await printDiagnostics(io, open);
@@ -112,8 +113,9 @@ async function show(io: Io, options: LintCommandOptions, checked: Checked, maxWa
   if (format !== 'human') {
     const report = (await formatter(format))({
       ...checked,
-      judged: judged.filter(({ suppressed }) => options.suppressed || !suppressed),
-      maxWarnings,
+      // Programs annotate lines and compare fingerprints, so they get every place.
+      judged: sortFindings(checked.judged).filter(({ suppressed }) => options.suppressed || !suppressed),
+      excess,
       version: await packageVersion(io),
       repositoryPath: name => repositoryPath(io, name),
     });
@@ -124,7 +126,6 @@ async function show(io: Io, options: LintCommandOptions, checked: Checked, maxWa
         return misused(io, `${output} cannot be written: ${why}`, 'name another file with --output');
     }
   }
-  const excess = excessWarningsText(counts, maxWarnings);
   if (excess !== undefined) io.err.write(`quorate: ${excess}\n`);
   return counts.errors > 0 || excess !== undefined ? exit.invalid : exit.done;
 }

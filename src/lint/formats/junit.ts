@@ -1,8 +1,7 @@
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import { positionOf } from '../../core/source.ts';
-import { countsOf, type JudgedFinding, type LintReport } from '../report.ts';
+import type { JudgedFinding, LintReport } from '../report.ts';
 import { uniqueNames } from './identity.ts';
-import { excessWarningsText } from './words.ts';
 
 /** The suite for what belongs to no file. */
 const GENERAL = 'quorate';
@@ -19,11 +18,10 @@ interface TestCase {
  * JUnit XML for Jenkins and GitLab, with one suite per file and one test case per finding. An error is a failure, a warning passes with its text as
  * output, and a suppressed finding is skipped. A file without findings has one passing case; too many warnings are one failing case.
  */
-export function asJunit({ files, judged, maxWarnings, repositoryPath }: LintReport): string {
+export function asJunit({ files, judged, excess, repositoryPath }: LintReport): string {
   const found = judged.map(one =>
     caseOf(one, one.finding.span ? repositoryPath(one.finding.span.source.name) : GENERAL),
   );
-  const excess = excessWarningsText(countsOf(judged), maxWarnings);
   if (excess !== undefined)
     found.push({
       suite: GENERAL,

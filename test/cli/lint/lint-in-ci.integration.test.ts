@@ -121,6 +121,23 @@ describe('reports', () => {
     expect(exitCode).toBe(2);
   });
 
+  test('programs get each place of warnings with one cause, which count as one for the limit', async () => {
+    await write({ 'a.yml': '- hosts: all\n  tasks:\n    - command: echo {{ one }} {{ two }} {{ three }}\n' });
+    const { stdout, exitCode } = await lint('--format', 'json', '--max-warnings', '1', 'a.yml');
+    expect(JSON.parse(stdout)).toMatchObject({ findings: { length: 3 }, summary: { warnings: 3 } });
+    expect(exitCode).toBe(0);
+  });
+
+  test('a voter that is added under a condition is an error for a team that says so', async () => {
+    const task = '{ command: "etcdctl member add a --peer-urls=https://a:2380", when: group_names }';
+    await write({
+      'a.yml': `- hosts: all\n  tasks:\n    - ${task}\n`,
+      'strict.yml': 'rules: { voter-added: error }\n',
+    });
+    expect(await lint('a.yml')).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('[voter-added]') });
+    expect((await lint('a.yml', '--config', 'strict.yml')).exitCode).toBe(3);
+  });
+
   test('junit fails if there are too many warnings', async () => {
     await write({ 'a.yml': WARNING });
     const { stdout } = await lint('--format', 'junit', '--max-warnings', '0', 'a.yml');
