@@ -7,7 +7,10 @@ export const OWNER = { pattern: '^[A-Za-z0-9_.$-]+$' };
 
 /** Directories that the system needs: their contents are never moved, and their permissions never changed. */
 const SYSTEM =
-  /^\/$|^\/(bin|boot|cm|dev|etc|home|lib|lib32|lib64|libx32|media|mnt|opt|proc|root|run|sbin|srv|sys|tmp|usr|var)$|^\/(proc|sys|dev|boot)\/|^\/usr\/(bin|sbin|lib|lib32|lib64|libexec|share|include|local|src)$|^\/usr\/local\/(bin|sbin|lib|share|etc)$|^\/var\/(lib|log|spool|cache|tmp|run|lock|mail|opt)$|^\/cm\/(local|shared|node-installer|images)$|^\/cm\/local\/apps$/;
+  /^\/$|^\/(bin|boot|cm|dev|etc|home|lib|lib32|lib64|libx32|media|mnt|opt|proc|root|run|sbin|srv|sys|tmp|usr|var)$|^\/usr\/(bin|sbin|lib|lib32|lib64|libexec|share|include|local|src)$|^\/usr\/local\/(bin|sbin|lib|share|etc)$|^\/var\/(lib|log|spool|cache|tmp|run|lock|mail|opt)$|^\/cm\/(local|shared|node-installer|images)$|^\/cm\/local\/apps$/;
+
+/** What belongs to the kernel and its start. /dev/shm is for everybody's files. */
+const OF_KERNEL = /^\/(?!dev\/shm\/)(proc|sys|dev|boot)\//;
 
 /** Explains why a path is refused; undefined if it is accepted. `deeply` means that its contents or permissions would change. */
 export function pathRefusal(path: string, deeply: boolean): string | undefined {
@@ -15,7 +18,11 @@ export function pathRefusal(path: string, deeply: boolean): string | undefined {
   return deeply && isSystemDirectory(path) ? `${path} is a system directory` : undefined;
 }
 
-export const isSystemDirectory = (path: string): boolean => SYSTEM.test(plainPath(path));
+/** True if the path, if it is a directory, is one that the system needs. */
+export const isSystemDirectory = (path: string): boolean =>
+  isAlwaysSystemDirectory(path) || OF_KERNEL.test(plainPath(path));
+
+export const isAlwaysSystemDirectory = (path: string): boolean => SYSTEM.test(plainPath(path));
 
 /** Removes repeated and trailing slashes. */
 export const plainPath = (path: string): string => path.replace(/\/+/g, '/').replace(/(.)\/$/, '$1');

@@ -171,7 +171,7 @@ async function touchesMember(probe: Probe, path: string, status: FileStatus): Pr
   const cut = plain.lastIndexOf('/');
   const parent = await read(probe, ['readlink', '-n', '-f', '--', plain.slice(0, cut) || '/']);
   const real = plainPath(`${parent}${plain.slice(cut)}`);
-  if (status.type !== 'link' && isSystemDirectory(real)) {
+  if (status.type !== 'link' && status.type !== 'file' && isSystemDirectory(real)) {
     throw new Failure('invalid-value', `${path} on ${probe.name} is ${real}: ${real} is a system directory`);
   }
   if (touchesDataDirectory(real)) return true;

@@ -8,7 +8,7 @@ import type { Json } from '../../core/value.ts';
 import { givenAccess } from '../../etcd/client/access.ts';
 import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { touchesDataDirectory } from '../../host/shell-analysis/data-directory.ts';
-import { HOST_PATH, isSystemDirectory, plainPath } from '../paths.ts';
+import { HOST_PATH, isAlwaysSystemDirectory, isSystemDirectory, plainPath } from '../paths.ts';
 import { runChecked } from '../run-checked.ts';
 import { permissionParams } from './file-params.ts';
 import { modeArgument, permissionChanges, permissionCommands, type WantedPermissions } from './file-permissions.ts';
@@ -82,7 +82,7 @@ export const file = converge<typeof params, typeof returns, PathState>({
     'file only with `force`. Directories that are created on the way to `path` get the same mode and owner.',
     '',
     '`state: absent` permanently deletes a directory with all its contents, within its file system. To keep the contents, use `directory` with',
-    '`state: empty`. System directories are refused. The guards treat deleting a directory `member`, or anything in `/var/lib/etcd`, as wiping a',
+    '`state: empty`. System directories and devices are refused. The guards treat deleting a directory `member`, or anything in `/var/lib/etcd`, as wiping a',
     'member.',
   ].join('\n'),
   params,
@@ -98,11 +98,14 @@ export const file = converge<typeof params, typeof returns, PathState>({
   guarded: false,
   ofHost: true,
   lint: findings,
-  async observe(probe, given, applied) {
+  async observe(probe, written, applied) {
+    const given = withState(written);
     const wrong = findings(given).find(({ severity }) => severity === 'error');
     if (wrong !== undefined) throw new Failure('invalid-value', wrong.message);
     const found = await readPath(probe, given);
     if ('why' in found) return { kind: 'unknown', why: found.why };
+    if (given.state !== written.state && found.status?.type !== 'link')
+      throw new Failure('invalid-value', `${given.path} on ${probe.name} is no link, so \`src\` needs \`state: link\``);
     const changes = changesFrom(found, given, applied);
     if (changes.length > 0) return { kind: 'differs', state: found, changes };
     return { kind: 'same', state: found, result: resultOf(given, found) };
@@ -125,10 +128,15 @@ export const file = converge<typeof params, typeof returns, PathState>({
   settleMs: () => 0,
 });
 
+/** As in Ansible, `src` alone gives an existing link another target. */
+const withState = (given: Params): Params =>
+  given.src === undefined ? given : { ...given, state: given.state ?? 'link' };
+
 type Commands = readonly (readonly string[])[];
 
 /** The commands that create the requested state. */
-function commandsFor(given: Params, found: PathState): Commands {
+function commandsFor(written: Params, found: PathState): Commands {
+  const given = withState(written);
   const { path, src = '' } = given;
   const permissions = permissionsFor(given, found);
   switch (given.state) {
@@ -185,14 +193,19 @@ function touchCommands({ path, access_time, modification_time }: Params, status:
 function findings(given: Readonly<Record<string, Json>>): readonly ModuleFinding[] {
   const { path, state, src, recurse } = given;
   const error = (at: string, message: string): readonly ModuleFinding[] => [{ at: [at], severity: 'error', message }];
-  const deeply = state === 'absent' || recurse === true;
-  if (deeply && typeof path === 'string' && isSystemDirectory(path))
+  // What is deleted may be a plain file, or not be there: only the host can tell.
+  const isRefused = recurse === true ? isSystemDirectory : isAlwaysSystemDirectory;
+  if ((state === 'absent' || recurse === true) && typeof path === 'string' && isRefused(path))
     return error('path', `${path} is a system directory`);
   if ((state === 'link' || state === 'hard') && src === undefined) {
     return [{ at: [], severity: 'error', message: 'a link needs `src`', hint: 'set `src` to the target of the link' }];
   }
   if (recurse === true && state !== undefined && state !== 'directory') {
     return error('recurse', '`recurse` needs `state: directory`');
+  }
+  if (state === undefined && src !== undefined) {
+    const message = '`src` without `state` fails unless the path is a link already';
+    return [{ at: ['src'], severity: 'warning', message, hint: 'add `state: link`' }];
   }
   if (state !== 'link' && state !== 'hard' && src !== undefined) {
     return error('src', '`src` needs `state: link` or `state: hard`');

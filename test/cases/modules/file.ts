@@ -127,6 +127,26 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
+    name: '`src` alone leads a link elsewhere',
+    params: { path: '/a', src: '/c' },
+    hosts: on({
+      [ask('/a')]: link,
+      'readlink -n -- /a': { stdout: '/b', later: [{ stdout: '/c' }] },
+      'test -e /c': '',
+      'ln -sfT -- /c /a': '',
+    }),
+    expect: {
+      changes: [{ what: '/a', before: 'a link to /b', after: 'a link to /c' }],
+      runs: ['node001: ln -sfT -- /c /a'],
+    },
+  },
+  {
+    name: '`src` alone creates no link',
+    params: { path: '/a', src: '/c' },
+    hosts: on({ [ask('/a')]: gone('/a'), 'test -e /c': '' }),
+    expect: { failure: { code: 'invalid-value', message: /is no link, so `src` needs `state: link`$/ } },
+  },
+  {
     name: 'a directory is not replaced by a link, even by force',
     params: { path: '/d', state: 'link', src: '/e', force: true },
     hosts: on({ [ask('/d')]: folder }),
@@ -163,6 +183,19 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
+    name: 'what is not there below /dev is no system directory',
+    params: { path: '/dev/.rhosts', state: 'absent' },
+    hosts: on({ [ask('/dev/.rhosts')]: gone('/dev/.rhosts') }),
+    expect: { changes: 'same' },
+  },
+  { name: 'nor is a folder in /dev/shm', ...deleted('/dev/shm/work', '', []) },
+  {
+    name: 'but one in /boot is',
+    params: { path: '/boot/efi', state: 'absent' },
+    hosts: on({ [ask('/boot/efi')]: folder, 'readlink -n -f -- /boot': '/boot' }),
+    expect: { failure: { code: 'invalid-value', message: /\/boot\/efi is a system directory/ } },
+  },
+  {
     name: 'a system directory is not deleted through a link either',
     params: { path: '/x/lib', state: 'absent' },
     hosts: on({ [ask('/x/lib')]: folder, 'readlink -n -f -- /x': '/var' }),
@@ -192,7 +225,7 @@ export const cases: readonly ModuleCase[] = [
   },
   {
     name: 'src without a link',
-    params: { path: '/a', src: '/b' },
+    params: { path: '/a', src: '/b', state: 'touch' },
     expect: { lint: [{ at: ['src'], message: '`src` needs `state: link` or `state: hard`' }] },
   },
   {
