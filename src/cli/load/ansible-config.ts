@@ -39,6 +39,11 @@ export class AnsibleConfig {
     return { text: unquoted(text), name: key.replace(/^\w+\./, ''), folder: this.#folder, span: entry.span };
   }
 
+  /** The entries of the file, by `SECTION.KEY`. */
+  get entries(): ReadonlyMap<string, ConfigEntry> {
+    return this.#entries;
+  }
+
   /** The value of a setting, with its paths relative to the working directory. */
   value(setting: HonouredSetting): string | undefined {
     const given = this.given(setting);

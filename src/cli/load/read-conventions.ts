@@ -2,9 +2,11 @@ import { resolve } from 'node:path';
 import { readConnectionVar, switchOf } from '../../core/ansible/connection-vars.ts';
 import { type Diagnostic, hasErrors } from '../../core/diagnostic.ts';
 import type { RunCommandOptions } from '../../core/run-options.ts';
+import { surelyMeant } from '../../language/hints/did-you-mean.ts';
 import {
   type HonouredSetting,
   type RunSettings,
+  readingSettings,
   refusedSettings,
   runSettings,
 } from '../../modules/ansible/settings.ts';
@@ -62,7 +64,7 @@ interface ReadSettings {
 function configuredSettings(io: Io): ReadSettings {
   const config = ansibleConfig(io);
   const settings: Record<string, string> = {};
-  const diagnostics = [...untrustedConfig(io), ...refusals(config)];
+  const diagnostics = [...untrustedConfig(io), ...refusals(config), ...misplacedKeys(config)];
   for (const [name, setting] of Object.entries<HonouredSetting>(runSettings)) {
     const [given, text] = [config.given(setting), config.value(setting)];
     if (!given || text === undefined) continue;
@@ -88,6 +90,31 @@ function refusals(config: AnsibleConfig): readonly Diagnostic[] {
     // The line could show a password.
     const span = given.name === 'password' ? undefined : given.span;
     return [settingError(message, hint, span)];
+  });
+}
+
+/** Ansible passes over these in silence, and the run would have another user, say, than the file seems to give it. */
+function misplacedKeys({ entries }: AnsibleConfig): readonly Diagnostic[] {
+  const honoured = [...Object.values(readingSettings), ...Object.values(runSettings)].flatMap(({ keys }) => keys);
+  const known = new Set([...honoured, ...refusedSettings.flatMap(({ keys }) => keys)]);
+  const nameOf = (key: string) => key.replace(/^\w+\./, '');
+  return [...entries].flatMap(([key, { span }]): readonly Diagnostic[] => {
+    const [section] = key.split('.');
+    // Plugins have sections of their own, with keys such as `timeout`.
+    if (known.has(key) || !['defaults', 'privilege_escalation', 'ssh_connection'].includes(section ?? '')) return [];
+    const name = surelyMeant(nameOf(key), honoured.map(nameOf)) ?? nameOf(key);
+    const [meantSection] = honoured.find(one => nameOf(one) === name)?.split('.') ?? [];
+    if (meantSection === undefined) return [];
+    const message = `[${section}] has no setting \`${nameOf(key)}\`, so this has no effect`;
+    return [
+      {
+        code: 'invalid-setting',
+        severity: 'warning',
+        message,
+        span,
+        hint: `did you mean \`${name}\` in [${meantSection}]?`,
+      },
+    ];
   });
 }
 

@@ -70,6 +70,15 @@ describe('ansible.cfg', () => {
     expect(stderr).toContain('ansible.cfg:2:1');
   });
 
+  test('a key that is misspelt or in the wrong section gets a warning', async () => {
+    const text = '[defaults]\nremote_usr = alice\nbecome = true\nnocows = 1\n[galaxy]\ntimeout = 9\n';
+    const { exitCode, stderr } = await run(await project({ 'ansible.cfg': text }));
+    expect([exitCode, stderr.match(/did you mean .*/g)]).toEqual([
+      0,
+      ['did you mean `remote_user` in [defaults]?', 'did you mean `become` in [privilege_escalation]?'],
+    ]);
+  });
+
   test('every setting of ansible-core is honoured, refused or known to have no effect', async () => {
     const script = `from ansible import constants as C
 for spec in C.config.get_configuration_definitions().values():
@@ -91,6 +100,35 @@ describe('flags of ansible-playbook', () => {
     const { exitCode, stderr } = await run(await project({}), '-k');
     expect(exitCode).toBe(2);
     expect(stderr).toContain('quorate has no --ask-pass; log in with a key');
+  });
+
+  const FAILS_ON_WEB1 = `- hosts: all
+  tasks:
+    - { command: "true", notify: tell }
+    - { fail: {}, when: inventory_hostname == 'web1' }
+    - debug: { msg: "<on {{ inventory_hostname }}>" }
+  handlers: [{ name: tell, debug: { msg: "<told {{ inventory_hostname }}>" } }]
+`;
+
+  test.each([
+    ['--force-handlers', '', ['<on web2>', '<told web1>', '<told web2>']],
+    ['--diff', 'any_errors_fatal = true', null],
+  ])('%s with %j decides what runs after a failure', async (flag, setting, said) => {
+    const here = await project({ 'site.yml': FAILS_ON_WEB1, 'ansible.cfg': `[defaults]\n${setting}\n` });
+    const { exitCode, stdout } = await run(here, flag, '-f', '1');
+    expect([exitCode, stdout.match(/<(?:on|told) web\d>/g)]).toEqual([4, said]);
+  });
+
+  test('-M names a folder of modules, and -e replaces a value without a warning', async () => {
+    const here = await project({
+      'mine/claim': '#!/bin/sh\n# WANT_JSON\necho {}\n',
+      'site.yml': play('    - claim:\n    - debug: { msg: "size {{ size }}" }\n', '  vars: { size: 1 }\n'),
+    });
+    expect(await run(here, '-M', 'mine', '-e', 'size=2')).toMatchObject({
+      exitCode: 0,
+      stdout: expect.stringContaining('size 2'),
+      stderr: '',
+    });
   });
 
   test('a second playbook sees the facts of the first, and does not begin after a failure', async () => {
