@@ -54,10 +54,13 @@ test('tasks see how their host is reached, by settings and by keywords', async (
   expect(stdout.match(/<.*?>/g)).toEqual(['<ssh bob 0>', '<local ann 2200>']);
 });
 
-test('a resume has the facts and the values of -e with their types', async () => {
+test('a resume has the facts, the added hosts and the values of -e with their types', async () => {
   const tasks = [
     'set_fact: { kept: { 443: 8.0, 80: 13803658152347727308 } }',
+    'add_host: { name: alpha, added: "{{ kept }}" }',
+    'assert: { that: "added == kept and hostvars.alpha.added[80] is number" }',
     'command: test -e ready',
+    'assert: { that: "added | string == kept | string" }',
     'debug: { msg: "<{{ kept }} {{ [ratio, own_name, is_wanted] }}>" }',
   ];
   const here = await project(play(tasks.join('\n    - ')));
@@ -92,13 +95,14 @@ test('without the setting, each of these gets a notice and keeps the meaning of 
   const tasks = [
     'file: { path: "{{ playbook_dir }}/out", state: directory, recurse: true }',
     `debug: { msg: "<{{ ansible_play_hosts }} {{ format }} {{ mask }} {{ ('[13803658152347727308]' | from_json) }}>" }`,
+    'debug: { msg: "{{ hostvars.alpha.address }}" }',
     'debug: { msg: "{{ unit.status.MainPID | default(\'\') }}" }',
   ];
   const { 'site.yml': text } = play(tasks.join('\n    - '), '  vars:\n    mask: 022\n');
   const here = await project({ 'quorate.yml': '{}\n', 'site.yml': text.replace('alpha', 'a*') });
   const { stdout, stderr } = await here.quorate('run', 'site.yml', '-e', 'format={{.ID}}');
   expect(stdout).toContain("<['alpha'] {{.ID}} 22 ['13803658152347727308']>");
-  for (const name of ['pattern', 'extra-vars', 'octal', 'keys', 'unit-status', 'recurse-links'] as const)
+  for (const name of ['hosts', 'extra-vars', 'numbers', 'filled-in', 'unit-status', 'modes'] as const)
     expect(stderr).toContain(`here ${meanings[name].subject}`);
 });
 

@@ -8,8 +8,8 @@ export type Semantics = (typeof semanticsNames)[number];
 
 interface Meaning extends Readonly<Record<Semantics, string>> {
   readonly subject: string;
-  /** Finds it in the text of a file. Absent: the plan shows whether it matters. */
-  readonly sign?: RegExp;
+  /** Find it in the text of a file, where the plan does not show that it matters. */
+  readonly signs?: readonly RegExp[];
 }
 
 /** Everything that the setting `semantics` changes. The table in docs/write/ansible.md is generated from this one. */
@@ -19,77 +19,58 @@ export const meanings = {
     quorate: 'runs once for all batches, on the first host whose conditions are true',
     ansible: 'runs in each batch, and only if the conditions are true on its first host',
   },
-  pattern: {
-    subject: 'the pattern in `hosts`',
-    quorate: 'gives hosts in the order of the inventory, and `a*` does not match the group `all`',
-    ansible: 'gives hosts in the order of its parts and of their groups, and `a*` matches `all`',
+  hosts: {
+    subject: 'the list of the hosts of a play',
+    quorate: "has the inventory's order, `a*` does not match `all`, and `play_hosts` is the whole list",
+    ansible: "has the pattern's order, `a*` matches `all`, and `play_hosts` is what is left of the batch",
+    signs: [/\bplay_hosts\b/],
   },
-  'play-hosts': {
-    subject: '`play_hosts`',
-    quorate: 'has all hosts of the play',
-    ansible: 'has the hosts of the batch that have not failed',
-    sign: /\bplay_hosts\b/,
+  handlers: {
+    subject: 'a notified handler',
+    quorate: 'also runs after `meta: end_host` and the like, and at a `flush_handlers` whose condition is false',
+    ansible: 'runs in neither case',
   },
-  'end-host': {
-    subject: '`meta: end_host` and the like',
-    quorate: 'still runs the notified handlers',
-    ansible: 'discards the notified handlers',
-  },
-  flush: {
-    subject: '`meta: flush_handlers` under a condition',
-    quorate: 'always runs',
-    ansible: 'runs only where the condition is true',
-  },
-  address: {
-    subject: '`hostvars[HOST].address`',
-    quorate: 'is the address of a host that has no such variable',
-    ansible: 'is a variable like any other',
-    sign: /\bhostvars(?:\.\w+|\[[^\]\n]{1,99}\])(?:\.address\b|\[["']address["']\])/,
-  },
-  floats: {
-    subject: 'a whole float such as `8.0` or `6 / 2`',
-    quorate: 'is written without a point',
-    ansible: 'keeps its point',
-    sign: /(?<=[:=,[-] {0,9})\d{1,20}\.0{1,9}(?= {0,9}(?:$|[,\]}#]))|(?:\| ?(?:round|float)(?:\([^()\n]{0,40}\))?|[\w)] \/ [\w.]{1,80}) ?\}\}/m,
-  },
-  octal: {
-    subject: 'a number such as `0644`, except as a `mode`',
-    quorate: 'is 644',
-    ansible: 'is 420',
-    sign: /(?<=(?<!\bmode|\bdirectory_mode): {1,9})0[0-7]{2,10}(?= {0,9}(?:$|[,}#]))/m,
-  },
-  keys: {
-    subject: 'a key such as `10`, or an integer beyond 2^53 in `from_json` and `from_yaml`',
-    quorate: 'is a text',
-    ansible: 'is a number',
-    sign: /(?<=^ {1,40})\d{1,15}(?=:(?: |$))|\bfrom_(?:json|yaml)\b/m,
+  numbers: {
+    subject: 'a number',
+    quorate:
+      'has no `.0`, is decimal even as `0644` (except as a `mode`), and is a text as a key, or beyond 2^53 in `from_json` and `from_yaml`',
+    ansible: 'keeps its point, is octal as `0644`, and stays a number',
+    signs: [
+      /(?<=[:=,[-] {0,9})\d{1,20}\.0{1,9}(?= {0,9}(?:$|[,\]}#]))|(?:\| ?(?:round|float)(?:\([^()\n]{0,40}\))?|[\w)] \/ [\w.]{1,80}) ?\}\}/m,
+      /(?<=(?<!\bmode|\bdirectory_mode): {1,9})0[0-7]{2,10}(?= {0,9}(?:$|[,}#]))/m,
+      /(?<=^ {1,40})\d{1,15}(?=:(?: |$))|\bfrom_(?:json|yaml)\b/m,
+    ],
   },
   'extra-vars': {
     subject: '`{{ … }}` in a value of `-e`',
     quorate: 'is text',
     ansible: 'is evaluated, unless the playbook has `params`',
   },
+  'filled-in': {
+    subject: 'a missing `hostvars[HOST].address` or fact `lsb`',
+    quorate: 'is filled in from the inventory or /etc/os-release',
+    ansible: 'stays undefined or empty',
+    signs: [
+      /\bhostvars(?:\.\w+|\[[^\]\n]{1,99}\])(?:\.address\b|\[["']address["']\])/,
+      /\bansible_(?:facts\.|facts\[["'])?lsb\b/,
+    ],
+  },
   'unit-status': {
     subject: '`status` in the result of `systemd`',
     quorate: 'has the main properties of the unit after the change',
     ansible: 'has all but its environment, from before the change',
-    sign: /\.status(?:\.|\[["'])[A-Z]\w{0,40}/,
+    signs: [/\.status(?:\.|\[["'])[A-Z]\w{0,40}/],
   },
-  'recurse-links': {
-    subject: '`file` with `recurse`',
-    quorate: 'follows no link in the directory',
-    ansible: 'follows links, unless `follow` is false',
-  },
-  'private-files': {
-    subject: 'a new file without `mode`',
-    quorate: 'gets 0600 if it holds a secret or its source is private, which its change says',
-    ansible: 'gets 0644',
+  modes: {
+    subject: 'the mode of a file',
+    quorate: 'is not set through links by `recurse`, and is 0600 for a new one with a secret or a private source',
+    ansible: 'is set through links unless `follow` is false, and is 0644 for a new one',
   },
   managed: {
     subject: '`ansible_managed`',
     quorate: 'reads "Managed by quorate: …" unless ansible.cfg sets it',
     ansible: 'reads "Ansible managed" unless ansible.cfg sets it',
-    sign: /\bansible_managed\b/,
+    signs: [/\bansible_managed\b/],
   },
 } as const satisfies Readonly<Record<string, Meaning>>;
 

@@ -30,11 +30,11 @@ function usesInPlay(play: Play, sources: readonly Source[]): MeaningUses {
   const hasOthers = otherHosts?.hosts.toSorted().join() !== play.hosts.toSorted().join();
   return [
     ...differing.map(({ step }) => ['run-once', step.span] as const),
-    ...steps.flatMap(({ step }) => (recurses(step) ? [['recurse-links', step.span] as const] : [])),
+    ...steps.flatMap(({ step }) => (recurses(step) ? [['modes', step.span] as const] : [])),
     ...(/\{[{%]/.test(JSON.stringify(play.extraVars ?? {})) ? [['extra-vars', play.span] as const] : []),
-    ...flushes.map(({ step }) => ['flush', step.span] as const),
-    ...ends.map(({ step }) => ['end-host', step.span] as const),
-    ...(otherHosts && (seesOrder || hasOthers) ? [['pattern', otherHosts.span] as const] : []),
+    ...flushes.map(({ step }) => ['handlers', step.span] as const),
+    ...ends.map(({ step }) => ['handlers', step.span] as const),
+    ...(otherHosts && (seesOrder || hasOthers) ? [['hosts', otherHosts.span] as const] : []),
   ];
 }
 
@@ -56,8 +56,8 @@ function usesInText(source: Source): MeaningUses {
   // What describes a role is no value of the run.
   if (/(?:^|\/)meta\/[^/]+$/.test(source.name)) return [];
   return Object.entries(meanings).flatMap(([name, meaning]) => {
-    const found = 'sign' in meaning ? meaning.sign.exec(source.text) : null;
-    if (!found || !isMeaning(name)) return [];
-    return [[name, { source, start: found.index, end: found.index + found[0].length }] as const];
+    if (!('signs' in meaning) || !isMeaning(name)) return [];
+    const found = meaning.signs.flatMap(sign => [sign.exec(source.text)].filter(match => match !== null));
+    return found.map(({ index, 0: text }) => [name, { source, start: index, end: index + text.length }] as const);
   });
 }
