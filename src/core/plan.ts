@@ -114,6 +114,7 @@ export const inheritedSettings = [
   /** True: it never changes anything. False: it runs in check mode too, if it is known to only read. */
   { name: 'checkMode', keyword: 'check_mode', type: 'boolean' },
   { name: 'ignoreErrors', keyword: 'ignore_errors', type: 'boolean' },
+  { name: 'diff', keyword: 'diff', type: 'boolean' },
   { name: 'ignoreUnreachable', keyword: 'ignore_unreachable', type: 'boolean' },
   /** Runs on one host; all hosts get its result. */
   { name: 'runOnce', keyword: 'run_once', type: 'boolean' },
@@ -161,7 +162,7 @@ export interface Task extends StepBase, TaskSettings {
   /** For a handler: the roles it belongs to, outermost first. Tasks get theirs from the surrounding includes. */
   readonly roles?: readonly RoleScope[];
   /** True: show its changes line by line, as with `--diff`. False: don't show the values before and after. */
-  readonly diff?: boolean;
+  readonly diff?: Template;
   readonly noLog: boolean;
   /** The folders in which its local files are searched, in order. */
   readonly folders: readonly string[];

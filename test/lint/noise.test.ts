@@ -67,6 +67,30 @@ test.each<[string, string, Files]>([
   ['warning', 'type-mismatch', site('vars: { wanted: "no" }', '{ ping: , when: wanted }')],
   ['warning', 'file-not-found', site('', '{ include_vars: gone.yml, failed_when: false }')],
   ['warning', 'file-not-found', { ...site('roles: [ntp]', 'ping:'), 'galaxy.yml': 'roles: [{ name: ntp }]' }],
+  [
+    'warning',
+    'file-not-found',
+    { 'plays/time/site.yml': play('roles: [ntp]', 'ping:'), 'roles/requirements.yml': '- src: ntp' },
+  ],
+  ['warning', 'invalid-value', site('', 'file: src=/usr/share/zoneinfo/UTC dest=/etc/localtime')],
+  ['warning', 'type-mismatch', site('', `debug: { msg: "{{ lookup('password', 'a', crypt='sha512') }}" }`)],
+  ['error', 'type-mismatch', site('', `debug: { msg: "{{ lookup('password', 'a', lenght=8) }}" }`)],
+  [
+    'warning',
+    'unknown-attribute',
+    site('', '{ debug: { msg: "{{ item.pin }}" }, loop: [{ a: 1 }, { b: 2 }], when: 1 < 2 }'),
+  ],
+  [
+    'warning',
+    'invalid-value',
+    {
+      ...site('roles: [web]', 'ping:'),
+      'roles/web/tasks/main.yml': '- include_tasks: debian/all.yml',
+      'roles/web/tasks/debian/all.yml': '- include_tasks: install.yml',
+      'roles/web/tasks/debian/install.yml': '- ping:',
+      'roles/web/tasks/install.yml': '- ping:',
+    },
+  ],
   ['warning', 'unknown-keyword', { ...site('', '{ import_tasks: a.yml, async: 9 }'), 'a.yml': '- ping:' }],
   [
     'warning',

@@ -277,6 +277,23 @@ function tasksPath({ analysis, path }: Pick<Context, 'analysis' | 'path'>, name:
   return paths.find(one => analysis.files.get(one) !== undefined) ?? paths[0] ?? name;
 }
 
+/** In a subfolder of a role's tasks, Ansible's `include_tasks` looks in `tasks/` first. Releases have documented the other order. */
+function warnOfNamesake(
+  { analysis, roleDirs }: Context,
+  name: string,
+  path: string,
+  { mode, file, map }: TasksInclude,
+): void {
+  const role = roleDirs.at(-1);
+  if (mode !== 'include' || role === undefined || posix.isAbsolute(name)) return;
+  const tasks = posix.join(role, 'tasks');
+  const theirs = posix.join(tasks, name);
+  if (theirs === path || !path.startsWith(`${tasks}/`) || analysis.files.get(theirs) === undefined) return;
+  analysis.warning('invalid-value', file?.span ?? map.span, `this includes ${path}; in Ansible it includes ${theirs}`, {
+    hint: `for the first write ${posix.relative(tasks, path)}, for the second {{ role_path }}/tasks/${name}`,
+  });
+}
+
 /** What an include registers: which file it entered. */
 export function registerOf(
   { names }: Context,
@@ -292,17 +309,20 @@ const DEEPEST_INCLUDE = 1000;
 
 /** The tasks file that an include names. Undefined, and reported, if it cannot be entered. */
 function openTasksFile(
-  { analysis, path }: Context,
+  context: Context,
   name: string,
-  { file, map, mode }: TasksInclude,
+  include: TasksInclude,
   mayRecur: boolean,
 ): ParsedTree<readonly StepSyntax[]> | undefined {
+  const { analysis, path } = context;
+  const { file, map, mode } = include;
   const span = file?.span ?? map.span;
   if (name === '') {
     analysis.error('invalid-value', span, `\`${mode}_tasks\` must be the name of a tasks file`);
     return undefined;
   }
-  const found = tasksPath({ analysis, path }, name);
+  const found = tasksPath(context, name);
+  warnOfNamesake(context, name, found, include);
   if (path.includes(found) && (!mayRecur || path.length > DEEPEST_INCLUDE)) {
     const cycle = [...path.slice(path.lastIndexOf(found)), found].join(' → ');
     analysis.error('include-loop', span, `${found} includes itself: ${cycle}`);

@@ -12,7 +12,6 @@ export type Inherited = Pick<
   | (typeof inheritedSettings)[number]['name']
   | 'environment'
   | 'login'
-  | 'diff'
   | 'delegateFacts'
   | 'anyErrorsFatal'
   | 'notifyLate'
@@ -37,7 +36,6 @@ export function inherit(context: Context, values: Values<InheritedKeywords>): In
     ...defined({
       environment: variables && [...(inherited.environment ?? []), variables],
       login: loginOf(context, values),
-      diff: values.diff?.value,
       noLog: values.no_log?.value,
       anyErrorsFatal: values.any_errors_fatal?.value,
       delegateFacts: values.delegate_facts?.value,

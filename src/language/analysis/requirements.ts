@@ -1,18 +1,19 @@
 import { posix } from 'node:path';
 import { entry, type Node } from '../syntax/document.ts';
+import { foldersAbove } from '../syntax/project-plugins.ts';
 import type { Analysis } from './analysis.ts';
 
 /**
- * True in lint for a role that Galaxy installs: `requirements.yml` or `galaxy.yml` beside the playbook, in `roles/` there, or in the parent
- * folder lists it, or its name says that it is one of a collection. A run needs the role itself.
+ * True in lint for a role that Galaxy installs: `requirements.yml` or `galaxy.yml` beside the playbook, in a folder
+ * above it, or in `roles/` there lists it, or its name says that it is one of a collection. A run needs the role itself.
  */
 export function isRequired(analysis: Analysis, [playbook = '']: readonly string[], role: string): boolean {
   if (analysis.hosts === 'known') return false;
   if (/^\w+\.\w+\.\w+$/.test(role)) return true;
-  const folder = posix.dirname(playbook);
-  const files = [folder, posix.join(folder, 'roles'), posix.join(folder, '..')].flatMap(one =>
-    ['requirements.yml', 'requirements.yaml', 'galaxy.yml'].map(name => posix.join(one, name)),
-  );
+  const above = new Set([...foldersAbove(playbook), posix.join(playbook, '../..')]);
+  const files = [...above]
+    .flatMap(folder => [folder, posix.join(folder, 'roles')])
+    .flatMap(one => ['requirements.yml', 'requirements.yaml', 'galaxy.yml'].map(name => posix.join(one, name)));
   return files.some(file => rolesIn(analysis.files.get(file)?.node).includes(role));
 }
 

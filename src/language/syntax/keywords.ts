@@ -71,7 +71,7 @@ export const inheritedKeywords = {
       'True: only look, and say what would be changed. False: a `command` or `shell` that only looks runs in check mode too.',
   },
   diff: {
-    shape: 'boolean',
+    shape: 'boolean-or-expression',
     about: 'True: changes are shown line by line, as `--diff` does. False: without what was before and what is after.',
   },
   ignore_errors: {

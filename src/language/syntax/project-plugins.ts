@@ -18,6 +18,15 @@ const PLAYBOOKS = ['.', 'ansible', 'playbooks'];
 /** A name with a namespace and a collection, except those of ansible-core, which quorate knows all. */
 const OF_COLLECTION = /^(?!ansible\.builtin\.)\w+\.\w+\.\w+$/;
 
+/** Lookups that have moved to collections, and that ansible-core still finds by their short names. */
+const MOVED_LOOKUPS: ReadonlySet<string> = new Set(
+  `avi aws_account_attribute aws_secret aws_service_ip_ranges aws_ssm chef_databag conjur_variable consul_kv cpm_metering cpm_status credstash
+  cyberarkpassword dig dnstxt etcd filetree gcp_storage_file grafana_dashboard hashi_vault hiera k8s keyring laps_password lastpass lmdb_kv manifold mongodb
+  nios nios_next_ip nios_next_network onepassword onepassword_raw openshift passwordstore rabbitmq redis shelvefile skydive`.split(
+    /\s+/,
+  ),
+);
+
 /**
  * Knows the plugins of collections by their full names, and those of a project by its files: in `filter_plugins` and the
  * like beside a file, in a folder above it, or in a role there, or in the `configured` folders. No code runs, so only names are known.
@@ -35,7 +44,7 @@ export function projectPlugins(
   );
   const rolesIn = cached((folder: string) => namesIn(posix.join(folder, 'roles'), true));
   return ({ kind, name }, file) => {
-    if (OF_COLLECTION.test(name)) return true;
+    if (OF_COLLECTION.test(name) || (kind === 'lookup' && MOVED_LOOKUPS.has(name))) return true;
     const has = (folder: string): boolean =>
       filesOf(folder).some(one => (kind === 'lookup' ? one.name === name : defines(one.text, kind, name)));
     if (configured(kind).some(has)) return true;
@@ -72,7 +81,8 @@ function defines(text: string, kind: 'filter' | 'test', name: string): boolean {
   return isElsewhere || [`'${name}'`, `"${name}"`, `${name}=`].some(written => text.includes(written));
 }
 
-function foldersAbove(file: string): readonly string[] {
+/** The folder of a file and those above it, up to the working directory. */
+export function foldersAbove(file: string): readonly string[] {
   const folder = posix.dirname(file);
   return folder === posix.dirname(folder) || folder.endsWith('..') ? [folder] : [folder, ...foldersAbove(folder)];
 }

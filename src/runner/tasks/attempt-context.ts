@@ -4,6 +4,7 @@ import type { LocalFiles, Probe, TaskHost } from '../../core/host.ts';
 import type { Json } from '../../core/value.ts';
 import { withAbsolutePaths } from '../../host/host-path.ts';
 import { type ConnectionOptions, probeOf, withoutGateways } from '../host.ts';
+import { isSurelyTrue } from '../values.ts';
 import { moduleVariables, type Variables } from './environment.ts';
 import type { Execution } from './execution.ts';
 import type { Mode } from './mode.ts';
@@ -43,6 +44,7 @@ export async function attemptContext(
   const { task, where, runState } = execution;
   const { deps, connections } = runState;
   const environment = moduleVariables(task, variables);
+  const showsDiff = task.diff ? isSurelyTrue(task.diff, execution.names) : deps.options.diff;
   const options: ConnectionOptions = {
     connections,
     task: where.task,
@@ -50,7 +52,7 @@ export async function attemptContext(
     clock: deps.clock,
     check: mode !== 'real',
     ...(connections.frozen ? { frozen: true } : {}),
-    ...((task.diff ?? deps.options.diff) ? { diff: true } : {}),
+    ...(showsDiff ? { diff: true } : {}),
     assumed: runState.assumed,
     evidence: runState.evidence,
     ofTask: {

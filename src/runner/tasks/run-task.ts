@@ -10,7 +10,7 @@ import { phaseOf } from '../steps/phase.ts';
 import { restartOrder } from '../steps/rolling-restart.ts';
 import { handlerName, notifiedBy } from '../steps/run-handlers.ts';
 import { taskName } from '../steps/step-name.ts';
-import { numberIfKnown } from '../values.ts';
+import { isSurelyTrue, numberIfKnown } from '../values.ts';
 import { type Execution, failedResult } from './execution.ts';
 import { runLoopItems } from './loop-items.ts';
 import { isInstant } from './read-ahead.ts';
@@ -49,9 +49,11 @@ export async function runTask(
 
 function announceTask(task: Task, contexts: readonly HostContext[], stepContext: StepContext): void {
   const { runState, within, play } = stepContext;
-  const name = taskName(task, contexts[0]?.names.with(...varsLayer('task', task.vars)));
+  const namesOf = ({ names }: HostContext) => names.with(...varsLayer('task', task.vars));
+  const name = taskName(task, contexts[0] && namesOf(contexts[0]));
   if (task.noLog) runState.noLogTasks.add(task.id);
-  if (task.diff === false) runState.noDiffTasks.add(task.id);
+  if (task.diff && !contexts.every(context => isSurelyTrue(task.diff, namesOf(context))))
+    runState.noDiffTasks.add(task.id);
   runState.emit({
     type: 'task-started',
     task: task.id,

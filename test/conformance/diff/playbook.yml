@@ -6,3 +6,7 @@
     - name: without
       file: { path: "{{ scratch }}/a", state: directory, mode: "0750" }
       diff: false
+    - name: by an expression
+      file: { path: "{{ scratch }}/a", state: directory, mode: "0700" }
+      diff: "{{ not is_private }}"
+      vars: { is_private: true }

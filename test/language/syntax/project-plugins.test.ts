@@ -14,6 +14,10 @@ const knows = projectPlugins(
   }),
 );
 
+test('a lookup that has moved to a collection keeps its short name', () => {
+  expect(knows({ kind: 'lookup', name: 'filetree' }, 'site.yml')).toBe(true);
+});
+
 test.each([
   ['filter', 'mine', 'site.yml', true],
   ['filter', 'mine', 'roles/web/tasks/main.yml', true],

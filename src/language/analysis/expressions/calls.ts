@@ -1,6 +1,6 @@
 import { EVERY_NAME } from '../../../core/template.ts';
 import { bind } from '../../runtime/bind.ts';
-import { lookupNamed, lookupParameters } from '../../runtime/lookups/lookup-functions.ts';
+import { isIdleOption, lookupNamed, lookupParameters } from '../../runtime/lookups/lookup-functions.ts';
 import type { ArgumentTypes, ParameterSpec } from '../../runtime/signature.ts';
 import { filterNamed, functionsByName, methodsByName, testNamed } from '../../runtime/vocabulary.ts';
 import {
@@ -108,7 +108,14 @@ function lookupType(walk: Walk, { name, args }: CallNode, view: View, given: Typ
     return anything;
   }
   if (lookup) {
-    checkBinding(walk, { ...name, text: lookup.name }, lookupParameters(lookup), { ...args, positional: terms });
+    const parameters = lookupParameters(lookup);
+    const named = args.named.filter(option => !isIdleOption(lookup, option.name.text));
+    checkBinding(walk, { ...name, text: lookup.name }, parameters, { ...args, positional: terms, named });
+    for (const { name: idle } of args.named.filter(option => !named.includes(option))) {
+      const hint = `it has ${(lookup.options ?? []).map(option => option.name).join(', ') || 'no options of its own'}`;
+      const message = `\`${lookup.name}\` has no argument \`${idle.text}\`, so this has no effect`;
+      report.add(walk.types.isStrict ? 'error' : 'warning', 'type-mismatch', idle, message, hint);
+    }
   }
   const fallback = args.named.find(argument => argument.name.text === 'default')?.value;
   const errors = args.named.find(argument => argument.name.text === 'errors')?.value;

@@ -123,7 +123,8 @@ function propertyOf(walk: Walk, node: AttributeNode | IndexNode, of: Type, name:
   const each = of.kind === 'list' ? `of each item: | map(attribute='${name}')` : undefined;
   // The condition may be there because the key is optional, and what replaces the default of a role may have more.
   const isOptional = walk.types.isOptional || isBranch(walk.types, view);
-  const isOptionalKey = isOptional && of.kind === 'map' && !isResult(of) && !(near ?? method);
+  const isOptionalKey =
+    isOptional && alternatives(of).every(({ kind }) => kind === 'map') && !isResult(of) && !(near ?? method);
   const severity = isOptionalKey || isReplaceable(walk, node.of) ? 'warning' : 'error';
   report.add(severity, 'unknown-attribute', at, `${describe(of)} has no \`${name}\``, near ?? method ?? each);
   return anything;

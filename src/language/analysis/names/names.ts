@@ -97,7 +97,12 @@ export class Names implements TypeScope {
     const found: PlacedLayer = { level: 'found', names: this.results };
     const included: PlacedLayer = { level: 'included-vars', names: this.included };
     this.layers = [...start.outer, included, found].reduce<readonly PlacedLayer[]>(insertLayer, []);
-    for (const layer of start.outer) warnOfHidden(this.analysis, layer, this.layers);
+    for (const layer of start.outer) warnOfHidden(this.analysis, layer, this.hiding);
+  }
+
+  /** The layers that may hide a value by mistake. Values of `-e` that are no declared params are meant to. */
+  private get hiding(): readonly PlacedLayer[] {
+    return this.start.extraVars ? this.layers.filter(({ level }) => level !== 'params') : this.layers;
   }
 
   get(name: string, isTolerant = false): Type | undefined {
@@ -268,7 +273,7 @@ export class Names implements TypeScope {
   within<T>(level: Level, names: Layer, inside: () => T, loop?: PlacedLayer['loop']): T {
     const before = this.layers;
     const layer: PlacedLayer = { level, names, outer: before, ...(loop ? { loop } : {}) };
-    warnOfHidden(this.analysis, layer, this.layers);
+    warnOfHidden(this.analysis, layer, this.hiding);
     return this.inScope(() => {
       if (names.size === 0) return inside();
       this.layers = insertLayer(before, layer);
@@ -350,7 +355,7 @@ export class Names implements TypeScope {
 
   /** A register or a fact, from here on. `span` is where it gets its name; `how`, how sure a register is. */
   set(name: string, type: Type, span: Span, how?: Omit<Registered, 'at' | 'mayBeUnset'>): void {
-    const isParam = this.layers.some(({ level, names }) => level === 'params' && names.has(name));
+    const isParam = this.hiding.some(({ level, names }) => level === 'params' && names.has(name));
     if (isParam) warnHidden(this.analysis, name, span, 'params');
     const before = this.results.get(name);
     this.results.set(name, before ? union(before, type) : type);
@@ -405,7 +410,7 @@ export class Names implements TypeScope {
 
   /** What a file has for names, from here on. */
   include(vars: Layer): void {
-    warnOfHidden(this.analysis, { level: 'included-vars', names: vars }, this.layers);
+    warnOfHidden(this.analysis, { level: 'included-vars', names: vars }, this.hiding);
     for (const [name, named] of vars) {
       // What was there before may be there still, where a condition left this out.
       const before = this.included.get(name);

@@ -1,5 +1,5 @@
 import { Unknown, type Value, type ValueMap } from '../../../core/value.ts';
-import { didYouMean } from '../../hints/did-you-mean.ts';
+import { didYouMean, surelyMeant } from '../../hints/did-you-mean.ts';
 import { anyList, anything, booleanType, oneOf, stringType } from '../../types/types.ts';
 import { bind } from '../bind.ts';
 import { Call } from '../call.ts';
@@ -37,6 +37,12 @@ export function lookupParameters(lookup: LookupSpec): readonly ParameterSpec[] {
   return [...common, ...(lookup.options ?? []), { name: 'terms', type: anything, takes }];
 }
 
+/** As in Ansible, a lookup passes over an option that it does not have. One that is nearly the name of another is a mistake. */
+export function isIdleOption(lookup: LookupSpec, option: string): boolean {
+  const names = lookupParameters(lookup).map(({ name }) => name);
+  return !lookup.takesAnyOption && !names.includes(option) && surelyMeant(option, names) === undefined;
+}
+
 /** What a lookup finds for the terms of a call. */
 function found(call: Call, nothing: readonly Slot[] = []): readonly Slot[] | ValueMap | Unknown {
   const name = call.textArgument('plugin');
@@ -48,7 +54,7 @@ function found(call: Call, nothing: readonly Slot[] = []): readonly Slot[] | Val
   const parameters = lookupParameters(lookup);
   const { byName, rest, restNamed, problem } = bind(lookup.name, parameters, {
     positional: terms,
-    named: call.named(),
+    named: [...call.named()].filter(([option]) => !isIdleOption(lookup, option)),
   });
   if (problem) throw new Fault(problem.message, problem.hint);
   const args = {
