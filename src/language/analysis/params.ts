@@ -117,7 +117,8 @@ function faultInTime(schema: Schema, value: Json): string | undefined {
   try {
     return withinTime(PATTERN_MS, () => faultOf(schema, value));
   } catch (error) {
-    if (error instanceof OutOfTime) return 'takes too long to be matched: write a simpler pattern';
+    if (error instanceof OutOfTime)
+      return `takes too long to be matched, more than ${PATTERN_MS / 1000} s: write a simpler pattern`;
     throw error;
   }
 }

@@ -68,7 +68,8 @@ export function matchWithTimeout<T>(text: string, work: (text: string) => T, lim
     return withinTime(limitMs, () => work(text));
   } catch (error) {
     if (!(error instanceof OutOfTime)) throw error;
-    throw new Fault('the pattern takes too long on this text', 'write a simpler one, with fewer `*` and `+`');
+    const message = `the pattern takes too long on this text: more than ${limitMs / 1000} s`;
+    throw new Fault(message, 'write a simpler one, with fewer `*` and `+`');
   }
 }
 
