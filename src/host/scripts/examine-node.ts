@@ -57,18 +57,22 @@ unit=$(systemctl show etcd --property=LoadState,ActiveState,SubState,Result,Exec
   --property=ActiveEnterTimestampMonotonic,ActiveExitTimestampMonotonic,InactiveEnterTimestampMonotonic,InactiveExitTimestampMonotonic \
   --property=${COMPARED_PROPERTIES.join(',')})
 load= state= changed= pid= needed= variables=
-while IFS== read -r name value; do
-  case $name in
-    LoadState) load=$value ;;
-    ActiveState) state=$value ;;
-    DropInPaths) changed=$value ;;
-    MainPID) pid=$value ;;
-    Requires | BindsTo | Requisite) [ -z "$value" ] || needed="$needed $value" ;;
-    EnvironmentFile*) [ -z "$value" ] || variables="$variables $(echo "$value" | cut -d ' ' -f 1)" ;;
+# Not from a here-document, for which bash needs room on the disk.
+set -f; IFS='
+'
+for line in $unit; do
+  value=${'$'}{line#*=}
+  case $line in
+    *=) ;;
+    LoadState=*) load=$value ;;
+    ActiveState=*) state=$value ;;
+    DropInPaths=*) changed=$value ;;
+    MainPID=*) pid=$value ;;
+    Requires=* | BindsTo=* | Requisite=*) needed="$needed $value" ;;
+    EnvironmentFile*) variables="$variables ${'$'}{value%% *}" ;;
   esac
-done <<END
-$unit
-END
+done
+set +f; unset IFS
 section unit; printf '%s\n' "$unit" | grep -v -E '^(DropInPaths|EnvironmentFile|Requires|BindsTo|Requisite)'
 echo "file=$file"
 [ -n "$changed" ] && grep -lE 'data-dir|DATA_DIR|config-file' -- $changed | sed 's/^/drop-in=/'
