@@ -11,7 +11,7 @@
         - name: Check that the command can be run
           assert:
             that: program.stat.exists and program.stat.isreg and program.stat.executable
-            fail_msg: "{{ command }} is not an executable file on {{ inventory_hostname }}; every head node needs it"
+            fail_msg: "{{ command }} is not an executable file on {{ inventory_hostname }}. Put it on every head node, and allow it to run: chmod +x {{ command | quote }}"
           when: command is match('/')
         - name: Write the script that takes a snapshot
           copy: { src: etcd-snapshot, dest: "{{ script }}", mode: "0755" }

@@ -56,6 +56,12 @@ export function createProgram(argv: readonly string[], io: Io) {
     return await misplacedInputs(io, top, argv);
   }
 
+  async function adviceOnPlaybook(): Promise<string> {
+    const { shippedNames } = await import('./load/playbook.ts');
+    const name = (await shippedNames(io)).find(one => one === argv[0]);
+    return name === undefined ? '' : `  → ${name} is a playbook: quorate run ${name}\n`;
+  }
+
   withOptions(top.command('run'), runOptions)
     .description('run a playbook, given by its path or by the name of a shipped one')
     .argument('<playbook>')
@@ -371,6 +377,7 @@ export function createProgram(argv: readonly string[], io: Io) {
       if (!(error instanceof CommanderError)) throw error;
       if (error.exitCode === 0) return exit.done;
       io.err.write((await adviceOnInputs()) ?? complaint);
+      if (error.code === 'commander.unknownCommand') io.err.write(await adviceOnPlaybook());
       return exit.usage;
     }
     return code;

@@ -90,11 +90,11 @@ export const KINDS = {
   'client-certificate-expires': warning(),
   'leader-unstable': warning(),
   'etcd-unsteady': warning(),
-  'disk-slow': warning(),
-  'peers-slow': warning(),
   'storage-not-shared': warning(),
   'snapshot-failed': warning(),
   'snapshot-missed': warning(),
+  'disk-slow': warning(),
+  'peers-slow': warning(),
   'backup-missing': warning(),
 } satisfies Record<string, Kind>;
 

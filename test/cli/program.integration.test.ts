@@ -39,6 +39,7 @@ test.each<[string[], number, RegExp]>([
   [['--help'], 0, /run \[options\] <playbook>/],
   [[], 2, /Usage: quorate/],
   [['rnu'], 2, /unknown command 'rnu'\n\(Did you mean run\?\)/],
+  [['test-restore'], 2, /test-restore is a playbook: quorate run test-restore$/m],
   [['run'], 2, /missing required argument 'playbook'/],
   [['run', 'sound.yml', '--forks', 'many'], 2, /whole number/],
   [['run', 'sound.yml', '--ceck'], 2, /unknown option '--ceck'\n\(Did you mean --check\?\)/],

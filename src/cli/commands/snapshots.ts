@@ -61,7 +61,9 @@ async function list(io: Io, probe: Probe, options: SnapshotsOptions): Promise<nu
     columns: io.out.isTTY ? io.out.columns || 80 : Number.POSITIVE_INFINITY,
     nowMs: io.clock.now(),
   };
-  const none = `there is no snapshot in ${folders.join(', ')}; to take one: ${runCommand({ inventory: options.inventory, cluster: probe.cluster }, 'snapshot')}`;
+  const site = { inventory: options.inventory, cluster: probe.cluster };
+  const take = runCommand(site, 'snapshot', { backup_dir: options.directory && folders[0] });
+  const none = `there is no snapshot in ${folders.join(', ')}; to take one: ${take}`;
   if (options.json) io.out.write(`${JSON.stringify(listed, undefined, 2)}\n`);
   else if (listed.length > 0) io.out.write(renderSnapshots(withVisibleText(listed), style));
   else if (unasked.size < hosts.size) io.out.write(`${withVisibleText(none)}\n`);
