@@ -48,6 +48,10 @@ test.each<[string, Files]>([
     site('vars: { to: false }', `debug: { msg: "{{ '-t ' + to if to else '' }}" }`),
   ],
   ['none for a value that is not set', site('vars: { more: }', '{ debug: { msg: "{{ more.items() }}" }, when: more }')],
+  [
+    'a key that only the selected items have',
+    withTemplate("{{ [{'a': 1}] | selectattr('key', 'defined') | selectattr('key') | map(attribute='key') | list }}"),
+  ],
   ['a variable as a switch', site('vars: { plugin: calico }', `{ ping: , when: plugin == 'flannel' }`)],
   ['output as a condition', site('', '{ command: uptime, register: up }', '{ ping: , when: up.stdout }')],
   [

@@ -5,6 +5,7 @@ import type { Arguments, FilterNode, Node } from '../../syntax/expressions/synta
 import { anyList, anything, itemsOf, listOf, type Type, typeOfValue } from '../../types/types.ts';
 import { isOutcomeTest, withoutMaybeUndefined } from './maybe-undefined.ts';
 import { pathType } from './properties.ts';
+import { propertyType } from './type-rules.ts';
 import { unknownFilter, unknownTest } from './unknown-words.ts';
 import { literalText, type View, type Walk } from './walk.ts';
 
@@ -43,6 +44,8 @@ export function itemFilterType(walk: Walk, node: FilterNode, spec: FilterSpec, o
       walk.report.expect(inner.input, subject, applied, `\`${inner.name}\` wants`);
   }
   if (spec.name !== 'map') {
+    // Items are selected by a key that the known ones lack, so nothing is known of those that are left.
+    if (copes && path !== undefined && !propertyType(items, path.replace(/\..*/, ''))) return anyList;
     const tells = copes || isOutcomeTest(path ?? word ?? '');
     return listOf(tells ? withoutMaybeUndefined(items) : items);
   }
