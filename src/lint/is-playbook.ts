@@ -125,6 +125,8 @@ function isBrokenPlaybook(path: string, content: string, modules: ReadonlySet<st
   if (OF_VARS.test(path) || OF_TASKS.test(path)) return true;
   const hasModule = words.some(word => isModule(word, modules));
   if (isList) return hasModule && !/(?:^|\/)templates\//.test(path);
+  // A template of another program's configuration, which may have `hosts` too.
+  if (/^ {0,200}\{%/m.test(content)) return false;
   // The first line of a play is damaged, or it is an inventory.
   return /^ {1,4}(?:hosts|(?:pre_|post_)?tasks|roles):|^[^\w\n\r\u2028\u2029]*(?:hosts|import_playbook)\b/m.test(
     content,

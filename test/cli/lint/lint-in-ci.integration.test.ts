@@ -38,6 +38,14 @@ describe('no false green, no false red', () => {
     expect(await lint('plays')).toMatchObject({ exitCode: 3, stderr: expect.stringContaining(finding) });
   });
 
+  test("a template of another program's YAML is no broken playbook", async () => {
+    await write({
+      'plays/a.yml': SOUND,
+      'plays/files/beat.yml': 'output:\n  hosts: [a]\n{% if debug %}level: 1{% endif %}\n',
+    });
+    expect((await lint('plays')).exitCode).toBe(0);
+  });
+
   test.each([
     ['name={{ member_name }}\n', 0],
     ['{% if %}\n', 3],
