@@ -14,6 +14,8 @@ function converts(from: Type, to: Type): boolean {
   if (from.kind === 'list' && to.kind === 'list') return isConvertible(from.items, to.items);
   if (from.kind === 'list' || from.kind === 'map') return false;
   if (to.kind === 'list') return isConvertible(from, to.items);
+  // As in Ansible, `upgrade: no` means the word.
+  if (to.kind === 'string' && from.kind === 'boolean') return to.values?.some(word => BOOLEAN.test(word)) ?? true;
   if (to.kind === 'string') return from.kind !== 'string' && to.values === undefined;
   if (from.kind !== 'string') return to.kind === 'boolean' && from.kind === 'integer';
   const { values } = from;
