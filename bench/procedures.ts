@@ -57,7 +57,7 @@ export async function prepare(practice: Practice, megabytes: number): Promise<vo
   await practice.lab('checkpoint', 'one');
   if (megabytes === 0) return;
   await practice.on('headnode', 'bash', `${HERE}/floor.sh`, extend.name);
-  await practice.on('headnode', 'sh', '-c', `mv /cm/shared/backup/etcd/etcd-node001-* ${SNAPSHOT}`);
+  await practice.on('headnode', 'sh', '-c', `mv $(ls -t /cm/shared/backup/etcd/etcd-* | head -1) ${SNAPSHOT}`);
   await practice.lab('checkpoint', 'three');
 }
 
