@@ -28,6 +28,7 @@
           etcd_unit_check: { cluster_id: "{{ plan.cluster_id }}" }
           delegate_to: "{{ item }}"
           loop: "{{ node }}"
+          register: units
         - name: Start etcd
           systemd_service: { name: etcd, state: started, masked: false, no_block: true }
           delegate_to: "{{ item }}"
@@ -50,6 +51,7 @@
             name: "{{ item }}"
             stable_for: "{{ stable_for }}"
             timeout: "{{ start_timeout }}"
+            data_dir: "{{ units.results[node.index(item)].data_dir | default(omit, true) }}"
             via: "{{ groups.etcd | default(node, true) }}"
           loop: "{{ node }}"
           register: waited

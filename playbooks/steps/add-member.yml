@@ -31,6 +31,7 @@
 
     # `started` stays true once the member has joined.
     - include_tasks: platforms/{{ site.platform }}/start-learner.yml
+      vars: { db_size: "{{ seen.members | map(attribute='db_size') | max }}" }
       when: not added.started
 
     # BCM restarts a new learner once more, and its sync is watched after that.

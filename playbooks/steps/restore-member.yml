@@ -27,7 +27,7 @@
     - include_tasks: platforms/{{ site.platform }}/start-members.yml
       vars: { nodes: ["{{ node }}"] }
     - name: Wait until etcd runs steadily on {{ node }}
-      systemd_check: { unit: etcd, stable_for: "{{ stable_for }}", timeout: "{{ start_timeout }}" }
+      systemd_check: { unit: etcd, stable_for: "{{ stable_for }}", timeout: "{{ start_timeout }}", data_dir: "{{ site.data_dirs[node] }}" }
       delegate_to: "{{ node }}"
     # Until the voters are back, any task that reads the cluster would fail.
     - name: Wait until all voters are healthy

@@ -15,7 +15,7 @@
 
 # Whether both last is watched before the promotion.
 - name: Wait until etcd runs on {{ node }}
-  systemd_check: { unit: etcd, timeout: "{{ start_timeout }}" }
+  systemd_check: { unit: etcd, timeout: "{{ start_timeout }}", data_dir: "{{ site.data_dirs[node] }}", db_size: "{{ db_size }}" }
   delegate_to: "{{ node }}"
 
 - name: Wait until all voters are healthy again

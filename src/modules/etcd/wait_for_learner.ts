@@ -4,7 +4,7 @@ import { observe } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
-import { describeFailure, otherHost } from '../../etcd/client/client.ts';
+import { otherHost } from '../../etcd/client/client.ts';
 import { findMember, memberName, nodeOf } from '../../etcd/client/find-member.ts';
 import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
 import type { LearnerProgress } from '../../etcd/client/progress.ts';
@@ -13,10 +13,10 @@ import type { ClusterView } from '../../etcd/client/read-cluster.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import type { Answer } from '../../etcd/client/reads.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
+import { Arrival, leaderBytes } from '../../etcd/client/snapshot/arrival.ts';
 import type { ObservedMember } from '../../etcd/model/cluster.ts';
 import { displayName, isStarted } from '../../etcd/model/cluster.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
-import { bytesIn, transferProgress } from '../../host/transfer.ts';
 
 const params = Type.Object(
   {
@@ -107,7 +107,7 @@ export const waitForLearner = observe<typeof params, typeof returns>({
       : [],
   async observe(probe, p) {
     const startMs = probe.clock.now();
-    const wait: Wait = { movedMs: startMs, best: -1, inARow: 0 };
+    const wait: Wait = { movedMs: startMs, best: -1, inARow: 0, arrival: new Arrival() };
     let found: Found | undefined;
     return await poll(probe, POLL_MS, async () => {
       const look = await lookAt(probe, p, found);
@@ -142,8 +142,7 @@ interface Wait {
   best: number;
   /** The number of polls in a row that found the learner in sync. */
   inARow: number;
-  /** The snapshot that is arriving from the leader. */
-  snapshot?: { readonly startMs: number; bytes: number };
+  readonly arrival: Arrival;
 }
 
 interface Found extends ClusterView {
@@ -205,7 +204,7 @@ function follow(
   wait.best = Math.max(wait.best, progress.match);
 }
 
-/** While a learner receives a snapshot, its index stands still, and only a temporary file grows. Undefined if there is none. */
+/** Undefined if the learner is not receiving the database. */
 async function followSnapshot(
   probe: Probe,
   { cluster, member }: Found,
@@ -213,15 +212,10 @@ async function followSnapshot(
   wait: Wait,
 ): Promise<Progress | undefined> {
   const node = nodeOf(probe, member);
-  const bytes =
-    node && (await bytesIn(otherHost(probe, node), `${p.data_dir}/member/snap`, 'tmp').catch(describeFailure));
-  if (typeof bytes !== 'number' || bytes === 0) return undefined;
-  const nowMs = probe.clock.now();
-  wait.snapshot ??= { startMs: wait.movedMs, bytes: 0 };
-  // A transfer that begins again and again is no progress.
-  if (bytes > wait.snapshot.bytes) [wait.movedMs, wait.snapshot.bytes] = [nowMs, bytes];
-  const total = cluster.members.find(({ id }) => id === cluster.leaderId)?.status?.dbSizeBytes ?? 0;
-  return transferProgress({ what: `${node} receives the database`, total }, bytes, nowMs - wait.snapshot.startMs);
+  if (node === undefined) return undefined;
+  const progress = await wait.arrival.follow(otherHost(probe, node), p.data_dir, leaderBytes(cluster));
+  wait.movedMs = Math.max(wait.movedMs, wait.arrival.movedMs);
+  return progress;
 }
 
 function describeProgress(look: Look, p: Params, { inARow }: Wait) {

@@ -10,6 +10,7 @@ import { findMemberOrNode, nodeOf } from '../../etcd/client/find-member.ts';
 import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
+import { Arrival, leaderBytes } from '../../etcd/client/snapshot/arrival.ts';
 import type { ObservedMember } from '../../etcd/model/cluster.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
@@ -27,6 +28,13 @@ const params = Type.Object(
       minimum: 0,
       description: 'Seconds to keep waiting while etcd does not run, because BCM starts it again.',
     }),
+    data_dir: Type.Optional(
+      Type.String({
+        pattern: '^/',
+        description:
+          "etcd's data directory. While the leader's database arrives there, that is shown, and `timeout` begins anew.",
+      }),
+    ),
     ...accessParams,
   },
   { additionalProperties: false },
@@ -67,8 +75,9 @@ export const waitForMember = observe<typeof params, typeof returns>({
     const startMs = probe.clock.now();
     let healthySinceMs: number | undefined;
     let runsAtMs = startMs;
+    const arrival = new Arrival();
     return await poll(probe, POLL_MS, async () => {
-      const member = await readMember(probe, p);
+      const { member, dbSize = 0 } = await readMember(probe, p);
       const nowMs = probe.clock.now();
       if (member?.health === 'healthy') {
         healthySinceMs ??= nowMs;
@@ -83,17 +92,24 @@ export const waitForMember = observe<typeof params, typeof returns>({
         if (runs) runsAtMs = nowMs;
         const stopped = runs && member === undefined ? await nodesMissingForQuorum(probe, p.name) : [];
         if (stopped.length > 0) return { healthy: false, role: 'unknown', stopped: [...stopped] };
-        const isOver = nowMs - startMs >= p.timeout * 1000 || nowMs - runsAtMs >= p.tolerate_for * 1000;
+        const arriving = p.data_dir && runs && (await arrival.follow(otherHost(probe, p.name), p.data_dir, dbSize));
+        const isOver =
+          nowMs - Math.max(startMs, arrival.movedMs) >= p.timeout * 1000 || nowMs - runsAtMs >= p.tolerate_for * 1000;
         if (isOver) throw await failure(probe, p, runs);
-        probe.progress({ text: runs ? `${p.name} runs, but is not healthy yet` : `etcd does not run on ${p.name}` });
+        probe.progress(
+          arriving || { text: runs ? `${p.name} runs, but is not healthy yet` : `etcd does not run on ${p.name}` },
+        );
       }
       return AGAIN;
     });
   },
 });
 
-/** Undefined without quorum. Throws Failure `task-failed` if the host has no member. */
-async function readMember(probe: Probe, p: Params): Promise<ObservedMember | undefined> {
+/** The member, and the bytes of the leader's database; neither without quorum. Throws Failure `task-failed` if the host has no member. */
+async function readMember(
+  probe: Probe,
+  p: Params,
+): Promise<{ readonly member?: ObservedMember; readonly dbSize?: number }> {
   try {
     const { cluster } = await readCluster(probe, accessOf(probe, p));
     // Of several members with one name, the one on the host with that name is meant.
@@ -103,9 +119,9 @@ async function readMember(probe: Probe, p: Params): Promise<ObservedMember | und
       throw new Failure('task-failed', `${p.name} is not a member`, {
         hint: `to add it: quorate run add-member -e node=${p.name}${clusterInput(clusterAt(probe, accessOf(probe, p)) ?? probe.cluster)}`,
       });
-    return cluster.linearizable ? member : undefined;
+    return cluster.linearizable && member ? { member, dbSize: leaderBytes(cluster) } : {};
   } catch (error) {
-    if (error instanceof Failure && ['no-quorum', 'unreachable'].includes(error.code)) return undefined;
+    if (error instanceof Failure && ['no-quorum', 'unreachable'].includes(error.code)) return {};
     throw error;
   }
 }

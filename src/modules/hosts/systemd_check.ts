@@ -1,8 +1,9 @@
 import { Failure } from '../../core/failure.ts';
-import type { Probe } from '../../core/host.ts';
+import type { Probe, Progress } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
+import { Arrival } from '../../etcd/client/snapshot/arrival.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
 import { unitAgeMs } from '../../host/unit-age.ts';
@@ -27,6 +28,16 @@ const params = Type.Object(
     }),
     timeout: seconds(300, 'Seconds to wait for the state, not including `stable_for`; 0 checks once.'),
     tolerate_for: seconds(90, 'Seconds to keep waiting for a failed unit, because BCM starts it again.'),
+    data_dir: Type.Optional(
+      Type.String({
+        pattern: '^/',
+        description:
+          "For etcd: its data directory. While the leader's database arrives there, that is shown, and `timeout` begins anew.",
+      }),
+    ),
+    db_size: Type.Optional(
+      Type.Integer({ minimum: 0, description: 'The bytes expected in `data_dir`, for the time left.' }),
+    ),
     other_than_pid: Type.Optional(
       Type.Integer({
         minimum: 0,
@@ -95,6 +106,7 @@ export const systemdCheck = observe({
     const startedMs = probe.clock.now();
     let since = startedMs;
     let before: Unit | undefined;
+    const arrival = new Arrival();
     return await poll(probe, POLL_MS, async () => {
       const unit = await look(probe, given.unit);
       const nowMs = probe.clock.now();
@@ -106,19 +118,14 @@ export const systemdCheck = observe({
       const missing = whyNotReady(unit, given);
       const stableMs = missing === undefined ? nowMs - since : 0;
       if (missing === undefined && stableMs >= given.stable_for * 1000) return { ...unit, waited: waitedMs / 1000 };
+      const { data_dir, db_size = 0 } = given;
+      const arriving = data_dir && unit.state === 'activating' && (await arrival.follow(probe, data_dir, db_size));
       const lost = mayRecover(unit, given) && waitedMs >= given.tolerate_for * 1000;
       // If the state was reached in time, allow `stable_for` on top.
       const limitMs = (given.timeout + (missing === undefined ? given.stable_for : 0)) * 1000;
-      if (lost || waitedMs >= limitMs) throw failure(probe.name, unit, given, missing, waitedMs, lost);
-      probe.progress(
-        missing === undefined
-          ? progress(`${given.unit} is ${unit.state}, steady`, stableMs, given.stable_for)
-          : {
-              text: mayRecover(unit, given)
-                ? `${given.unit} has failed; waiting until BCM starts it again`
-                : `${given.unit}: ${missing}`,
-            },
-      );
+      if (lost || nowMs - Math.max(startedMs, arrival.movedMs) >= limitMs)
+        throw failure(probe.name, unit, given, missing, waitedMs, lost);
+      probe.progress(arriving || progressOf(unit, given, missing, stableMs));
       return AGAIN;
     });
   },
@@ -184,7 +191,11 @@ function failure(
   });
 }
 
-function progress(text: string, doneMs: number, ofSeconds: number): { text: string; fraction: number } {
-  const shown = `${text} for ${Math.round(doneMs / 1000)} of ${ofSeconds} s`;
-  return { text: shown, fraction: Math.min(doneMs / (ofSeconds * 1000), 1) };
+function progressOf(unit: Unit, given: Params, missing: string | undefined, stableMs: number): Progress {
+  if (missing === undefined) {
+    const text = `${given.unit} is ${unit.state}, steady for ${Math.round(stableMs / 1000)} of ${given.stable_for} s`;
+    return { text, fraction: Math.min(stableMs / (given.stable_for * 1000), 1) };
+  }
+  if (mayRecover(unit, given)) return { text: `${given.unit} has failed; waiting until BCM starts it again` };
+  return { text: `${given.unit}: ${missing}` };
 }

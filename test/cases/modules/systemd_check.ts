@@ -20,7 +20,26 @@ function polled(first: string, ...others: readonly string[]): NonNullable<Module
 
 const times = (count: number, text: string): readonly string[] => Array.from({ length: count }, () => text);
 
+const arrived = (megabytes: number): Answer => ({ stdout: `-rw------- 1 0 0 ${megabytes * 1e6} Jan 1 00:00 tmp123\n` });
+
 export const cases: readonly ModuleCase[] = [
+  {
+    name: 'the time limit counts from when the database last grew',
+    params: { unit: 'etcd', timeout: 1, data_dir: '/data', db_size: 20e6 },
+    hosts: {
+      node003: {
+        answers: {
+          [SHOW]: shown('activating', 'start', 42),
+          'ls -A -n -- /data/member/snap': { ...arrived(1), later: [2, 3, 4, 5, 6, 7, 8, 9].map(arrived) },
+        },
+      },
+    },
+    expect: {
+      failure: { code: 'timed-out' },
+      sleptMs: 3000,
+      progress: [/^node003 receives the database: 8 of 20 MB, 3s left$/],
+    },
+  },
   {
     name: 'active at once',
     params: { unit: 'etcd' },

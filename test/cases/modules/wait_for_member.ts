@@ -10,7 +10,25 @@ const allDown: FakeCluster = { members: all.members.map(m => ({ ...m, down: true
 const params = { name: 'node002', stable_for: 2 };
 const unit = (state: string): Readonly<Record<string, string | Answer>> => ({ [SHOW]: `ActiveState=${state}\n` });
 
+const arrived = (megabytes: number): Answer => ({ stdout: `-rw------- 1 0 0 ${megabytes * 1e6} Jan 1 00:00 tmp123\n` });
+
 export const cases: readonly ModuleCase[] = [
+  {
+    name: 'waited for beyond the time limit while the database arrives',
+    params: { ...params, stable_for: 0, timeout: 1, data_dir: '/data' },
+    groups: { etcd: ['node001'] },
+    hosts: {
+      headnode: {},
+      node001: { answers: inTurn([4, answersOn('node001', without2)], [1, answersOn('node001', all)]) },
+      node002: {
+        answers: {
+          ...unit('activating'),
+          'ls -A -n -- /data/member/snap': { ...arrived(1), later: [2, 3, 4].map(arrived) },
+        },
+      },
+    },
+    expect: { result: { healthy: true }, sleptMs: 4000, progress: [/^node002 receives the database: 3 MB/] },
+  },
   {
     name: 'healthy, and stays so',
     params,

@@ -1,0 +1,29 @@
+// A member that is new or far behind gets the leader's whole database. Until that has arrived, it is not ready, its index stands still, and
+// only a temporary file grows.
+import type { Probe, Progress } from '../../../core/host.ts';
+import { bytesIn, transferProgress } from '../../../host/transfer.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import { describeFailure } from '../client.ts';
+
+export class Arrival {
+  /** When more had arrived than ever before: a transfer that begins again and again is no progress. */
+  movedMs = Number.NEGATIVE_INFINITY;
+  #mostBytes = 0;
+  #first: { readonly atMs: number; readonly bytes: number } | undefined;
+
+  /** Looks into etcd's data directory on a host. Undefined if nothing is arriving, or the host can't be asked. `total` may be 0. */
+  async follow(node: Probe, dataDir: string, total: number): Promise<Progress | undefined> {
+    const bytes = await bytesIn(node, `${dataDir}/member/snap`, 'tmp').catch(describeFailure);
+    if (typeof bytes !== 'number' || bytes === 0) return undefined;
+    const nowMs = node.clock.now();
+    if (bytes > this.#mostBytes) [this.movedMs, this.#mostBytes] = [nowMs, bytes];
+    this.#first ??= { atMs: nowMs, bytes };
+    // The time that all bytes would have taken at the rate seen here.
+    const seen = bytes - this.#first.bytes;
+    const elapsedMs = seen > 0 ? ((nowMs - this.#first.atMs) * bytes) / seen : 0;
+    return transferProgress({ what: `${node.name} receives the database`, total }, bytes, elapsedMs);
+  }
+}
+
+export const leaderBytes = ({ members, leaderId }: Cluster): number =>
+  members.find(({ id }) => id === leaderId)?.status?.dbSizeBytes ?? 0;
