@@ -2,7 +2,8 @@
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { describeFailure, lastLine, otherHost } from '../../etcd/client/client.ts';
-import { FILE_BYTES, readCommand, SNAPSHOT_SUMS } from '../../host/read-command.ts';
+import { readBytes } from '../../host/read-bytes.ts';
+import { readCommand, SNAPSHOT_SUMS } from '../../host/read-command.ts';
 import type { Snapshot, SnapshotDisks } from './choose.ts';
 import { describeSnapshot, isSnapshotName, type SnapshotFile } from './describe.ts';
 
@@ -100,10 +101,7 @@ function readerOn(host: Probe, path: string): (position: number, length: number)
     if (position < start || position + length > start + block.length) {
       // The offsets come from the file, which may be damaged.
       if (position > 2 ** 40) return Buffer.alloc(0);
-      const argv = ['sh', '-c', FILE_BYTES, 'sh', path, String(position), String(Math.max(length, BLOCK_BYTES))];
-      const { stdout, stderr } = await host.read(readCommand(argv, OPTIONS));
-      if (stdout === '' && /failed to open/.test(stderr)) throw new Failure('command-failed', lastLine(stderr));
-      [start, block] = [position, Buffer.from(stdout, 'base64')];
+      [start, block] = [position, await readBytes(host, path, position, Math.max(length, BLOCK_BYTES))];
     }
     return block.subarray(position - start, position - start + length);
   };
