@@ -20,7 +20,7 @@ describeOnLab('BCM 11', () => {
     const edit = `s|--etcd-servers=.*|--etcd-servers=${url}|`;
     await lab.must('node001', ['sed', '-i', edit, '/etc/kubernetes/manifests/kube-apiserver.yaml']);
     expect((await runPlaybook(lab, ['verify'])).said).toContain('quorate run update-api-servers');
-    const run = await lab.must('headnode', ['quorate', 'run', 'update-api-servers', '--yes']);
+    const run = await lab.must('headnode', ['quorate', 'run', 'update-api-servers', '--yes', '-v']);
     expect(run).toContain('API server on node001, which restarts');
     expect(run).not.toContain('API server on headnode, which restarts');
     const all = [1, 2, 3].map(number => `https://10.141.0.${number}:5001`).join(',');
@@ -45,7 +45,7 @@ describeOnLab('BCM 11', () => {
     ).trim();
     const inputs = ['nodes=node001', `snapshot=${snapshot}`, 'despite_quorum=true'].flatMap(input => ['-e', input]);
     const run = await lab.must('headnode', [
-      ...['quorate', 'run', 'restore-cluster', ...inputs, '-e', 'stable_for=1', '--yes'],
+      ...['quorate', 'run', 'restore-cluster', ...inputs, '-e', 'stable_for=1', '--yes', '-v'],
       ...['--allow', 'quorum-lost', '--allow', 'newer-data'],
     ]);
     expect(run.match(/API server of Kubernetes: started → stopped/g)).toHaveLength(2);
