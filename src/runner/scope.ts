@@ -16,8 +16,8 @@ interface ScopeOptions extends Pick<Scope, 'derived' | 'machine'> {
   readonly mergesMaps?: boolean | undefined;
 }
 
-/** The levels whose variables belong to a host. */
-const OF_HOST: ReadonlySet<Level> = new Set(['hosts-beside-playbook', 'facts', 'included-vars', 'found']);
+/** The levels whose variables belong to a host, which can also decide the names of `vars_files`. */
+const OF_HOST: ReadonlySet<Level> = new Set(['hosts-beside-playbook', 'facts', 'vars-files', 'included-vars', 'found']);
 
 /**
  * The names that a task sees, as layers by falling precedence. `fixed` names cannot be overridden. A var is rendered in

@@ -54,6 +54,20 @@ test('tasks see how their host is reached, by settings and by keywords', async (
   expect(stdout.match(/<.*?>/g)).toEqual(['<ssh bob 0>', '<local ann 2200>']);
 });
 
+test('a delegate is reached by the vars_files that its own name selects, and need not have one', async () => {
+  const tasks = '{ raw: echo "<$REACHED>", delegate_to: "{{ item }}", loop: [beta, gamma], register: reached }';
+  const here = await project({
+    'remote.ini': 'alpha\nbeta\ngamma ansible_port=2003\n',
+    'vars/alpha.yml': 'ansible_port: 2001\n',
+    'vars/beta.yml': 'ansible_port: 2002\n',
+    ...play(
+      `${tasks}\n    - debug: { msg: "{{ reached.results | map(attribute='stdout') | map('trim') | join }}" }`,
+      '  gather_facts: false\n  vars_files: ["vars/{{ inventory_hostname }}.yml"]\n',
+    ),
+  });
+  expect((await here.quorate('run', 'site.yml', '-i', 'remote.ini')).said).toMatch(/beta:2002><\S*gamma:2003>/);
+});
+
 test('a resume has the facts, the added hosts and the values of -e with their types', async () => {
   const tasks = [
     'set_fact: { kept: { 443: 8.0, 80: 13803658152347727308 } }',

@@ -37,23 +37,22 @@ export function compileTemplate(source: Source, options: TemplateOptions): Outco
 
 /**
  * Compiles a value of a playbook that has statements. As in Ansible, a text that reads as a list, a map or a boolean becomes
- * one. Throws `ExpressionSyntaxError`.
+ * one, unless a filter such as `to_json` wrote it. Throws `ExpressionSyntaxError`.
  */
 export function compileStatements(text: string, locate: Locate): TypedTemplate {
   const loader = new Loader({ whiteSpace: { trimBlocks: true, lstripBlocks: false } });
-  const template = templateOf(loader.parse(text, locate), text);
+  const template = templateOf(loader.parse(text, locate), text, asValue);
   return {
     ...template,
     render: scope => {
       const written = template.render(scope);
-      return typeof written === 'string' ? asValue(written, text, scope) : written;
+      return typeof written === 'string' ? withBreaksOf(text, written) : written;
     },
     check: types => ({ ...template.check(types), type: anything }),
   };
 }
 
-const asValue = (written: string, template: string, scope: Scope): Value =>
-  readLiteral(written, keepsTypes(scope)) ?? withBreaksOf(template, written);
+const asValue = (written: string, scope: Scope): Value => readLiteral(written, keepsTypes(scope)) ?? written;
 
 const breaksAtEnd = (text: string): number => /(?<!\n)\n*$/.exec(text.replaceAll('\r\n', '\n'))?.[0].length ?? 0;
 
@@ -129,12 +128,12 @@ function nameIn(node: Node): string | undefined {
   return node.kind === 'literal' && typeof node.value === 'string' ? node.value : undefined;
 }
 
-function templateOf(parsed: ParsedTemplate, text: string): TypedTemplate {
+function templateOf(parsed: ParsedTemplate, text: string, convert: typeof asValue = written => written): TypedTemplate {
   const span = parsed.locate(0, text.length);
   const renderer = new Renderer(parsed, compileTemplate);
   return createTemplate({
     span,
-    render: scope => render(names => renderer.render(names), scope, span),
+    render: scope => render(names => renderer.render(names, written => convert(written, scope)), scope, span),
     check: types => checkStatements(parsed, types),
   });
 }

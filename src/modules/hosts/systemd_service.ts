@@ -318,8 +318,10 @@ function changesFrom(unit: Unit, given: Params, applied: Unit | undefined): read
   }
   // Such a unit is inactive again when it has done its work.
   const hasEnded = unit.status.Type === 'oneshot' && unit.active === 'inactive' && unit.status.Result === 'success';
+  // Only Ansible's full status has this property.
+  const isPassedOver = !unit.etcd && unit.active === 'inactive' && unit.status.ConditionResult === 'no';
   const done =
-    (hasEnded && applied !== undefined && completed.has(applied)) ||
+    ((hasEnded || isPassedOver) && applied !== undefined && completed.has(applied)) ||
     (given.no_block && applied !== undefined) ||
     (state === 'restarted' && applied !== undefined && runs(unit) && unit.invocation !== applied.invocation) ||
     (state === 'reloaded' && applied !== undefined && unit.active === 'active');

@@ -1,3 +1,4 @@
+import { Failure } from '../../core/failure.ts';
 import { groupsVariable, type Inventory, type InventoryHost } from '../../core/inventory.ts';
 import { CURRENT_FACTS, type LateVarsFile, type Play, type Step } from '../../core/plan.ts';
 import type { Template } from '../../core/template.ts';
@@ -51,9 +52,20 @@ export function hostContexts(state: PlayState, hosts: readonly string[]): readon
   return hosts.map(host => ({ host, names: namesOf(state, host, hostvars) }));
 }
 
-/** The names that any host of the inventory has in a play. */
-export function namesOfHost(state: PlayState, host: string): Names {
-  return namesOf(state, host, {});
+/** The names of a host to which a task is delegated. As in Ansible, it need not have a file of its own among `vars_files`. */
+export function namesOfDelegate({ play, ...state }: PlayState, host: string): Names {
+  return namesOf({ ...state, play: { ...play, lateFiles: (play.lateFiles ?? []).map(ifPresent) } }, host, {});
+}
+
+function ifPresent(read: LateVarsFile): LateVarsFile {
+  return scope => {
+    try {
+      return read(scope);
+    } catch (error) {
+      if (error instanceof Failure && error.code === 'file-not-found') return noTemplates;
+      throw error;
+    }
+  };
 }
 
 /** The value of `hostvars`. */

@@ -1,6 +1,6 @@
 import { Unknown } from '../../core/value.ts';
 import { executionHost, loginOf } from '../login.ts';
-import { namesOfHost } from '../steps/host-context.ts';
+import { namesOfDelegate } from '../steps/host-context.ts';
 import type { Execution } from './execution.ts';
 
 export type Target = ReturnType<typeof executionHost>;
@@ -11,7 +11,7 @@ export function targetOn(execution: Execution, name: string): Target | Unknown {
   const host = runState.inventory.hosts.get(name);
   // A control module needs no connection, and may be about to set the variables for one.
   if (!host || task.module.kind === 'control') return { on: name };
-  const ofHost = name === where.host ? names : names.onHost(namesOfHost(execution, name));
+  const ofHost = name === where.host ? names : names.onHost(namesOfDelegate(execution, name));
   const reached = loginOf(task, names, host, ofHost.withoutLogin());
   if (reached instanceof Unknown) return reached;
   const target = executionHost(host, reached.login, runState.inventory);

@@ -53,3 +53,10 @@
           - label == 'alpha-12.0' and hostvars.beta.own_name == 'beta' and braces | length == 7
     - shell: test "$RELEASE $MEMBER" = '12.0 13803658152347727308'
       environment: { RELEASE: "{{ release }}", MEMBER: "{{ member }}" }
+    - name: What statements write is a value, unless a filter has serialized it
+      assert: { that: [written is not string, serialized is string, trimmed is not string, joined is not string] }
+      vars:
+        written: "{% if true %}{{ [1] }}{% endif %}"
+        serialized: "{% if true %}{{ [1] | to_json }}{% endif %}"
+        trimmed: "{% if true %}{{ [1] | to_json | trim }}{% endif %}"
+        joined: "{% if true %}[{{ [1] | to_json }}]{% endif %}"

@@ -27,13 +27,16 @@ export class Renderer {
     this.#changesValues = changingMethods.some(({ name }) => template.words.has(name));
   }
 
-  /** Returns the template's text, or what that depends on. */
-  render(names: Scope): Value {
+  /** Returns the template's text, or what that depends on. `asValue` may convert the text, unless one filter has serialized all of it. */
+  render(names: Scope, asValue: (text: string) => Value = text => text): Value {
     const frame = Frame.of(names, this.#changesValues);
     const { extended } = this.#template;
     const { write, blocks } = this.#ready();
     try {
-      if (!extended) return write(frame);
+      if (!extended) {
+        const text = write(frame);
+        return text === frame.serialized ? text : asValue(text);
+      }
       for (const [name, block] of blocks) frame.replaceBlock(name, block);
       write(frame);
       return this.other(extended).render(frame);

@@ -21,6 +21,9 @@ import { Frame } from './frame.ts';
 import { macroSignatures } from './macros.ts';
 import type { Renderer } from './renderer.ts';
 
+/** Ansible's `STRING_TYPE_FILTERS`. */
+const SERIALIZERS = /^(?:ansible\.builtin\.)?(?:string|to_(?:nice_)?(?:json|yaml))$/;
+
 /** Writes a statement's text. Throws `Failure`, or `Depends`. */
 export type Write = (frame: Frame) => string;
 
@@ -112,10 +115,12 @@ export class Writer implements OwnFunctions {
         return frame => this.#at(BEGINNING, () => spent(frame, statement.text));
       case 'output': {
         const evaluate = this.#evaluator.value(statement.of);
+        const serializes = statement.of.kind === 'filter' && SERIALIZERS.test(statement.of.name.text);
         return frame => {
           const value = needInText(evaluate(frame));
           const unknown = unknownIn(value);
           if (unknown) throw new Depends(unknown);
+          if (serializes) frame.root.serialized = textOf(value);
           return this.#at(statement.of, () => spent(frame, textOf(value)));
         };
       }
