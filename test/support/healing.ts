@@ -11,8 +11,11 @@ export type Repairs = Partial<Record<FindingKind, (report: StatusReport) => Prom
 
 /** They say to wait. */
 const PASSING = ['node-starting', 'node-slow', 'etcd-starting', 'no-leader'];
+/** They tell how busy the machine is on which the test runs. */
+const LATENCY = ['disk-slow', 'peers-slow'];
+export const withoutLatency = causes => causes.filter(({ kind }) => !LATENCY.includes(kind));
 /** They tell of the last minutes, or only ask for a first snapshot. */
-const HARMLESS = ['etcd-unsteady', 'leader-unstable', 'disk-slow', 'peers-slow', 'backup-missing'];
+const HARMLESS = ['etcd-unsteady', 'leader-unstable', ...LATENCY, 'backup-missing'];
 const PATIENCE_MS = 60_000;
 const MOST_STEPS = 8;
 

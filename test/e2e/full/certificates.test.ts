@@ -1,5 +1,7 @@
 // Certificates that expire within a month: seen by status, and renewed on all members, one after the other.
+
 import { expect, test } from 'vitest';
+import { withoutLatency } from '../../support/healing.ts';
 import { describeOnLab, succeeded, withLab } from '../../support/lab.ts';
 import { leaderOf, runPlaybook } from '../../support/runs.ts';
 
@@ -37,7 +39,7 @@ describeOnLab('certificates that expire soon', () => {
     expect(stopped.toSorted()).toEqual(NODES);
     expect(stopped.at(-1)).toBe(leader);
     expect(await runPlaybook(lab, ['renew-certificate'])).toMatchObject({ exitCode: 0, changes: [] });
-    expect((await status()).causes).toEqual([]);
+    expect(withoutLatency((await status()).causes)).toEqual([]);
     const written = JSON.parse(succeeded(await lab.lab('writer', 'check', '--json')).stdout);
     expect(written).toMatchObject({ lost: 0, hashesEqual: true });
   });

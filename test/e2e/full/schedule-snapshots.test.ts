@@ -1,5 +1,7 @@
 // Snapshots that the head nodes take without quorate, on two of them.
+
 import { expect, test } from 'vitest';
+import { withoutLatency } from '../../support/healing.ts';
 import { describeOnLab, succeeded, withLab } from '../../support/lab.ts';
 import { runPlaybook } from '../../support/runs.ts';
 
@@ -53,7 +55,7 @@ describeOnLab('schedule-snapshots', () => {
     expect(advice.command).toBe(`systemctl start ${UNIT}`);
     await lab.must('headnode', ['rmdir', `${FOLDER}/.etcd-kube-default.partial`]);
     await lab.must('headnode', advice.command.split(' '));
-    expect((await status()).causes).toEqual([]);
+    expect(withoutLatency((await status()).causes)).toEqual([]);
   });
 
   test('only the active head node takes them', async () => {
@@ -63,7 +65,7 @@ describeOnLab('schedule-snapshots', () => {
     await lab.must('headnode2', ['cmha', 'makeactive']);
     await lab.must('headnode2', ['systemctl', 'start', UNIT]);
     expect(await taken('headnode2')).not.toEqual(before);
-    expect((await status('headnode2')).causes).toEqual([]);
+    expect(withoutLatency((await status('headnode2')).causes)).toEqual([]);
   });
 
   test('it can be ended, and the snapshots stay', async () => {
