@@ -79,7 +79,7 @@ export class Nodes {
     const { clock, signal, clusterCache } = this.#probe;
     const answered = new AbortController();
     const late = clock.sleep(USUAL_CONNECT_MS, AbortSignal.any([signal, answered.signal]));
-    inBackground(late.then(() => clusterCache.unresponsive.add(host)));
+    void inBackground(late.then(() => clusterCache.unresponsive.add(host)));
     const isOpen = await this.#tryToConnect(host).finally(() => answered.abort());
     if (isOpen) clusterCache.unresponsive.delete(host);
     return isOpen;
