@@ -49,7 +49,7 @@ describeOnLab('BCM 11', () => {
       ...['--allow', 'quorum-lost', '--allow', 'newer-data'],
     ]);
     expect(run.match(/API server of Kubernetes: started → stopped/g)).toHaveLength(2);
-    expect(run.match(/API server of Kubernetes: stopped → started/g)).toHaveLength(2);
+    expect(run.match(/API server of Kubernetes: stopped → restarted/g)).toHaveLength(2);
     expect(run).toMatch(/configuration of kubeadm: etcd servers: .* → node001$/m);
     for (const host of ['headnode', 'node001'])
       expect((await lab.must(host, ['sh', '-c', SERVERS])).trim()).toBe('https://10.141.0.1:5001');
