@@ -64,5 +64,12 @@ function invalid(message: string, span: Span): Failure {
  */
 export function moduleVariables({ module }: Task, variables: Variables): Variables {
   if (module.kind === 'act' && module.freeForm !== undefined) return { LC_ALL: '', ...variables };
-  return Object.fromEntries(Object.entries(variables).filter(([name]) => !name.startsWith('ETCDCTL_')));
+  const own = Object.fromEntries(Object.entries(variables).filter(([name]) => !name.startsWith('ETCDCTL_')));
+  return own.PATH === undefined ? own : { ...own, PATH: withSystemFolders(own.PATH) };
+}
+
+/** Modules need `sh`, `cat` and the like where Ansible's need only Python, so roles may set a PATH without them. */
+function withSystemFolders(path: string): string {
+  const folders = path.split(':');
+  return [...folders, ...['/usr/bin', '/bin'].filter(folder => !folders.includes(folder))].join(':');
 }

@@ -44,6 +44,18 @@ test("etcdctl's variables reach only the commands that a playbook writes out", a
   ]);
 });
 
+test.each([
+  ['/usr/sbin:/sbin', '/usr/sbin:/sbin:/usr/bin:/bin'],
+  ['/opt/bin:/usr/bin', '/opt/bin:/usr/bin:/bin'],
+  ['/bin:/usr/bin:/opt/bin', '/bin:/usr/bin:/opt/bin'],
+])("with the PATH %s, a module still finds the system's programs", async (given, PATH) => {
+  const runs = acts(async host => {
+    await host.run(['one']);
+    return {};
+  });
+  expect(await jobsOf(task(runs, { environment: [lit({ PATH: given })] }))).toEqual([['one', { PATH }]]);
+});
+
 test('a guard looks without them', async () => {
   const guard = guardOf('safe');
   const outside = world({ guard, options: { yes: true } });
