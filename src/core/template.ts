@@ -103,6 +103,8 @@ export interface Template {
   uses(): readonly NameUse[];
   /** Returns the native value. Throws `Failure` with code `evaluation-failed` or `undefined-name`, and the span. */
   render(scope: Scope): Value;
+  /** Of a list: its items. */
+  readonly items?: readonly Template[];
   /** Of a map: its values. */
   readonly entries?: readonly (readonly [string, Template])[];
   /** Renders the value with `part` in place of each expression. Absent if the whole value is a single expression. */

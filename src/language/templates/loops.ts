@@ -1,6 +1,7 @@
-import { Failure } from '../../core/failure.ts';
+import type { Diagnostic } from '../../core/diagnostic.ts';
+import { Failure, Undefined } from '../../core/failure.ts';
 import type { Span } from '../../core/source.ts';
-import type { Scope } from '../../core/template.ts';
+import type { Scope, Template } from '../../core/template.ts';
 import { isList, isMap, Unknown, type Value } from '../../core/value.ts';
 import { lookupNamed } from '../runtime/lookups/lookup-functions.ts';
 import { alternatives, anyList, anything, listOf, recordOf, stringType, type Type, union } from '../types/types.ts';
@@ -16,7 +17,8 @@ export function loopLookup(keyword: string): string | undefined {
 /** The list of `with_NAME: terms`: what the lookup NAME finds for the terms. `subdir` is where the module of the task has its files. */
 export function loopTemplate(name: string, terms: TypedTemplate, subdir = 'files'): TypedTemplate {
   const { span } = terms;
-  const options = /(?:^|\.)first_found$/.test(name) ? [`subdir='${subdir}'`] : [];
+  const isFirstFound = /(?:^|\.)first_found$/.test(name);
+  const options = isFirstFound ? [`subdir='${subdir}'`] : [];
   // One call for each number of terms, whose values are the names `term_0`, `term_1` …
   const calls = new Map<number, TypedTemplate>();
   const callWith = (count: number): TypedTemplate | undefined => {
@@ -28,7 +30,7 @@ export function loopTemplate(name: string, terms: TypedTemplate, subdir = 'files
     return call;
   };
   const render = (scope: Scope): Value => {
-    const value = terms.render(scope);
+    const value = isFirstFound ? definedTerms(terms, scope) : terms.render(scope);
     if (value instanceof Unknown) return value;
     const values = termsOf(name, value, span);
     const get = (asked: string): Value | undefined => {
@@ -45,11 +47,28 @@ export function loopTemplate(name: string, terms: TypedTemplate, subdir = 'files
     check: types => {
       const checked = terms.check(types);
       const call = lookupNamed(name) ? undefined : callWith(1)?.check({ get: () => anything, names: () => [] });
-      const diagnostics = [...checked.diagnostics, ...(call?.diagnostics ?? [])];
+      const ofTerms = isFirstFound && terms.items ? checked.diagnostics.map(undefinedAsWarning) : checked.diagnostics;
+      const diagnostics = [...ofTerms, ...(call?.diagnostics ?? [])];
       return { ...checked, diagnostics, type: itemsOf(name, checked.type) };
     },
   };
 }
+
+/** As in Ansible, `with_first_found` passes over an item that needs something undefined. */
+function definedTerms(terms: Template, scope: Scope): Value {
+  if (!terms.items) return terms.render(scope);
+  return terms.items.flatMap(item => {
+    try {
+      return [item.render(scope)];
+    } catch (error) {
+      if (error instanceof Undefined) return [];
+      throw error;
+    }
+  });
+}
+
+const undefinedAsWarning = (diagnostic: Diagnostic): Diagnostic =>
+  diagnostic.code === 'undefined-name' ? { ...diagnostic, severity: 'warning' } : diagnostic;
 
 /** What a loop makes of its value: as in Ansible, most go through the keys of a map. */
 function termsOf(name: string, value: Value, span: Span): readonly Value[] {

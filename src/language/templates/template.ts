@@ -244,6 +244,7 @@ export function outlined(template: Template, part: (expression: Template) => Val
 export function listTemplate(items: readonly TypedTemplate[], span: Span): TypedTemplate {
   return createTemplate({
     span,
+    items,
     literal: items.every(item => item.literal),
     render: scope => items.map(item => item.render(scope)),
     outline: part => items.map(item => outlined(item, part)),

@@ -15,8 +15,10 @@
     - include_tasks: tasks/later.yml
       vars: { described: "stage {{ stage }}" }
     - include_tasks: "{{ item }}"
-      with_first_found: ["{{ place }}/count.yml"]
+      with_first_found: ["{{ nowhere }}.yml", "{{ place }}/count.yml"]
       vars: { place: tasks }
+    - assert: { that: "item | basename == 'count.yml'" }
+      with_first_found: [{ files: ["{{ nowhere }}.yml", later.yml], paths: [tasks] }, tasks/count.yml]
     - include_tasks: tasks/count.yml
       args: { apply: { tags: [counted] } }
     - assert: { that: count | int == 4 }
