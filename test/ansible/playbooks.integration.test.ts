@@ -84,6 +84,16 @@ test('a resume has the facts, the added hosts and the values of -e with their ty
   expect(said).toContain("<{443: 8.0, 80: 13803658152347727308} [2.0, 'alpha', False]>");
 });
 
+test("Ansible's modules are known in any tasks file of a role that an include finds when it is reached", async () => {
+  const here = await project({
+    'site.yml': '- { hosts: alpha, gather_facts: false, roles: [late] }\n',
+    'roles/late/tasks/main.yml': '- { include_tasks: "{{ item }}", with_first_found: [systems/any.yml] }\n',
+    'roles/late/tasks/systems/any.yml': '- getent: { database: passwd, key: root }\n',
+  });
+  const { exitCode, said } = await here.quorate('run', 'site.yml');
+  expect(exitCode, said).toBe(0);
+});
+
 test('an expression of -e that cannot be read is reported without its text', async () => {
   const here = await project(play('debug: { msg: hello }'));
   const { exitCode, said } = await here.quorate('run', 'site.yml', '-e', 'login=sesame{{');

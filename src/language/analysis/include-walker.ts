@@ -8,13 +8,14 @@ import type { RoleUse } from '../syntax/role-use.ts';
 import type { PlaybookItem, PlaySyntax, RoleEntry, StepSyntax } from '../syntax/tree.ts';
 import type { TypedTemplate } from '../templates/template.ts';
 import { platformFiles } from './shipped/platform-files.ts';
+import { filesInFolder } from './vars-folder.ts';
 
 /** What is found on the way through a playbook. */
 export interface Visitor {
   readonly play?: (play: PlaySyntax) => void;
   /** Every step of the files that are entered, each file once. */
   readonly step?: (step: StepSyntax) => void;
-  /** Every step of the files beside an include whose file is only known when it is reached. */
+  /** Every step of the files beside an include whose file is only known when it is reached; in `tasks`, also of those below. */
   readonly possibleStep?: (step: StepSyntax) => void;
   /** Every use of a role, after the roles that it depends on. */
   readonly role?: (role: ReachedRole) => void;
@@ -109,10 +110,11 @@ export class IncludeWalker {
     if (!possibleStep) return;
     const [beginning = ''] = source.text.slice(start, end).replace(/^['"]/, '').split('{{');
     const folder = posix.join(posix.dirname(position.path), beginning.replace(/[^/]*$/, ''));
-    const names = this.#files.namesIn?.(folder) ?? [];
+    // Beside a playbook, the folders may hold anything.
+    const depth = folder.split('/').includes('tasks') ? 0 : 1;
+    const choice = { extensions: ['yml', 'yaml'], ignored: [], matching: undefined, depth };
     const walker = new IncludeWalker(this.#files, { step: possibleStep });
-    for (const name of names.filter(one => /\.ya?ml$/.test(one))) {
-      const path = posix.join(folder, name);
+    for (const path of filesInFolder(this.#files, folder, choice)) {
       if (this.#isNew(`possible ${path}`, false)) walker.#file(path, position);
     }
   }
