@@ -83,7 +83,7 @@ const CALLER = `- hosts: headnode
   tasks:
     - shell: echo before >> /root/log
     - include_procedure: add-member
-      inputs: { node: node003, stable_for: 1 }
+      inputs: { node: node003, even: true, stable_for: 1 }
     - shell: echo after >> /root/log
 `;
 
@@ -93,7 +93,7 @@ describeOnLab('a playbook that calls a shipped procedure', () => {
     // The first release with `include_procedure`.
     archive = await built('543e2508');
   });
-  const lab = withLab('e2e-upgrade-call', '--nodes', '3', '--members', '2');
+  const lab = withLab('e2e-upgrade-call', '--nodes', '3', '--members', '1');
 
   test('has the steps of the procedure in its plan', async () => {
     await lab.must('headnode', ['tee', '/root/caller.yml'], CALLER);
@@ -116,7 +116,7 @@ describeOnLab('a playbook that calls a shipped procedure', () => {
     const { stdout, stderr } = succeeded(await lab.exec('headnode', ['quorate', 'resume', '--yes']));
     expect(stderr).toBe('');
     expect(stdout).toContain('Give a vote to node003');
-    expect(await memberList(lab, 'node001')).toEqual(NODES);
+    expect(await memberList(lab, 'node001')).toEqual(['node001', 'node003']);
     expect(await lab.must('headnode', ['cat', '/root/log'])).toBe('before\nafter');
   });
 });
