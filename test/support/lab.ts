@@ -4,6 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { runIn } from '../../src/lab/hosts.ts';
+import { withEtcd } from '../../src/lab/image/etcd.ts';
+import { ensureImage } from '../../src/lab/image/image.ts';
 import { thisMachine } from '../../src/lab/machine.ts';
 import { type LabPaths, labPaths } from '../../src/lab/paths.ts';
 import { LabProblem } from '../../src/lab/problem.ts';
@@ -86,6 +88,12 @@ export function labNamed(name: string): TestLab {
     lab: (verb, ...words) => quorate(['lab', verb, '--name', name, ...words]),
     etcdctl: (host, words) => must(host, etcdctlArgv(words)),
   };
+}
+
+/** The folder with the programs of etcd 3.5, which are fetched unless a lab has needed them before. */
+export async function programsOfEtcd35(): Promise<string> {
+  const { etcdPrograms } = await withEtcd(machine, 'tests', await ensureImage(machine, 'tests'), '3.5');
+  return `${etcdPrograms}/bin`;
 }
 
 /** Fails where a command of `quorate` did; answers what it printed. */

@@ -6,22 +6,24 @@ import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { readCluster } from '../../../src/etcd/client/read-cluster.ts';
 import { dataProblemFor36, flagProblem } from '../../../src/etcd/client/update-checks.ts';
 import { etcdSpace } from '../../../src/modules/etcd/etcd_space.ts';
-import { describeOnLab } from '../../support/lab.ts';
+import { describeOnLab, programsOfEtcd35 } from '../../support/lab.ts';
 import { localHost } from '../../support/local-host.ts';
 
-const BIN = '/var/cache/quorate/etcd-trixie/bin';
 const ADDRESS = '127.0.36.1';
 const URL = `http://${ADDRESS}:2379`;
-const access = { endpoints: [URL], etcdctl: `${BIN}/etcdctl` };
 
 describeOnLab('a real etcd', () => {
   let here: Awaited<ReturnType<typeof localHost>>;
+  let bin: string;
+  let access: { endpoints: string[]; etcdctl: string };
   beforeAll(async () => {
+    bin = await programsOfEtcd35();
+    access = { endpoints: [URL], etcdctl: `${bin}/etcdctl` };
     here = await localHost('versions');
   });
   afterAll(() => here.connection.close());
 
-  const etcdctl = (...words) => execa(`${BIN}/etcdctl`, [`--endpoints=${URL}`, ...words]);
+  const etcdctl = (...words) => execa(`${bin}/etcdctl`, [`--endpoints=${URL}`, ...words]);
   const v2 = (method, key) =>
     execa('curl', ['--noproxy', '*', '-fX', method, '-d', 'value=1', `${URL}/v2/keys/${key}`]);
 
@@ -36,7 +38,7 @@ describeOnLab('a real etcd', () => {
     const peer = `http://${ADDRESS}:2380`;
     const urls = [`--listen-client-urls=${URL}`, `--advertise-client-urls=${URL}`, `--listen-peer-urls=${peer}`];
     const cluster = ['--name=one', `--initial-advertise-peer-urls=${peer}`, `--initial-cluster=one=${peer}`];
-    const etcd = execa(`${BIN}/etcd`, [`--data-dir=${dataDir}`, ...urls, ...cluster, ...flags], { reject: false });
+    const etcd = execa(`${bin}/etcd`, [`--data-dir=${dataDir}`, ...urls, ...cluster, ...flags], { reject: false });
     const stop = async () => {
       etcd.kill();
       await etcd;
@@ -89,7 +91,7 @@ describeOnLab('a real etcd', () => {
     ['debug', 'true', expect.stringContaining('not defined: -debug. First remove or correct --debug in')],
     ['snapshot-count', 'many', expect.stringContaining('correct --snapshot-count in')],
   ])('the flag --%s=%s', async (name, value, expected) => {
-    expect(await flagProblem(here.host, `${BIN}/etcd`, { flags: new Map([[name, { value }]]) })).toEqual(expected);
+    expect(await flagProblem(here.host, `${bin}/etcd`, { flags: new Map([[name, { value }]]) })).toEqual(expected);
   });
 
   test('the space of a member without a quota', async () => {

@@ -1,7 +1,7 @@
 // An update from etcd 3.4 to 3.5 that is killed on the way.
 import { expect, test } from 'vitest';
 import { killed } from '../../support/killed.ts';
-import { describeOnLab, succeeded, withLab } from '../../support/lab.ts';
+import { describeOnLab, programsOfEtcd35, succeeded, withLab } from '../../support/lab.ts';
 import { leaderOf, newestRun, runPlaybook } from '../../support/runs.ts';
 
 describeOnLab('update-etcd', () => {
@@ -31,7 +31,7 @@ describeOnLab('update-etcd', () => {
   });
 
   test('a flag that the new version has removed is found before any restart', async () => {
-    succeeded(await lab.lab('install-etcd', '/var/cache/quorate/etcd-trixie/bin'));
+    succeeded(await lab.lab('install-etcd', await programsOfEtcd35()));
     const edit = (change: string) =>
       lab.must('node003', [
         'sh',
