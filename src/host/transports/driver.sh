@@ -32,7 +32,7 @@
 # to files; dash's kill takes `--` only after `-s`; a failed redirection of a special builtin (`:`) ends the shell, so `true` stands there.
 #
 # `run`, `grace` (tenths of a second) and `patience` (seconds) are set by driver.ts, in a line before this text.
-# Words are split on purpose: they come from /proc, and from lists of records. `lead` is for the commands of driver.ts.
+# Words are split on purpose: they come from /proc, and from lists of records. `lead` and `with_limit` are for the commands of driver.ts.
 # shellcheck disable=SC2086,SC2154,SC2034,SC2015
 # Whoever asked may be gone when the answer comes; what was asked before that is done all the same. Jobs have the default again.
 IFS= read -r host || exit 0
@@ -50,8 +50,9 @@ answered=; changes=; count=0; last=
 for tool in base64 head mkdir rm sleep timeout wc; do
   command -v "$tool" > /dev/null || { echo "quorate-channel lacks $tool"; exit 1; }
 done
-without_limit="timeout -k $patience 0"
-if command -v setsid > /dev/null; then lead=setsid; else lead=$without_limit; fi
+# By their paths, because a job may have another PATH.
+with_limit="$(command -v timeout) -k $patience"
+lead=$(command -v setsid) || lead="$with_limit 0"
 # A container has the boot_id of its host, so the start of its own first process goes with it.
 read -r boot < /proc/sys/kernel/random/boot_id
 if read -r stat 2>/dev/null < /proc/1/stat; then

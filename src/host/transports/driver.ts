@@ -69,6 +69,6 @@ export function commandText(argv: readonly string[], options: CommandOptions, ha
  */
 function inGroup(command: string, { timeoutMs, sharesSession }: CommandOptions): string {
   const seconds = timeoutMs === undefined ? 0 : Math.ceil((timeoutMs + UNATTENDED_MS) / 1000);
-  const lead = seconds === 0 && !sharesSession ? '$lead' : `timeout -k "$patience" ${seconds}`;
-  return `command -v ${command} > /dev/null || { lead=$without_limit; LC_ALL=C; }; exec ${lead}`;
+  const lead = seconds === 0 && !sharesSession ? '$lead' : `$with_limit ${seconds}`;
+  return `command -v ${command} > /dev/null || { lead="$with_limit 0"; LC_ALL=C; }; exec ${lead}`;
 }

@@ -79,7 +79,9 @@ export function timesOf(startMs: number, { durationMs }: Out): Pick<CommandResul
 export function whyNotStarted([program = '']: readonly string[], { code, stderr }: Out) {
   const noDirectory = code === 125 ? /^\S+: (?:line )?\d+: cd: (.+)\n$/.exec(stderr)?.[1] : undefined;
   if (noDirectory !== undefined) return { msg: `Unable to change directory: ${noDirectory}`, changed: false };
-  const reason = /^(?:timeout: failed to run command|setsid: failed to execute) .*: ([^:\n]+)\n$/.exec(stderr)?.[1];
+  const reason = /^(?:\S*\/)?(?:timeout: failed to run command|setsid: failed to execute) .*: ([^:\n]+)\n$/.exec(
+    stderr,
+  )?.[1];
   if (reason === undefined || (code !== 126 && code !== 127)) return undefined;
   const [rc = 2] = Object.entries(ERRORS).flatMap(([number, text]) => (text === reason ? [Number(number)] : []));
   return { rc, msg: `${program} cannot be run: ${reason}`, stderr: '', stderr_lines: [], changed: false };
