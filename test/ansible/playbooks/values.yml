@@ -60,3 +60,15 @@
         serialized: "{% if true %}{{ [1] | to_json }}{% endif %}"
         trimmed: "{% if true %}{{ [1] | to_json | trim }}{% endif %}"
         joined: "{% if true %}[{{ [1] | to_json }}]{% endif %}"
+    - name: The JSON text of a variable stays a text between statements
+      assert: { that: ["passed_on | from_json == ['a']", "from_map | from_json == ['a']", "word is true"] }
+      vars:
+        held: "{{ ['a'] | to_json }}"
+        texts: { json: "{{ held }}", word: "True" }
+        passed_on: "{% if true %} {{- held -}} {% endif %}"
+        from_map: "{% if true %}{{ texts.json }}{% endif %}"
+        word: "{% if true %}{{ texts.word }}{% endif %}"
+    - name: A command runs under a PATH without the system's folders
+      shell: test "$PATH" = /nowhere
+      environment: { PATH: /nowhere }
+    - { command: /bin/true, environment: { PATH: /nowhere }, timeout: 60 }

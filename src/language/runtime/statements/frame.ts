@@ -46,7 +46,7 @@ export type WriteBlock = (frame: Frame) => string;
 export class Frame implements Scope {
   readonly budget: Budget;
   readonly root: Frame;
-  /** In the root: the last text that was written straight from a filter such as `to_json`. */
+  /** In the root: the last text from a filter such as `to_json` that was written. */
   serialized: string | undefined;
   readonly #outer: Scope;
   /** A name that is there without a value is undefined, whatever it is outside. */

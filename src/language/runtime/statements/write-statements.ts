@@ -23,6 +23,7 @@ import type { Renderer } from './renderer.ts';
 
 /** Ansible's `STRING_TYPE_FILTERS`. */
 const SERIALIZERS = /^(?:ansible\.builtin\.)?(?:string|to_(?:nice_)?(?:json|yaml))$/;
+const VARIABLES: ReadonlySet<Node['kind']> = new Set(['name', 'attribute', 'index']);
 
 /** Writes a statement's text. Throws `Failure`, or `Depends`. */
 export type Write = (frame: Frame) => string;
@@ -115,12 +116,11 @@ export class Writer implements OwnFunctions {
         return frame => this.#at(BEGINNING, () => spent(frame, statement.text));
       case 'output': {
         const evaluate = this.#evaluator.value(statement.of);
-        const serializes = statement.of.kind === 'filter' && SERIALIZERS.test(statement.of.name.text);
         return frame => {
           const value = needInText(evaluate(frame));
           const unknown = unknownIn(value);
           if (unknown) throw new Depends(unknown);
-          if (serializes) frame.root.serialized = textOf(value);
+          if (isSerialized(statement.of, value)) frame.root.serialized = textOf(value);
           return this.#at(statement.of, () => spent(frame, textOf(value)));
         };
       }
@@ -312,6 +312,18 @@ export class Writer implements OwnFunctions {
       }
       return write(frame);
     };
+  }
+}
+
+/** True for the text of a filter such as `to_json`. In a variable, it is recognized by being JSON. */
+function isSerialized(node: Node, value: Value): boolean {
+  if (node.kind === 'filter') return SERIALIZERS.test(node.name.text);
+  if (!VARIABLES.has(node.kind) || typeof value !== 'string' || !/^[[{]/.test(value)) return false;
+  try {
+    JSON.parse(value);
+    return true;
+  } catch {
+    return false;
   }
 }
 
