@@ -186,8 +186,13 @@ export interface LateNotification {
 /** A task, or a file of tasks, that runs where a changed task notified it. */
 export type Handler = Task | Include;
 
-/** The variables of each file, by the file name that the task uses. */
-export type IncludedVars = ReadonlyMap<string, ReadonlyMap<string, Template>>;
+/** What a task such as `include_vars` sets. */
+export interface IncludedVars {
+  /** The variables from the file that the task has named; its other parameters are worked out in `scope`. Throws `Failure`. */
+  from(file: string, scope: Scope): ReadonlyMap<string, Template>;
+  /** The names that it is known to set, for one file or another. */
+  readonly names: Iterable<string>;
+}
 
 /** The variables that a role adds for its tasks. */
 export interface RoleScope {

@@ -32,7 +32,6 @@ import { defaultsOf, moduleDefaultsIn } from './modules/module-defaults.ts';
 import { reportUnknownModule, standInFor } from './modules/unknown-module.ts';
 import { mayFail } from './names/maybe-undefined-results.ts';
 import { resultType } from './names/registers.ts';
-import { choiceOfFiles } from './vars-folder.ts';
 
 /** A module, and the entry of the task that names it. */
 interface ModuleCall {
@@ -206,8 +205,8 @@ function includedVarsOf(
   const [file, folder] = reads ? [parts.get(reads.from), parts.get(reads.folder)] : [];
   const name = file ?? folder;
   if (!reads || !name) return undefined;
-  const choice = name === folder ? { choice: choiceOfFiles(analysis, parts) } : {};
-  return analyzeIncludedVars(analysis, { name, under: parts.get(reads.under), folders, ...choice }, names);
+  const choosing = name === folder ? parts : undefined;
+  return analyzeIncludedVars(analysis, { name, under: parts.get(reads.under), folders, choosing }, names);
 }
 
 function checkBecomeUser(analysis: Analysis, { login }: Inherited, user: TypedTemplate | undefined): void {

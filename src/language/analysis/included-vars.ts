@@ -1,6 +1,8 @@
 import { hasErrors } from '../../core/diagnostic.ts';
 import type { IncludedVars } from '../../core/plan.ts';
 import type { Span } from '../../core/source.ts';
+import type { Scope } from '../../core/template.ts';
+import { OMIT } from '../../core/value.ts';
 import { warnOfWords } from '../inventory/vars-file.ts';
 import { parseVars, type Vars } from '../syntax/parse-values.ts';
 import { parseYaml } from '../syntax/yaml.ts';
@@ -11,7 +13,7 @@ import { foldersBeside, mayBeMade, pathsOf } from './local-files.ts';
 import type { Layer, Named } from './names/layers.ts';
 import type { Names } from './names/names.ts';
 import { canBeMissing, findText, namesIn } from './rendered-template.ts';
-import { type FileChoice, filesInFolder } from './vars-folder.ts';
+import { CHOOSING, choiceOfFiles, type FileChoice, filesInFolder } from './vars-folder.ts';
 import { whenReached } from './when-reached.ts';
 
 /** A task that gives names the values of a file. */
@@ -21,53 +23,73 @@ export interface Including {
   /** The one name that is to have them all; undefined: each has its own. */
   readonly under: TypedTemplate | undefined;
   readonly folders: readonly string[];
-  /** For a folder: which of its files are read. */
-  readonly choice?: FileChoice;
+  /** For a folder: the task's parameters, which choose among its files. */
+  readonly choosing: ReadonlyMap<string, TypedTemplate> | undefined;
 }
 
+const NO_NAMES: Scope = { get: () => undefined };
+
 /**
- * The vars of the files that a task may name, by that name. The files are part of the playbook: they are read and checked with it, so
- * if it is known before the run which it is, or one of a few. Later tasks see their names.
+ * The vars of the files that a task may name. If it is known before the run which it is, or one of a few, they are part of the
+ * playbook: they are read and checked with it, and later tasks see their names. Otherwise they are read when the task runs.
  */
-export function analyzeIncludedVars(
-  analysis: Analysis,
-  { name, under, folders, choice }: Including,
-  names: Names,
-): IncludedVars {
+export function analyzeIncludedVars(analysis: Analysis, including: Including, names: Names): IncludedVars {
+  const { name, folders, choosing } = including;
   const type = names.check(name);
-  const single = under && oneName(analysis, under);
-  const read = (into: Analysis, file: string): Vars | undefined => {
-    const vars = choice
-      ? varsInFolder(into, file, { folders, choice, span: name.span })
-      : varsIn(into, file, folders, name.span);
-    return vars && single !== undefined ? new Map([[single, mapTemplate([...vars], name.span)]]) : vars;
-  };
   const files = name.literal ? writtenName(name) : namesIn(type);
   if (
     files === undefined ||
-    (!choice && canBeMissing(analysis, names, files, foldersBeside(folders, 'vars'), name.span))
+    optionsOf(including).some(option => option && !option.literal) ||
+    (!choosing && canBeMissing(analysis, names, files, foldersBeside(folders, 'vars'), name.span))
   ) {
-    // Any name may be in it.
-    analysis.lacksNames = true;
     analysis.readsLater = true;
-    return new LateVars(file => whenReached(analysis, own => read(own, file)) ?? new Map());
+    return readLater(analysis, including);
   }
   const found = new Map<string, Vars>();
   for (const file of files) {
     if (isMadeLater(analysis, file, folders, name.span)) {
-      analysis.lacksNames = true;
-      return new LateVars(late => {
+      return readLater(analysis, including, late => {
         for (const path of pathsOf(late, foldersBeside(folders, 'vars'))) analysis.files.forget?.(path);
-        return whenReached(analysis, own => read(own, late)) ?? new Map();
       });
     }
-    const vars = read(analysis, file);
+    const vars = read(analysis, including, file, NO_NAMES);
     if (vars) found.set(file, vars);
     else analysis.lacksNames = true;
   }
-  names.include(layerOf([...found.values()]));
-  return found;
+  const layer = layerOf([...found.values()]);
+  names.include(layer);
+  return { from: file => found.get(file) ?? new Map(), names: [...layer.keys()] };
 }
+
+function read(analysis: Analysis, including: Including, file: string, scope: Scope): Vars | undefined {
+  const { name, under, folders, choosing } = including;
+  const { span } = name;
+  const vars = choosing
+    ? varsInFolder(analysis, file, { folders, choice: choiceOfFiles(analysis, choosing, scope), span })
+    : varsIn(analysis, file, folders, span);
+  const single = under?.render(scope) ?? OMIT;
+  return vars && single !== OMIT ? new Map([[String(single), mapTemplate([...vars], span)]]) : vars;
+}
+
+/** Any name may be in such files. Each is read once for the same options. */
+function readLater(analysis: Analysis, including: Including, beforeReading?: (file: string) => void): IncludedVars {
+  analysis.lacksNames = true;
+  const known = new Map<string, Vars>();
+  const names = new Set<string>();
+  const from = (file: string, scope: Scope): Vars => {
+    const key = JSON.stringify([file, ...optionsOf(including).map(option => option?.render(scope))]);
+    const before = known.get(key);
+    if (before) return before;
+    beforeReading?.(file);
+    const vars: Vars = whenReached(analysis, own => read(own, including, file, scope)) ?? new Map();
+    known.set(key, vars);
+    for (const name of vars.keys()) names.add(name);
+    return vars;
+  };
+  return { from, names };
+}
+
+const optionsOf = ({ under, choosing }: Including) => [under, ...CHOOSING.map(option => choosing?.get(option))];
 
 /** True for a file that is not there yet, and that an earlier task may write. */
 function isMadeLater({ files }: Analysis, name: string, folders: readonly string[], span: Span): boolean {
@@ -75,34 +97,10 @@ function isMadeLater({ files }: Analysis, name: string, folders: readonly string
   return paths.every(path => files.text(path) === undefined) && mayBeMade({ name, span }, files);
 }
 
-/** The variables of files whose names are only known when the task runs. */
-class LateVars extends Map<string, Vars> {
-  readonly #read: (file: string) => Vars;
-
-  constructor(read: (file: string) => Vars) {
-    super();
-    this.#read = read;
-  }
-
-  override get(file: string): Vars {
-    const vars = super.get(file) ?? this.#read(file);
-    this.set(file, vars);
-    return vars;
-  }
-}
-
 /** What is no text is found by the module's schema. */
 function writtenName(name: TypedTemplate): readonly string[] {
-  const value = name.render({ get: () => undefined });
+  const value = name.render(NO_NAMES);
   return typeof value === 'string' ? [value] : [];
-}
-
-function oneName(analysis: Analysis, under: TypedTemplate): string | undefined {
-  if (under.literal) return String(under.render({ get: () => undefined }));
-  analysis.error('invalid-value', under.span, '`name` must be written out', {
-    hint: 'its name is checked before the run',
-  });
-  return undefined;
 }
 
 /** The variables of the files in a folder; of equal names, those of the last file count. */

@@ -1,12 +1,13 @@
 import { posix } from 'node:path';
-import type { Value } from '../../core/value.ts';
+import type { Scope } from '../../core/template.ts';
+import { OMIT, type Value } from '../../core/value.ts';
 import { Fault } from '../runtime/fault.ts';
 import { backtrackingRisk, readPattern } from '../runtime/pattern.ts';
 import type { Files } from '../syntax/files.ts';
 import type { TypedTemplate } from '../templates/template.ts';
 import type { Analysis } from './analysis.ts';
 
-/** Which files of a folder `include_vars` reads. What is only known when the task runs counts as not given. */
+/** Which files of a folder `include_vars` reads. */
 export interface FileChoice {
   readonly extensions: readonly string[];
   readonly ignored: readonly string[];
@@ -18,18 +19,21 @@ export interface FileChoice {
 /** More levels than anyone has, so that links that lead back end somewhere. */
 const DEEPEST = 20;
 
-export function choiceOfFiles(analysis: Analysis, parts: ReadonlyMap<string, TypedTemplate>): FileChoice {
-  const literalOf = (name: string): Value | undefined => {
-    const template = parts.get(name);
-    return template?.literal ? template.render({ get: () => undefined }) : undefined;
+/** The parameters that make up a `FileChoice`. */
+export const CHOOSING: readonly string[] = ['extensions', 'ignore_files', 'files_matching', 'depth'];
+
+export function choiceOfFiles(analysis: Analysis, parts: ReadonlyMap<string, TypedTemplate>, scope: Scope): FileChoice {
+  const given = (name: string): Value | undefined => {
+    const value = parts.get(name)?.render(scope);
+    return value === OMIT ? undefined : value;
   };
-  const textsOf = (name: string) => [literalOf(name) ?? []].flat().map(String);
-  const [extensions, pattern] = [textsOf('extensions'), literalOf('files_matching')];
+  const textsOf = (name: string) => [given(name) ?? []].flat().map(String);
+  const [extensions, pattern] = [textsOf('extensions'), given('files_matching')];
   return {
     extensions: extensions.length > 0 ? extensions : ['yaml', 'yml', 'json'],
     ignored: textsOf('ignore_files'),
     matching: typeof pattern === 'string' ? patternOf(analysis, pattern, parts.get('files_matching')) : undefined,
-    depth: Number(literalOf('depth') ?? 0),
+    depth: Number(given('depth') ?? 0),
   };
 }
 

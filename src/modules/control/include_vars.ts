@@ -9,7 +9,7 @@ export const includeVars = control({
   summary: 'Loads variables from a file or a directory, for the following tasks on the same host.',
   description: [
     'The file or directory is searched in `vars/` next to the tasks file or in the role, then next to the tasks file, and finally next to the playbook.',
-    'If its name is known before the run, it is read and checked together with the playbook, otherwise when the task runs. Expressions in it are',
+    'If its name and the options are known before the run, it is read and checked together with the playbook, otherwise when the task runs. Expressions in it are',
     'evaluated when the variables are used. Registers and `set_fact` override these variables.',
   ].join('\n'),
   params: Type.Object(
@@ -24,7 +24,7 @@ export const includeVars = control({
       name: Type.Optional(
         Type.String({
           pattern: '^[A-Za-z_][A-Za-z0-9_]*$',
-          description: 'A literal name for one variable that holds everything as a map.',
+          description: 'The name of one variable that holds everything as a map.',
         }),
       ),
       depth: Type.Optional(

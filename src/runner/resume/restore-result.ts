@@ -23,7 +23,8 @@ export const EVIDENCE_MAX_AGE_MS = 5 * 60_000;
  * Restores the recorded result of this execution, with its facts and evidence; undefined if the task must run. `live`
  * as in `ResumeState.takeResult`.
  */
-export function restoreResult({ runState, task, where }: Execution, live: boolean): ExecutionResult | undefined {
+export function restoreResult(execution: Execution, live: boolean): ExecutionResult | undefined {
+  const { runState, task, where } = execution;
   const { resumeState } = runState;
   const record = resumeState.takeResult(where, live);
   if (!record) return undefined;
@@ -34,7 +35,7 @@ export function restoreResult({ runState, task, where }: Execution, live: boolea
   }
   for (const [name, value] of Object.entries(record.facts))
     runState.setFact(factsHost(task, record.where), name, value);
-  if (isCompleted(record)) restoreIncludedVars(task, factsHost(task, record.where), record.result, runState);
+  if (isCompleted(record)) restoreIncludedVars(execution, factsHost(task, record.where), record.result);
   if (task.poll) restoreJob(where, record.result, runState);
   if (task.module.kind === 'control' && task.module.addsHosts) restoreGrowth(where.host, record.result, runState);
   if (task.module.kind === 'act' && task.module.proves && isCompleted(record)) {

@@ -35,3 +35,14 @@
     - fail:
   handlers:
     - { name: count, set_fact: { is_handled: true } }
+
+- name: Expressions for the options of include_vars
+  hosts: alpha
+  vars: { system: Linux }
+  tasks:
+    - include_vars: { file: Linux.yml, name: "of_{{ item }}" }
+      loop: [one, two]
+    - include_vars: { dir: vars, files_matching: "{{ system }}", name: chosen }
+    - assert: { that: ["of_one == of_two == chosen == {'kernel_family': 'penguin'}", kernel_family is not defined] }
+    - include_vars: { file: Linux.yml, name: "{{ absent | default(omit) }}" }
+    - assert: { that: kernel_family is defined }

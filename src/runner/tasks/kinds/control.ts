@@ -23,7 +23,7 @@ export async function applyControl(module: ControlModule, attempt: AttemptContex
         facts = { ...facts, ...setFacts(effect.facts, attempt) };
         break;
       case 'include-vars':
-        includeVars(attempt.task, factsHost(attempt.task, attempt.where), effect.file, attempt.runState);
+        includeVars(attempt, factsHost(attempt.task, attempt.where), effect.file);
         result = { ...result, ansible_included_var_files: [effect.file] };
         break;
       case 'add-host':
