@@ -378,7 +378,12 @@ export function createProgram(argv: readonly string[], io: Io) {
       if (error.exitCode === 0) return exit.done;
       io.err.write((await adviceOnInputs()) ?? complaint);
       if (error.code === 'commander.unknownCommand') io.err.write(await adviceOnPlaybook());
-      return exit.usage;
+      if (argv[0] !== 'status' || !/--format[ =]nagios\b/.test(argv.join(' '))) return exit.usage;
+      // To Nagios, the code of a usage error would say that the cluster is critical.
+      const { nagiosResult } = await import('./status/monitoring.ts');
+      const unknown = nagiosResult('UNKNOWN', error.message.replace(/^error: |\n.*/gs, ''));
+      io.out.write(unknown.line);
+      return unknown.code;
     }
     return code;
   }

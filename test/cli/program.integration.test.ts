@@ -43,6 +43,8 @@ test.each<[string[], number, RegExp]>([
   [['run'], 2, /missing required argument 'playbook'/],
   [['run', 'sound.yml', '--forks', 'many'], 2, /whole number/],
   [['run', 'sound.yml', '--ceck'], 2, /unknown option '--ceck'\n\(Did you mean --check\?\)/],
+  [['status', '--format', 'nagios', '--wtach'], 3, /^ETCD UNKNOWN - unknown option '--wtach'$/m],
+  [['status', '--wtach', '--format=nagios'], 3, /^ETCD UNKNOWN - /],
   [['run', 'sound.yml'], 3, /\[invalid-inventory\][\s\S]*-i FILE/],
   [['run', 'extend-to-tree', '-i', 'hosts.yml'], 3, /did you mean extend-to-three\?/],
   [['run', 'missing.yml', '-i', 'hosts.yml'], 3, /there is no file missing\.yml/],
