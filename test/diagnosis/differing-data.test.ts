@@ -21,3 +21,12 @@ test('no playbook adds a member while the data of the voters differ', async () =
   await cluster.pass(30);
   await isRefused('replace-failed-member', { node: 'node003' });
 });
+
+test('a member is not added while the data cannot be compared, but one can be removed', async () => {
+  const cluster = await memoryCluster({ voters: 3 });
+  Object.assign(cluster.machine('node003').server ?? {}, { givesNoHash: true });
+  const { error } = await runOn(cluster, 'add-member', { node: 'node004', even: 'true' });
+  expect(error?.message).toMatch(/^the data of the voters cannot be compared: node003/);
+  expect(leadingServer(cluster).data.log.members).toHaveLength(3);
+  expect((await runOn(cluster, 'remove-member', { node: 'node003' })).error).toBeUndefined();
+});

@@ -20,25 +20,10 @@ export async function readEqualHash(
 ): Promise<{ readonly revision: number; readonly hash: number } | undefined> {
   const voters = votersOf(cluster.members).filter(answersAsVoter);
   if (voters.length === 0) return undefined;
-  let why = '';
-  for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
-    if (attempt > 0) await client.probe.clock.sleep(PAUSE_MS, client.probe.signal);
-    const looked = await hashesOf(client, voters);
-    if ('why' in looked) {
-      why = looked.why;
-      continue;
-    }
-    const { revision, hashes } = looked;
-    const [first] = hashes;
-    if (first && hashes.every(h => h.compactRevision === first.compactRevision)) {
-      if (hashes.every(h => h.hash === first.hash)) return { revision, hash: first.hash };
-      throw differ(hashes, revision);
-    }
-    why = 'they were compacted at different revisions';
-  }
-  throw new Failure('task-failed', `the data of the voters cannot be compared: ${why}`, {
-    hint: 'run the playbook again',
-  });
+  const { revision, hashes } = await comparableHashes(client, voters);
+  const hash = hashes[0]?.hash ?? 0;
+  if (hashes.some(other => other.hash !== hash)) throw differ(hashes, revision);
+  return { revision, hash };
 }
 
 /** The hashes of the data of `voters`, at a revision that all had when they were observed; undefined if they can't be compared right now. */
@@ -47,8 +32,21 @@ export async function readHashes(
   voters: readonly ObservedMember[],
 ): Promise<readonly MemberHash[] | undefined> {
   const looked = await hashesAt(Math.min(...voters.map(({ status }) => status?.revision ?? 0)), client, voters);
-  if ('why' in looked || new Set(looked.hashes.map(hash => hash.compactRevision)).size > 1) return undefined;
-  return looked.hashes.map(({ hash }, i) => ({ memberId: voters[i]?.id ?? '', hash }));
+  return 'why' in looked ? undefined : looked.hashes.map(({ memberId, hash }) => ({ memberId, hash }));
+}
+
+/** Tries several times. Throws Failure `task-failed` where the data can't be compared. */
+export async function comparableHashes(client: Client, voters: readonly ObservedMember[]): Promise<Hashes> {
+  let why = '';
+  for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
+    if (attempt > 0) await client.probe.clock.sleep(PAUSE_MS, client.probe.signal);
+    const looked = await hashesOf(client, voters);
+    if (!('why' in looked)) return looked;
+    why = looked.why;
+  }
+  throw new Failure('task-failed', `the data of the voters cannot be compared: ${why}`, {
+    hint: 'run the playbook again',
+  });
 }
 
 /**
@@ -60,15 +58,19 @@ function answersAsVoter({ clientUrls, status, health }: ObservedMember): boolean
   return clientUrls.length > 0 && status?.role !== 'learner' && !wouldBeUp;
 }
 
-interface NamedHash {
+interface NamedHash extends MemberHash {
   readonly name: string;
-  readonly hash: number;
   readonly compactRevision: number;
 }
 
-type Hashes = { readonly revision: number; readonly hashes: readonly NamedHash[] } | { readonly why: string };
+interface Hashes {
+  readonly revision: number;
+  readonly hashes: readonly NamedHash[];
+}
 
-async function hashesOf(client: Client, voters: readonly ObservedMember[]): Promise<Hashes> {
+type Looked = Hashes | { readonly why: string };
+
+async function hashesOf(client: Client, voters: readonly ObservedMember[]): Promise<Looked> {
   const statuses = await Promise.all(voters.map(v => readStatus(client, v.clientUrls)));
   const revisions = statuses.flatMap(s => ('value' in s ? [s.value.revision] : []));
   if (revisions.length < voters.length) return { why: 'not all voters answer' };
@@ -76,15 +78,16 @@ async function hashesOf(client: Client, voters: readonly ObservedMember[]): Prom
   return await hashesAt(Math.min(...revisions), client, voters);
 }
 
-async function hashesAt(revision: number, client: Client, voters: readonly ObservedMember[]): Promise<Hashes> {
+async function hashesAt(revision: number, client: Client, voters: readonly ObservedMember[]): Promise<Looked> {
   const answers = await Promise.all(voters.map(v => readHash(client, v.clientUrls, revision)));
   const hashes: NamedHash[] = [];
   for (const [i, voter] of voters.entries()) {
     const answer = answers[i];
     if (!answer || 'why' in answer) return { why: `${displayName(voter)}: ${answer?.why ?? 'no answer'}` };
-    hashes.push({ name: displayName(voter), ...answer.value });
+    hashes.push({ memberId: voter.id, name: displayName(voter), ...answer.value });
   }
-  return { revision, hashes };
+  const compactions = new Set(hashes.map(({ compactRevision }) => compactRevision));
+  return compactions.size > 1 ? { why: 'they were compacted at different revisions' } : { revision, hashes };
 }
 
 function differ(hashes: readonly NamedHash[], revision: number): Failure {

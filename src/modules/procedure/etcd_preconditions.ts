@@ -3,7 +3,7 @@ import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { accessOf, clusterInput, undecidedCluster } from '../../etcd/client/access.ts';
-import { readHashes } from '../../etcd/client/hashes.ts';
+import { comparableHashes, readHashes } from '../../etcd/client/hashes.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import type { MemberHash } from '../../etcd/model/cluster.ts';
 import { membersMeant } from '../../etcd/model/preconditions/membership.ts';
@@ -128,7 +128,7 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
     const situation: Situation = {
       ...situationOf(status, site),
       bootIds,
-      hashes: comparesData(given.of) && status.quorum_status.healthy > 1 ? await compareVoters(probe) : undefined,
+      hashes: status.quorum_status.healthy > 1 ? await compareVoters(probe, given) : undefined,
       isRepeated: given.repeated,
       startableNodes: given.startable ? [given.node] : [],
       ...storedData(given),
@@ -152,11 +152,15 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
   },
 });
 
-async function compareVoters(probe: Probe): Promise<readonly MemberHash[] | undefined> {
+async function compareVoters(probe: Probe, { of }: Params): Promise<readonly MemberHash[] | undefined> {
+  const compares = comparesData(of);
+  if (!compares) return undefined;
   const { client, cluster } = await readCluster(probe, accessOf(probe, {}));
   // In check mode, a member that would be a voter by now has no data to compare yet.
   const healthy = cluster.members.filter(({ health, status }) => health === 'healthy' && status?.role === 'voter');
-  return cluster.linearizable && healthy.length > 1 ? await readHashes(client, healthy) : undefined;
+  if (!cluster.linearizable || healthy.length < 2) return undefined;
+  const hashes = await readHashes(client, healthy);
+  return hashes || compares === 'if possible' ? hashes : (await comparableHashes(client, healthy)).hashes;
 }
 
 function unread(probe: Probe): ClusterStatus {

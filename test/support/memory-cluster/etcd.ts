@@ -43,6 +43,8 @@ export interface Server {
   data: Data;
   /** Until it has found a leader once, it answers no client, and systemd calls it `activating`. */
   isReady: boolean;
+  /** It answers all but the question for its hash, as during a compaction. */
+  givesNoHash?: boolean;
   /** Since when it has had a network without a break. */
   connectedAtMs: number;
   /** Undefined without a quorum. */

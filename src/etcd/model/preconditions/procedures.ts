@@ -11,8 +11,8 @@ interface Preconditions {
   readonly withoutQuorum?: true;
   /** True if the members are not even asked: it can begin although the cluster is gone. */
   readonly withoutMembers?: true;
-  /** True if it matters whether the voters hold the same data. */
-  readonly comparesData?: true;
+  /** Present if it matters whether the voters hold the same data. What adds a member must know it. */
+  readonly comparesData?: 'always' | 'if possible';
 }
 
 const quorum: Preconditions['rules'] = (_inputs, situation) => needsQuorum(situation);
@@ -21,20 +21,20 @@ const quorum: Preconditions['rules'] = (_inputs, situation) => needsQuorum(situa
 const MANAGED = ['bcm', 'systemd', 'local'];
 
 const procedures = {
-  'add-member': { rules: membership.addMember, platforms: MANAGED, comparesData: true },
+  'add-member': { rules: membership.addMember, platforms: MANAGED, comparesData: 'always' },
   'backup-member': { rules: maintenance.backupMember, platforms: MANAGED },
-  'cancel-add': { rules: membership.cancelAdd, platforms: MANAGED, comparesData: true },
+  'cancel-add': { rules: membership.cancelAdd, platforms: MANAGED, comparesData: 'if possible' },
   compact: { rules: quorum },
   defragment: { rules: quorum },
-  'extend-to-three': { rules: membership.extendCluster, platforms: MANAGED, comparesData: true },
-  'migrate-member': { rules: membership.migrateMember, platforms: MANAGED, comparesData: true },
+  'extend-to-three': { rules: membership.extendCluster, platforms: MANAGED, comparesData: 'always' },
+  'migrate-member': { rules: membership.migrateMember, platforms: MANAGED, comparesData: 'always' },
   'move-leader': { rules: maintenance.moveLeader },
   preflight: { rules: maintenance.preflight, platforms: MANAGED },
   'raise-quota': { rules: quorum, platforms: MANAGED },
-  'remove-member': { rules: membership.removeMember, platforms: MANAGED, comparesData: true },
+  'remove-member': { rules: membership.removeMember, platforms: MANAGED, comparesData: 'if possible' },
   'renew-certificate': { rules: maintenance.renewCertificate, platforms: MANAGED, withoutQuorum: true },
-  'replace-failed-member': { rules: membership.replaceFailedMember, platforms: MANAGED, comparesData: true },
-  'replace-online-member': { rules: membership.replaceOnlineMember, platforms: ['bcm'], comparesData: true },
+  'replace-failed-member': { rules: membership.replaceFailedMember, platforms: MANAGED, comparesData: 'always' },
+  'replace-online-member': { rules: membership.replaceOnlineMember, platforms: ['bcm'], comparesData: 'always' },
   'restart-api-server': { rules: quorum },
   'restore-cluster': { rules: maintenance.restoreCluster, platforms: MANAGED, withoutQuorum: true },
   'restore-member': { rules: maintenance.restoreMember, platforms: MANAGED },
@@ -59,7 +59,10 @@ export const beginsWithoutQuorum = (procedure: Procedure): boolean => 'withoutQu
 
 export const readsMembers = (procedure: Procedure): boolean => !('withoutMembers' in procedures[procedure]);
 
-export const comparesData = (procedure: Procedure): boolean => 'comparesData' in procedures[procedure];
+export function comparesData(procedure: Procedure): Preconditions['comparesData'] {
+  const preconditions: Preconditions = procedures[procedure];
+  return preconditions.comparesData;
+}
 
 /** Why a procedure with these inputs must not begin in this situation; undefined if it may. */
 export function refusalOf(procedure: Procedure, inputs: Partial<Inputs>, situation: Situation): Refusal | undefined {

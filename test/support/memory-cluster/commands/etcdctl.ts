@@ -124,7 +124,7 @@ const endpointRequests: Readonly<Record<string, (server: Server, url: string, fl
   health: (server, endpoint) =>
     server.leader && isVoter(server) ? { endpoint, health: true, took: '2ms' } : undefined,
   hashkv: (server, Endpoint, flags) => {
-    if (!isVoter(server)) return undefined;
+    if (!isVoter(server) || server.givesNoHash) return undefined;
     const { keys, compactedAt, flaw = '' } = server.data.database;
     const upTo = [...keys].filter(([, { revision }]) => revision <= Number(flags.get('rev')));
     const hash = createHash('sha1')
