@@ -186,7 +186,8 @@ describeOnLab('a lab of three members', () => {
     expect((await lab.exec('headnode', ['ssh', '-o', 'ConnectTimeout=1', 'node003', 'true'])).exitCode).toBe(255);
     expect((await statusOf('node003')).etcd).toBe('serving');
     succeeded(await lab.lab('fault', 'heal', 'headnode'));
-    expect((await lab.exec('headnode', ['ssh', 'node003', 'true'])).exitCode).toBe(0);
+    // The kernel takes a moment to notice the link.
+    await eventually(async () => (await lab.exec('headnode', ['ssh', 'node003', 'true'])).exitCode, 0);
   });
 
   test('faults of the stand-in of CMDaemon are set by their names', async () => {
