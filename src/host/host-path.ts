@@ -66,12 +66,12 @@ async function withoutParents(path: string, probe: Probe): Promise<string> {
   return `${real === '/' ? '' : (real ?? head)}${path.slice(head.length)}` || '/';
 }
 
-/** What a command prints, without the newline at the end; undefined if it fails. It is asked once for each login. */
+/** What a command prints, without the newline at the end; undefined if it fails. */
 async function answerOf(argv: readonly string[], probe: Probe): Promise<string | undefined> {
   const read = async (): Promise<string | undefined> => {
     const { code, stdout } = await probe.read(readCommand(argv));
     return code === 0 ? stdout.replace(/\n$/, '') : undefined;
   };
-  // A link can change during the run, the environment cannot.
-  return argv[0] === 'readlink' ? await read() : await probe.memo(argv.join('\0'), read);
+  // Links and users can change during the run, the environment of a login cannot.
+  return ['pwd', 'printenv'].includes(argv[0] ?? '') ? await probe.memo(argv.join('\0'), read) : await read();
 }

@@ -30,3 +30,11 @@ test.each([
   const { host } = scriptedHost({ name: 'paths', params: {}, hosts: { node001: { answers } }, expect: {} });
   expect(await absolutePath(written, host)).toBe(absolute);
 });
+
+test('a user that is created during the run has a home from then on', async () => {
+  const node001 = { answers: { ...answers, 'getent passwd ann': { code: 2, stdout: '' } } };
+  const { host } = scriptedHost({ name: 'paths', params: {}, hosts: { node001 }, expect: {} });
+  expect(await absolutePath('~ann/x', host)).toBe('/srv/~ann/x');
+  node001.answers['getent passwd ann'] = { code: 0, stdout: 'ann:x:5:5::/home/ann:/bin/sh\n' };
+  expect(await absolutePath('~ann/x', host)).toBe('/home/ann/x');
+});
