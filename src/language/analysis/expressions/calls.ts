@@ -70,7 +70,9 @@ export function methodType(walk: Walk, node: MethodNode, view: View): Type {
   const of = walk.type(node.of, view);
   const types = argumentTypes(walk, node.args, strict(view));
   if (!spec) {
-    walk.report.unknownWord(name, unknownMethod(name.text));
+    const unknown = unknownMethod(name.text);
+    // A near miss has a hint, and stays an error where the task may never run.
+    walk.report.unknownWord(name, unknown, walk.types.isOptional && unknown.hint === undefined ? 'warning' : 'error');
     return anything;
   }
   const argument = checkArguments(walk, name, spec.parameters, node.args, types);

@@ -53,12 +53,13 @@ export class Report implements Omit<Checked, 'type'> {
     this.add(how === 'fails' ? 'error' : 'warning', 'type-mismatch', at, message, conversionHint(actual, wanted));
   }
 
-  unknownWord(word: Word, { code, message, hint, known = [], plugin }: UnknownWord): void {
+  unknownWord(word: Word, unknown: UnknownWord, severity: Diagnostic['severity'] = 'error'): void {
+    const { code, message, hint, known = [], plugin } = unknown;
     const span = this.#locate(word.start, word.end);
     const fix = spellingFix(span, word.text, known);
     this.diagnostics.push({
       code,
-      severity: 'error',
+      severity,
       message,
       span,
       ...(hint ? { hint } : {}),
