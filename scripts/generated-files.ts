@@ -79,7 +79,7 @@ function factsPage(modules: readonly Module[]): string {
   const about = [
     'Expressions see each fact as `ansible_facts.NAME` and as `ansible_NAME`. A play gathers the facts that the playbook uses before its first task,',
     'with one shell command per host; [`setup`](modules.md#setup) does so explicitly. Hosts need no Python. A fact is missing if the host has no such',
-    'thing, or if only root could find it out. Those that need ansible-core come from its `setup`, if the playbook names one; without it the task fails. `package_facts` and `service_facts` are [modules of Ansible](../write/ansible-modules.md).',
+    'thing, or if only root could find it out. Those that need ansible-core come from its `setup`, if the playbook names one; without it the task fails. With [`semantics: ansible`](../write/ansible.md#two-meanings), all do. `package_facts` and `service_facts` are [modules of Ansible](../write/ansible-modules.md).',
   ].join('\n');
   return `# Facts\n\n${NOTICE}\n\n${about}\n\n| fact | type | meaning |\n| --- | --- | --- |\n${rows.join('\n')}\n`;
 }

@@ -115,6 +115,12 @@ test('variables beside an imported playbook are not passed over in silence', asy
   expect(await warningsWith('other/hosts.ini')).toContain('this play has the variables of group_vars');
 });
 
+test("a host without Python still has quorate's own facts", async () => {
+  const here = await project(play('debug: { msg: "<{{ ansible_system }}>" }', '  gather_facts: true\n'));
+  const { stdout } = await here.quorate('run', 'site.yml', '-e', 'ansible_python_interpreter=/nowhere/python3');
+  expect(stdout).toContain('<Linux>');
+});
+
 test('without the setting, each of these gets a notice and keeps the meaning of earlier releases', async () => {
   const tasks = [
     'file: { path: "{{ playbook_dir }}/out", state: directory, recurse: true }',
@@ -134,6 +140,7 @@ describe('under a condition, what is missing', () => {
   test.each([
     ['include_role: { name: absent }', 'there is no role absent'],
     ['include_tasks: tasks/absent.yml', 'there is no file tasks/absent.yml'],
+    ['debug: { msg: "{{ hostvars.iteritems() }}" }', 'there is no method `iteritems`'],
     ['include_vars: absent.yml', 'there is no file of vars absent.yml'],
     ['acme.site.absent: { size: 1 }', 'finds no module `acme.site.absent`'],
   ])('fails when it is reached: %s', async (task, message) => {

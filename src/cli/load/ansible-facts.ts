@@ -1,6 +1,8 @@
+import { isAsInAnsible } from '../../core/ansible/semantics.ts';
 import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
 import type { Module } from '../../core/module.ts';
-import { isMap } from '../../core/value.ts';
+import type { ValueMap } from '../../core/value.ts';
 import type { FindModule } from '../../language/analysis/modules/own-modules.ts';
 import { factsOfAnsible } from '../../modules/hosts/facts/facts-schema.ts';
 import { resultMap } from '../../runner/values.ts';
@@ -8,8 +10,8 @@ import { resultMap } from '../../runner/values.ts';
 const MENTION = new RegExp(`\\bansible_(?:facts(?:\\.|\\[["']|\\.get\\(["']))?(${factsOfAnsible.join('|')})\\b`, 'g');
 
 /**
- * A module that gathers facts, with those of Ansible's `setup` that quorate does not gather and that one of the texts names. Any other module
- * stays as it is. `texts` are asked for when it runs, because more may have been read by then.
+ * A module that gathers facts, with those of Ansible's `setup` that quorate does not gather and that one of the texts names. Under
+ * Ansible's meanings, all come from there. Any other module stays as it is. `texts` are asked for when it runs, because more may have been read by then.
  */
 export function withAnsibleFacts(
   module: Module,
@@ -26,25 +28,36 @@ export function withAnsibleFacts(
     return named.facts;
   };
   const observe: typeof module.observe = async (probe, params) => {
-    const wanted = namedFacts();
-    const own = resultMap(await module.observe(probe, params));
-    if (wanted.length === 0) return own;
-    const setup = await findSetup();
-    if (!setup || 'why' in setup || setup.kind !== 'observe') {
-      const hint = setup && 'why' in setup ? { hint: setup.hint } : {};
-      throw new Failure(
-        'task-failed',
-        `the playbook uses the fact \`${wanted[0]}\`, which needs ansible-core on this machine`,
-        hint,
-      );
+    const needed = namedFacts();
+    if (isAsInAnsible(probe)) {
+      try {
+        return { ansible_facts: await factsFrom(await findSetup(), probe, resultMap(params), needed) };
+      } catch (error) {
+        // Without ansible-core here, or Python there, quorate's own facts serve.
+        if (needed.length > 0 || !(error instanceof Failure) || error.code !== 'task-failed') throw error;
+      }
     }
-    const { ansible_facts: theirs = {} } = resultMap(
-      await setup.observe(probe, { filter: wanted.map(name => `ansible_${name}`) }),
-    );
-    const added = wanted.flatMap(name =>
-      isMap(theirs) && `ansible_${name}` in theirs ? [[name, theirs[`ansible_${name}`]]] : [],
-    );
-    return { ...own, ansible_facts: { ...resultMap(own.ansible_facts), ...Object.fromEntries(added) } };
+    const own = resultMap(await module.observe(probe, params));
+    if (needed.length === 0) return own;
+    const theirs = await factsFrom(await findSetup(), probe, { filter: needed }, needed);
+    return { ...own, ansible_facts: { ...resultMap(own.ansible_facts), ...theirs } };
   };
   return { ...module, observe };
+}
+
+/** Named without `ansible_`. */
+async function factsFrom(
+  setup: Awaited<ReturnType<FindModule>>,
+  probe: Probe,
+  { filter = [], gather_subset = 'all' }: ValueMap,
+  needed: readonly string[],
+): Promise<ValueMap> {
+  if (!setup || 'why' in setup || setup.kind !== 'observe') {
+    const message = `the playbook uses the fact \`${needed[0]}\`, which needs ansible-core on this machine`;
+    throw new Failure('task-failed', message, setup && 'why' in setup ? { hint: setup.hint } : {});
+  }
+  const { ansible_facts } = resultMap(await setup.observe(probe, { filter, gather_subset }));
+  return Object.fromEntries(
+    Object.entries(resultMap(ansible_facts)).map(([name, value]) => [name.replace(/^ansible_/, ''), value]),
+  );
 }

@@ -47,12 +47,19 @@ export const meanings = {
     ansible: 'is evaluated, unless the playbook has `params`',
   },
   'filled-in': {
-    subject: 'a missing `hostvars[HOST].address` or fact `lsb`',
-    quorate: 'is filled in from the inventory or /etc/os-release',
-    ansible: 'stays undefined or empty',
+    subject: 'a missing `hostvars[HOST].address`',
+    quorate: 'is filled in from the inventory',
+    ansible: 'stays undefined',
+    signs: [/\bhostvars(?:\.\w+|\[[^\]\n]{1,99}\])(?:\.address\b|\[["']address["']\])/],
+  },
+  facts: {
+    subject: 'a fact',
+    quorate:
+      'is read by a shell command, so `lsb`, `dns`, `fqdn`, the minor version of Debian and details of interfaces can differ',
+    ansible: "comes from Ansible's `setup`, if this machine has ansible-core and the host has Python",
     signs: [
-      /\bhostvars(?:\.\w+|\[[^\]\n]{1,99}\])(?:\.address\b|\[["']address["']\])/,
-      /\bansible_(?:facts\.|facts\[["'])?lsb\b/,
+      /\bansible_(?:facts\.|facts\[["'])?(?:lsb|dns|fqdn|distribution_version|interfaces)\b/,
+      /\b(?:ipv4_secondaries|pciid|active_slave)\b/,
     ],
   },
   'unit-status': {

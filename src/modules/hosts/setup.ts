@@ -47,7 +47,7 @@ export const setup = observe<typeof params, typeof returns>({
     '`ansible_NAME`.',
     '',
     'The facts are named like those of Ansible, and are read by one shell command: the host needs no Python. Only if the playbook names a',
-    "fact that needs ansible-core does Ansible's `setup` run too.",
+    "fact that needs ansible-core does Ansible's `setup` run too. With `semantics: ansible` it runs instead, where it can.",
   ].join('\n'),
   params,
   returns,
