@@ -101,7 +101,8 @@ export const etcdNodeCheck = observe<typeof params, typeof returns>({
       });
     }
     const walDir = separateWalDir(nextStart, given.data_dir) || posix.join(given.data_dir, 'member/wal');
-    return { state: unit.state, free_mb, startable: await isStartable(probe, given, unit.state, walDir) };
+    const startable = isStopped(unit.state) && (await isStartable(probe, given, walDir));
+    return { state: unit.state, free_mb, startable };
   },
 });
 
@@ -152,12 +153,16 @@ const DAMAGED = new RegExp(
 const OTHER_FAILURE =
   /no space left|permission denied|x509|tls: |address already in use|cannot assign requested address/i;
 
-async function isStartable(probe: Probe, { data_dir, unit }: Params, state: string, walDir: string): Promise<boolean> {
-  if (state !== 'inactive' && state !== 'failed') return false;
+const isStopped = (state: string): boolean => state === 'inactive' || state === 'failed';
+
+async function isStartable(probe: Probe, { data_dir, unit }: Params, walDir: string): Promise<boolean> {
   for (const part of [walDir, posix.join(data_dir, 'member/snap/db')]) {
     const there = await probe.read(readCommand(['test', '-s', part]));
     if (there.code !== 0) return false;
   }
+  // BCM may have started etcd meanwhile, which creates these files on an empty disk.
+  const { state } = (await readSettings(probe, unit)).unit;
+  if (!isStopped(state)) return false;
   const log = await probe.read(
     readCommand(['journalctl', `--unit=${unit}`, '--output=cat', '--lines=40', '--no-pager']),
   );

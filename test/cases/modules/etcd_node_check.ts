@@ -83,6 +83,19 @@ export const cases: readonly ModuleCase[] = [
     expect: { result: { state: 'inactive', startable: true } },
   },
   {
+    name: 'data that etcd creates at this moment, on an empty disk',
+    ...{ params, nowMs },
+    hosts: node('inactive', {
+      [SETTINGS_COMMAND]: {
+        stdout: unit('inactive')[SETTINGS_COMMAND],
+        later: [{ stdout: unit('activating')[SETTINGS_COMMAND] }],
+      },
+      ...data(true),
+      ...log(''),
+    }),
+    expect: { result: { startable: false } },
+  },
+  {
     name: 'a member whose disk was full',
     ...{ params, nowMs, hosts: node('failed', { ...data(true), ...log('write: no space left on device\n') }) },
     expect: { result: { startable: true } },
