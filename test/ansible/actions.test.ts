@@ -101,9 +101,18 @@ test.each([
   [{ src: 'a.tgz', dest: '/a' }, { src: 'a.tgz' }],
   [{ src: '/a.tgz', dest: '/a', remote_src: 'yes' }, {}],
   [{ src: '/a.tgz', dest: '/a', copy: false }, {}],
+  [{ src: '/a.tgz', dest: '/a', copy: 'no' }, {}],
   [{ src: 'https://a/a.tgz', dest: '/a' }, {}],
 ])('unarchive with %j needs the local files %j', (params, files) => {
   expect(ansibleModule({ name: 'unarchive' }).localFiles?.(params)).toEqual(files);
+});
+
+test('unarchive gets `remote_src` for its former parameter `copy`', async () => {
+  const work = await actions['ansible.builtin.unarchive']?.choose?.(
+    { src: 'https://a/a.tgz', copy: false },
+    hostWith(),
+  );
+  expect(work?.params).toEqual({ src: 'https://a/a.tgz', remote_src: true });
 });
 
 test.each([

@@ -32,7 +32,7 @@ export interface Action {
 
 /** `src` is a file of this machine, unless the task says that the host has it. */
 const sendsSource = (params: Params): readonly ParameterPath[] =>
-  isTrue(params.remote_src) || params.copy === false || String(params.src ?? '://').includes('://') ? [] : [['src']];
+  isTrue(params.remote_src) || String(params.src ?? '://').includes('://') ? [] : [['src']];
 
 /** Besides `src`, the files of a form: those with a `filename` and without `content`. */
 function sendsForm(params: Params): readonly ParameterPath[] {
@@ -60,7 +60,11 @@ export const actions: Readonly<Record<string, Action>> = {
   },
   'ansible.builtin.dnf': forRpm,
   'ansible.builtin.package': choosesManager(() => true),
-  'ansible.builtin.unarchive': { sends: sendsSource, done: whyCreated },
+  'ansible.builtin.unarchive': {
+    choose: async params => ({ module: 'ansible.builtin.unarchive', params: withoutCopy(params) }),
+    sends: params => sendsSource(withoutCopy(params)),
+    done: whyCreated,
+  },
   'ansible.builtin.uri': { sends: sendsForm },
   'ansible.builtin.yum': forRpm,
   'ansible.posix.patch': { sends: sendsSource },
@@ -77,6 +81,11 @@ const managers = [
   ['/sbin/apk', 'community.general.apk'],
   ['/usr/bin/pacman', 'community.general.pacman'],
 ] as const;
+
+/** `copy` is the former opposite of `remote_src`, which the module itself ignores. */
+function withoutCopy({ copy, ...params }: Params): Params {
+  return copy === undefined ? params : { ...params, remote_src: !isTrue(copy) };
+}
 
 /** The module itself ignores `creates`. */
 async function whyCreated({ creates }: Params, probe: Probe): Promise<ModuleResult | undefined> {
