@@ -101,7 +101,7 @@ export const file = converge<typeof params, typeof returns, PathState>({
   async observe(probe, written, applied) {
     const given = withState(written);
     const wrong = findings(given).find(({ severity }) => severity === 'error');
-    if (wrong !== undefined) throw new Failure('invalid-value', wrong.message);
+    if (wrong !== undefined) throw new Failure('invalid-value', wrong.message, wrong.hint ? { hint: wrong.hint } : {});
     const found = await readPath(probe, given);
     if ('why' in found) return { kind: 'unknown', why: found.why };
     if (given.state !== written.state && found.status?.type !== 'link')
@@ -190,13 +190,19 @@ function touchCommands({ path, access_time, modification_time }: Params, status:
   return status === undefined ? [['touch', '--', path], ...changes] : changes;
 }
 
+/** The system needs these directories, but nothing that is in them. */
+const OF_SITE = /^\/usr\/local\/(?:bin|sbin|lib|share|etc)$/;
+
 function findings(given: Readonly<Record<string, Json>>): readonly ModuleFinding[] {
   const { path, state, src, recurse } = given;
   const error = (at: string, message: string): readonly ModuleFinding[] => [{ at: [at], severity: 'error', message }];
   // What is deleted may be a plain file, or not be there: only the host can tell.
-  const isRefused = recurse === true ? isSystemDirectory : isAlwaysSystemDirectory;
-  if ((state === 'absent' || recurse === true) && typeof path === 'string' && isRefused(path))
+  if (state === 'absent' && typeof path === 'string' && isAlwaysSystemDirectory(path))
     return error('path', `${path} is a system directory`);
+  if (recurse === true && typeof path === 'string' && isSystemDirectory(path) && !OF_SITE.test(plainPath(path))) {
+    const hint = 'remove `recurse`, or name a directory inside it';
+    return [{ at: ['path'], severity: 'error', message: `${path} is a system directory`, hint }];
+  }
   if ((state === 'link' || state === 'hard') && src === undefined) {
     return [{ at: [], severity: 'error', message: 'a link needs `src`', hint: 'set `src` to the target of the link' }];
   }

@@ -213,6 +213,20 @@ export const cases: readonly ModuleCase[] = [
     expect: { lint: [{ at: ['path'], severity: 'error', message: '/etc// is a system directory' }] },
   },
   {
+    name: 'nor does `recurse` enter one',
+    params: { path: '/usr/bin', state: 'directory', recurse: true, mode: '0755' },
+    expect: { lint: [{ at: ['path'], severity: 'error', message: '/usr/bin is a system directory' }] },
+  },
+  {
+    name: "but it enters the site's own programs",
+    params: { path: '/usr/local/bin', state: 'directory', recurse: true, owner: 'root' },
+    hosts: on({
+      [ask('/usr/local/bin', '-L ')]: folder,
+      'find -H /usr/local/bin -mindepth 1 -printf %m %y %u %U %g %G\\n': '755 f root 0 root 0\n',
+    }),
+    expect: { changes: 'same' },
+  },
+  {
     name: 'a path that leads elsewhere than it says',
     params: { path: '/srv/../etc', state: 'absent' },
     hosts: on({ 'readlink -n -m -- /srv/..': '/' }),
