@@ -33,7 +33,7 @@ const INDEX = `for file in *.deb; do dpkg-deb -f "$file"; echo "Filename: ./$fil
 echo "SHA256: $(sha256sum < "$file" | cut -c1-64)"; echo; done > Packages`;
 
 /** Takes out what differs between any two runs: the host's name and address, times, a backup's name, and crontab's heading. */
-const NEUTRAL = String.raw`sed -E 's/node00[0-9]/NODE/g; s/10\.141\.0\.[0-9]/ADDRESS/g; s/\.[0-9]+\.[0-9-]{10}@[0-9:]{8}~/.BACKUP~/; s/[0-9-]{10}T[0-9:.]{8,15}/TIME/; /^# \(.* installed on /d'`;
+const NEUTRAL = String.raw`sed -E 's/node00[0-9]/NODE/g; s/10\.141\.0\.[0-9]/ADDRESS/g; s/\.[0-9]+\.[0-9-]{10}@[0-9:]{8}~/.BACKUP~/; s/[0-9-]{10}[T ][0-9:.]{8,15}/TIME/; /^# \(.* installed on /d'`;
 
 /** A line for each path that has changed: target, mode, owner, and a digest of the content. */
 const CHANGED_FILES = `find /etc /usr/local /opt /srv /home /root /var/spool/cron -cnewer /run/compare-mark ! -path /root ! -path '*/.ansible*' ! -name '*shadow*' 2>/dev/null |
