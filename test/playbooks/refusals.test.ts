@@ -70,6 +70,14 @@ describe('after a refusal, the first of the next commands succeeds', () => {
   });
 });
 
+test('backup-member does not stop the only voter, and advises a snapshot', async () => {
+  const cluster = await memoryCluster({ voters: 1 });
+  const { error } = await typed(cluster, 'backup-member -e node=node001');
+  expect(error?.message).toBe('node001 is the only voter, so the cluster would stop with it');
+  const [next = ''] = /quorate run .*/.exec(error?.hint ?? '') ?? [];
+  expect([next, (await typed(cluster, next)).error]).toEqual(['quorate run snapshot', undefined]);
+});
+
 test('start-member fails while there is no quorum, and names the members that are missing', async () => {
   const cluster = await memoryCluster({ voters: 3 });
   for (const node of ['node001', 'node002', 'node003']) await stopForGood(cluster, node);

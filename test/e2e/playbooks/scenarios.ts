@@ -287,7 +287,7 @@ function replaceOnline(members: MemberCount): Scenario {
 }
 
 function backup(members: MemberCount): Scenario {
-  if (members === 1) return { ...refusedOnOne(/no healthy voter except node001/), inputs: ['node=node001'] };
+  if (members === 1) return { ...refusedOnOne(/node001 is the only voter/), inputs: ['node=node001'] };
   const stopped = members === 3 ? node(3) : node(1);
   return {
     seconds: 50,

@@ -32,6 +32,11 @@ export function* backupMember({ node }: Inputs, situation: Situation): Refusals 
     yield refusal(
       `${node} is not a voter, so there is nothing to back up; voters are ${listOf(voterLabels(situation))}`,
     );
+  if (voterLabels(situation).length === 1 && situation.site.configured_nodes.includes(node))
+    yield refusal(
+      `${node} is the only voter, so the cluster would stop with it`,
+      run('To back it up while it runs', 'snapshot', {}),
+    );
 }
 
 export function* restoreMember({ node }: Inputs, situation: Situation): Refusals {
