@@ -257,18 +257,18 @@ describeOnLab('dangers', () => {
       expect(await members()).toEqual([...VOTERS, 'node004']);
     });
 
-    test('another identity on the peer URL: nothing is added, promoted or removed', async () => {
+    test('a member of another node on the peer URL: nothing is added, promoted or removed', async () => {
       await addByHand(lab, 'node004', 'node001');
-      await startLearnerByHand(lab, 'node004', VOTERS, 'stranger');
-      expect(await members()).toEqual([...VOTERS, 'stranger learner']);
+      await startLearnerByHand(lab, 'node004', VOTERS, 'node005');
+      expect(await members()).toEqual([...VOTERS, 'node005 learner']);
       const add = await runPlaybook(lab, ['add-member', '-e', 'node=node004', '-e', 'even=true']);
       expect(add).toMatchObject({ ...UNTOUCHED, exitCode: 4 });
       const task = await runTasks(lab, [member('node004', 'voter')]);
       expect(task).toMatchObject({ ...UNTOUCHED, exitCode: 4 });
-      expect(task.said).toContain('stranger');
+      expect(task.said).toContain('node005');
       const moved = `etcdctl_member: { name: node003, peer_url: "https://${addressOf('node005')}:2380", state: learner }`;
       expect(await runTasks(lab, [moved])).toMatchObject({ ...UNTOUCHED, exitCode: 4 });
-      expect(await members()).toEqual([...VOTERS, 'stranger learner']);
+      expect(await members()).toEqual([...VOTERS, 'node005 learner']);
       const [, advice = ''] = /quorate run (cancel-add -e id=\w+)/.exec(add.said) ?? [];
       expect(await runPlaybook(lab, advice.split(' '))).toMatchObject({ exitCode: 0, said: '' });
       expect(await members()).toEqual(VOTERS);
