@@ -1,5 +1,6 @@
 import type { ClusterAccess } from '../../core/cluster.ts';
 import type { MembershipRisk } from '../../core/guard.ts';
+import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
@@ -12,6 +13,7 @@ import { etcdctlLine, etcdctlWord } from '../../etcd/client/manual-steps.ts';
 import { promote } from '../../etcd/client/promote.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams, listedMemberSchema } from '../../etcd/client/schemas.ts';
+import type { Cluster } from '../../etcd/model/cluster.ts';
 import { type Action, compareMembership, MIN_VERSION, withMembers } from './membership-change.ts';
 
 const params = Type.Object(
@@ -97,7 +99,7 @@ export const etcdctlMember = converge<typeof params, typeof returns, Action>({
   },
   async observe(probe, p) {
     const { cluster } = await readCluster(probe, accessOf(probe, p));
-    const wanted = p.name === undefined ? p : { ...p, name: memberName(probe, cluster.members, p.name) };
+    const wanted = p.name === undefined ? p : { ...p, name: nameMeant(probe, cluster, p.name, p.state) };
     const seen = compareMembership(cluster, wanted);
     return probe.diff && seen.kind === 'differs' ? withMembers(seen, cluster) : seen;
   },
@@ -174,3 +176,10 @@ const waitByHand: Readonly<Record<Exclude<Action['do'], 'none'>, string | undefi
   promote: 'it is promoted; etcd refuses a learner that is not in sync, but not one that is dead',
   remove: undefined,
 };
+
+/** A node's name stands for its member. But a learner with the name of another host was set up by somebody else, and may only be removed. */
+function nameMeant(probe: Probe, { members }: Cluster, given: string, state: Params['state']): string {
+  const name = memberName(probe, members, given);
+  const isLearner = members.some(member => member.name === name && member.role === 'learner');
+  return state !== 'absent' && isLearner && probe.group('all').includes(name) ? given : name;
+}

@@ -190,6 +190,17 @@ export const cases: readonly ModuleCase[] = [
     hosts: hosts([1, three]),
     expect: { failure: { code: 'wrong-cluster', message: /belongs to the member node003/, hint: /quorate status/ } },
   },
+  {
+    name: 'a learner on the node that has the name of another host',
+    params: { name: 'node003', peer_url: peerUrlOf('node003'), state: 'voter' },
+    groups: { ...groups, all: ['node001', 'node003', 'node005'] },
+    hosts: {
+      ...hosts([1, { members: [...two.members, { ...NODE3, name: 'node005', on: 'node003', learner: true }] }]),
+      node003: {},
+      node005: {},
+    },
+    expect: { failure: { code: 'wrong-cluster', message: /belongs to the member node005/ } },
+  },
   ...(['voter', 'absent'] as const).map(state => ({
     name: `a name that two members have, to be ${state}`,
     params: { name: 'node002', state },
