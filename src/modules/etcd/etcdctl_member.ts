@@ -177,7 +177,7 @@ const waitByHand: Readonly<Record<Exclude<Action['do'], 'none'>, string | undefi
   remove: undefined,
 };
 
-/** A node's name stands for its member. But a learner with the name of another host was set up by somebody else, and may only be removed. */
+/** Resolves a node's name to its member. A learner with the name of another host was set up by someone else, and may only be removed. */
 function nameMeant(probe: Probe, { members }: Cluster, given: string, state: Params['state']): string {
   const name = memberName(probe, members, given);
   const isLearner = members.some(member => member.name === name && member.role === 'learner');
