@@ -323,3 +323,10 @@ test('without quorum, a member that two logs know to be removed is not started a
     'quorate run start-member -e node=node001,node003',
   );
 });
+
+test('a member that BCM is still stopping is started with the others', () => {
+  const site = healthySite(3);
+  for (const node of site.nodes) Object.assign(node, { inOverlay: false, etcd: 'stopped' });
+  nodeIn(site, 'node003').etcd = 'stops';
+  expect(reportOn(site).advice.command).toBe('quorate run start-member -e node=node001,node002,node003');
+});

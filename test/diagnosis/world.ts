@@ -30,7 +30,7 @@ const LOGIN_PROBLEM = {
 export interface FakeNode {
   readonly name: string;
   power: 'on' | 'off' | 'installing' | 'cut' | 'busy' | 'locked';
-  etcd: 'runs' | 'stopped' | 'hangs' | 'starts';
+  etcd: 'runs' | 'stopped' | 'hangs' | 'starts' | 'stops';
   /** What keeps its unit from being started, or from finding the data. */
   unit: 'good' | 'masked' | 'missing' | 'needs' | 'drop-in' | 'forces' | 'unmounted';
   /** How the last start ended, and how often it was tried. */
@@ -347,7 +347,7 @@ function reportOf(site: FakeSite, node: FakeNode): NodeReport {
       dropIns: node.unit === 'drop-in' ? ['/etc/systemd/system/etcd.service.d/data.conf'] : [],
       failedNeeds: node.unit === 'needs' ? ['firewalld.service'] : [],
       hasProcess: runs,
-      state: runs ? 'active' : 'inactive',
+      state: { stopped: 'inactive', stops: 'deactivating' }[node.etcd] ?? 'active',
       sinceMs: clockMs - (node.etcd === 'starts' ? 2000 : node.upMs),
       ...(node.lastExit === undefined ? {} : { lastExit: node.lastExit }),
     },

@@ -52,7 +52,9 @@ function whyDown(member: PlacedMember, node: NodeState | undefined, evidence: Ev
   if (backup) return [...obstacles, backup];
   const loss = hidden ? undefined : lossOf(member, node, evidence);
   if (loss) return [...obstacles, loss];
-  if (!node.report.unit.hasProcess) return [...obstacles, ...whyStopped(node, obstacles, evidence)];
+  // A leader that BCM stops for good tries to hand over for some seconds.
+  const isEnding = node.role === null && node.report.unit.state === 'deactivating';
+  if (!node.report.unit.hasProcess || isEnding) return [...obstacles, ...whyStopped(node, obstacles, evidence)];
   return obstacles.length > 0 ? obstacles : whySilent(member, node, evidence);
 }
 
