@@ -65,9 +65,10 @@ async function readNow(probe: Probe, access: ClusterAccess): Promise<ClusterView
   const last = probe.frozen ? undefined : looks.get(key);
   const client = last && { ...last.client, probe: otherHost(probe, last.client.probe.name) };
   const cluster = client && (await lookAgain(client, last.cluster, () => looks.delete(key)));
+  // Also if the whole look fails: each further short one would wait for members that are gone.
+  looks.delete(key);
   const seen = cluster ? { client, cluster } : await readWhole(probe, access);
   if (canLookAgain(seen.cluster) && !seesTooFew(seen.cluster)) looks.set(key, seen);
-  else looks.delete(key);
   noteLook(probe, seen.cluster);
   return seen;
 }

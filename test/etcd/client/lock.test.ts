@@ -3,7 +3,7 @@ import type { Host, Out } from '../../../src/core/host.ts';
 import { openClient } from '../../../src/etcd/client/client.ts';
 import { etcdLock, type LockOwner, observeLocks } from '../../../src/etcd/client/lock/lock.ts';
 import { scriptedHost } from '../../../src/sdk/testing/scripted-host.ts';
-import { answersOn, CLUSTER_ID, type FakeCluster, NODE1, NODE2 } from '../../support/etcd-answers.ts';
+import { answersOn, CLUSTER_ID, type FakeCluster, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
 import { HandClock } from '../../support/hand-clock.ts';
 
 const access = { module: 'etcd/kube-default' };
@@ -16,6 +16,8 @@ class FakeEtcd {
   revision = 5;
   readonly leases = new Set<string>();
   readonly renewed: string[] = [];
+  /** The hosts on which etcdctl was asked about the lock. */
+  readonly askedOn = new Set<string>();
   /** Under the alarm NOSPACE it writes neither keys nor leases, but roles. */
   full = false;
   readonly roles = new Set<string>();
@@ -85,18 +87,27 @@ class FakeEtcd {
 const cluster: FakeCluster = { members: [NODE1, NODE2] };
 
 function hostOf(etcd: FakeEtcd, clock: HandClock, seen: FakeCluster = cluster): Host {
+  return hostAmong({ node001: { answers: answersOn('node001', seen) } }, etcd, clock);
+}
+
+function hostAmong(nodes, etcd: FakeEtcd, clock: HandClock): Host {
   const { host } = scriptedHost({
     name: '',
     params: {},
-    hosts: { headnode: {}, node001: { answers: answersOn('node001', seen) } },
-    groups: { etcd: ['node001'] },
+    hosts: { headnode: {}, ...nodes },
+    groups: { etcd: Object.keys(nodes) },
     expect: {},
   });
+  const ask = ({ name }: Host, argv: readonly string[], input?: string) => {
+    const out = etcd.answer(argv, input);
+    if (out) etcd.askedOn.add(name);
+    return out;
+  };
   const wrapped = (inner: Host): Host => ({
     ...inner,
     clock,
-    read: async command => etcd.answer(command.argv, command.input) ?? (await inner.read(command)),
-    run: async (argv, options) => etcd.answer(argv, options?.input) ?? (await inner.run(argv, options)),
+    read: async command => ask(inner, command.argv, command.input) ?? (await inner.read(command)),
+    run: async (argv, options) => ask(inner, argv, options?.input) ?? (await inner.run(argv, options)),
     peer: name => wrapped(inner.peer(name)),
   });
   return wrapped(host);
@@ -282,5 +293,32 @@ describe('the lock on a membership', () => {
     const down: FakeCluster = { members: [NODE1, { ...NODE2, down: true }] };
     const host = hostOf(new FakeEtcd(), new HandClock(START_MS), down);
     await expect(etcdLock(owner('first')).take(host, access)).rejects.toMatchObject({ code: 'no-quorum' });
+  });
+});
+
+// etcdctl waits out its time limit for each member that does not answer, and the lock is confirmed before each change.
+describe('a lock whose cluster has members that are down', () => {
+  const members = [NODE1, NODE2, NODE3];
+  const nodesOf = (seen: FakeCluster) =>
+    Object.fromEntries(members.map(({ name }) => [name, { answers: answersOn(name, seen) }]));
+
+  test('is confirmed, renewed and released through a member that answers', async () => {
+    const [etcd, clock] = [new FakeEtcd(), new HandClock(START_MS)];
+    const nodes = nodesOf({ members: [{ ...NODE1, down: true }, NODE2, NODE3], leader: 'node002' });
+    const held = await etcdLock(owner('first')).take(hostAmong(nodes, etcd, clock), access);
+    await held.confirm();
+    await clock.advance(30_000);
+    await held.release();
+    expect([etcd.renewed.length, etcd.key, [...etcd.askedOn]]).toEqual([1, undefined, ['node002']]);
+  });
+
+  test('is not asked for where all have stopped', async () => {
+    const [etcd, nodes] = [new FakeEtcd(), nodesOf({ members })];
+    const held = await etcdLock(owner('first')).take(hostAmong(nodes, etcd, new HandClock(START_MS)), access);
+    const stopped = { members: members.map(member => ({ ...member, down: true })) };
+    for (const { name } of members) Object.assign(nodes[name].answers, answersOn(name, stopped));
+    etcd.askedOn.clear();
+    await expect(held.confirm()).rejects.toMatchObject({ code: 'no-quorum' });
+    expect([...etcd.askedOn]).toEqual([]);
   });
 });

@@ -86,6 +86,17 @@ test('of a member that is still down, only the port is tried', async () => {
   expect([commands, healthOf(cluster)]).toEqual([2, ['healthy', 'healthy', 'unhealthy']]);
 });
 
+test('a cluster that has stopped gets one short look, which waits for its members in vain', async () => {
+  const { answers, asked, look } = watched(three);
+  await look();
+  const stopped = { members: three.members.map(member => ({ ...member, down: true })) };
+  Object.assign(answers, answersOn('node001', stopped), { [shortLook(three)]: '' });
+  for (const isShort of [true, false]) {
+    await expect(look()).rejects.toMatchObject({ code: 'no-quorum' });
+    expect(asked.includes(shortLook(three))).toBe(isShort);
+  }
+});
+
 test('a member that is back is seen at once', async () => {
   expect(healthOf((await readAgain(three, oneDown)).cluster)).toEqual(['healthy', 'healthy', 'healthy']);
 });

@@ -14,6 +14,7 @@ import {
   readEtcdctl,
 } from '../client.ts';
 import { listIn, mapIn, numberIn, parseEtcdJson, textIn } from '../json.ts';
+import { reachableEndpoints } from '../reachable-endpoints.ts';
 import { type ClusterLockHolder, lockHolder } from './holder.ts';
 
 /** Away from Kubernetes' own keys, which begin with `/registry`. */
@@ -46,15 +47,25 @@ export async function readLock(client: Client): Promise<LockEntry | undefined> {
   return { lease, modRevision: numberIn(mod_revision), ...(holder && lease !== '' ? { holder } : {}) };
 }
 
+/** Those that answered the last look come first, because etcdctl waits out its time limit for a member that does not. */
+function hostsInTurn(probe: Probe, access: ClusterAccess): readonly string[] {
+  const { unresponsive, lastClient } = probe.clusterCache;
+  const rank = (host: string): number =>
+    unresponsive.has(host) ? 2 : Number(host !== lastClient.get(JSON.stringify(access)));
+  return etcdctlHosts(probe, access).toSorted((a, b) => rank(a) - rank(b));
+}
+
 /** What `read` gives on the first host on which it can be read; undefined where there is none. */
 export async function readThroughAny<T>(
   probe: Probe,
   access: ClusterAccess,
   read: (client: Client) => Promise<T>,
 ): Promise<T | undefined> {
-  for (const name of etcdctlHosts(probe, access)) {
+  for (const name of hostsInTurn(probe, access)) {
     try {
-      return await read(await openClient(otherHost(probe, name), access));
+      const client = await openClient(otherHost(probe, name), access);
+      const endpoints = await reachableEndpoints(client.probe, client.endpoints);
+      if (endpoints.length > 0) return await read({ ...client, endpoints });
     } catch (error) {
       describeFailure(error);
     }
@@ -114,7 +125,7 @@ export async function revokeLease(host: Host, access: ClusterAccess, lease: stri
 }
 
 async function throughAny(host: Host, access: ClusterAccess, words: readonly string[]): Promise<void> {
-  for (const name of etcdctlHosts(host, access)) {
+  for (const name of hostsInTurn(host, access)) {
     try {
       const out = await runEtcdctl(host, await openClient(otherHost(host, name), access), words);
       if (out.code === 0 || /lease not found/.test(out.stderr)) return;
