@@ -1,7 +1,7 @@
 // What goes wrong with an etcd cluster under BCM, each brought about as it happens.
 import { waitForAdvice } from './advice.ts';
 import { succeeded, type TestLab } from './lab.ts';
-import { addByHand, cmsh, isActive, memberId, replaceDisk, serve, until } from './runs.ts';
+import { addByHand, cmsh, isActive, leaderOf, memberId, replaceDisk, serve, until } from './runs.ts';
 
 export interface Situation {
   readonly name: string;
@@ -63,6 +63,17 @@ async function startOnceWith(lab: TestLab, node: string, options: string): Promi
   const dropIn = `mkdir -p ${unit}.d; { echo [Service]; echo ExecStart=; ${start}; } > ${unit}.d/once.conf`;
   await sh(lab, node, `${dropIn}; systemctl daemon-reload; systemctl start etcd`);
   await sh(lab, node, `rm -r ${unit}.d; systemctl daemon-reload`);
+}
+
+async function termOn(lab: TestLab, node: string): Promise<number> {
+  return JSON.parse(await lab.etcdctl(node, 'endpoint status --write-out=json'))[0].Status.raftTerm;
+}
+
+/** Another one of these members leads, in the next term. */
+async function moveLeader(lab: TestLab, [one = '', other = '']: readonly string[]): Promise<void> {
+  const leader = await leaderOf(lab, one);
+  const id = await memberId(lab, one, leader === one ? other : one);
+  await lab.etcdctl(leader, `move-leader ${id}`);
 }
 
 export const situations: readonly Situation[] = [
@@ -242,11 +253,14 @@ export const situations: readonly Situation[] = [
       await lab.lab('writer', 'stop');
       // The journal of a cluster that is not as young as this one no longer has its first start.
       await sh(lab, 'node001', 'rm -f /var/log/journal/*/*');
+      const oldTerm = await termOn(lab, 'node001');
       for (const node of all) await fault(lab, 'power-off', node);
       const [, ...emptied] = all;
       for (const node of emptied) await fault(lab, 'wipe', node);
       for (const node of emptied) await fault(lab, 'power-on', node);
       await serve(lab, emptied);
+      // With the later term, node001 could win an election and pass on its data, which leaves nothing to advise.
+      while ((await termOn(lab, 'node002')) <= oldTerm) await moveLeader(lab, emptied);
       await fault(lab, 'power-on', 'node001');
       await waitForAdvice(lab, ({ command }) => command !== null);
     },
