@@ -24,6 +24,7 @@ describeOnLab('a real etcd', () => {
   afterAll(() => here.connection.close());
 
   const etcdctl = (...words) => execa(`${bin}/etcdctl`, [`--endpoints=${URL}`, ...words]);
+  const serves = () => vi.waitFor(() => etcdctl('put', 'a', 'b'), { timeout: 60_000, interval: 200 });
   const v2 = (method, key) =>
     execa('curl', ['--noproxy', '*', '-fX', method, '-d', 'value=1', `${URL}/v2/keys/${key}`]);
 
@@ -33,19 +34,36 @@ describeOnLab('a real etcd', () => {
     return { dataDir, walDir: `${dataDir}/member/wal` };
   }
 
-  /** Returns the function that stops it. */
-  async function start({ dataDir }, ...flags) {
+  function etcdArgv({ dataDir }, flags) {
     const peer = `http://${ADDRESS}:2380`;
     const urls = [`--listen-client-urls=${URL}`, `--advertise-client-urls=${URL}`, `--listen-peer-urls=${peer}`];
     const cluster = ['--name=one', `--initial-advertise-peer-urls=${peer}`, `--initial-cluster=one=${peer}`];
-    const etcd = execa(`${bin}/etcd`, [`--data-dir=${dataDir}`, ...urls, ...cluster, ...flags], { reject: false });
+    return [`${bin}/etcd`, `--data-dir=${dataDir}`, ...urls, ...cluster, ...flags];
+  }
+
+  /** Returns the function that stops it. */
+  async function start(data, ...flags) {
+    const etcd = execa('env', etcdArgv(data, flags), { reject: false });
     const stop = async () => {
       etcd.kill();
       await etcd;
     };
     onTestFinished(stop);
-    await vi.waitFor(() => etcdctl('put', 'a', 'b'), { timeout: 60_000, interval: 200 });
+    await serves();
     return stop;
+  }
+
+  /** Returns a host that sees no other process, such as the etcd of a test that runs at the same time. */
+  async function startAlone(data, ...flags) {
+    const apart = ['--pid', '--mount-proc', '--kill-child'];
+    const etcd = execa('unshare', [...apart, ...etcdArgv(data, flags)], { reject: false });
+    onTestFinished(async () => {
+      etcd.kill('SIGKILL');
+      await etcd;
+    });
+    await serves();
+    const enter = ['nsenter', `--pid=/proc/${etcd.pid}/ns/pid_for_children`, `--mount=/proc/${etcd.pid}/ns/mnt`];
+    return { ...here.host, read: command => here.host.read({ ...command, argv: [...enter, ...command.argv] }) };
   }
 
   test('v2 data are found in the log and in the snapshot, and the advice removes them', async () => {
@@ -103,11 +121,11 @@ describeOnLab('a real etcd', () => {
   });
 
   test('the space of a member whose client URL has no metrics', async () => {
-    await start(
+    const host = await startAlone(
       await newData(),
       `--listen-client-http-urls=http://${ADDRESS}:2381`,
       `--quota-backend-bytes=${2 ** 26}`,
     );
-    expect(await etcdSpace.observe(here.host, access)).toMatchObject({ summary: 'one 0 MiB of 64 MiB' });
+    expect(await etcdSpace.observe(host, access)).toMatchObject({ summary: 'one 0 MiB of 64 MiB' });
   });
 });
