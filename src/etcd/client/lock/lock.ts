@@ -34,7 +34,7 @@ export interface LockOwner extends LockHolder {
 /**
  * The lock on a membership is a key in that very etcd, with a lease: it reaches every operator wherever they run, survives the
  * restart of all voters, and goes by itself two minutes after its holder has died. Where etcd takes no keys (an alarm), it is a role
- * instead (`lock-role.ts`). A lock that another cluster's snapshot brought along is not one; nor is that of a run which is known to be
+ * instead (`role.ts`). A lock that another cluster's snapshot brought along is not one; nor is that of a run which is known to be
  * dead, or of this run itself before it was resumed.
  */
 export function etcdLock(owner: LockOwner): MembershipLock {
