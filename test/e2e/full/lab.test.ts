@@ -212,13 +212,15 @@ describeOnLab('a lab of three members', () => {
 
   test('a host may be rebooted and shut down from within', async () => {
     const booted = () => lab.exec('node003', ['cat', '/proc/sys/kernel/random/boot_id']).then(one => one.stdout);
+    // A host that is gone before it has closed the connection would keep ssh waiting for ever.
+    const order = verb => lab.exec('headnode', ['ssh', '-o', 'ServerAliveInterval=5', 'node003', 'systemctl', verb]);
     const before = await booted();
-    await lab.exec('headnode', ['ssh', 'node003', 'systemctl', 'reboot']);
+    await order('reboot');
     // While it goes down there is none; that takes 10 s where its etcd leads, and tries to hand over.
     const another = async () => ![before, ''].includes(await booted());
     await eventually(async () => (await another()) && (await statusOf('node003')).power, 'on', 60_000);
     await eventually(etcdOn('node003'), 'serving');
-    await lab.exec('headnode', ['ssh', 'node003', 'systemctl', 'poweroff']);
+    await order('poweroff');
     await eventually(async () => (await statusOf('node003')).power, 'off', 60_000);
     succeeded(await lab.lab('fault', 'power-on', 'node003'));
     await eventually(etcdOn('node003'), 'serving');
