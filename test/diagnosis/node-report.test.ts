@@ -5,7 +5,7 @@ import { journalLine } from '../support/node-examined.ts';
 
 const NO_SETTINGS: HostSettings = {
   unit: { load: 'loaded', state: 'failed', file: undefined },
-  ...{ running: undefined, nextStart: undefined, afterReload: undefined, unreadable: [] },
+  ...{ running: undefined, others: [], nextStart: undefined, afterReload: undefined, unreadable: [] },
 };
 const read = (text: string) => readNodeReport(text, NO_SETTINGS);
 

@@ -17,7 +17,7 @@ const TIMEOUT_MS = 10_000;
 /** Reads with one command whether a host has an etcd, what it runs with, and what it would be started with. */
 export async function readSettings(probe: Probe, unit = 'etcd'): Promise<HostSettings> {
   const out = await probe.read(readCommand(['sh', '-c', READ_SETTINGS, 'settings', unit], { timeoutMs: TIMEOUT_MS }));
-  const settings = parseSettings(out.stdout, unit);
+  const settings = parseSettings(out.stdout, unit, probe.cluster.platform !== 'external');
   if (settings) return settings;
   throw new Failure('unknown-state', `${probe.name} does not report how etcd is started`, {
     hint: `on ${probe.name}: systemctl cat ${unit}`,
@@ -30,16 +30,23 @@ export async function readWalDir(probe: Probe, dataDir: string, declared: string
   return declared === `${dataDir}/member/wal` ? '' : declared;
 }
 
-/** Interprets the output of `READ_SETTINGS`; undefined if it is cut off. */
-export function parseSettings(output: string, unit = 'etcd'): HostSettings | undefined {
-  const sections = [...output.matchAll(/^== (\S+) ?(.*)\n((?:\|[^\n]*\n)*)/gm)];
+interface Section {
+  readonly kind: string;
+  readonly name: string;
+  readonly text: string;
+}
+
+/**
+ * Interprets the output of `READ_SETTINGS`; undefined if it is cut off. `isStartedByUnit` is false if something else than the unit is known
+ * to start the member.
+ */
+export function parseSettings(output: string, unit = 'etcd', isStartedByUnit = true): HostSettings | undefined {
+  const sections = [...output.matchAll(/^== (\S+) ?(.*)\n((?:\|[^\n]*\n)*)/gm)].map(
+    ([, kind = '', name = '', lines = '']): Section => ({ kind, name, text: lines.replace(/^\|/gm, '').trimEnd() }),
+  );
   /** The texts of all sections of a kind, by name. */
   const texts = (wanted: string): ReadonlyMap<string, string> =>
-    new Map(
-      sections
-        .filter(([, kind]) => kind === wanted)
-        .map(([, , name = '', lines = '']) => [name, lines.replace(/^\|/gm, '').trimEnd()]),
-    );
+    new Map(sections.filter(({ kind }) => kind === wanted).map(({ name, text }) => [name, text]));
   const text = (kind: string): string | undefined => [...texts(kind).values()][0];
   if (text('end') === undefined) return undefined;
 
@@ -56,18 +63,30 @@ export function parseSettings(output: string, unit = 'etcd'): HostSettings | und
   const written = service.command.length > 0 ? launchOf(service, texts('environment-file')) : undefined;
   const loaded =
     load === 'loaded' ? withFiles(launchOf(loadedService(properties), texts('environment-file')), written) : written;
-  const running = processOf(text('arguments'), text('environment') ?? '', text('directory') ?? '');
+  const nextStart = loaded && resolve(loaded);
+  const afterReload = written && resolve(written);
+
+  const processes = parseProcesses(sections);
+  const dataDirs = [nextStart?.dataDir, afterReload?.dataDir].filter(path => path !== undefined);
+  const own =
+    processes.find(({ pid }) => pid === property('MainPID')) ??
+    processes.find(({ isInUnit }) => isInUnit) ??
+    processes.find(({ launch }) => dataDirs.includes(resolve(launch).dataDir)) ??
+    (isStartedByUnit && dataDirs.length > 0 ? undefined : likeliestMember(processes, resolve));
+  // Without its environment, a process cannot be told from the platform's own.
+  const candidates = own ? [own] : processes;
   return {
     unit: { load, state: property('ActiveState') ?? 'unknown', file: unitFiles[0]?.[0] },
-    running: running && resolve(withFiles(running, written)),
-    nextStart: loaded && resolve(loaded),
-    afterReload: written && resolve(written),
+    running: own && resolve(withFiles(own.launch, written)),
+    others: processes.filter(other => other !== own).map(({ launch }) => resolve(launch)),
+    nextStart,
+    afterReload,
     files: [
       ...[...units.keys()].map(path => ({ kind: 'unit', path }) as const),
       ...[...texts('environment-file').keys()].map(path => ({ kind: 'environment', path }) as const),
       ...[...texts('config-file').keys()].map(path => ({ kind: 'config', path }) as const),
     ],
-    unreadable: [...texts('unreadable').keys()],
+    unreadable: [...texts('unreadable').keys(), ...candidates.flatMap(({ unreadable }) => unreadable ?? [])],
   };
 }
 
@@ -76,14 +95,39 @@ const LOAD_STATES: ReadonlyMap<string, HostSettings['unit']['load']> = new Map([
   ['masked', 'masked'],
 ]);
 
-function processOf(words: string | undefined, environment: string, workingDirectory: string): Launch | undefined {
-  // A process that has ended and is not yet reaped has no arguments.
-  if (!words) return undefined;
-  return {
-    words: words.split('\n').map(value => ({ value, file: undefined })),
-    environment: assignments(environment.split('\n'), undefined),
-    workingDirectory,
-  };
+interface EtcdProcess {
+  readonly pid: string;
+  /** True if it is in the unit's control group, as the child of a wrapper script is. */
+  readonly isInUnit: boolean;
+  readonly launch: Launch;
+  /** The file with its environment, if the user may not read that. */
+  readonly unreadable: string | undefined;
+}
+
+/** The sections about a process follow the one with its arguments. */
+function parseProcesses(sections: readonly Section[]): readonly EtcdProcess[] {
+  const starts = sections.flatMap(({ kind }, at) => (kind === 'arguments' ? [at] : []));
+  return starts.flatMap((start, index): EtcdProcess[] => {
+    const [words, ...details] = sections.slice(start, starts[index + 1]);
+    // A process that has ended and is not yet reaped has no arguments.
+    if (!words?.text) return [];
+    const detail = (wanted: string): Section | undefined => details.find(({ kind }) => kind === wanted);
+    const launch = {
+      words: words.text.split('\n').map(value => ({ value, file: undefined })),
+      environment: assignments(detail('environment')?.text.split('\n') ?? [], undefined),
+      workingDirectory: detail('directory')?.text ?? '',
+    };
+    const unreadable = detail('unreadable-environment')?.name;
+    return [{ pid: words.name, isInUnit: detail('in-unit') !== undefined, launch, unreadable }];
+  });
+}
+
+/** If no unit decides between several processes, the one on etcd's usual port counts, whichever was started first. */
+function likeliestMember(
+  processes: readonly EtcdProcess[],
+  resolve: (launch: Launch) => EtcdSettings,
+): EtcdProcess | undefined {
+  return processes.find(({ launch }) => resolve(launch).clientUrls.some(url => url.endsWith(':2379'))) ?? processes[0];
 }
 
 /** Neither a process nor systemd tells where a word comes from, so this looks it up in the files as they are now. */

@@ -54,8 +54,13 @@ export interface HostSettings {
     /** For a masked unit, the file behind the mask. */
     readonly file: string | undefined;
   };
-  /** Undefined if no etcd runs. It need not be the unit's process. */
+  /**
+   * The platform's own etcd, if it runs: a process of the unit, or one with the unit's data directory. On a host without a unit, and on
+   * the platform `external`, any etcd counts.
+   */
   readonly running: EtcdSettings | undefined;
+  /** All other etcd processes of the host, such as kubespray's `etcd-events`. */
+  readonly others: readonly EtcdSettings[];
   /** What `systemctl start` would use; for a masked unit, after unmasking. Undefined without a unit. */
   readonly nextStart: EtcdSettings | undefined;
   /** The same after `systemctl daemon-reload`, which BCM or a reboot may do at any time. */

@@ -1,6 +1,6 @@
 /**
  * Prints everything from which the settings of etcd follow: the systemd unit `$1` as it is loaded, its files and drop-ins on disk, the
- * environment and configuration files that any of these name, and the running process. It only collects; `etcd/client/read-settings.ts`
+ * environment and configuration files that any of these name, and every etcd process of the host. It only collects; `etcd/client/read-settings.ts`
  * decides what counts. A section begins with `== KIND NAME`, and its lines with `|`, so that no file can pose as another section.
  * Starting programs takes most of its time, so it starts none for what the host does not have.
  */
@@ -18,9 +18,10 @@ process() {
   read -r name <"/proc/$1/comm" && [ "$name" = etcd ] || return
   [ "$1" = "$main" ] || [ "$(readlink "/proc/$1/ns/net")" = "$(readlink /proc/self/ns/net)" ] || return
   tr '\0' '\n' <"/proc/$1/cmdline" | section arguments "$1"
+  if grep -qs "/$unit\.service\$" "/proc/$1/cgroup"; then echo '== in-unit'; fi
   readlink "/proc/$1/cwd" | section directory
   if [ -r "/proc/$1/environ" ]; then tr '\0' '\n' <"/proc/$1/environ" | grep '^ETCD_' | section environment
-  else section unreadable "/proc/$1/environ" </dev/null; fi
+  else section unreadable-environment "/proc/$1/environ" </dev/null; fi
   return 0
 }
 
@@ -32,9 +33,12 @@ units=$(
     for path in "$folder/$unit.service.d"/*.conf "$folder"/service.d/*.conf; do [ -e "$path" ] && file drop-in "$path"; done
   done
 
-  # The unit's own process, else any etcd that uses the network of this host. Hosts that are folders share theirs.
-  { process "$main" || [ -n "$QUORATE_FOLDER" ] ||
-    for pid in $(grep -lsx etcd /proc/[0-9]*/comm | cut -d/ -f3); do process "$pid" && break; done; } 2>/dev/null
+  # The unit's own process, and every other etcd that uses the network of this host. Hosts that are folders share theirs.
+  {
+    process "$main"
+    [ -n "$QUORATE_FOLDER" ] ||
+      for pid in $(grep -lsx etcd /proc/[0-9]*/comm | cut -d/ -f3); do [ "$pid" = "$main" ] || process "$pid"; done
+  } 2>/dev/null
 )
 variables=
 case $units in *EnvironmentFile*)

@@ -148,6 +148,58 @@ test('a running etcd keeps the settings with which it was started', async () => 
   expect(found.nextStart?.name).toBe('new');
 });
 
+/** Reads the settings while a program called etcd runs with each list of flags. `loaded` gets their process IDs. */
+async function readWhileRunning(
+  flags: readonly (readonly string[])[],
+  loaded: (pids: readonly (number | undefined)[]) => readonly string[],
+): Promise<HostSettings> {
+  await copyFile('/bin/sh', at('etcd'));
+  const processes = flags.map(own => execa(at('etcd'), ['-c', 'echo started; read line', ...own], { reject: false }));
+  await Promise.all(processes.map(({ stdout }) => new Promise(resolve => stdout.once('data', resolve))));
+  try {
+    return await read(loaded(processes.map(({ pid }) => pid)));
+  } finally {
+    for (const running of processes) running.kill();
+  }
+}
+
+/** Other tests may run an etcd on this machine at the same time. */
+const otherNames = ({ others }: HostSettings): readonly string[] =>
+  others.filter(({ dataDir }) => dataDir.startsWith(folder)).map(({ name }) => name);
+
+const member = (name: string): readonly string[] => [`--name=${name}`, `--data-dir=${at(name)}`];
+
+test('a second etcd of the host is not taken for the stopped member', async () => {
+  const found = await readWhileRunning([member('events')], () => stopped(`/bin/etcd ${member('main').join(' ')}`));
+  expect(found.running).toBeUndefined();
+  expect(effectiveSettings(found)?.name).toBe('main');
+  expect(otherNames(found)).toEqual(['events']);
+});
+
+test("the unit's process is the member, whichever was started first", async () => {
+  const found = await readWhileRunning([member('events'), member('main')], ([, pid]) => [
+    `MainPID=${pid}`,
+    ...stopped('/bin/etcd').toSpliced(2, 1),
+  ]);
+  expect(found.running?.name).toBe('main');
+  expect(otherNames(found)).toEqual(['events']);
+});
+
+test("an etcd that was started by hand with the unit's data directory is the member", async () => {
+  const found = await readWhileRunning([member('events'), member('main')], () =>
+    stopped(`/bin/etcd --data-dir=${at('main')}`),
+  );
+  expect(found.running?.name).toBe('main');
+  expect(otherNames(found)).toEqual(['events']);
+});
+
+test('without a unit, the etcd on the usual port is the member', () => {
+  const printed = (pid: number, port: number): string =>
+    `== arguments ${pid}\n|etcd\n|--name=on-${port}\n== environment \n|ETCD_ADVERTISE_CLIENT_URLS=http://a:${port}\n`;
+  const found = parseSettings(`== loaded \n|LoadState=not-found\n${printed(1, 2383)}${printed(2, 2379)}== end\n`);
+  expect(found).toMatchObject({ running: { name: 'on-2379' }, others: [{ name: 'on-2383' }] });
+});
+
 test('output that is cut off is not taken for a host without etcd', () => {
   expect(parseSettings('== loaded\n|LoadState=loaded\n')).toBeUndefined();
 });
