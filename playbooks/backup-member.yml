@@ -23,7 +23,8 @@
     - name: Show how to restore {{ node }}
       debug:
         msg: >-
-          etcd stays stopped on {{ node }}, so the cluster tolerates one failure fewer. When your work on the node is done:
-          quorate run restore-member -e node={{ node }}{{ other_directory }}{{ site.inputs }} --allow voters-down
-      vars:
-        other_directory: "{{ '' if copies_dir == '/cm/shared/etcd-backups' else ' -e copies_dir=' ~ copies_dir }}"
+          etcd stays stopped on {{ node }}, so the cluster tolerates one failure fewer. When your work on the node is done
+        next:
+          playbook: restore-member
+          inputs: { node: "{{ node }}", copies_dir: "{{ '' if copies_dir == '/cm/shared/etcd-backups' else copies_dir }}" }
+          allow: [voters-down]

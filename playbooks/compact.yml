@@ -42,8 +42,9 @@
         - name: Show what defragment would free
           debug:
             msg: >-
-              {{ free_mib }} MiB of the databases are unused now. {{ 'To return them to the file system: quorate run defragment' ~ plan.inputs
-              if after.fragmented else 'That is too little to need a defragmentation' }}
+              {{ free_mib }} MiB of the databases are unused now. {{ 'To return them to the file system' if after.fragmented
+              else 'That is too little to need a defragmentation' }}
+            next: "{{ {'playbook': 'defragment'} if after.fragmented else omit }}"
           when: after is succeeded and not check_mode
           vars:
             free_mib: "{{ ((after.members | sum(attribute='size') - after.members | sum(attribute='in_use')) / 1048576) | round | int }}"

@@ -15,7 +15,7 @@
   common_params: [etcd_cluster, backup_dir, keep, stable_for, settle_timeout]
   vars:
     needs_defragmenting: "{{ before.nospace or before.fragmented or compacted is changed }}"
-    more_room: "delete data that is not needed, or raise the quota: quorate run raise-quota{{ plan.inputs }}"
+    more_room: delete data that is not needed, or raise the quota
   tasks:
     - name: Check the cluster
       block:
@@ -57,6 +57,7 @@
           assert:
             that: check_mode or after.percent < 100
             fail_msg: "the data alone fills the quota: {{ more_room }}"
+            next: { playbook: raise-quota }
         - name: Warn if the quota is too small for the data
-          debug: { msg: "the data alone takes {{ after.percent }} % of the quota: {{ more_room }}" }
+          debug: { msg: "the data alone takes {{ after.percent }} % of the quota: {{ more_room }}", next: { playbook: raise-quota } }
           when: after.percent >= full_at

@@ -26,7 +26,7 @@
               {{ seen.voters }} voters, quorum {{ seen.quorum }}, fault tolerance {{ seen.fault_tolerance }}; {{ seen.learners }} learners;
               etcd {{ seen.versions | join(', ') }}; leader {{ seen.leader }}
         - name: Warn about an even number of voters
-          debug: { msg: "{{ seen.voters }} voters tolerate no more failures than {{ seen.voters - 1 }}: quorate run extend-to-three, or remove-member" }
+          debug: { msg: "{{ seen.voters }} voters tolerate no more failures than {{ seen.voters - 1 }}. To see which member to add or remove", next: status }
           when: seen.voters is even
         - name: Warn about known defects of this etcd
           debug: { msg: "{{ item }}" }

@@ -46,7 +46,8 @@
         - name: Check that {{ node }} has kept its member ID
           assert:
             that: after.member_ids[node] == plan.member_ids[node]
-            fail_msg: "{{ node }} is no longer the member {{ plan.member_ids[node] }}: quorate status"
+            fail_msg: "{{ node }} is no longer the member {{ plan.member_ids[node] }}"
+            next: status
         - name: Report alarms
           debug: { msg: "{{ plan.alarm_advice }}" }
           when: plan.alarms != []

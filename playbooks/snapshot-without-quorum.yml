@@ -20,7 +20,8 @@
         - name: Check that {{ node }} holds data
           assert:
             that: held.written_at != ''
-            fail_msg: "{{ site.data_dirs[node] }} on {{ node }} has no etcd data: quorate status"
+            fail_msg: "{{ site.data_dirs[node] }} on {{ node }} has no etcd data"
+            next: status
 
     - name: Take a snapshot of {{ node }}
       block:
@@ -35,5 +36,5 @@
         - name: Show how to restore the cluster from it
           debug:
             msg: >-
-              {{ saved.path }} holds the data of {{ node }}, last written {{ held.written_at }}. To restore the cluster from it: quorate run
-              restore-cluster -e nodes={{ (nodes or site.nodes) | join(',') }} -e snapshot={{ saved.path }}{{ site.inputs }}
+              {{ saved.path }} holds the data of {{ node }}, last written {{ held.written_at }}. To restore the cluster from it
+            next: { playbook: restore-cluster, inputs: { nodes: "{{ nodes or site.nodes }}", snapshot: "{{ saved.path }}" } }

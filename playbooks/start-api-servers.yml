@@ -28,4 +28,5 @@
             that: api.unreachable == []
             fail_msg: >-
               no answer from {{ api.unreachable | join(', ') }}, so an API server there may still be stopped. Run this again when those hosts are back,
-              or name only the hosts that answer: quorate run start-api-servers -e api_hosts={{ api.hosts | join(',') }}{{ site.inputs }}
+              or name only the hosts that answer
+            next: { playbook: start-api-servers, inputs: { api_hosts: "{{ api.hosts }}" } }

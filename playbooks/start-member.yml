@@ -60,7 +60,8 @@
             that: waited.results[0].healthy
             fail_msg: >-
               etcd runs on {{ node | join(', ') }}, but waits for a quorum, because it is stopped on {{ waited.results[0].stopped | join(', ') }}.
-              To start it there: quorate run start-member -e node={{ waited.results[0].stopped | join(',') }}{{ plan.inputs }}
+              To start it there
+            next: { playbook: start-member, inputs: { node: "{{ waited.results[0].stopped }}" } }
           when: not check_mode
         # A member that founds a cluster of its own is healthy too, and can keep the ID of the old one.
         - name: Check that {{ item }} is in the same cluster as before
@@ -73,6 +74,7 @@
             that: item.cluster_id == plan.cluster_id and plan.peer_urls is subset(item.peer_urls)
             fail_msg: >-
               etcd on {{ item.item }} runs, but in a cluster of {{ item.member_names | sort | join(', ') }}, not with
-              {{ plan.member_names | sort | join(', ') }}: quorate status
+              {{ plan.member_names | sort | join(', ') }}
+            next: status
           loop: "{{ after.results | reject('skipped') | list }}"
           loop_control: { label: "{{ item.item }}" }

@@ -35,4 +35,5 @@
     - name: Check that the copy belongs to {{ node }}
       assert:
         that: others.member_ids[node] | default('') == backed_up.member_id
-        fail_msg: "the copy belongs to the member {{ backed_up.member_id }}, not to the member on {{ node }}: quorate status"
+        fail_msg: "the copy belongs to the member {{ backed_up.member_id }}, not to the member on {{ node }}"
+        next: status

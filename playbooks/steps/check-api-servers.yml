@@ -12,12 +12,16 @@
     - name: Check that every API server is ready
       assert:
         that: checked_api.not_ready == []
-        fail_msg: "the API server on {{ checked_api.not_ready | join(', ') }} is not ready: quorate run restart-api-server{{ site.inputs }}"
+        fail_msg: "the API server on {{ checked_api.not_ready | join(', ') }} is not ready"
+        next: { playbook: restart-api-server }
     - name: Check that every API server knows every voter
       assert:
         that: checked_api.outdated == []
         fail_msg: >-
           the API server on {{ checked_api.outdated | join(', ') }} does not know every voter.
           {{ 'Add the others to its --etcd-servers' if site.platform != 'bcm'
-          else 'To update its list: quorate run update-api-servers' ~ site.inputs if 'static pod' in checked_api.servers | map(attribute='runs_as')
+          else 'To update its list' if is_updatable
           else 'BCM writes its list: check the overlays, then restart it with: systemctl restart kube-apiserver' }}
+        next: "{{ {'playbook': 'update-api-servers'} if is_updatable else omit }}"
+      vars:
+        is_updatable: "{{ site.platform == 'bcm' and 'static pod' in checked_api.servers | map(attribute='runs_as') }}"

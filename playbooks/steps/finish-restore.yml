@@ -10,7 +10,8 @@
         that: seen.cluster_id == restore.record.cluster_id and seen.voters == nodes | length
         fail_msg: >-
           the cluster {{ seen.cluster_id }} of {{ seen.voter_names | sort | join(', ') }} is not the one restored on
-          {{ nodes | sort | join(', ') }}. To see the current members: quorate status
+          {{ nodes | sort | join(', ') }}. To see the current members
+        next: status
     - name: Check that exactly these nodes are voters
       etcd_postconditions: { voters: "{{ nodes }}", settled: true, via: "{{ nodes }}", site: "{{ site }}" }
 

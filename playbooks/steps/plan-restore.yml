@@ -49,8 +49,8 @@
         that: restore.newer_node == '' or 'newer-data' in allowed_risks
         fail_msg: >-
           {{ restore.newer_node }} holds newer data than the snapshot: {{ restore.newer_data }}; the snapshot ends at revision {{ file.revision }},
-          written {{ file.written_at }}. To discard the newer data: --allow newer-data. To restore the data of {{ restore.newer_node }} instead:
-          quorate run snapshot-without-quorum -e node={{ restore.newer_node }} -e nodes={{ nodes | join(',') }}{{ site.inputs }}
+          written {{ file.written_at }}. To discard the newer data: --allow newer-data. To restore the data of {{ restore.newer_node }} instead
+        next: { playbook: snapshot-without-quorum, inputs: { node: "{{ restore.newer_node }}", nodes: "{{ nodes }}" } }
         again_with: --allow newer-data
     - when: restore.restores
       vars: { silent: "{{ (plan.silent + api.unreachable) | unique }}" }

@@ -18,7 +18,9 @@
 - import_tasks: update-api-servers.yml
   when: plan.alarms == []
 - name: Report that the API servers must be updated later
-  debug: { msg: "the API servers of Kubernetes may still list the removed member. When the alarm is cleared: quorate run update-api-servers{{ site.inputs }}" }
+  debug:
+    msg: the API servers of Kubernetes may still list the removed member. When the alarm is cleared
+    next: { playbook: update-api-servers }
   when: plan.alarms != [] and site.platform == 'bcm'
 
 - name: Verify
@@ -30,7 +32,7 @@
       etcd_health: { known_alarms: "{{ plan.alarms }}", equal_hashes: "{{ not plan.data_differ }}", stable_for: 2, timeout: "{{ settle_timeout }}" }
       when: after.all_healthy
     - name: Report that their data differ
-      debug: { msg: "the remaining voters hold different data, as they did before the removal. To see what to do: quorate status" }
+      debug: { msg: "the remaining voters hold different data, as they did before the removal. To see what to do", next: status }
       when: plan.data_differ
     - name: Report alarms
       debug: { msg: "{{ after.alarm_advice }}" }

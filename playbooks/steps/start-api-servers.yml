@@ -13,5 +13,6 @@
 - name: Check that every API server is ready
   assert:
     that: started_api.not_ready == []
-    fail_msg: "the API server on {{ started_api.not_ready | join(', ') }} is started, but not ready: quorate status"
+    fail_msg: "the API server on {{ started_api.not_ready | join(', ') }} is started, but not ready"
+    next: status
   when: not check_mode

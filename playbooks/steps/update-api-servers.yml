@@ -16,7 +16,8 @@
       debug:
         msg: >-
           no answer from {{ told.unreachable | join(', ') }}. If Kubernetes API servers run there, update their list of members as soon as
-          the hosts are back: quorate run update-api-servers{{ site.inputs }}
+          the hosts are back
+        next: { playbook: update-api-servers }
       when: told.unreachable != []
 
 # Elsewhere, their options belong to whatever has installed Kubernetes.

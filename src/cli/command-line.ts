@@ -1,6 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
+import { type Caller, formatCommand, STATUS } from '../core/commands/next-command.ts';
 import { shellCommand } from '../core/manual-steps.ts';
 import {
+  type LoginOptions,
+  loginOptions,
   type OptionValues,
   type RunCommandOptions,
   type RunOption,
@@ -20,12 +23,22 @@ export function commandLine<Table extends RunOptionTable>(
   options: Partial<OptionValues<Table>> = {},
   table?: Table,
 ): string {
+  return withStateDirectory({ env }, shellCommand(['quorate', ...words, ...tableWords(options, table ?? {})]));
+}
+
+function withStateDirectory({ env }: Pick<Io, 'env'>, command: string): string {
+  if (env.QUORATE_STATE_DIR === undefined) return command;
+  return `QUORATE_STATE_DIR=${shellCommand([env.QUORATE_STATE_DIR])} ${command}`;
+}
+
+function tableWords(options: object, table: RunOptionTable): readonly string[] {
   const values = new Map(Object.entries(options));
-  const given = Object.entries(table ?? {}).flatMap(([name, row]) => optionWords(row, values.get(name)));
-  const command = shellCommand(['quorate', ...words, ...given]);
-  return env.QUORATE_STATE_DIR === undefined
-    ? command
-    : `QUORATE_STATE_DIR=${shellCommand([env.QUORATE_STATE_DIR])} ${command}`;
+  return Object.entries(table).flatMap(([name, row]) => optionWords(row, values.get(name)));
+}
+
+/** Returns the options of a call that every suggested command repeats. */
+export function callerOf(options: LoginOptions & Pick<RunCommandOptions, 'inventory'>): Caller {
+  return { inventory: options.inventory, login: tableWords(options, loginOptions) };
 }
 
 /** Returns how an option was typed, or nothing if it was not given or must not be repeated. */
@@ -49,33 +62,21 @@ export async function suggestionsFor(
   asked: RunCommandOptions,
 ): Promise<Suggestions> {
   const extraVars = await inputWords(io, asked.extraVars ?? [], inputs, secrets);
-  const cluster = inputs.etcd_cluster;
-  const site = [
-    ...(options.inventory === undefined ? [] : ['-i', options.inventory]),
-    ...optionWords(runOptions.askBecomePass, options.askBecomePass),
-    ...optionWords(runOptions.becomePasswordFile, options.becomePasswordFile),
-    ...(typeof cluster === 'string' && cluster !== '' ? ['--etcd-cluster', cluster] : []),
-  ];
+  const site = { etcd_cluster: typeof inputs.etcd_cluster === 'string' ? inputs.etcd_cluster : '' };
   return {
     again: commandLine(io, ['run', playbook], { ...asked, extraVars }, runOptions),
-    status: commandLine(io, ['status', ...site]),
-    inventory: options.inventory === undefined ? '' : ` ${shellCommand(['-i', options.inventory])}`,
+    status: withStateDirectory(io, formatCommand({ ...STATUS, site }, callerOf(options))),
     details: commandLine(io, ['runs', 'show', id]),
   };
 }
 
 /** Returns the commands that undo what a run has left half done, for the same inventory and cluster. */
-export function undoCommands(
-  io: Pick<Io, 'env' | 'cwd'>,
-  { inventory, cluster }: { readonly inventory: string | undefined; readonly cluster: string | undefined },
-): NonNullable<RunDeps['undo']> {
-  const hosts = inventory === undefined ? [] : ['-i', inventory];
+export function undoCommands(io: Pick<Io, 'env'>, caller: Caller): NonNullable<RunDeps['undo']> {
   return (changes, now) =>
-    findHalfDone(changes, now).map(({ what, playbook, inputs }) => {
-      const given = Object.entries(cluster === undefined ? inputs : { ...inputs, etcd_cluster: cluster });
-      const words = given.flatMap(([name, value]) => ['-e', `${name}=${value}`]);
-      return { what, command: commandLine(io, ['run', playbook, ...hosts, ...words]) };
-    });
+    findHalfDone(changes, now).map(({ what, ...run }) => ({
+      what,
+      command: withStateDirectory(io, formatCommand(run, caller)),
+    }));
 }
 
 /**

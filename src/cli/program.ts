@@ -1,10 +1,10 @@
 import { Argument, Command, CommanderError, Option } from '@commander-js/extra-typings';
-import { playbookOptions, resumeOptions, runOptions } from '../core/run-options.ts';
+import { loginOptions, playbookOptions, resumeOptions, runOptions } from '../core/run-options.ts';
 import { exit, type Io } from './io.ts';
 import { packageVersion } from './package.ts';
 import { positiveInteger, withOptions } from './run-options.ts';
 
-const { inventory, modules, askBecomePass, becomePasswordFile } = playbookOptions;
+const { inventory, modules } = playbookOptions;
 const RUN = 'the name of a run, the end of its name, or `last`';
 const shells = ['bash', 'zsh', 'fish'] as const;
 
@@ -252,9 +252,9 @@ export function createProgram(argv: readonly string[], io: Io) {
       code = await schemaCommand(io, name, options);
     });
 
-  withOptions(top.command('status'), { inventory, askBecomePass, becomePasswordFile })
+  withOptions(top.command('status'), { inventory, ...loginOptions })
     .description('show the cluster: its members, what is wrong and why, and the next command to type')
-    .option('--etcd-cluster <name>', 'name of the etcd cluster in BCM, if BCM has several')
+    .option('--etcd-cluster <name>', 'name of the etcd cluster, if the site has several')
     .option('-w, --watch', 'refresh every two seconds until Ctrl-C')
     .option('-v, --details', 'show each check, and known bugs of the running versions')
     .option('--json', 'print JSON; with --watch, one line per refresh')
@@ -271,7 +271,7 @@ export function createProgram(argv: readonly string[], io: Io) {
       code = await statusCommand(io, options);
     });
 
-  withOptions(top.command('snapshots'), { inventory, askBecomePass, becomePasswordFile })
+  withOptions(top.command('snapshots'), { inventory, ...loginOptions })
     .description('list snapshots, the newest first: cluster, revision, age, size, place and last check')
     .option('--etcd-cluster <name>', 'list only those of this etcd cluster')
     .option('--directory <folder>', 'look only there (default: where playbooks and the schedule have put them)')

@@ -1,23 +1,9 @@
-import { resolve } from 'node:path';
 import { switchOf } from '../core/ansible/connection-vars.ts';
-import type { RunCommandOptions } from '../core/run-options.ts';
 import { ask } from './ask.ts';
 import type { Io } from './io.ts';
 import type { Conventions } from './load/conventions.ts';
 import { passwordIn } from './load/vault.ts';
 import { printDiagnostics } from './print-diagnostics.ts';
-
-export type SudoOptions = Pick<RunCommandOptions, 'askBecomePass' | 'becomePasswordFile'>;
-
-/** For commands that only look at hosts. Undefined, with the reason printed, if the password cannot be had. */
-export async function withSudoPassword(
-  io: Io,
-  { askBecomePass, becomePasswordFile: file }: SudoOptions,
-): Promise<Io | undefined> {
-  if (!askBecomePass && file === undefined) return io;
-  const settings = file === undefined ? { become_ask_pass: 'true' } : { become_password_file: resolve(io.cwd, file) };
-  return await withConventions(io, { semantics: 'quorate', settings });
-}
 
 /** Adds the password of sudo, if the settings ask for one. */
 export async function withConventions(io: Io, conventions: Conventions): Promise<Io | undefined> {

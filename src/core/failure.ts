@@ -1,4 +1,5 @@
 import type { Code } from './codes.ts';
+import type { NextCommand } from './commands/next-command.ts';
 import type { Span } from './source.ts';
 import type { Json } from './value.ts';
 
@@ -12,8 +13,8 @@ export class Failure extends Error {
   readonly span: Span | undefined;
   /** What is known in spite of the failure; becomes part of the registered result. */
   readonly result: { readonly [key: string]: Json };
-  /** The commands to type next, if neither a resume nor the same run again would help. */
-  readonly next: readonly string[] | undefined;
+  /** The commands to type next, if neither a resume nor the same run again would help. A string is a line for a shell. */
+  readonly next: readonly (NextCommand | string)[] | undefined;
   /** The options with which the same command would get past this failure, such as `-e lost=node003`. */
   readonly againWith: string | undefined;
 
@@ -24,7 +25,7 @@ export class Failure extends Error {
       hint?: string;
       span?: Span;
       result?: { readonly [key: string]: Json };
-      next?: readonly string[] | undefined;
+      next?: readonly (NextCommand | string)[] | undefined;
       againWith?: string | undefined;
       cause?: unknown;
     } = {},
@@ -85,7 +86,7 @@ export class AnswerLost extends Failure {
 export class Refused extends Failure {
   /** The names for `--allow` that accept the change; empty if the playbook does not permit that. */
   readonly acceptedBy: readonly string[];
-  constructor(why: string, hint: string | undefined, acceptedBy: readonly string[], next?: readonly string[]) {
+  constructor(why: string, hint: string | undefined, acceptedBy: readonly string[], next?: Failure['next']) {
     super('guard-refused', why, hint === undefined ? { next } : { hint, next });
     this.name = 'Refused';
     this.acceptedBy = acceptedBy;

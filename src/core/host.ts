@@ -1,5 +1,6 @@
 import type { Form } from './ansible/forms.ts';
 import type { Clusters, EtcdCluster } from './cluster.ts';
+import type { Caller } from './commands/next-command.ts';
 import type { Evidence, Risk } from './guard.ts';
 import type { InventoryHost } from './inventory.ts';
 
@@ -159,6 +160,8 @@ export interface Probe {
   readonly cluster: EtcdCluster;
   /** That one, and the others of the site. */
   readonly clusters: Clusters;
+  /** How the user called quorate, for the commands that a module suggests. */
+  readonly caller?: Caller | undefined;
   readonly clusterCache: ClusterCache;
   readonly files: LocalFiles;
   /**

@@ -1,3 +1,4 @@
+import type { NextCommand } from './commands/next-command.ts';
 import type { LeftFile } from './event.ts';
 import type { Evidence, Risk } from './guard.ts';
 import type { Host, LocalFiles, Probe } from './host.ts';
@@ -216,8 +217,13 @@ export type RunEffect =
   /** Sets the variables of a file, which was read with the playbook. */
   | { readonly kind: 'include-vars'; readonly file: string }
   | { readonly kind: 'set-facts'; readonly facts: Readonly<Record<string, Json>> }
-  /** `verbosity`: only with that many `-v`. */
-  | { readonly kind: 'show'; readonly text: string; readonly verbosity?: number }
+  /** `verbosity`: only with that many `-v`. `next`: a command to show after the text. */
+  | {
+      readonly kind: 'show';
+      readonly text: string;
+      readonly verbosity?: number;
+      readonly next?: NextCommand | undefined;
+    }
   /** Adds fields to the result. */
   | { readonly kind: 'result'; readonly fields: Readonly<Record<string, Json>> }
   | { readonly kind: 'wait'; readonly ms: number }
@@ -232,6 +238,8 @@ export type RunEffect =
       readonly hint?: string;
       /** As in `Failure`. */
       readonly againWith?: string | undefined;
+      /** A command to show after the message, and to suggest at the end of the run. */
+      readonly next?: NextCommand | undefined;
       /** Fields of the result if it is false. */
       readonly fields?: Readonly<Record<string, Json>>;
     };

@@ -1,7 +1,7 @@
 import type { Semantics } from './ansible/semantics.ts';
+import type { ArgumentSpecs } from './commands/secret-arguments.ts';
 import type { Inventory } from './inventory.ts';
 import type { Module } from './module.ts';
-import type { ArgumentSpecs } from './secret-arguments.ts';
 import type { Source, Span } from './source.ts';
 import type { Scope, Template } from './template.ts';
 import type { Json, Unknown, Value } from './value.ts';

@@ -231,6 +231,23 @@ export const playbookOptions = {
   },
 } as const satisfies RunOptionTable;
 
+/** The options that say how to log in to hosts. Every command that reaches hosts takes them, and suggested commands repeat them. */
+export const loginOptions = {
+  user: playbookOptions.user,
+  privateKey: playbookOptions.privateKey,
+  connection: playbookOptions.connection,
+  timeout: playbookOptions.timeout,
+  sshCommonArgs: playbookOptions.sshCommonArgs,
+  sshExtraArgs: playbookOptions.sshExtraArgs,
+  become: playbookOptions.become,
+  becomeUser: playbookOptions.becomeUser,
+  askBecomePass: playbookOptions.askBecomePass,
+  becomePasswordFile: playbookOptions.becomePasswordFile,
+  vaultPasswordFile: playbookOptions.vaultPasswordFile,
+  vaultId: playbookOptions.vaultId,
+  askVaultPass: playbookOptions.askVaultPass,
+} as const satisfies RunOptionTable;
+
 /** An option that prints something instead of running. It excludes the options that control a run. */
 const insteadOfRun = {
   type: 'flag',
@@ -342,6 +359,7 @@ export const refusedFlags: Readonly<Record<string, string>> = {
 };
 
 export type PlaybookOptions = OptionValues<typeof playbookOptions>;
+export type LoginOptions = OptionValues<typeof loginOptions>;
 export type RunCommandOptions = OptionValues<typeof runOptions>;
 export type ResumeCommandOptions = OptionValues<typeof resumeOptions>;
 

@@ -1,47 +1,29 @@
 // The commands that status advises, complete for the site that it looks at.
 import type { EtcdCluster } from '../core/cluster.ts';
+import { type Caller, formatCommand, type NextInputs, STATUS } from '../core/commands/next-command.ts';
 import { shellCommand } from '../core/manual-steps.ts';
 import type { Finding } from './finding.ts';
 import type { NodeState } from './situation.ts';
 
-/** What every command has to repeat. */
-export interface SiteInputs {
-  /** The file that the hosts come from, if they don't come from BCM. */
-  readonly inventory?: string | undefined;
+/** The call of `status`, whose options every command repeats. */
+export interface SiteInputs extends Caller {
   /** Absent: the only cluster of a BCM site. */
   readonly cluster?: EtcdCluster;
 }
 
-export type Inputs = Readonly<Record<string, string | readonly string[] | boolean | undefined>>;
-
-const inventoryOption = ({ inventory }: SiteInputs): readonly string[] =>
-  inventory === undefined ? [] : ['-i', inventory];
-
-const clusterName = ({ cluster }: SiteInputs): string | undefined =>
-  cluster?.isDefault === false ? cluster.name : undefined;
-
-/** Inputs that are absent, false or empty are left out. */
-export function runCommand(
+/** For a hint that names a run of a shipped playbook. */
+export const runCommand = (
   site: SiteInputs,
   playbook: string,
-  inputs: Inputs = {},
-  allow: readonly string[] = [],
-): string {
-  const given = Object.entries({ ...inputs, etcd_cluster: clusterName(site) }).filter(
-    ([, value]) => value && `${value}`,
-  );
-  return shellCommand([
-    ...['quorate', 'run', playbook, ...inventoryOption(site)],
-    ...given.flatMap(([name, value]) => ['-e', `${name}=${value}`]),
-    ...allow.flatMap(risk => ['--allow', risk]),
-  ]);
-}
+  inputs?: NextInputs,
+  allow?: readonly string[],
+): string => formatCommand({ playbook, inputs, allow }, site);
 
-export function statusCommand(site: SiteInputs, ...options: readonly string[]): string {
-  const name = clusterName(site);
-  const cluster = name === undefined ? [] : ['--etcd-cluster', name];
-  return shellCommand(['quorate', 'status', ...inventoryOption(site), ...cluster, ...options]);
-}
+export const commandText = (command: Finding['command'], site: SiteInputs): string | undefined =>
+  typeof command === 'object' ? formatCommand(command, site) : command;
+
+export const statusCommand = (site: SiteInputs, ...options: readonly string[]): string =>
+  formatCommand({ ...STATUS, options }, site);
 
 /** A shell command on a node. ssh passes its words through a second shell, so all but plain ones are quoted twice. */
 export function onNode({ name, isLocal }: Pick<NodeState, 'name' | 'isLocal'>, line: string): string {

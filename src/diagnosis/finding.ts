@@ -1,3 +1,4 @@
+import type { NextRun } from '../core/commands/next-command.ts';
 import { compareTexts } from '../core/value.ts';
 
 /** What a finding means for the plan. */
@@ -108,7 +109,8 @@ export interface Finding {
   readonly memberId?: string | undefined;
   /** Always a host of the inventory: a member chooses its name itself, so no command may hold that. */
   readonly node?: string | undefined;
-  readonly command?: string | undefined;
+  /** A shipped playbook, or a line for a shell. */
+  readonly command?: NextRun | string | undefined;
   readonly hint?: string | undefined;
   /** Lines of the log, and differences from the healthy members. */
   readonly evidence?: readonly string[];

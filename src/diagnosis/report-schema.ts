@@ -10,6 +10,18 @@ const step = Type.Object({
   hint: Type.Optional(text('What to do or wait for, or what to know before typing the command.')),
 });
 
+const run = Type.Object(
+  {
+    playbook: Type.String(),
+    inputs: Type.Record(Type.String(), text('As it is written after `-e NAME=`.')),
+    allow: Type.Array(Type.String()),
+  },
+  {
+    description:
+      'The command as data, if it runs a shipped playbook; without the inventory, the cluster and the login.',
+  },
+);
+
 const cause = Type.Object({
   kind: Type.String({ description: 'Stable. Later releases may add kinds.', examples: Object.keys(KINDS) }),
   severity: Type.Enum(['error', 'warning'], { description: 'A warning affects neither redundancy nor service yet.' }),
@@ -53,6 +65,8 @@ export const statusSchema = Type.Object(
     advice: Type.Object({
       command: Type.Union([Type.String(), Type.Null()], { description: 'What to type now on this machine.' }),
       reason: Type.String(),
+      run: Type.Optional(run),
+      instead: Type.Optional(text('What to do or wait for, if something is wrong and there is no command to type.')),
     }),
     causes: Type.Array(cause, {
       description: 'All problems and warnings, in the order in which the plan sees to them.',

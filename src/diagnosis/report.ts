@@ -1,8 +1,9 @@
+import { completeCommands, inputTexts, type NextRun } from '../core/commands/next-command.ts';
 import { viewOf } from '../etcd/guards/view.ts';
 import { faultTolerance } from '../etcd/model/quorum-status.ts';
 import { knownFaults, mixedSeries, versionsOf } from '../etcd/model/version.ts';
 import { daysLeft } from './certificate.ts';
-import type { SiteInputs } from './commands.ts';
+import { commandText, type SiteInputs } from './commands.ts';
 import { type Diagnosis, diagnose } from './diagnose.ts';
 import { effectOf, type Finding, inOrder, KINDS, merged } from './finding.ts';
 import { impactWithQuorum } from './impact.ts';
@@ -23,11 +24,12 @@ export function statusReport(situation: Situation, site: SiteInputs, nowMs: numb
   const diagnosis = diagnose(situation, site, nowMs);
   const { impact, checks, steps, fallback } = diagnosis;
   const backup = backups?.newest;
+  const shown = (step: Step): StatusReport['plan'][number] => ({ action: step.action, ...instructions(step, site) });
   return {
     cluster: site.cluster?.name ?? '',
     impact,
-    advice: adviceOf(diagnosis, cluster),
-    causes: causesOf(diagnosis),
+    advice: adviceOf(diagnosis, cluster, site),
+    causes: causesOf(diagnosis, site),
     plan: steps.map(shown),
     ...(fallback && { fallback: { nodes: [...fallback.nodes], plan: fallback.steps.map(shown) } }),
     checks: [...checks],
@@ -36,7 +38,7 @@ export function statusReport(situation: Situation, site: SiteInputs, nowMs: numb
     ...(backup && { backup: { path: backup.path, revision: backup.revision, takenMs: backup.takenMs } }),
     ...(typeof snapshotSchedule === 'object' && { snapshotSchedule }),
     ...(lock && { lock }),
-    notes: cluster ? aboutVersions(cluster) : [],
+    notes: cluster ? aboutVersions(cluster).map(note => completeCommands(note, site)) : [],
     ...(bcmVersion !== undefined && { bcmVersion }),
     otherClusters: [...otherClusters],
     exposedKeys: [],
@@ -52,18 +54,21 @@ export const overviewOf = (cluster: PlacedCluster): Overview => ({
   ...membersOf(cluster, []),
 });
 
-const instructions = ({ command, hint }: Pick<Step, 'command' | 'hint'>) => ({
-  ...(command !== undefined && { command }),
-  ...(hint !== undefined && { hint }),
-});
+type Instructions = Omit<StatusReport['plan'][number], 'action'>;
 
-const shown = (step: Step): StatusReport['plan'][number] => ({ action: step.action, ...instructions(step) });
+function instructions({ command, hint }: Pick<Finding, 'command' | 'hint'>, site: SiteInputs): Instructions {
+  const shown: Instructions = {};
+  const typed = commandText(command, site);
+  if (typed !== undefined) shown.command = typed;
+  if (hint !== undefined) shown.hint = completeCommands(hint, site);
+  return shown;
+}
 
 function listed({ findings }: Diagnosis): ReadonlyMap<Finding, readonly Finding[]> {
   return merged(inOrder(findings.filter(({ isImplied }) => !isImplied)));
 }
 
-function causesOf(diagnosis: Diagnosis): StatusReport['causes'] {
+function causesOf(diagnosis: Diagnosis, site: SiteInputs): StatusReport['causes'] {
   const { steps } = diagnosis;
   const causes = [...listed(diagnosis)].map(([finding, parts]) => {
     const isFor = (step: Step): boolean =>
@@ -78,11 +83,11 @@ function causesOf(diagnosis: Diagnosis): StatusReport['causes'] {
       severity: KINDS[finding.kind].severity,
       text: finding.text,
       ...(finding.evidence && { evidence: [...finding.evidence] }),
-      ...instructions(step ?? finding),
+      ...instructions(step ?? finding, site),
     }));
 }
 
-function adviceOf(diagnosis: Diagnosis, cluster: PlacedCluster | undefined): StatusReport['advice'] {
+function adviceOf(diagnosis: Diagnosis, cluster: PlacedCluster | undefined, site: SiteInputs): StatusReport['advice'] {
   const { steps, fallback, checks } = diagnosis;
   const [first] = steps;
   if (!first) {
@@ -93,7 +98,18 @@ function adviceOf(diagnosis: Diagnosis, cluster: PlacedCluster | undefined): Sta
   const [cause = first.finding] = [...listed(diagnosis)].find(([, parts]) => parts.includes(first.finding)) ?? [];
   const [instead] = effectOf(first.finding) === 'away' ? (fallback?.steps ?? []) : [];
   const otherwise = instead && `${ifNeverBack(fallback?.nodes ?? [])}: ${instead.command ?? instead.hint}`;
-  return { command: first.command ?? null, reason: [cause.text, first.hint, otherwise].filter(Boolean).join('. ') };
+  const reason = completeCommands([cause.text, first.hint, otherwise].filter(Boolean).join('. '), site);
+  if (first.command === undefined) return { command: null, reason, instead: completeCommands(whatToDo(first), site) };
+  return first.run ? { command: first.command, reason, run: runAsJson(first.run) } : { command: first.command, reason };
+}
+
+/** The hint of a decision may name a command that discards data, so it is not repeated. */
+function whatToDo({ action, hint, isLast }: Step): string {
+  return isLast || hint === undefined ? `${action}, as described above` : `${action}. ${hint}`;
+}
+
+function runAsJson({ playbook, inputs = {}, allow = [] }: NextRun): NonNullable<StatusReport['advice']['run']> {
+  return { playbook, inputs: Object.fromEntries(inputTexts(inputs)), allow: [...allow] };
 }
 
 export function ifNeverBack(nodes: readonly string[]): string {

@@ -1,3 +1,6 @@
+import type { EtcdCluster } from '../core/cluster.ts';
+import { inputTexts, nameToRepeat } from '../core/commands/next-command.ts';
+import { shellQuote } from '../core/manual-steps.ts';
 import { type Static, Type } from '../core/schema.ts';
 
 /** How its platform runs a cluster. The live members come from `readCluster`, what each runs with from `readSettings`. */
@@ -19,6 +22,7 @@ export const clusterDescription = Type.Object({
     description:
       'The inputs that a command about the same etcd cluster must repeat, such as ` -e etcd_cluster=…`; empty for the default.',
   }),
+  given_inputs: Type.Optional(Type.Record(Type.String(), Type.String(), { description: 'The same inputs by name.' })),
   peer_urls: Type.Record(Type.String(), Type.String(), {
     description: 'For every node, member or not: the peer URL that BCM configures for its etcd.',
   }),
@@ -73,4 +77,14 @@ export interface Overrides {
   readonly certificate_dir?: string;
   readonly api_hosts?: readonly string[];
   readonly cmsh?: string;
+}
+
+/** Returns the fields of a description that list the inputs which commands about the same cluster repeat. */
+export function repeatedInputs(
+  cluster: EtcdCluster,
+  overrides: Readonly<Record<string, string>> = {},
+): Required<Pick<ClusterDescription, 'inputs' | 'given_inputs'>> {
+  const given = { etcd_cluster: nameToRepeat(cluster), ...overrides };
+  const words = inputTexts(given).map(([name, text]) => ` -e ${shellQuote(`${name}=${text}`)}`);
+  return { inputs: words.join(''), given_inputs: given };
 }

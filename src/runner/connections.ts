@@ -10,6 +10,7 @@ export class Connections {
   readonly inventory: Inventory;
   readonly clusters: Clusters;
   readonly learnAddresses: RunDeps['learnAddresses'];
+  readonly caller: RunDeps['caller'];
   readonly clusterCache = newClusterCache();
   /** As in `Probe`: cached facts remain valid for the whole run. */
   readonly frozen: boolean;
@@ -34,7 +35,12 @@ export class Connections {
    * of other processes of the run; it must be safe as a part of a file name.
    */
   constructor(
-    { inventory, clusters, learnAddresses }: Pick<RunDeps, 'inventory' | 'clusters' | 'learnAddresses'>,
+    {
+      inventory,
+      clusters,
+      learnAddresses,
+      caller,
+    }: Pick<RunDeps, 'inventory' | 'clusters' | 'learnAddresses' | 'caller'>,
     process: string,
     connect: (host: InventoryHost, signal: AbortSignal) => Promise<Connection>,
     still = false,
@@ -44,6 +50,7 @@ export class Connections {
     this.inventory = inventory;
     this.clusters = clusters;
     this.learnAddresses = learnAddresses;
+    this.caller = caller;
     this.#connect = connect;
     this.#usesGateways = inventory.hosts.values().some(({ via }) => via !== undefined);
   }

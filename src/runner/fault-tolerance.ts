@@ -48,7 +48,7 @@ export async function judgeResult(
     await clock.sleep(POLL_MS, abort).catch(() => undefined);
     after = await watchMembership(pass, ownCluster(pass));
   }
-  const hint = 'quorate status names the cause and the next command';
+  const hint = 'to see the cause and the next command: quorate status';
   if (isWorse(after)) {
     const loss = after
       ? `the run has lowered ${describeLoss(before, after)}`

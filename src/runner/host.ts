@@ -90,6 +90,7 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     memo: async (key, compute) => await connections.memo(name, `${key}${nearKey(connectionOptions)}`, compute),
     cluster: connections.clusters[0],
     clusters: connections.clusters,
+    caller: connections.caller,
     clusterCache: connections.clusterCache,
     files: connectionOptions.files ?? new Map(),
     ...(ofTask ? { taskHost: ofTask.host } : {}),

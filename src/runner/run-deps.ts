@@ -1,4 +1,5 @@
 import type { Clusters } from '../core/cluster.ts';
+import type { Caller } from '../core/commands/next-command.ts';
 import type { RunEvent, RunResult, Where } from '../core/event.ts';
 import type { Trouble } from '../core/failure.ts';
 import type { ClusterAccess, Guard, MembershipView, OwnChange, PlannedChange } from '../core/guard.ts';
@@ -31,8 +32,6 @@ export interface Suggestions {
   /** Runs the same playbook again: `quorate run extend-to-three -e …`. */
   readonly again: string;
   readonly status: string;
-  /** What any other command needs to find the same hosts, such as ` -i hosts.yml`. */
-  readonly inventory?: string;
   /** Shows all details of the run. */
   readonly details: string;
 }
@@ -93,6 +92,8 @@ export interface RunDeps {
   /** A problem of this machine that may have caused a failure, such as a full disk. Never throws. */
   readonly ownTrouble?: () => Promise<Trouble | undefined>;
   readonly suggestions: Suggestions;
+  /** The options that all other suggested commands repeat. */
+  readonly caller?: Caller | undefined;
   /** What a run with these changes has left half done, each with the command that undoes it. */
   undo?(
     changes: readonly OwnChange[],

@@ -1,7 +1,9 @@
+import { type Caller, formatCommand, hostOptions, type NextCommand } from '../core/commands/next-command.ts';
 import type { ErrorReport, RunResult, Where } from '../core/event.ts';
 import type { Trouble } from '../core/failure.ts';
 import { Refused } from '../core/failure.ts';
 import type { MembershipView } from '../core/guard.ts';
+import { shellCommand } from '../core/manual-steps.ts';
 import { type Fault, reportOf, worstOf } from './fault.ts';
 import type { RunState } from './run-state.ts';
 
@@ -95,23 +97,29 @@ const INPUT_CODES: ReadonlySet<string> = new Set(['condition-not-met', 'invalid-
  * without changes there is nothing to suggest: the user knows why the run was stopped.
  */
 function nextCommands({ kind, failure }: Fault, { deps, changed, unfinishedChanges }: RunState): readonly string[] {
-  const { again, status, inventory = '' } = deps.suggestions;
+  const { again, status } = deps.suggestions;
+  const caller = { ...deps.caller, cluster: deps.clusters[0] };
   if (kind === 'defect') return [status];
   const hasStarted = deps.recordedRun !== undefined || changed.size > 0 || unfinishedChanges.length > 0;
   const run = (hasStarted ? deps.resume : undefined) ?? again;
   if (kind === 'interrupted') return hasStarted ? [run] : [];
-  if (failure instanceof Refused && failure.next) return failure.next;
+  if (failure instanceof Refused && failure.next)
+    return failure.next.map(next => (typeof next === 'string' ? next : formatCommand(next, caller)));
   if (failure.againWith && !hasStarted) return [status, `${again} ${failure.againWith}`];
-  // A module knows the cluster, but not how this run was told where its hosts are.
-  if (failure.next && !hasStarted)
-    return failure.next.map(command => (command.startsWith('quorate ') ? `${command}${inventory}` : command));
+  if (failure.next && !hasStarted) return failure.next.map(next => moduleCommand(next, caller));
   const isSameCommand = !hasStarted || deps.recordedRun !== undefined;
   if (failure.code === 'not-confirmed' && !(deps.options.yes && isSameCommand)) return [`${run} --yes`];
   // The same command would be refused again.
   if (failure instanceof Refused && failure.acceptedBy.length > 0)
     return [status, [run, ...failure.acceptedBy.map(name => `--allow ${name}`)].join(' ')];
   if (kind === 'refused' && isSameCommand) return [status];
-  // An initial check that failed will fail again, unless the user sets other inputs or follows the advice in the message, or of `status`.
-  if (!hasStarted && INPUT_CODES.has(failure.code)) return failure.message.includes('quorate ') ? [] : [status];
+  // An initial check that failed will fail again, unless the user sets other inputs or follows the advice of `status`.
+  if (!hasStarted && INPUT_CODES.has(failure.code)) return [status];
   return [status, run];
+}
+
+/** A custom module may write a command itself, but it does not know how this run was told where its hosts are. */
+function moduleCommand(next: NextCommand | string, caller: Caller): string {
+  if (typeof next !== 'string') return formatCommand(next, caller);
+  return next.startsWith('quorate ') ? `${next} ${shellCommand(hostOptions(caller))}`.trimEnd() : next;
 }

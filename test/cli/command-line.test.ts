@@ -36,7 +36,6 @@ describe('what is suggested at the end of a run', () => {
       again: `quorate run site.yml -e @more.yml -e nodes=a -e etcd_cluster=second -e '{"size":3}'`,
       status: 'quorate status --etcd-cluster second',
       details: 'quorate runs show r1',
-      inventory: '',
     });
   });
 

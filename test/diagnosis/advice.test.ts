@@ -129,6 +129,7 @@ test('the certificate for peers counts as much as that for clients', () => {
   expect(statusReport({ ...situation, nodes }, {}, NOW_MS).advice).toEqual({
     reason: 'the peer certificate of etcd on node002 expired on 2026-12-17',
     command: 'quorate run renew-certificate -e node=node002',
+    run: { playbook: 'renew-certificate', inputs: { node: 'node002' }, allow: [] },
   });
 });
 
@@ -294,7 +295,10 @@ test('where a minority lost its data and the others have just started, they are 
   for (const node of site.nodes) node.upMs = 1000;
   delete nodeIn(site, 'node002').data;
   const { advice } = statusReport({ ...situationOf(site), cluster: undefined }, {}, NOW_MS);
-  expect(advice).toEqual({ command: null, reason: expect.stringMatching(/^the voters do not agree on a leader/) });
+  expect(advice).toMatchObject({
+    command: null,
+    reason: expect.stringMatching(/^the voters do not agree on a leader/),
+  });
 });
 
 test.each([true, false])(

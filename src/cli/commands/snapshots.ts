@@ -1,14 +1,15 @@
 import { resolve } from 'node:path/posix';
+import { commandFor } from '../../core/commands/next-command.ts';
 import { Cancelled, Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { readLineage } from '../../diagnosis/backups/lineage.ts';
 import { snapshotsOn, whyChecksumFailsOn } from '../../diagnosis/backups/on-hosts.ts';
-import { runCommand } from '../../diagnosis/commands.ts';
 import { readSchedule } from '../../diagnosis/snapshot-schedule.ts';
 import { describeFailure, otherHost } from '../../etcd/client/client.ts';
 import type { EarlierRun } from '../../runner/history/earlier-run.ts';
 import { stateDirectory } from '../history/state.ts';
 import { exit, type Io, wantsColour } from '../io.ts';
+import { withLogin } from '../load/read-conventions.ts';
 import { painter } from '../output/text/paint.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
 import { printDiagnostics, printFailure } from '../print-diagnostics.ts';
@@ -16,9 +17,8 @@ import { type ListedSnapshot, listSnapshots, recordedChecks } from '../snapshots
 import { renderSnapshots } from '../snapshots/render.ts';
 import { recentRuns, snapshotFolders } from '../status/records.ts';
 import { loadSite, type Wanted, withProbe } from '../status/site.ts';
-import { type SudoOptions, withSudoPassword } from '../sudo-password.ts';
 
-export interface SnapshotsOptions extends Wanted, SudoOptions {
+export interface SnapshotsOptions extends Wanted {
   readonly directory?: string;
   readonly verify?: true;
   readonly json?: true;
@@ -26,7 +26,7 @@ export interface SnapshotsOptions extends Wanted, SudoOptions {
 
 /** Implements `quorate snapshots`. Returns 4 if one is damaged or failed its last check, and 5 if a host could not be asked. */
 export async function snapshotsCommand(given: Io, options: SnapshotsOptions): Promise<number> {
-  const io = await withSudoPassword(given, options);
+  const io = await withLogin(given, options);
   if (!io) return exit.invalid;
   const { stop } = io.catchInterrupts();
   try {
@@ -61,8 +61,7 @@ async function list(io: Io, probe: Probe, options: SnapshotsOptions): Promise<nu
     columns: io.out.isTTY ? io.out.columns || 80 : Number.POSITIVE_INFINITY,
     nowMs: io.clock.now(),
   };
-  const site = { inventory: options.inventory, cluster: probe.cluster };
-  const take = runCommand(site, 'snapshot', { backup_dir: options.directory && folders[0] });
+  const take = commandFor(probe, { playbook: 'snapshot', inputs: { backup_dir: options.directory && folders[0] } });
   const none = `there is no snapshot in ${folders.join(', ')}; to take one: ${take}`;
   if (options.json) io.out.write(`${JSON.stringify(listed, undefined, 2)}\n`);
   else if (listed.length > 0) io.out.write(renderSnapshots(withVisibleText(listed), style));

@@ -1,4 +1,5 @@
 import { withFormerStatusFields } from '../../compatibility/status.ts';
+import { commandFor, STATUS } from '../../core/commands/next-command.ts';
 import { Cancelled, Failure, Unreachable } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { acceptedAt } from '../../diagnosis/evidence/memory.ts';
@@ -9,10 +10,12 @@ import { overviewOf } from '../../diagnosis/report.ts';
 import type { PlacedCluster } from '../../diagnosis/situation.ts';
 import { takesSshConnections } from '../../host/transports/ssh-port.ts';
 import { BCM_DIRECTORIES } from '../../platforms/bcm/cluster.ts';
+import { callerOf } from '../command-line.ts';
 import { stateDirectory } from '../history/state.ts';
 import { exit, type Io, wantsColour } from '../io.ts';
 import { findCmsh } from '../load/hosts.ts';
 import { activeHeadElsewhere, adviceOnPassiveHead } from '../load/passive-head.ts';
+import { withLogin } from '../load/read-conventions.ts';
 import { type Paint, painter } from '../output/text/paint.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
 import { printDiagnostics, printFailure } from '../print-diagnostics.ts';
@@ -22,9 +25,8 @@ import { type NagiosResult, nagiosReport, nagiosResult, prometheusText } from '.
 import { foldersGiven, readMemory, readRecords, recentRuns, writeMemory } from '../status/records.ts';
 import { loadSite, type Site, type Wanted, withProbe } from '../status/site.ts';
 import { renderOverview, renderStatus } from '../status/status-report.ts';
-import { type SudoOptions, withSudoPassword } from '../sudo-password.ts';
 
-export interface StatusOptions extends Wanted, SudoOptions {
+export interface StatusOptions extends Wanted {
   readonly format?: 'text' | 'json' | 'prometheus' | 'nagios';
   readonly json?: true;
   readonly watch?: true;
@@ -41,7 +43,7 @@ const CLEAR = '\u001b[H\u001b[2J';
  * monitoring have their own codes. `watch` refreshes until it is interrupted, and then returns 0.
  */
 export async function statusCommand(caller: Io, given: StatusOptions): Promise<number> {
-  const io = await withSudoPassword(caller, given);
+  const io = await withLogin(caller, given);
   if (!io) return exit.invalid;
   const options = given.json ? { ...given, format: 'json' as const } : given;
   const { format = 'text' } = options;
@@ -89,7 +91,7 @@ async function look(
   const { inventory, roles, platformProblem, onQuorum } = site;
   const { cluster } = probe;
   const cmsh = cluster.platform === 'bcm' ? await findCmsh(io) : undefined;
-  const subject = { cluster, inventory: options.inventory, isHeadNode: cmsh !== undefined };
+  const subject = { ...probe.caller, cluster, inventory: options.inventory, isHeadNode: cmsh !== undefined };
   const runs = recentRuns(stateDirectory(io));
   const memory = options.accept ? acceptedAt(io.clock.now()) : await readMemory(io, subject);
   const records = inBackground(runs.then(found => readRecords(io, subject, found, memory)));
@@ -106,7 +108,7 @@ async function look(
       'journal-failed',
       'the cluster was not accepted: it has no quorum, or the state directory cannot be written',
       {
-        hint: 'see what is wrong: quorate status',
+        hint: `see what is wrong: ${commandFor(probe, STATUS)}`,
       },
     );
   const exposedKeys = [
@@ -132,12 +134,8 @@ const paintOf = (io: Io): Paint => painter(wantsColour(io.out, io.env));
 const columnsOf = ({ out }: Io): number | undefined => (out.isTTY ? out.columns : undefined);
 
 /** Prints the report and returns the exit code. `begun`: its first lines, if they are printed already. */
-function show(
-  io: Io,
-  { format = 'text', watch, details }: StatusOptions,
-  { report, failure }: Look,
-  begun = '',
-): number {
+function show(io: Io, options: StatusOptions, { report, failure }: Look, begun = ''): number {
+  const { format = 'text', watch, details } = options;
   switch (format) {
     case 'nagios':
       return print(io, nagiosReport(withVisibleText(report)));
@@ -148,7 +146,11 @@ function show(
       io.out.write(`${JSON.stringify(withFormerStatusFields(report), undefined, watch ? undefined : 2)}\n`);
       break;
     case 'text':
-      io.out.write(renderStatus(withVisibleText(report), paintOf(io), details, columnsOf(io)).slice(begun.length));
+      io.out.write(
+        renderStatus(withVisibleText(report), paintOf(io), details, columnsOf(io), callerOf(options)).slice(
+          begun.length,
+        ),
+      );
       break;
   }
   if (failure && details) io.err.write(`quorate: ${withVisibleText(failure.message)}\n`);

@@ -38,6 +38,15 @@ export function withRunDefaults(io: Io, inventory: Inventory, via: Carrier | und
   });
 }
 
+/** The same for a command that has no play to carry `--become` and `--become-user`, so that the hosts get them. */
+export function withLoginDefaults(io: Io, inventory: Inventory): Inventory {
+  const { become, become_user: user } = io.conventions?.settings ?? {};
+  const reached: ConnectionVars = {};
+  if (become !== undefined) Object.assign(reached, readConnectionVar('ansible_become', become));
+  if (user !== undefined) Object.assign(reached, readConnectionVar('ansible_become_user', user));
+  return withHostDefaults(withRunDefaults(io, inventory, undefined), { reached, vars: {} });
+}
+
 /** The keywords that hold for a play that does not have them. */
 export function playDefaultsOf(io: Io): Readonly<Record<string, string | number | boolean>> {
   const defaults = givenSettings(io).flatMap(([{ keyword, kind }, text]): [string, string | number | boolean][] => {

@@ -28,11 +28,12 @@ export async function tellIfPassive(io: Io): Promise<void> {
  * Changes the advice so that it can be typed on the passive head node. BCM accepts changes on `active`; if that node
  * does not answer, nothing can be changed until another head node is active.
  */
-export function adviceOnPassiveHead({ command, reason }: Advice, active: string, answers: boolean): Advice {
+export function adviceOnPassiveHead(advice: Advice, active: string, answers: boolean): Advice {
+  const { command, reason } = advice;
   if (!answers) {
     const why = `${active}, the active head node, does not answer: if it is off, make this one active`;
     return { command: 'cmha makeactive', reason: `${why}. Then: ${reason}` };
   }
-  if (command === null || !/\bquorate\b/.test(command)) return { command, reason };
-  return { command: shellCommand(['ssh', '-t', active, command]), reason };
+  if (command === null || !/\bquorate\b/.test(command)) return advice;
+  return { ...advice, command: shellCommand(['ssh', '-t', active, command]) };
 }

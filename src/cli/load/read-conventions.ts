@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { readConnectionVar, switchOf } from '../../core/ansible/connection-vars.ts';
 import { type Diagnostic, hasErrors } from '../../core/diagnostic.ts';
-import type { RunCommandOptions } from '../../core/run-options.ts';
+import type { LoginOptions, RunCommandOptions } from '../../core/run-options.ts';
 import { surelyMeant } from '../../language/hints/did-you-mean.ts';
 import {
   type HonouredSetting,
@@ -46,6 +46,16 @@ export async function prepareRun<Options extends RunCommandOptions>(
   const isListing = options.listHosts || options.listTasks || options.listTags || options.syntaxCheck;
   const io = isListing ? { ...process, conventions } : await withConventions(process, conventions);
   return io && { io: await withVault(io, options), options };
+}
+
+/** Applies the login options of a command that only reads hosts, and asks for passwords. Prints why, and returns undefined, if that fails. */
+export async function withLogin(process: Io, options: LoginOptions): Promise<Io | undefined> {
+  const { settings, diagnostics } = settingsOfOptions(process, options);
+  await printDiagnostics(process, diagnostics);
+  if (hasErrors(diagnostics)) return undefined;
+  const io = await withConventions(process, { semantics: 'quorate', settings });
+  const hasVault = options.vaultPasswordFile || options.vaultId || options.askVaultPass;
+  return io && hasVault ? await withVault(io, options) : io;
 }
 
 /** The process with the conventions with which a run began. A journal that records none has quorate's meaning, and no settings. */

@@ -17,7 +17,8 @@ import { learnAddresses } from '../../platforms/describe.ts';
 import type { EventSink } from '../../runner/event-sink.ts';
 import type { RunDeps } from '../../runner/run-deps.ts';
 import { jsonOf } from '../../runner/values.ts';
-import { undoCommands } from '../command-line.ts';
+import { callerOf, undoCommands } from '../command-line.ts';
+import { withCompleteHints } from '../complete-hints.ts';
 import { fullDisk } from '../full-disk.ts';
 import { lockOwner } from '../history/lock-owner.ts';
 import { finishedRuns, stateDirectory } from '../history/state.ts';
@@ -52,7 +53,7 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
     ...(shared.recordedRun ? { earlier: new EarlierJobs({ clock: io.clock, signal: interrupts.stop, tell }) } : {}),
   };
   const clusters = clustersOf(shared.inventory, { name: clusterIn(plan), hosts: hostsOf(plan) });
-  const [cluster] = clusters;
+  const caller = { ...callerOf(shared.options), cluster: clusters[0] };
   return {
     ...shared,
     ...interrupts,
@@ -65,15 +66,13 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
     ownTrouble: async () => await fullDisk(stateDirectory(io), io.clock),
     clusters,
     learnAddresses,
-    undo: undoCommands(io, {
-      inventory: shared.options.inventory,
-      cluster: cluster.isDefault ? undefined : cluster.name,
-    }),
+    caller,
+    undo: undoCommands(io, caller),
     localFile: (name, folders, decrypts) => readLocalFile(io, name, folders, decrypts),
     localPath: (path, folders) => localPath(io, path, folders),
     isShipped: source => isShippedFile(io, source.name),
     validate,
-    emit,
+    emit: event => emit(withCompleteHints(event, caller)),
     persisted,
     hide,
     derived,

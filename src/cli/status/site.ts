@@ -2,9 +2,11 @@
 
 import { hostname } from 'node:os';
 import type { Clusters } from '../../core/cluster.ts';
+import type { Caller } from '../../core/commands/next-command.ts';
 import { type Diagnostic, hasErrors } from '../../core/diagnostic.ts';
 import type { Probe } from '../../core/host.ts';
 import type { Inventory } from '../../core/inventory.ts';
+import type { LoginOptions } from '../../core/run-options.ts';
 import { clusterToShow } from '../../diagnosis/cluster-to-show.ts';
 import { hostsOfApiServer, inventoryOfLastKnown } from '../../diagnosis/evidence/last-known.ts';
 import { acceptedAt } from '../../diagnosis/evidence/memory.ts';
@@ -12,21 +14,23 @@ import { clustersOf, inventoryForCluster } from '../../platforms/clusters.ts';
 import { learnAddresses } from '../../platforms/describe.ts';
 import { Connections } from '../../runner/connections.ts';
 import { probeOf } from '../../runner/host.ts';
+import { callerOf } from '../command-line.ts';
 import type { Io } from '../io.ts';
 import { connector } from '../load/connector.ts';
-import { withRunDefaults } from '../load/conventions.ts';
+import { withLoginDefaults } from '../load/conventions.ts';
 import { loadInventory, type Roles } from '../load/hosts.ts';
 import { readMemory, rememberedClusters, writeMemory } from './records.ts';
 
 export interface Site {
   readonly inventory: Inventory;
   readonly clusters: Clusters;
+  readonly caller?: Caller;
   readonly roles?: Roles | undefined;
   /** Why BCM lists no hosts, so that these are the last known ones. */
   readonly platformProblem?: string;
 }
 
-export interface Wanted {
+export interface Wanted extends LoginOptions {
   readonly inventory?: string;
   readonly etcdCluster?: string;
 }
@@ -38,13 +42,15 @@ export async function loadSite(
   stop: AbortSignal,
 ): Promise<{ site?: Site; diagnostics: readonly Diagnostic[] }> {
   const { value: hosts, diagnostics, roles } = await loadInventory(io, wanted.inventory);
+  const caller = callerOf(wanted);
   const refusal = diagnostics.find(({ code }) => code === 'bcm-refused');
   const lastKnown = refusal && (await lastKnownSite(io, wanted, stop));
-  if (refusal && lastKnown) return { site: { ...lastKnown, platformProblem: refusal.message }, diagnostics: [] };
+  if (refusal && lastKnown)
+    return { site: { ...lastKnown, caller, platformProblem: refusal.message }, diagnostics: [] };
   if (!hosts || hasErrors(diagnostics)) return { diagnostics };
   const name = clusterToShow(hosts, wanted.etcdCluster);
-  const inventory = withRunDefaults(io, inventoryForCluster(hosts, name), undefined);
-  return { site: { inventory, clusters: clustersOf(inventory, { name }), roles }, diagnostics };
+  const inventory = withLoginDefaults(io, inventoryForCluster(hosts, name));
+  return { site: { inventory, clusters: clustersOf(inventory, { name }), caller, roles }, diagnostics };
 }
 
 /** For a cluster that was just made: what was recorded of an earlier one in its place no longer counts. */
@@ -62,7 +68,9 @@ async function lastKnownSite(io: Io, { etcdCluster }: Wanted, stop: AbortSignal)
   const members =
     hosts.length > 0 ? hosts : await withProbe(io, { inventory: alone, clusters: [cluster] }, stop, hostsOfApiServer);
   const clusters: Clusters = [etcdCluster === undefined ? { ...cluster, isDefault: true } : cluster];
-  return members.length === 0 ? undefined : { inventory: inventoryOfLastKnown(head, members), clusters };
+  return members.length === 0
+    ? undefined
+    : { inventory: withLoginDefaults(io, inventoryOfLastKnown(head, members)), clusters };
 }
 
 /** Any host works: from it, the readers reach the others. */

@@ -1,4 +1,6 @@
 // The report of `quorate status` for people.
+
+import { type Caller, formatCommand, STATUS } from '../../core/commands/next-command.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { ifNeverBack, type Overview, type StatusReport, statusReport } from '../../diagnosis/report.ts';
 import { timeOf } from '../../diagnosis/words.ts';
@@ -13,12 +15,13 @@ const IMPACT_STYLES = { 'read-write': 'bold', 'read-only': 'red', down: 'red', u
 /** The action of a step for a person repeats its finding. */
 const ACTION_COLUMNS = 74;
 
-/** Impact, members, causes, plan, and last the command to type. `details` adds each check, and the known bugs. Ends with a newline. */
+/** Impact, members, causes, plan, and last what to type or do. `details` adds each check, and the known bugs. Ends with a newline. */
 export function renderStatus(
   report: StatusReport,
   paint: Paint = unpainted,
   details = false,
   columns = Number.POSITIVE_INFINITY,
+  caller: Caller = {},
 ): string {
   const { advice, causes, plan, fallback, notes, bcmVersion, otherClusters, exposedKeys } = report;
   const last = report.snapshotSchedule?.last;
@@ -31,7 +34,7 @@ export function renderStatus(
       ? [`last scheduled snapshot: ${timeOf(last.takenMs)}, ${last.path}`]
       : []),
     ...otherClusters.map(
-      name => `another etcd cluster: ${shellCommand(['quorate', 'status', '--etcd-cluster', name])}`,
+      name => `another etcd cluster: ${formatCommand({ ...STATUS, site: { etcd_cluster: name } }, caller)}`,
     ),
     ...exposedKeys.map(
       folder =>
@@ -39,9 +42,15 @@ export function renderStatus(
     ),
     ...(plan.length > 1 ? [paint('bold', 'plan:'), ...stepLines(plan)] : []),
     ...(fallback ? [paint('bold', `${ifNeverBack(fallback.nodes)}:`), ...stepLines(fallback.plan, true)] : []),
-    ...(advice.command === null ? [] : [`${paint('bold', 'type next:')} ${advice.command}`]),
+    lastLine(advice, paint),
   ];
   return `${renderOverview(report, paint, columns)}${lines.join('\n')}\n`;
+}
+
+/** Never a step of the plan for nodes that do not come back: a tired operator types the last line. */
+function lastLine({ command, instead }: StatusReport['advice'], paint: Paint): string {
+  if (command !== null) return `${paint('bold', 'type next:')} ${command}`;
+  return instead === undefined ? 'nothing to do' : `${paint('bold', 'do next:')} ${oneLine(instead)}`;
 }
 
 /** The first lines of `renderStatus`. */

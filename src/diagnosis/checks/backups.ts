@@ -48,14 +48,14 @@ function notShared({ backups, nodes }: Evidence): readonly Finding[] {
   ];
 }
 
-function aboutSchedule({ snapshotSchedule: schedule, nowMs, site }: Evidence): readonly Finding[] {
+function aboutSchedule({ snapshotSchedule: schedule, nowMs }: Evidence): readonly Finding[] {
   if (schedule === undefined) return [];
   if (schedule === 'lost')
     return [
       {
         kind: 'snapshot-missed',
         text: 'snapshots were scheduled, but this head node does not take any',
-        command: runCommand(site, 'schedule-snapshots'),
+        command: { playbook: 'schedule-snapshots' },
         hint: 'Add the inputs that you gave the first time, such as -e every=12',
       },
     ];

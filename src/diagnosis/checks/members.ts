@@ -1,7 +1,7 @@
 // Why members do not serve.
 
 import { isStarted, votersOf } from '../../etcd/model/cluster.ts';
-import { manualSteps, onNode, runCommand } from '../commands.ts';
+import { manualSteps, onNode } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
 import { hostUnknown, neverStarted, whyUnexamined } from './absent.ts';
@@ -64,7 +64,11 @@ function awaitsRestore({ name, role }: ExaminedNode, evidence: Evidence): Findin
   return {
     kind: 'awaits-restore',
     text: `backup-member stopped the member on ${name}, and it has not been restored yet`,
-    command: runCommand(evidence.site, 'restore-member', { node: name, copies_dir: backup.copiesDir }, ['voters-down']),
+    command: {
+      playbook: 'restore-member',
+      inputs: { node: name, copies_dir: backup.copiesDir },
+      allow: ['voters-down'],
+    },
     hint: 'Finish your work on the node first. BCM restarts the other voters for this: etcd is down for some seconds',
   };
 }

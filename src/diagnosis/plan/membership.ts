@@ -1,7 +1,8 @@
 // Remedies that change the members. A voter is given up only on evidence that its data are of no use, or in the plan for the worst case.
+
+import type { NextInputs } from '../../core/commands/next-command.ts';
 import { learnersOf, votersOf } from '../../etcd/model/cluster.ts';
 import { type Evidence, isExamined, labelOf, nodeOfMember } from '../checks/check.ts';
-import type { Inputs } from '../commands.ts';
 import { effectOf, type Finding, type FindingKind, nodesOf } from '../finding.ts';
 import type { PlacedMember } from '../situation.ts';
 import type { Proposal, Remedy } from './remedy.ts';
@@ -13,7 +14,7 @@ const aboutMember = ({ open }: PlanState, { id }: PlacedMember): readonly Findin
   open.filter(({ memberId }) => memberId === id);
 
 /** The ID is what some member has reported, so it is checked before anybody types it. */
-function naming({ node, id }: PlacedMember): Inputs | undefined {
+function naming({ node, id }: PlacedMember): NextInputs | undefined {
   if (node !== undefined) return { node };
   return /^[0-9a-f]{1,16}$/.test(id) ? { id } : undefined;
 }

@@ -1,7 +1,9 @@
 // Plans the way to health. Of all steps that would not be refused, it always takes the one that costs least, and imagines its effect. No step
 // takes away what a cheaper one needs, so a destructive step is reached only when nothing else is left.
+
+import type { NextRun } from '../../core/commands/next-command.ts';
 import type { Evidence } from '../checks/check.ts';
-import { runCommand } from '../commands.ts';
+import { commandText } from '../commands.ts';
 import { effectOf, type Finding, inOrder, merged } from '../finding.ts';
 import { sentence } from '../words.ts';
 import { MEMBERSHIP_CHANGES } from './membership.ts';
@@ -15,6 +17,8 @@ export interface Step {
   readonly action: string;
   /** Absent if there is nothing to type, or if it depends on the result of an earlier step. */
   readonly command?: string | undefined;
+  /** The command as data, if it runs a shipped playbook. */
+  readonly run?: NextRun | undefined;
   readonly hint?: string | undefined;
   /** The finding that it was chosen for. */
   readonly finding: Finding;
@@ -32,8 +36,9 @@ export function plan(start: PlanState, evidence: Evidence): readonly Step[] {
   for (let next = cheapest(state, evidence); next; next = cheapest(state, evidence)) {
     const { finding, proposal } = next;
     const { action, hint, run, command, cures, effect, isLast } = proposal;
-    const typed = run ? runCommand(evidence.site, run.playbook, run.inputs, run.allow) : command;
-    steps.push({ action, command: typed, hint, finding, cures, isLast });
+    const typed = run ?? command;
+    const asData = typeof typed === 'object' ? typed : undefined;
+    steps.push({ action, command: commandText(typed, evidence.site), run: asData, hint, finding, cures, isLast });
     if (isLast) return steps;
     const cured = without(state, cures);
     state = settled(effect?.(cured) ?? cured);

@@ -1,6 +1,6 @@
+import type { NextRun } from '../../core/commands/next-command.ts';
 import type { MemberChange } from '../../etcd/model/quorum-impact.ts';
 import type { Evidence } from '../checks/check.ts';
-import type { Inputs } from '../commands.ts';
 import type { Finding, FindingKind } from '../finding.ts';
 import type { PlanState } from './state.ts';
 
@@ -10,9 +10,9 @@ export interface Proposal {
   readonly action: string;
   readonly hint?: string | undefined;
   /** A shipped playbook. Its own preconditions must hold. */
-  readonly run?: { readonly playbook: string; readonly inputs?: Inputs; readonly allow?: readonly string[] };
-  /** Any other command. */
-  readonly command?: string | undefined;
+  readonly run?: NextRun | undefined;
+  /** Any other command, or a playbook whose preconditions the planner cannot check. */
+  readonly command?: NextRun | string | undefined;
   /** What it does to running members. The guard must not refuse that. */
   readonly change?: MemberChange;
   /** It may restart every voter, so nothing must keep one from coming back. */

@@ -1,10 +1,11 @@
 // The last remedy: a new cluster from the newest data that are left.
+
+import { formatCommand, type NextRun } from '../../core/commands/next-command.ts';
 import { problemsOf } from '../../etcd/model/problems.ts';
 import type { Snapshot } from '../backups/choose.ts';
 import { type Evidence, type ExaminedNode, isExamined } from '../checks/check.ts';
 import { revisionOf } from '../checks/identity.ts';
 import { findSplit } from '../checks/started-empty.ts';
-import { runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState } from '../situation.ts';
 import { timeOf } from '../words.ts';
@@ -45,14 +46,19 @@ function save(node: string, state: PlanState, evidence: Evidence): Proposal {
   };
 }
 
-function restoreCommand(snapshot: string, state: PlanState, evidence: Evidence, allow: readonly string[] = []): string {
-  const { cluster, site } = evidence;
+function restoreCommand(
+  snapshot: string,
+  state: PlanState,
+  evidence: Evidence,
+  allow: readonly string[] = [],
+): NextRun {
+  const { cluster } = evidence;
   // What is left of the old cluster is stopped for it, and each risk needs its own --allow.
   const problems = problemsOf(cluster).flatMap(({ kind }) =>
     kind === 'alarm' || kind === 'wrong-cluster' ? kind : [],
   );
   const inputs = { ...nodesFor(state, evidence), snapshot, despite_quorum: cluster.linearizable };
-  return runCommand(site, 'restore-cluster', inputs, ['quorum-lost', 'unseen', ...new Set(problems), ...allow]);
+  return { playbook: 'restore-cluster', inputs, allow: ['quorum-lost', 'unseen', ...new Set(problems), ...allow] };
 }
 
 /** What a restore leaves as it is. */
@@ -96,7 +102,7 @@ const deadEnd = (finding: Finding, hint: string): Proposal => ({
 function noSnapshot(finding: Finding, state: PlanState, evidence: Evidence): Proposal {
   if (evidence.site.cluster?.platform === 'external') return restoreByHand('a snapshot');
   const { nodes } = nodesFor(state, evidence);
-  const command = restoreCommand('FILE', state, evidence);
+  const command = formatCommand(restoreCommand('FILE', state, evidence), evidence.site);
   if (nodes.length === 0) return deadEnd(finding, 'Find a snapshot, and nodes to restore the cluster on');
   return deadEnd(finding, `Find a snapshot, or else a copy of member/snap/db, to restore the cluster from: ${command}`);
 }
@@ -127,7 +133,7 @@ function newestFirst(a: ExaminedNode, b: ExaminedNode): number {
 function overNewCluster(snapshot: Snapshot, revision: number, ...context: [Finding, PlanState, Evidence]): Proposal {
   const [finding, state, evidence] = context;
   if (revision <= snapshot.revision) return restore(snapshot, state, evidence);
-  const command = restoreCommand(snapshot.path, state, evidence, ['newer-data']);
+  const command = formatCommand(restoreCommand(snapshot.path, state, evidence, ['newer-data']), evidence.site);
   return deadEnd(
     finding,
     `More was written to the new cluster than ${snapshot.path} holds. To discard that: ${command}`,

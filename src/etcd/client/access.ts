@@ -42,11 +42,6 @@ export function clusterAt(
   return clusters.find(({ access }) => access.module !== undefined && `${module}/`.startsWith(`${access.module}/`));
 }
 
-/** The input that a command about this cluster needs, with a space in front; empty for the default. */
-export function clusterInput({ name, isDefault }: EtcdCluster): string {
-  return isDefault ? '' : ` -e ${shellCommand([`etcd_cluster=${name}`])}`;
-}
-
 /** For a command that names no cluster, on a site that has several. */
 export function undecidedCluster({ clusters }: Pick<Probe, 'clusters'>): Failure {
   const names = clusters.flatMap(({ name }) => name || []);

@@ -1,5 +1,5 @@
+import { type ArgumentSpecs, hasSecretArguments } from '../../core/commands/secret-arguments.ts';
 import type { Task } from '../../core/plan.ts';
-import { type ArgumentSpecs, hasSecretArguments } from '../../core/secret-arguments.ts';
 import type { Span } from '../../core/source.ts';
 import type { Scope, Template } from '../../core/template.ts';
 import type { Value } from '../../core/value.ts';

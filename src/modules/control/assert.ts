@@ -1,6 +1,7 @@
 import type { RunEffect } from '../../core/module.ts';
 import { control } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
+import { nextCommandOf, nextParam } from './next-param.ts';
 
 export const assert = control({
   name: 'assert',
@@ -34,6 +35,7 @@ export const assert = control({
             'Options that get past this check, such as `-e force=true`. A run that has changed nothing ends with its own command and these.',
         }),
       ),
+      next: Type.Optional(nextParam),
       quiet: Type.Boolean({ default: false, description: 'Do not show `success_msg`.' }),
     },
     { additionalProperties: false },
@@ -53,7 +55,7 @@ export const assert = control({
     },
   ],
   isInstant: true,
-  control({ that, fail_msg, success_msg, again_with, quiet }): readonly RunEffect[] {
+  control({ that, fail_msg, success_msg, again_with, next, quiet }): readonly RunEffect[] {
     const conditions = typeof that === 'boolean' ? [that] : that;
     const failed = conditions.indexOf(false);
     if (failed < 0) {
@@ -66,7 +68,7 @@ export const assert = control({
     // In parentheses: `fail_msg` often ends with a command to copy.
     const message = text === undefined ? (which ?? 'the condition is false') : which ? `${text} (${which})` : text;
     const fields = { msg: text ?? 'Assertion failed', evaluated_to: false };
-    return [{ kind: 'check', that: false, message, fields, againWith: again_with }];
+    return [{ kind: 'check', that: false, message, fields, againWith: again_with, next: nextCommandOf(next) }];
   },
 });
 

@@ -1,6 +1,7 @@
 import { control } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
+import { nextCommandOf, nextParam } from './next-param.ts';
 
 export const debug = control({
   name: 'debug',
@@ -23,6 +24,7 @@ export const debug = control({
       expression: Type.Optional(
         Type.String({ 'x-quorate-made': true, description: 'The text of `var`; set by quorate.' }),
       ),
+      next: Type.Optional(nextParam),
       verbosity: Type.Integer({
         default: 0,
         minimum: 0,
@@ -51,7 +53,12 @@ export const debug = control({
     }
     const { msg = 'Hello world!', verbosity, expression = 'var' } = params;
     const value = 'var' in params ? params.var : msg;
-    const show = { kind: 'show' as const, text: formatValue(value), ...(verbosity === 0 ? {} : { verbosity }) };
+    const show = {
+      kind: 'show' as const,
+      text: formatValue(value),
+      next: nextCommandOf(params.next),
+      ...(verbosity === 0 ? {} : { verbosity }),
+    };
     return [show, { kind: 'result', fields: 'var' in params ? { [expression]: jsonOf(value) } : { msg: jsonOf(msg) } }];
   },
 });

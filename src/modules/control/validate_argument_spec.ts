@@ -1,7 +1,7 @@
 import { switchOf } from '../../core/ansible/connection-vars.ts';
+import { secretArguments } from '../../core/commands/secret-arguments.ts';
 import { control, type RunEffect } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import { secretArguments } from '../../core/secret-arguments.ts';
 import type { Json } from '../../core/value.ts';
 
 type Spec = Readonly<Record<string, Json>>;

@@ -1,11 +1,11 @@
 import { posix } from 'node:path';
+import { commandFor, nameToRepeat } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { certificateFault, readCertificate } from '../../diagnosis/certificate.ts';
-import { clusterInput } from '../../etcd/client/access.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { ETCD_CLUSTER } from '../../etcd/client/schemas.ts';
 import { type CertificateFiles, separateWalDir } from '../../etcd/model/settings.ts';
@@ -95,7 +95,8 @@ export const etcdNodeCheck = observe<typeof params, typeof returns>({
       const fault = await certificateProblem(probe, files, hosts);
       if (fault === undefined) continue;
       const renewed = unit.state !== 'inactive' && !fault.foreign;
-      const renew = `quorate run renew-certificate -e node=${probe.name}${clusterInput(clusterNamed(probe, given.etcd_cluster))}`;
+      const site = { etcd_cluster: nameToRepeat(clusterNamed(probe, given.etcd_cluster)) };
+      const renew = commandFor(probe, { playbook: 'renew-certificate', inputs: { node: probe.name }, site });
       throw new Failure('task-failed', `the certificate of etcd on ${probe.name} ${fault.why}`, {
         hint: renewed ? renew : moveAside(probe.name, files.cert ?? ''),
       });

@@ -1,3 +1,4 @@
+import { commandFor } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';
@@ -64,7 +65,7 @@ export const etcdPeerUrl = converge<typeof params, typeof returns, Member>({
     // Before 3.5.31, a learner would count as a voter after this change (etcd-io/etcd #21694).
     if (member.role === 'learner')
       throw new Failure('task-failed', `${p.name} is a learner, and etcd may treat it as a voter after such a change`, {
-        hint: `cancel its addition, then add it again: quorate run cancel-add -e node=${p.name}`,
+        hint: `cancel its addition, then add it again: ${commandFor(probe, { playbook: 'cancel-add', inputs: { node: p.name } })}`,
       });
     const other = cluster.members.find(one => one !== member && urls.some(url => hasPeerUrl(one, url)));
     if (other) throw new Failure('task-failed', `${p.peer_url} is the peer URL of ${displayName(other)}`);

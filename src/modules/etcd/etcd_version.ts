@@ -1,3 +1,4 @@
+import { completeCommands } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
@@ -70,6 +71,7 @@ export const etcdVersion = observe<typeof params, typeof returns>({
       updateProblem(running, installed, others) ??
       (await flagProblem(probe, program, settings)) ??
       (entersV3Only ? await dataProblemFor36(probe, settings, members) : undefined);
-    return { installed, differs: true, problem: problem ?? '', warnings: [...knownFaults(installed, 'server')] };
+    const advice = completeCommands(problem ?? '', { ...probe.caller, cluster: probe.cluster });
+    return { installed, differs: true, problem: advice, warnings: [...knownFaults(installed, 'server')] };
   },
 });

@@ -1,10 +1,11 @@
+import { commandFor, nameToRepeat } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
 import { examineNode } from '../../diagnosis/examine.ts';
-import { accessOf, clusterAt, clusterInput } from '../../etcd/client/access.ts';
+import { accessOf, clusterAt } from '../../etcd/client/access.ts';
 import { describeFailure, otherHost } from '../../etcd/client/client.ts';
 import { findMemberOrNode, nodeOf } from '../../etcd/client/find-member.ts';
 import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
@@ -117,7 +118,7 @@ async function readMember(
     const member = onHost.length === 1 ? onHost[0] : findMemberOrNode(probe, cluster.members, p.name, 'peer_url');
     if (member === undefined && cluster.linearizable)
       throw new Failure('task-failed', `${p.name} is not a member`, {
-        hint: `to add it: quorate run add-member -e node=${p.name}${clusterInput(clusterAt(probe, accessOf(probe, p)) ?? probe.cluster)}`,
+        hint: `to add it: ${addCommand(probe, p)}`,
       });
     return cluster.linearizable && member ? { member, dbSize: leaderBytes(cluster) } : {};
   } catch (error) {
@@ -145,6 +146,11 @@ async function nodesMissingForQuorum(probe: Probe, name: string): Promise<readon
   const run = await Promise.all(hosts.map(host => (host === name ? true : etcdRuns(probe, host))));
   const stopped = hosts.filter((_, i) => run[i] !== true);
   return hosts.length - stopped.length > hosts.length / 2 ? [] : stopped;
+}
+
+function addCommand(probe: Probe, p: Params): string {
+  const site = { etcd_cluster: nameToRepeat(clusterAt(probe, accessOf(probe, p)) ?? probe.cluster) };
+  return commandFor(probe, { playbook: 'add-member', inputs: { node: p.name }, site });
 }
 
 async function failure(probe: Probe, { name, timeout }: Params, runs: boolean): Promise<Failure> {

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { commandFor } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Host, Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
@@ -320,7 +321,7 @@ async function refuseTarget(
 
 function staleCopy(probe: Probe, src: string, why: string): Failure {
   return new Failure('task-failed', `the copy ${src} must not be restored on ${probe.name}: ${why}`, {
-    hint: `replace the member, so that it gets its data from the others: quorate run replace-failed-member -e node=${probe.name}`,
+    hint: `replace the member, so that it gets its data from the others: ${commandFor(probe, { playbook: 'replace-failed-member', inputs: { node: probe.name } })}`,
     result: { stale: why },
   });
 }

@@ -1,9 +1,9 @@
+import { commandFor } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import { clusterInput } from '../../etcd/client/access.ts';
 import { kubeadmManageArgv, requireKubeadmManage, runKubeadmManage } from '../../platforms/bcm/kubeadm-manage.ts';
 import {
   type ApiServer,
@@ -124,7 +124,7 @@ export const apiServerMembers = converge<typeof params, typeof returns, State>({
   risks: () => [],
   async apply(host, { members, manifests, timeout }, { kubeCluster, hosts, outdated }) {
     // The configuration is changed through an API server; after a change of members they may need a moment.
-    const next = `quorate run restart-api-server${clusterInput(host.cluster)}, and then: ${updateCommand(host)}`;
+    const next = `${commandFor(host, { playbook: 'restart-api-server' })}, and then: ${updateCommand(host)}`;
     await waitUntil(host, timeout, 'the API server of Kubernetes', next, async () => {
       const readiness = await Promise.all(hosts.map(node => isReadyAnew(host.peer(node), undefined)));
       return readiness.includes(true);

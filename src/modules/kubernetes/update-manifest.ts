@@ -1,8 +1,9 @@
 // Gives the API server of one host another list of etcd servers, and loses nothing else of its manifest.
+
+import { commandFor } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Host, Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
-import { clusterInput } from '../../etcd/client/access.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
 import { MANIFEST } from '../../host/scripts/find-api-server.ts';
 import { runKubeadmManage } from '../../platforms/bcm/kubeadm-manage.ts';
@@ -24,7 +25,7 @@ export interface ManifestUpdate {
   readonly timeoutS: number;
 }
 
-export const updateCommand = ({ cluster }: Probe): string => `quorate run update-api-servers${clusterInput(cluster)}`;
+export const updateCommand = (probe: Probe): string => commandFor(probe, { playbook: 'update-api-servers' });
 
 /** Has BCM write the manifest of `node` anew. If that drops a setting, puts the old one back with the new list, and fails. */
 export async function regenerateManifest(head: Host, node: string, update: ManifestUpdate): Promise<void> {
@@ -126,7 +127,7 @@ async function readManifest(probe: Probe): Promise<string> {
   const text = await readText(probe, MANIFEST);
   if (text !== undefined) return text;
   throw new Failure('task-failed', `the API server on ${probe.name} is stopped: there is no ${MANIFEST}`, {
-    hint: `quorate run start-api-servers${clusterInput(probe.cluster)}`,
+    hint: commandFor(probe, { playbook: 'start-api-servers' }),
   });
 }
 

@@ -45,12 +45,12 @@ export const etcdPostconditions = observe<typeof params, typeof returns>({
     },
   ],
   async observe(probe, { site: before, via, ...outcome }) {
-    const { overlay, learners_overlay, inputs } = before;
+    const { overlay, learners_overlay, given_inputs = {} } = before;
     const now = await describeCluster(probe, { overlay, learners_overlay, api_hosts: ['none'] });
-    const site = { ...now, inputs };
+    const site = { ...now, given_inputs };
     const status = await readStatus(probe, { without_quorum: 'fail', ...(via && { via }) });
     const shortfall = shortfallOf(outcome, situationOf(status, site));
-    if (shortfall) throw failureOf(shortfall, site);
-    return { ...status, ...findingsOf(status, site) };
+    if (shortfall) throw failureOf(probe, shortfall, site);
+    return { ...status, ...findingsOf(probe, status, site) };
   },
 });

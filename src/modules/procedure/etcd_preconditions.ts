@@ -2,7 +2,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
-import { accessOf, clusterInput, undecidedCluster } from '../../etcd/client/access.ts';
+import { accessOf, undecidedCluster } from '../../etcd/client/access.ts';
 import { comparableHashes, readHashes } from '../../etcd/client/hashes.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import type { MemberHash } from '../../etcd/model/cluster.ts';
@@ -18,6 +18,7 @@ import {
 import { differingVoters, type Inputs, NO_INPUTS, type Situation } from '../../etcd/model/preconditions/situation.ts';
 import { workOf } from '../../etcd/model/preconditions/work.ts';
 import { describeCluster } from '../../platforms/describe.ts';
+import { repeatedInputs } from '../../platforms/description.ts';
 import { type ClusterStatus, NO_MEMBERS, readStatus, statusProperties } from '../etcd/etcd_status.ts';
 import { recordSchema } from '../etcd/restore/restore-record.ts';
 import { failureOf, findings, findingsOf, nodeList, type Site, siteSchema, situationOf } from './situation.ts';
@@ -134,10 +135,10 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
       ...storedData(given),
     };
     const refusal = refusalOf(given.of, given, situation);
-    if (refusal) throw failureOf(refusal, site);
+    if (refusal) throw failureOf(probe, refusal, site);
     return {
       ...status,
-      ...findingsOf(status, site),
+      ...findingsOf(probe, status, site),
       ...workResult(given.of, { ...NO_INPUTS, ...given }, situation),
       leader_last: leaderLast(given, status, site),
       db_size: Math.max(0, ...status.members.map(({ db_size }) => db_size)),
@@ -173,7 +174,7 @@ function siteFromInventory(probe: Probe): Site {
   const { cluster } = probe;
   const hosts = [...probe.group(cluster.group)];
   return {
-    ...{ platform: cluster.platform, inputs: clusterInput(cluster), nodes: hosts, configured_nodes: hosts },
+    ...{ platform: cluster.platform, ...repeatedInputs(cluster), nodes: hosts, configured_nodes: hosts },
     ...{
       overlay: '',
       learners_overlay: '',

@@ -1,18 +1,21 @@
 // Between the results of modules and the pure rules of src/etcd/model/preconditions.
+
+import { commandFor, type NextCommand, STATUS } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
-import { shellCommand } from '../../core/manual-steps.ts';
+import type { Probe } from '../../core/host.ts';
 import { type Static, Type } from '../../core/schema.ts';
-import type { Inputs, Refusal, Remedy, Run, Situation } from '../../etcd/model/preconditions/situation.ts';
+import { NO_INPUTS, type Refusal, type Remedy, type Situation } from '../../etcd/model/preconditions/situation.ts';
 import { clusterDescription } from '../../platforms/description.ts';
 import type { ClusterStatus } from '../etcd/etcd_status.ts';
 
-const { platform, overlay, learners_overlay, inputs, peer_urls, nodes, ...others } = clusterDescription.properties;
+const { platform, overlay, learners_overlay, inputs, given_inputs, peer_urls, nodes, ...others } =
+  clusterDescription.properties;
 const { configured_nodes, joining_nodes, free_nodes, taken_nodes, bound_nodes } = others;
 
 /** What is read of the result of `etcd_site`. */
 export const siteSchema = Type.Object(
   {
-    ...{ platform, overlay, learners_overlay, inputs, peer_urls, nodes },
+    ...{ platform, overlay, learners_overlay, inputs, given_inputs, peer_urls, nodes },
     ...{ configured_nodes, joining_nodes, free_nodes, taken_nodes, bound_nodes },
   },
   { additionalProperties: true, description: 'The result of `etcd_site`.' },
@@ -41,10 +44,13 @@ export const findings = {
   alarm_advice: Type.String({ description: 'The alarms that are raised, and the next command; empty without alarms.' }),
 };
 
-export function findingsOf({ quorum_status, alarms, members }: ClusterStatus, site: Site) {
+export function findingsOf(probe: Probe, { quorum_status, alarms, members }: ClusterStatus, site: Site) {
   const kinds = [...new Set(alarms.map(({ alarm }) => alarm))];
   const placed = members.filter(({ node }) => node !== '');
-  const next = kinds.join() === 'NOSPACE' ? `quorate run defragment${clusterInputIn(site)}` : 'quorate status';
+  const next = commandFor(
+    probe,
+    nextCommand(kinds.join() === 'NOSPACE' ? { playbook: 'defragment', inputs: {} } : 'status', site),
+  );
   return {
     all_healthy: quorum_status.healthy === quorum_status.voters,
     has_quorum: quorum_status.spare_voters >= 0,
@@ -56,29 +62,20 @@ export function findingsOf({ quorum_status, alarms, members }: ClusterStatus, si
 }
 
 /** The failure of the task, with complete commands as its hint. */
-export function failureOf({ reason, remedies }: Refusal, site: Site): Failure {
-  const hint = remedies.map(({ purpose, command }) => `${purpose}: ${commandText(command, site)}`).join('. ');
-  const next = remedies.map(({ command }) => commandText(command, site));
-  return new Failure('condition-not-met', reason, remedies.length === 0 ? {} : { hint, next });
+export function failureOf(probe: Probe, { reason, remedies }: Refusal, site: Site): Failure {
+  const hints = remedies.map(({ purpose, command }) => `${purpose}: ${commandFor(probe, nextCommand(command, site))}`);
+  const next = remedies.map(({ command }) => nextCommand(command, site));
+  return new Failure('condition-not-met', reason, remedies.length === 0 ? {} : { hint: hints.join('. '), next });
 }
 
-/** These take no input about overlays or directories, and call their list of nodes `node`. */
-const TAKES_ONLY_NODES: readonly string[] = ['start-member', 'renew-certificate'];
+/** These playbooks call their list of nodes `node`. */
+const LIST_IN_NODE: readonly string[] = ['start-member', 'renew-certificate'];
 
-function commandText(command: Remedy['command'], site: Site): string {
-  if (command === 'status')
-    return `quorate status${clusterInputIn(site).replace('-e etcd_cluster=', '--etcd-cluster ')}`;
-  const ofSite = TAKES_ONLY_NODES.includes(command.playbook) ? clusterInputIn(site) : site.inputs;
-  return `${shellCommand(['quorate', 'run', command.playbook, ...inputWords(command)])}${ofSite}`;
-}
-
-const clusterInputIn = (site: Site): string => / -e etcd_cluster=\S+/.exec(site.inputs)?.[0] ?? '';
-
-function inputWords({ playbook, inputs: given }: Run): readonly string[] {
-  const isDefault = (name: string, value: Inputs[keyof Inputs]): boolean =>
-    !value || (name === 'way' && value === 'learner');
-  return Object.entries(given).flatMap(([name, value]) => {
-    const written = name === 'nodes' && TAKES_ONLY_NODES.includes(playbook) ? 'node' : name;
-    return isDefault(name, value) ? [] : ['-e', `${written}=${value}`];
-  });
+function nextCommand(command: Remedy['command'], { given_inputs: site }: Site): NextCommand {
+  if (command === 'status') return { ...STATUS, site };
+  const { playbook } = command;
+  const inputs = Object.entries(command.inputs)
+    .filter(([name, value]) => !(name === 'way' && value === NO_INPUTS.way))
+    .map(([name, value]) => [name === 'nodes' && LIST_IN_NODE.includes(playbook) ? 'node' : name, value] as const);
+  return { playbook, inputs: Object.fromEntries(inputs), site };
 }

@@ -2,9 +2,9 @@ import { posix } from 'node:path';
 import type { EtcdCluster } from '../../core/cluster.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
-import { shellCommand } from '../../core/manual-steps.ts';
 import { parseOptions } from '../../etcd/model/settings.ts';
 import type { ClusterDescription, Overrides } from '../description.ts';
+import { repeatedInputs } from '../description.ts';
 import type { Platform } from '../platform.ts';
 import { type Device, type EffectiveRole, winningRole } from './devices.ts';
 import { devicesByAddress, withEtcdAddresses } from './etcd-network.ts';
@@ -114,7 +114,11 @@ async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Prom
     member_names: firstOfEach(urlsOf(({ memberName }) => [memberName])),
     certificate_dir: given.certificate_dir || (role.certificate ? posix.dirname(role.certificate) : CERTIFICATE_DIR),
     options: [...role.options],
-    inputs: inputsOf(cluster, given),
+    ...repeatedInputs(cluster, {
+      overlay: given.overlay,
+      learners_overlay: given.learners_overlay,
+      spool: given.data_dir,
+    }),
     peer_urls: firstOfEach(peerUrls),
     all_peer_urls: peerUrls,
     client_urls: firstOfEach(urlsOf(({ advertiseClientUrls }) => advertiseClientUrls)),
@@ -146,20 +150,6 @@ async function apiHosts(
   const named = await readNodesWithApiServer(probe, cmsh, roles);
   // Of two head nodes, BCM may name the one that is passive now.
   return [...new Set([probe.name, ...(named.length > 0 ? named : members)])];
-}
-
-/** With the names of inputs in the built-in playbooks. */
-function inputsOf({ name: cluster, isDefault }: EtcdCluster, { overlay, learners_overlay, data_dir }: Params): string {
-  const given = {
-    etcd_cluster: isDefault ? '' : cluster,
-    overlay,
-    learners_overlay,
-    spool: data_dir,
-  };
-  const words = Object.entries(given).flatMap(([name, value]) =>
-    value === '' ? [] : [` -e ${shellCommand([`${name}=${value}`])}`],
-  );
-  return words.join('');
 }
 
 /** A node with its etcd role, if it has one. */

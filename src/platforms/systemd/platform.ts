@@ -3,13 +3,13 @@ import { posix } from 'node:path';
 import type { EtcdCluster } from '../../core/cluster.ts';
 import { Failure, Unreachable } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
-import { clusterInput } from '../../etcd/client/access.ts';
 import { describeFailure, otherHost } from '../../etcd/client/client.ts';
 import { nodeOf } from '../../etcd/client/find-member.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import type { Member } from '../../etcd/model/cluster.ts';
 import { type EtcdSettings, effectiveSettings, separateWalDir } from '../../etcd/model/settings.ts';
 import type { ClusterDescription, Overrides } from '../description.ts';
+import { repeatedInputs } from '../description.ts';
 import type { Platform } from '../platform.ts';
 import { deriveUnit } from './derive.ts';
 import { type EtcdHost, inventoryIdentity, readUnitFiles } from './read-host.ts';
@@ -55,7 +55,7 @@ export const systemd: Platform = {
       ...layoutOf(nodes, template?.member ?? nodes.find(({ settings }) => settings)?.settings, overrides),
       etcd_cluster: cluster.name,
       platform: isExternal ? 'external' : cluster.platform,
-      inputs: clusterInput(cluster),
+      ...repeatedInputs(cluster),
       api_hosts: (overrides.api_hosts?.length ? overrides.api_hosts : probe.group(CONTROL_PLANE)).filter(
         name => name !== 'none',
       ),

@@ -1,8 +1,8 @@
 import { connectionVarNames } from '../../core/ansible/connection-vars.ts';
+import { secretArguments } from '../../core/commands/secret-arguments.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import { type Include, type Plan, type Play, type RoleScope, type Step, stepsOf, type Task } from '../../core/plan.ts';
-import { secretArguments } from '../../core/secret-arguments.ts';
 import { isMap, type Json, Unknown, unknownIn } from '../../core/value.ts';
 import { Names, valuesLayer, varsLayer } from '../scope.ts';
 import { iterationsOf } from '../steps/loop.ts';

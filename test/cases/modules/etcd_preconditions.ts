@@ -9,7 +9,10 @@ const hosts = {
   ...{ node002: {}, node003: {}, node004: {} },
 };
 const groups = { etcd: ['node001'] };
-const site = siteOf(['node001', 'node002', 'node003'], ' -e etcd_cluster=second');
+const site = {
+  ...siteOf(['node001', 'node002', 'node003'], ' -e etcd_cluster=second'),
+  given_inputs: { etcd_cluster: 'second' },
+};
 
 export const cases: readonly ModuleCase[] = [
   {

@@ -21,30 +21,26 @@ const journal = (inputs: Record<string, Json>, events: readonly StampedEvent[] =
   torn: false,
 });
 
+const start = (...node: string[]) => ({ playbook: 'start-member', inputs: { node } });
+
 test.each([
-  ['the same', 'quorate run start-member -e node=node002', journal({ node: 'node002', stable_for: 1 }), 'it is masked'],
-  ['several nodes', 'quorate run start-member -e node=a,b', journal({ node: ['a', 'b'] }), 'it is masked'],
-  ['another node', 'quorate run start-member -e node=node003', journal({ node: 'node002' }), undefined],
+  ['the same', start('node002'), journal({ node: 'node002', stable_for: 1 }), 'it is masked'],
+  ['several nodes', start('a', 'b'), journal({ node: ['a', 'b'] }), 'it is masked'],
+  ['another node', start('node003'), journal({ node: 'node002' }), undefined],
   [
     'without the risk that the command allows',
-    'quorate run start-member -e node=node002 --allow voters-down',
+    { ...start('node002'), allow: ['voters-down'] },
     journal({ node: 'node002' }),
     undefined,
   ],
-  ['another playbook', 'quorate run remove-member -e node=node002', journal({ node: 'node002' }), undefined],
-  ['a resume', 'quorate resume r1', journal({}), undefined],
+  ['another playbook', { ...start('node002'), playbook: 'remove-member' }, journal({ node: 'node002' }), undefined],
   [
     'one that came to its end',
-    'quorate run start-member -e node=node002',
+    start('node002'),
     journal({ node: 'node002' }, [{ ...end, outcome: 'done' }]),
     undefined,
   ],
-  [
-    'one that changed members',
-    'quorate run start-member -e node=node002',
-    journal({ node: 'node002' }, [...stamped(goodRun), end]),
-    undefined,
-  ],
+  ['one that changed members', start('node002'), journal({ node: 'node002' }, [...stamped(goodRun), end]), undefined],
 ])('%s', (_, command, past, why) => {
   expect(whyAdviceFailed(command, past)).toBe(why);
 });

@@ -52,13 +52,13 @@ test('without quorum, where nobody tells who the members are, the nodes do', () 
 
 test('nodes that never ran etcd have lost nothing', () => {
   const { advice, impact } = statusReport({ nodes: [], spares: [] }, {}, NOW_MS);
-  expect(advice).toEqual({ command: null, reason: expect.stringMatching(/^no member of etcd answers/) });
+  expect(advice).toMatchObject({ command: null, reason: expect.stringMatching(/^no member of etcd answers/) });
   expect(impact.service).toBe('unknown');
 });
 
 test('where all is well it says so, and what it has checked', () => {
   expect(renderStatus(reportOn(healthySite(3)))).toMatch(
-    /\nall is well: 3 healthy voters, of which 1 may fail\nchecked: members, alarms, identity, .*backups, runs\n$/,
+    /\nall is well: 3 healthy voters, of which 1 may fail\nchecked: members, alarms, identity, .*backups, runs\nnothing to do\n$/,
   );
 });
 
@@ -72,7 +72,7 @@ test('every advised command repeats what differs from the defaults', () => {
 test('where something else starts etcd, no playbook that would start it is advised', () => {
   const site = siteWith(one => Object.assign(nodeIn(one, 'node003'), { etcd: 'hangs' }));
   const cluster = { ...bcmCluster('etcd'), platform: 'external' } as const;
-  expect(statusReport(situationOf(site), { cluster }, NOW_MS).advice).toEqual({
+  expect(statusReport(situationOf(site), { cluster }, NOW_MS).advice).toMatchObject({
     command: null,
     reason: expect.stringContaining('start-member cannot be run on the platform external'),
   });
@@ -136,4 +136,20 @@ describe('for monitoring', () => {
     expect(text).toContain('quorate_findings{etcd_cluster="kube-default",kind="quota-exceeded",severity="error"} 1\n');
     expect(new Set(text.match(/quorate_\w+/g))).toEqual(new Set((await page('monitoring')).match(/quorate_\w+/g)));
   });
+});
+
+test.each([[['node003']], [['node002', 'node003']]])('while %j are off, the last line gives up nothing', names => {
+  const site = siteWith(one => {
+    for (const name of names) Object.assign(nodeIn(one, name), { power: 'off' });
+  });
+  const lines = renderStatus(reportOn(site)).trimEnd().split('\n');
+  expect(lines).toContainEqual(expect.stringMatching(/^Only if .* never comes? back:$/));
+  expect(lines.at(-1)).toMatch(/^do next: .* off\. Switch (it|them) on$/);
+});
+
+test('the command for another cluster has the inventory and the login', () => {
+  const report = { ...reportOn(healthySite(3)), otherClusters: ['events'] };
+  expect(renderStatus(report, undefined, false, 80, { inventory: 'hosts.ini', login: ['--become'] })).toContain(
+    'another etcd cluster: quorate status -i hosts.ini --become --etcd-cluster events\n',
+  );
 });

@@ -1,3 +1,4 @@
+import { commandFor, type NextRun } from '../../../core/commands/next-command.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { observe } from '../../../core/module.ts';
@@ -66,7 +67,7 @@ export const etcdRestorePlan = observe<typeof params, typeof returns>({
     });
     if (isOnlyToBeCompleted(given, probe.clock.now()))
       return { ...resultWith(earlier.record), ...NO_NEWER_DATA, restores: false, bump_revision: 0, revision_note: '' };
-    if (cluster.quorum_status.spare_voters >= 0 && !given.despite_quorum) throw hasQuorum(given);
+    if (cluster.quorum_status.spare_voters >= 0 && !given.despite_quorum) throw hasQuorum(probe, given);
     refuseOtherRoles(given);
     await checkKubeadmManage(probe, given);
 
@@ -112,27 +113,29 @@ function isOnlyToBeCompleted(given: Params, nowMs: number): boolean {
   return isUnwritten || data.some(({ host, written_at }) => record.fenced.includes(host) && written_at !== '');
 }
 
-function hasQuorum(given: Params): Failure {
+function hasQuorum(probe: Probe, given: Params): Failure {
   const { healthy, voters } = given.cluster.quorum_status;
   const state = `${healthy} of ${voters} voters are healthy, so the cluster has a quorum, and its data is newer than the snapshot`;
   if (isRestoredCluster(given))
     return new Failure('task-failed', `nothing was restored: ${state}, from which it was restored before`, {
-      hint: `${undoHint(given)}To restore the snapshot again, type the same command with -e despite_quorum=true`,
+      hint: `${undoHint(probe, given)}To restore the snapshot again, type the same command with -e despite_quorum=true`,
     });
   return new Failure('task-failed', state, {
-    hint: `${undoHint(given)}To see what is wrong: quorate status. To restore the snapshot anyway, type the same command with -e despite_quorum=true`,
+    hint: `${undoHint(probe, given)}To see what is wrong: quorate status. To restore the snapshot anyway, type the same command with -e despite_quorum=true`,
   });
 }
 
 /** What an interrupted restore leaves behind in a cluster that has recovered by itself. */
-function undoHint({ cluster, site, api_servers }: Params): string {
+function undoHint(probe: Probe, { cluster, site, api_servers }: Params): string {
+  const undo = (run: NextRun): string =>
+    `as after an interrupted restore. To undo that: ${commandFor(probe, { ...run, site: site.given_inputs })}. `;
   const nodes = cluster.members.flatMap(({ node }) => node || []).sort();
   const outside = nodes.filter(node => !site.nodes.includes(node));
   if (outside.length > 0)
-    return `etcd is not set up to run on ${outside.join(', ')}, as after an interrupted restore. To undo that: quorate run start-cluster -e nodes=${nodes.join(',')}${site.inputs} --allow voters-down. `;
+    return `etcd is not set up to run on ${outside.join(', ')}, ${undo({ playbook: 'start-cluster', inputs: { nodes }, allow: ['voters-down'] })}`;
   const stopped = api_servers.filter(({ running }) => !running).map(({ host }) => host);
   if (stopped.length === 0) return '';
-  return `The API server on ${stopped.join(', ')} is stopped, as after an interrupted restore. To undo that: quorate run start-api-servers${site.inputs}. `;
+  return `The API server on ${stopped.join(', ')} is stopped, ${undo({ playbook: 'start-api-servers' })}`;
 }
 
 function refuseOtherRoles({ site: { other_role_nodes: nodes, overlay, role_hint } }: Params): void {

@@ -127,10 +127,9 @@ async function restoreAndRead(host: Host, snapshot: string, given: Static<typeof
 
 /** `quorate snapshots` finds the path in the journal, and shows the failed check. */
 function unusable(path: string, message: string): Failure {
-  const next = 'quorate snapshots';
   return new Failure('task-failed', message, {
-    hint: `to see the other snapshots: ${next}`,
-    next: [next],
+    hint: 'to see the other snapshots: quorate snapshots',
+    next: [{ report: 'snapshots' }],
     result: { path },
   });
 }

@@ -47,6 +47,7 @@ export const params = Type.Object(
         wal_dirs: Type.Optional(Type.Record(Type.String(), Type.String())),
         member_names: Type.Optional(Type.Record(Type.String(), Type.String())),
         inputs: Type.String(),
+        given_inputs: Type.Optional(Type.Record(Type.String(), Type.String())),
         all_peer_urls: Type.Record(Type.String(), strings),
         nodes: strings,
         bound_nodes: strings,

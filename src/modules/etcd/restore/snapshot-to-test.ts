@@ -1,11 +1,13 @@
 // Which snapshot `etcd_test_restore` tests, and on which host.
+
 import { posix } from 'node:path';
+import { commandFor } from '../../../core/commands/next-command.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { chooseBackups } from '../../../diagnosis/backups/choose.ts';
 import { readLineage } from '../../../diagnosis/backups/lineage.ts';
 import { snapshotsOn } from '../../../diagnosis/backups/on-hosts.ts';
-import { clusterInput, undecidedCluster } from '../../../etcd/client/access.ts';
+import { undecidedCluster } from '../../../etcd/client/access.ts';
 import { describeFailure, etcdctlHosts, otherHost } from '../../../etcd/client/client.ts';
 import { nodeOf } from '../../../etcd/client/find-member.ts';
 import type { Cluster } from '../../../etcd/model/cluster.ts';
@@ -37,15 +39,15 @@ export async function chooseSnapshot(probe: Probe, { snapshot, directory, node }
   );
   const chosen = snapshots.find(one => one === (newest ?? former));
   const damaged = snapshots.find(({ path }) => path === unusable?.path);
-  const takeOne = `quorate run snapshot${clusterInput(probe.cluster)}`;
+  const takeOne = { playbook: 'snapshot' };
   if (damaged && damaged.takenMs >= (chosen?.takenMs ?? 0))
     throw new Failure('task-failed', `the newest snapshot, ${damaged.path}, cannot be restored: ${damaged.damage}`, {
-      hint: `take another one: ${takeOne}; or name an older one in \`snapshot\``,
+      hint: `take another one: ${commandFor(probe, takeOne)}; or name an older one in \`snapshot\``,
       next: [takeOne],
     });
   if (chosen) return { path: chosen.path, node: chosen.hosts[0] ?? probe.name };
   throw notFound(`no snapshot of this cluster in ${directory}`, hosts, unasked, {
-    hint: `take one: ${takeOne}`,
+    hint: `take one: ${commandFor(probe, takeOne)}`,
     next: [takeOne],
   });
 }
@@ -68,7 +70,7 @@ async function whereIs(probe: Probe, path: string, hosts: readonly string[]): Pr
   }
   throw notFound(`no file ${path}`, hosts, unasked, {
     hint: 'copy it to one of these hosts; to list the snapshots: quorate snapshots',
-    next: ['quorate snapshots'],
+    next: [{ report: 'snapshots' }],
   });
 }
 
@@ -76,7 +78,7 @@ function notFound(
   what: string,
   hosts: readonly string[],
   unasked: ReadonlyMap<string, string>,
-  advice: { readonly hint: string; readonly next: readonly string[] },
+  advice: { readonly hint: string; readonly next: Failure['next'] },
 ): Failure {
   const asked = hosts.filter(host => !unasked.has(host));
   const problems = [...unasked].map(([host, why]) => `${host} cannot be asked: ${why}`);

@@ -1,4 +1,5 @@
 import { mapWithForm } from '../../../core/ansible/forms.ts';
+import { commandFor, type NextCommand, SITE_INPUTS } from '../../../core/commands/next-command.ts';
 import { unreachable } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { ControlModule, RunEffect } from '../../../core/module.ts';
@@ -36,7 +37,8 @@ export async function applyControl(module: ControlModule, attempt: AttemptContex
         break;
       }
       case 'show':
-        if ((effect.verbosity ?? 0) <= (attempt.runState.deps.options.verbose ?? 0)) texts.push(effect.text);
+        if ((effect.verbosity ?? 0) <= (attempt.runState.deps.options.verbose ?? 0))
+          texts.push(withCommand(effect.text, forSite(effect.next, attempt), attempt));
         break;
       case 'result':
         result = { ...result, ...effect.fields };
@@ -54,7 +56,9 @@ export async function applyControl(module: ControlModule, attempt: AttemptContex
       case 'check':
         if (!effect.that) {
           const { message, hint, againWith, fields = {} } = effect;
-          throw new Failure('condition-not-met', message, { result: fields, againWith, ...(hint ? { hint } : {}) });
+          const next = forSite(effect.next, attempt);
+          const more = { result: fields, againWith, next: next && [next], ...(hint ? { hint } : {}) };
+          throw new Failure('condition-not-met', withCommand(message, next, attempt), more);
         }
         break;
       default:
@@ -70,6 +74,17 @@ export async function applyControl(module: ControlModule, attempt: AttemptContex
     ...(facts ? { facts } : {}),
     ...(text === '' ? {} : { text }),
   };
+}
+
+/** A command that a task suggests is about the same site as the task's own play. */
+function forSite(next: NextCommand | undefined, { probe }: AttemptContext): NextCommand | undefined {
+  if (!next) return undefined;
+  const given = ['etcd_cluster', ...Object.keys(SITE_INPUTS)].map(name => [name, probe.setting(name) ?? ''] as const);
+  return { ...next, site: Object.fromEntries(given.filter(([, value]) => value !== '')) };
+}
+
+function withCommand(text: string, next: NextCommand | undefined, { probe }: AttemptContext): string {
+  return next ? `${text}: ${commandFor(probe, next)}` : text;
 }
 
 /** Returns the facts as the host has them now. */

@@ -1,4 +1,4 @@
-import { isList, isMap, type Json, type Value } from './value.ts';
+import { isList, isMap, type Json, type Value } from '../value.ts';
 
 /** The argument specs of a role or of `validate_argument_spec`: the specification of each argument, by name. */
 export type ArgumentSpecs = { readonly [name: string]: Json };

@@ -1,0 +1,122 @@
+// The commands that quorate suggests, as data, and the one function that writes them for a shell.
+import type { EtcdCluster } from '../cluster.ts';
+import { shellCommand } from '../manual-steps.ts';
+
+/** Inputs that are undefined, false or empty are left out. A list is written with commas. */
+export type NextInputs = Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>;
+
+interface AboutSite {
+  /**
+   * The inputs that say which cluster is meant and how it is set up (`SITE_INPUTS`). A command repeats those that it takes. Without
+   * `etcd_cluster`, it is about the caller's cluster; an empty one means the default cluster.
+   */
+  readonly site?: Readonly<Record<string, string>> | undefined;
+}
+
+/** A run of a shipped playbook. */
+export interface NextRun extends AboutSite {
+  readonly playbook: string;
+  readonly inputs?: NextInputs | undefined;
+  readonly allow?: readonly string[] | undefined;
+}
+
+/** A command that reports on the cluster. */
+export interface NextReport extends AboutSite {
+  readonly report: 'status' | 'snapshots';
+  readonly options?: readonly string[] | undefined;
+}
+
+export type NextCommand = NextRun | NextReport;
+
+export const STATUS: NextReport = { report: 'status' };
+
+/** The parts of the current command line that every suggested command must repeat to reach the same hosts. */
+export interface Caller {
+  /** The value of `-i`. */
+  readonly inventory?: string | undefined;
+  /** The login options as they were typed, such as `['--user', 'admin']`. */
+  readonly login?: readonly string[] | undefined;
+  readonly cluster?: Pick<EtcdCluster, 'name' | 'isDefault'> | undefined;
+}
+
+const CHANGING_MEMBERS = [
+  'add-member',
+  'cancel-add',
+  'extend-to-three',
+  'migrate-member',
+  'preflight',
+  'remove-member',
+  'replace-failed-member',
+  'replace-online-member',
+  'restart-api-server',
+  'restore-cluster',
+  'start-api-servers',
+  'start-cluster',
+  'update-api-servers',
+  'update-peer-url',
+];
+const COPYING_DATA = ['backup-member', 'restore-member', 'snapshot-without-quorum'];
+
+/** The inputs that override what a platform reports, each with the shipped playbooks that take it. All take `etcd_cluster`. */
+export const SITE_INPUTS: Readonly<Record<string, readonly string[]>> = {
+  overlay: [...CHANGING_MEMBERS, ...COPYING_DATA, 'raise-quota', 'start-member', 'verify'],
+  learners_overlay: [...CHANGING_MEMBERS, 'verify'],
+  spool: [...CHANGING_MEMBERS, ...COPYING_DATA],
+};
+
+/** Returns the name by which a command selects a cluster; empty for the default cluster. */
+export const nameToRepeat = (cluster: Caller['cluster']): string => (cluster?.isDefault === false ? cluster.name : '');
+
+/** Returns the words that lead a command to the caller's hosts. */
+export function hostOptions({ inventory, login = [] }: Caller): readonly string[] {
+  return inventory === undefined ? login : ['-i', inventory, ...login];
+}
+
+/** Writes a command for a shell, with the inventory, the login options and the cluster of the caller. */
+export function formatCommand(next: NextCommand, caller: Caller): string {
+  const { etcd_cluster = nameToRepeat(caller.cluster), ...overrides } = next.site ?? {};
+  if ('report' in next) {
+    const cluster = etcd_cluster === '' ? [] : ['--etcd-cluster', etcd_cluster];
+    return shellCommand(['quorate', next.report, ...hostOptions(caller), ...cluster, ...(next.options ?? [])]);
+  }
+  const { playbook, inputs, allow = [] } = next;
+  const taken = Object.entries(overrides).filter(([name]) => SITE_INPUTS[name]?.includes(playbook));
+  const given = inputTexts({ ...inputs, etcd_cluster, ...Object.fromEntries(taken) });
+  return shellCommand([
+    'quorate',
+    'run',
+    playbook,
+    ...hostOptions(caller),
+    ...given.flatMap(([name, value]) => ['-e', `${name}=${value}`]),
+    ...allow.flatMap(risk => ['--allow', risk]),
+  ]);
+}
+
+/** Returns the inputs that are set, each with its value as `-e` takes it. */
+export function inputTexts(inputs: NextInputs): readonly (readonly [name: string, text: string])[] {
+  return Object.entries(inputs)
+    .filter(([, value]) => value !== undefined && value !== false)
+    .map(([name, value]) => [name, `${value}`] as const)
+    .filter(([, text]) => text !== '');
+}
+
+/** Writes a command for the call that a probe belongs to. */
+export function commandFor(
+  { caller, cluster }: { readonly caller?: Caller | undefined; readonly cluster: EtcdCluster },
+  next: NextCommand,
+): string {
+  return formatCommand(next, { ...caller, cluster });
+}
+
+/** A command that has no options yet. The name of a shipped playbook has neither a dot nor a slash. */
+const BARE_COMMAND = /\bquorate (?:(status|snapshots)|run ([a-z][a-z-]*))(?![\w/-]|\.\w| -)/g;
+
+/**
+ * Formats the commands that a hint names without any option, such as `quorate status`. So code that knows nothing of the caller can still
+ * suggest them. A command with inputs needs `formatCommand`.
+ */
+export function completeCommands(hint: string, caller: Caller): string {
+  return hint.replace(BARE_COMMAND, (_, report: NextReport['report'] | undefined, playbook: string) =>
+    formatCommand(report === undefined ? { playbook } : { report }, caller),
+  );
+}

@@ -1,0 +1,28 @@
+import { type NextCommand, STATUS } from '../../core/commands/next-command.ts';
+import { type Static, Type } from '../../core/schema.ts';
+
+const run = Type.Object(
+  {
+    playbook: Type.String({ description: 'The name of a shipped playbook.' }),
+    inputs: Type.Optional(
+      Type.Record(
+        Type.String(),
+        Type.Union([Type.String(), Type.Number(), Type.Boolean(), Type.Array(Type.String())]),
+        {
+          description: 'Its inputs. Those that are false or empty are left out.',
+        },
+      ),
+    ),
+    allow: Type.Optional(Type.Array(Type.String(), { description: 'The risks for `--allow`.' })),
+  },
+  { additionalProperties: false },
+);
+
+/** The parameter with which `assert` and `debug` suggest a command. */
+export const nextParam = Type.Union([Type.Literal('status'), run], {
+  description:
+    'A command to show after the message and a colon: `status`, or a run with `playbook`, `inputs` and `allow`. It gets the inventory, the cluster and the login options of this run.',
+});
+
+export const nextCommandOf = (next: Static<typeof nextParam> | undefined): NextCommand | undefined =>
+  next === 'status' ? STATUS : next;
