@@ -1,10 +1,10 @@
 // What can go wrong with the in-memory cluster, and what a person does about it when `quorate status` asks for that.
 import type { FindingKind } from '../../src/diagnosis/finding.ts';
-import { API_SERVER_UNIT } from '../support/memory-cluster/bcm.ts';
+import { API_SERVER_UNIT } from '../support/memory-cluster/api-server.ts';
 import { leadingServer, memberOn, peerUrlOf, stopForGood } from '../support/memory-cluster/by-hand.ts';
 import type { MemoryCluster } from '../support/memory-cluster/cluster.ts';
 import { withKey } from '../support/memory-cluster/database.ts';
-import { dataPaths, ETCD_UNIT, type Machine } from '../support/memory-cluster/machine.ts';
+import { ETCD_UNIT, type Machine } from '../support/memory-cluster/machine.ts';
 import { addMember, removeMember } from '../support/memory-cluster/membership.ts';
 import { SNAPSHOTS } from '../support/memory-cluster/status.ts';
 
@@ -19,7 +19,7 @@ export interface Fault {
 
 /** Every file of the directory becomes garbage. */
 function damage(machine: Machine, part: 'snap' | 'wal'): void {
-  const directory = dataPaths(machine.etcdFlags)[part];
+  const directory = machine.dataPaths[part];
   machine.stop(ETCD_UNIT);
   for (const name of machine.disk.find(directory) ? machine.disk.names(directory) : [])
     machine.disk.write(`${directory}/${name}`, { kind: 'text', text: 'garbage' });

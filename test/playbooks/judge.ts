@@ -1,6 +1,6 @@
 // Judges the in-memory cluster by its own state, never by what quorate says of it.
 import type { Assets } from '../support/losses.ts';
-import { API_SERVER_UNIT, etcdServersOn } from '../support/memory-cluster/bcm.ts';
+import { API_SERVER_UNIT, etcdServersOn } from '../support/memory-cluster/api-server.ts';
 import type { MemoryCluster } from '../support/memory-cluster/cluster.ts';
 import { idOf } from '../support/memory-cluster/etcd.ts';
 

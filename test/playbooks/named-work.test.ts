@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { CERTIFICATE_DIR } from '../../src/lab/standin/cmdaemon/etcd-unit.ts';
 import { leadingServer, stopForGood } from '../support/memory-cluster/by-hand.ts';
-import { EXPIRING } from '../support/memory-cluster/certificates.ts';
 import { type MemoryCluster, memoryCluster } from '../support/memory-cluster/cluster.ts';
 import { withKey } from '../support/memory-cluster/database.ts';
+import { expireCertificateSoon } from '../support/memory-cluster/events.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 
 const BACKUP = '/cm/shared/backup/etcd';
@@ -50,7 +50,8 @@ test('an overlay that would force a new cluster is not committed', async () => {
 test('renew-certificate leaves the files in place if the stop is refused', async () => {
   const cluster = await memoryCluster({ voters: 3 });
   const { disk } = cluster.machine('node002');
-  disk.write(CERTIFICATE, { kind: 'text', text: EXPIRING });
+  expireCertificateSoon(cluster, 'node002');
+  const expiring = disk.text(CERTIFICATE);
   const ask = async (): Promise<boolean> => {
     await stopForGood(cluster, 'node003');
     return true;
@@ -62,7 +63,7 @@ test('renew-certificate leaves the files in place if the stop is refused', async
     { prompts: { ask }, allow: ['cluster-changed'] },
   );
   expect(run.error).toMatchObject({ code: 'guard-refused', message: expect.stringContaining('quorum-lost') });
-  expect(disk.text(CERTIFICATE)).toBe(EXPIRING);
+  expect(disk.text(CERTIFICATE)).toBe(expiring);
 });
 
 test.each([
@@ -70,7 +71,7 @@ test.each([
   ['3.5.16', false],
 ])('the plan of renew-certificate with etcd %s announces a pause: %s', async (version, announces) => {
   const cluster = await memoryCluster({ voters: 5, version });
-  cluster.machine('node005').disk.write(CERTIFICATE, { kind: 'text', text: EXPIRING });
+  expireCertificateSoon(cluster, 'node005');
   const { events } = await runOn(cluster, 'renew-certificate', {}, { check: true });
   expect(JSON.stringify(events).includes('writes may pause for up to 10 s')).toBe(announces);
 });

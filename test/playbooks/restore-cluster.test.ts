@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { API_SERVER_UNIT } from '../support/memory-cluster/bcm.ts';
+import { API_SERVER_UNIT } from '../support/memory-cluster/api-server.ts';
 import { leadingServer, saveSnapshot } from '../support/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../support/memory-cluster/cluster.ts';
 import { type MemoryRun, type ProcessOptions, runOn } from '../support/memory-cluster/runs.ts';

@@ -1,6 +1,6 @@
 // For every shipped playbook that changes something, the states of the in-memory cluster in which it has work to do.
-import { CERTIFICATE_DIR } from '../../src/lab/standin/cmdaemon/etcd-unit.ts';
-import { API_SERVER_UNIT } from '../support/memory-cluster/bcm.ts';
+import type { PlatformName } from '../../src/core/cluster.ts';
+import { API_SERVER_UNIT } from '../support/memory-cluster/api-server.ts';
 import {
   addLearner,
   leadingServer,
@@ -10,9 +10,9 @@ import {
   saveSnapshot,
   stopForGood,
 } from '../support/memory-cluster/by-hand.ts';
-import { EXPIRING } from '../support/memory-cluster/certificates.ts';
 import { type MemoryCluster, memoryCluster } from '../support/memory-cluster/cluster.ts';
 import { withKey } from '../support/memory-cluster/database.ts';
+import { emptyDisk, expireCertificateSoon, takeAway } from '../support/memory-cluster/events.ts';
 import { updateMember } from '../support/memory-cluster/membership.ts';
 import { type Inputs, runOn } from '../support/memory-cluster/runs.ts';
 
@@ -20,6 +20,12 @@ export interface Scenario {
   readonly playbook: string;
   /** Tells it from other scenarios of the playbook. */
   readonly variant?: string;
+  /** The platforms that have the playbook and can be in this state; default `MANAGED`. */
+  readonly platforms?: readonly PlatformName[];
+  /** The platform on which it is staged; default `bcm`. */
+  readonly platform?: PlatformName;
+  /** Without BCM, there is an API server only if this is set. */
+  readonly apiServer?: boolean;
   /** How many voters the cluster is made with; default 3. */
   readonly voters?: number;
   /** Of etcd, where it is not the default of the in-memory cluster. */
@@ -38,13 +44,19 @@ export interface Scenario {
 /** Those that need no scenario. */
 export const ONLY_LOOKING: readonly string[] = ['preflight', 'verify'];
 
+/** The platforms on which quorate starts and stops members. */
+const MANAGED: readonly PlatformName[] = ['bcm', 'systemd', 'local'];
+const ALL: readonly PlatformName[] = [...MANAGED, 'external'];
+/** Those whose hosts are machines, which can be off and have certificates. */
+const MACHINES: readonly PlatformName[] = ['bcm', 'systemd'];
+
 const nodes = (...numbers: readonly number[]): string[] => numbers.map(number => `node00${number}`);
 const THREE = nodes(1, 2, 3);
 
 const powerOff =
   (...numbers: readonly number[]) =>
   (cluster: MemoryCluster): void => {
-    for (const node of nodes(...numbers)) cluster.machine(node).powerOff();
+    takeAway(cluster, ...nodes(...numbers));
   };
 
 const cutOff =
@@ -72,14 +84,13 @@ export const scenarios: readonly Scenario[] = [
     inputs: { node: 'node004' },
     ends: THREE,
   },
-  { playbook: 'compact', prepare: fillHistory, ends: THREE },
-  { playbook: 'defragment', prepare: fillHistory, inputs: { full_at: 1 }, ends: THREE },
+  { playbook: 'compact', platforms: ALL, prepare: fillHistory, ends: THREE },
+  { playbook: 'defragment', platforms: ALL, prepare: fillHistory, inputs: { full_at: 1 }, ends: THREE },
   {
     playbook: 'defragment',
     variant: 'under the alarm NOSPACE',
     prepare: async cluster => {
-      const role = 'configurationoverlay; use kube-default-etcd; roles; use etcd::host';
-      await cluster.cmsh(`${role}; append options "--quota-backend-bytes=${20 * 2 ** 20}"; commit`);
+      await cluster.platform.configure(cluster, { 'quota-backend-bytes': String(20 * 2 ** 20) });
       await cluster.pass(30);
       fillHistory(cluster);
       cluster.write();
@@ -88,7 +99,7 @@ export const scenarios: readonly Scenario[] = [
   },
   { playbook: 'extend-to-three', voters: 1, inputs: { nodes: THREE }, ends: THREE },
   { playbook: 'migrate-member', inputs: { from: 'node001', to: 'node004' }, ends: nodes(2, 3, 4), takes: nodes(1) },
-  { playbook: 'move-leader', inputs: { away_from: 'node001' }, ends: THREE },
+  { playbook: 'move-leader', platforms: ALL, inputs: { away_from: 'node001' }, ends: THREE },
   { playbook: 'raise-quota', inputs: { gib: 4 }, ends: THREE },
   { playbook: 'remove-member', inputs: { node: 'node001' }, ends: nodes(2, 3), takes: nodes(1) },
   {
@@ -101,14 +112,15 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     playbook: 'renew-certificate',
+    platforms: MACHINES,
     prepare: cluster => {
-      for (const node of nodes(1, 3))
-        cluster.machine(node).disk.write(`${CERTIFICATE_DIR}/member.pem`, { kind: 'text', text: EXPIRING });
+      for (const node of nodes(1, 3)) expireCertificateSoon(cluster, node);
     },
     ends: THREE,
   },
   {
     playbook: 'replace-failed-member',
+    platforms: MACHINES,
     prepare: cutOff(3),
     inputs: { node: 'node003', replacement: 'node004' },
     ends: nodes(1, 2, 4),
@@ -125,6 +137,7 @@ export const scenarios: readonly Scenario[] = [
     (way): Scenario => ({
       playbook: 'replace-online-member',
       variant: `by ${way}`,
+      platforms: ['bcm'],
       inputs: cluster => ({ node: 'node003', boot: cluster.machine('node003').bootId, way }),
       allow: way === 'rsync' ? ['voters-down'] : [],
       ends: THREE,
@@ -133,14 +146,17 @@ export const scenarios: readonly Scenario[] = [
   ),
   {
     playbook: 'restart-api-server',
+    platforms: MACHINES,
+    apiServer: true,
     prepare: cluster => {
-      cluster.hungApiServerPid = cluster.machine('headnode').pids.get(API_SERVER_UNIT);
+      cluster.hungApiServerPid = cluster.apiHost?.pids.get(API_SERVER_UNIT);
     },
     ends: THREE,
   },
   {
     playbook: 'restore-cluster',
     variant: 'with two nodes cut off',
+    platforms: MACHINES,
     prepare: cutOff(2, 3),
     inputs: cluster => ({ nodes: nodes(1), lost: nodes(2, 3), snapshot: saveSnapshot(cluster) }),
     allow: ['quorum-lost', 'unseen'],
@@ -150,7 +166,8 @@ export const scenarios: readonly Scenario[] = [
     playbook: 'restore-cluster',
     variant: 'despite a quorum',
     inputs: cluster => ({ nodes: THREE, despite_quorum: true, snapshot: saveSnapshot(cluster) }),
-    allow: ['quorum-lost', 'unseen', 'newer-data'],
+    // Without BCM, the members are stopped one by one, and the first may be the leader.
+    allow: ['quorum-lost', 'unseen', 'newer-data', 'leader'],
     ends: THREE,
     takes: THREE,
   },
@@ -167,23 +184,29 @@ export const scenarios: readonly Scenario[] = [
     playbook: 'restore-member',
     prepare: async cluster => {
       await runOn(cluster, 'backup-member', { node: 'node003' });
-      cluster.machine('node003').disk.remove('/var/lib/etcd/member');
+      emptyDisk(cluster, 'node003');
     },
     inputs: { node: 'node003' },
     allow: ['voters-down'],
     ends: THREE,
   },
-  { playbook: 'schedule-snapshots', ends: THREE },
-  { playbook: 'snapshot', ends: THREE },
+  { playbook: 'schedule-snapshots', platforms: ['bcm'], ends: THREE },
+  { playbook: 'snapshot', platforms: ALL, ends: THREE },
   { playbook: 'snapshot-without-quorum', prepare: powerOff(2, 3), inputs: { node: 'node001' }, ends: [] },
   {
     playbook: 'start-api-servers',
-    prepare: cluster => cluster.machine('headnode').stop(API_SERVER_UNIT),
+    platforms: MACHINES,
+    apiServer: true,
+    prepare: cluster => cluster.apiHost?.stop(API_SERVER_UNIT),
     ends: THREE,
   },
   {
     playbook: 'start-cluster',
     prepare: async cluster => {
+      if (cluster.platform.name !== 'bcm') {
+        for (const node of THREE) await cluster.platform.retire(cluster, cluster.machine(node));
+        return;
+      }
       const overlays = '[{ name: kube-default-etcd, nodes: [] }]';
       const tasks = `[{ api_server: { state: stopped } }, { cmsh_overlay: { overlays: ${overlays} } }]`;
       await runOn(
@@ -202,9 +225,9 @@ export const scenarios: readonly Scenario[] = [
     inputs: { node: nodes(3) },
     ends: THREE,
   },
-  { playbook: 'test-restore', inputs: cluster => ({ snapshot: saveSnapshot(cluster) }), ends: THREE },
+  { playbook: 'test-restore', platforms: ALL, inputs: cluster => ({ snapshot: saveSnapshot(cluster) }), ends: THREE },
   // With BCM 9, CMDaemon keeps the list, so this one finds nothing to change.
-  { playbook: 'update-api-servers', ends: THREE },
+  { playbook: 'update-api-servers', platforms: ['bcm'], ends: THREE },
   {
     playbook: 'update-etcd',
     prepare: cluster => {
@@ -220,6 +243,10 @@ export const scenarios: readonly Scenario[] = [
     ends: THREE,
   },
 ];
+
+export function scenariosOn(platform: PlatformName): readonly Scenario[] {
+  return scenarios.filter(({ platforms = MANAGED }) => platforms.includes(platform)).map(one => ({ ...one, platform }));
+}
 
 export const titleOf = ({ playbook, variant }: Scenario): string => (variant ? `${playbook} ${variant}` : playbook);
 

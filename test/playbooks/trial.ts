@@ -29,7 +29,7 @@ export async function uninterrupted(scenario: Scenario): Promise<Uninterrupted> 
   const seen: Moment[] = [];
   const at = withClient(scenario, cluster, moment => void seen.push(moment));
   const run = await runOn(cluster, scenario.playbook, inputs, { allow: scenario.allow ?? [], at });
-  expect(run.error).toBeUndefined();
+  expect(run.error, run.error?.message).toBeUndefined();
   await cluster.pass(SETTLE_S);
   const { keys, voters } = assetsOf(cluster);
   expect([...voters.values()]).toEqual(scenario.ends);

@@ -68,7 +68,9 @@ export function dataDirectory({ settings }: SystemdInstallation, host: HostName)
 
 function generalSettings(installation: SystemdInstallation, host: HostName, members: readonly HostName[]) {
   const nameOf = (member: HostName): string =>
-    installation.settings === 'environment' ? `etcd${members.indexOf(member) + 1}` : member.name;
+    installation.settings === 'environment'
+      ? `etcd${members.findIndex(({ name }) => name === member.name) + 1}`
+      : member.name;
   return {
     name: nameOf(host),
     'data-dir': dataDirectory(installation, host),

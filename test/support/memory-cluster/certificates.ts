@@ -1,39 +1,89 @@
-// The certificates of the in-memory cluster, each for all of its nodes. Nobody has their keys.
+// Real X.509 certificates for the in-memory cluster, because quorate parses and verifies them. All clusters share one
+// authority, and all members share one key.
+import { createPublicKey, generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
+import { BEGIN_MS } from './clock.ts';
 
-export const AUTHORITY = `-----BEGIN CERTIFICATE-----
-MIIBcTCCARegAwIBAgIUJE2udLda3XKHisXBLVwDNk9pXAIwCgYIKoZIzj0EAwIw
-DTELMAkGA1UEAwwCY2EwIBcNMjYxMjI1MTk1NjEzWhgPMjEyNjEyMDExOTU2MTNa
-MA0xCzAJBgNVBAMMAmNhMFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAEY0x9dH3s
-sBdwt179l4q3vlzX6+cITIpL7N680d32Gnva6x5G5wKUFzx2nqSTy1AL3p2DFLXA
-Wctuezp5j1SWVqNTMFEwHQYDVR0OBBYEFMM0TtqhFP0SSBPiQQQcxx2azaC+MB8G
-A1UdIwQYMBaAFMM0TtqhFP0SSBPiQQQcxx2azaC+MA8GA1UdEwEB/wQFMAMBAf8w
-CgYIKoZIzj0EAwIDSAAwRQIhAO/A/ZnI7kBFMZcKHSI7cQTU/Gw1VC24lLpzLV03
-Xk3CAiBWZP6FAhzJlDeQucQVY1M+HznInWBQeLePJo/sgVxlTw==
------END CERTIFICATE-----
-`;
+export const DAY_MS = 86_400_000;
 
-/** Valid for a hundred years. */
-export const MEMBER = `-----BEGIN CERTIFICATE-----
-MIIBejCCASCgAwIBAgIBATAKBggqhkjOPQQDAjANMQswCQYDVQQDDAJjYTAgFw0y
-NjEyMjUxOTU2MTNaGA8yMTI2MTIwMTE5NTYxM1owETEPMA0GA1UEAwwGbWVtYmVy
-MFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAEKbN+XeAW1Vts4AxTLdb8LZ8G6RSc
-docpqn9M+wsC7OTPnoD54oQwJBs4LCa9rBg/FrtReZDxXFtqqp0WuwVRTKNrMGkw
-JwYDVR0RBCAwHocECo0AAYcECo0AAocECo0AA4cECo0ABIcECo0ABTAdBgNVHQ4E
-FgQUNgwhWUlcM+Sqp1I+EnOl8c9tgSYwHwYDVR0jBBgwFoAUwzRO2qEU/RJIE+JB
-BBzHHZrNoL4wCgYIKoZIzj0EAwIDSAAwRQIhAPKrhSH7V4S3+9Dapr2ZxkUlybUb
-CfdlPFAXxRpdUulZAiABJWFWbTI09jUW9ldOUJILemz1bnqQJep9PSPPCXOSng==
------END CERTIFICATE-----
-`;
+export interface CertificateRequest {
+  readonly commonName: string;
+  /** Host names and IPv4 addresses. */
+  readonly names: readonly string[];
+  readonly fromMs: number;
+  readonly toMs: number;
+}
 
-/** Expires two weeks after the cluster's clock begins. */
-export const EXPIRING = `-----BEGIN CERTIFICATE-----
-MIIBeTCCAR6gAwIBAgIBATAKBggqhkjOPQQDAjANMQswCQYDVQQDDAJjYTAeFw0y
-NjEyMjUxOTU2MTNaFw0zMDAxMTMxOTU2MTNaMBExDzANBgNVBAMMBm1lbWJlcjBZ
-MBMGByqGSM49AgEGCCqGSM49AwEHA0IABEM7JI7ngTQBU3bJPodzqzf3Nquw7obU
-nzJEhyQM2iAbMG5RRKAY+7ocxcl1JWDo1Zeylej9TUrkAINs7AvijWijazBpMCcG
-A1UdEQQgMB6HBAqNAAGHBAqNAAKHBAqNAAOHBAqNAASHBAqNAAUwHQYDVR0OBBYE
-FMplOb/HOOLSsvYUl1H+/477L+uuMB8GA1UdIwQYMBaAFMM0TtqhFP0SSBPiQQQc
-xx2azaC+MAoGCCqGSM49BAMCA0kAMEYCIQDUfsvH2ImPYDsmRwUERS8nHcS+RW1p
-I97jTNxqqPe2AQIhAK+AKZ8GLHEZLUo04JjlCpRlK0qRV3MXnDTq5wT6hg1D
------END CERTIFICATE-----
-`;
+const OIDS = { commonName: '550403', alternativeNames: '551d11', ecdsaWithSha256: '2a8648ce3d040302' };
+
+/** One element in the encoding DER. */
+function element(tag: number, ...parts: readonly Buffer[]): Buffer {
+  const body = Buffer.concat(parts);
+  const long = body.length < 0x100 ? [0x81, body.length] : [0x82, body.length >> 8, body.length & 0xff];
+  return Buffer.concat([Buffer.from([tag, ...(body.length < 0x80 ? [body.length] : long)]), body]);
+}
+
+const sequence = (...parts: readonly Buffer[]): Buffer => element(0x30, ...parts);
+const integer = (value: number): Buffer => element(0x02, Buffer.from([value]));
+const oid = (name: keyof typeof OIDS): Buffer => element(0x06, Buffer.from(OIDS[name], 'hex'));
+const distinguishedName = (commonName: string): Buffer =>
+  sequence(element(0x31, sequence(oid('commonName'), element(0x0c, Buffer.from(commonName)))));
+const time = (atMs: number): Buffer =>
+  element(0x18, Buffer.from(`${new Date(atMs).toISOString().replace(/\D/g, '').slice(0, 14)}Z`));
+
+function alternativeName(name: string): Buffer {
+  const isAddress = /^[\d.]+$/.test(name);
+  return isAddress ? element(0x87, Buffer.from(name.split('.').map(Number))) : element(0x82, Buffer.from(name));
+}
+
+const newKey = (): KeyObject => generateKeyPairSync('ec', { namedCurve: 'prime256v1' }).privateKey;
+const pemOf = (key: KeyObject): string => key.export({ type: 'pkcs8', format: 'pem' }).toString();
+const [authorityKey, memberKey] = [newKey(), newKey()];
+
+function certificateFor(key: KeyObject, { commonName, names, fromMs, toMs }: CertificateRequest): string {
+  const algorithm = sequence(oid('ecdsaWithSha256'));
+  const extension = sequence(oid('alternativeNames'), element(0x04, sequence(...names.map(alternativeName))));
+  const signed = sequence(
+    element(0xa0, integer(2)),
+    integer(1),
+    algorithm,
+    distinguishedName('ca'),
+    sequence(time(fromMs), time(toMs)),
+    distinguishedName(commonName),
+    createPublicKey(key).export({ type: 'spki', format: 'der' }),
+    element(0xa3, sequence(extension)),
+  );
+  const signature = element(0x03, Buffer.from([0]), sign('sha256', signed, authorityKey));
+  const body = sequence(signed, algorithm, signature)
+    .toString('base64')
+    .replace(/.{1,64}/g, '$&\n');
+  return `-----BEGIN CERTIFICATE-----\n${body}-----END CERTIFICATE-----\n`;
+}
+
+export const issueCertificate = (request: CertificateRequest): string => certificateFor(memberKey, request);
+
+const LIFETIME = { fromMs: BEGIN_MS - 365 * DAY_MS, toMs: BEGIN_MS + 3650 * DAY_MS };
+
+export const AUTHORITY = certificateFor(authorityKey, { commonName: 'ca', names: ['ca'], ...LIFETIME });
+export const AUTHORITY_KEY = pemOf(authorityKey);
+export const MEMBER_KEY = pemOf(memberKey);
+
+const issued = new Map<string, string>();
+
+/** The certificate with which a host is installed. It lasts for ten years, unless `toMs` says otherwise. */
+export function certificateOfHost({ name, address }: { name: string; address: string }, toMs = LIFETIME.toMs): string {
+  const request = { ...LIFETIME, toMs, commonName: `etcd-${name}`, names: ['localhost', name, address, '127.0.0.1'] };
+  const key = JSON.stringify(request);
+  const certificate = issued.get(key) ?? issueCertificate(request);
+  issued.set(key, certificate);
+  return certificate;
+}
+
+const PUBLIC_KEYS: ReadonlyMap<string, string> = new Map(
+  [authorityKey, memberKey].map(key => [
+    pemOf(key),
+    createPublicKey(key).export({ type: 'spki', format: 'pem' }).toString(),
+  ]),
+);
+
+/** Returns undefined if the text is not one of the private keys of this file. */
+export const publicKeyOf = (privateKey: string | undefined): string | undefined => PUBLIC_KEYS.get(privateKey ?? '');

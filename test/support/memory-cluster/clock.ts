@@ -1,6 +1,8 @@
 import type { Clock } from '../../../src/core/host.ts';
 import { VirtualClock } from '../../../src/runner/simulation/virtual-clock.ts';
 
+export const BEGIN_MS = Date.UTC(2030, 0, 1);
+
 /** Time passes only while a run or a test sleeps. In between the cluster stands still, whatever it has scheduled. */
 export class ClusterClock implements Clock {
   readonly #clock: VirtualClock;

@@ -1,24 +1,29 @@
-// A cluster of BCM and etcd in memory: headnode and node001 to node005. Tests change it and judge it through this class;
+// A cluster in memory: headnode, on which quorate runs, and node001 to node005. Tests change it and judge it through this class;
 // quorate sees it only through the commands of its hosts (`connection.ts`).
+import type { PlatformName } from '../../../src/core/cluster.ts';
+import type { StampedEvent } from '../../../src/core/event.ts';
 import { runCmsh } from '../cmsh-host.ts';
 import { memoryStore } from '../memory-store.ts';
 import { clusterState } from '../standin.ts';
-import { API_SERVER_UNIT, etcdServersOn, startCmDaemon } from './bcm.ts';
-import { ClusterClock } from './clock.ts';
+import { API_SERVER_UNIT, etcdServersOn } from './api-server.ts';
+import { BEGIN_MS, ClusterClock } from './clock.ts';
 import { EtcdError, withKey } from './database.ts';
-import { Disk, type Entry } from './disk.ts';
-import { Etcd, isVoter, type Server } from './etcd.ts';
-import { Machine } from './machine.ts';
+import { Disk, type SharedStorage } from './disk.ts';
+import { Etcd, isLoopback, isVoter, type Server } from './etcd.ts';
+import { type HostSpec, Machine } from './machine.ts';
+import { bcmPlatform } from './platforms/bcm.ts';
+import { localPlatform } from './platforms/local.ts';
+import { type ClusterOptions, type MemoryPlatform, NODES } from './platforms/platform.ts';
+import { systemdPlatform } from './platforms/systemd.ts';
 
-export const NODES: readonly string[] = ['node001', 'node002', 'node003', 'node004', 'node005'];
-const BEGIN_MS = Date.UTC(2030, 0, 1);
+export { type ClusterOptions, NODES };
 
-export interface ClusterOptions {
-  /** How many nodes are voters at first, beginning with node001, which leads. */
-  readonly voters: number;
-  /** Of etcd; default 3.4.23. */
-  readonly version?: string;
-}
+const PLATFORMS = {
+  bcm: () => bcmPlatform,
+  systemd: options => systemdPlatform('systemd', options),
+  local: localPlatform,
+  external: options => systemdPlatform('external', options),
+} satisfies Partial<Record<PlatformName, (options: ClusterOptions) => MemoryPlatform>>;
 
 /** A healthy cluster that has run for a while. */
 export async function memoryCluster(options: ClusterOptions): Promise<MemoryCluster> {
@@ -30,24 +35,33 @@ export async function memoryCluster(options: ClusterOptions): Promise<MemoryClus
 export class MemoryCluster {
   readonly clock = new ClusterClock(BEGIN_MS);
   readonly etcd = new Etcd(() => this.clock.now());
-  /** What CMDaemon knows: overlays, devices, and the switches that make it misbehave. */
+  readonly platform: MemoryPlatform;
+  /** What CMDaemon knows: overlays, devices, and the switches that make it misbehave. On other platforms, nothing reads it. */
   readonly bcm: ReturnType<typeof memoryStore>;
   readonly machines: readonly [Machine, ...Machine[]];
+  /** The machines node001 to node005. */
+  readonly nodes: readonly Machine[];
   /** The keys that `write` has put and etcd has acknowledged. */
   readonly acknowledged: string[] = [];
+  /** The events of each run on this cluster, by the name of the run, oldest first. */
+  readonly journals = new Map<string, readonly StampedEvent[]>();
   /** A process of the API server that runs and no longer answers. */
   hungApiServerPid: number | undefined;
+  #writes = 0;
 
-  constructor({ voters, version = '3.4.23' }: ClusterOptions) {
-    const shared = new Map<string, Entry>();
-    const machine = (name: string, address: string): Machine =>
-      new Machine({ name, address, version }, new Disk(shared, this.etcd.now), this.etcd);
-    const nodes = NODES.map((name, i) => machine(name, `10.141.0.${i + 1}`));
-    this.machines = [machine('headnode', '10.141.255.254'), ...nodes];
+  constructor(options: ClusterOptions) {
+    const { voters, platform = 'bcm', version = '3.4.23' } = options;
+    this.platform = PLATFORMS[platform](options);
+    const shared: SharedStorage = { prefix: this.platform.sharedPrefix, entries: new Map() };
+    const machine = (host: Omit<HostSpec, 'version'>): Machine =>
+      new Machine({ ...host, version }, new Disk(shared, this.etcd.now), this.etcd, this.clock);
+    const [head, ...others] = this.platform.hosts;
+    this.machines = [machine(head), ...others.map(machine)];
+    this.nodes = NODES.map(name => this.machine(name));
     this.bcm = memoryStore(clusterState(NODES.slice(0, voters), { etcdVersion: version }));
     // Readers change nothing, and a copy for each would take a sixth of a run's time.
     this.bcm.load = async () => this.bcm.state;
-    startCmDaemon(this.bcm, this.machines, this.clock);
+    this.platform.install(this);
     const expireLeases = (): void => {
       this.etcd.expireLeases();
       this.clock.after(5000, expireLeases);
@@ -55,8 +69,9 @@ export class MemoryCluster {
     expireLeases();
   }
 
-  /** By name or address. */
+  /** By name or address. `localhost` is the machine on which quorate runs. */
   findMachine(host: string): Machine | undefined {
+    if (['localhost', '127.0.0.1', '::1'].includes(host)) return this.machines[0];
     return this.machines.find(({ name, address }) => host === name || host === address);
   }
 
@@ -72,31 +87,39 @@ export class MemoryCluster {
 
   /** Runs commands of cmsh, as an administrator would. */
   async cmsh(commands: string): Promise<void> {
+    if (this.platform !== bcmPlatform) throw new Error(`the platform ${this.platform.name} has no cmsh`);
     const { code, stdout, stderr } = await runCmsh(this.bcm, ['-q'], commands);
     if (code !== 0) throw new Error(`cmsh: ${commands}: ${stderr}${stdout}`);
   }
 
-  /** The voters that have a leader and that clients can reach. After a split, they belong to several clusters. */
+  /** The voters that have a leader and that clients on other hosts can reach. After a split, they belong to several clusters. */
   get healthyVoters(): readonly Server[] {
     const healthy = [...this.etcd.servers.values()].filter(
-      server => server.leader && isVoter(server) && !server.host.isCut,
+      server => server.leader && isVoter(server) && !server.host.isCut && !server.settings.listenUrls.every(isLoopback),
     );
     return healthy.sort((a, b) => a.host.name.localeCompare(b.host.name));
   }
 
+  /** The machine with the API server of Kubernetes, if there is one. */
+  get apiHost(): Machine | undefined {
+    return this.findMachine(this.platform.apiHost ?? '');
+  }
+
   get isApiServerReady(): boolean {
-    const [head] = this.machines;
-    const pid = head.pids.get(API_SERVER_UNIT);
-    const urls = etcdServersOn(head);
+    const { apiHost } = this;
+    if (!apiHost) return false;
+    const pid = apiHost.pids.get(API_SERVER_UNIT);
+    const urls = etcdServersOn(apiHost);
     const hasEtcd = this.healthyVoters.some(({ settings }) => settings.clientUrls.some(url => urls.includes(url)));
     return pid !== undefined && pid !== this.hungApiServerPid && hasEtcd;
   }
 
-  /** A client puts a new key. Returns false if it was not acknowledged. */
-  write(): boolean {
-    const [server] = this.healthyVoters;
+  /** A client puts a new key, through the member on `node` or else the first healthy voter. Returns false if it was not acknowledged. */
+  write(node?: string): boolean {
+    const server = this.healthyVoters.find(({ host }) => node === undefined || host.name === node);
     if (!server) return false;
-    const key = `/registry/${this.acknowledged.length}`;
+    const key = `/registry/${this.#writes}`;
+    this.#writes += 1;
     try {
       this.etcd.write(server, database => withKey(database, key, 'written'));
     } catch (error) {

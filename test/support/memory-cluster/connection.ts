@@ -2,12 +2,14 @@
 import { posix } from 'node:path';
 import { Failure, Unreachable } from '../../../src/core/failure.ts';
 import type { Connection, Job } from '../../../src/core/transport.ts';
+import { troubleOf } from '../../../src/host/transports/ssh-trouble.ts';
 import { runCmsh } from '../cmsh-host.ts';
 import type { MemoryCluster } from './cluster.ts';
-import { bytesOf } from './commands/bytes.ts';
+import { bytesToSend, contentOf } from './commands/bytes.ts';
 import { etcdctl } from './commands/etcdctl.ts';
 import { filePrograms } from './commands/files.ts';
-import { curl, ssh, timeout } from './commands/network.ts';
+import { curl, getent, ssh, timeout } from './commands/network.ts';
+import { openssl } from './commands/openssl.ts';
 import { type Exit, failed, type Program, type Shell, succeedsIf, unknown } from './commands/program.ts';
 import { scheduledSnapshot, sh } from './commands/scripts.ts';
 import { etcdutl } from './commands/snapshots.ts';
@@ -17,13 +19,16 @@ import type { Machine } from './machine.ts';
 
 /** How long ssh takes to find out that there is no route to a host. */
 const CONNECT_MS = 3000;
+const LONGEST_HANG_MS = 3_600_000;
 
-const cmsh: Program = (words, { cluster, input }) =>
-  runCmsh(cluster.bcm, words, words.at(-2) === '-c' ? (words.at(-1) ?? '') : input);
+const cmsh: Program = (words, { cluster, input }) => {
+  if (cluster.platform.name !== 'bcm') return failed(127, 'cmsh: not found');
+  return runCmsh(cluster.bcm, words, words.at(-2) === '-c' ? (words.at(-1) ?? '') : input);
+};
 
 const programs: Readonly<Record<string, Program>> = {
   ...filePrograms,
-  ...{ bash: sh, cmsh, curl, etcdctl, etcdutl, journalctl, sh, ssh, systemctl, timeout },
+  ...{ bash: sh, cmsh, curl, etcdctl, etcdutl, getent, journalctl, openssl, sh, ssh, systemctl, timeout },
   // What a user's own tasks run around a procedure.
   ...{ kubectl: ([verb]) => (verb === 'drain' ? '' : unknown('command')), wall: () => '' },
   date: (_, { cluster }) => `${Math.floor(cluster.clock.now() / 1000)}\n`,
@@ -32,6 +37,12 @@ const programs: Readonly<Record<string, Program>> = {
   'etcd-snapshot-kube-default': scheduledSnapshot,
   true: () => '',
   hostname: (_, { machine }) => `${machine.address}\n`,
+  uname: (_, { machine }) => `${machine.hostname}\n`,
+  id: (words, { machine }) => (machine.users.has(words.at(-1) ?? '') ? '100\n' : failed(1, 'id: no such user')),
+  useradd: (words, { machine }) => {
+    machine.users.add(words.at(-1) ?? '');
+    return '';
+  },
   pgrep: (words, { machine }) =>
     words.at(-1) === 'etcd' ? succeedsIf(machine.server !== undefined) : unknown('process'),
 };
@@ -49,6 +60,13 @@ export async function execute(
   };
   const run = async ([path = '', ...words]: readonly string[]): Promise<Exit> => {
     const name = posix.basename(path);
+    const forbidden =
+      Object.hasOwn(filePrograms, name) &&
+      words.find(
+        word =>
+          word.startsWith('/') && !machine.mayRead(name === 'stat' || name === 'test' ? posix.dirname(word) : word),
+      );
+    if (forbidden) return failed(1, `${name}: ${forbidden}: Permission denied`);
     try {
       const result = await (programs[name] ?? unknown('program'))(words, shell);
       return typeof result === 'string' ? { code: 0, stdout: result, stderr: '' } : result;
@@ -58,6 +76,7 @@ export async function execute(
     }
   };
   const shell: Shell = { cluster, machine, input, wait, run };
+  await whileHanging(cluster, machine, wait);
   return await run(argv).catch((cause: unknown) => {
     if (cause instanceof Failure) throw cause;
     const advice = 'teach it in test/support/memory-cluster/commands';
@@ -71,10 +90,25 @@ export async function execute(
 /** Like ssh, it finds its host again after a reboot. */
 export async function connect(cluster: MemoryCluster, host: string): Promise<Connection> {
   const machine = cluster.machine(host);
+  const unreachable = (stderr: string): Unreachable => {
+    const { why, hint, presence } = troubleOf(stderr, {
+      name: host,
+      address: machine.address,
+      command: `ssh ${host} true`,
+    });
+    return new Unreachable(host, why, hint, presence);
+  };
   const reach = async (): Promise<void> => {
-    if (machine.isReachable) return;
-    await cluster.clock.sleep(CONNECT_MS);
-    throw new Unreachable(host, 'No route to host');
+    if (!machine.isReachable) {
+      await cluster.clock.sleep(CONNECT_MS);
+      throw unreachable(`ssh: connect to host ${machine.address} port 22: No route to host`);
+    }
+    if (machine.login === 'refused') throw unreachable(`root@${machine.address}: Permission denied (publickey).`);
+  };
+  const open = async (path: string, signal: AbortSignal): Promise<void> => {
+    await reach();
+    await whileHanging(cluster, machine, seconds => cluster.clock.sleep(seconds * 1000, signal));
+    if (!machine.mayRead(path)) throw new Failure('command-failed', `${host}: ${path}: Permission denied`);
   };
   await reach();
   return {
@@ -83,18 +117,27 @@ export async function connect(cluster: MemoryCluster, host: string): Promise<Con
       const startMs = cluster.clock.now();
       return { ...(await execute(cluster, machine, job)), durationMs: cluster.clock.now() - startMs };
     },
-    readFile: async path => {
-      await reach();
+    readFile: async (path, signal) => {
+      await open(path, signal);
       if (path === '/proc/sys/kernel/random/boot_id') return Buffer.from(`${machine.bootId}\n`);
       const entry = machine.disk.find(path);
-      return entry && bytesOf(entry);
+      return entry && bytesToSend(entry);
     },
-    writeFile: async (path, bytes, mode) => {
-      await reach();
+    writeFile: async (path, bytes, mode, signal) => {
+      await open(path, signal);
       if (!machine.disk.find(posix.dirname(path)))
         throw new Failure('command-failed', `${host}: ${new NoSuchFile(path).message}`);
-      machine.disk.write(path, { kind: 'text', text: Buffer.from(bytes).toString() }, mode);
+      machine.disk.write(path, contentOf(bytes), mode);
     },
     close: async () => {},
   };
+}
+
+/** Throws a plain `Error`, which fails the test, if quorate would wait for ever. */
+async function whileHanging(cluster: MemoryCluster, machine: Machine, wait: Shell['wait']): Promise<void> {
+  const endMs = cluster.clock.now() + LONGEST_HANG_MS;
+  while (machine.login === 'hangs') {
+    if (cluster.clock.now() >= endMs) throw new Error(`quorate has waited an hour for ${machine.name}, which hangs`);
+    await wait(10);
+  }
 }

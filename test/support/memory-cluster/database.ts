@@ -22,12 +22,20 @@ export interface Log {
   readonly index: number;
   readonly members: readonly Member[];
   readonly removedIds: readonly string[];
+  /**
+   * Tells clusters apart that have the same IDs, because they were founded with the same settings. Real etcd has no such field. It is
+   * absent until the first election, since the entries before that are the same in all of them.
+   */
+  readonly history?: number | undefined;
 }
 
 export interface KeyValue {
   readonly value: string;
+  /** Of the last change. */
   readonly revision: number;
-  readonly lease?: string;
+  readonly createRevision: number;
+  readonly version: number;
+  readonly lease: string | undefined;
 }
 
 export interface Database {
@@ -74,8 +82,11 @@ export function bytesInUse({ keys, historyBytes }: Database): number {
 
 export function withKey(database: Database, key: string, value: string, lease?: string): Database {
   const revision = database.revision + 1;
-  const entry: KeyValue = lease === undefined ? { value, revision } : { value, revision, lease };
-  const historyBytes = database.historyBytes + (database.keys.get(key)?.value.length ?? 0);
+  if (lease !== undefined && !database.leases.has(lease)) throw new EtcdError('etcdserver: requested lease not found');
+  const old = database.keys.get(key);
+  const [createRevision, version] = [old?.createRevision ?? revision, (old?.version ?? 0) + 1];
+  const entry: KeyValue = { value, revision, createRevision, version, lease };
+  const historyBytes = database.historyBytes + (old?.value.length ?? 0);
   return { ...database, revision, historyBytes, keys: new Map(database.keys).set(key, entry) };
 }
 
@@ -90,6 +101,15 @@ export function withoutKeys(database: Database, isDeleted: (key: string, entry: 
   return keys.size === database.keys.size
     ? database
     : { ...database, keys, historyBytes, revision: database.revision + 1 };
+}
+
+/** Applies to `database` the changes of keys that have turned `before` into `after`. */
+export function withChanges(database: Database, before: Database, after: Database): Database {
+  let changed = withoutKeys(database, key => before.keys.has(key) && !after.keys.has(key));
+  changed = { ...changed, leases: new Map([...changed.leases, ...after.leases]) };
+  for (const [key, entry] of after.keys)
+    if (before.keys.get(key) !== entry) changed = withKey(changed, key, entry.value, entry.lease);
+  return changed;
 }
 
 export function withoutLease(database: Database, lease: string): Database {

@@ -1,4 +1,4 @@
-// The files of a host. They have no links, and all belong to root, unless shared storage squashes it.
+// The files of a host. They have no links, and each belongs to the group that has the name of its owner.
 import { posix } from 'node:path';
 import type { Database, Log } from './database.ts';
 
@@ -9,7 +9,7 @@ export type Content =
   | { readonly kind: 'log'; readonly log: Log }
   | { readonly kind: 'database' | 'snapshot'; readonly database: Database };
 
-export type Entry = Content & { readonly mode: number; readonly modifiedAtMs: number };
+export type Entry = Content & { readonly mode: number; readonly owner: string; readonly modifiedAtMs: number };
 
 export class NoSuchFile extends Error {
   constructor(path: string) {
@@ -17,8 +17,18 @@ export class NoSuchFile extends Error {
   }
 }
 
-/** Mounted on every host. */
-const SHARED = '/cm/shared/';
+/** The files that all hosts see: those whose paths begin with `prefix`. */
+export interface SharedStorage {
+  readonly prefix: string;
+  readonly entries: Map<string, Entry>;
+}
+
+/** A file system of its own. */
+interface Mount {
+  isMounted: boolean;
+  /** What cannot be seen now, by relative path: the file system if it is not mounted, else what lies beneath it. */
+  hidden: ReadonlyMap<string, Entry>;
+}
 
 const plain = (path: string): string => path.replace(/\/+/g, '/').replace(/(.)\/$/, '$1');
 
@@ -26,10 +36,11 @@ export class Disk {
   /** True if shared storage is exported to this host with root_squash. */
   squashesRoot = false;
   readonly #own = new Map<string, Entry>();
-  readonly #shared: Map<string, Entry>;
+  readonly #shared: SharedStorage;
+  readonly #mounts = new Map<string, Mount>();
   readonly #now: () => number;
 
-  constructor(shared: Map<string, Entry>, now: () => number) {
+  constructor(shared: SharedStorage, now: () => number) {
     this.#shared = shared;
     this.#now = now;
     this.wipe();
@@ -38,6 +49,7 @@ export class Disk {
   /** Leaves what a new installation has. */
   wipe(): void {
     this.#own.clear();
+    this.#mounts.clear();
     for (const path of ['/etc/systemd/system', '/usr/local/sbin', '/cm/shared', '/tmp']) this.makeDirectory(path);
     this.makeDirectory('/var/lib/etcd', 0o700);
   }
@@ -54,8 +66,18 @@ export class Disk {
     return entry;
   }
 
-  ownerOf(path: string): 'root' | 'nobody' {
-    return this.squashesRoot && path.startsWith(SHARED) ? 'nobody' : 'root';
+  isSquashed(path: string): boolean {
+    return this.squashesRoot && path.startsWith(this.#shared.prefix);
+  }
+
+  ownerOf(path: string): string {
+    return this.isSquashed(path) ? 'nobody' : this.get(path).owner;
+  }
+
+  /** With the contents of a directory. */
+  setOwner(path: string, owner: string): void {
+    this.set(path, { ...this.get(path), owner });
+    for (const [name, entry] of this.below(path)) this.set(`${path}/${name}`, { ...entry, owner });
   }
 
   text(path: string): string | undefined {
@@ -63,8 +85,14 @@ export class Disk {
     return entry?.kind === 'text' ? entry.text : undefined;
   }
 
-  write(path: string, content: Content, mode = 0o600): void {
-    this.set(path, { ...content, mode, modifiedAtMs: this.#now() });
+  write(path: string, content: Content, mode = 0o600, owner = 'root'): void {
+    this.set(path, { ...content, mode, owner, modifiedAtMs: this.#now() });
+  }
+
+  /** Creates the directories of the file too. */
+  writeText(path: string, text: string, mode = 0o644, owner = 'root'): void {
+    this.makeDirectory(posix.dirname(path));
+    this.write(path, { kind: 'text', text }, mode, owner);
   }
 
   set(path: string, entry: Entry): void {
@@ -74,10 +102,10 @@ export class Disk {
   }
 
   /** With its parents. One that exists keeps its mode. */
-  makeDirectory(path: string, mode = 0o755): void {
+  makeDirectory(path: string, mode = 0o755, owner = 'root'): void {
     if (this.find(path)) return;
-    if (path !== '/') this.makeDirectory(posix.dirname(path));
-    this.write(path, { kind: 'directory' }, mode);
+    if (path !== '/') this.makeDirectory(posix.dirname(path), 0o755, owner);
+    this.write(path, { kind: 'directory' }, mode, owner);
   }
 
   /** Everything in a directory, at any depth, by relative path; parents come first. */
@@ -112,7 +140,35 @@ export class Disk {
     this.remove(from);
   }
 
+  /** The mount points that /etc/fstab lists, and whether each is mounted. */
+  get mountPoints(): ReadonlyMap<string, boolean> {
+    return new Map([...this.#mounts].map(([path, { isMounted }]) => [path, isMounted]));
+  }
+
+  /** From its first use on, the directory is a mount point. Whatever is written there while it is not mounted stays beneath it. */
+  setMounted(path: string, isMounted: boolean): void {
+    const mount = this.#mounts.get(path) ?? { isMounted: true, hidden: new Map() };
+    if (mount.isMounted === isMounted) return;
+    this.#mounts.set(path, { isMounted, hidden: this.below(path) });
+    this.empty(path);
+    for (const [name, entry] of mount.hidden) this.set(`${path}/${name}`, entry);
+  }
+
+  /** Removes the contents of a directory. */
+  empty(path: string): void {
+    for (const name of this.names(path)) this.remove(`${path}/${name}`);
+  }
+
+  /** Every file, also those that a mount hides and those on a file system that is not mounted. */
+  allFiles(): readonly { path: string; entry: Entry; isHidden: boolean }[] {
+    const visible = [...this.#own, ...this.#shared.entries].map(([path, entry]) => ({ path, entry, isHidden: false }));
+    const hidden = [...this.#mounts].flatMap(([point, mount]) =>
+      [...mount.hidden].map(([name, entry]) => ({ path: `${point}/${name}`, entry, isHidden: true })),
+    );
+    return [...visible, ...hidden];
+  }
+
   #entriesFor(path: string): Map<string, Entry> {
-    return path.startsWith(SHARED) ? this.#shared : this.#own;
+    return path.startsWith(this.#shared.prefix) ? this.#shared.entries : this.#own;
   }
 }

@@ -10,6 +10,7 @@ import {
   type InitialCluster,
   type Log,
   type Member,
+  withChanges,
   withoutLease,
 } from './database.ts';
 
@@ -19,6 +20,8 @@ export interface Settings {
   readonly version: string;
   readonly peerUrls: readonly string[];
   readonly clientUrls: readonly string[];
+  /** For clients and for peers. */
+  readonly listenUrls: readonly string[];
   readonly initialCluster: InitialCluster;
   readonly token: string;
   /** `--initial-cluster-state=existing`. Like the two before it, it counts only without data. */
@@ -66,10 +69,17 @@ export const isVoter = (server: Server, log = server.data.log): boolean =>
   votersOf(log).some(({ id }) => id === idOf(server));
 export const majorityOf = (voters: number): number => Math.floor(voters / 2) + 1;
 
+export const isLoopback = (url: string): boolean => /\/\/(localhost|127\.0\.0\.1):/.test(url);
+
+/** True if the log has the server as a member, or as a removed one. */
+const knows = ({ members, removedIds }: Log, server: Server): boolean =>
+  members.some(({ id }) => id === idOf(server)) || removedIds.includes(idOf(server));
+
 export class Etcd {
   /** By host. */
   readonly servers = new Map<string, Server>();
   readonly now: () => number;
+  #histories = 0;
 
   constructor(now: () => number) {
     this.now = now;
@@ -101,7 +111,7 @@ export class Etcd {
   /** The processes of the same cluster that `server` reaches, with itself. */
   peersOf(server: Server): readonly Server[] {
     const { clusterId } = server.data.log;
-    return this.#reachedFrom(server.host).filter(({ data }) => data.log.clusterId === clusterId);
+    return this.#reachedFrom(server.host, server.settings).filter(({ data }) => data.log.clusterId === clusterId);
   }
 
   /** Draws the consequences after a process has started or ended, or the network has changed. */
@@ -120,6 +130,9 @@ export class Etcd {
     const { log, database } = { ...leader.server.data, ...change(leader.server.data) };
     this.#replicate(leader, { log: { ...log, index: log.index + 1 }, database });
     this.settle();
+    // A member whose own history is longer skips the entry, so its client gets no answer.
+    if (server.data.log.history !== log.history && server.data.log.index > log.index + 1)
+      throw new EtcdError('etcdserver: request timed out');
   }
 
   /** Commits a change of the keys, leases, roles or alarms. */
@@ -165,14 +178,25 @@ export class Etcd {
     }
   }
 
-  #reachedFrom(host: EtcdHost): readonly Server[] {
-    return [...this.servers.values()].filter(other => other.host === host || !(host.isCut || other.host.isCut));
+  /** The processes that exchange messages with one on `host`, with that one. A peer URL on localhost leads to no other host. */
+  #reachedFrom(host: EtcdHost, settings: Settings): readonly Server[] {
+    const isOpen = (one: EtcdHost, { peerUrls }: Settings): boolean => !one.isCut && !peerUrls.every(isLoopback);
+    return [...this.servers.values()].filter(
+      other => other.host === host || (isOpen(host, settings) && isOpen(other.host, other.settings)),
+    );
   }
 
   /** A member without data asks the others of its `--initial-cluster` who the members are. */
-  #firstLog(host: EtcdHost, { name, peerUrls, initialCluster, token, joins }: Settings): Log {
+  #firstLog(host: EtcdHost, settings: Settings): Log {
+    const { name, peerUrls, initialCluster, token, joins } = settings;
+    if (initialCluster.has(name) && initialCluster.get(name)?.join() !== peerUrls.join())
+      throw new EtcdError(
+        `--initial-cluster has ${initialCluster.get(name)} but missing from --initial-advertise-peer-urls`,
+      );
     const urls = [...initialCluster.values()].flat();
-    const asked = this.#reachedFrom(host).find(({ settings }) => settings.peerUrls.some(url => urls.includes(url)));
+    const asked = this.#reachedFrom(host, settings).find(other =>
+      other.settings.peerUrls.some(url => urls.includes(url)),
+    );
     const known = asked?.data.log;
     if (!joins) {
       const log = foundingLog(name, initialCluster, token);
@@ -186,23 +210,26 @@ export class Etcd {
     const own = known.members.find(member => member.peerUrls.join() === peerUrls.join());
     if (!own || !known.members.every(member => member.peerUrls.every(url => urls.includes(url))))
       throw new EtcdError('error validating peerURLs: unmatched member while checking PeerURLs');
-    return { ...known, memberId: own.id, term: 0, index: 0 };
+    return { ...known, memberId: own.id, term: 0, index: 0, history: undefined };
   }
 
-  #settleGroup(group: readonly Server[]): void {
-    const newestFirst = group.toSorted((a, b) => b.data.log.index - a.data.log.index);
-    const log = newestFirst[0]?.data.log;
+  #settleGroup(all: readonly Server[]): void {
+    const newestFirst = all.toSorted(
+      ({ data: a }, { data: b }) => b.log.term - a.log.term || b.log.index - a.log.index,
+    );
+    const reigning = newestFirst.find(server => server.leader?.server === server)?.leader;
+    const log = (reigning?.server ?? newestFirst[0])?.data.log;
     if (!log) return;
-    const reigning = group.find(server => server.leader?.server === server)?.leader;
-    const living = newestFirst.filter(server => this.#survives(server, log, reigning));
+    const group = newestFirst.filter(server => knows(log, server));
+    const living = group.filter(server => this.#survives(server, log, reigning));
     const voters = living.filter(server => isVoter(server, log));
     const [candidate] = voters;
-    if (!candidate || voters.length < majorityOf(votersOf(log).length)) {
+    if (!candidate || voters.length < majorityOf(votersOf(log).length))
       for (const server of living) server.leader = undefined;
-      return;
-    }
-    if (reigning && voters.includes(reigning.server)) this.#replicate(reigning, reigning.server.data);
+    else if (reigning && voters.includes(reigning.server)) this.#replicate(reigning, reigning.server.data);
     else this.#elect(candidate);
+    // The others have the same cluster ID, and belong to another history with other members.
+    if (group.length > 0) this.#settleGroup(all.filter(server => !group.includes(server)));
   }
 
   #survives(server: Server, { removedIds }: Log, leader: Leader | undefined): boolean {
@@ -222,12 +249,15 @@ export class Etcd {
   #elect(server: Server): void {
     const { log, database } = server.data;
     const leader: Leader = { server, matches: new Map(), leasesRenewedAtMs: new Map(), sinceMs: this.now() };
-    this.#replicate(leader, { log: { ...log, term: log.term + 1, index: log.index + 1 }, database });
+    if (log.history === undefined) this.#histories += 1;
+    const history = log.history ?? this.#histories;
+    this.#replicate(leader, { log: { ...log, history, term: log.term + 1, index: log.index + 1 }, database });
   }
 
   /** Gives the data to every member that the leader reaches. A member that has just started publishes its name and URLs. */
   #replicate(leader: Leader, { log, database }: Data): void {
-    const group = this.peersOf(leader.server);
+    const group = this.peersOf(leader.server).filter(server => knows(log, server));
+    const before = leader.server.data.database;
     const members = log.members.map(member => {
       const { name, clientUrls } = group.find(server => idOf(server) === member.id)?.settings ?? member;
       return { ...member, name, clientUrls };
@@ -236,19 +266,36 @@ export class Etcd {
     const index = log.index + group.filter(server => !server.isReady).length;
     const inUse = bytesInUse(database);
     for (const server of group) {
-      if (server.leader === leader && server.data.log.index === index) continue;
-      const fileBytes = Math.max(server.data.database.fileBytes, inUse);
-      const { flaw } = server.data.log.index === 0 ? database : server.data.database;
-      server.data = {
+      const own = server.data;
+      if (server.leader === leader && own.log.index === index) continue;
+      const fileBytes = Math.max(own.database.fileBytes, inUse);
+      const { flaw } = own.log.index === 0 ? database : own.database;
+      const replicated: Data = {
         log: { ...log, index, members, memberId: idOf(server) },
         database: { ...database, fileBytes, flaw, memberIds: members.map(({ id }) => id) },
       };
+      const isOfOtherHistory = own.log.history !== undefined && own.log.history !== log.history;
+      server.data = isOfOtherHistory ? inOtherHistory(server, replicated, before) : replicated;
       server.isReady = true;
       server.leader = leader;
       server.host.save(server.data);
       leader.matches.set(idOf(server), index);
     }
   }
+}
+
+/**
+ * The data of a member that follows the leader of another history with the same IDs. Raft compares only terms and indexes, so the member
+ * skips the entries up to its own index, and applies the later ones to its own data. If it is behind when it arrives, it gets the leader's
+ * snapshot, which replaces its data. (Real etcd sends one only if it has dropped those entries from its log; this is the worst case.)
+ */
+function inOtherHistory({ data: own, leader }: Server, replicated: Data, before: Database): Data {
+  if (own.log.index >= replicated.log.index) return own;
+  if (!leader) return replicated;
+  return {
+    log: { ...replicated.log, history: own.log.history },
+    database: withChanges(own.database, before, replicated.database),
+  };
 }
 
 /** Throws what a client sees of a member without a quorum. */

@@ -1,51 +1,108 @@
 // A host: its power, its network, its disk, and systemd, which runs etcd as the unit on that disk says.
-import { UNIT_PATH } from '../../../src/lab/standin/cmdaemon/etcd-unit.ts';
-import type { Data, InitialCluster } from './database.ts';
+import { posix } from 'node:path';
+import type { ClusterClock } from './clock.ts';
+import type { Data } from './database.ts';
 import type { Disk } from './disk.ts';
-import type { Etcd, EtcdHost, Server, Settings } from './etcd.ts';
+import type { Etcd, EtcdHost, Server } from './etcd.ts';
+import {
+  type DataPaths,
+  dataPaths,
+  type Flags,
+  flagsOf,
+  hasDamagedData,
+  readData,
+  settingsFrom,
+  writeData,
+} from './settings.ts';
+import { type Launch, launchOf, readUnit, type Unit } from './units.ts';
 
 export const ETCD_UNIT = 'etcd.service';
-const DEFAULT_QUOTA_BYTES = 2 ** 31;
-const SEGMENT = '0000000000000000-0000000000000000.wal';
+const UNIT_FOLDERS = ['/etc/systemd/system', '/usr/lib/systemd/system'];
+const JOURNAL_LINES = 60;
 
-/** Options of etcd or etcdctl, without their dashes. */
-export type Flags = ReadonlyMap<string, string>;
+/**
+ * What quorate meets on a host that is on. etcd is not affected.
+ * - `hangs`: the login succeeds, and no command ever ends.
+ * - `refused`: ssh answers "Permission denied".
+ * - `unprivileged`: the login is not root's, and may read only what everybody may.
+ */
+export type Login = 'root' | 'hangs' | 'refused' | 'unprivileged';
+
+export interface HostSpec {
+  readonly name: string;
+  readonly address: string;
+  /** Of etcd. */
+  readonly version: string;
+  /** Set for a host of the platform `local`, which is only a folder. */
+  readonly folder?: string | undefined;
+  /** The unit that runs etcd, if it is not etcd.service. */
+  readonly etcdUnit?: string | undefined;
+}
+
+/** A line in the journal of etcd's unit. */
+export interface JournalEntry {
+  readonly atMs: number;
+  readonly source: 'systemd' | 'etcd';
+  readonly text: string;
+}
 
 export class Machine implements EtcdHost {
   readonly name: string;
   readonly address: string;
+  readonly folder: string | undefined;
+  readonly etcdUnit: string;
+  readonly unitFolders: readonly string[];
   readonly disk: Disk;
   isOn = true;
   isCut = false;
+  login: Login = 'root';
   /** etcd finds no room on its disk. */
   isFull = false;
   /** When etcd last started without data. */
   startedEmptyAtMs: number | undefined;
   /** The version of etcd that the next start runs. */
   installedVersion: string;
+  readonly users = new Set(['root']);
   /** The main process of each unit that runs, by its full name. */
   readonly pids = new Map<string, number>();
   readonly enabledUnits = new Set<string>();
-  /** Why etcd ended by itself; undefined after a start or a stop. */
+  /** Why etcd ended by itself; undefined after a start. */
   etcdFailure: string | undefined;
   /** With which etcd was last started. */
-  etcdCommand: readonly string[] = [];
+  etcdLaunch: Launch = { argv: [], environment: new Map() };
   etcdStartedAtMs = 0;
+  /** How often systemd has restarted etcd by itself since it was last told to start it. */
+  restarts = 0;
+  /** True while systemd waits to start etcd again. */
+  isRestarting = false;
+  journal: readonly JournalEntry[] = [];
   readonly #etcd: Etcd;
+  readonly #clock: ClusterClock;
+  readonly #loadedUnits = new Map<string, Unit>();
   #openPaths: DataPaths | undefined;
   #boots = 0;
   #lastPid = 100;
+  #lastEtcdPid: number | undefined;
 
-  constructor(host: { name: string; address: string; version: string }, disk: Disk, etcd: Etcd) {
+  constructor(host: HostSpec, disk: Disk, etcd: Etcd, clock: ClusterClock) {
     this.name = host.name;
     this.address = host.address;
+    this.folder = host.folder;
+    this.etcdUnit = host.etcdUnit ?? ETCD_UNIT;
+    this.unitFolders = host.folder === undefined ? UNIT_FOLDERS : [`${host.folder}/units`];
     this.installedVersion = host.version;
     this.disk = disk;
     this.#etcd = etcd;
+    this.#clock = clock;
   }
 
   get isReachable(): boolean {
     return this.isOn && !this.isCut;
+  }
+
+  /** What `uname -n` prints. Folders have the name of the machine that they are on. */
+  get hostname(): string {
+    return this.folder === undefined ? this.name : 'headnode';
   }
 
   get bootId(): string {
@@ -55,59 +112,79 @@ export class Machine implements EtcdHost {
 
   /** As if it had booted when the clock began. */
   get uptimeMs(): number {
-    return this.#etcd.now();
+    return this.#clock.now();
   }
 
   get server(): Server | undefined {
     return this.#etcd.servers.get(this.name);
   }
 
-  /** The words of `ExecStart` in the file of a unit; undefined if there is no such file. */
-  commandOf(unit: string): readonly string[] | undefined {
-    const text = this.disk.text(`/etc/systemd/system/${unit}`)?.replaceAll('\\\n', '');
-    return text === undefined ? undefined : (/^ExecStart=(.*)$/m.exec(text)?.[1]?.split(/\s+/) ?? []);
+  /** The unit as systemd has loaded it; undefined if there is none. A change of its files counts after `reloadUnits`. */
+  unit(name: string): Unit | undefined {
+    const unit = this.#loadedUnits.get(name) ?? readUnit(this.disk, this.unitFolders, name, this.hostname);
+    if (unit && this.folder === undefined) this.#loadedUnits.set(name, unit);
+    return unit;
   }
 
-  /** What the next start of etcd gets. Of an option that is given twice, the last counts. */
+  reloadUnits(): void {
+    this.#loadedUnits.clear();
+  }
+
+  /** What the next start of etcd gets. */
   get etcdFlags(): Flags {
-    const words = this.commandOf(ETCD_UNIT)?.slice(1) ?? [];
-    return new Map(words.map(word => [word.replace(/^--|=.*/g, ''), word.replace(/^[^=]*=?/, '')]));
+    const unit = this.unit(this.etcdUnit);
+    return unit ? flagsOf(launchOf(unit, this.disk), this.disk) : new Map();
+  }
+
+  /** Where the next start of etcd looks for its data. */
+  get dataPaths(): DataPaths {
+    return dataPaths(this.etcdFlags);
   }
 
   /** The data that etcd would find. */
   get data(): Data | undefined {
-    const paths = dataPaths(this.etcdFlags);
-    const [wal, db] = [this.disk.find(`${paths.wal}/${SEGMENT}`), this.disk.find(`${paths.snap}/db`)];
-    return wal?.kind === 'log' && db?.kind === 'database' ? { log: wal.log, database: db.database } : undefined;
+    return readData(this.disk, this.dataPaths);
   }
 
-  start(unit: string): void {
+  /** False if the login lacks the permission for the path or for one of its directories. */
+  mayRead(path: string): boolean {
+    if (this.login !== 'unprivileged' || path === '/') return true;
+    return ((this.disk.find(path)?.mode ?? 0o4) & 0o4) !== 0 && this.mayRead(posix.dirname(path));
+  }
+
+  start(unit = this.etcdUnit): void {
     if (this.pids.has(unit)) return;
     this.#lastPid += 1;
     this.pids.set(unit, this.#lastPid);
-    if (unit === ETCD_UNIT) this.#startEtcd();
+    if (unit === this.etcdUnit) this.#startEtcd();
   }
 
-  stop(unit: string): void {
+  stop(unit = this.etcdUnit): void {
     this.pids.delete(unit);
-    if (unit === ETCD_UNIT) this.#etcd.stop(this.name);
+    if (unit !== this.etcdUnit) return;
+    this.isRestarting = false;
+    this.restarts = 0;
+    this.#etcd.stop(this.name);
   }
 
   powerOff(): void {
+    this.#needsHardware('be switched off');
     this.isOn = false;
     this.etcdFailure = undefined;
-    for (const unit of this.pids.keys()) this.stop(unit);
+    for (const unit of [this.etcdUnit, ...this.pids.keys()]) this.stop(unit);
   }
 
   powerOn(): void {
     if (this.isOn) return;
     this.isOn = true;
     this.#boots += 1;
-    for (const unit of this.enabledUnits) this.start(unit);
+    this.reloadUnits();
+    for (const unit of this.enabledUnits) if (this.unit(unit)) this.start(unit);
   }
 
   setCut(isCut: boolean): void {
-    if (this.server && this.isCut) this.server.connectedAtMs = this.#etcd.now();
+    if (isCut) this.#needsHardware('be cut off');
+    if (this.server && this.isCut) this.server.connectedAtMs = this.#clock.now();
     this.isCut = isCut;
     this.#etcd.settle();
   }
@@ -115,77 +192,80 @@ export class Machine implements EtcdHost {
   save(data: Data): void {
     // A process whose files were taken away goes on writing to them, where nobody finds them again.
     if (this.#openPaths && !this.disk.find(this.#openPaths.snap)) return;
-    this.#openPaths ??= dataPaths(this.etcdFlags);
-    writeData(this.disk, this.#openPaths, data);
+    this.#openPaths ??= this.dataPaths;
+    writeData(this.disk, this.#openPaths, data, this.unit(this.etcdUnit)?.user);
   }
 
   exited(message: string): void {
-    this.pids.delete(ETCD_UNIT);
+    const pid = this.pids.get(this.etcdUnit);
+    this.pids.delete(this.etcdUnit);
     this.etcdFailure = message;
+    this.#log('etcd', message);
+    this.#log('systemd', `${this.etcdUnit}: Failed with result 'exit-code'.`);
+    const unit = this.unit(this.etcdUnit);
+    if (unit?.restart !== 'always') return;
+    this.isRestarting = true;
+    this.#clock.after(unit.restartMs, () => {
+      if (!this.isRestarting || this.#lastEtcdPid !== pid) return;
+      this.restarts += 1;
+      this.start();
+    });
+  }
+
+  #needsHardware(what: string): void {
+    if (this.folder !== undefined) throw new Error(`${this.name} is a folder, which cannot ${what}`);
+  }
+
+  #log(source: JournalEntry['source'], text: string): void {
+    // The process manager of `local` keeps only what etcd prints.
+    if (source === 'systemd' && this.folder !== undefined) return;
+    this.journal = [...this.journal.slice(1 - JOURNAL_LINES), { atMs: this.#clock.now(), source, text }];
   }
 
   #startEtcd(): void {
+    const unit = this.unit(this.etcdUnit);
     const flags = this.etcdFlags;
-    const missing = [UNIT_PATH, flags.get('cert-file'), flags.get('key-file')].find(
-      path => path && !this.disk.find(path),
-    );
+    this.#lastEtcdPid = this.#lastPid;
     this.etcdFailure = undefined;
+    this.isRestarting = false;
     this.etcdStartedAtMs = this.uptimeMs;
-    if (missing !== undefined) {
-      this.exited(`open ${missing}: no such file or directory`);
+    this.#log('systemd', `Starting ${this.etcdUnit}...`);
+    const obstacle = unit && this.#obstacleTo(unit, flags);
+    if (!unit || obstacle) {
+      this.exited(obstacle ?? `open ${this.etcdUnit}: no such file or directory`);
       return;
     }
-    const { snap, wal } = dataPaths(flags);
-    const isGarbage = [`${snap}/db`, `${wal}/${SEGMENT}`].some(path => this.disk.text(path) !== undefined);
-    if (this.isFull || isGarbage) {
-      this.exited(this.isFull ? 'no space left on device' : 'wal: crc mismatch, or invalid database');
-      return;
-    }
-    if (!this.data) this.startedEmptyAtMs = this.#etcd.now();
-    this.etcdCommand = this.commandOf(ETCD_UNIT) ?? [];
+    if (!this.data) this.startedEmptyAtMs = this.#clock.now();
+    this.etcdLaunch = launchOf(unit, this.disk);
     this.#openPaths = undefined;
     this.#etcd.start(this, settingsFrom(flags, this.installedVersion), this.data);
+    if (unit.type === 'notify' && Number.isFinite(unit.startTimeoutMs)) this.#limitStart(unit.startTimeoutMs);
   }
-}
 
-function settingsFrom(flags: Flags, version: string): Settings {
-  if (flags.has('force-new-cluster')) throw new Error('the in-memory cluster does not model --force-new-cluster');
-  const list = (name: string): readonly string[] => flags.get(name)?.split(',') ?? [];
-  return {
-    name: flags.get('name') ?? 'default',
-    version,
-    peerUrls: list('initial-advertise-peer-urls'),
-    clientUrls: list('advertise-client-urls'),
-    initialCluster: initialClusterFrom(flags),
-    token: flags.get('initial-cluster-token') ?? 'etcd-cluster',
-    joins: flags.get('initial-cluster-state') === 'existing',
-    quotaBytes: Number(flags.get('quota-backend-bytes') ?? DEFAULT_QUOTA_BYTES),
-  };
-}
-
-export function initialClusterFrom(flags: Flags): InitialCluster {
-  const members = new Map<string, readonly string[]>();
-  for (const pair of flags.get('initial-cluster')?.split(',') ?? []) {
-    const [name = '', url = ''] = pair.split('=');
-    members.set(name, [...(members.get(name) ?? []), url]);
+  /** Returns the message with which etcd ends before it has opened its data. */
+  #obstacleTo({ user }: Unit, flags: Flags): string | undefined {
+    const files = ['cert-file', 'key-file', 'peer-cert-file', 'peer-key-file', 'config-file'].map(one =>
+      flags.get(one),
+    );
+    const missing = files.find(path => path && !this.disk.find(path));
+    if (missing !== undefined) return `open ${missing}: no such file or directory`;
+    const paths = dataPaths(flags);
+    const directory = this.disk.find(paths.directory) ?? this.disk.find(posix.dirname(paths.directory));
+    const owners = [directory, this.disk.find(`${paths.snap}/db`)].flatMap(entry => entry?.owner ?? []);
+    if (user !== 'root' && owners.some(owner => owner !== user))
+      return `cannot access data directory: open ${paths.directory}/.touch: permission denied`;
+    if (this.isFull) return 'no space left on device';
+    return hasDamagedData(this.disk, paths) ? 'wal: crc mismatch, or invalid database' : undefined;
   }
-  return members;
-}
 
-/** The directories of the database and of the log. */
-interface DataPaths {
-  readonly snap: string;
-  readonly wal: string;
-}
-
-export function dataPaths(flags: Flags): DataPaths {
-  const member = `${flags.get('data-dir') ?? '/var/lib/etcd'}/member`;
-  return { snap: `${member}/snap`, wal: flags.get('wal-dir') ?? `${member}/wal` };
-}
-
-export function writeData(disk: Disk, { snap, wal }: DataPaths, { log, database }: Data): void {
-  disk.makeDirectory(snap, 0o700);
-  disk.makeDirectory(wal, 0o700);
-  disk.write(`${snap}/db`, { kind: 'database', database });
-  disk.write(`${wal}/${SEGMENT}`, { kind: 'log', log });
+  /** etcd tells systemd that it is ready only once it has a leader. */
+  #limitStart(timeoutMs: number): void {
+    const { server } = this;
+    if (server?.isReady !== false) return;
+    this.#clock.after(timeoutMs, () => {
+      if (this.server !== server || server.isReady) return;
+      this.#etcd.stop(this.name);
+      this.exited('received signal; shutting down');
+    });
+  }
 }

@@ -1,26 +1,22 @@
 // Runs playbooks on the in-memory cluster as `quorate run` and `quorate resume` do, with the real engine, modules and guard.
 
-import { fileURLToPath } from 'node:url';
 import type { Io } from '../../../src/cli/io.ts';
 import { readOptions } from '../../../src/cli/load/playbook.ts';
 import { runDeps } from '../../../src/cli/load/run-deps.ts';
 import { hasErrors } from '../../../src/core/diagnostic.ts';
 import type { ErrorReport, RunResult, StampedEvent } from '../../../src/core/event.ts';
-import type { Inventory, InventoryHost } from '../../../src/core/inventory.ts';
+import type { Inventory } from '../../../src/core/inventory.ts';
 import type { Plan } from '../../../src/core/plan.ts';
 import type { Json } from '../../../src/core/value.ts';
-import { desiredUnits } from '../../../src/lab/standin/cmdaemon/etcd-unit.ts';
 import { analyzePlaybook } from '../../../src/language/analysis/analyze-playbook.ts';
 import { resolve } from '../../../src/language/plan/resolve.ts';
-import { bcmClusters } from '../../../src/platforms/bcm/cluster.ts';
 import { createEventSink } from '../../../src/runner/event-sink.ts';
 import { recordedRunOf } from '../../../src/runner/journal/recorded-run.ts';
 import { run } from '../../../src/runner/run.ts';
 import type { Prompts, RunDeps } from '../../../src/runner/run-deps.ts';
 import type { MemoryCluster } from './cluster.ts';
+import { ioOf } from './io.ts';
 import { type AtMoment, RunProcess } from './process.ts';
-
-const projectRoot = fileURLToPath(new URL('../../..', import.meta.url));
 
 export type Inputs = Readonly<Record<string, Json>>;
 
@@ -81,8 +77,8 @@ async function begin(
   inputs: Inputs,
   { allow = [] }: ProcessOptions,
 ): Promise<Begun> {
-  const inventory = inventoryOf(cluster);
-  const plan = await planOf(ioOf(new RunProcess(cluster)), playbook, inputs, inventory);
+  const inventory = cluster.platform.inventory(cluster);
+  const plan = await planOf(ioOf(cluster.clock), playbook, inputs, inventory);
   // Two runs never begin in the same millisecond, so this tells them apart.
   await cluster.pass(1);
   return { id: `r${cluster.clock.now().toString(36)}`, plan, inventory, allow, journal: [] };
@@ -94,6 +90,7 @@ async function runProcess(cluster: MemoryCluster, begun: Begun, options: Process
   const { events, commands } = process;
   const end = events.findLast(event => event.type === 'run-ended');
   const journal = [...begun.journal, ...events];
+  if (!options.check) cluster.journals.set(begun.id, journal);
   return {
     outcome: end?.outcome ?? 'killed',
     error: end?.error,
@@ -105,7 +102,7 @@ async function runProcess(cluster: MemoryCluster, begun: Begun, options: Process
 
 function depsOf(process: RunProcess, { id, plan, inventory, allow, journal }: Begun, given: ProcessOptions): RunDeps {
   const isResumed = journal.length > 0;
-  const deps = runDeps(ioOf(process), {
+  const deps = runDeps(ioOf(process.clock, process.interrupts), {
     ...{ id, plan, inventory, interrupts: process.interrupts, prompts: given.prompts ?? {} },
     eventSink: createEventSink(process.clock, process, [], journal.length),
     options: {
@@ -121,33 +118,6 @@ function depsOf(process: RunProcess, { id, plan, inventory, allow, journal }: Be
   return { ...deps, connect: ({ name }) => process.connect(name), ownTrouble: async () => undefined };
 }
 
-/** As BCM gives it. */
-export function inventoryOf({ machines, bcm }: MemoryCluster): Inventory {
-  const hosts = machines.map(({ name, address }): InventoryHost => ({ name, address, connection: 'ssh', vars: {} }));
-  const groups = {
-    all: hosts.map(({ name }) => name),
-    headnode: ['headnode'],
-    passive_headnode: [],
-    etcd: [...desiredUnits(bcm.state).keys()],
-  };
-  return {
-    origin: 'a test',
-    hosts: new Map(hosts.map(host => [host.name, host])),
-    groups: new Map(Object.entries(groups)),
-    clusters: bcmClusters(bcm.state.objects.etcd.map(({ name }) => name)),
-  };
-}
-
-function ioOf({ clock, interrupts }: RunProcess): Io {
-  const terminal = { isTTY: false, columns: 80, write: () => {} };
-  return {
-    ...{ out: terminal, err: terminal, input: process.stdin, env: {}, user: 'root', clock },
-    ...{ cwd: projectRoot, packageRoot: projectRoot },
-    random: bytes => '0'.repeat(2 * bytes),
-    catchInterrupts: () => interrupts,
-  };
-}
-
 /** Reading a playbook takes longer than running it. */
 const analyzed = new Map<string, ReturnType<typeof analyzePlaybook>>();
 
@@ -156,8 +126,9 @@ async function planOf(io: Io, playbook: string, values: Inputs, inventory: Inven
   const path = isText ? 'site.yml' : `playbooks/${playbook}.yml`;
   const reading = readOptions(io);
   const readFile = (name: string): string | undefined => (isText && name === path ? playbook : reading.readFile(name));
-  const analysis = analyzed.get(playbook) ?? analyzePlaybook(path, { ...reading, readFile, inventory });
-  analyzed.set(playbook, analysis);
+  const key = `${inventory.clusters?.[0]?.platform} ${[...inventory.groups.keys()]} ${playbook}`;
+  const analysis = analyzed.get(key) ?? analyzePlaybook(path, { ...reading, readFile, inventory });
+  analyzed.set(key, analysis);
   const found = await analysis;
   const inputs = { source: { name: '-e', text: '' }, values };
   const plan = found.value && resolve(found.value, { inventory, inputs, limit: [], selection: { tags: [], skip: [] } });

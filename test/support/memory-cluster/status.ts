@@ -6,12 +6,12 @@ import { lookAt } from '../../../src/diagnosis/look.ts';
 import type { StatusReport } from '../../../src/diagnosis/report.ts';
 import { parseRecord } from '../../../src/modules/etcd/restore/restore-record.ts';
 import { clustersOf } from '../../../src/platforms/clusters.ts';
+import { learnAddresses } from '../../../src/platforms/describe.ts';
 import { Connections } from '../../../src/runner/connections.ts';
 import { probeOf } from '../../../src/runner/host.ts';
 import type { MemoryCluster } from './cluster.ts';
 import { sizeOf } from './commands/bytes.ts';
 import { RunProcess } from './process.ts';
-import { inventoryOf } from './runs.ts';
 
 export const SNAPSHOTS = '/cm/shared/backup/etcd';
 
@@ -20,13 +20,19 @@ const memories = new WeakMap<MemoryCluster, Memory>();
 
 export async function statusOn(cluster: MemoryCluster, onQuorum?: () => void): Promise<StatusReport> {
   const process = new RunProcess(cluster);
-  const inventory = inventoryOf(cluster);
+  const inventory = cluster.platform.inventory(cluster);
   const clusters = clustersOf(inventory);
-  const connections = new Connections({ inventory, clusters }, 'status', ({ name }) => process.connect(name));
+  const connections = new Connections({ inventory, clusters, learnAddresses }, 'status', ({ name }) =>
+    process.connect(name),
+  );
   const options = { connections, task: 'status', signal: process.interrupts.stop, clock: process.clock };
-  const probe = probeOf('headnode', { ...options, check: false, assumed: [], progress: () => undefined });
+  const [from = ''] = [...(inventory.groups.get('etcd') ?? []), ...inventory.hosts.keys()];
+  const probe = probeOf(from, { ...options, check: false, assumed: [], progress: () => undefined });
   const surroundings = {
-    ...{ inventory, onQuorum, cmsh: 'cmsh', records: Promise.resolve(recordsOf(cluster)) },
+    inventory,
+    onQuorum,
+    cmsh: cluster.platform.name === 'bcm' ? 'cmsh' : undefined,
+    records: Promise.resolve(recordsOf(cluster)),
     takesConnections: async (host: string) => cluster.machine(host).isReachable,
   };
   const looking = lookAt(probe, surroundings, { cluster: clusters[0] });
@@ -36,13 +42,31 @@ export async function statusOn(cluster: MemoryCluster, onQuorum?: () => void): P
   return report;
 }
 
+/** What `readRecords` finds in the state directory, and on a head node beside the snapshots. */
 function recordsOf(cluster: MemoryCluster): Records {
-  const restored = cluster.machine('headnode').disk.text(`${SNAPSHOTS}/kube-default.restored.json`) ?? '';
+  const { backupDirectory } = cluster.platform;
+  const restored = cluster.machine('headnode').disk.text(`${backupDirectory}/kube-default.restored.json`) ?? '';
   const { cluster_id, started_at } = parseRecord(restored, 'the record');
+  const views = [...cluster.journals].toReversed().flatMap(([run, events]) => {
+    const seen = events.findLast(event => event.type === 'membership');
+    const isRestore = events.some(
+      event => event.type === 'judged' && 'effect' in event.verdict.risk && event.verdict.risk.effect === 'restore',
+    );
+    return seen ? [{ run, atMs: seen.atMs, view: seen.view, isRestore, begunMs: events[0]?.atMs ?? 0 }] : [];
+  });
+  const restores = views.filter(({ isRestore }) => isRestore);
   return {
-    ...{ memory: memories.get(cluster) ?? parseMemory(''), views: [], stoppedForBackup: [] },
-    restores: [{ clusterId: cluster_id, atMs: Date.parse(started_at) }],
-    snapshots: () => storeOf(cluster),
+    memory: memories.get(cluster) ?? parseMemory(''),
+    views,
+    stoppedForBackup: [],
+    restores: [
+      { clusterId: cluster_id, atMs: Date.parse(started_at) },
+      ...restores.map(({ view, begunMs }) => ({ clusterId: view.clusterId, atMs: begunMs })),
+    ],
+    snapshots: (_, disks) => {
+      const folders = [backupDirectory];
+      return disks ? { folders, list: () => disks.list(folders), verify: disks.whyChecksumFails } : storeOf(cluster);
+    },
     isDead: async () => true,
     unfinishedRun: async () => undefined,
   };

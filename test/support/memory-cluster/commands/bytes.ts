@@ -1,12 +1,15 @@
 // Files as programs read them.
 import { createHash } from 'node:crypto';
-import type { Log } from '../database.ts';
+import type { Database, Log } from '../database.ts';
 import type { Content } from '../disk.ts';
+import { PAGE_BYTES, pagesOf } from './bolt.ts';
+import { bytesField, numberField } from './protobuf.ts';
 
-const PAGE_BYTES = 4096;
 const CHECKSUM_BYTES = 32;
 
-/** A text or a log as it is on a real disk. Of a database, only that equal ones have equal bytes. */
+const pages = new WeakMap<Database, Buffer>();
+
+/** A file as it is on a real disk. Of a database, the free pages at its end and the checksum of a snapshot are left out. */
 export function bytesOf(content: Content): Buffer {
   switch (content.kind) {
     case 'directory':
@@ -15,15 +18,31 @@ export function bytesOf(content: Content): Buffer {
       return Buffer.from(content.text);
     case 'log':
       return segmentOf(content.log);
-    default:
-      return Buffer.from(JSON.stringify([content.database, [...content.database.keys.keys()]]));
+    default: {
+      const bytes = pages.get(content.database) ?? pagesOf(content.database);
+      pages.set(content.database, bytes);
+      return bytes;
+    }
   }
+}
+
+const sent = new WeakMap<Uint8Array, Content>();
+
+/** The bytes of a file that quorate reads. If it writes them to another host, `contentOf` knows what they are. */
+export function bytesToSend(content: Content): Uint8Array {
+  const bytes = bytesOf(content).subarray();
+  sent.set(bytes, content);
+  return bytes;
+}
+
+export function contentOf(bytes: Uint8Array): Content {
+  return sent.get(bytes) ?? { kind: 'text', text: Buffer.from(bytes).toString() };
 }
 
 export function sizeOf(content: Content): number {
   if (!('database' in content)) return bytesOf(content).length;
-  const pages = Math.ceil(content.database.fileBytes / PAGE_BYTES);
-  return pages * PAGE_BYTES + (content.kind === 'snapshot' ? CHECKSUM_BYTES : 0);
+  const fileBytes = Math.ceil(content.database.fileBytes / PAGE_BYTES) * PAGE_BYTES;
+  return fileBytes + (content.kind === 'snapshot' ? CHECKSUM_BYTES : 0);
 }
 
 export function checksumOf(content: Content, algorithm = 'sha256'): string {
@@ -33,24 +52,16 @@ export function checksumOf(content: Content, algorithm = 'sha256'): string {
 /** The records of etcd's `walpb`: the metadata, the last entry, and raft's `HardState`. */
 function segmentOf({ memberId, clusterId, term, index }: Log): Buffer {
   return Buffer.concat([
-    record(1, [...field(1, BigInt(`0x${memberId}`)), ...field(2, BigInt(`0x${clusterId}`))]),
-    record(2, [...field(2, term), ...field(3, index)]),
-    record(3, [...field(1, term), ...field(3, index)]),
+    record(1, numberField(1, BigInt(`0x${memberId}`)), numberField(2, BigInt(`0x${clusterId}`))),
+    record(2, numberField(2, term), numberField(3, index)),
+    record(3, numberField(1, term), numberField(3, index)),
   ]);
 }
 
 /** Padded to eight bytes; the top byte of the length says by how many. */
-function record(type: number, data: readonly number[]): Buffer {
-  const message = [...field(1, type), (3 << 3) | 2, data.length, ...data];
+function record(type: number, ...fields: readonly Buffer[]): Buffer {
+  const message = Buffer.concat([numberField(1, type), bytesField(3, Buffer.concat(fields))]);
   const padding = (8 - (message.length % 8)) % 8;
   const length = [message.length, 0, 0, 0, 0, 0, 0, padding === 0 ? 0 : 0x80 | padding];
-  return Buffer.concat([Buffer.from([...length, ...message]), Buffer.alloc(padding)]);
-}
-
-/** A number in protobuf's encoding. */
-function field(tag: number, value: number | bigint): readonly number[] {
-  const bytes = [tag << 3];
-  let rest = BigInt(value);
-  for (; rest >= 0x80n; rest >>= 7n) bytes.push(Number(rest & 0x7fn) | 0x80);
-  return [...bytes, Number(rest)];
+  return Buffer.concat([Buffer.from(length), message, Buffer.alloc(padding)]);
 }

@@ -1,14 +1,15 @@
 // etcdctl. IDs are decimals in its JSON, and fields that are zero or empty are left out.
 import { createHash } from 'node:crypto';
-import { bytesInUse, checkRevision, compacted, EtcdError, withKey, withoutKeys, withoutLease } from '../database.ts';
+import { bytesInUse, compacted, EtcdError, withKey, withoutLease } from '../database.ts';
 import { type Etcd, idOf, isVoter, leaderOf, type Server } from '../etcd.ts';
-import type { Flags } from '../machine.ts';
 import { addMember, promoteMember, removeMember, updateMember } from '../membership.ts';
+import type { Flags } from '../settings.ts';
+import { decimal, deleted, getAsJson, getAsText, KEY_OPTIONS, transact } from './keys.ts';
 import { serverAt } from './network.ts';
 import { type Exit, failed, optionsOf, type Program, type Shell, unknown } from './program.ts';
 import { isAtLeast, RESTORE_OPTIONS, snapshotTool } from './snapshots.ts';
 
-const OPTIONS = `endpoints= cacert= cert= key= command-timeout= write-out= rev= learner peer-urls= physical once ${RESTORE_OPTIONS}`;
+const OPTIONS = `endpoints= cacert= cert= key= command-timeout= dial-timeout= write-out= learner peer-urls= physical once ${KEY_OPTIONS} ${RESTORE_OPTIONS}`;
 const NO_ANSWER = 'context deadline exceeded';
 
 interface Request {
@@ -19,11 +20,9 @@ interface Request {
   readonly shell: Shell;
 }
 
-/** Returns the fields of the answer besides its header. */
-type Handler = (request: Request) => object | undefined;
+/** Returns the fields of the answer besides its header, or its text. */
+type Handler = (request: Request) => object | string | undefined;
 
-const decimal = (id: string): bigint => BigInt(`0x${id}`);
-const base64 = (text: string): string => Buffer.from(text).toString('base64');
 const peerUrlsIn = (flags: Flags): readonly string[] => flags.get('peer-urls')?.split(',') ?? [];
 
 /** Turns an action into a handler whose answer has only a header. */
@@ -34,26 +33,17 @@ const done =
 
 const requests: Readonly<Record<string, Handler>> = {
   get: ({ server, operands: [key = ''], flags }) => {
-    const { database } = leaderOf(server).server.data;
-    if (flags.has('rev')) checkRevision(database, Number(flags.get('rev')));
-    const entry = database.keys.get(key);
-    if (!entry) return undefined;
-    const { value, revision, lease = '0' } = entry;
-    return {
-      kvs: [{ key: base64(key), mod_revision: revision, value: base64(value), lease: decimal(lease) }],
-      count: 1,
-    };
+    if (flags.get('consistency') !== 's') leaderOf(server);
+    return (flags.has('write-out') ? getAsJson : getAsText)(server.data.database, key, flags);
   },
-  put: done(({ etcd, server, operands: [key = '', value = ''] }) =>
-    etcd.write(server, old => withKey(old, key, value)),
+  put: done(({ etcd, server, operands: [key = '', value], flags, shell }) =>
+    etcd.write(server, old => withKey(old, key, value ?? shell.input, flags.get('lease'))),
   ),
-  del: done(({ etcd, server, operands: [key] }) => etcd.update(server, old => withoutKeys(old, one => one === key))),
+  del: done(({ etcd, server, operands: [key = ''], flags }) => etcd.update(server, old => deleted(old, key, flags))),
   txn: ({ etcd, server, shell }) => {
-    const form = /^mod\("(.+)"\) = "(\d+)"\n\nput \1 (".*") --lease=(\w+)\n\n\n$/;
-    const [, key = '', revision, value = '', lease] = form.exec(shell.input) ?? unknown('transaction');
-    const succeeded = (server.data.database.keys.get(key)?.revision ?? 0) === Number(revision);
-    etcd.write(server, old => (succeeded ? withKey(old, key, JSON.parse(value), lease) : old));
-    return { succeeded };
+    const { database, ...answer } = transact(leaderOf(server).server.data.database, shell.input);
+    etcd.write(server, () => database);
+    return answer;
   },
   compact: done(({ etcd, server, operands }) => etcd.update(server, old => compacted(old, Number(operands[0])))),
   defrag: done(({ etcd, server }) => etcd.defragment(server)),
@@ -126,7 +116,9 @@ const endpointRequests: Readonly<Record<string, (server: Server, url: string, fl
   hashkv: (server, Endpoint, flags) => {
     if (!isVoter(server) || server.givesNoHash) return undefined;
     const { keys, compactedAt, flaw = '' } = server.data.database;
-    const upTo = [...keys].filter(([, { revision }]) => revision <= Number(flags.get('rev')));
+    const upTo = [...keys].filter(
+      ([, { revision }]) => revision <= (Number(flags.get('rev')) || Number.POSITIVE_INFINITY),
+    );
     const hash = createHash('sha1')
       .update(upTo.map(([key, { revision }]) => `${key} ${revision}`).join())
       .update(flaw)
@@ -148,7 +140,10 @@ export const etcdctl: Program = async (words, shell) => {
     return isAtLeast(installedVersion, '3.6')
       ? 'NAME:\n\tsnapshot - Manages etcd node snapshots\n'
       : snapshotTool(operands, flags, shell);
-  const urls = flags.get('endpoints')?.split(',') ?? [];
+  const files = ['cacert', 'cert', 'key'].flatMap(name => flags.get(name) ?? []);
+  const forbidden = files.find(path => !shell.machine.mayRead(path));
+  if (forbidden !== undefined) return failed(128, `Error: open ${forbidden}: permission denied`);
+  const urls = (flags.get('endpoints') ?? 'http://127.0.0.1:2379').split(',');
   const exit = first === 'endpoint' ? askEach(urls, second, flags, shell) : askFirst(urls, operands, flags, shell);
   if (exit.stderr.includes(NO_ANSWER)) await shell.wait(Number.parseFloat(flags.get('command-timeout') ?? '5'));
   return exit;
@@ -173,6 +168,7 @@ function askFirst(urls: readonly string[], words: readonly string[], flags: Flag
     return failed(1, `Error: ${answering.length > 0 ? 'etcdserver: rpc not supported for learner' : NO_ANSWER}`);
   try {
     const answer = handle({ etcd: shell.cluster.etcd, server, operands: words.slice(length), flags, shell });
+    if (typeof answer === 'string') return { ...failed(0), stdout: answer };
     return { ...failed(0), stdout: flags.has('write-out') ? jsonOf({ header: headerOf(server), ...answer }) : '' };
   } catch (error) {
     if (error instanceof EtcdError) return failed(1, `Error: ${error.message}`);

@@ -41,7 +41,7 @@ function formatStatus(format: string, disk: Disk, path: string): string {
   const fields: Readonly<Record<string, string | number>> = {
     ...{ a: entry.mode.toString(8), f: ((isDirectory ? 0o40000 : 0o100000) | entry.mode).toString(16) },
     ...{ F: isDirectory ? 'directory' : 'regular file', s: sizeOf(entry), X: seconds, Y: seconds, Z: seconds },
-    ...{ U: disk.ownerOf(path), G: 'root', u: 0, g: 0, i: 1, d: 1, h: 1 },
+    ...{ U: disk.ownerOf(path), G: entry.owner, u: 0, g: 0, i: 1, d: 1, h: 1 },
   };
   return format.replace(/%(.)/g, (_, letter: string) => String(fields[letter] ?? unknown(`field %${letter}`)));
 }
@@ -68,11 +68,21 @@ const chmod: Program = (words, { machine: { disk } }) => {
 };
 
 const chown: Program = (words, { machine: { disk } }) => {
-  const [, path = ''] = optionsOf(words, '').operands;
-  return disk.ownerOf(path) === 'root'
-    ? ''
-    : failed(1, `chown: changing ownership of '${path}': Operation not permitted`);
+  const { flags, operands } = optionsOf(words, 'R H');
+  const [owners = '', path = ''] = operands;
+  const owner = owners.split(':')[0] || disk.get(path).owner;
+  if (disk.isSquashed(path)) return failed(1, `chown: changing ownership of '${path}': Operation not permitted`);
+  if (flags.has('R')) disk.setOwner(path, owner);
+  else disk.set(path, { ...disk.get(path), owner });
+  return '';
 };
+
+/** Lists the snapshots in folders, with their sizes and times. */
+function findSnapshots(disk: Disk, folders: readonly string[]): string {
+  const paths = folders.flatMap(folder => (disk.find(folder) ? disk.names(folder).map(name => folder + name) : []));
+  const files = paths.filter(path => posix.basename(path).startsWith('etcd-') && disk.get(path).kind !== 'directory');
+  return files.map(path => `${sizeOf(disk.get(path))} ${disk.get(path).modifiedAtMs / 1000} ${path}\0`).join('');
+}
 
 const find: Program = (words, { machine: { disk }, cluster }) => {
   const text = words.join(' ');
@@ -86,6 +96,7 @@ const find: Program = (words, { machine: { disk }, cluster }) => {
     const paths = disk.names(directory).flatMap(name => (name.startsWith(prefix) ? [`${directory}/${name}`] : []));
     return lines(paths.filter(path => cluster.clock.now() - disk.get(path).modifiedAtMs < Number(minutes) * 60_000));
   }
+  if (text.includes('-name etcd-* -printf')) return findSnapshots(disk, words.slice(0, words.indexOf('-maxdepth')));
   // No unit has drop-ins.
   return text.includes('-name *.conf') ? failed(1) : unknown('expression');
 };
@@ -127,6 +138,9 @@ export const filePrograms: Readonly<Record<string, Program>> = {
   chown,
   df: forEachPath('output= block-size=', (disk, path) => disk.get(path) && `Avail\n${FREE_MB}`),
   du: forEachPath('s k', (disk, path) => disk.find(path) && `20\t${path}`),
+  install: forEachPath('d m= o=', (disk, path, flags) =>
+    disk.makeDirectory(path, Number.parseInt(flags.get('m') ?? '755', 8), flags.get('o')),
+  ),
   mkdir: forEachPath('p m=', (disk, path, flags) =>
     disk.makeDirectory(path, Number.parseInt(flags.get('m') ?? '755', 8)),
   ),

@@ -1,27 +1,39 @@
 // Programs that reach other hosts.
 import { PORT_OPEN } from '../../../../src/host/read-command.ts';
 import { bytesInUse } from '../database.ts';
-import { type Etcd, idOf, type Server } from '../etcd.ts';
+import { type Etcd, idOf, isLoopback, type Server } from '../etcd.ts';
 import type { Machine } from '../machine.ts';
 import { failed, lines, optionsOf, type Program, type Shell, succeedsIf, unknown } from './program.ts';
 
 function reached(host: string, { cluster, machine }: Shell): Machine | undefined {
-  const other = host === '127.0.0.1' ? machine : cluster.findMachine(host);
+  const other = isLoopback(`//${host}:`) ? machine : cluster.findMachine(host);
   return other === machine || (other?.isReachable && !machine.isCut) ? other : undefined;
 }
 
-/** The process of etcd that takes connections at a URL for clients or for peers. */
-export function serverAt(url: string, shell: Shell): Server | undefined {
-  const { hostname, port } = new URL(url);
-  const server = reached(hostname, shell)?.server;
-  const { clientUrls = [], peerUrls = [] } = server?.settings ?? {};
-  return [...clientUrls, ...peerUrls].some(own => own.endsWith(`:${port}`)) ? server : undefined;
+/** The URL at which a process of etcd listens for connections to this host and port. */
+function listenerAt(host: string, port: string, shell: Shell): string | undefined {
+  const isHere = isLoopback(`//${host}:`);
+  return reached(host, shell)?.server?.settings.listenUrls.find(
+    url => url.endsWith(`:${port}`) && (url.includes('//0.0.0.0:') || isLoopback(url) === isHere),
+  );
 }
 
+/** The process of etcd that answers at a URL for clients or for peers. */
+export function serverAt(url: string, shell: Shell): Server | undefined {
+  const { protocol, hostname, port } = new URL(url);
+  return listenerAt(hostname, port, shell)?.startsWith(protocol) ? reached(hostname, shell)?.server : undefined;
+}
+
+export const getent: Program = (words, { cluster }) => {
+  const [, name = ''] = optionsOf(words, '').operands;
+  const address = cluster.findMachine(name)?.address;
+  return address === undefined ? failed(2) : `${address} STREAM ${name}\n`;
+};
+
 /** Only as the test of a port. A host that is away does not even refuse. */
-export const timeout: Program = async ([seconds, , , script, , host = '', port], shell) => {
+export const timeout: Program = async ([seconds, , , script, , host = '', port = ''], shell) => {
   if (script !== PORT_OPEN) unknown('command');
-  if (reached(host, shell)) return succeedsIf(serverAt(`https://${host}:${port}`, shell) !== undefined);
+  if (reached(host, shell)) return succeedsIf(listenerAt(host, port, shell) !== undefined);
   await shell.wait(Number(seconds));
   return failed(124);
 };

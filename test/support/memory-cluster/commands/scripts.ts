@@ -1,5 +1,6 @@
 // The shell scripts that quorate sends. The model has no shell: it knows each script, and does what that is meant to do.
 
+import { posix } from 'node:path';
 import { COPY_DATABASE, SAVE_SNAPSHOT } from '../../../../src/etcd/client/snapshot/save.ts';
 import {
   CERTIFICATES_IN,
@@ -17,14 +18,13 @@ import { READ_SETTINGS } from '../../../../src/host/scripts/read-settings.ts';
 import { SNAPSHOT_SCHEDULE } from '../../../../src/host/scripts/snapshot-schedule.ts';
 import { TEST_RESTORE } from '../../../../src/host/scripts/test-restore.ts';
 import { MODULE_DIRECTORY } from '../../../../src/lab/standin/cmdaemon/environment-module.ts';
-import { UNIT_PATH } from '../../../../src/lab/standin/cmdaemon/etcd-unit.ts';
 import { PUT_IN_PLACE } from '../../../../src/modules/etcd/restore/restore-target.ts';
-import { journalLine } from '../../node-examined.ts';
-import { API_SERVER_UNIT } from '../bcm.ts';
+import { API_SERVER_UNIT } from '../api-server.ts';
 import type { Entry } from '../disk.ts';
-import { dataPaths, ETCD_UNIT } from '../machine.ts';
 import { bytesOf, checksumOf, sizeOf } from './bytes.ts';
-import { failed, lines, type Program, succeedsIf, unknown } from './program.ts';
+import { examineNode, readSettings } from './examine.ts';
+import { installFile, putCertificateInPlace, requestCertificate, signCertificate } from './openssl.ts';
+import { failed, type Program, succeedsIf, unknown } from './program.ts';
 import { showUnit } from './systemd.ts';
 
 const moduleEnvironment: Program = ([name = ''], { machine: { disk } }) => {
@@ -65,62 +65,6 @@ const copyDatabase: Program = ([from = '', to = ''], { machine: { disk } }) => {
   return '';
 };
 
-const examineNode: Program = (_, { machine, cluster }) => {
-  const { disk, etcdFlags: flags } = machine;
-  const { snap, wal } = dataPaths(flags);
-  const [segment] = disk.find(wal) ? disk.below(wal).values() : [];
-  const directory = flags.get('data-dir') ?? '/var/lib/etcd';
-  const seconds = cluster.clock.now() / 1000;
-  const members = segment?.kind === 'log' ? segment.log.members : [];
-  const said = [
-    ...members.map(({ id, peerUrls }) => `added member ${id} [${peerUrls.join(' ')}] to cluster`),
-    ...(machine.etcdFailure === undefined ? [] : [machine.etcdFailure]),
-  ];
-  const sections = {
-    clock: `${seconds}\n1000 1000`,
-    addresses: machine.address,
-    ports: machine.server ? '094B\n094C' : '',
-    unit: showUnit(machine, ETCD_UNIT, 'LoadState,ActiveState,SubState,Result,MainPID,FragmentPath').replace(
-      'FragmentPath',
-      'file',
-    ),
-    data: lines([
-      `directory=${directory}`,
-      `there=${disk.find(directory) ? 'yes' : 'no'}`,
-      `wal=${segment ? bytesOf(segment).toString('hex') : ''}`,
-      `written=${(disk.find(`${snap}/db`)?.modifiedAtMs ?? 0) / 1000}`,
-      `created=${(disk.find(wal)?.modifiedAtMs ?? 0) / 1000}`,
-      `empty-start=${disk.find(wal)?.modifiedAtMs === machine.startedEmptyAtMs ? 'yes' : 'no'}`,
-      `size-kib=50000000\nfree-kib=${machine.isFull ? 0 : 40_000_000}`,
-    ]),
-    'server-certificate': disk.text(flags.get('cert-file') ?? '') ?? '',
-    'server-authority': disk.text(flags.get('trusted-ca-file') ?? '') ?? '',
-    log: lines(said.map(text => journalLine(seconds * 1000, `etcd[1]: ${text}`))),
-    end: '',
-  };
-  return lines(Object.entries(sections).map(([name, text]) => `\n== ${name}\n${text}`));
-};
-
-const readSettings: Program = (_, { machine }) => {
-  const section = (title: string, text: string | undefined): string =>
-    text === undefined
-      ? ''
-      : `== ${title}\n${lines(
-          text
-            .trimEnd()
-            .split('\n')
-            .map(line => `|${line}`),
-        )}`;
-  const running = machine.server && machine.etcdCommand;
-  return [
-    section('loaded ', showUnit(machine, ETCD_UNIT, 'LoadState,ActiveState,MainPID,FragmentPath,ExecStart')),
-    section('hostname ', machine.name),
-    section(`unit ${UNIT_PATH}`, machine.disk.text(UNIT_PATH)),
-    section(`arguments ${machine.pids.get(ETCD_UNIT)}`, running?.join('\n')),
-    '== end\n',
-  ].join('');
-};
-
 const putRestoredInPlace: Program = async (
   [directory = '', temporary, time, walDir = ''],
   { machine: { disk }, wait },
@@ -133,6 +77,7 @@ const putRestoredInPlace: Program = async (
       disk.move(`${old}/${name}`, `${old}.aside/${time}/${name}`);
     }
   }
+  disk.setOwner(`${directory}/${temporary}`, disk.get(directory).owner);
   disk.move(`${directory}/${temporary}/member`, `${directory}/member`);
   if (walDir !== '') disk.move(`${directory}/member/wal`, walDir);
   disk.remove(`${directory}/${temporary}`);
@@ -153,6 +98,32 @@ const testRestore: Program = async (_, { wait }) => {
   await wait(2);
   return '{"header":{"revision":1},"count":0}\n';
 };
+
+/** A snapshot is copied from host to host in parts. In the model, the first part is the whole file, and the others are empty. */
+const copyInParts: readonly (readonly [text: string, Program])[] = [
+  ['umask 077; mkdir -p', ([whole = ''], { run }) => run(['mkdir', '-p', '-m', '700', posix.dirname(whole)])],
+  [
+    'skip=0 count=1',
+    ([from = '', to = ''], { machine: { disk } }) => {
+      disk.write(to, disk.get(from));
+      return '';
+    },
+  ],
+  [
+    'count=1 iflag=fullblock',
+    ([, to = ''], { machine: { disk } }) => {
+      disk.writeText(to, '');
+      return '';
+    },
+  ],
+  [
+    'cat -- "$1" >> "$2"',
+    ([part = '', whole = ''], { run, machine: { disk } }) =>
+      run(disk.text(part) === '' ? ['rm', part] : ['mv', part, whole]),
+  ],
+  ['umask 077; rm -f', (words, { run }) => run(['rm', ...words])],
+  ['umask 077; mv -T', (words, { run }) => run(['mv', ...words])],
+];
 
 /** By their text, or by a telling part of it where a module keeps its script to itself. */
 const scripts: readonly (readonly [text: string, Program])[] = [
@@ -185,6 +156,11 @@ const scripts: readonly (readonly [text: string, Program])[] = [
   [TEST_RESTORE, testRestore],
   [PUT_IN_PLACE, putRestoredInPlace],
   ['mv -T -- "$1.partial" "$1"', replaceCopy],
+  ['mv -fT -- "$part" "$1"', installFile],
+  ['rm -f -- "$1.new" && umask 077', requestCertificate],
+  ['openssl x509 -req', signCertificate],
+  ['mv -fT --backup=numbered -- "$2.new" "$2"', putCertificateInPlace],
+  ...copyInParts,
   ['rsync "$@" >"$said"', ([, ...words], { run }) => run(['rsync', ...words])],
 ];
 

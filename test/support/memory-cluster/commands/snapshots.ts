@@ -1,6 +1,7 @@
 // What etcdctl up to 3.5, and etcdutl since 3.5, do with files.
 import { type Database, foundingLog } from '../database.ts';
-import { dataPaths, type Flags, initialClusterFrom, type Machine, writeData } from '../machine.ts';
+import type { Machine } from '../machine.ts';
+import { dataPaths, type Flags, initialClusterFrom, writeData } from '../settings.ts';
 import { sizeOf } from './bytes.ts';
 import { type Exit, failed, optionsOf, type Program, type Shell, unknown } from './program.ts';
 
@@ -33,7 +34,8 @@ export function snapshotTool([, verb, path = '']: readonly string[], flags: Flag
   const directory = flags.get('data-dir') ?? '';
   if (machine.disk.find(directory)) return failed(1, `Error: data-dir "${directory}" exists`);
   const log = foundingLog(flags.get('name') ?? '', initialClusterFrom(flags), flags.get('initial-cluster-token') ?? '');
-  writeData(machine.disk, dataPaths(flags), { log, database: bumped(file.database, flags) });
+  const database = { ...bumped(file.database, flags), memberIds: log.members.map(({ id }) => id) };
+  writeData(machine.disk, dataPaths(flags), { log, database });
   return '';
 }
 

@@ -1,43 +1,54 @@
+// systemctl and journalctl. On `local`, they are the scripts of its process manager, which behave like a unit of the type `simple`.
 import { votersOf } from '../etcd.ts';
-import { ETCD_UNIT, type Machine } from '../machine.ts';
+import type { Machine } from '../machine.ts';
 import { failed, lines, optionsOf, type Program, unknown } from './program.ts';
 
-const SUB_STATES = { active: 'running', activating: 'start', inactive: 'dead', failed: 'failed' } as const;
+type State = readonly [active: string, sub: string];
 
-function stateOf(machine: Machine, unit: string): keyof typeof SUB_STATES {
-  if (unit !== ETCD_UNIT) return machine.pids.has(unit) ? 'active' : 'inactive';
-  if (machine.server) return machine.server.isReady ? 'active' : 'activating';
-  return machine.etcdFailure === undefined ? 'inactive' : 'failed';
+function stateOf(machine: Machine, unit: string): State {
+  const isEtcd = unit === machine.etcdUnit;
+  const isStarting = isEtcd && machine.server?.isReady === false && machine.unit(unit)?.type === 'notify';
+  if (isStarting) return ['activating', 'start'];
+  if (machine.pids.has(unit)) return ['active', 'running'];
+  if (isEtcd && machine.isRestarting) return ['activating', 'auto-restart'];
+  return isEtcd && machine.etcdFailure !== undefined ? ['failed', 'failed'] : ['inactive', 'dead'];
 }
 
 /** The properties of a unit that are not empty. */
-function propertiesOf(machine: Machine, unit: string): Readonly<Record<string, string | number>> {
-  const argv = machine.commandOf(unit);
-  const state = stateOf(machine, unit);
-  const pid = machine.pids.get(unit);
+function propertiesOf(machine: Machine, name: string): Readonly<Record<string, string | number>> {
+  const unit = machine.unit(name);
+  const [state, subState] = stateOf(machine, name);
+  const pid = machine.pids.get(name);
   const process = {
-    ...{
-      Id: unit,
-      ActiveState: state,
-      SubState: SUB_STATES[state],
-      Result: state === 'failed' ? 'exit-code' : 'success',
-    },
-    ...{ MainPID: pid ?? 0, InvocationID: pid ?? '', NRestarts: 0, NeedDaemonReload: 'no' },
+    Id: name,
+    ActiveState: state,
+    SubState: subState,
+    Result: state === 'failed' || subState === 'auto-restart' ? 'exit-code' : 'success',
+    MainPID: pid ?? 0,
+    InvocationID: pid ?? '',
+    NRestarts: name === machine.etcdUnit ? machine.restarts : 0,
+    NeedDaemonReload: 'no',
     ActiveEnterTimestampMonotonic: machine.etcdStartedAtMs * 1000,
+    InactiveExitTimestampMonotonic: machine.etcdStartedAtMs * 1000,
   };
-  if (!argv) return { ...process, LoadState: 'not-found' };
+  if (!unit) return { ...process, LoadState: 'not-found' };
   return {
     ...process,
     LoadState: 'loaded',
-    FragmentPath: `/etc/systemd/system/${unit}`,
-    UnitFileState: machine.enabledUnits.has(unit) ? 'enabled' : 'disabled',
-    ExecStart: `{ path=${argv[0]} ; argv[]=${argv.join(' ')} ; ignore_errors=no }`,
+    Type: unit.type,
+    FragmentPath: unit.path,
+    DropInPaths: unit.dropIns.join(' '),
+    UnitFileState: machine.enabledUnits.has(name) ? 'enabled' : 'disabled',
+    ExecStart: `{ path=${unit.command[0]} ; argv[]=${unit.command.join(' ')} ; ignore_errors=no }`,
+    Environment: unit.environment.join(' '),
+    EnvironmentFiles: unit.environmentFiles.map(file => `${file} (ignore_errors=yes)`).join('\nEnvironmentFiles='),
   };
 }
 
 export function showUnit(machine: Machine, unit: string, names: string): string {
   const properties = propertiesOf(machine, unit);
-  return lines(names.split(',').map(name => `${name}=${properties[name] ?? ''}`));
+  const shown = lines(names.split(',').map(name => `${name}=${properties[name] ?? ''}`));
+  return shown.replace('EnvironmentFiles=\n', '');
 }
 
 export const systemctl: Program = async (words, { machine, wait }) => {
@@ -45,8 +56,12 @@ export const systemctl: Program = async (words, { machine, wait }) => {
   const [verb, name = ''] = operands;
   const unit = name.includes('.') ? name : `${name}.service`;
   if (verb === 'show') return showUnit(machine, unit, flags.get('property') ?? '');
-  if (verb === 'daemon-reload') return '';
-  if (!machine.commandOf(unit)) return failed(5, `Failed to ${verb} ${unit}: Unit ${unit} not found.`);
+  if (machine.login === 'unprivileged') return failed(1, `Failed to ${verb} ${unit}: Access denied`);
+  if (verb === 'daemon-reload') {
+    machine.reloadUnits();
+    return '';
+  }
+  if (!machine.unit(unit)) return failed(5, `Failed to ${verb} ${unit}: Unit ${unit} not found.`);
   switch (verb) {
     case 'enable':
       machine.enabledUnits.add(unit);
@@ -68,13 +83,15 @@ export const systemctl: Program = async (words, { machine, wait }) => {
   }
   machine.start(unit);
   if (flags.has('no-block')) return '';
-  while (stateOf(machine, unit) === 'activating') await wait(1);
-  return stateOf(machine, unit) === 'active' ? '' : failed(1, `Job for ${unit} failed.`);
+  const pid = machine.pids.get(unit);
+  while (stateOf(machine, unit)[1] === 'start' && machine.pids.get(unit) === pid) await wait(1);
+  return stateOf(machine, unit)[0] === 'active' ? '' : failed(1, `Job for ${unit} failed.`);
 };
 
 /** The log of etcd: why it has ended, or else the voters that it knows. */
-export const journalctl: Program = (words, { machine: { server, etcdFailure } }) => {
+export const journalctl: Program = (words, { machine: { server, etcdFailure, etcdUnit } }) => {
   if (optionsOf(words, 'unit= output= lines= since= no-pager').flags.get('unit') !== 'etcd') unknown('unit');
+  if (etcdUnit !== 'etcd.service') return '';
   if (!server) return lines(etcdFailure === undefined ? [] : [etcdFailure]);
   const voters = votersOf(server.data.log).map(({ id }) => BigInt(`0x${id}`));
   return `switched to configuration voters=(${voters.join(' ')})\n`;

@@ -1,18 +1,17 @@
 // BCM is the practice cluster's stand-in for CMDaemon, on machines in memory and with the delays of the vendor's article.
-import { posix } from 'node:path';
-import { CURRENT_ETCD } from '../../../src/lab/image/files.ts';
-import type { ApiServer } from '../../../src/lab/standin/cmdaemon/api-server.ts';
-import { environmentModules } from '../../../src/lab/standin/cmdaemon/environment-module.ts';
-import { CERTIFICATE_DIR, UNIT_PATH } from '../../../src/lab/standin/cmdaemon/etcd-unit.ts';
-import type { CertificateAuthority, ManagedNode, NodeFile } from '../../../src/lab/standin/cmdaemon/managed-node.ts';
-import { Reconciler } from '../../../src/lab/standin/cmdaemon/reconciler.ts';
-import { ETCD_CLUSTER } from '../../../src/lab/standin/state.ts';
-import type { Store } from '../../../src/lab/standin/store.ts';
-import { AUTHORITY, MEMBER } from './certificates.ts';
-import type { ClusterClock } from './clock.ts';
-import { ETCD_UNIT, type Machine } from './machine.ts';
+import { CURRENT_ETCD } from '../../../../src/lab/image/files.ts';
+import type { ApiServer } from '../../../../src/lab/standin/cmdaemon/api-server.ts';
+import { environmentModules } from '../../../../src/lab/standin/cmdaemon/environment-module.ts';
+import { CERTIFICATE_DIR, UNIT_PATH } from '../../../../src/lab/standin/cmdaemon/etcd-unit.ts';
+import type { CertificateAuthority, ManagedNode, NodeFile } from '../../../../src/lab/standin/cmdaemon/managed-node.ts';
+import { Reconciler } from '../../../../src/lab/standin/cmdaemon/reconciler.ts';
+import { ETCD_CLUSTER } from '../../../../src/lab/standin/state.ts';
+import type { Store } from '../../../../src/lab/standin/store.ts';
+import { API_SERVER_UNIT, etcdServersOn, installApiServer } from '../api-server.ts';
+import { AUTHORITY, certificateOfHost, MEMBER_KEY } from '../certificates.ts';
+import type { ClusterClock } from '../clock.ts';
+import { ETCD_UNIT, type Machine } from '../machine.ts';
 
-export const API_SERVER_UNIT = 'kube-apiserver.service';
 const MONITOR_EVERY_MS = 1000;
 const RESTART_MS = 1000;
 const REBOOT_MS = 10_000;
@@ -62,6 +61,7 @@ function managedNode(machine: Machine, clock: ClusterClock): ManagedNode {
       ifReachable(() => {
         disk.makeDirectory(spool, 0o700);
         writeFiles(machine, [{ path: UNIT_PATH, text, mode: 0o644 }, ...environmentModules]);
+        machine.reloadUnits();
       }),
     restart: async () => {
       if (!(await ifReachable(() => machine.stop(ETCD_UNIT)))) return undefined;
@@ -78,6 +78,7 @@ function managedNode(machine: Machine, clock: ClusterClock): ManagedNode {
       ifReachable(() => {
         machine.stop(ETCD_UNIT);
         disk.wipe();
+        machine.reloadUnits();
         installImage(machine);
       }),
   };
@@ -93,17 +94,12 @@ function installImage(machine: Machine): void {
 
 const authority: CertificateAuthority = {
   prepare: async () => {},
-  issue: async ({ cluster, certificate, key }) => [
+  issue: async ({ cluster, certificate, key, node, ip }) => [
     { path: `${CERTIFICATE_DIR}/etcdca-${cluster}.pem`, text: AUTHORITY, mode: 0o644 },
-    { path: key, text: 'a key', mode: 0o600 },
-    { path: certificate, text: MEMBER, mode: 0o644 },
+    { path: key, text: MEMBER_KEY, mode: 0o600 },
+    { path: certificate, text: certificateOfHost({ name: node, address: ip }), mode: 0o644 },
   ],
 };
-
-/** The list in the unit of the API server on this machine. */
-export function etcdServersOn(machine: Machine): readonly string[] {
-  return machine.commandOf(API_SERVER_UNIT)?.at(-1)?.replace('--etcd-servers=', '').split(',') ?? [];
-}
 
 /** As with BCM 9: a unit on the head node, whose list of members CMDaemon keeps up to date. */
 function apiServerOn(head: Machine): ApiServer {
@@ -112,12 +108,10 @@ function apiServerOn(head: Machine): ApiServer {
     etcdServers: async () => etcdServersOn(head),
     setEtcdServers: async urls => {
       const isOther = etcdServersOn(head).join() !== urls.join();
-      const text = `[Service]\nExecStart=/usr/bin/kube-apiserver --etcd-servers=${urls.join(',')}\n`;
-      writeFiles(head, [{ path: `/etc/systemd/system/${API_SERVER_UNIT}`, text, mode: 0o644 }]);
+      installApiServer(head, urls);
       return isOther;
     },
     restart: async () => {
-      head.enabledUnits.add(API_SERVER_UNIT);
       head.stop(API_SERVER_UNIT);
       head.start(API_SERVER_UNIT);
     },
@@ -125,8 +119,5 @@ function apiServerOn(head: Machine): ApiServer {
 }
 
 function writeFiles({ disk }: Machine, files: readonly NodeFile[]): void {
-  for (const { path, text, mode } of files) {
-    disk.makeDirectory(posix.dirname(path));
-    disk.write(path, { kind: 'text', text }, mode);
-  }
+  for (const { path, text, mode } of files) disk.writeText(path, text, mode);
 }

@@ -1,0 +1,17 @@
+// The API server of Kubernetes, as a unit of systemd.
+import type { Machine } from './machine.ts';
+
+export const API_SERVER_UNIT = 'kube-apiserver.service';
+
+/** The list in the unit of the API server on this machine. */
+export function etcdServersOn(machine: Machine): readonly string[] {
+  return machine.unit(API_SERVER_UNIT)?.command.at(-1)?.replace('--etcd-servers=', '').split(',') ?? [];
+}
+
+/** Writes and enables the unit. A process that runs is not restarted. */
+export function installApiServer(machine: Machine, etcdServers: readonly string[]): void {
+  const text = `[Service]\nExecStart=/usr/bin/kube-apiserver --etcd-servers=${etcdServers.join(',')}\n`;
+  machine.disk.writeText(`/etc/systemd/system/${API_SERVER_UNIT}`, text);
+  machine.reloadUnits();
+  machine.enabledUnits.add(API_SERVER_UNIT);
+}

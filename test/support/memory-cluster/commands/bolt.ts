@@ -1,0 +1,88 @@
+// A database as a file of bbolt (format 2), with etcd's buckets `key` and `members`, so that quorate can read snapshots itself.
+import type { Database } from '../database.ts';
+import { bytesField, numberField } from './protobuf.ts';
+
+export const PAGE_BYTES = 4096;
+const HEADER_BYTES = 16;
+const ELEMENT_BYTES = 16;
+const FLAGS = { leaf: 2, meta: 4, freelist: 16 };
+const ROOT_PAGE = 3;
+
+type Entry = readonly [key: Buffer, value: Buffer];
+
+/** The pages that are in use. Each bucket is one leaf, however long. */
+export function pagesOf(database: Database): Buffer {
+  const members = (database.memberIds ?? []).toSorted().map((id): Entry => [Buffer.from(id), Buffer.from('{}')]);
+  // The model's other fields, so that databases have equal bytes only if they are equal.
+  const rest: Entry = [Buffer.from('model'), Buffer.from(JSON.stringify(database))];
+  const buckets = { key: revisionsOf(database), members, meta: [rest] };
+  const leaves: Buffer[] = [];
+  const roots: Entry[] = [];
+  let next = ROOT_PAGE + 1;
+  for (const [name, entries] of Object.entries(buckets)) {
+    const leaf = leafPage(next, entries, 0);
+    const header = Buffer.alloc(16);
+    header.writeBigUInt64LE(BigInt(next));
+    roots.push([Buffer.from(name), header]);
+    leaves.push(leaf);
+    next += leaf.length / PAGE_BYTES;
+  }
+  const start = [metaPage(0, next), metaPage(1, next), emptyPage(2, FLAGS.freelist, PAGE_BYTES)];
+  return Buffer.concat([...start, leafPage(ROOT_PAGE, roots, 1), ...leaves]);
+}
+
+/** etcd's `mvccpb.KeyValue` by revision, as after a compaction. If the last change was a deletion or a bump, a tombstone has its revision. */
+function revisionsOf({ keys, revision: last }: Database): readonly Entry[] {
+  const sorted = [...keys].sort(([, a], [, b]) => a.revision - b.revision);
+  const entries = sorted.map(([key, { value, revision, createRevision, version }], at): Entry => {
+    const numbers = [numberField(2, createRevision), numberField(3, revision), numberField(4, version)];
+    const message = Buffer.concat([bytesField(1, Buffer.from(key)), ...numbers, bytesField(5, Buffer.from(value))]);
+    const sub = at - sorted.findIndex(([, other]) => other.revision === revision);
+    return [revisionKey(revision, sub), message];
+  });
+  if (last === (sorted.at(-1)?.[1].revision ?? 1)) return entries;
+  return [...entries, [Buffer.concat([revisionKey(last, 0), Buffer.from('t')]), bytesField(1, Buffer.from('deleted'))]];
+}
+
+function revisionKey(main: number, sub: number): Buffer {
+  const key = Buffer.alloc(17, '_');
+  key.writeBigUInt64BE(BigInt(main), 0);
+  key.writeBigUInt64BE(BigInt(sub), 9);
+  return key;
+}
+
+function emptyPage(id: number, flags: number, leastBytes: number): Buffer {
+  const pages = Math.ceil(leastBytes / PAGE_BYTES);
+  const page = Buffer.alloc(pages * PAGE_BYTES);
+  page.writeBigUInt64LE(BigInt(id), 0);
+  page.writeUInt16LE(flags, 8);
+  page.writeUInt32LE(pages - 1, 12);
+  return page;
+}
+
+function metaPage(id: number, pageCount: number): Buffer {
+  const page = emptyPage(id, FLAGS.meta, PAGE_BYTES);
+  const meta = page.subarray(HEADER_BYTES);
+  for (const [i, value] of [0xed0cdaed, 2, PAGE_BYTES].entries()) meta.writeUInt32LE(value, 4 * i);
+  for (const [i, value] of [ROOT_PAGE, 0, 2, pageCount, id].entries()) meta.writeBigUInt64LE(BigInt(value), 16 + 8 * i);
+  return page;
+}
+
+/** `elementFlags` is 1 if the values are buckets. */
+function leafPage(id: number, entries: readonly Entry[], elementFlags: number): Buffer {
+  let end = HEADER_BYTES + entries.length * ELEMENT_BYTES;
+  const page = emptyPage(
+    id,
+    FLAGS.leaf,
+    entries.reduce((sum, [key, value]) => sum + key.length + value.length, end),
+  );
+  page.writeUInt16LE(entries.length, 10);
+  for (const [i, [key, value]] of entries.entries()) {
+    const at = HEADER_BYTES + i * ELEMENT_BYTES;
+    for (const [j, field] of [elementFlags, end - at, key.length, value.length].entries())
+      page.writeUInt32LE(field, at + 4 * j);
+    end += key.copy(page, end);
+    end += value.copy(page, end);
+  }
+  return page;
+}

@@ -1,0 +1,107 @@
+// The scripts that read how etcd is started on a host, and why it does not run.
+import { journalLine } from '../../node-examined.ts';
+import { publicKeyOf } from '../certificates.ts';
+import type { Machine } from '../machine.ts';
+import { launchOf, readUnit } from '../units.ts';
+import { bytesOf } from './bytes.ts';
+import { lines, type Program } from './program.ts';
+import { showUnit } from './systemd.ts';
+
+const section = (title: string, text = ''): string =>
+  `== ${title}\n${lines(
+    text === ''
+      ? []
+      : text
+          .trimEnd()
+          .split('\n')
+          .map(line => `|${line}`),
+  )}`;
+
+export const readSettings: Program = ([name = ''], { machine }) => {
+  const { disk, etcdLaunch } = machine;
+  const unit = name.endsWith('.service') ? name : `${name}.service`;
+  const file = (kind: string, path: string): string => {
+    if (!machine.mayRead(path)) return section(`unreadable ${path}`);
+    return disk.find(path) ? section(`${kind} ${path}`, disk.text(path)) : '';
+  };
+  const written = readUnit(disk, machine.unitFolders, unit, machine.hostname);
+  const units = [machine.unit(unit), written].filter(one => one !== undefined);
+  const launches = [...units.map(one => launchOf(one, disk)), ...(machine.server ? [etcdLaunch] : [])];
+  const configFiles = launches.flatMap(({ argv }) => /-config-file[= ](\S+)/.exec(argv.join(' '))?.[1] ?? []);
+  const properties = 'LoadState,ActiveState,MainPID,FragmentPath,ExecStart,Environment,EnvironmentFiles';
+  return [
+    section('loaded ', showUnit(machine, unit, properties)),
+    section('hostname', machine.hostname),
+    ...machine.unitFolders.map(folder => file('unit', `${folder}/${unit}`)),
+    ...(written?.dropIns ?? []).map(path => file('drop-in', path)),
+    processSections(machine),
+    ...[...new Set(units.flatMap(one => one.environmentFiles))].map(path => file('environment-file', path)),
+    ...[...new Set(configFiles)].map(path => file('config-file', path)),
+    section('end'),
+  ].join('');
+};
+
+function processSections({ server, pids, etcdUnit, etcdLaunch, login }: Machine): string {
+  if (!server) return '';
+  const pid = pids.get(etcdUnit);
+  const variables = [...etcdLaunch.environment].map(([name, value]) => `${name}=${value}`);
+  const environment =
+    login === 'unprivileged'
+      ? section(`unreadable-environment /proc/${pid}/environ`)
+      : section('environment ', lines(variables.filter(line => line.startsWith('ETCD_'))));
+  return section(`arguments ${pid}`, lines(etcdLaunch.argv)) + section('directory ', '/') + environment;
+}
+
+export const examineNode: Program = ([directory = '', wal = '', file, , ...certificates], { machine, cluster }) => {
+  const { disk } = machine;
+  const nowMs = cluster.clock.now();
+  const find = (path: string) => (machine.mayRead(path) ? disk.find(path) : undefined);
+  const segmentIn = (path: string) => (find(path) ? [...disk.below(path).values()][0] : undefined);
+  const beginning = (path: string): string => {
+    const segment = segmentIn(path);
+    return segment ? bytesOf(segment).toString('hex') : '';
+  };
+  const segment = segmentIn(wal);
+  const members = segment?.kind === 'log' ? segment.log.members : [];
+  const isUnmounted = !segment && disk.mountPoints.get(directory) === false;
+  const isEmptyStart = find(wal) !== undefined && find(wal)?.modifiedAtMs === machine.startedEmptyAtMs;
+  const journal = machine.login === 'unprivileged' || machine.etcdUnit !== 'etcd.service' ? [] : machine.journal;
+  const sections = {
+    clock: `${nowMs / 1000}\n${machine.uptimeMs / 1000} 0`,
+    addresses: machine.address,
+    ports: machine.server ? '094B\n094C' : '',
+    unit: `${showUnit(machine, 'etcd.service', 'LoadState,ActiveState,SubState,Result,MainPID,InactiveExitTimestampMonotonic')}file=${file}`,
+    data: lines([
+      `directory=${directory}`,
+      `there=${disk.find(directory) ? 'yes' : 'no'}`,
+      `wal=${beginning(wal)}`,
+      `written=${(find(`${directory}/member/snap/db`)?.modifiedAtMs ?? 0) / 1000}`,
+      `created=${(find(wal)?.modifiedAtMs ?? 0) / 1000}`,
+      `empty-start=${isEmptyStart ? 'yes' : 'no'}`,
+      `size-kib=50000000\nfree-kib=${machine.isFull ? 0 : 40_000_000}`,
+      isUnmounted ? `unmounted=${directory}` : '',
+    ]),
+    ...certificateSections(machine, 'server', certificates.slice(0, 3)),
+    ...certificateSections(machine, 'peer', certificates.slice(3)),
+    log: lines([
+      ...members.map(({ id, peerUrls }) =>
+        journalLine(machine.etcdStartedAtMs, `etcd[12]: added member ${id} [${peerUrls.join(' ')}] to cluster`),
+      ),
+      ...journal.map(({ atMs, source, text }) =>
+        journalLine(atMs, `${source === 'etcd' ? 'etcd[12]' : 'systemd[1]'}: ${text}`),
+      ),
+    ]),
+    end: '',
+  };
+  return lines(Object.entries(sections).map(([name, text]) => `\n== ${name}\n${text}`));
+};
+
+function certificateSections(machine: Machine, kind: string, [cert, authority, key]: readonly string[]): object {
+  const read = (path = ''): string => (machine.mayRead(path) && machine.disk.text(path)) || '';
+  if (!cert) return {};
+  return {
+    [`${kind}-certificate`]: read(cert),
+    [`${kind}-authority`]: read(authority),
+    [`${kind}-key`]: publicKeyOf(read(key)) ?? '',
+  };
+}

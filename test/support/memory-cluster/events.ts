@@ -1,0 +1,142 @@
+// Events that put the identity of the data in doubt. No time passes in them unless they are async, so several can happen at once.
+
+import { certificateOfHost, DAY_MS } from './certificates.ts';
+import { BEGIN_MS } from './clock.ts';
+import type { MemoryCluster } from './cluster.ts';
+import type { Login } from './machine.ts';
+import { enableAndStart, setFlags } from './platforms/installed.ts';
+import { installDebianPackage } from './platforms/systemd.ts';
+
+/** Stops etcd and deletes its data, also on a host that is off. BCM starts etcd again within seconds; other platforms at the next boot. */
+export function emptyDisk(cluster: MemoryCluster, node: string): void {
+  const machine = cluster.machine(node);
+  machine.stop();
+  const { directory, wal } = machine.dataPaths;
+  machine.disk.remove(`${directory}/member`);
+  machine.disk.remove(wal);
+}
+
+/** Stops etcd and unmounts its data directory, which leaves an empty mount point that etcd can write to. The data are kept. */
+export function unmountDisk(cluster: MemoryCluster, node: string): void {
+  setMounted(cluster, node, false);
+}
+
+/** Stops etcd and mounts its data directory again. That hides whatever etcd has written to the mount point meanwhile. */
+export function mountDisk(cluster: MemoryCluster, node: string): void {
+  setMounted(cluster, node, true);
+}
+
+function setMounted(cluster: MemoryCluster, node: string, isMounted: boolean): void {
+  const machine = cluster.machine(node);
+  machine.stop();
+  machine.disk.setMounted(machine.dataPaths.directory, isMounted);
+}
+
+/** `waits`: it has founded a cluster, or has its data, and there is no quorum yet. */
+export type StartOutcome = 'serves' | 'waits' | 'fails';
+
+/**
+ * Starts etcd on the nodes, in this order, and returns how each fares. Without data, a member with the state `existing` joins if a peer
+ * answers and lists it. One with the state `new` fails if a peer answers that has seen it start before; otherwise it founds a cluster
+ * with the same cluster ID and member IDs as the first time.
+ */
+export function startEtcd(cluster: MemoryCluster, ...nodes: readonly string[]): readonly StartOutcome[] {
+  const machines = nodes.map(node => cluster.machine(node));
+  for (const machine of machines) machine.start();
+  return machines.map(({ server }) => {
+    if (!server) return 'fails';
+    return server.leader ? 'serves' : 'waits';
+  });
+}
+
+/** Commits entries that change no key, as leases and elections do. Of two histories, the longer one overwrites the other. */
+export function lengthenHistory(cluster: MemoryCluster, node: string, entries: number): void {
+  const { server } = cluster.machine(node);
+  if (!server) throw new Error(`no etcd runs on ${node}`);
+  cluster.etcd.commit(server, ({ log }) => ({ log: { ...log, index: log.index + entries - 1 } }));
+}
+
+/**
+ * The survivor goes away with the data, and all other voters start empty and found a cluster with the same IDs. `onReturn` decides what
+ * `bringBack` does to the survivor, by making one of the two histories much longer: it is overwritten, or it follows the new leader and
+ * keeps serving the old data.
+ */
+export async function foundEmptyMajority(
+  cluster: MemoryCluster,
+  survivor: string,
+  onReturn: 'overwritten' | 'serves-old-data',
+): Promise<void> {
+  const others = cluster.healthyVoters.map(({ host }) => host.name).filter(node => node !== survivor);
+  if (onReturn === 'serves-old-data') lengthenHistory(cluster, survivor, 100_000);
+  takeAway(cluster, survivor);
+  for (const node of others) emptyDisk(cluster, node);
+  const outcomes = startEtcd(cluster, ...others);
+  if (outcomes.includes('fails')) throw new Error(`the empty members founded no cluster: ${outcomes.join(', ')}`);
+  if (onReturn === 'overwritten') lengthenHistory(cluster, others[0] ?? '', 100_000);
+  await cluster.pass(10);
+}
+
+/** Switches hosts off. On `local`, where hosts are folders, it only stops their etcd. */
+export function takeAway(cluster: MemoryCluster, ...nodes: readonly string[]): void {
+  for (const machine of nodes.map(node => cluster.machine(node))) {
+    if (machine.folder === undefined) machine.powerOff();
+    else machine.stop();
+  }
+}
+
+/**
+ * Undoes `takeAway`, a cut and `setLogin`. An enabled unit starts with the data that the host has, so a majority of the members from
+ * before a restore serves as the old cluster again. Under BCM, the overlay decides whether etcd starts.
+ */
+export function bringBack(cluster: MemoryCluster, ...nodes: readonly string[]): void {
+  for (const machine of nodes.map(node => cluster.machine(node))) {
+    machine.login = 'root';
+    machine.setCut(false);
+    machine.powerOn();
+    if (machine.folder !== undefined && machine.enabledUnits.has(machine.etcdUnit)) machine.start();
+  }
+}
+
+/** Makes a host unreadable for quorate, while its etcd goes on. `root` makes it readable again. */
+export function setLogin(cluster: MemoryCluster, node: string, login: Login): void {
+  cluster.machine(node).login = login;
+}
+
+/** Installs Debian's package on a spare host, which starts an etcd on localhost without TLS. Not for `local`. */
+export function startDebianEtcd(cluster: MemoryCluster, node: string): void {
+  const machine = cluster.machine(node);
+  installDebianPackage(machine);
+  enableAndStart(machine);
+}
+
+/** Starts a cluster of one empty member on a spare host, with the site's certificates, ports and token. Not for BCM. */
+export function startStrayCluster(cluster: MemoryCluster, node: string): void {
+  const { installMember, name } = cluster.platform;
+  if (!installMember) throw new Error(`the platform ${name} installs members itself`);
+  const machine = cluster.machine(node);
+  installMember(machine, [machine]);
+  enableAndStart(machine);
+}
+
+/** Gives members other names, by node, such as those of other hosts: `{ node002: 'node003', node003: 'node002' }`. Not for BCM. */
+export function renameMembers(cluster: MemoryCluster, names: Readonly<Record<string, string>>): void {
+  const members = cluster.nodes.filter(({ server }) => server);
+  const nameOf = new Map(
+    members.map(({ name, server }) => [server?.settings.peerUrls[0], names[name] ?? server?.settings.name ?? name]),
+  );
+  for (const machine of members) {
+    const { peerUrls = [], initialCluster = new Map<string, readonly string[]>() } = machine.server?.settings ?? {};
+    const entries = [...initialCluster].map(([name, [url]]) => `${nameOf.get(url) ?? name}=${url}`);
+    setFlags(machine, { name: nameOf.get(peerUrls[0]) ?? '', 'initial-cluster': entries.join(',') });
+    machine.stop();
+    machine.start();
+  }
+}
+
+/** Replaces the certificate that a member shows to clients by one that expires two weeks after the clock began. */
+export function expireCertificateSoon(cluster: MemoryCluster, node: string): void {
+  const machine = cluster.machine(node);
+  const path = machine.etcdFlags.get('cert-file') ?? '';
+  const { mode, owner } = machine.disk.get(path);
+  machine.disk.writeText(path, certificateOfHost(machine, BEGIN_MS + 14 * DAY_MS), mode, owner);
+}

@@ -1,0 +1,105 @@
+// What the platforms without BCM have in common: an inventory file, and an administrator who edits the files of each member.
+import { parseDocument } from 'yaml';
+import { machineOf } from '../../../../src/cli/load/machine.ts';
+import type { Inventory } from '../../../../src/core/inventory.ts';
+import { validators } from '../../../../src/generated/validators.js';
+import { withEtcdVars } from '../../../../src/language/inventory/etcd-vars.ts';
+import { readInventory } from '../../../../src/language/inventory/inventory.ts';
+import { withLocalhost } from '../../../../src/language/inventory/localhost.ts';
+import { clustersWithoutBcm } from '../../../../src/platforms/clusters.ts';
+import { ClusterClock } from '../clock.ts';
+import type { MemoryCluster } from '../cluster.ts';
+import { ioOf } from '../io.ts';
+import type { Machine } from '../machine.ts';
+import type { InstallMember, MemoryPlatform } from './platform.ts';
+
+const inventories = new Map<string, Inventory>();
+
+/** Reads an inventory file as `-i` does on a machine that is not a head node. */
+export function inventoryFrom(text: string): Inventory {
+  const known = inventories.get(text);
+  if (known) return known;
+  const written = readInventory({ name: 'hosts.ini', text }, validators.inventory);
+  const { value, diagnostics } = written.value
+    ? withEtcdVars(written.value, machineOf(ioOf(new ClusterClock(0))))
+    : written;
+  const clusters = value && clustersWithoutBcm(value, false);
+  if (!clusters) throw new Error(`the inventory has no cluster: ${diagnostics.map(({ message }) => message)}`);
+  const inventory = withLocalhost({ ...value, clusters });
+  inventories.set(text, inventory);
+  return inventory;
+}
+
+/** Sets flags of etcd on one host, in the form in which its settings are written. They count from the next start on. */
+export function setFlags(machine: Machine, flags: Readonly<Record<string, string>>): void {
+  const { disk } = machine;
+  const unit = machine.unit(machine.etcdUnit);
+  if (!unit) throw new Error(`${machine.name} has no unit for etcd`);
+  const edit = (path: string, change: (text: string) => string): void =>
+    disk.writeText(path, change(disk.text(path) ?? ''), disk.find(path)?.mode, disk.find(path)?.owner);
+  const configFile = machine.etcdFlags.get('config-file');
+  const [environmentFile] = unit.environmentFiles;
+  for (const [name, value] of Object.entries(flags)) {
+    const variable = `ETCD_${name.toUpperCase().replaceAll('-', '_')}`;
+    if (configFile) edit(configFile, text => withYamlKey(text, name, value));
+    else if (environmentFile)
+      edit(environmentFile, text => `${text.replace(new RegExp(`^${variable}=.*\n`, 'm'), '')}${variable}=${value}\n`);
+    else edit(unit.path, text => withFlag(text, name, value));
+  }
+  machine.reloadUnits();
+}
+
+function withYamlKey(text: string, name: string, value: string): string {
+  const document = parseDocument(text);
+  document.set(name, /^\d+$/.test(value) ? Number(value) : value);
+  return document.toString({ lineWidth: 0 });
+}
+
+function withFlag(text: string, name: string, value: string): string {
+  const present = new RegExp(`--${name}=\\S*`);
+  if (present.test(text)) return text.replace(present, `--${name}=${value}`);
+  return text.replace(/^ExecStart=\S+/m, `$& --${name}=${value}`);
+}
+
+export function enableAndStart(machine: Machine): void {
+  machine.enabledUnits.add(machine.etcdUnit);
+  machine.start();
+}
+
+type Administration = Pick<MemoryPlatform, 'startLearner' | 'finishJoining' | 'retire' | 'stop' | 'configure'>;
+
+export function administration(installMember: InstallMember): Administration {
+  return {
+    async startLearner(cluster, machine) {
+      if (!machine.unit(machine.etcdUnit)) installMember(machine, cluster.nodes);
+      setFlags(machine, {
+        'initial-cluster': initialClusterFor(cluster, machine),
+        'initial-cluster-state': 'existing',
+      });
+      machine.stop();
+      enableAndStart(machine);
+    },
+    finishJoining: async () => {},
+    async retire(_, machine) {
+      if (!machine.isReachable) return;
+      machine.enabledUnits.delete(machine.etcdUnit);
+      machine.stop();
+    },
+    stop: async (_, machine) => machine.stop(),
+    async configure(cluster, flags) {
+      for (const machine of cluster.nodes.filter(({ server }) => server)) {
+        setFlags(machine, flags);
+        machine.stop();
+        machine.start();
+      }
+    },
+  };
+}
+
+function initialClusterFor({ healthyVoters: [server] }: MemoryCluster, { etcdFlags: flags }: Machine): string {
+  const ownUrl = flags.get('initial-advertise-peer-urls');
+  const entries = server?.data.log.members.map(
+    ({ id, name, peerUrls: [url] }) => `${url === ownUrl ? flags.get('name') : name || id}=${url}`,
+  );
+  return entries?.join(',') ?? '';
+}

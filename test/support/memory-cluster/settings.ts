@@ -1,0 +1,97 @@
+// How etcd reads its flags, variables and configuration file, and where it keeps its data.
+import { parse } from 'yaml';
+import type { Data, InitialCluster } from './database.ts';
+import type { Disk } from './disk.ts';
+import type { Settings } from './etcd.ts';
+import type { Launch } from './units.ts';
+
+const DEFAULT_QUOTA_BYTES = 2 ** 31;
+const SEGMENT = '0000000000000000-0000000000000000.wal';
+
+/** Options of etcd or etcdctl, without their dashes. */
+export type Flags = ReadonlyMap<string, string>;
+
+/** A configuration file replaces all flags and variables. Of a flag that is given twice, the last counts. */
+export function flagsOf({ argv, environment }: Launch, disk: Disk): Flags {
+  const flags = new Map<string, string>();
+  for (const [name, value] of environment)
+    if (name.startsWith('ETCD_') && value !== '') flags.set(name.slice(5).toLowerCase().replaceAll('_', '-'), value);
+  for (const [at, word] of argv.entries()) {
+    const [, name, value] = /^--([\w-]+)(?:=(.*))?$/.exec(word) ?? [];
+    const next = argv[at + 1] ?? '--';
+    if (name !== undefined) flags.set(name, value ?? (next.startsWith('--') ? 'true' : next));
+  }
+  const file = flags.get('config-file');
+  return file === undefined ? flags : new Map([...flagsInFile(disk.text(file) ?? ''), ['config-file', file]]);
+}
+
+/** Parsing YAML takes longer than all else that the model does at a start. */
+const parsedFiles = new Map<string, Flags>();
+
+function flagsInFile(text: string): Flags {
+  const known = parsedFiles.get(text);
+  if (known) return known;
+  const { 'client-transport-security': client, 'peer-transport-security': peer, ...general } = parse(text) ?? {};
+  const entries = (section: object | undefined, prefix: string): [string, string][] =>
+    Object.entries(section ?? {}).map(([name, value]) => [prefix + name, String(value)]);
+  const flags = new Map([...entries(general, ''), ...entries(client, ''), ...entries(peer, 'peer-')]);
+  parsedFiles.set(text, flags);
+  return flags;
+}
+
+export function settingsFrom(flags: Flags, version: string): Settings {
+  if (flags.get('force-new-cluster') === 'true')
+    throw new Error('the in-memory cluster does not model --force-new-cluster');
+  const urls = (name: string, port: number): readonly string[] =>
+    (flags.get(name) ?? `http://localhost:${port}`).split(',');
+  const name = flags.get('name') ?? 'default';
+  const peerUrls = urls('initial-advertise-peer-urls', 2380);
+  return {
+    name,
+    version,
+    peerUrls,
+    clientUrls: urls('advertise-client-urls', 2379),
+    listenUrls: [...urls('listen-client-urls', 2379), ...urls('listen-peer-urls', 2380)],
+    initialCluster: flags.has('initial-cluster') ? initialClusterFrom(flags) : new Map([[name, peerUrls]]),
+    token: flags.get('initial-cluster-token') ?? 'etcd-cluster',
+    joins: flags.get('initial-cluster-state') === 'existing',
+    quotaBytes: Number(flags.get('quota-backend-bytes') ?? DEFAULT_QUOTA_BYTES),
+  };
+}
+
+export function initialClusterFrom(flags: Flags): InitialCluster {
+  const members = new Map<string, readonly string[]>();
+  for (const pair of flags.get('initial-cluster')?.split(',') ?? []) {
+    const [name = '', url = ''] = pair.split('=');
+    members.set(name, [...(members.get(name) ?? []), url]);
+  }
+  return members;
+}
+
+/** The data directory, and the directories of the database and of the log. */
+export interface DataPaths {
+  readonly directory: string;
+  readonly snap: string;
+  readonly wal: string;
+}
+
+export function dataPaths(flags: Flags): DataPaths {
+  const directory = flags.get('data-dir') ?? '/var/lib/etcd';
+  return { directory, snap: `${directory}/member/snap`, wal: flags.get('wal-dir') ?? `${directory}/member/wal` };
+}
+
+export function readData(disk: Disk, { snap, wal }: DataPaths): Data | undefined {
+  const [segment, db] = [disk.find(`${wal}/${SEGMENT}`), disk.find(`${snap}/db`)];
+  return segment?.kind === 'log' && db?.kind === 'database' ? { log: segment.log, database: db.database } : undefined;
+}
+
+export function hasDamagedData(disk: Disk, { snap, wal }: DataPaths): boolean {
+  return [`${snap}/db`, `${wal}/${SEGMENT}`].some(path => disk.text(path) !== undefined);
+}
+
+export function writeData(disk: Disk, { snap, wal }: DataPaths, { log, database }: Data, owner = 'root'): void {
+  disk.makeDirectory(snap, 0o700, owner);
+  disk.makeDirectory(wal, 0o700, owner);
+  disk.write(`${snap}/db`, { kind: 'database', database }, 0o600, owner);
+  disk.write(`${wal}/${SEGMENT}`, { kind: 'log', log }, 0o600, owner);
+}
