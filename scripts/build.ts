@@ -126,7 +126,10 @@ await copyFile('src/host/transports/clustershell/relay.sh', `${made}/relay.sh`);
 // The copies of schemas/ for editors, with keywords that strict validators refuse.
 await mkdir(`${made}/schemas`);
 for (const name of Object.keys(schemas).filter(isSchemaName))
-  await writeFile(`${made}/schemas/${name}.schema.json`, schemaText(publishedSchema(name, modules, { editor: true })));
+  await writeFile(
+    `${made}/schemas/${name}.schema.json`,
+    schemaText(publishedSchema(name, modules, { playbooks: 'playbooks' })),
+  );
 // The types of what modules of the user's own import, for editors.
 await execa('tsc', ['-p', 'scripts/tsconfig.types.json'], { preferLocal: true, stdio: 'inherit' });
 await rm('dist', { recursive: true, force: true });

@@ -59,6 +59,15 @@ describe('in a playbook, the editor', () => {
     expect(offered.filter(label => /^with_|^ansible\.builtin\.|^local_action$/.test(label))).toEqual([]);
   });
 
+  test('offers the names of procedures, and the inputs of the one that is called', async () => {
+    const names = await open.completions('mine.yml', playbook('- include_procedure: ¦'));
+    expect(names).toEqual(expect.arrayContaining(['add-member', 'defragment']));
+    const call = playbook('- include_procedure: defragment', '  inputs:', '    ¦');
+    const inputs = await open.completions('mine.yml', call);
+    expect(inputs).toEqual(expect.arrayContaining(['full_at', 'keep']));
+    expect(inputs).not.toContain('node');
+  });
+
   test('offers how a playbook begins', async () => {
     const offered = await open.completions('mine.yml', `${line}- ¦\n`);
     expect(offered).toEqual(expect.arrayContaining(['hosts', 'import_playbook']));
@@ -80,6 +89,20 @@ describe('in a playbook, the editor', () => {
       /^5: .*"learner", "voter", "absent"/,
     ],
     ['a parameter that there is not', ['- command:', '    cmd: x', '    chdr: y'], /^6: Property chdr is not allowed/],
+    ['an unknown procedure', ['- include_procedure: defrag'], /^4: .*"defragment"/],
+    [
+      'an unknown input',
+      ['- include_procedure: defragment', '  inputs: { kep: 3 }'],
+      /^5: Property kep is not allowed/,
+    ],
+    ['a missing input', ['- include_procedure: add-member', '  inputs: { keep: 3 }'], /Missing property "node"/],
+    [
+      'an input of the wrong type',
+      ['- include_procedure: defragment', '  inputs: { keep: [3] }'],
+      /^5: Incorrect type/,
+    ],
+    ['a missing parameter', ['- copy: { content: x }'], /Missing property "dest"/],
+    ['an unknown parameter of a module of Ansible', ['- lineinfile: { pth: /a }'], /Property pth is not allowed/],
     ['a keyword that there is not', ['- command: x', '  notfy: y'], /^5: Property notfy is not allowed/],
   ])('finds %s', async (_, lines, says) => {
     expect(await open.findings('mine.yml', playbook(...lines))).toEqual([expect.stringMatching(says)]);
@@ -89,6 +112,9 @@ describe('in a playbook, the editor', () => {
     const lines = [
       '- etcdctl_member: { name: a, state: "{{ wanted }}" }',
       '  retries: "{{ n }}"',
+      '- { include_procedure: add-member, inputs: { node: node003, keep: "{{ n }}" } }',
+      '- { copy: { content: x }, args: { dest: /a } }',
+      '- file: { dest: /a }',
       '- ansible.builtin.command: { cmd: x, repeatable: "{{ again }}" }',
     ];
     expect(await open.findings('mine.yml', playbook(...lines))).toEqual([]);

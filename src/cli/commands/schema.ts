@@ -30,7 +30,8 @@ export async function schemaCommand(
   }
   const own = await ownModules(io, options.modules ?? []);
   if (!own) return exit.invalid;
-  io.out.write(schemaText(publishedSchema(name, [...modules, ...own], options)));
+  const editor = options.editor && { playbooks: resolve(io.packageRoot, 'playbooks') };
+  io.out.write(schemaText(publishedSchema(name, [...modules, ...own], editor)));
   return exit.done;
 }
 

@@ -33,13 +33,19 @@ function parameterSchema({ type = 'str', choices }: Parameter): Schema {
   return { anyOf: [{ enum: choices }, ref('convertible')] };
 }
 
-/** The schema for the value of the module's key in a task. Another version of the module can have more parameters. */
-export function ansibleArgs({ name, parameters }: ModuleTraits): Schema {
+/**
+ * The schema for the value of the module's key in a task. Another version of the module can have more parameters, so
+ * undocumented ones are rejected only if `marksUnknown` is set: an editor marks them, as lint warns of them.
+ */
+export function ansibleArgs({ name, parameters }: ModuleTraits, marksUnknown = false): Schema {
   const properties = Object.entries(parameters).flatMap(([main, parameter]) =>
     [main, ...(parameter.aliases ?? [])].map(key => [key, parameterSchema(parameter)] as const),
   );
+  const open = { type: 'object', properties: Object.fromEntries(properties) };
+  // `package` passes other parameters on to the package manager.
+  const isClosed = marksUnknown && properties.length > 0 && name !== 'ansible.builtin.package';
   return {
     description: `Runs Ansible's module ${name}.`,
-    anyOf: [{ type: 'object', properties: Object.fromEntries(properties) }, ref('scalar')],
+    anyOf: [isClosed ? { ...open, additionalProperties: false } : open, ref('scalar')],
   };
 }

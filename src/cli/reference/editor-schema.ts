@@ -28,7 +28,8 @@ import {
   withoutEffect,
 } from '../../language/syntax/keywords.ts';
 import { ansibleArgs, ansibleModules } from './ansible-reference.ts';
-import { argsOf, orExpression, ref, valueDefs } from './module-schema.ts';
+import { argsOf, orExpression, ref, requiredNamesOf, valueDefs } from './module-schema.ts';
+import type { ProcedureInputs } from './procedure-inputs.ts';
 import { withSharedDefinitions } from './shared-definitions.ts';
 
 /** The schema that an editor uses for each shape of value. */
@@ -85,6 +86,8 @@ const alsoAccepted: Partial<Readonly<Record<Shape, readonly Schema[]>>> = {
   'cautious-boolean': [ref('booleanText')],
   count: [ref('numberText')],
   seconds: [ref('numberText')],
+  percentage: [ref('numberText')],
+  'vars-prompt': [ref('varsPrompt')],
   conditions: [{ type: 'array' }],
   names: [ref('scalar'), scalars],
   tags: [ref('scalar'), { type: 'array' }],
@@ -177,6 +180,32 @@ export interface Vocabulary {
   readonly modules: readonly Module[];
   /** Editors complete the parameters of Ansible's collections too, and do not count modules in a task that is being typed. */
   readonly isForEditors: boolean;
+  /** The procedures whose names and inputs are known. Without any, all names and inputs are accepted. */
+  readonly procedures: readonly ProcedureInputs[];
+}
+
+/** A task that has no `args` must give a module its required parameters, under their names or aliases. */
+function requiredParameters(modules: readonly Module[]): Schema {
+  const properties = modules.flatMap(module => {
+    const required = requiredNamesOf(module).map(names => ({ anyOf: names.map(name => ({ required: [name] })) }));
+    return required.length === 0 ? [] : [[module.name, { allOf: required }] as const];
+  });
+  return choose(having('args'), {}, { properties: Object.fromEntries(properties) });
+}
+
+/** Adds the names of the procedures, and the inputs of each, to the schema of a call. */
+function withProcedures(call: ReturnType<typeof ofKeywords>, procedures: readonly ProcedureInputs[]): Schema {
+  if (procedures.length === 0) return call;
+  const name = {
+    description: procedureKeywords.include_procedure.about,
+    enum: procedures.map(procedure => procedure.name),
+  };
+  const inputsOf = (procedure: ProcedureInputs): Schema => {
+    const isCalled = { ...having('include_procedure'), properties: { include_procedure: { const: procedure.name } } };
+    const required = procedure.isAnyRequired ? ['inputs'] : [];
+    return choose(isCalled, { required, properties: { inputs: procedure.schema } }, {});
+  };
+  return { ...call, properties: { ...call.properties, include_procedure: name }, allOf: procedures.map(inputsOf) };
 }
 
 function taskDefs({ modules, isForEditors }: Vocabulary): Schema {
@@ -201,7 +230,9 @@ function taskDefs({ modules, isForEditors }: Vocabulary): Schema {
       ...task,
       properties,
       patternProperties: { ...task.patternProperties, [otherModules]: {} },
-      allOf: [isForEditors ? { properties: refs(names.filter(name => name.includes('.'))) } : ref('oneModule')],
+      allOf: isForEditors
+        ? [{ properties: refs(names.filter(name => name.includes('.'))) }, requiredParameters(modules)]
+        : [ref('oneModule')],
     },
     taskKeyword: {
       type: 'string',
@@ -213,7 +244,7 @@ function taskDefs({ modules, isForEditors }: Vocabulary): Schema {
       not: { propertyNames: ref('taskKeyword') },
       dependentSchemas: Object.fromEntries(short.map(name => [name, alone(name)])),
     },
-    ...Object.fromEntries(others.map(({ name, traits }) => [`module.${name}`, ansibleArgs(traits)])),
+    ...Object.fromEntries(others.map(({ name, traits }) => [`module.${name}`, ansibleArgs(traits, isForEditors)])),
     ...Object.fromEntries(modules.map(module => [`module.${module.name}`, argsOf(module)])),
   };
 }
@@ -226,7 +257,8 @@ function stepDefs(vocabulary: Vocabulary): Schema {
   );
   const ofKinds = Object.entries(kinds).map(([key, [keywords, others]]) => {
     const schema = ofKeywords(keywords);
-    return [key, ofKeywords(keywords, { ...others, [prefixed(key)]: schema.properties[key] })];
+    const step = ofKeywords(keywords, { ...others, [prefixed(key)]: schema.properties[key] });
+    return [key, key === 'include_procedure' ? withProcedures(step, vocabulary.procedures) : step];
   });
   return {
     ...valueDefs,

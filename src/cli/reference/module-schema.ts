@@ -89,6 +89,15 @@ export function argsOf(module: Module): Schema {
   };
 }
 
+/** For each required parameter of a module, its name and its aliases. */
+export function requiredNamesOf(module: Module): readonly (readonly string[])[] {
+  const { required, properties } = writtenSchema(module.params);
+  if (!Array.isArray(required) || !isSchema(properties)) return [];
+  return Object.entries(properties).flatMap(([name, schema]) =>
+    required.includes(name) ? [[name, ...aliasesOf(schema)]] : [],
+  );
+}
+
 /** Returns the schema of a module's parameters, as the module receives them. */
 export function moduleSchema(module: Module): Schema {
   const { $schema: _, ...schema } = writtenSchema(module.params);

@@ -10,6 +10,7 @@ import { lintSchema } from '../../lint/formats/json-schema.ts';
 import { journalSchema } from '../../runner/journal/schema.ts';
 import { plainSchema } from '../../sdk/custom/params.ts';
 import { playbookSchema, tasksSchema, type Vocabulary } from './editor-schema.ts';
+import { readProcedureInputs } from './procedure-inputs.ts';
 import { forEditors, standard } from './schema-dialects.ts';
 
 const DRAFT = 'https://json-schema.org/draft/2020-12/schema';
@@ -52,10 +53,20 @@ function groupsInGroups(): Schema {
   return JSON.parse(JSON.stringify(plainSchema(inventorySchema)), within);
 }
 
+/** Asks for the copy of a schema that is meant for editors. */
+interface EditorOptions {
+  /** The folder of the shipped playbooks. */
+  readonly playbooks: string;
+}
+
 /** Returns a published schema with these modules. Its `$id` is a name, not an address that could be fetched. */
-export function publishedSchema(name: SchemaName, modules: readonly Module[], { editor = false } = {}): Schema {
+export function publishedSchema(name: SchemaName, modules: readonly Module[], editor?: EditorOptions): Schema {
   const { version, make }: Published = schemas[name];
-  const schema = make({ modules, isForEditors: editor });
+  const schema = make({
+    modules,
+    isForEditors: editor !== undefined,
+    procedures: editor ? readProcedureInputs(editor.playbooks) : [],
+  });
   if (!editor) return schemaWithId(`${name}:${version}`, schema);
   return { $schema: DRAFT, $id: `urn:quorate:schema:editor:${name}:${version}`, ...forEditors(schema) };
 }
