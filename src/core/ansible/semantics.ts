@@ -38,8 +38,13 @@ export const meanings = {
     signs: [
       /(?<=[:=,[-] {0,9})\d{1,20}\.0{1,9}(?= {0,9}(?:$|[,\]}#]))|(?:\| ?(?:round|float)(?:\([^()\n]{0,40}\))?|[\w)] \/ [\w.]{1,80}) ?\}\}/m,
       /(?<=(?<!\bmode|\bdirectory_mode): {1,9})0[0-7]{2,10}(?= {0,9}(?:$|[,}#]))/m,
-      /(?<=^ {1,40})\d{1,15}(?=:(?: |$))|\bfrom_(?:json|yaml)\b/m,
+      /(?<=^ {1,40}(?:- )?|[{,] {0,9})\d{1,15}(?=:(?: |$))|\bfrom_(?:json|yaml)\b/m,
     ],
+  },
+  backslashes: {
+    subject: 'a backslash in a string inside `{{ … }}`',
+    quorate: 'begins an escape such as `\\n`, `\\b` or `\\\\`',
+    ansible: 'stays a backslash, except in template files',
   },
   'extra-vars': {
     subject: '`{{ … }}` in a value of `-e`',

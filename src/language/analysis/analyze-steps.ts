@@ -169,7 +169,7 @@ export function analyzeTasksInclude(context: Context, include: TasksInclude, id:
   const { name: label, when = [], tags: own, module_defaults, register } = include.values;
   const tags = tagsOf(context, own);
   const name = include.file && literalText(include.file);
-  const isInRescue = new Set(names.names()).has('ansible_failed_task');
+  const isInRescue = names.has('ansible_failed_task');
   const mayEnd = mode === 'include' && (isInRescue || when.length > 0 || names.conditions.length > 0);
   const isRecursive = mayEnd && name !== undefined && context.path.includes(tasksPath(context, name));
   const isLate = name === undefined || isRecursive || (mode === 'include' && mayStayMissing(context, name, include));

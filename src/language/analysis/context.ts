@@ -148,7 +148,7 @@ export function withLoopOfInclude<T>(
   inside: (loop: Loop | undefined) => T,
 ): T {
   const { names } = context;
-  const unknown = include.loop ? [...vars.keys()].filter(name => ![...names.names()].includes(name)) : [];
+  const unknown = include.loop ? [...vars.keys()].filter(name => !names.has(name)) : [];
   const seen = new Map(unknown.map(name => [name, anything]));
   return names.within('task', seen, () => withLoop(context, include, inside, include.values.when));
 }

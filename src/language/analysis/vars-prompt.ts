@@ -14,7 +14,8 @@ const WHAT = 'an item of `vars_prompt`';
 
 /** The inputs that a play asks for in Ansible's way, with `vars_prompt`. */
 export function analyzeVarsPrompt(analysis: Analysis, node: Node): readonly Param[] {
-  return parseList(analysis, node, '`vars_prompt`', 'a list of inputs').flatMap(item => {
+  const items = node.kind === 'map' ? [node] : parseList(analysis, node, '`vars_prompt`', 'a list of inputs');
+  return items.flatMap(item => {
     if (item.kind !== 'map') {
       analysis.invalid(item, WHAT, 'a map with a `name`');
       return [];

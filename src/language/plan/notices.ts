@@ -2,6 +2,7 @@ import { type MeaningName, type MeaningUses, meanings, noticeOf } from '../../co
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import { type Play, type Step, stepsOf } from '../../core/plan.ts';
 import type { Source } from '../../core/source.ts';
+import { firstAmbiguousBackslash } from './backslashes.ts';
 
 /** One notice for each meaning on which the outcome of the plays can depend, at its first place. */
 export function noticesOf(
@@ -9,7 +10,11 @@ export function noticesOf(
   sources: readonly Source[],
   settled: readonly MeaningName[],
 ): readonly Diagnostic[] {
-  const uses = [...plays.flatMap(play => usesInPlay(play, sources)), ...sources.flatMap(usesInText)];
+  const uses = [
+    ...plays.flatMap(play => usesInPlay(play, sources)),
+    ...sources.flatMap(usesInText),
+    ...sources.flatMap(usesOfBackslashes),
+  ];
   const first = new Map(uses.toReversed());
   return [...first].flatMap(([name, span]) => (settled.includes(name) ? [] : noticeOf(name, span)));
 }
@@ -34,6 +39,8 @@ function usesInPlay(play: Play, sources: readonly Source[]): MeaningUses {
     ...(/\{[{%]/.test(JSON.stringify(play.extraVars ?? {})) ? [['extra-vars', play.span] as const] : []),
     ...flushes.map(({ step }) => ['handlers', step.span] as const),
     ...ends.map(({ step }) => ['handlers', step.span] as const),
+    // The hosts of such a play are not known yet, so neither is it known whether their order differs.
+    ...(play.begin && seesOrder && !otherHosts ? [['hosts', play.span] as const] : []),
     ...(otherHosts && (seesOrder || hasOthers) ? [['hosts', otherHosts.span] as const] : []),
   ];
 }
@@ -60,4 +67,9 @@ function usesInText(source: Source): MeaningUses {
     const found = meaning.signs.flatMap(sign => [sign.exec(source.text)].filter(match => match !== null));
     return found.map(({ index, 0: text }) => [name, { source, start: index, end: index + text.length }] as const);
   });
+}
+
+function usesOfBackslashes(source: Source): MeaningUses {
+  const span = firstAmbiguousBackslash(source);
+  return span ? [['backslashes', span]] : [];
 }

@@ -1,7 +1,7 @@
 import type { Machine } from '../../core/template.ts';
 import { ExactNumber, isList, isMap, keysOfMap, type Unknown, type Value, type ValueMap } from '../../core/value.ts';
 import { Fault } from './fault.ts';
-import { need, type Slot } from './missing.ts';
+import { ListWithGaps, need, type Slot } from './missing.ts';
 import { plainFloat } from './numbers.ts';
 import type { CallContext } from './signature.ts';
 import { charactersOf, kindOf, pythonText, textOf, truthy } from './text.ts';
@@ -86,6 +86,11 @@ export class Call {
   /** What Python goes through: the items of a list, the keys of a map, the characters of a text. */
   items(): readonly Value[] {
     return itemsOf(this.input) ?? this.#refuse(this.input, 'a list');
+  }
+
+  /** Like `items`, but items can be undefined. Only for specs that say `takesGaps`. */
+  slots(): readonly Slot[] {
+    return this.slot instanceof ListWithGaps ? this.slot.slots : this.items();
   }
 
   map(): ValueMap {

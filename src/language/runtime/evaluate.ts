@@ -25,7 +25,7 @@ import { bind } from './bind.ts';
 import { type BoundArguments, Call, itemsOf } from './call.ts';
 import { Fault, NotFound } from './fault.ts';
 import { privateCopy } from './methods/changes.ts';
-import { Missing, need, type Slot } from './missing.ts';
+import { ListWithGaps, listOfSlots, Missing, need, type Slot, withoutGaps } from './missing.ts';
 import { floatOf, integerOf, keepsTypes } from './numbers.ts';
 import { arithmetic, compare, not } from './operators.ts';
 import { pluginFilter, pluginTest } from './plugins.ts';
@@ -294,15 +294,25 @@ export class Evaluator {
     };
   }
 
-  #filter(node: FilterNode): Evaluate {
+  /** Evaluates the input of a filter that copes with undefined items. */
+  #valueWithGaps(node: Node): Evaluate {
+    if (node.kind === 'filter') return this.#filter(node, true);
+    if (node.kind !== 'list') return this.value(node);
+    const items = node.items.map(item => this.value(item));
+    return scope => listOfSlots(items.map(item => item(scope)));
+  }
+
+  #filter(node: FilterNode, keepsGaps = false): Evaluate {
     const spec = filterNamed(node.name.text) ?? pluginFilter(node.name.text);
-    const of = this.value(node.of);
+    const of = spec.takesGaps ? this.#valueWithGaps(node.of) : this.value(node.of);
     const args = this.#bound(spec.parameters, node.name.text, node.args);
     const place = { start: node.name.start, end: node.end };
     return scope => {
       const slot = of(scope);
       const result = this.#at(place, () => applyFilter(spec, slot, args(scope), this.#context(scope, place)));
-      return this.#placed(place, told(scope, slot, result));
+      told(scope, withoutGaps(slot), withoutGaps(result));
+      if (!(result instanceof ListWithGaps)) return this.#placed(place, result);
+      return keepsGaps ? result : this.#at(place, () => need(result));
     };
   }
 
@@ -443,7 +453,8 @@ export class Evaluator {
   }
 }
 
-function literal({ value, decimal, digits }: Extract<Node, { kind: 'literal' }>): Evaluate {
+function literal({ value, decimal, digits, verbatim }: Extract<Node, { kind: 'literal' }>): Evaluate {
+  if (verbatim !== undefined) return ({ machine }) => (machine?.semantics === 'ansible' ? verbatim : value);
   if (digits !== undefined) return () => integerOf(BigInt(digits));
   return typeof value === 'number' && decimal ? scope => floatOf(value, scope) : () => value;
 }

@@ -18,6 +18,30 @@ export class Missing {
   }
 }
 
+/**
+ * A list in which some items are undefined, such as the result of `map(attribute='rack')` if a node has no rack. It
+ * exists only between the filters that can drop or replace such items. Using it as a value is a failure.
+ */
+export class ListWithGaps extends Missing {
+  readonly slots: readonly Slot[];
+
+  constructor(slots: readonly Slot[], firstGap: Missing) {
+    super(firstGap.failure);
+    this.slots = slots;
+  }
+}
+
+/** Makes a list of items that may be undefined. */
+export function listOfSlots(slots: readonly Slot[]): Slot {
+  const gap = slots.find(slot => slot instanceof Missing && slot.instead === undefined);
+  return gap instanceof Missing ? new ListWithGaps(slots, gap) : slots.map(need);
+}
+
+/** The defined items of a list with gaps. Anything else is returned as it is. */
+export function withoutGaps(slot: Slot): Slot {
+  return slot instanceof ListWithGaps ? slot.slots.filter((one): one is Value => !(one instanceof Missing)) : slot;
+}
+
 /** What an expression gives before anything is made of it. */
 export type Slot = Value | Missing;
 

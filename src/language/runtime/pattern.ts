@@ -2,9 +2,8 @@ import { OutOfTime, withinTime } from '../../core/limits/time-limit.ts';
 import { Fault } from './fault.ts';
 import { atomOf, ESCAPE, type Mode } from './python/pattern-atoms.ts';
 
-/** Longest text that a pattern is tried on, and longest pattern, in characters. */
-const longestText = 100_000;
-const longestPattern = 1_000;
+/** The longest pattern, in characters. Joining the names of a few thousand hosts with `|` stays below it. */
+const longestPattern = 100_000;
 
 export interface PatternFlags {
   readonly ignorecase: boolean;
@@ -60,10 +59,8 @@ class Explosion extends Fault {}
 /** A few stars are enough for hours, on a text that suits them. */
 const MATCHING_MS = 10_000;
 
-/** Tries a pattern on a text, which may come from a host: refuses one that is too long for any, and ends what takes too long. */
+/** Tries a pattern on a text, which may come from a host: ends the match if it takes too long. */
 export function matchWithTimeout<T>(text: string, work: (text: string) => T, limitMs = MATCHING_MS): T {
-  if (text.length > longestText)
-    throw new Fault(`the text is longer than the ${longestText} characters a pattern is tried on`);
   try {
     return withinTime(limitMs, () => work(text));
   } catch (error) {

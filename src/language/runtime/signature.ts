@@ -44,6 +44,8 @@ export type ArgumentTypes = (name: string) => Type;
 interface Tolerance {
   /** Copes with an undefined input. */
   readonly takesUndefined?: boolean;
+  /** Copes with undefined items in its input, which it reads with `Call.slots`. */
+  readonly takesGaps?: boolean;
   /** Works out an argument only where it needs it, so that the others may be undefined or unknown. */
   readonly lazy?: boolean;
   /** Copes with unknown values inside its input and arguments; an input that is itself unknown is never seen. */

@@ -6,7 +6,7 @@ import { filters } from './filters/all.ts';
 import { functions } from './functions.ts';
 import { lookupFunctions } from './lookups/lookup-functions.ts';
 import { methods } from './methods/all.ts';
-import { Missing, need, type Slot } from './missing.ts';
+import { ListWithGaps, Missing, need, type Slot } from './missing.ts';
 import { pluginFilter, pluginTest } from './plugins.ts';
 import type { CallContext, FilterSpec, FunctionSpec, MethodSpec, ParameterSpec, TestSpec } from './signature.ts';
 import { tests } from './tests/all.ts';
@@ -60,7 +60,7 @@ function withoutMachine({ usesMachine }: FilterSpec | TestSpec, call: Call): Unk
 
 /** Throws `Fault`, or the `Failure` of an undefined input or argument. */
 export function applyFilter(spec: FilterSpec, slot: Slot, args: BoundArguments, context: CallContext): Slot {
-  if (!spec.takesUndefined) need(slot);
+  if (!spec.takesUndefined && !(spec.takesGaps && slot instanceof ListWithGaps)) need(slot);
   const call = new Call(spec.name, slot, args, context, vocabulary);
   return unknownAmong(spec, slot, args) ?? withoutMachine(spec, call) ?? spec.apply(call);
 }

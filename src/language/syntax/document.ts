@@ -71,10 +71,10 @@ export function isEmpty(node: Node): boolean {
   return node.kind === 'list' ? node.items.length === 0 : node.kind === 'scalar' && node.value === null;
 }
 
-/** True for a text with an expression in it. */
+/** True for a string with an expression or a statement in it. */
 export function holdsExpression(node: Node): boolean {
   if (node.kind === 'scalar' && node.isVaulted) return true;
-  return node.kind === 'scalar' && !node.isUnsafe && typeof node.value === 'string' && node.value.includes('{{');
+  return node.kind === 'scalar' && !node.isUnsafe && typeof node.value === 'string' && /\{[{%]/.test(node.value);
 }
 
 /** A value and where it is written. */

@@ -121,12 +121,19 @@ export function includedPath(from: string, file: string): string {
  * and at last beside the playbook.
  */
 export function includedTasksPaths(from: string, playbook: string, file: string): readonly string[] {
-  // `roles_path` can name folders that are not called `roles`.
-  const [, role] = /^(.*\/roles\/[^/]+|roles\/[^/]+)\//.exec(from) ?? /^(.+)\/(?:tasks|handlers)\//.exec(from) ?? [];
-  const ofRole = role === undefined ? [] : ['tasks', 'handlers', '.'].map(part => posix.join(role, part, file));
+  const ofRole = roleFoldersOf(from).flatMap(role =>
+    ['tasks', 'handlers', '.'].map(part => posix.join(role, part, file)),
+  );
   return posix.isAbsolute(file)
     ? [posix.normalize(file)]
     : [...new Set([includedPath(from, file), ...ofRole, includedPath(playbook, file)])];
+}
+
+/** The folders of the role that a file may belong to. A role need not be in `roles/`, and can be the working directory. */
+function roleFoldersOf(file: string): readonly string[] {
+  const [, inRoles] = /^(.*\/roles\/[^/]+|roles\/[^/]+)\//.exec(file) ?? [];
+  const [, aboveTasks] = /^(.+)\/(?:tasks|handlers)\//.exec(posix.isAbsolute(file) ? file : `./${file}`) ?? [];
+  return [inRoles, aboveTasks].filter(folder => folder !== undefined);
 }
 
 /** True for a list of tasks, which a play includes and which cannot be run by itself. */

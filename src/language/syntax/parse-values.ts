@@ -84,7 +84,7 @@ export function bindMachine({ machine }: Parser, template: TypedTemplate): Typed
 function parseVaulted(parser: Parser, node: ScalarNode): TypedTemplate {
   const text = String(node.value).trim();
   if (parser.machine && parser.machine.openVault(text) === undefined) parser.report(vaultedValueDiagnostic(node.span));
-  const literal = text.replaceAll(/\s+/g, '\\n').replaceAll("'", '');
+  const literal = text.replaceAll(/\s+/g, '\n').replaceAll("'", '');
   return bindMachine(
     parser,
     compiled(
@@ -226,15 +226,11 @@ function parseNumber(
   { wanted, isValid }: { readonly wanted: string; readonly isValid: (value: number) => boolean },
 ): TypedTemplate | undefined {
   if (holdsExpression(node)) return parseTemplate(parser, node);
-  const value = node.kind === 'scalar' ? node.value : undefined;
+  const written = node.kind === 'scalar' ? node.value : undefined;
+  // As in Ansible, a number can be quoted.
+  const value = typeof written === 'string' && /^\d+(?:\.\d+)?$/.test(written) ? Number(written) : written;
   if (typeof value === 'number' && value >= 0 && isValid(value)) return literalTemplate(value, node.span);
-  const isQuoted = typeof value === 'string' && /^\d+(\.\d+)?$/.test(value);
-  parser.invalid(
-    node,
-    what,
-    `${wanted}, or an expression for one`,
-    isQuoted ? `write ${value} without quotes` : undefined,
-  );
+  parser.invalid(node, what, `${wanted}, or an expression for one`);
   return undefined;
 }
 

@@ -20,7 +20,7 @@ export function parseRoleUse(parser: Parser, node: Node, what: string): RoleUse 
   // Roles are looked for beside the playbook in any case.
   const text =
     name?.kind === 'scalar' && typeof name.value === 'string'
-      ? name.value.replace(/^\{\{ *playbook_dir *\}\}\//, '')
+      ? name.value.replace(/^\{\{ *playbook_dir *\}\}\/?$/, '.').replace(/^\{\{ *playbook_dir *\}\}\//, '')
       : '';
   if (name && isRoleName(text)) {
     return { node: name, name: text, from: node.kind === 'map' ? parseFrom(parser, node) : {} };

@@ -15,6 +15,7 @@ export function batchSizes(value: Value): readonly BatchSize[] | undefined {
 
 function sizeOf(value: Value): BatchSize | undefined {
   if (typeof value === 'number') return Number.isInteger(value) && value > 0 ? { hosts: value } : undefined;
+  if (typeof value === 'string' && /^\d+$/.test(value)) return sizeOf(Number(value));
   const [, percent] = typeof value === 'string' ? (/^(\d+(?:\.\d+)?)%$/.exec(value) ?? []) : [];
   return Number(percent) > 0 && Number(percent) <= 100 ? { percent: Number(percent) } : undefined;
 }

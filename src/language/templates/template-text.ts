@@ -10,10 +10,11 @@ import { readLiteral } from '../runtime/python/literal.ts';
 import { Renderer } from '../runtime/statements/renderer.ts';
 import { withStandardMarkers } from '../syntax/expressions/statements/markers.ts';
 import { parseStatements } from '../syntax/expressions/statements/parser.ts';
-import { splitTemplate } from '../syntax/expressions/statements/segments.ts';
+import { type Segment, splitTemplate } from '../syntax/expressions/statements/segments.ts';
 import type { ParsedTemplate, TemplateLoader, TemplateOptions } from '../syntax/expressions/statements/syntax.ts';
 import type { Node } from '../syntax/expressions/syntax.ts';
 import { ExpressionSyntaxError } from '../syntax/expressions/syntax-error.ts';
+import { withVerbatimStrings } from '../syntax/expressions/tokens.ts';
 import { anything } from '../types/types.ts';
 import { createTemplate, render, syntaxErrors, type TypedTemplate } from './typed-template.ts';
 
@@ -40,8 +41,8 @@ export function compileTemplate(source: Source, options: TemplateOptions): Outco
  * one, unless a filter such as `to_json` wrote it. Throws `ExpressionSyntaxError`.
  */
 export function compileStatements(text: string, locate: Locate): TypedTemplate {
-  const loader = new Loader({ whiteSpace: { trimBlocks: true, lstripBlocks: false } });
-  const template = templateOf(loader.parse(text, locate), text, asValue);
+  const loader = new Loader({ whiteSpace: WHITE_SPACE_OF_VALUES });
+  const template = templateOf(parseStatements(segmentsOfValue(text), locate, loader), text, asValue);
   return {
     ...template,
     render: scope => {
@@ -50,6 +51,15 @@ export function compileStatements(text: string, locate: Locate): TypedTemplate {
     },
     check: types => ({ ...template.check(types), type: anything }),
   };
+}
+
+const WHITE_SPACE_OF_VALUES = { trimBlocks: true, lstripBlocks: false };
+
+/** Splits a YAML value at its expressions and statements. Throws `ExpressionSyntaxError`. */
+export function segmentsOfValue(text: string): readonly Segment[] {
+  return splitTemplate(text, WHITE_SPACE_OF_VALUES).map(segment =>
+    segment.kind === 'output' ? { ...segment, tokens: withVerbatimStrings(segment.tokens) } : segment,
+  );
 }
 
 const asValue = (written: string, scope: Scope): Value => readLiteral(written, keepsTypes(scope)) ?? written;

@@ -16,7 +16,7 @@ import { tokenizeBraced } from '../syntax/expressions/braced-condition.ts';
 import { parseExpression } from '../syntax/expressions/parser.ts';
 import { hasExpressions, splitText } from '../syntax/expressions/pieces.ts';
 import { definedWhere, identityOf, type Node, partsWhere } from '../syntax/expressions/syntax.ts';
-import { tokenize } from '../syntax/expressions/tokens.ts';
+import { tokenize, withVerbatimStrings } from '../syntax/expressions/tokens.ts';
 import { alternatives, anything, type Conjunct, listOf, oneOf, stringType, type Type, union } from '../types/types.ts';
 import { compileStatements, compileTemplate } from './template-text.ts';
 import { createTemplate, literalTemplate, render, syntaxErrors, type TypedTemplate } from './typed-template.ts';
@@ -125,7 +125,10 @@ function mixedTemplate(parts: readonly (string | TypedTemplate)[], span: Span): 
       const type = joinedType(texts);
       const mayBeLiteral = type.kind === 'string' && type.values?.some(text => /^(?:[[{]|(?:True|False)$)/.test(text));
       const isLiteral = mayBeLiteral || (typeof parts[0] === 'string' && /^[[{]/.test(parts[0]));
-      return checkedAs(isLiteral ? anything : type, [...checked.values()]);
+      const whole = checkedAs(isLiteral ? anything : type, [...checked.values()]);
+      // `ansible_{{ interface }}` is the name of a fact.
+      const namesFact = parts[0] === 'ansible_';
+      return namesFact ? { ...whole, uses: [...whole.uses, { name: 'ansible_facts', span, tolerant: true }] } : whole;
     },
   });
 }
@@ -203,7 +206,9 @@ export function compileText(text: string, locate: Locate): Outcome<TypedTemplate
 function compileBare(text: string, locate: Locate, condition: boolean): Outcome<TypedTemplate> {
   const braces = text.indexOf('{{');
   try {
-    const node = parseExpression(braces < 0 ? tokenize(text, 0).tokens : tokenizeBraced(text));
+    const tokens = braces < 0 ? tokenize(text, 0).tokens : tokenizeBraced(text);
+    // Ansible evaluates a condition in `{% if %}`, and any other bare expression in `{{ }}`.
+    const node = parseExpression(condition ? tokens : withVerbatimStrings(tokens));
     const value = expressionTemplate(node, locate(0, text.length), locate, condition ? 'condition' : 'expression');
     return {
       value: condition ? { ...value, conjuncts: conjunctsOf(node, text) } : value,

@@ -14,18 +14,25 @@ import { stepName } from './step-name.ts';
  * they belong to the planned changes. Throws Failure `unknown-handler` for a name that is only known now.
  */
 export function notifiedBy(
-  { notify, notifyLate = [] }: Task,
-  { register }: ExecutionResult,
+  { notify, notifyLate = [], loop }: Task,
+  { register, itemNames }: ExecutionResult,
   { play }: StepContext,
   names: Scope,
 ): readonly Handler[] {
   if (notify.length + notifyLate.length === 0) return [];
   const changed = register instanceof Unknown || (isMap(register) && isTrueOrUnknown(register.changed));
   if (!changed) return [];
+  // As in Ansible, if one item of a loop makes a change, all items that ran notify their handlers.
+  const scopes = itemNames ?? [names];
   const late = notifyLate.flatMap(({ names: template, idsOf }) => {
-    const named = template.render(names);
-    if (named instanceof Unknown) return [];
-    return (isList(named) ? named : [named]).flatMap(name => idsOf(textOf(name), names));
+    const needsItem = loop !== undefined && template.uses().some(({ name }) => name === loop.variable);
+    // In check mode, the list of a loop can be unknown.
+    if (needsItem && names.get(loop.variable) === undefined && !itemNames) return [];
+    return scopes.flatMap(scope => {
+      const named = template.render(scope);
+      if (named instanceof Unknown) return [];
+      return (isList(named) ? named : [named]).flatMap(name => idsOf(textOf(name), names));
+    });
   });
   const ids = new Set([...notify, ...late]);
   return play.handlers.filter(handler => ids.has(handler.id));

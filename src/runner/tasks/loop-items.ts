@@ -80,6 +80,7 @@ async function runIterations(
       : loopStatus(results.map(result => result.status)),
     changes: results.flatMap(result => result.changes),
     register: loopResult(results.map(result => result.register)),
+    itemNames: iterations.filter((_, i) => results[i] && results[i].status !== 'skipped').map(({ names }) => names),
     ...(fault === undefined ? {} : { fault }),
   };
 }

@@ -3,6 +3,7 @@ import { Undefined } from '../../core/failure.ts';
 import type { Login } from '../../core/inventory.ts';
 import type { Change, Module } from '../../core/module.ts';
 import type { Task } from '../../core/plan.ts';
+import type { Scope } from '../../core/template.ts';
 import type { Value, ValueMap } from '../../core/value.ts';
 import { isMap, Unknown } from '../../core/value.ts';
 import { type Fault, isCatchable } from '../fault.ts';
@@ -67,6 +68,8 @@ export interface ExecutionResult {
   readonly notMade?: true;
   /** Why it was skipped. */
   readonly condition?: FalseCondition;
+  /** For a loop: the names that each item saw, except for the items that were skipped. */
+  readonly itemNames?: readonly Scope[];
 }
 
 /** Adds the fields that every result has to the module's own. */

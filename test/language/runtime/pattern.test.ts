@@ -82,7 +82,7 @@ describe('what is refused', () => {
     ['(a', 'cannot be read'],
     ['[a', 'cannot be read'],
     ['*', 'cannot be read'],
-    ['a'.repeat(1001), 'longer than'],
+    ['a'.repeat(100_001), 'longer than'],
   ])('%s', (pattern, message) => {
     expect(() => readPattern(pattern, plain)).toThrow(Fault);
     expect(() => readPattern(pattern, plain)).toThrow(message);

@@ -24,7 +24,7 @@ import {
   typeOfValue,
   union,
 } from '../../types/types.ts';
-import { attributeOfItems, itemFilterType, worksOnItems } from './item-filters.ts';
+import { attributeOfItems, handlesUndefinedItems, itemFilterType, worksOnItems } from './item-filters.ts';
 import { nameType } from './properties.ts';
 import { conversionHint, conversionOf } from './type-rules.ts';
 import { unknownFilter, unknownFunction, unknownLookup, unknownMethod, unknownTest } from './unknown-words.ts';
@@ -32,7 +32,8 @@ import { literalText, strict, tolerant, type View, type Walk } from './walk.ts';
 
 export function filterType(walk: Walk, node: FilterNode, view: View): Type {
   const spec = filterNamed(node.name.text);
-  const of = walk.type(node.of, spec?.takesUndefined ? tolerant(view) : strict(view));
+  const ofInput: View = handlesUndefinedItems(node) ? { ...view, toleratesItems: true } : view;
+  const of = walk.type(node.of, spec?.takesUndefined ? tolerant(ofInput) : strict(ofInput));
   // `a | default(b) | default(c)`: b may be undefined, because another default follows.
   const inArguments = spec?.takesUndefined && view.tolerant ? view : strict(view);
   const types = argumentTypes(walk, node.args, inArguments);

@@ -22,7 +22,7 @@ import { compareType } from './compare.ts';
 import { memberType, nameType } from './properties.ts';
 import { Report } from './report.ts';
 import { arithmeticType } from './type-rules.ts';
-import { type Enclosing, nothingEnclosing, strict, type View, type Walk, where } from './walk.ts';
+import { type Enclosing, nothingEnclosing, strict, tolerant, type View, type Walk, where } from './walk.ts';
 
 /** A classic trap: any text that is not empty counts as true, `false` and `no` too (ansible/ansible #15636). */
 const stringCondition: readonly [string, string] = [
@@ -106,6 +106,8 @@ class Checker implements Walk {
     const inside = strict(view);
     switch (node.kind) {
       case 'literal':
+        if (typeof node.value === 'string') this.report.mayNameFact(node.value, node);
+        if (node.verbatim !== undefined) return stringType;
         return node.decimal ? numberType : typeOfValue(node.value);
       case 'name': {
         const type = nameType(this, node.name, node, view);
@@ -117,7 +119,7 @@ class Checker implements Walk {
         return isReplaced ? anything : type;
       }
       case 'list':
-        return listOf(union(...node.items.map(item => this.type(item, inside))));
+        return listOf(union(...node.items.map(item => this.type(item, view.toleratesItems ? tolerant(view) : inside))));
       case 'map':
         return this.#map(node, inside);
       case 'attribute':

@@ -15,6 +15,12 @@ const BY_TEST: ReadonlySet<string> = new Set(['select', 'reject', 'selectattr', 
 /** True for a filter that applies another filter or test to each item. */
 export const worksOnItems = (filter: string): boolean => filter === 'map' || BY_TEST.has(filter);
 
+/** True for `select('defined')`, `map('default', 0)` and the like. */
+export function handlesUndefinedItems({ name, args }: FilterNode): boolean {
+  const words = args.positional.slice(0, 2).map(literalText);
+  return worksOnItems(name.text) && ['defined', 'undefined', 'default', 'd'].some(word => words.includes(word));
+}
+
 /** `sum(attribute='size')`, `sort(attribute='name,id')`. */
 export function attributeOfItems(walk: Walk, { args }: FilterNode, spec: FilterSpec, of: Type, view: View): void {
   if (!spec.parameters.some(({ name }) => name === 'attribute')) return;
@@ -33,7 +39,8 @@ export function itemFilterType(walk: Walk, node: FilterNode, spec: FilterSpec, o
   const word = literalText(applied);
   const attribute = byName.get('attribute');
   const path = literalText(attribute);
-  const copes = byName.has('default') || word === 'defined' || word === 'undefined';
+  const isDroppedLater = spec.name === 'map' && view.toleratesItems === true;
+  const copes = isDroppedLater || byName.has('default') || word === 'defined' || word === 'undefined';
   const items = itemsOf(of);
   const subject =
     path === undefined ? items : pathType(walk, items, path, attribute ?? node, { ...view, tolerant: copes });

@@ -78,6 +78,12 @@ export class Report implements Omit<Checked, 'type'> {
     this.uses.push({ name, span: this.#locate(at.start, at.end), tolerant });
   }
 
+  /** Notes a string that may be the name of a fact or its beginning, as in `vars['ansible_' ~ interface]`. */
+  mayNameFact(text: string, at: Place): void {
+    if (!text.startsWith('ansible_')) return;
+    this.use(/^ansible_(?:$|[%{])/.test(text) ? 'ansible_facts' : text, at, true);
+  }
+
   lookup(plugin: string | undefined, term: string | undefined, at: Place, tolerant: boolean): void {
     const span = this.#locate(at.start, at.end);
     this.lookups.push({ plugin, span, tolerant, ...(term === undefined ? {} : { term }) });

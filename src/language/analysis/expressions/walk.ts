@@ -9,6 +9,8 @@ import type { Report } from './report.ts';
 export interface View {
   /** True where an undefined value is handled. */
   readonly tolerant: boolean;
+  /** True if a later filter drops or replaces undefined items. */
+  readonly toleratesItems?: true;
   /** Paths that are surely defined, because a condition around the part tested them. */
   readonly defined: ReadonlySet<string>;
   /** True where the part is only worked out if another one says so. */

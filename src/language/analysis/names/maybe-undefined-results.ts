@@ -59,16 +59,17 @@ export class MaybeUndefinedResults {
 
   /** From here on the tasks of these registers may have failed, or not have been reached. Gives what takes that back. */
   doubt(registers: Iterable<string>, how: Pick<Registered, 'mayFail'> | Pick<Registered, 'mayBeUnset'>): () => void {
-    const shaken = new Map<Registered, Registered>();
+    const shaken = new Map<string, { readonly before: Registered; readonly after: Registered }>();
     for (const name of registers) {
       const before = this.#known.get(name);
       if (!before) continue;
       const after = { ...before, ...how };
-      shaken.set(after, before);
+      shaken.set(name, { before: shaken.get(name)?.before ?? before, after });
       this.#known.set(name, after);
     }
     return () => {
-      for (const [name, now] of this.#known) this.#known.set(name, shaken.get(now) ?? now);
+      for (const [name, { before, after }] of shaken)
+        if (this.#known.get(name) === after) this.#known.set(name, before);
     };
   }
 

@@ -44,6 +44,15 @@ export interface Results {
 
 export const noResults: Results = { types: new Map(), doubts: new Map(), included: new Map() };
 
+/** The state of a result before an include set it. */
+interface Replaced {
+  readonly existed: boolean;
+  readonly doubt: Registered | undefined;
+}
+
+/** The most conditions that are remembered for a result that many includes set. Fewer conditions mean fewer warnings. */
+const MOST_CONDITIONS = 20;
+
 /** What a play begins with. */
 export interface NamesStart {
   /** What all of it sees: play vars, params, the inventory's vars. */
@@ -76,6 +85,8 @@ export class Names implements TypeScope {
   private readonly included: Map<string, Named>;
   /** Of this play. */
   private readonly includedHere = new Map<string, Named>();
+  /** For each conditional include around this place, the results that it has set so far. */
+  private readonly replacedInIncludes: Map<string, Replaced>[] = [];
   private readonly start: NamesStart;
   private readonly underway = new Set<Named>();
   private readonly workedOut = new Set<Named>();
@@ -155,6 +166,11 @@ export class Names implements TypeScope {
     const stem = (one: string) => one.replace(/^_+/, '').replace(/[s\d]$/, '');
     // Two more letters, as in `ceph_pools` and `cephfs_pools`, make another name.
     return meant !== undefined && stem(meant) !== stem(name) && Math.abs(meant.length - name.length) < 2;
+  }
+
+  /** True if the playbook gives the name a value here. */
+  has(name: string): boolean {
+    return this.layers.some(({ names }) => names.has(name));
   }
 
   names(): Iterable<string> {
@@ -358,6 +374,10 @@ export class Names implements TypeScope {
     const isParam = this.hiding.some(({ level, names }) => level === 'params' && names.has(name));
     if (isParam) warnHidden(this.analysis, name, span, 'params');
     const before = this.results.get(name);
+    for (const replaced of this.replacedInIncludes) {
+      if (!replaced.has(name))
+        replaced.set(name, { existed: before !== undefined, doubt: this.doubts.known.get(name) });
+    }
     this.results.set(name, before ? union(before, type) : type);
     this.doubts.set(name, how && { ...how, mayBeUnset: false, at: span });
     this.changed();
@@ -366,16 +386,17 @@ export class Names implements TypeScope {
   /** Analyzes an include. Where its conditions are false, the names of results in it keep those that they had. */
   maybeEntering<T>(when: readonly TypedTemplate[], inside: () => T): T {
     if (when.length === 0) return inside();
-    const [before, entry] = [
-      { types: new Set(this.results.keys()), doubts: new Map(this.doubts.known) },
-      this.conditions,
-    ];
+    const entry = new Set(this.conditions.map(({ identity }) => identity));
+    const replaced = new Map<string, Replaced>();
+    this.replacedInIncludes.push(replaced);
     const result = inside();
-    for (const [name, registered] of [...this.doubts.known]) {
-      const earlier = before.doubts.get(name);
-      if (!before.types.has(name) || earlier === registered) continue;
-      const own = registered.conditions.filter(one => !entry.some(({ identity }) => identity === one.identity));
-      this.doubts.set(name, { ...registered, conditions: [...(earlier?.conditions ?? []), ...own] });
+    this.replacedInIncludes.pop();
+    for (const [name, { existed, doubt }] of replaced) {
+      const registered = this.doubts.known.get(name);
+      if (!existed || !registered) continue;
+      const own = registered.conditions.filter(({ identity }) => !entry.has(identity));
+      const conditions = new Map([...(doubt?.conditions ?? []), ...own].map(one => [one.identity, one]));
+      this.doubts.set(name, { ...registered, conditions: [...conditions.values()].slice(-MOST_CONDITIONS) });
     }
     this.changed();
     return result;
@@ -435,7 +456,7 @@ export class Names implements TypeScope {
   }
 
   private isSet(name: string): boolean {
-    return this.layers.some(({ names }) => names.has(name)) || this.assumed.some(a => a.has(name));
+    return this.has(name) || this.assumed.some(a => a.has(name));
   }
 
   /** The type of a var whose value may be undefined here. What is wrong with it is reported where it is needed, or at the end. */

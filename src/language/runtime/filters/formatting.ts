@@ -2,7 +2,7 @@ import type { Value } from '../../../core/value.ts';
 import { anything, booleanType, integerType, nullType, oneOf, stringType, union } from '../../types/types.ts';
 import type { Call } from '../call.ts';
 import { Fault } from '../fault.ts';
-import { MAX_LENGTH, textTooLong } from '../limits.ts';
+import { longestFrom, MAX_LENGTH, textTooLong } from '../limits.ts';
 import { sprintf } from '../python/printf.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 import { charactersOf } from '../text.ts';
@@ -39,7 +39,7 @@ export function padded(text: string, width: number, side: 'left' | 'right', fill
 
 function indented(text: string, by: string, first: boolean, blank: boolean): string {
   const lines = text.split('\n');
-  if (text.length + lines.length * by.length > MAX_LENGTH) throw textTooLong();
+  if (text.length + lines.length * by.length > longestFrom(text)) throw textTooLong();
   return lines.map((line, i) => ((i === 0 ? first : blank || line !== '') ? by + line : line)).join('\n');
 }
 

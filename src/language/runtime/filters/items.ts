@@ -13,7 +13,7 @@ import {
 import { followPath } from '../access.ts';
 import type { Call } from '../call.ts';
 import { Fault } from '../fault.ts';
-import { Missing, need, type Slot } from '../missing.ts';
+import { listOfSlots, Missing, need, type Slot } from '../missing.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 import { truthy } from '../text.ts';
 
@@ -21,7 +21,9 @@ const iterable = union(anyList, anyMap);
 const rest: ParameterSpec = { name: 'arguments', type: anything, takes: 'rest-named' };
 const testName: ParameterSpec = { name: 'test', type: union(stringType, nullType), default: null };
 
-function mapped(call: Call): Value {
+const attributeOf = (item: Slot, path: Value): Slot => (item instanceof Missing ? item : followPath(item, path));
+
+function mapped(call: Call): Slot {
   const path = call.argument('attribute');
   const fallback = call.argument('default');
   const filter = call.optionalText('filter');
@@ -31,11 +33,12 @@ function mapped(call: Call): Value {
   // With a filter, a `default=` is that filter's.
   const named = fallback === null ? call.named() : new Map([...call.named(), ['default', fallback] as const]);
   const args = call.rest();
-  return call.items().map(item => {
-    if (filter !== undefined) return need(call.vocabulary.filter(filter, item, args, named, call.context));
-    const found = followPath(item, path);
-    return found instanceof Missing && fallback !== null ? fallback : need(found);
+  const results = call.slots().map(item => {
+    if (filter !== undefined) return call.vocabulary.filter(filter, item, args, named, call.context);
+    const found = attributeOf(item, path);
+    return found instanceof Missing && fallback !== null ? fallback : found;
   });
+  return listOfSlots(results);
 }
 
 function holds(call: Call, subject: Slot): boolean | Unknown {
@@ -46,19 +49,19 @@ function holds(call: Call, subject: Slot): boolean | Unknown {
 }
 
 /** The items for which the test comes out as wanted. Where it cannot be told for one, the list is unknown. */
-function picked(call: Call, wanted: boolean, subjectOf: (item: Value) => Slot): Value {
-  const kept: Value[] = [];
-  for (const item of call.items()) {
+function picked(call: Call, wanted: boolean, subjectOf: (item: Slot) => Slot): Slot {
+  const kept: Slot[] = [];
+  for (const item of call.slots()) {
     const result = holds(call, subjectOf(item));
     if (result instanceof Unknown) return result;
     if (result === wanted) kept.push(item);
   }
-  return kept;
+  return listOfSlots(kept);
 }
 
-function byAttribute(call: Call, wanted: boolean): Value {
+function byAttribute(call: Call, wanted: boolean): Slot {
   const path = call.argument('attribute');
-  return picked(call, wanted, item => followPath(item, path));
+  return picked(call, wanted, item => attributeOf(item, path));
 }
 
 export const itemFilters: readonly FilterSpec[] = [
@@ -79,6 +82,7 @@ export const itemFilters: readonly FilterSpec[] = [
       rest,
     ],
     takesUnknownParts: true,
+    takesGaps: true,
     returns: () => anyList,
     apply: mapped,
   },
@@ -92,6 +96,7 @@ export const itemFilters: readonly FilterSpec[] = [
     input: iterable,
     parameters: [testName, rest],
     takesUnknownParts: true,
+    takesGaps: true,
     returns: input => listOf(itemsOf(input)),
     apply: call => picked(call, true, item => item),
   },
@@ -102,6 +107,7 @@ export const itemFilters: readonly FilterSpec[] = [
     input: iterable,
     parameters: [testName, rest],
     takesUnknownParts: true,
+    takesGaps: true,
     returns: input => listOf(itemsOf(input)),
     apply: call => picked(call, false, item => item),
   },
@@ -118,6 +124,7 @@ export const itemFilters: readonly FilterSpec[] = [
     input: iterable,
     parameters: [{ name: 'attribute', type: union(stringType, integerType) }, testName, rest],
     takesUnknownParts: true,
+    takesGaps: true,
     returns: input => listOf(itemsOf(input)),
     apply: call => byAttribute(call, true),
   },
@@ -128,6 +135,7 @@ export const itemFilters: readonly FilterSpec[] = [
     input: iterable,
     parameters: [{ name: 'attribute', type: union(stringType, integerType) }, testName, rest],
     takesUnknownParts: true,
+    takesGaps: true,
     returns: input => listOf(itemsOf(input)),
     apply: call => byAttribute(call, false),
   },

@@ -19,7 +19,7 @@ import { followPath } from '../access.ts';
 import { type Call, itemsOf as partsOf } from '../call.ts';
 import { Fault } from '../fault.ts';
 import { MAX_LENGTH } from '../limits.ts';
-import { Missing, need } from '../missing.ts';
+import { ListWithGaps, listOfSlots, Missing, need, type Slot } from '../missing.ts';
 import { arithmetic, order } from '../operators.ts';
 import type { FilterSpec } from '../signature.ts';
 import { charactersOf, kindOf, pythonText } from '../text.ts';
@@ -71,13 +71,10 @@ function joined(call: Call): Value {
   return parts.join(call.textArgument('d'));
 }
 
-function end(call: Call, at: 0 | -1): Value | Missing {
-  const { input } = call;
-  const items = typeof input === 'string' ? charactersOf(input) : call.items();
-  const found = items.at(at);
-  return found === undefined
-    ? new Missing(() => new Fault(`\`${call.name}\` of ${kindOf(input)} that is empty is undefined`))
-    : found;
+function end(call: Call, at: 0 | -1): Slot {
+  const found = call.slots().at(at);
+  if (found !== undefined) return found;
+  return new Missing(() => new Fault(`\`${call.name}\` of ${kindOf(call.input)} that is empty is undefined`));
 }
 
 function zipped(call: Call): Value {
@@ -101,7 +98,9 @@ export const listFilters: readonly FilterSpec[] = [
     parameters: [],
     takesUnknownParts: true,
     returns: () => integerType,
+    takesGaps: true,
     apply: call => {
+      if (call.slot instanceof ListWithGaps) return call.slot.slots.length;
       const { input } = call;
       if (typeof input === 'string') return charactersOf(input).length;
       if (isList(input)) return input.length;
@@ -129,6 +128,7 @@ export const listFilters: readonly FilterSpec[] = [
     parameters: [],
     takesUnknownParts: true,
     returns: anItem,
+    takesGaps: true,
     apply: call => end(call, 0),
   },
   {
@@ -139,6 +139,7 @@ export const listFilters: readonly FilterSpec[] = [
     parameters: [],
     takesUnknownParts: true,
     returns: anItem,
+    takesGaps: true,
     apply: call => end(call, -1),
   },
   {
@@ -149,7 +150,8 @@ export const listFilters: readonly FilterSpec[] = [
     parameters: [],
     takesUnknownParts: true,
     returns: sameList,
-    apply: call => (typeof call.input === 'string' ? charactersOf(call.input) : call.items()),
+    takesGaps: true,
+    apply: call => listOfSlots(call.slots()),
   },
   {
     name: 'reverse',

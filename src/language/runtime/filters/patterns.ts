@@ -2,7 +2,7 @@ import type { Value } from '../../../core/value.ts';
 import { anyList, booleanType, integerType, listOf, nullType, oneOf, stringType, union } from '../../types/types.ts';
 import type { Call } from '../call.ts';
 import { Fault } from '../fault.ts';
-import { MAX_LENGTH, textTooLong } from '../limits.ts';
+import { longestFrom, textTooLong } from '../limits.ts';
 import { expandReplacement, groupOf, matchWithTimeout, readPattern } from '../pattern.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 
@@ -45,7 +45,7 @@ function substitute(call: Call): Value {
       if (most > 0 && times >= most) break;
       times += 1;
       result += text.slice(at, found.index) + expandReplacement(replacement, found, found.groups ?? {});
-      if (result.length > MAX_LENGTH) throw textTooLong();
+      if (result.length > longestFrom(text)) throw textTooLong();
       at = found.index + found[0].length;
     }
     return result + text.slice(at);

@@ -2,7 +2,7 @@ import { isList, isMap, type Value } from '../../../core/value.ts';
 import { anything, booleanType, integerType, listOf, nullType, stringType, union } from '../../types/types.ts';
 import type { Call } from '../call.ts';
 import { Fault } from '../fault.ts';
-import { MAX_LENGTH, textTooLong } from '../limits.ts';
+import { longestFrom, textTooLong } from '../limits.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 import { textOf } from '../text.ts';
 
@@ -42,7 +42,7 @@ export function split(text: string, separator: string | undefined, most: number)
 
 export function replace(text: string, old: string, by: string, count: number): string {
   const parts = old === '' ? ['', ...text, ''] : text.split(old);
-  if (parts.length * by.length > MAX_LENGTH) throw textTooLong();
+  if (parts.length * by.length > longestFrom(text)) throw textTooLong();
   if (count < 0) return parts.join(by);
   return [parts.slice(0, count + 1).join(by), ...parts.slice(count + 1)].join(old);
 }

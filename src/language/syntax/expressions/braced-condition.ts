@@ -1,5 +1,5 @@
 import { ExpressionSyntaxError } from './syntax-error.ts';
-import { type Token, tokenize, unquoted } from './tokens.ts';
+import { type Token, tokenize, unquoted, withVerbatimStrings } from './tokens.ts';
 
 /** A quoted text without braces in it. */
 const plainText = /'(?:(?!\{\{)(?:[^'\\]|\\[\s\S]))*'|"(?:(?!\{\{)(?:[^"\\]|\\[\s\S]))*"/y;
@@ -43,7 +43,7 @@ const operator = (text: string, start: number): Token => ({ kind: 'operator', te
 
 function braces(text: string, start: number): Filled {
   const { tokens, end } = tokenize(text, start + 2, start);
-  return { tokens: [operator('(', start), ...tokens.slice(0, -1), operator(')', end - 1)], end };
+  return { tokens: [operator('(', start), ...withVerbatimStrings(tokens.slice(0, -1)), operator(')', end - 1)], end };
 }
 
 /** `'a{{ b }}'` is `('a' ~ (b))`. */

@@ -257,13 +257,16 @@ class Parser {
   #strings(): Node {
     const { start } = this.#token;
     let value = '';
+    let verbatim = '';
     for (;;) {
       const token = this.#token;
       if (token.kind !== 'string') break;
       value += token.value;
+      verbatim += token.verbatim ?? token.value;
       this.#at += 1;
     }
-    return { kind: 'literal', value, decimal: false, start, end: this.#lastEnd };
+    const literal: Node = { kind: 'literal', value, decimal: false, start, end: this.#lastEnd };
+    return verbatim === value ? literal : { ...literal, verbatim };
   }
 
   /** A value in parentheses, or a tuple, which is a list here. */

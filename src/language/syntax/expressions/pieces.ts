@@ -1,5 +1,5 @@
 import { ExpressionSyntaxError } from './syntax-error.ts';
-import { type Token, tokenize } from './tokens.ts';
+import { type Token, tokenize, withVerbatimStrings } from './tokens.ts';
 
 /** A part of a text: plain, or the tokens of one `{{ … }}` with the offsets of its braces. */
 export type Piece =
@@ -49,7 +49,7 @@ export function splitText(text: string): readonly Piece[] | undefined {
     const { tokens, end, sign } = tokenize(text, from, start);
     if (plain !== '') pieces.push({ kind: 'text', text: plain });
     plain = '';
-    pieces.push({ kind: 'expression', tokens, start, end });
+    pieces.push({ kind: 'expression', tokens: withVerbatimStrings(tokens), start, end });
     trimNext = sign === '-';
     at = end;
   }

@@ -33,6 +33,8 @@ type LiteralNode = Base & {
   readonly decimal: boolean;
   /** Of a whole number that `value` cannot hold exactly. */
   readonly digits?: string;
+  /** The string with its backslashes as written, if Ansible reads it that way. */
+  readonly verbatim?: string;
 };
 type NameNode = Base & { readonly kind: 'name'; readonly name: string };
 type ListNode = Base & { readonly kind: 'list'; readonly items: readonly Node[] };

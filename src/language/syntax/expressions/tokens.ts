@@ -11,7 +11,7 @@ export type Token = Place &
     | { readonly kind: 'name'; readonly text: string }
     | { readonly kind: 'operator'; readonly text: string }
     | { readonly kind: 'number'; readonly text: string; readonly value: number; readonly whole: boolean }
-    | { readonly kind: 'string'; readonly text: string; readonly value: string }
+    | { readonly kind: 'string'; readonly text: string; readonly value: string; readonly verbatim?: string }
     | { readonly kind: 'end'; readonly text: string }
   );
 
@@ -190,4 +190,19 @@ export function unquoted(body: string): string {
       return point <= 0x10ffff ? String.fromCodePoint(point) : all;
     },
   );
+}
+
+/**
+ * Ansible processes no escapes in the strings of a `{{ … }}` that is part of a YAML value, because YAML has done so
+ * already. Adds that reading as `verbatim` to each string for which it differs. An escaped quote stays a quote.
+ */
+export function withVerbatimStrings(tokens: readonly Token[]): readonly Token[] {
+  return tokens.map(token => {
+    if (token.kind !== 'string' || !token.text.includes('\\')) return token;
+    const [quote] = token.text;
+    const verbatim = token.text
+      .slice(1, -1)
+      .replace(/\\([\s\S])/g, (all, next: string) => (next === quote ? next : all));
+    return verbatim === token.value ? token : { ...token, verbatim };
+  });
 }
