@@ -70,7 +70,10 @@
           delegate_to: "{{ item }}"
           loop: "{{ nodes }}"
         - name: Show the contents of the snapshot
-          debug: { msg: "{{ snapshot }} holds {{ file.keys }} keys, up to revision {{ file.revision }}; {{ restore.revision_note }}" }
+          debug:
+            msg: >-
+              {{ snapshot }} {{ 'is empty: no key was ever written to it' if file.is_empty | default(false)
+              else 'holds the data up to revision ' ~ file.revision }}; {{ restore.revision_note }}
     - name: Report that the data is not restored again
       debug:
         msg: >-

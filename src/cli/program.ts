@@ -263,6 +263,11 @@ export function createProgram(argv: readonly string[], io: Io) {
         .choices(['text', 'json', 'prometheus', 'nagios'] as const)
         .conflicts('json'),
     )
+    .option(
+      '-t, --time-limit <seconds>',
+      'with --format nagios: answer UNKNOWN after this time (default: 50)',
+      positiveInteger,
+    )
     .addOption(
       new Option('--accept', 'take the cluster as it is for the right one, after a restore by hand').conflicts('watch'),
     )

@@ -1,5 +1,11 @@
 import { forcingSettings } from '../etcd/model/new-cluster.ts';
-import type { CertificateFiles, EtcdSettings, HostSettings, Setting } from '../etcd/model/settings.ts';
+import {
+  type CertificateFiles,
+  describeShadowing,
+  type EtcdSettings,
+  type HostSettings,
+  type Setting,
+} from '../etcd/model/settings.ts';
 import { type DataOwner, ownerOfWal } from '../etcd/model/wal.ts';
 import { COMPARED_PROPERTIES } from '../host/scripts/examine-node.ts';
 import { DEFAULT_DATA_DIRECTORY } from '../host/shell-analysis/data-directory.ts';
@@ -42,6 +48,8 @@ export interface NodeReport extends NodeLog {
   readonly settings: ReadonlyMap<string, string>;
   /** The setting that would make its next start found a new cluster. */
   readonly forcesNewCluster?: Setting | undefined;
+  /** Set if etcd would refuse its next start, because a setting is both a flag and a variable. */
+  readonly shadowing?: string | undefined;
   readonly data: {
     readonly directory: string;
     readonly exists: boolean;
@@ -135,6 +143,7 @@ export function readNodeReport(output: string, host: HostSettings): NodeReport |
     changedMs: Math.max(bootMs, changedMs),
     settings,
     forcesNewCluster: forcingSettings(host)[0],
+    shadowing: describeShadowing(host),
     addresses: (sections.get('addresses') ?? '').split(' '),
     ports: new Set((sections.get('ports') ?? '').split('\n').map(port => Number.parseInt(port, 16))),
     data: {

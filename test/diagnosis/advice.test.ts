@@ -119,6 +119,17 @@ test('without quorum, wrong certificates are renewed together', () => {
   expect(heal(site)).toEqual(['quorate run renew-certificate -e node=node001,node002,node003 --allow unseen']);
 });
 
+test('a setting that is both a flag and a variable is reported while the member still runs', () => {
+  const situation = situationOf(healthySite(3));
+  const shadowing = 'both --name and ETCD_NAME are set, the variable in /etc/etcd.env';
+  const nodes = situation.nodes.map(node =>
+    node.name === 'node002' && node.report ? { ...node, report: { ...node.report, shadowing } } : node,
+  );
+  expect(statusReport({ ...situation, nodes }, {}, NOW_MS).causes).toMatchObject([
+    { kind: 'option-wrong', text: `etcd on node002 would refuse its next start, because ${shadowing}` },
+  ]);
+});
+
 test('the certificate for peers counts as much as that for clients', () => {
   const situation = situationOf(healthySite(3));
   const nodes = situation.nodes.map(node => {

@@ -87,7 +87,7 @@ describeOnLab('restore-cluster', () => {
     // The lock of a run that was killed is taken over after 10 s.
     let again = await lab.exec('headnode', ['quorate', 'run', ...words.split(' ')]);
     while (again.exitCode === 7) again = await lab.exec('headnode', ['quorate', 'run', ...words.split(' ')]);
-    expect(said(succeeded(again))).toMatch(/holds \d keys, up to revision 2/);
+    expect(said(succeeded(again))).toMatch(/holds the data up to revision 2/);
     expect(await lab.etcdctl('node004', 'get --print-value-only in-the-snapshot')).toBe('yes');
     expect(await lab.etcdctl('node004', 'get after-it')).toBe('');
     expect(await clusterId()).not.toBe(oldId);

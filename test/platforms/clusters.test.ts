@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { clusterInput } from '../../src/etcd/client/access.ts';
 import { bcmClusters } from '../../src/platforms/bcm/cluster.ts';
 import { clustersOf } from '../../src/platforms/clusters.ts';
+import { repeatedInputs } from '../../src/platforms/description.ts';
 
 const file = groups => ({ groups: new Map(Object.entries(groups)) });
 const bcm = members => {
@@ -32,7 +32,7 @@ test.each([
 });
 
 test('commands name a cluster only if it is one of several, and not the default', () => {
-  const inputs = site => site.clusters.map(clusterInput);
+  const inputs = site => site.clusters.map(cluster => repeatedInputs(cluster).inputs);
   expect(inputs(bcm({ runai: [] }))).toEqual(['']);
   expect(inputs(usual)).toEqual(['', ' -e etcd_cluster=second']);
 });

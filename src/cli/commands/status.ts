@@ -22,6 +22,7 @@ import { printDiagnostics, printFailure } from '../print-diagnostics.ts';
 import { foldersWithKeys } from '../status/exposed-keys.ts';
 import { withoutRepeatedAdvice } from '../status/failed-advice.ts';
 import { type NagiosResult, nagiosReport, nagiosResult, prometheusText } from '../status/monitoring.ts';
+import { runAsPlugin } from '../status/plugin.ts';
 import { foldersGiven, readMemory, readRecords, recentRuns, writeMemory } from '../status/records.ts';
 import { loadSite, type Site, type Wanted, withProbe } from '../status/site.ts';
 import { renderOverview, renderStatus } from '../status/status-report.ts';
@@ -32,6 +33,8 @@ export interface StatusOptions extends Wanted {
   readonly watch?: true;
   readonly details?: true;
   readonly accept?: true;
+  /** Seconds, for the format `nagios`. */
+  readonly timeLimit?: number;
 }
 
 const REDRAW_MS = 2000;
@@ -42,14 +45,23 @@ const CLEAR = '\u001b[H\u001b[2J';
  * Implements `quorate status`. Returns 0 if there is no problem, 4 if there is one, and 5 if no host can be asked; the formats for
  * monitoring have their own codes. `watch` refreshes until it is interrupted, and then returns 0.
  */
-export async function statusCommand(caller: Io, given: StatusOptions): Promise<number> {
-  const io = await withLogin(caller, given);
-  if (!io) return exit.invalid;
+export async function statusCommand(io: Io, given: StatusOptions): Promise<number> {
   const options = given.json ? { ...given, format: 'json' as const } : given;
+  if (options.timeLimit !== undefined && (options.format !== 'nagios' || options.watch)) {
+    io.err.write('error: --time-limit is only for one check with --format nagios\n');
+    return exit.usage;
+  }
+  if (options.format !== 'nagios' || options.watch) return await reportStatus(io, options);
+  return await runAsPlugin(io, options.timeLimit, (limited, over) => reportStatus(limited, options, over));
+}
+
+async function reportStatus(caller: Io, options: StatusOptions, over?: AbortSignal): Promise<number> {
   const { format = 'text' } = options;
-  const { stop } = io.catchInterrupts();
   const withoutReport = (why: string): number =>
-    format === 'nagios' ? print(io, nagiosResult('UNKNOWN', withVisibleText(why))) : exit.invalid;
+    format === 'nagios' ? print(caller, nagiosResult('UNKNOWN', withVisibleText(why))) : exit.invalid;
+  const io = await withLogin(caller, options);
+  if (!io) return withoutReport('the login options cannot be used');
+  const stop = AbortSignal.any([io.catchInterrupts().stop, over].filter(signal => signal !== undefined));
   try {
     const { site, diagnostics } = await loadSite(io, options, stop);
     await printDiagnostics(io, diagnostics);

@@ -52,7 +52,13 @@ export function obstaclesOn(node: ExaminedNode, steps: ManualSteps): readonly Fi
       hint: `Have the storage of ${name} repaired; see ${onNode(node, 'dmesg')}`,
     });
   else if (isFull(disk)) found.push(diskFull(node));
-  if (signs.has('bad-option'))
+  if (report.shadowing !== undefined)
+    found.push({
+      kind: 'option-wrong',
+      text: `etcd on ${name} would refuse its next start, because ${report.shadowing}`,
+      ...steps.correctOptions(node),
+    });
+  else if (signs.has('bad-option'))
     found.push({
       kind: 'option-wrong',
       text: `etcd on ${name} is started with an option that it does not accept: ${lastWords}`,

@@ -79,7 +79,7 @@ async function hashesOf(client: Client, voters: readonly ObservedMember[]): Prom
 }
 
 async function hashesAt(revision: number, client: Client, voters: readonly ObservedMember[]): Promise<Looked> {
-  const answers = await Promise.all(voters.map(v => readHash(client, v.clientUrls, revision)));
+  const answers = await Promise.all(voters.map(voter => hashAt(revision, client, voter)));
   const hashes: NamedHash[] = [];
   for (const [i, voter] of voters.entries()) {
     const answer = answers[i];
@@ -88,6 +88,21 @@ async function hashesAt(revision: number, client: Client, voters: readonly Obser
   }
   const compactions = new Set(hashes.map(({ compactRevision }) => compactRevision));
   return compactions.size > 1 ? { why: 'they were compacted at different revisions' } : { revision, hashes };
+}
+
+/** The value of `--rev` that stands for a member's newest revision. */
+const NEWEST = 0;
+
+/**
+ * Up to 3.4.26 and 3.5.9, etcd refuses a hash at the revision at which it was compacted, which is the newest one of an idle cluster. It
+ * gives the same hash if it is asked for its newest revision, provided that nothing was written since.
+ */
+async function hashAt(revision: number, client: Client, { clientUrls }: ObservedMember): ReturnType<typeof readHash> {
+  const answer = await readHash(client, clientUrls, revision);
+  if (!('why' in answer) || !answer.why.includes('has been compacted')) return answer;
+  const newest = await readHash(client, clientUrls, NEWEST);
+  const status = await readStatus(client, clientUrls);
+  return 'value' in status && status.value.revision === revision ? newest : answer;
 }
 
 function differ(hashes: readonly NamedHash[], revision: number): Failure {

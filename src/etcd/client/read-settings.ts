@@ -10,7 +10,14 @@ import {
   type Sourced,
   separateWalDir,
 } from '../model/settings.ts';
-import { assignments, launchOf, loadedService, orderDropIns, writtenService } from '../model/systemd-unit.ts';
+import {
+  assignments,
+  launchOf,
+  loadedService,
+  orderDropIns,
+  specifiersOf,
+  writtenService,
+} from '../model/systemd-unit.ts';
 
 const TIMEOUT_MS = 10_000;
 
@@ -22,6 +29,16 @@ export async function readSettings(probe: Probe, unit = 'etcd'): Promise<HostSet
   throw new Failure('unknown-state', `${probe.name} does not report how etcd is started`, {
     hint: `on ${probe.name}: systemctl cat ${unit}`,
   });
+}
+
+/**
+ * Throws Failure `task-failed` if the unit starts etcd in a container. Its program would then start a second container with the member's
+ * name and data, whatever arguments it is given. `instead`: what the user can do.
+ */
+export function refuseContainer(host: string, { containerLauncher }: HostSettings, instead: string): void {
+  if (containerLauncher === undefined) return;
+  const message = `${containerLauncher} on ${host} starts etcd in a container, so quorate cannot run the program etcd there by itself`;
+  throw new Failure('task-failed', message, { hint: instead });
 }
 
 /** The directory in which the member with `dataDir` keeps its write-ahead log: `declared`, or else what its settings say; empty for `member/wal`. */
@@ -56,8 +73,8 @@ export function parseSettings(output: string, unit = 'etcd', isStartedByUnit = t
   const unitFiles = [...texts('unit')].slice(0, 1);
   const resolve = (launch: Launch): EtcdSettings => resolveSettings(launch, texts('config-file'));
 
-  const name = unit.replace(/\.service$/, '');
-  const specifiers = { H: text('hostname') ?? '', n: `${name}.service`, N: name, p: name };
+  const machineId = text('machine-id');
+  const specifiers = specifiersOf(unit, { hostname: text('hostname') ?? '', machineId });
   const units = new Map([...unitFiles, ...orderDropIns(texts('drop-in'))]);
   const service = writtenService(units, specifiers);
   const written = service.command.length > 0 ? launchOf(service, texts('environment-file')) : undefined;
@@ -79,6 +96,8 @@ export function parseSettings(output: string, unit = 'etcd', isStartedByUnit = t
     unit: { load, state: property('ActiveState') ?? 'unknown', file: unitFiles[0]?.[0] },
     running: own && resolve(withFiles(own.launch, written)),
     others: processes.filter(other => other !== own).map(({ launch }) => resolve(launch)),
+    machineId,
+    containerLauncher: text('container'),
     nextStart,
     afterReload,
     files: [

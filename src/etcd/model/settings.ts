@@ -19,6 +19,13 @@ export interface Setting extends Sourced {
   readonly form: 'flag' | 'variable' | 'config-file';
 }
 
+export interface ShadowedVariable {
+  readonly variable: string;
+  readonly flag: string;
+  /** Where the variable is set. */
+  readonly file: string | undefined;
+}
+
 export interface CertificateFiles {
   readonly cert: string | undefined;
   readonly key: string | undefined;
@@ -33,6 +40,8 @@ export interface EtcdSettings {
   readonly values: ReadonlyMap<string, Setting>;
   /** Those on the command line, which etcd parses even if a configuration file replaces them. */
   readonly flags: ReadonlyMap<string, Setting>;
+  /** The variables that a flag of the same name shadows. etcd refuses to start with any, even if it is empty. */
+  readonly shadowed: readonly ShadowedVariable[];
   readonly name: string;
   readonly dataDir: string;
   /** `member/wal` in the data directory, unless `--wal-dir` is set. */
@@ -43,6 +52,9 @@ export interface EtcdSettings {
   /** What etcd presents to clients. */
   readonly serverCertificate: CertificateFiles;
   readonly peerCertificate: CertificateFiles;
+  /** If these are set, etcd presents them when it is the client, and the two above may be valid only for servers. */
+  readonly clientCertificate: CertificateFiles;
+  readonly peerClientCertificate: CertificateFiles;
 }
 
 /** The etcd of one host. */
@@ -65,6 +77,9 @@ export interface HostSettings {
   readonly nextStart: EtcdSettings | undefined;
   /** The same after `systemctl daemon-reload`, which BCM or a reboot may do at any time. */
   readonly afterReload: EtcdSettings | undefined;
+  /** The program of the unit, if it starts etcd in a container, as with kubespray's deployment type `docker`. */
+  readonly containerLauncher?: string | undefined;
+  readonly machineId?: string | undefined;
   /** The unit file, its drop-ins in systemd's order, and the files of settings that they name. */
   readonly files: readonly { readonly kind: 'unit' | 'environment' | 'config'; readonly path: string }[];
   /** Files that may hold settings and that the user may not read. */
@@ -89,8 +104,8 @@ export function parseOptions(options: readonly string[]): ReadonlyMap<string, st
 }
 
 /**
- * Applies etcd's precedence: a configuration file replaces all flags and variables; otherwise the last flag of a name counts, then the
- * variable. `configFiles`: texts by path.
+ * Applies etcd's precedence: a configuration file replaces all flags and variables; otherwise the last flag of a name counts, or the
+ * variable if there is no flag. `configFiles`: texts by path.
  */
 export function resolveSettings(launch: Launch, configFiles: ReadonlyMap<string, string>): EtcdSettings {
   // A wrapper such as `ionice` or `sh -c` may come first.
@@ -108,9 +123,9 @@ export function resolveSettings(launch: Launch, configFiles: ReadonlyMap<string,
     const value = text(name);
     return value && absolute(value);
   };
-  const certificate = (prefix: string): CertificateFiles => ({
-    cert: path(`${prefix}cert-file`),
-    key: path(`${prefix}key-file`),
+  const certificate = (prefix: string, use = ''): CertificateFiles => ({
+    cert: path(`${prefix}${use}cert-file`),
+    key: path(`${prefix}${use}key-file`),
     authority: path(`${prefix}trusted-ca-file`),
   });
   const name = text('name') ?? 'default';
@@ -119,6 +134,7 @@ export function resolveSettings(launch: Launch, configFiles: ReadonlyMap<string,
     program: launch.words[programAt]?.value,
     values,
     flags,
+    shadowed: configFile?.value ? [] : shadowedVariables(flags, launch.environment),
     name,
     dataDir,
     walDir: path('wal-dir') ?? posix.join(dataDir, 'member/wal'),
@@ -126,7 +142,41 @@ export function resolveSettings(launch: Launch, configFiles: ReadonlyMap<string,
     clientUrls: (text('advertise-client-urls') ?? 'http://localhost:2379').split(','),
     serverCertificate: certificate(''),
     peerCertificate: certificate('peer-'),
+    clientCertificate: certificate('', 'client-'),
+    peerClientCertificate: certificate('peer-', 'client-'),
   };
+}
+
+export const variableOf = (flag: string): string => `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`;
+
+function shadowedVariables(
+  flags: EtcdSettings['flags'],
+  environment: Launch['environment'],
+): readonly ShadowedVariable[] {
+  return [...flags.keys()].flatMap(flag => {
+    const variable = variableOf(flag);
+    return environment.has(variable) ? [{ variable, flag, file: environment.get(variable)?.file }] : [];
+  });
+}
+
+/** Explains why etcd would refuse its next start, with or without a reload of systemd; undefined if no variable is shadowed. */
+export function describeShadowing({ nextStart, afterReload }: HostSettings): string | undefined {
+  const [first] = [afterReload, nextStart].flatMap(settings => settings?.shadowed ?? []);
+  return (
+    first &&
+    `both --${first.flag} and ${first.variable} are set, the variable in ${first.file ?? 'the unit as systemd has loaded it'}`
+  );
+}
+
+/**
+ * Returns the certificate of a member that etcdctl can present to it. The one that the member presents to its peers is certain to be valid
+ * for a client, and serves if peers and clients have the same authority.
+ */
+export function certificateForClients(settings: EtcdSettings): CertificateFiles {
+  const { serverCertificate: server, peerCertificate: peer, clientCertificate, peerClientCertificate } = settings;
+  const ofPeers = peer.authority === server.authority ? [peerClientCertificate, peer] : [];
+  const { cert, key } = [...ofPeers, clientCertificate].find(files => files.cert !== undefined) ?? server;
+  return { cert, key, authority: server.authority ?? peer.authority };
 }
 
 type Entry = readonly [name: string, setting: Setting];

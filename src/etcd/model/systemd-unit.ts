@@ -8,7 +8,65 @@ export interface Service {
   readonly environment: ReadonlyMap<string, Sourced>;
   /** Paths or patterns. */
   readonly environmentFiles: readonly string[];
+  /** `NAME` or `NAME=VALUE`, from `UnsetEnvironment=`. */
+  readonly unset: readonly string[];
   readonly workingDirectory: string;
+}
+
+/** What the specifiers of a unit depend on. */
+export interface UnitHost {
+  readonly hostname: string;
+  /** Undefined if it is not known; `%m` then stays as it is. */
+  readonly machineId?: string | undefined;
+}
+
+/** Returns the values of `%H` and the like for a system unit, by letter: systemd.unit(5). */
+export function specifiersOf(unit: string, { hostname, machineId }: UnitHost): Readonly<Record<string, string>> {
+  const name = unit.replace(/\.service$/, '');
+  const [prefix = name, instance = ''] = name.split('@');
+  return {
+    C: '/var/cache',
+    D: '/usr/share',
+    E: '/etc',
+    g: 'root',
+    G: '0',
+    h: '/root',
+    H: hostname,
+    i: instance,
+    j: prefix.replace(/^.*-/, ''),
+    l: hostname.replace(/\..*/, ''),
+    L: '/var/log',
+    m: machineId || '%m',
+    n: `${name}.service`,
+    N: name,
+    p: prefix,
+    P: prefix.replaceAll('-', '/'),
+    S: '/var/lib',
+    t: '/run',
+    T: '/tmp',
+    u: 'root',
+    U: '0',
+    V: '/var/tmp',
+  };
+}
+
+/** The directives for directories that systemd creates, each with the variable that it sets and the parent directory. */
+const MANAGED_DIRECTORIES = [
+  { directive: 'StateDirectory', variable: 'STATE_DIRECTORY', parent: '/var/lib' },
+  { directive: 'RuntimeDirectory', variable: 'RUNTIME_DIRECTORY', parent: '/run' },
+  { directive: 'CacheDirectory', variable: 'CACHE_DIRECTORY', parent: '/var/cache' },
+  { directive: 'LogsDirectory', variable: 'LOGS_DIRECTORY', parent: '/var/log' },
+  { directive: 'ConfigurationDirectory', variable: 'CONFIGURATION_DIRECTORY', parent: '/etc' },
+];
+
+/** `valuesOf` returns the values of a directive. A name may be followed by a colon and that of a link. */
+function directoryVariables(valuesOf: (directive: string) => readonly string[]): readonly [string, Sourced][] {
+  return MANAGED_DIRECTORIES.flatMap(({ directive, variable, parent }): [string, Sourced][] => {
+    const paths = valuesOf(directive)
+      .flatMap(splitWords)
+      .map(name => posix.join(parent, name.replace(/:.*/, '')));
+    return paths.length === 0 ? [] : [[variable, { value: paths.join(':'), file: undefined }]];
+  });
 }
 
 /** The service that systemd has loaded, from the properties that `systemctl show` prints. */
@@ -19,7 +77,11 @@ export function loadedService(properties: string): Service {
   const command = /argv\[\]=(.*?) ; ignore_errors=/.exec(all('ExecStart').at(-1) ?? '')?.[1] ?? '';
   return {
     command: splitWords(command).map(value => ({ value, file: undefined })),
-    environment: assignments(all('Environment').flatMap(splitWords), undefined),
+    environment: new Map([
+      ...directoryVariables(all),
+      ...assignments(all('Environment').flatMap(splitWords), undefined),
+    ]),
+    unset: all('UnsetEnvironment').flatMap(splitWords),
     // systemd 219 prints the name in the singular.
     environmentFiles: [...all('EnvironmentFiles'), ...all('EnvironmentFile')].map(entry =>
       entry.replace(/ \(ignore_errors=.*$/, ''),
@@ -51,6 +113,7 @@ export function writtenService(
     const found = directives.filter(({ name }) => name === wanted);
     return found.slice(found.findLastIndex(({ value }) => value === '') + 1);
   };
+  const valuesOf = (directive: string): readonly string[] => all(directive).map(({ value }) => value);
   const start = all('ExecStart').at(-1);
   // systemd shows the script of `sh -c` as several words, and so does the second split.
   const words = splitWords(start?.value.replace(/^[-@:+!]+/, '') ?? '').flatMap((word, at, others) =>
@@ -58,7 +121,11 @@ export function writtenService(
   );
   return {
     command: words.map(value => ({ value, file: start?.file })),
-    environment: new Map(all('Environment').flatMap(({ value, file }) => [...assignments(splitWords(value), file)])),
+    environment: new Map([
+      ...directoryVariables(valuesOf),
+      ...all('Environment').flatMap(({ value, file }) => [...assignments(splitWords(value), file)]),
+    ]),
+    unset: valuesOf('UnsetEnvironment').flatMap(splitWords),
     environmentFiles: all('EnvironmentFile').map(({ value }) => value.replace(/^-/, '')),
     workingDirectory: all('WorkingDirectory').at(-1)?.value.replace(/^-/, '') ?? '',
   };
@@ -70,6 +137,8 @@ export function launchOf(service: Service, files: ReadonlyMap<string, string>): 
     [...files].filter(([path]) => matches(path, pattern)).flatMap(([path, text]) => [...variablesInFile(text, path)]),
   );
   const environment = new Map([...service.environment, ...fromFiles]);
+  for (const [name, { value }] of environment)
+    if (service.unset.includes(name) || service.unset.includes(`${name}=${value}`)) environment.delete(name);
   const words = service.command.flatMap(word => expand(word, environment));
   return { words, environment, workingDirectory: service.workingDirectory };
 }
@@ -84,14 +153,27 @@ export function assignments(texts: readonly string[], file: string | undefined):
   );
 }
 
+const QUOTED = String.raw`"(?:[^"\\]|\\[^])*"|'[^']*'`;
+
+/** A line of an environment file that sets a variable. Quotes count only at the beginning of the value, and after other quotes. */
+const ASSIGNMENT = new RegExp(
+  String.raw`^[ \t]*(\w+)[ \t]*=[ \t]*((?:(?:${QUOTED})[ \t]*)*)((?:[^\\\n]|\\[^])*)`,
+  'gm',
+);
+
+/** Unlike in a unit, a backslash at the end of a line joins the lines without a blank. */
 function variablesInFile(text: string, file: string): ReadonlyMap<string, Sourced> {
-  const found = joinLines(text).matchAll(/^[ \t]*(\w+)[ \t]*=[ \t]*(?:"((?:[^"\\]|\\.)*)"|'([^']*)'|(.*))/gm);
   return new Map(
-    [...found].map(([, name = '', double, single, bare = '']) => [
-      name,
-      { value: double?.replace(/\\(["\\$`])/g, '$1') ?? single ?? bare.trim(), file },
-    ]),
+    [...text.replaceAll('\r\n', '\n').matchAll(ASSIGNMENT)].map(([, name = '', quoted = '', bare = '']) => {
+      const parts = (quoted.match(new RegExp(QUOTED, 'g')) ?? []).map(unquote);
+      return [name, { value: parts.join('') + bare.trimEnd().replace(/\\\n|\\(.)/g, '$1'), file }];
+    }),
   );
+}
+
+function unquote(quoted: string): string {
+  const inside = quoted.slice(1, -1);
+  return quoted.startsWith("'") ? inside : inside.replace(/\\\n|\\(["\\$`])/g, '$1');
 }
 
 /** `$NAME` as a word becomes any number of words; `${NAME}` is replaced within one. */

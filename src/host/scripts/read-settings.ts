@@ -12,8 +12,21 @@ file() {
   if [ -r "$2" ]; then head -c 65536 <"$2" | section "$1" "$2"
   elif ls -dL -- "$2" >/dev/null 2>&1 || ls -dL -- "$2" 2>&1 | grep -q 'Permission denied'; then section unreadable "$2" </dev/null; fi
 }
-loaded=$(systemctl show --property=LoadState,ActiveState,MainPID,FragmentPath,WorkingDirectory,ExecStart,Environment,EnvironmentFiles -- "$unit.service" 2>/dev/null)
-main=$(printf '%s\n' "$loaded" | sed -n 's/^MainPID=//p')
+loaded=$(systemctl show --property=LoadState,ActiveState,MainPID,FragmentPath,WorkingDirectory,ExecStart,Environment,EnvironmentFiles \
+  --property=Names,UnsetEnvironment,StateDirectory,RuntimeDirectory,CacheDirectory,LogsDirectory,ConfigurationDirectory -- "$unit.service" 2>/dev/null)
+main= aliases= program= configuration=
+set -f; IFS='
+'
+for line in $loaded; do
+  value=${'$'}{line#*=}
+  case $line in
+    MainPID=*) main=$value ;;
+    Names=*' '*) aliases=$(printf '%s\n' "$value" | tr ' ' '\n' | grep -vxF "$unit.service") ;;
+    ConfigurationDirectory=*) configuration=/etc/$value ;;
+    'ExecStart={ path='*) value=${'$'}{value#*=}; program=${'$'}{value%% *} ;;
+  esac
+done
+set +f; unset IFS
 process() {
   read -r name <"/proc/$1/comm" && [ "$name" = etcd ] || return
   [ "$1" = "$main" ] || [ "$(readlink "/proc/$1/ns/net")" = "$(readlink /proc/self/ns/net)" ] || return
@@ -28,9 +41,19 @@ process() {
 units=$(
   printf '%s\n' "$loaded" | section loaded
   printf '== hostname\n|'; uname -n
+  if [ -r /etc/machine-id ] && read -r id </etc/machine-id; then printf '== machine-id\n|%s\n' "$id"; fi
+  # The unit may start a container, or a script that does.
+  case $program in
+    */docker | */podman | */nerdctl) printf '== container\n|%s\n' "$program" ;;
+    /*) [ "$(head -c 2 -- "$program" 2>/dev/null | tr -d '\0')" = '#!' ] &&
+      grep -qE '^[^#]*(docker|podman|nerdctl|ctr)( +[^ ]+)* +run( |$)' -- "$program" && printf '== container\n|%s\n' "$program" ;;
+  esac
   for folder in $(systemctl show --property=UnitPath 2>/dev/null | sed 's/^UnitPath=//'); do
     [ -s "$folder/$unit.service" ] && file unit "$folder/$unit.service"
-    for path in "$folder/$unit.service.d"/*.conf "$folder"/service.d/*.conf; do [ -e "$path" ] && file drop-in "$path"; done
+    # The drop-ins of an alias count too.
+    for name in "$unit.service" $aliases service; do
+      for path in "$folder/$name.d"/*.conf; do [ -e "$path" ] && file drop-in "$path"; done
+    done
   done
 
   # The unit's own process, and every other etcd that uses the network of this host. Hosts that are folders share theirs.
@@ -43,12 +66,13 @@ units=$(
 variables=
 case $units in *EnvironmentFile*)
   variables=$(printf '%s\n' "$units" | sed -n 's/^| *EnvironmentFiles\{0,1\} *= *-\{0,1\}//p' |
-    sed -e 's/ (ignore_errors=.*//' -e 's/ *$//' -e "s/%[pN]/$unit/g" | sort -u |
+    sed -e 's/ (ignore_errors=.*//' -e 's/ *$//' -e "s/%[pN]/$unit/g" -e 's|%E|/etc|g' | sort -u |
     while IFS= read -r pattern; do IFS=; for path in $pattern; do file environment-file "$path"; done; done)
 esac
 printf '%s\n' "$units" "$variables"
 case $units$variables in *-config-file* | *ETCD_CONFIG_FILE*)
-  printf '%s\n' "$units" "$variables" | tr '\n|\\"'"'" '     ' | grep -oE '(-config-file|ETCD_CONFIG_FILE)[= ]+/[^ ;]+' |
+  printf '%s\n' "$units" "$variables" | sed -e "s|[$]{*CONFIGURATION_DIRECTORY}*|$configuration|g" -e 's|%E|/etc|g' |
+    tr '\n|\\"'"'" '     ' | grep -oE '(-config-file|ETCD_CONFIG_FILE)[= ]+/[^ ;]+' |
     sed 's/^[^/]*//' | sort -u | while IFS= read -r path; do file config-file "$path"; done
 esac
 echo '== end'

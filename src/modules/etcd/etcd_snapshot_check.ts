@@ -46,7 +46,11 @@ const returns = Type.Object({
   checked_at: Type.String({
     description: 'The time of this check, such as 20260401T083000Z; can be used for a new cluster token.',
   }),
-  keys: Type.Integer({ description: 'The number of keys; 0 if no tool on the host can read it.' }),
+  keys: Type.Integer({
+    description:
+      "0 if no key was ever written, or if no tool on the host can read it. Up to etcd 3.5, every revision of a key counts, and so do etcd's own entries.",
+  }),
+  is_empty: Type.Boolean({ description: 'True if it is known that no key was ever written.' }),
 });
 
 const MAX_LISTED = 5;
@@ -101,6 +105,7 @@ export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
       sha256,
       has_checksum: hasChecksum,
       ...contents,
+      is_empty: needed > 0 && contents.revision === 0,
       written_at,
       checked_at: timeName(probe.clock.now()),
     };

@@ -4,7 +4,7 @@ import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { lastLine } from '../../etcd/client/client.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
-import { readSettings } from '../../etcd/client/read-settings.ts';
+import { readSettings, refuseContainer } from '../../etcd/client/read-settings.ts';
 import { dataProblemFor36, flagProblem } from '../../etcd/client/update-checks.ts';
 import { isSameSeries, knownFaults, updateProblem } from '../../etcd/model/version.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -44,7 +44,9 @@ export const etcdVersion = observe<typeof params, typeof returns>({
     },
   ],
   async observe(probe, { running }) {
-    const settings = (await readSettings(probe)).nextStart;
+    const host = await readSettings(probe);
+    refuseContainer(probe.name, host, 'update etcd with the tool that has installed it, such as kubespray');
+    const settings = host.nextStart;
     const program = settings?.program;
     if (!settings || program === undefined)
       throw new Failure('task-failed', `${probe.name} has no unit that starts etcd`, {

@@ -41,7 +41,8 @@ const returns = Type.Object({
   certificates: Type.Array(Type.String(), { description: 'The certificates of the member; empty without TLS.' }),
 });
 
-type Use = 'peerCertificate' | 'serverCertificate';
+const USES = ['peerCertificate', 'serverCertificate', 'peerClientCertificate', 'clientCertificate'] as const;
+type Use = (typeof USES)[number];
 
 /** A certificate that etcd is to present, and the hosts in the URLs at which it does. */
 interface Pair {
@@ -127,8 +128,13 @@ export const etcdIssueCertificates = converge<typeof params, typeof returns, Sta
 
 /** One pair if peers and clients get the same certificate. */
 function pairsOf(settings: EtcdSettings): readonly Pair[] {
-  const urls = { peerCertificate: settings.peerUrls, serverCertificate: settings.clientUrls };
-  const pairs = (['peerCertificate', 'serverCertificate'] as const).flatMap(use => {
+  const urls = {
+    peerCertificate: settings.peerUrls,
+    serverCertificate: settings.clientUrls,
+    peerClientCertificate: [],
+    clientCertificate: [],
+  };
+  const pairs = USES.flatMap(use => {
     const { cert, key, authority } = settings[use];
     return cert && key ? [{ use, cert, key, authorityFile: authority, hosts: urls[use].map(hostOfUrl) }] : [];
   });

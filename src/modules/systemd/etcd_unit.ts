@@ -22,7 +22,8 @@ const params = Type.Object(
   {
     joins: Type.Boolean({
       default: false,
-      description: 'Set `--initial-cluster` to the present members and this host, so that etcd joins them.',
+      description:
+        'Set `--initial-cluster` to the present members and this host, so that etcd joins them. Settings for discovery are removed.',
     }),
     members: Type.Array(Type.String({ pattern: '^[\\w.:-]+=https?://[\\w.:\\[\\]-]+$' }), {
       default: [],

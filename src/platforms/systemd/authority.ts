@@ -118,6 +118,9 @@ export function signArgv({ key, certificate }: Authority, { names, days }: Certi
     'basicConstraints=CA:FALSE',
     'keyUsage=digitalSignature,keyEncipherment',
     'extendedKeyUsage=serverAuth,clientAuth',
+    // Strict clients demand these, and openssl adds them by itself only from version 3 on.
+    'subjectKeyIdentifier=hash',
+    'authorityKeyIdentifier=keyid,issuer',
     `subjectAltName=${names.map(name => `${ipFamily(name) ? 'IP' : 'DNS'}:${name}`).join(',')}`,
   ];
   return ['sh', '-c', SIGN, 'sign', key, certificate, extensions.join('\n'), String(days)];

@@ -2,8 +2,9 @@
 import { posix } from 'node:path';
 import { Failure } from '../../core/failure.ts';
 import { isTrue } from '../../etcd/model/new-cluster.ts';
+import type { EtcdSettings } from '../../etcd/model/settings.ts';
 import { type HostIdentity, hostOfUrl, memberName, type Renaming, rename, renamingOf } from './renaming.ts';
-import { settingsOf, type UnitFiles, withSetting } from './unit-files.ts';
+import { settingsOf, type UnitFiles, withoutSetting, withSetting } from './unit-files.ts';
 
 export interface Derived {
   /** Each file stands where its original does in the template's list. */
@@ -24,8 +25,9 @@ export function deriveUnit(template: UnitFiles, from: HostIdentity, to: HostIden
     name: memberName(original, renaming, to),
     ...(isTrue(original.values.get('force-new-cluster')?.value) && { 'force-new-cluster': 'false' }),
   };
-  const unit = withOptions({ hostname: to.hostname, files }, options, to.node);
+  const unit = withOptions({ hostname: to.hostname, machineId: to.machineId, files }, options, to.node);
   const { peerUrls, clientUrls } = settingsOf(unit);
+  refuseSpecifiers(settingsOf(unit), to.node);
   const taken = [...original.peerUrls, ...original.clientUrls].filter(url => !isLoopback(url));
   const same = [...peerUrls, ...clientUrls].find(url => taken.includes(url));
   if (same === undefined) return { unit, renaming };
@@ -34,16 +36,35 @@ export function deriveUnit(template: UnitFiles, from: HostIdentity, to: HostIden
   });
 }
 
+/** Only systemd knows the values of some specifiers, such as `%b`. Data must not go to a path that has one in it. */
+function refuseSpecifiers({ dataDir, walDir, peerUrls }: EtcdSettings, node: string): void {
+  const unresolved = [dataDir, walDir, ...peerUrls].find(value => /%[A-Za-z]/.test(value));
+  if (unresolved === undefined) return;
+  throw new Failure('task-failed', `cannot tell what systemd makes of ${unresolved} on ${node}`, {
+    hint: `install the unit etcd with its settings on ${node} yourself, and run the same command again`,
+  });
+}
+
 const isLoopback = (url: string): boolean => ['localhost', '127.0.0.1', '::1'].includes(hostOfUrl(url));
 
-/** Sets flags by name. Throws Failure `task-failed` for one that is written in a way that cannot be edited. */
+/** etcd does not start if it has one of these beside `--initial-cluster`. They count only when a cluster is founded. */
+const DISCOVERY = ['discovery', 'discovery-srv', 'discovery-endpoints', 'discovery-token'];
+
+/**
+ * Sets flags by name; `initial-cluster` replaces the settings for discovery. Throws Failure `task-failed` for a flag that is written in a way
+ * that cannot be edited.
+ */
 export function withOptions(unit: UnitFiles, options: Readonly<Record<string, string>>, node: string): UnitFiles {
-  return Object.entries(options).reduce((files, [name, value]) => {
-    const edited = withSetting(files, name, value);
-    if (edited) return edited;
-    const place = settingsOf(files).values.get(name)?.file ?? posix.basename(files.files[0]?.path ?? 'the unit');
-    throw new Failure('task-failed', `--${name} of etcd on ${node} cannot be set in ${place}`, {
-      hint: `set it there yourself, to ${value}, and run the same command again`,
+  const refuse = (name: string, verb: string, byHand: string): never => {
+    const place = settingsOf(unit).values.get(name)?.file ?? posix.basename(unit.files[0]?.path ?? 'the unit');
+    throw new Failure('task-failed', `--${name} of etcd on ${node} cannot be ${verb} in ${place}`, {
+      hint: `${byHand}, and run the same command again`,
     });
-  }, unit);
+  };
+  let edited = unit;
+  for (const name of 'initial-cluster' in options ? DISCOVERY : [])
+    edited = withoutSetting(edited, name) ?? refuse(name, 'removed', 'remove it there yourself');
+  for (const [name, value] of Object.entries(options))
+    edited = withSetting(edited, name, value) ?? refuse(name, 'set', `set it there yourself, to ${value}`);
+  return edited;
 }

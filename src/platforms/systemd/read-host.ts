@@ -47,7 +47,7 @@ export async function readHost(probe: Probe): Promise<EtcdHost> {
   const settings = effectiveSettings(etcd);
   return {
     probe,
-    identity: { ...inventoryIdentity(probe), hostname, addresses: addresses.split(/\s+/) },
+    identity: { ...inventoryIdentity(probe), hostname, machineId: etcd.machineId, addresses: addresses.split(/\s+/) },
     etcd,
     member: settings && hasPeerAddress(settings) ? settings : undefined,
     isEnabled: state === 'UnitFileState=enabled',
@@ -57,7 +57,7 @@ export async function readHost(probe: Probe): Promise<EtcdHost> {
 /** The unit, its drop-ins and the files of settings that they name. */
 export async function readUnitFiles({ probe, etcd, identity }: EtcdHost): Promise<UnitFiles> {
   const files = await Promise.all(etcd.files.map(({ kind, path }) => readUnitFile(probe, kind, path)));
-  return { hostname: identity.hostname, files };
+  return { hostname: identity.hostname, machineId: identity.machineId, files };
 }
 
 async function readUnitFile(probe: Probe, kind: UnitFile['kind'], path: string): Promise<UnitFile> {

@@ -6,6 +6,7 @@ export interface HostIdentity {
   readonly node: string;
   /** What the host calls itself. */
   readonly hostname: string;
+  readonly machineId?: string | undefined;
   /** Where the inventory reaches it: a name or an address. */
   readonly reachedAt: string;
   readonly addresses: readonly string[];
@@ -64,12 +65,26 @@ export function memberName(settings: EtcdSettings, renaming: Renaming, to: HostI
 const specific = (pairs: readonly (readonly [string, string])[]): Renaming =>
   new Map(pairs.filter(([word]) => !GENERIC.has(word)));
 
-/** Replaces whole words only: `node1` is no part of `node10`, nor `10.0.0.1` of `10.0.0.12`. */
+/** Words that occur in etcd's options, in units and in usual paths, whatever the host is called. */
+const ORDINARY_WORDS: ReadonlySet<string> = new Set(
+  `advertise auth auto backend backup bin ca cert certs client cluster conf config crt data db dir disk env etc existing file http
+  https initial key lib listen local log member metrics mnt multi name network new notify online opt peer pem pki private run server
+  service snap snapshot srv ssl state storage system target tls token trusted urls user usr var wal`.split(/\s+/),
+);
+
+/**
+ * Replaces whole words only: `node1` is no part of `node10`, nor `10.0.0.1` of `10.0.0.12`. A name that is an ordinary word, such as `data`,
+ * is replaced only where it must mean the host: in a URL, in the list of members, and as a whole name in a certificate.
+ */
 export function rename(text: string, renaming: Renaming): string {
   if (renaming.size === 0) return text;
-  const words = [...renaming.keys()].sort((a, b) => b.length - a.length).map(word => word.replace(/\W/g, '\\$&'));
-  const whole = new RegExp(`(?<![A-Za-z0-9])(?:${words.join('|')})(?![A-Za-z0-9])`, 'g');
-  return text.replace(whole, word => renaming.get(word) ?? word);
+  const patterns = [...renaming.keys()].sort((a, b) => b.length - a.length).map(patternOf);
+  return text.replace(new RegExp(patterns.join('|'), 'g'), word => renaming.get(word) ?? word);
+}
+
+function patternOf(word: string): string {
+  if (ORDINARY_WORDS.has(word)) return String.raw`(?<=://|^|^CN=)${word}(?![\w-])|(?<![\w-])${word}(?==https?:)`;
+  return `(?<![A-Za-z0-9])${word.replace(/\W/g, '\\$&')}(?![A-Za-z0-9])`;
 }
 
 /** Of a host with several networks, the address that has most leading groups in common with `address`, if it has any. */

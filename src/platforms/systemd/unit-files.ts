@@ -1,7 +1,7 @@
 // The files from which systemd starts an etcd, and how one setting is changed in them without touching the rest.
-import { parseDocument } from 'yaml';
-import { type EtcdSettings, resolveSettings, type Setting } from '../../etcd/model/settings.ts';
-import { launchOf, writtenService } from '../../etcd/model/systemd-unit.ts';
+import { type Document, parseDocument } from 'yaml';
+import { type EtcdSettings, resolveSettings, type Setting, variableOf } from '../../etcd/model/settings.ts';
+import { launchOf, specifiersOf, type UnitHost, writtenService } from '../../etcd/model/systemd-unit.ts';
 
 export interface UnitFile {
   /** `unit` is the unit file or a drop-in. */
@@ -13,18 +13,16 @@ export interface UnitFile {
   readonly owner: string;
 }
 
-export interface UnitFiles {
-  /** What `%H` stands for in the unit. */
-  readonly hostname: string;
+export interface UnitFiles extends UnitHost {
   /** The unit first, then its drop-ins in systemd's order. */
   readonly files: readonly UnitFile[];
 }
 
 /** What etcd would run with. */
-export function settingsOf({ hostname, files }: UnitFiles): EtcdSettings {
+export function settingsOf({ files, ...host }: UnitFiles): EtcdSettings {
   const texts = (wanted: UnitFile['kind']) =>
     new Map(files.filter(({ kind }) => kind === wanted).map(({ path, text }) => [path, text]));
-  const service = writtenService(texts('unit'), { H: hostname, n: 'etcd.service', N: 'etcd', p: 'etcd' });
+  const service = writtenService(texts('unit'), specifiersOf('etcd', host));
   return resolveSettings(launchOf(service, texts('environment')), texts('config'));
 }
 
@@ -33,7 +31,7 @@ export function settingsOf({ hostname, files }: UnitFiles): EtcdSettings {
  * Undefined if etcd would not run with that value afterwards.
  */
 export function withSetting(unit: UnitFiles, name: string, value: string): UnitFiles | undefined {
-  const { values } = settingsOf(unit);
+  const { values, shadowed } = settingsOf(unit);
   const present = values.get(name);
   if (present?.value === value) return unit;
   const place = present ?? values.get(ANCHOR);
@@ -42,43 +40,67 @@ export function withSetting(unit: UnitFiles, name: string, value: string): UnitF
     return { ...file, text: present ? replaced(file, present, name, value) : added(file, place, name, value) };
   });
   const edited = { ...unit, files };
-  return settingsOf(edited).values.get(name)?.value === value ? edited : undefined;
+  const after = settingsOf(edited);
+  return after.values.get(name)?.value === value && after.shadowed.length <= shadowed.length ? edited : undefined;
 }
+
+/** Removes the flag `name` where it is written. Undefined if etcd would still run with it. */
+export function withoutSetting(unit: UnitFiles, name: string): UnitFiles | undefined {
+  const present = settingsOf(unit).values.get(name);
+  if (!present) return unit;
+  const files = unit.files.map(file =>
+    file.path === present.file ? { ...file, text: removed(file, present, name) } : file,
+  );
+  const edited = { ...unit, files };
+  return settingsOf(edited).values.has(name) ? undefined : edited;
+}
+
+function removed(file: UnitFile, setting: Setting, name: string): string {
+  // etcd ignores an empty variable.
+  if (setting.form === 'variable') return replaced(file, setting, name, '');
+  if (setting.form === 'config-file') return editKeys(file.text, document => document.delete(name));
+  const flag = String.raw`(["']?)${flagHead(name)}(?:"[^"]*"|'[^']*'|[^\s"'\\]+)\1(?=[\s"']|$)`;
+  return outsideComments(file.text, flag, () => '');
+}
+
+/** The pattern of a flag up to its value. */
+const flagHead = (name: string): string => String.raw`(?<![\w-])--?${name}(?:=|[ \t]+(?![-\\]))`;
 
 const ANCHOR = 'initial-advertise-peer-urls';
 
-const variableOf = (name: string): string => `ETCD_${name.toUpperCase().replaceAll('-', '_')}`;
-
-function replaced({ text }: UnitFile, { form }: Setting, name: string, value: string): string {
+function replaced({ kind, text }: UnitFile, { form }: Setting, name: string, value: string): string {
   if (form === 'config-file') return withKey(text, name, value);
-  const head = form === 'flag' ? `(?<![\\w-])--?${name}(?:=|[ \\t]+(?![-\\\\]))` : `\\b${variableOf(name)}=`;
-  const assignment = new RegExp(`(${head}["']?)[^\\s"'\\\\]*`, 'g');
-  return outsideComments(text, line => line.replace(assignment, (_, kept: string) => `${kept}${value}`));
+  const head = form === 'flag' ? flagHead(name) : `\\b${variableOf(name)}=`;
+  // Only in an environment file does a value go on in the next line.
+  const old = kind === 'environment' ? String.raw`(?:[^\s"'\\]|\\\r?\n)*` : String.raw`[^\s"'\\]*`;
+  return outsideComments(text, `(${head}["']?)${old}`, kept => `${kept}${value}`);
 }
 
 function added({ kind, text }: UnitFile, { form }: Setting, name: string, value: string): string {
   if (form === 'config-file') return withKey(text, name, value);
-  if (form === 'flag')
-    return outsideComments(text, line =>
-      line.replace(new RegExp(`--?${ANCHOR}`), flag => `--${name}=${value} ${flag}`),
-    );
+  if (form === 'flag') return outsideComments(text, `(--?${ANCHOR})`, flag => `--${name}=${value} ${flag}`);
   const assignment = `${variableOf(name)}=${value}`;
   if (kind === 'environment') return `${text.trimEnd()}\n${assignment}\n`;
   return text.replace(/^\[Service\]$/m, section => `${section}\nEnvironment=${assignment}`);
 }
 
-function outsideComments(text: string, edit: (line: string) => string): string {
-  return text
-    .split('\n')
-    .map(line => (/^\s*[#;]/.test(line) ? line : edit(line)))
-    .join('\n');
+/** Replaces each match of `pattern` that is not in a comment. `replace` gets the pattern's first group. */
+function outsideComments(text: string, pattern: string, replace: (group: string) => string): string {
+  const commentOrMatch = new RegExp(String.raw`^[ \t]*[#;].*|${pattern}`, 'gm');
+  return text.replace(commentOrMatch, (whole, group: string | undefined) =>
+    group === undefined ? whole : replace(group),
+  );
 }
 
-/** etcd refuses a text where it expects a number or a switch. */
+/** etcd refuses a string where it expects a number or a boolean. */
 function withKey(text: string, name: string, value: string): string {
-  const document = parseDocument(text, { version: '1.1', uniqueKeys: false });
   const isTyped = name !== 'name' && /^(\d+|true|false)$/.test(value);
-  document.set(name, isTyped ? JSON.parse(value) : value);
+  return editKeys(text, document => document.set(name, isTyped ? JSON.parse(value) : value));
+}
+
+function editKeys(text: string, edit: (document: Document) => void): string {
+  const document = parseDocument(text, { version: '1.1', uniqueKeys: false });
+  edit(document);
   return document.toString({ lineWidth: 0 });
 }
 

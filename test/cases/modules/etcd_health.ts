@@ -154,6 +154,27 @@ export const cases: readonly ModuleCase[] = [
     expect: { sleptMs: 0, result: { voters: 2, voter_names: ['node001', 'node002'], unstarted: false } },
   },
   {
+    name: 'an idle cluster that was compacted at its newest revision',
+    params: { stable_for: 0, equal_hashes: true },
+    groups,
+    hosts: {
+      headnode: {},
+      node001: {
+        answers: {
+          ...answersOn('node001', { members: [NODE1] }),
+          [etcdctl(['node001'], 'endpoint hashkv --rev=42 --write-out=json', 60)]: {
+            code: 1,
+            stdout: '[]',
+            stderr: 'Error: etcdserver: mvcc: required revision has been compacted',
+          },
+          [etcdctl(['node001'], 'endpoint hashkv --rev=0 --write-out=json', 60)]:
+            '[{"HashKV":{"header":{"revision":42},"hash":255,"compact_revision":42}}]',
+        },
+      },
+    },
+    expect: { result: { hash: 'ff' } },
+  },
+  {
     name: 'in check mode, the data of a learner that would be promoted are not compared',
     params: { voters: 2, equal_hashes: true },
     groups,

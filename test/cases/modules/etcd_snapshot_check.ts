@@ -27,8 +27,27 @@ export const cases: readonly ModuleCase[] = [
       [`/cm/etcdctl ${status}`]: '{"hash":1,"revision":42,"totalKey":3,"totalSize":20480}',
     }),
     expect: {
-      result: { path, size: 20512, sha256: SHA, revision: 42, keys: 3, checked_at: '20260401T090000Z' },
+      result: {
+        path,
+        size: 20512,
+        sha256: SHA,
+        revision: 42,
+        keys: 3,
+        is_empty: false,
+        checked_at: '20260401T090000Z',
+      },
     },
+  },
+  {
+    name: "an empty one, in which etcdctl counts etcd's own entries",
+    params: { path },
+    ...on({
+      [there]: '',
+      [sums]: `20512 ${SHA} ${SHA}\n`,
+      [`stat --format=%Y -- ${path}`]: '1775032200\n',
+      [`/cm/etcdctl ${status}`]: '{"hash":1,"revision":0,"totalKey":7,"totalSize":20480}',
+    }),
+    expect: { result: { keys: 0, is_empty: true } },
   },
   {
     name: 'etcdctl 3.6 tells nothing of it, and etcdutl does',

@@ -29,6 +29,16 @@ const to36 = (found: string) =>
 
 export const cases: readonly ModuleCase[] = [
   {
+    name: 'a script that starts a container is not run',
+    params: { running: '3.5.16' },
+    hosts: {
+      node002: {
+        answers: { [SETTINGS_COMMAND]: `== container\n|${PROGRAM}\n${settingsPrinted({ flags: [] })}` },
+      },
+    },
+    expect: { failure: { code: 'task-failed', message: /starts etcd in a container/, hint: /such as kubespray/ } },
+  },
+  {
     name: 'it does not know a flag of the member',
     params: { running: '3.6.14' },
     hosts: node(PROGRAM, version('3.7.1'), {

@@ -4,8 +4,13 @@ import { hostname, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { parseSettings } from '../../../src/etcd/client/read-settings.ts';
-import { effectiveSettings, type HostSettings } from '../../../src/etcd/model/settings.ts';
+import { parseSettings, refuseContainer } from '../../../src/etcd/client/read-settings.ts';
+import {
+  certificateForClients,
+  describeShadowing,
+  effectiveSettings,
+  type HostSettings,
+} from '../../../src/etcd/model/settings.ts';
 import { READ_SETTINGS } from '../../../src/host/scripts/read-settings.ts';
 
 let folder = '';
@@ -57,7 +62,7 @@ test('flags in every spelling; the last of a name counts', async () => {
   expect(nextStart?.values.get('quota-backend-bytes')?.value).toBe('-1');
 });
 
-test('an environment file wins over Environment=, and a flag over both', async () => {
+test('an environment file wins over Environment=, and the value of a flag is reported before both', async () => {
   const environment = 'Environment=ETCD_NAME=unit ETCD_DATA_DIR=/unit ETCD_WAL_DIR=/unit-wal';
   const { nextStart } = await read(
     stopped('/bin/etcd $OPTIONS', environment, `EnvironmentFiles=${at('conf/*.conf')} (ignore_errors=yes)`),
@@ -117,6 +122,67 @@ test('drop-ins count by name, and what systemd has loaded may differ from them',
     name: { value: hostname(), form: 'flag', file: at('lib/etcd.service.d/10-reset.conf') },
     'data-dir': { value: '/new data', form: 'variable', file: at('etc/etcd.service.d/20-data.conf') },
   });
+});
+
+test('an environment file is read as systemd reads it', async () => {
+  const lines = ['ETCD_A=one,\\', 'two', 'ETCD_B="one,\\', "two\" 'three'", 'ETCD_C=a"b" \\$c  ', '; ETCD_D=no'];
+  const { nextStart } = await read(stopped('/bin/etcd', `EnvironmentFiles=${at('env')} (ignore_errors=no)`), {
+    env: lines.join('\n'),
+  });
+  expect([...(nextStart?.values ?? [])].map(([name, { value }]) => [name, value])).toEqual([
+    ['a', 'one,two'],
+    ['b', 'one,twothree'],
+    ['c', 'a"b" $c'],
+  ]);
+});
+
+test('variables that the unit unsets or systemd sets, and the drop-ins of an alias', async () => {
+  const directives = [
+    'Environment=ETCD_A=1 ETCD_B=1 ETCD_C=1',
+    'UnsetEnvironment=ETCD_A ETCD_B=1 ETCD_C=2',
+    'StateDirectory=etcd',
+  ];
+  const command = `/bin/etcd --data-dir=\${STATE_DIRECTORY}`;
+  const found = await read(stopped(command, 'Names=etcd.service etcd2.service', ...directives), {
+    'lib/etcd.service': ['[Service]', `ExecStart=${command}`, ...directives].join('\n'),
+    'etc/etcd2.service.d/alias.conf': '[Service]\nEnvironment=ETCD_NAME=alias',
+  });
+  expect([...(found.nextStart?.values.keys() ?? [])]).toEqual(['c', 'data-dir']);
+  expect([...(found.afterReload?.values.keys() ?? [])]).toEqual(['c', 'name', 'data-dir']);
+  expect([found.nextStart?.dataDir, found.afterReload?.dataDir]).toEqual(['/var/lib/etcd', '/var/lib/etcd']);
+  expect(found.files.map(({ path }) => path)).toContain(at('etc/etcd2.service.d/alias.conf'));
+});
+
+test.each([
+  ['--name=a', 'ETCD_NAME=b', 'both --name and ETCD_NAME are set'],
+  ['--name=a', 'ETCD_NAME=', 'both --name and ETCD_NAME are set'],
+  ['--name=a', 'ETCD_DATA_DIR=/b', undefined],
+  ['--name=a --config-file=/none.yml', 'ETCD_NAME=b', undefined],
+])('whether etcd refuses %s with %s', async (flags, variable, why) => {
+  const found = await read(stopped(`/bin/etcd ${flags}`, `Environment=${variable}`));
+  expect(describeShadowing(found)?.split(',')[0]).toBe(why);
+});
+
+test.each([
+  ['--peer-trusted-ca-file=/ca', '/peer'],
+  ['--peer-trusted-ca-file=/ca --peer-client-cert-file=/peer-client', '/peer-client'],
+  ['--peer-trusted-ca-file=/other --peer-client-cert-file=/peer-client', '/server'],
+  ['--peer-trusted-ca-file=/other --client-cert-file=/client', '/client'],
+])('with %s, etcdctl presents %s', async (flags, cert) => {
+  const { nextStart } = await read(
+    stopped(`/bin/etcd --trusted-ca-file=/ca --cert-file=/server --peer-cert-file=/peer ${flags}`),
+  );
+  expect(nextStart && certificateForClients(nextStart)).toMatchObject({ cert, authority: '/ca' });
+});
+
+test.each([
+  ['#!/bin/bash\n/usr/bin/docker run \\\n  --net=host quay.io/coreos/etcd /usr/local/bin/etcd "$@"', true],
+  ['#!/bin/sh\n# not with docker run any more\nexec /opt/etcd "$@"', false],
+])('whether the program %j starts a container', async (script, isContainer) => {
+  const start = `ExecStart={ path=${at('etcd')} ; argv[]=${at('etcd')} ; ignore_errors=no }`;
+  const found = await read(['LoadState=loaded', start], { etcd: script });
+  expect(found.containerLauncher).toBe(isContainer ? at('etcd') : undefined);
+  if (isContainer) expect(() => refuseContainer('kv1', found, 'do else')).toThrow('on kv1 starts etcd in a container');
 });
 
 test('behind a mask, and through a shell', async () => {

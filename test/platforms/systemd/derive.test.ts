@@ -65,6 +65,18 @@ const installations: Readonly<Record<string, UnitFiles>> = {
   'a configuration file with a folded line': unitOf('ExecStart=/usr/bin/etcd --config-file=/etc/etcd/kv1.yml', {
     '/etc/etcd/kv1.yml': `# ours\nname: 'kv1'\ninitial-advertise-peer-urls: ${PEER}\nadvertise-client-urls: ${CLIENT}\ninitial-cluster: >-\n  kv1=${PEER}\nforce-new-cluster: true\n`,
   }),
+  'lines that are continued in an environment file': unitOf('EnvironmentFile=/etc/etcd.env\nExecStart=/usr/bin/etcd', {
+    '/etc/etcd.env': `ETCD_NAME=kv1\nETCD_INITIAL_CLUSTER=kv1=${PEER},\\\nkv2=https://10.0.0.2:2380\nETCD_ADVERTISE_CLIENT_URLS="https://\\\n10.0.0.1:2379"\nETCD_INITIAL_ADVERTISE_PEER_URLS=${PEER}\n`,
+  }),
+  'discovery by a variable': unitOf(
+    `Environment=ETCD_DISCOVERY_SRV=example.org\nExecStart=/usr/bin/etcd --name=kv1 ${FLAGS}`,
+  ),
+  'discovery by flags': unitOf(
+    `ExecStart=/usr/bin/etcd --name=kv1 --discovery-srv example.org \\\n "--discovery=https://d/t" ${FLAGS}`,
+  ),
+  'discovery in a configuration file': unitOf('ExecStart=/usr/bin/etcd --config-file=/etc/etcd.yml', {
+    '/etc/etcd.yml': `name: kv1\ndiscovery-srv: example.org\ninitial-advertise-peer-urls: ${PEER}\nadvertise-client-urls: ${CLIENT}\n`,
+  }),
   'a configuration file in JSON': unitOf('ExecStart=/usr/bin/etcd --config-file /etc/etcd.json', {
     '/etc/etcd.json': JSON.stringify({
       name: 'kv1',
@@ -91,6 +103,7 @@ describe.each(Object.entries(installations))('%s', (_, template) => {
     });
     const values = Object.fromEntries([...settings.values].map(([name, { value }]) => [name, value]));
     expect({ 'force-new-cluster': 'false', ...values }).toMatchObject({ ...options, 'force-new-cluster': 'false' });
+    expect(Object.keys(values).filter(name => name.startsWith('discovery'))).toEqual([]);
   });
 
   test('setting an option twice changes nothing more', () => {
@@ -115,6 +128,40 @@ describe('names and addresses', () => {
       program: '/usr/bin/etcd',
       dataDir: '/var/lib/etcd',
     });
+  });
+
+  test.each(['data', 'server', 'client', 'listen'])('a host called %s renames no option and no path', name => {
+    const url = `https://${name}.example.org`;
+    const paths = '--data-dir=/data/etcd --cert-file=/pki/server.crt --client-cert-auth=true';
+    const flags = `--name=${name} --initial-advertise-peer-urls=${url}:2380 --listen-client-urls=${url}:2379 --initial-cluster=${name}=${url}:2380`;
+    const { values } = derive(`${flags} ${paths}`, host(name, []));
+    expect(Object.fromEntries([...values].map(([flag, { value }]) => [flag, value]))).toEqual({
+      name: 'kv12',
+      'initial-advertise-peer-urls': 'https://kv12.example.org:2380',
+      'listen-client-urls': 'https://kv12.example.org:2379',
+      'initial-cluster': 'kv12=https://kv12.example.org:2380',
+      'data-dir': '/data/etcd',
+      'cert-file': '/pki/server.crt',
+      'client-cert-auth': 'true',
+    });
+  });
+
+  test.each([
+    ['--data-dir=%S/etcd', '/var/lib/etcd'],
+    ['--data-dir=/srv/%l/%m', '/srv/kv12/0123abcd'],
+    [`--data-dir=\${STATE_DIRECTORY}/main\nStateDirectory=etcd`, '/var/lib/etcd/main'],
+  ])("systemd's part of %s is filled in", (flag, dataDir) => {
+    const to = { ...TO, hostname: 'kv12.example.org', machineId: '0123abcd' };
+    expect(derive(`--name=kv1 ${FLAGS} ${flag}`, FROM, to).dataDir).toBe(dataDir);
+  });
+
+  test('a specifier that only systemd knows is an error, never a directory of that name', () => {
+    expect(() => derive(`--name=kv1 ${FLAGS} --data-dir=/srv/%q`)).toThrow('what systemd makes of /srv/%q on kv12');
+  });
+
+  test('no flag is added that an empty variable would keep etcd from accepting', () => {
+    const unit = unitOf(`Environment=ETCD_INITIAL_CLUSTER=\nExecStart=/usr/bin/etcd ${FLAGS}`);
+    expect(() => withOptions(unit, { 'initial-cluster': `kv1=${PEER}` }, 'kv1')).toThrow('cannot be set');
   });
 
   test('names in URLs, and a second network for clients', () => {

@@ -80,6 +80,7 @@ export async function checkSameSnapshot(
 
 interface Contents {
   readonly revision: number;
+  /** Up to etcd 3.5, an upper limit: every revision of a key counts, and so do etcd's own entries. */
   readonly keys: number;
   /** The bytes that the database needs, by its own account. */
   readonly size: number;
@@ -102,8 +103,10 @@ export async function databaseStatus(
   for (const tool of [client.etcdctl, etcdutlBeside(client)]) {
     const out = await run([tool, 'snapshot', 'status', path, '--write-out=json']);
     const status = mapIn(parseEtcdJson(out.stdout));
-    if (out.code === 0 && status.totalSize !== undefined)
-      return { revision: numberIn(status.revision), keys: numberIn(status.totalKey), size: numberIn(status.totalSize) };
+    if (out.code !== 0 || status.totalSize === undefined) continue;
+    const revision = numberIn(status.revision);
+    // Up to 3.5, `totalKey` also counts etcd's own entries, so it is above 0 even if no key was ever written.
+    return { revision, keys: revision === 0 ? 0 : numberIn(status.totalKey), size: numberIn(status.totalSize) };
   }
   return undefined;
 }

@@ -1,0 +1,44 @@
+// What Nagios expects of a plugin besides its report: an answer in time, and the state UNKNOWN for any failure of the plugin itself.
+import { Failure } from '../../core/failure.ts';
+import { exit, type Io } from '../io.ts';
+import { withVisibleText } from '../output/text/visible-events.ts';
+import { nagiosResult } from './monitoring.ts';
+
+/** Below the 60 s after which Nagios, Icinga and Checkmk kill a check. */
+const DEFAULT_LIMIT_S = 50;
+
+/** Runs `check`, which prints the line and returns the exit code. If it fails or is late, this prints the line instead. */
+export async function runAsPlugin(
+  io: Io,
+  limitS: number | undefined,
+  check: (io: Io, over: AbortSignal) => Promise<number>,
+): Promise<number> {
+  const seconds = limitS ?? DEFAULT_LIMIT_S;
+  const over = new AbortController();
+  const unknown = (why: string): number => {
+    const { line, code } = nagiosResult('UNKNOWN', withVisibleText(why));
+    io.out.write(line);
+    return code;
+  };
+  let hasPrinted = false;
+  const write = (text: string): void => {
+    hasPrinted = true;
+    if (!over.signal.aborted) io.out.write(text);
+  };
+  try {
+    const checking = check({ ...io, out: { ...io.out, write } }, over.signal);
+    const code = await Promise.race([
+      checking,
+      io.clock.sleep(seconds * 1000, over.signal).then(() => 'late' as const),
+    ]);
+    // After its line, the check only closes its connections.
+    if (hasPrinted) return await checking;
+    if (code === 'late') return unknown(`the check did not end within ${seconds} s`);
+    return code === exit.interrupted ? unknown('the check was interrupted') : code;
+  } catch (error) {
+    if (error instanceof Error && !(error instanceof Failure)) io.err.write(`${error.stack}\n`);
+    return unknown(`quorate failed: ${error instanceof Error ? error.message : String(error)}`);
+  } finally {
+    over.abort();
+  }
+}
