@@ -6,6 +6,8 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { Type } from '../../src/api.ts';
 import { withFormerResults } from '../../src/compatibility/modules.ts';
+import { withFormerStatusFields } from '../../src/compatibility/status.ts';
+import { parseMemory } from '../../src/diagnosis/evidence/memory.ts';
 import { modules } from '../../src/modules/index.ts';
 import { readJournal } from '../../src/runner/journal/read.ts';
 import { scenarios, staged, titleOf } from '../playbooks/scenarios.ts';
@@ -14,13 +16,15 @@ import { faultsIn } from '../support/journal-lines.ts';
 import { memoryCluster } from '../support/memory-cluster/cluster.ts';
 import type { AtMoment } from '../support/memory-cluster/process.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
-import { copyOfPlaybook, fixture, fixturePath } from './releases.ts';
+import { rememberFor, statusOn } from '../support/memory-cluster/status.ts';
+import { copyOfPlaybook, fixture, fixturePath, missingFields } from './releases.ts';
 import { breaksOf, surfaceOf } from './surface.ts';
 
 /** With the task in which the recorded extend-to-three was killed. */
 const RELEASES = [
   { commit: 'fd0cb673', killedIn: '6.3 Start node002' },
   { commit: '543e2508', killedIn: 'Start node002' },
+  { commit: '4a95258d', killedIn: 'Start node002' },
 ];
 
 const nodes = ['node001', 'node002', 'node003'];
@@ -92,18 +96,50 @@ describe.each(RELEASES)('of $commit', ({ commit, killedIn }) => {
   });
 });
 
+describe('of 4a95258d', () => {
+  const release = '../later-releases/4a95258d';
+
+  test('the fixtures have the formats journal 5, baseline 2 and memory 2', () => {
+    expect(fixture(release, 'runs/extend-killed/journal.jsonl')).toMatch(/^\{"journal":5,/);
+    expect(JSON.parse(fixture(release, 'site/quorate-baseline.json'))).toMatchObject({ version: 2 });
+    expect(JSON.parse(fixture(release, 'stored/status-memory.json'))).toMatchObject({ format: 2 });
+  });
+
+  test('the memory of status is read whole', () => {
+    const text = fixture(release, 'stored/status-memory.json');
+    const { format: _, ...stored } = JSON.parse(text);
+    expect(parseMemory(text)).toMatchObject(stored);
+  });
+
+  test('with that memory, status notices that the same cluster has come back empty', async () => {
+    const kinds = async (memory: string): Promise<readonly string[]> => {
+      const cluster = await memoryCluster({ voters: 1 });
+      rememberFor(cluster, memory);
+      return (await statusOn(cluster)).causes.map(({ kind }) => kind);
+    };
+    expect(await kinds('')).not.toContain('cluster-reset');
+    expect(await kinds(fixture(release, 'stored/status-memory.json'))).toContain('cluster-reset');
+  });
+
+  test('status --json has all fields', async () => {
+    const cluster = await memoryCluster({ voters: 3 });
+    await runOn(cluster, 'snapshot');
+    const printed = withFormerStatusFields(await statusOn(cluster));
+    expect(missingFields(release, 'output/status-healthy.json', printed)).toEqual([]);
+  });
+});
+
 // playbooks.test.ts has copies with the folder procedures/.
-describe('copies of the playbooks of 543e2508, with their steps', () => {
+describe.each(['543e2508', '4a95258d'])('copies of the playbooks of %s, with their steps', commit => {
+  const release = `../later-releases/${commit}`;
   const firstOfEach = scenarios.filter(
     (scenario, i) => scenarios.findIndex(({ playbook }) => playbook === scenario.playbook) === i,
   );
-  const released = firstOfEach.filter(({ playbook }) =>
-    existsSync(fixturePath('../later-releases/543e2508', `playbooks/${playbook}.yml`)),
-  );
+  const released = firstOfEach.filter(({ playbook }) => existsSync(fixturePath(release, `playbooks/${playbook}.yml`)));
 
   test.each(released.map(scenario => [titleOf(scenario), scenario] as const))('%s', async (_, scenario) => {
     const { cluster, inputs } = await staged(scenario);
-    const copy = copyOfPlaybook('../later-releases/543e2508', scenario.playbook);
+    const copy = copyOfPlaybook(release, scenario.playbook);
     const { outcome, error } = await runOn(cluster, copy, inputs, { allow: scenario.allow ?? [] });
     expect({ outcome, error }).toEqual({ outcome: 'done', error: undefined });
     expect(cluster.healthyVoters.map(({ host }) => host.name)).toEqual(scenario.ends);

@@ -1,14 +1,14 @@
 #!/bin/bash
 # Records what a release makes and stores, on the head node of its own practice cluster:
 #
-#   test/compatibility/record-release.sh BUILT_CHECKOUT test/compatibility/releases/VERSION
+#   test/compatibility/record-release.sh BUILT_CHECKOUT test/compatibility/later-releases/COMMIT [LAB]
 #
-# record-surface.ts writes surface.json. A folder in releases/ is never changed once it is committed.
+# record-surface.ts writes surface.json. The folder of a release is never changed once it is committed.
 set -euo pipefail
 
 if [ "$1" != --on-head-node ]; then
-  lab() { "$checkout/bin/quorate" lab "$1" --name compat-record "${@:2}"; }
-  checkout=$1
+  lab() { "$checkout/bin/quorate" lab "$1" --name "$name" "${@:2}"; }
+  checkout=$1 name=${3:-compat-record}
   trap 'lab down' EXIT
   lab up --nodes 3
   lab exec headnode -- tee /root/record.sh < "$0" > /dev/null
@@ -109,15 +109,16 @@ keep snapshot-finished
 extend=(extend-to-three -e 'nodes=node001,node002,node003')
 quorate run "${extend[@]}" || true
 keep extend-refused
-kill_at '"type":"changing".*"name":"6\.3 Start node002' "${extend[@]}" --yes
+kill_at '"type":"changing".*"name":"Start node002' "${extend[@]}" --yes
 keep extend-killed
 quorate status --json > $made/output/status-learner.json || true
 quorate resume "$(newest)" --yes
 quorate status --json > $made/output/status-healthy.json
+cp /root/.local/state/quorate/clusters/kube-default.json $made/stored/status-memory.json
 quorate plan remove-member -e node=node003 --simulate --json > $made/output/plan.json
 
 quorate run backup-member -e node=node003 --yes
-cp /cm/shared/etcd-backups/node003/etcd.marker.json $made/stored/
+cp "$(find /cm/shared -path '*/node003/etcd.marker.json')" $made/stored/
 quorate run restore-member -e node=node003 --yes --allow voters-down
 
 snapshots=/cm/shared/backup/etcd

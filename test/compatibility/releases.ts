@@ -7,6 +7,11 @@ const folder = fileURLToPath(new URL('releases', import.meta.url));
 
 export const releases: readonly string[] = readdirSync(folder).sort();
 
+/** From 0.2.0 on, as paths that the functions below take in the place of a release. */
+export const laterReleases: readonly string[] = readdirSync(`${folder}/../later-releases`)
+  .sort()
+  .map(commit => `../later-releases/${commit}`);
+
 export const fixturePath = (release: string, path: string): string => `${folder}/${release}/${path}`;
 
 export const fixture = (release: string, path: string): string => readFileSync(fixturePath(release, path), 'utf8');

@@ -4,9 +4,11 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { parseSchedule } from '../../src/diagnosis/snapshot-schedule.ts';
 import { SNAPSHOT_SCHEDULE } from '../../src/host/scripts/snapshot-schedule.ts';
-import { fixturePath, releases } from './releases.ts';
+import { fixturePath, laterReleases, releases } from './releases.ts';
 
-const scheduling = releases.filter(release => existsSync(fixturePath(release, 'playbooks/schedule-snapshots.yml')));
+const scheduling = [...releases, ...laterReleases].filter(release =>
+  existsSync(fixturePath(release, 'playbooks/schedule-snapshots.yml')),
+);
 
 test.each(scheduling)('the schedule of %s is found with its settings', async release => {
   const systemd = "systemctl() { printf 'ActiveState=active\\nResult=success\\n'; }; journalctl() { :; }";

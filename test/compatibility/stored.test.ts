@@ -14,11 +14,11 @@ import { saveSnapshot } from '../support/memory-cluster/by-hand.ts';
 import { memoryCluster } from '../support/memory-cluster/cluster.ts';
 import type { Moment } from '../support/memory-cluster/process.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
-import { copyOfPlaybook, fixture, missingFields, releases } from './releases.ts';
+import { copyOfPlaybook, fixture, laterReleases, missingFields, releases } from './releases.ts';
 
 const nodes = ['node001', 'node002', 'node003'];
 
-describe.each(releases)('of %s', release => {
+describe.each([...releases, ...laterReleases])('of %s', release => {
   test('the marker of a backup is read', async () => {
     const text = fixture(release, 'stored/etcd.marker.json');
     const files = { '/copy.marker.json': text };
@@ -46,7 +46,10 @@ describe.each(releases)('of %s', release => {
     expect({ outcome, error }).toEqual({ outcome: 'done', error: undefined });
     expect(commands.filter(command => command.includes('snapshot restore'))).toEqual([]);
   });
+});
 
+// later-releases.test.ts has these for the others.
+describe.each(releases)('of %s', release => {
   test('a killed extend-to-three resumes to three voters, and adds no member twice', async () => {
     const cluster = await memoryCluster({ voters: 1 });
     const isStart = (moment: Moment): boolean =>

@@ -18,6 +18,11 @@ export const SNAPSHOTS = '/cm/shared/backup/etcd';
 /** In place of the state directory. */
 const memories = new WeakMap<MemoryCluster, Memory>();
 
+/** Puts the text of a file in the place of what `status` remembers. */
+export function rememberFor(cluster: MemoryCluster, text: string): void {
+  memories.set(cluster, parseMemory(text));
+}
+
 export async function statusOn(cluster: MemoryCluster, onQuorum?: () => void): Promise<StatusReport> {
   const process = new RunProcess(cluster);
   const inventory = cluster.platform.inventory(cluster);

@@ -1,0 +1,62 @@
+# Frees space in the databases of an etcd cluster: takes a snapshot, compacts the history of the keys, defragments one member after the other,
+# the leader last, and clears the NOSPACE alarm, during which etcd accepts no writes. Changes nothing when little space would be gained.
+#
+#   quorate run defragment
+- name: Free space in the databases of an etcd cluster
+  hosts: headnode
+  expect_hosts: 1
+  params:
+    full_at:
+      description: The percentage of its quota from which a database counts as too full
+      type: integer
+      minimum: 1
+      maximum: 100
+      default: 80
+  common_params: [etcd_cluster, backup_dir, keep, stable_for, settle_timeout]
+  vars:
+    needs_defragmenting: "{{ before.nospace or before.fragmented or compacted is changed }}"
+    more_room: "delete data that is not needed, or raise the quota: quorate run raise-quota{{ plan.inputs }}"
+  tasks:
+    - name: Check the cluster
+      block:
+        - name: Check that there is a quorum
+          etcd_preconditions: { of: defragment }
+          register: plan
+        - import_tasks: steps/measure-space.yml
+
+    # The compaction cannot be undone; the snapshot still has the history.
+    - name: Compact the history
+      when: before.nospace or before.fragmented or before.percent >= full_at
+      block:
+        - name: Take a snapshot
+          etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
+        - name: Compact the history of the keys
+          etcd_compact: { history: "{{ 0 if before.nospace or before.percent >= 100 else 10 }}" }
+          register: compacted
+
+    - include_tasks: steps/defragment-member.yml
+      loop: "{{ before.members | map(attribute='name') | list }}"
+      loop_control: { loop_var: member }
+      when: needs_defragmenting
+
+    - name: Verify
+      block:
+        - name: Report that there is nothing to free
+          debug: { msg: "a defragmentation would free less than a tenth of any database, so there is nothing to do" }
+          when: not needs_defragmenting
+        - name: Measure the databases again
+          etcd_space:
+          register: after
+        - name: Clear the NOSPACE alarm
+          etcd_disarm:
+          when: check_mode or after.percent < 100
+        - name: Show the space afterwards
+          debug: { msg: "{{ after.summary }}; before: {{ before.summary }}" }
+          when: after.summary != before.summary
+        - name: Check that etcd accepts writes
+          assert:
+            that: check_mode or after.percent < 100
+            fail_msg: "the data alone fills the quota: {{ more_room }}"
+        - name: Warn if the quota is too small for the data
+          debug: { msg: "the data alone takes {{ after.percent }} % of the quota: {{ more_room }}" }
+          when: after.percent >= full_at

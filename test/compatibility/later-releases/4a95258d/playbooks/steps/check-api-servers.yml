@@ -1,0 +1,23 @@
+# Each API server of Kubernetes must be ready, and know every voter of `seen`, the result of etcd_health.
+- name: Check the API servers
+  block:
+    - name: Read the state of the API servers
+      api_server_status:
+        hosts: "{{ site.api_hosts }}"
+        other_urls: "{{ site.taken_urls }}"
+        members: "{{ site.client_urls | dict2items | selectattr('key', 'in', seen.voter_nodes) | list | items2dict }}"
+        updatable: "{{ must_be_updatable | default(false) }}"
+        timeout: 10
+      register: checked_api
+    - name: Check that every API server is ready
+      assert:
+        that: checked_api.not_ready == []
+        fail_msg: "the API server on {{ checked_api.not_ready | join(', ') }} is not ready: quorate run restart-api-server{{ site.inputs }}"
+    - name: Check that every API server knows every voter
+      assert:
+        that: checked_api.outdated == []
+        fail_msg: >-
+          the API server on {{ checked_api.outdated | join(', ') }} does not know every voter.
+          {{ 'Add the others to its --etcd-servers' if site.platform != 'bcm'
+          else 'To update its list: quorate run update-api-servers' ~ site.inputs if 'static pod' in checked_api.servers | map(attribute='runs_as')
+          else 'BCM writes its list: check the overlays, then restart it with: systemctl restart kube-apiserver' }}

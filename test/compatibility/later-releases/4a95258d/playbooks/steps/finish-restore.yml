@@ -1,0 +1,49 @@
+# What is left of restore-cluster once the new cluster runs.
+- name: Verify
+  block:
+    - import_tasks: read-site.yml
+    - name: Wait until all voters are healthy and hold the same data
+      etcd_health: { via: "{{ nodes }}", learners: 0, equal_hashes: true, stable_for: "{{ stable_for }}", count_proven: true, timeout: "{{ start_timeout }}" }
+      register: seen
+    - name: Check that this is the restored cluster
+      assert:
+        that: seen.cluster_id == restore.record.cluster_id and seen.voters == nodes | length
+        fail_msg: >-
+          the cluster {{ seen.cluster_id }} of {{ seen.voter_names | sort | join(', ') }} is not the one restored on
+          {{ nodes | sort | join(', ') }}. To see the current members: quorate status
+    - name: Check that exactly these nodes are voters
+      etcd_postconditions: { voters: "{{ nodes }}", settled: true, via: "{{ nodes }}", site: "{{ site }}" }
+
+# Old members must never run with their old data again. For nodes that do not answer now, run this playbook again later.
+- name: Move old data aside
+  block:
+    - name: Find out whether {{ item }} answers
+      ping:
+      delegate_to: "{{ item }}"
+      loop: "{{ restore.record.fenced }}"
+      ignore_unreachable: true
+      register: fenced
+    - vars: { answering: "{{ fenced.results | select('reachable') | map(attribute='item') | list }}" }
+      block:
+        - name: Move the data of {{ item }} aside
+          directory: { path: "{{ site.data_dirs[item] }}", state: empty, mode: "0700", unless_active: etcd, via: "{{ nodes }}" }
+          delegate_to: "{{ item }}"
+          loop: "{{ answering }}"
+        - include_tasks: move-wal-aside.yml
+          loop: "{{ answering }}"
+          loop_control: { loop_var: node }
+
+- name: Start the API servers
+  block:
+    # BCM 9 may have started one again meanwhile, which must not keep what it has cached of the old cluster.
+    - import_tasks: start-api-servers.yml
+      vars: { serving_nodes: "{{ nodes }}", forget_cache: "{{ not restore.record.finished }}" }
+    # The snapshot may hold an older list of members.
+    - import_tasks: update-api-servers.yml
+    - name: Record that the restore is finished
+      copy:
+        dest: "{{ record }}"
+        content: "{{ restore.record | combine({'finished': true, 'revision': seen.members | map(attribute='revision') | max}) | to_json }}\n"
+      delegate_to: "{{ record_host }}"
+      when: not restore.record.finished
+    - import_tasks: check-api-servers.yml

@@ -1,0 +1,35 @@
+# Tells the API servers of Kubernetes who the members are now, one after the other. BCM 9 does this itself.
+- name: Update the API servers
+  when: site.platform == 'bcm'
+  block:
+    - name: Read the voters
+      etcd_status:
+      register: current
+    - name: Update the API servers' list of members
+      api_server_members:
+        hosts: "{{ site.api_hosts }}"
+        other_urls: "{{ site.taken_urls }}"
+        members: "{{ site.client_urls | dict2items | selectattr('key', 'in', current.voter_nodes) | list | items2dict }}"
+        manifests: "{{ api_manifests }}"
+      register: told
+    - name: Report API servers that must be updated later
+      debug:
+        msg: >-
+          no answer from {{ told.unreachable | join(', ') }}. If Kubernetes API servers run there, update their list of members as soon as
+          the hosts are back: quorate run update-api-servers{{ site.inputs }}
+      when: told.unreachable != []
+
+# Elsewhere, their options belong to whatever has installed Kubernetes.
+- name: Check the API servers
+  when: site.platform != 'bcm' and site.api_hosts != []
+  vars: { urls: "{{ site.client_urls | dict2items | selectattr('key', 'in', listed.voter_nodes) | list | items2dict }}" }
+  block:
+    - name: Read the voters
+      etcd_status:
+      register: listed
+    - name: Read the members that the API servers know
+      api_server_status: { hosts: "{{ site.api_hosts }}", members: "{{ urls }}" }
+      register: known
+    - name: Report API servers that must be updated
+      debug: { msg: "set --etcd-servers of the API server on {{ known.outdated | join(', ') }} to {{ urls.values() | join(',') }}" }
+      when: known.outdated != []
