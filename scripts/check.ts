@@ -1,5 +1,5 @@
 // The checks of `npm test`, or those that are named; a check that fails does not keep the others from
-// running. An end-to-end test that fails is tried once more on fresh labs. The end names the slowest files, what is flaky and
+// running. No test is tried twice. The end names the slowest files, the practice clusters that needed a second start, and
 // what failed, for those who see only the end of a log; with `--append`, also of the call before. The last line counts: each
 // check that is not a test suite counts as one, a suite counts its tests.
 import { glob, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
@@ -10,8 +10,8 @@ import { prepareImages } from './images.ts';
 import {
   failuresIn,
   failureText,
-  mergeRuns,
   readReport,
+  retriedStarts,
   type SuiteReport,
   skippedLines,
   slowestFiles,
@@ -25,20 +25,17 @@ const RESULTS = join(KEPT, 'results.json');
 /** The one end-to-end file of `npm test`. */
 const MAIN_JOB = 'test/e2e/extend-to-three.test.ts';
 
-/** More files than these do not fail by chance, and to try them again would take as long as the first time. */
-const MOST_TRIED_AGAIN = 4;
-
 interface Results {
   readonly checks?: TestResult[];
   readonly suites?: SuiteReport[];
-  readonly flaky?: TestResult[];
+  readonly restarted?: string[];
 }
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const words = process.argv.slice(2);
 const appends = words.includes('--append');
 const earlier = appends ? await readFile(RESULTS, 'utf8').catch(() => '{}') : '{}';
-const { checks = [], suites = [], flaky = [] }: Results = JSON.parse(earlier);
+const { checks = [], suites = [], restarted = [] }: Results = JSON.parse(earlier);
 
 /** One command, which passes or fails as a whole. */
 async function check(title: string, command: string, ...argv: string[]): Promise<void> {
@@ -60,9 +57,10 @@ async function vitest(project: string, name: string, files: readonly string[] = 
   );
   const text = await readFile(json, 'utf8').catch(() => undefined);
   const report = text === undefined ? { tests: [], files: [] } : readReport(JSON.parse(text), root);
+  const said = await readFile(log, 'utf8');
+  restarted.push(...retriedStarts(said));
   if (!failed || failuresIn(report).length > 0) return report;
   // An error outside of any test, or none was found.
-  const said = await readFile(log, 'utf8');
   return { ...report, tests: [...report.tests, { file: project, test: '', status: 'failed', text: said }] };
 }
 
@@ -74,16 +72,7 @@ async function suite(title: string, project: string): Promise<void> {
 async function endToEnd(title: string, name: string, chosen: readonly string[]): Promise<void> {
   console.log(`… ${title}, on the practice cluster`);
   await images;
-  const first = await vitest('e2e', name, chosen);
-  const files = [...new Set(failuresIn(first).map(({ file }) => file))];
-  if (files.length === 0 || files.length > MOST_TRIED_AGAIN) {
-    suites.push(first);
-    return;
-  }
-  console.log(`… once more, on fresh labs: ${files.join(', ')}`);
-  const merged = mergeRuns(first, await vitest('e2e', `${name}-again`, files));
-  suites.push(merged.report);
-  flaky.push(...merged.flaky);
+  suites.push(await vitest('e2e', name, chosen));
 }
 
 /** Of these, vitest.config.ts leaves out the files of `npm run e2e:full`. */
@@ -124,12 +113,11 @@ for (const [name, run] of chosen) {
   if (name !== 'main-job') await run();
 }
 await mainJob;
-await writeFile(RESULTS, JSON.stringify({ checks, suites, flaky } satisfies Results));
+await writeFile(RESULTS, JSON.stringify({ checks, suites, restarted } satisfies Results));
 
 const slowest = slowestFiles(suites, 10);
 if (slowest.length > 0) console.log(`\nthe slowest files:\n${slowest.join('\n')}`);
-for (const one of flaky) console.log(`\nflaky: ${failureText(one)}`);
-if (flaky.length > 0) console.log(`\nboth outputs are in ${KEPT}; that of the second try ends in -again.log`);
+if (restarted.length > 0) console.log(`\npractice clusters that needed a second start:\n  ${restarted.join('\n  ')}`);
 const results = [...checks, ...suites.flatMap(({ tests }) => tests)];
 const skipped = skippedLines(results);
 if (skipped.length > 0)

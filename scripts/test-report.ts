@@ -32,6 +32,9 @@ export interface VitestJson {
   }[];
 }
 
+/** If a hook of a suite fails, the report has its tests as skipped, and no message. */
+const HOOK_FAILED = 'a suite could not be set up or cleaned up; the error is in the output of vitest, in test-results';
+
 export function readReport({ testResults }: VitestJson, root: string): SuiteReport {
   return {
     tests: testResults.flatMap(({ name, status, message, assertionResults }) => {
@@ -45,7 +48,7 @@ export function readReport({ testResults }: VitestJson, root: string): SuiteRepo
         }),
       );
       const asWhole = status === 'failed' && !tests.some(one => one.status === 'failed');
-      return asWhole ? [...tests, { file, test: '', status: 'failed' as const, text: message }] : tests;
+      return asWhole ? [...tests, { file, test: '', status: 'failed' as const, text: message || HOOK_FAILED }] : tests;
     }),
     files: testResults.map(({ name, startTime, endTime }) => ({
       file: relative(root, name),
@@ -57,34 +60,13 @@ export function readReport({ testResults }: VitestJson, root: string): SuiteRepo
 export const failuresIn = ({ tests }: SuiteReport): readonly TestResult[] =>
   tests.filter(({ status }) => status === 'failed');
 
-/**
- * A suite whose files with failures were run once more. A test fails where it failed both times; one that ended in two ways is
- * flaky, and counts as passed.
- */
-export function mergeRuns(
-  first: SuiteReport,
-  second: SuiteReport,
-): { readonly report: SuiteReport; readonly flaky: readonly TestResult[] } {
-  const keyOf = ({ file, test }: TestResult) => `${file}\0${test}`;
-  const again = new Map(second.tests.map(one => [keyOf(one), one]));
-  const rerun = new Set(second.files.map(({ file }) => file));
-  const before = new Set(first.tests.map(keyOf));
-  const flaky: TestResult[] = [];
-  const tests = first.tests.flatMap((one): readonly TestResult[] => {
-    if (!rerun.has(one.file)) return [one];
-    const other = again.get(keyOf(one));
-    // Only the first time the file failed as a whole.
-    if (other === undefined) {
-      flaky.push(one);
-      return [];
-    }
-    if (one.status === other.status) return [other];
-    const failed = [one, other].find(({ status }) => status === 'failed');
-    if (failed) flaky.push(failed);
-    return [{ ...one, status: 'passed', text: '' }];
-  });
-  const anew = second.tests.filter(one => !before.has(keyOf(one)));
-  return { report: { tests: [...tests, ...anew], files: first.files }, flaky };
+/** Begins the line with which a test file says that its practice cluster did not start at the first try. */
+export const SECOND_START = 'starting a practice cluster again, after it failed to start: ';
+
+/** The names of those practice clusters, each with the first line of its error, from the output of vitest. */
+export function retriedStarts(output: string): readonly string[] {
+  const lines = output.split('\n').filter(line => line.includes(SECOND_START));
+  return lines.map(line => line.slice(line.indexOf(SECOND_START) + SECOND_START.length));
 }
 
 const MOST_LINES = 40;

@@ -1,12 +1,5 @@
 import { expect, test } from 'vitest';
-import {
-  failuresIn,
-  failureText,
-  mergeRuns,
-  readReport,
-  slowestFiles,
-  type VitestJson,
-} from '../../scripts/test-report.ts';
+import { failuresIn, failureText, readReport, slowestFiles, type VitestJson } from '../../scripts/test-report.ts';
 
 /** A report of one file a row: its tests by name, `undefined` where one passed, or what a failed one said. */
 function report(files: Readonly<Record<string, Readonly<Record<string, string | undefined>>>>, asWhole = '') {
@@ -27,31 +20,10 @@ function report(files: Readonly<Record<string, Readonly<Record<string, string | 
   return readReport(json, '/repo');
 }
 
-const ends = (of: ReturnType<typeof mergeRuns>) => ({
-  passed: of.report.tests.filter(({ status }) => status === 'passed').map(({ test }) => test),
-  failed: failuresIn(of.report).map(({ test }) => test),
-  flaky: of.flaky.map(({ test }) => test),
-});
-
-test('a test that fails twice fails; one that ended in two ways is flaky, and passes', () => {
-  const first = report({
-    'a.test.ts': { steady: undefined, broken: 'no', once: 'late', later: undefined },
-    'b.test.ts': { fine: undefined },
-  });
-  const second = report({ 'a.test.ts': { steady: undefined, broken: 'no', once: undefined, later: 'late' } });
-  expect(ends(mergeRuns(first, second))).toEqual({
-    passed: ['steady', 'once', 'later', 'fine'],
-    failed: ['broken'],
-    flaky: ['once', 'later'],
-  });
-});
-
-test('a file that could not be set up fails as a whole; where it could the second time, it is flaky', () => {
-  const first = report({ 'a.test.ts': {} }, 'no lab');
-  expect(failuresIn(first)).toMatchObject([{ file: 'test/a.test.ts', test: '', text: 'no lab' }]);
-  const second = report({ 'a.test.ts': { works: undefined } });
-  expect(ends(mergeRuns(first, second))).toEqual({ passed: ['works'], failed: [], flaky: [''] });
-  expect(ends(mergeRuns(first, first))).toEqual({ passed: [], failed: [''], flaky: [] });
+test('a file that cannot be loaded fails as a whole', () => {
+  expect(failuresIn(report({ 'a.test.ts': {} }, 'no such module'))).toMatchObject([
+    { file: 'test/a.test.ts', test: '', text: 'no such module' },
+  ]);
 });
 
 test('of a long failure the assertion and the last 40 lines are told', () => {

@@ -11,6 +11,10 @@ import { type LabPaths, labPaths } from '../../src/lab/paths.ts';
 import { LabProblem } from '../../src/lab/problem.ts';
 import { hostOf, mustReadRecord } from '../../src/lab/record.ts';
 import { labRequirements } from '../../src/lab/requirements.ts';
+import { full } from './full.ts';
+import { startLab } from './start-lab.ts';
+
+export { full };
 
 export const projectRoot = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -108,9 +112,6 @@ const missing = await labRequirements({
   path: process.env.PATH ?? '',
 });
 
-/** Whether all end-to-end tests were asked for (`npm run e2e:full`), or those of `.ci/run`. */
-export const full = process.env.QUORATE_E2E !== undefined;
-
 /** A suite of `npm run e2e:full` alone. */
 export function describeInFull(title: string, suite: () => void): void {
   if (full) describe(title, suite);
@@ -136,8 +137,7 @@ export function withLab(name: string, ...upOptions: string[]): TestLab {
   beforeAll(async () => {
     if (missing.length > 0) throw new Error(`the practice cluster lacks ${missing.map(one => one.what).join(', ')}`);
     if (!existsSync(`${projectRoot}/dist/cmdaemon.js`)) throw new Error('dist/ is not built: npm run build');
-    await lab.lab('down');
-    succeeded(await lab.lab('up', ...upOptions));
+    await startLab(lab, upOptions);
   });
   afterAll(async () => {
     await lab.lab('down');
