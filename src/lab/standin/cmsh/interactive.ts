@@ -2,6 +2,7 @@
 
 import { createInterface, type Interface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
+import { lastSequence } from '../events.ts';
 import { newEvents } from './event-output.ts';
 import { availableNames, execute } from './execute.ts';
 import type { Invocation } from './invocation.ts';
@@ -28,7 +29,8 @@ export async function runInteractive(
   };
   const showEvents = async (): Promise<void> => {
     const state = await session.store.load();
-    if (busy || leaving.signal.aborted) return;
+    // Two reads can end in the other order. Going back to the older state would print the newer events a second time.
+    if (busy || leaving.signal.aborted || lastSequence(state) < session.eventsSeen) return;
     session.state = state;
     const events = newEvents(session, invocation);
     if (events.length === 0) return;
