@@ -7,7 +7,7 @@ import process from 'node:process';
 import { parseArgs, promisify } from 'node:util';
 import { after } from '../core/timer.ts';
 import { hashOf, type Voter } from './writer/answers.ts';
-import { check, readAcknowledgements } from './writer/check.ts';
+import { CannotCheck, check, readAcknowledgements } from './writer/check.ts';
 import { openGateway } from './writer/gateway.ts';
 import { write } from './writer/write.ts';
 
@@ -65,17 +65,27 @@ async function run(file: string): Promise<number> {
 
 async function verify(file: string): Promise<number> {
   const acknowledged = readAcknowledgements(await readFile(file, 'utf8'));
-  const report = await check(gateway, endpoints, prefix, acknowledged, hashAt);
-  process.stdout.write(`${JSON.stringify(report)}\n`);
-  return report.lost === 0 && report.hashesEqual ? 0 : 4;
+  try {
+    const report = await check(gateway, endpoints, prefix, acknowledged, hashAt);
+    process.stdout.write(`${JSON.stringify(report)}\n`);
+    return report.lost === 0 && report.hashesEqual ? 0 : 4;
+  } catch (error) {
+    if (!(error instanceof CannotCheck)) throw error;
+    process.stderr.write(`${error.message}\n`);
+    return 5;
+  }
 }
 
 // By etcdctl, because 3.4's gateway answers another hash on this path, one that the members need not have in common.
 async function hashAt(voter: Voter, revision: string): Promise<string> {
   const options = [`--endpoints=${voter.endpoint}`, ...tls, '--write-out=json'];
   const argv = [...options, 'endpoint', 'hashkv', `--rev=${revision}`];
-  const { stdout } = await promisify(execFile)(values.etcdctl, argv, { env: { ETCDCTL_API: '3' } });
+  const { stdout } = await promisify(execFile)(values.etcdctl, argv, { env: { ETCDCTL_API: '3' } }).catch(
+    (error: Error) => {
+      throw new CannotCheck(`etcdctl gets no hash from ${voter.name}: ${error.message.trim().split('\n').at(-1)}`);
+    },
+  );
   const hash = hashOf(JSON.parse(stdout));
-  if (hash === undefined) throw new Error(`${voter.name} does not say the hash of its keys`);
+  if (hash === undefined) throw new CannotCheck(`${voter.name} does not report the hash of its keys`);
   return hash;
 }

@@ -65,7 +65,8 @@ export async function checkWriter(lab: Lab): Promise<CheckReport> {
   const head = writingHost(lab);
   const result = await runIn(lab, head, [...program, 'check', ...(await writerArguments(lab))]);
   if (result.exitCode !== 0 && result.exitCode !== 4) {
-    throw new LabProblem('failed', `what was written could not be checked: ${result.stderr.trim().split('\n').at(-1)}`);
+    const status = `quorate lab exec${nameOption(lab.record.name)} ${head.name} -- quorate status`;
+    throw new LabProblem('failed', `what was written could not be checked: ${result.stderr.trim()}`, status);
   }
   return JSON.parse(result.stdout);
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { hashOf, keysOf, votersOf } from '../../src/lab/writer/answers.ts';
-import { readAcknowledgements } from '../../src/lab/writer/check.ts';
+import { CannotCheck, check, readAcknowledgements } from '../../src/lab/writer/check.ts';
 import { fromBase64, type Gateway, type Outcome } from '../../src/lab/writer/gateway.ts';
 import { write } from '../../src/lab/writer/write.ts';
 
@@ -16,6 +16,24 @@ test('voters are the members that are no learners and were started', () => {
   expect(votersOf(members)).toEqual([{ name: 'node001', endpoint: 'https://10.141.0.1:2379' }]);
   expect(votersOf({})).toEqual([]);
   expect(votersOf(null)).toEqual([]);
+});
+
+test.each([
+  [
+    'no member lists the members (https://10.141.0.1:2379: connect ECONNREFUSED)',
+    (): Outcome => ({ kind: 'refused', why: 'connect ECONNREFUSED' }),
+  ],
+  [
+    'the keys of node001 cannot be read: etcdserver: request timed out, as when there is no quorum',
+    (path: string): Outcome =>
+      path.endsWith('/list')
+        ? { kind: 'answer', body: members }
+        : { kind: 'unknown', why: '503 {"error":"x","message":"etcdserver: request timed out","code":14}' },
+  ],
+])('a check that is not possible says why: %s', async (message, answer) => {
+  const gateway: Gateway = { post: async (_, path) => answer(path), close: () => {} };
+  const checking = check(gateway, ['https://10.141.0.1:2379'], 'prefix', new Map(), async () => '');
+  await expect(checking).rejects.toEqual(new CannotCheck(message));
 });
 
 test('keys and hashes are read as etcd prints them: zero fields left out', () => {

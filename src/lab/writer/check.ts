@@ -14,6 +14,9 @@ export interface CheckReport {
   readonly hashesEqual: boolean;
 }
 
+/** The cluster does not give what the check needs. The message is one line. */
+export class CannotCheck extends Error {}
+
 const timeoutMs = 10_000;
 const page = 5000;
 
@@ -57,12 +60,22 @@ export async function check(
 }
 
 async function findVoters(gateway: Gateway, endpoints: readonly string[]): Promise<Voter[]> {
+  const reasons: string[] = [];
   for (const endpoint of endpoints) {
     const outcome = await gateway.post(endpoint, '/v3/cluster/member/list', {}, timeoutMs);
     const voters = outcome.kind === 'answer' ? votersOf(outcome.body) : [];
     if (voters.length > 0) return voters;
+    reasons.push(`${endpoint}: ${outcome.kind === 'answer' ? 'it lists no voter' : reasonFor(outcome.why)}`);
   }
-  throw new Error(`none of ${endpoints.join(', ')} says who the members are`);
+  throw new CannotCheck(`no member lists the members (${reasons.join('; ')})`);
+}
+
+/** A member that takes the connection and then runs out of time is usually waiting for a leader. */
+function reasonFor(why: string): string {
+  const [, message = why] = /"message":\s*"([^"]*)"/.exec(why) ?? [];
+  return /timed out|no answer within|deadline|no leader/.test(message)
+    ? `${message}, as when there is no quorum`
+    : message;
 }
 
 async function storedKeys(
@@ -85,12 +98,12 @@ async function storedKeys(
     if (!more || last === undefined) break;
     from = base64(`${fromBase64(last.base64Key)}\0`);
   }
-  if (revision === undefined) throw new Error(`${voter.name} does not say its revision`);
+  if (revision === undefined) throw new CannotCheck(`${voter.name} does not report its revision`);
   return { keys, revision };
 }
 
 async function ask(gateway: Gateway, voter: Voter, path: string, body: object): Promise<unknown> {
   const outcome = await gateway.post(voter.endpoint, path, body, timeoutMs);
   if (outcome.kind === 'answer') return outcome.body;
-  throw new Error(`${voter.name} does not answer ${path}: ${outcome.why}`);
+  throw new CannotCheck(`the keys of ${voter.name} cannot be read: ${reasonFor(outcome.why)}`);
 }
