@@ -1,10 +1,12 @@
 // From every state of a small cluster, with every node as input, right or wrong: a shipped playbook ends with the voters that it was
-// asked for, or says why it does not begin and changes nothing. On its way, no more voters are missing than its work takes.
+// asked for, or gives a true reason why it does not begin and changes nothing. On its way, no more voters are missing than its work takes.
 import { describe, expect, test } from 'vitest';
 import { desiredUnits } from '../../src/lab/standin/cmdaemon/etcd-unit.ts';
-import { saveSnapshot } from '../support/memory-cluster/by-hand.ts';
-import type { MemoryCluster } from '../support/memory-cluster/cluster.ts';
-import { votersOf } from '../support/memory-cluster/etcd.ts';
+import { assetsOf, endStateOf } from '../playbooks/judge.ts';
+import { leadingServer, peerUrlOf, saveSnapshot } from '../support/memory-cluster/by-hand.ts';
+import { type MemoryCluster, NODES } from '../support/memory-cluster/cluster.ts';
+import type { Member } from '../support/memory-cluster/database.ts';
+import { majorityOf, votersOf } from '../support/memory-cluster/etcd.ts';
 import { ETCD_UNIT } from '../support/memory-cluster/machine.ts';
 import { type Inputs, type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
 import { clusterOf, type StateName } from '../support/memory-cluster/states.ts';
@@ -116,10 +118,57 @@ function keptVoters({ machines, bcm, etcd }: MemoryCluster): number {
   return newest ? votersOf(newest).filter(({ id }) => kept.some(({ memberId }) => memberId === id)).length : 0;
 }
 
-function expectNotBegun({ outcome, error, events }: MemoryRun, says: string | RegExp = /\w/): void {
+/** What a playbook was given, and the cluster's own state. */
+interface Facts {
+  /** The first node that the message names. */
+  readonly named: string;
+  readonly given: readonly string[];
+  readonly members: readonly string[];
+  readonly voters: readonly string[];
+  readonly healthy: readonly string[];
+}
+
+/** The reasons for which a playbook may refuse to begin, each with what must be true then. */
+const REASONS: readonly (readonly [RegExp, (facts: Facts) => boolean])[] = [
+  [/^\w+ is not a member/, ({ named, members }) => !members.includes(named)],
+  [/^\w+ is not a voter/, ({ named, voters }) => !voters.includes(named)],
+  [/^\w+ is already a voter/, ({ named, voters }) => voters.includes(named)],
+  [/^\w+ is the only voter/, ({ named, voters }) => voters.join() === named],
+  [/^\w+ is healthy, so there is nothing to replace/, ({ named, healthy }) => healthy.includes(named)],
+  [/^\w+ does not answer/, ({ named, voters, healthy }) => voters.includes(named) && !healthy.includes(named)],
+  [/ blocks the addition/, ({ named, members, voters }) => members.includes(named) && !voters.includes(named)],
+  [/ would still be members/, ({ named, members, given }) => members.includes(named) && !given.includes(named)],
+  [/^`from` and `to` are both/, ({ given: [from, to] }) => from === to],
+  [/ has rebooted since boot/, ({ given: [node, booted] }) => node !== booted],
+  [/name an odd number/, ({ given }) => given.length % 2 === 0],
+  [/\(quorum-lost: /, ({ voters, healthy }) => healthy.length - 1 < majorityOf(voters.length)],
+];
+
+function expectTrueReason(cluster: MemoryCluster, given: readonly string[], message = ''): void {
+  const { members } = leadingServer(cluster).data.log;
+  const nodesOf = (some: readonly Member[]): readonly string[] =>
+    NODES.filter(node => some.some(({ peerUrls }) => peerUrls.includes(peerUrlOf(cluster, node))));
+  const facts: Facts = {
+    named: /node\d+/.exec(message)?.[0] ?? '',
+    given,
+    members: nodesOf(members),
+    voters: nodesOf(members.filter(({ isLearner }) => !isLearner)),
+    healthy: cluster.healthyVoters.map(({ host }) => host.name),
+  };
+  const [, isTrue] = REASONS.find(([pattern]) => pattern.test(message)) ?? [];
+  expect(isTrue?.(facts), `${message}; ${JSON.stringify(facts)}`).toBe(true);
+}
+
+/** Runs a playbook that must not begin. A minute later, the members, their data and the platform are still as they were. */
+async function notBegun(cluster: MemoryCluster, run: () => Promise<MemoryRun>): Promise<string | undefined> {
+  const state = (): object => ({ ...endStateOf(cluster), ...assetsOf(cluster) });
+  const before = state();
+  const { outcome, error, events } = await run();
+  await cluster.pass(60);
   expect(['failed', 'refused']).toContain(outcome);
-  expect(error?.message).toMatch(says);
   expect(events.filter(({ type }) => type === 'changing')).toEqual([]);
+  expect(state()).toEqual(before);
+  return error?.message;
 }
 
 describe.each(Object.entries(playbooks))('%s', (playbook, { tried, inputs, meanwhile, ends }) => {
@@ -127,19 +176,28 @@ describe.each(Object.entries(playbooks))('%s', (playbook, { tried, inputs, meanw
     'of %s, with %s',
     async (state, numbers) => {
       const cluster = await clusterOf(state);
+      cluster.write();
+      const nodes = nodesIn(numbers);
+      const end = ends[state]?.[numbers];
+      if (end === undefined)
+        return expectTrueReason(
+          cluster,
+          nodes,
+          await notBegun(cluster, () => runOn(cluster, playbook, inputs(nodes, cluster))),
+        );
+
       const before = keptVoters(cluster);
       let fewest = before;
-      const run = await runOn(cluster, playbook, inputs(nodesIn(numbers), cluster), {
+      const run = await runOn(cluster, playbook, inputs(nodes, cluster), {
         at: moment => {
           if ('event' in moment && moment.event.type === 'ended' && moment.event.status === 'changed')
             fewest = Math.min(fewest, keptVoters(cluster));
           return undefined;
         },
       });
-      const end = ends[state]?.[numbers];
-      if (end === undefined) return expectNotBegun(run);
       expect(run.error).toBeUndefined();
       expect([run.outcome, numbersOf(cluster)]).toEqual(['done', end]);
+      expect(assetsOf(cluster).keys).toEqual(cluster.acknowledged);
       expect(fewest).toBeGreaterThanOrEqual(before - meanwhile);
     },
   );
@@ -157,7 +215,8 @@ describe('restore-member', () => {
   test('puts a member back, and stops none that runs', async () => {
     const cluster = await backedUp();
     cluster.machine('node003').disk.remove('/var/lib/etcd/member');
-    expectNotBegun(await runOn(cluster, 'restore-member', { node: 'node004' }, { allow }));
+    const ofStranger = await notBegun(cluster, () => runOn(cluster, 'restore-member', { node: 'node004' }, { allow }));
+    expect(ofStranger).toBe('node004 is no longer a voter');
     expect((await runOn(cluster, 'restore-member', { node: 'node001' }, { allow })).outcome).toBe('failed');
     expect(numbersOf(cluster)).toBe('12');
     expect((await runOn(cluster, 'restore-member', { node: 'node003' }, { allow })).outcome).toBe('done');
@@ -169,33 +228,32 @@ describe('restore-member', () => {
     cluster.machine('node003').start(ETCD_UNIT);
     cluster.write();
     cluster.machine('node003').stop(ETCD_UNIT);
-    expectNotBegun(
-      await runOn(cluster, 'restore-member', { node: 'node003' }, { allow }),
-      'its member ran after it was taken',
-    );
+    const message = await notBegun(cluster, () => runOn(cluster, 'restore-member', { node: 'node003' }, { allow }));
+    expect(message).toContain('its member ran after it was taken');
   });
 });
 
 describe('restore-cluster', () => {
-  async function restore(numbers: string, lost: string, allow: readonly string[], state: StateName = 'three') {
+  async function staged(numbers: string, lost: string, allow: readonly string[], state: StateName = 'three') {
     const cluster = await clusterOf(state);
     const inputs = { nodes: nodesIn(numbers), lost: nodesIn(lost), snapshot: saveSnapshot(cluster) };
     for (const node of inputs.lost) cluster.machine(node).powerOff();
-    return { run: await runOn(cluster, 'restore-cluster', inputs, { allow }), cluster };
+    return { restore: () => runOn(cluster, 'restore-cluster', inputs, { allow }), cluster };
   }
 
   test.each(['1', '145'])('gives a cluster that lost its majority the members %s', async numbers => {
-    const { run, cluster } = await restore(numbers, '23', ['quorum-lost', 'unseen']);
-    expect(run.error).toBeUndefined();
+    const { restore, cluster } = await staged(numbers, '23', ['quorum-lost', 'unseen']);
+    expect((await restore()).error).toBeUndefined();
     expect(numbersOf(cluster)).toBe(numbers);
   });
 
   test('refuses an even number of members', async () => {
-    expectNotBegun((await restore('14', '23', ['quorum-lost', 'unseen'])).run, 'odd');
+    const { restore, cluster } = await staged('14', '23', ['quorum-lost', 'unseen']);
+    expect(await notBegun(cluster, restore)).toContain('odd');
   });
 
   test.each<StateName>(['three', 'three, one failed'])('stops nothing of %s, whatever is allowed', async state => {
-    const { run } = await restore('123', '', ['quorum-lost', 'voters-down', 'newer-data', 'unseen'], state);
-    expectNotBegun(run, 'has a quorum');
+    const { restore, cluster } = await staged('123', '', ['quorum-lost', 'voters-down', 'newer-data', 'unseen'], state);
+    expect(await notBegun(cluster, restore)).toContain('has a quorum');
   });
 });
