@@ -1,3 +1,4 @@
+// The plans of `status` for situations that are written down as data. pairs.test.ts follows its advice with the real playbooks.
 import { describe, expect, test } from 'vitest';
 import { disputeAfter } from '../../src/diagnosis/checks/data.ts';
 import { diagnose } from '../../src/diagnosis/diagnose.ts';
@@ -7,22 +8,7 @@ import { statusReport } from '../../src/diagnosis/report.ts';
 import type { Situation } from '../../src/diagnosis/situation.ts';
 import { bcmCluster } from '../../src/platforms/bcm/cluster.ts';
 import { type CauseCase, causeCases } from './cases.ts';
-import { follow, see } from './effects.ts';
 import { DISARM, type FakeSite, healthySite, idOf, NOW_MS, nodeIn, reportOn, situationOf } from './world.ts';
-
-/** Follows the advice until there is none; gives what was typed or done, in order. Fails where the same comes twice. */
-function heal(site: FakeSite): readonly string[] {
-  const done: string[] = [];
-  for (;;) {
-    const [step] = diagnose(situationOf(site), { cluster: bcmCluster('kube-default') }, NOW_MS).steps;
-    if (!step || step.isLast) return done;
-    const text = step.command ?? `${step.action}: ${step.hint}`;
-    if (done.includes(text)) throw new Error(`twice: ${text}, after ${done.join('; ')}`);
-    done.push(text);
-    if (step.command === undefined) for (const finding of step.cures) see(site, finding);
-    else follow(site, step.command);
-  }
-}
 
 function broken(members: number, cases: readonly CauseCase[]): FakeSite {
   const site = healthySite(members, Math.max(3, members + 1));
@@ -30,6 +16,18 @@ function broken(members: number, cases: readonly CauseCase[]): FakeSite {
   // etcd has no two members at one URL.
   site.members = site.members.filter(({ node }, i, all) => all.findIndex(other => other.node === node) === i);
   return site;
+}
+
+/** A plan must have a step for each finding, unless it stops for a person to decide, and no command twice. */
+function flawsOfPlan(site: FakeSite): readonly string[] {
+  const { findings, steps } = diagnose(situationOf(site), { cluster: bcmCluster('kube-default') }, NOW_MS);
+  const commands = steps.flatMap(({ command }) => command ?? []);
+  const cured = new Set(steps.flatMap(({ cures }) => cures.map(({ kind }) => kind)));
+  const uncured = steps.some(({ isLast }) => isLast) ? [] : findings.filter(({ kind }) => !cured.has(kind));
+  return [
+    ...commands.filter((command, i) => commands.indexOf(command) < i).map(command => `twice: ${command}`),
+    ...uncured.map(({ kind }) => `no step for ${kind}`),
+  ];
 }
 
 const commandsOf = (steps: readonly { command?: string }[] = []) => steps.map(({ command }) => command);
@@ -50,7 +48,7 @@ describe('each cause', () => {
     expect(causes[0]?.kind).toBe(one.cause);
     expect(advice.command).toEqual(one.command);
     expect(advice.reason).toMatch(/^\S.*[^.\s]$/);
-    expect(heal(site).length).toBeLessThanOrEqual(3);
+    expect(flawsOfPlan(site)).toEqual([]);
   });
 
   test('has a case', () => {
@@ -60,19 +58,13 @@ describe('each cause', () => {
 });
 
 // Each on a member of its own: of three voters the quorum is lost then, of five it is not.
-test.each([3, 5])('any two causes at once, of %i voters, are seen to one after the other', members => {
+test.each([3, 5])('any two causes at once, of %i voters, are both in the plan', members => {
   const cases = causeCases.filter(one => one.members === undefined);
   const wrong: string[] = [];
   for (const [i, a] of cases.entries())
-    for (const b of cases.slice(i)) {
-      try {
-        const steps = heal(broken(members, [a, b]));
-        if (steps.length > 7) wrong.push(`${a.cause} + ${b.cause}: ${steps.join('; ')}`);
-      } catch (error) {
-        wrong.push(`${a.cause} + ${b.cause}: ${error}`);
-      }
-    }
-  expect(wrong).toEqual([]);
+    for (const b of cases.slice(i))
+      wrong.push(...flawsOfPlan(broken(members, [a, b])).map(flaw => `${a.cause} + ${b.cause}: ${flaw}`));
+  expect(wrong.join('\n')).toBe('');
 });
 
 test('under NOSPACE, a node that never comes back is removed before there is room, and replaced after it', () => {
@@ -90,18 +82,17 @@ test('under NOSPACE, a node that never comes back is removed before there is roo
 
 test('under CORRUPT, the member that differs is removed, the alarm cleared, and the member added again', () => {
   const site = Object.assign(healthySite(3), { corruptAlarm: true, odd: 'node003' });
-  const planned = commandsOf(reportOn(site).plan);
-  expect(planned).toEqual([
+  expect(commandsOf(reportOn(site).plan)).toEqual([
     'quorate run remove-member -e node=node003 --allow alarm',
     DISARM,
     'quorate run extend-to-three -e nodes=node001,node002,node003',
   ]);
-  expect(heal(site)).toEqual(planned);
 });
 
 test('where the data alone take up the quota it is raised, after a defragmentation that does not help', () => {
   const site = Object.assign(healthySite(3), { nospace: true, sizeBytes: 1e8, inUseBytes: 1e8, inUseByData: true });
-  expect(heal(site)).toEqual(['quorate run defragment', 'quorate run raise-quota']);
+  expect(reportOn(site).advice.command).toBe('quorate run defragment');
+  expect(reportOn({ ...site, isCompacted: true }).advice.command).toBe('quorate run raise-quota');
 });
 
 test('a database at its quota gets room before a member is added, even without the alarm', () => {
@@ -116,7 +107,9 @@ test('a negative quota is none', () => {
 test('without quorum, wrong certificates are renewed together', () => {
   const site = healthySite(3);
   for (const node of site.nodes) node.certificate = 'expired';
-  expect(heal(site)).toEqual(['quorate run renew-certificate -e node=node001,node002,node003 --allow unseen']);
+  expect(commandsOf(reportOn(site).plan)).toEqual([
+    'quorate run renew-certificate -e node=node001,node002,node003 --allow unseen',
+  ]);
 });
 
 test('a setting that is both a flag and a variable is reported while the member still runs', () => {
@@ -148,7 +141,7 @@ test('nothing restarts the voters while one of them would not come back', () => 
   const site = healthySite(3);
   nodeIn(site, 'node002').deleted = true;
   Object.assign(nodeIn(site, 'node003'), { etcd: 'stopped', data: undefined });
-  expect(heal(site)).toEqual([
+  expect(commandsOf(reportOn(site).plan)).toEqual([
     'quorate run remove-member -e node=node003',
     'quorate run remove-member -e node=node002',
     'quorate run extend-to-three -e nodes=node001,node002,node003',
@@ -172,7 +165,8 @@ describe('while the data of one voter are corrupt', () => {
     const { dispute } = parseMemory(
       memoryText({ ...parseMemory(''), dispute: cluster && disputeAfter({ cluster, hashes }) }),
     );
-    follow(site, first);
+    site.members = site.members.filter(({ node }) => node !== 'node002');
+    Object.assign(nodeIn(site, 'node002'), { inOverlay: false, etcd: 'stopped', deleted: false, data: undefined });
     expect(planOf(site, { dispute })).toEqual(rest);
     expect(planOf(site)).toEqual([undefined]);
   });
@@ -227,7 +221,7 @@ test('nodes that are all off are one cause', () => {
   expect(reportOn(site).advice.reason).toBe(
     'node001, node002, node003 are off. Switch them on. Only if node001, node002, node003 never come back: Find a snapshot, and nodes to restore the cluster on',
   );
-  expect(heal(site)).toHaveLength(1);
+  expect(reportOn(site).plan).toHaveLength(1);
 });
 
 describe('a failure that no check explains', () => {

@@ -81,7 +81,7 @@ const updatePeerUrl: Remedy = {
 
 const moveLeader: Remedy = {
   cures: ['cut-from-leader'],
-  propose(finding, { cluster: { members, linearizable } }, evidence) {
+  propose(finding, { cluster: { members, linearizable }, open }, evidence) {
     const reachesAll = votersOf(members).find(
       voter =>
         voter.health === 'healthy' && members.every(other => !other.status || !isLinkDown(evidence, voter, other)),
@@ -92,7 +92,7 @@ const moveLeader: Remedy = {
       action: `make ${reachesAll.node}, which reaches all members, the leader`,
       hint: `A leader that ${finding.node} can reach brings it back for now`,
       run: { playbook: 'move-leader', inputs: { to: reachesAll.node } },
-      cures: [finding],
+      cures: open.filter(({ kind }) => kind === finding.kind),
     };
   },
 };
