@@ -269,7 +269,10 @@ export function createProgram(argv: readonly string[], io: Io) {
       positiveInteger,
     )
     .addOption(
-      new Option('--accept', 'take the cluster as it is for the right one, after a restore by hand').conflicts('watch'),
+      new Option(
+        '--accept [host]',
+        'take the cluster as it is for the right one; of several clusters, the one on this host',
+      ).conflicts('watch'),
     )
     .action(async options => {
       const { statusCommand } = await import('./commands/status.ts');

@@ -204,6 +204,8 @@ export interface GuardContext {
   readonly probe: Probe;
   readonly evidence: readonly Evidence[];
   readonly nowMs: number;
+  /** In check mode: true if an earlier change on this host was skipped, so that its files may not be what a real run finds. */
+  hasSkippedChanges?(host: string): boolean;
   /**
    * The last known membership of the cluster that `now` shows, to detect changes by others. Undefined if there is none
    * yet.
@@ -237,6 +239,17 @@ export interface Guard {
    * Directs a risk at the cluster of each host that it affects; none is left if it affects no member's data.
    */
   locate(risk: Risk, probe: Probe): Promise<readonly Risk[]>;
+  /** Describes the other clusters that serve on the hosts of the one that was read through `access`. */
+  rivalClusters(probe: Probe, access: ClusterAccess): Promise<readonly string[]>;
+  /** Describes the clusters that were founded on some hosts, if a cluster was known to exist before. */
+  clustersFoundedSince(probe: Probe, access: ClusterAccess, founding: FoundingQuery): Promise<readonly string[]>;
+}
+
+export interface FoundingQuery {
+  readonly hosts: readonly string[];
+  readonly sinceMs: number;
+  /** True if the run itself has seen the cluster before that time. */
+  readonly wasSeen: boolean;
 }
 
 export function describeDrift(drift: readonly string[]): string {

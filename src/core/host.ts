@@ -3,6 +3,7 @@ import type { Clusters, EtcdCluster } from './cluster.ts';
 import type { Caller } from './commands/next-command.ts';
 import type { Evidence, Risk } from './guard.ts';
 import type { InventoryHost } from './inventory.ts';
+import type { ClusterMemory } from './survey/cluster-memory.ts';
 
 /** The result of a command. Output is UTF-8 text; `code` is the exit status, 128 + n if signal n ended it. */
 export interface Out {
@@ -83,10 +84,30 @@ export interface LocalFile {
 /** The local files that a task names, by the parameters that name them, such as `src` or `body/photo/filename` (`Module.localFiles`). */
 export type LocalFiles = ReadonlyMap<string, LocalFile>;
 
+/** The members of a cluster when this process last read them. */
+export interface SeenMembers {
+  readonly clusterId: string;
+  readonly memberIds: readonly string[];
+  readonly hosts: readonly string[];
+  readonly atMs: number;
+}
+
+/** The directories in which a member keeps its data. */
+export interface DataPaths {
+  readonly dataDir: string;
+  readonly walDir: string;
+}
+
 /** What a run remembers from reading clusters, so that later reads are faster. Shared by all hosts. */
 export interface ClusterCache {
-  /** The hosts of a cluster's members when it was last read, by `ClusterAccess`. */
-  readonly members: Map<string, readonly string[]>;
+  /** By `ClusterAccess`. */
+  readonly members: Map<string, SeenMembers>;
+  /** The hosts on which another cluster was seen to serve, by `ClusterAccess`. */
+  readonly rivalHosts: Map<string, ReadonlySet<string>>;
+  /** The hosts on which members or their data were found, by member ID. */
+  readonly memberHosts: Map<string, string>;
+  /** The record of the command's own cluster that outlasts this process. */
+  readonly memory: ClusterMemory | undefined;
   /** Endpoints that did not answer last time. They are tried again, with a shorter timeout. */
   readonly unresponsive: Set<string>;
   /** The host through which a cluster was last read, by `ClusterAccess`. It is tried first, alone. */
@@ -97,9 +118,12 @@ export interface ClusterCache {
   readonly addresses: Map<string, string>;
 }
 
-export function newClusterCache(): ClusterCache {
+export function newClusterCache(memory?: ClusterMemory): ClusterCache {
   return {
     members: new Map(),
+    rivalHosts: new Map(),
+    memberHosts: new Map(),
+    memory,
     unresponsive: new Set(),
     lastClient: new Map(),
     clusterIds: new Map(),
@@ -151,6 +175,8 @@ export interface Probe {
   hostAt(nameOrAddress: string): string | undefined;
   /** Asks the platform for the other addresses of its hosts, also of those that are off, so that `hostAt` knows them. */
   learnAddresses?(): Promise<void>;
+  /** Asks the platform where a member on `host` would keep its data. Undefined if it cannot tell. */
+  dataPathsOn?(host: string): Promise<DataPaths | undefined>;
   progress(progress: Progress): void;
   /** True if a text contains a value that is masked in the output. Absent: nothing is masked. */
   holdsSecret?(text: string): boolean;

@@ -1,20 +1,22 @@
 // From evidence to advice: the checks give findings, and the planner orders their remedies.
+import type { RecordedLoss } from '../core/survey/cluster-memory.ts';
 import { checkApiServers, checkRuns } from './checks/access.ts';
 import { checkAlarms } from './checks/alarms.ts';
-import { clusterApart, withoutHearsay } from './checks/apart.ts';
+import { withoutHearsay } from './checks/apart.ts';
 import { checkBackups } from './checks/backups.ts';
 import { checkCertificates } from './checks/certificates.ts';
 import { type Check, type Evidence, examinedMembers } from './checks/check.ts';
 import { checkClocks, ownClockOffset } from './checks/clocks.ts';
 import { checkData } from './checks/data.ts';
-import { checkIdentity } from './checks/identity.ts';
+import { checkIdentity, lossOf } from './checks/identity.ts';
 import { checkLinks } from './checks/links.ts';
 import { checkMembers } from './checks/members.ts';
 import { checkMembership } from './checks/membership.ts';
+import { checkOtherClusters } from './checks/other-clusters.ts';
 import { checkLatency, checkLeader, NO_LEADER } from './checks/performance.ts';
 import { presumedCluster } from './checks/presumed.ts';
-import { withSurvivor } from './checks/started-empty.ts';
-import { manualSteps, type SiteInputs } from './commands.ts';
+import { withoutFoundersData, withSurvivor } from './checks/started-empty.ts';
+import type { SiteInputs } from './commands.ts';
 import { effectOf, type Finding, type FindingKind, nodesOf } from './finding.ts';
 import { type Impact, impactOf } from './impact.ts';
 import { plan, type Step } from './plan/planner.ts';
@@ -25,6 +27,7 @@ import type { Situation } from './situation.ts';
 const CHECKS = {
   members: checkMembers,
   alarms: checkAlarms,
+  'other-clusters': checkOtherClusters,
   identity: checkIdentity,
   data: checkData,
   leader: checkLeader,
@@ -47,6 +50,8 @@ export interface CheckResult {
 
 export interface Diagnosis {
   readonly impact: Impact;
+  /** To be remembered until it is repaired or accepted. */
+  readonly loss: RecordedLoss | undefined;
   readonly checks: readonly CheckResult[];
   readonly findings: readonly Finding[];
   readonly steps: readonly Step[];
@@ -57,11 +62,10 @@ export interface Diagnosis {
 export function diagnose(situation: Situation, site: SiteInputs, nowMs: number): Diagnosis {
   const evidence = evidenceOf(situation, site, nowMs);
   const outcomes = Object.entries(CHECKS).map(([name, check]) => ({ name, ...check(evidence) }));
-  const found = withSurvivor(
-    outcomes.flatMap(({ findings }) => findings),
-    evidence,
-  );
-  const start = startOf(found, situation, evidence);
+  const findings = outcomes.flatMap(outcome => outcome.findings);
+  // Until it is known which cluster is meant, every other finding may be about the wrong one.
+  const undecided = findings.filter(({ kind }) => kind === 'cluster-undecided');
+  const start = startOf(undecided.length > 0 ? undecided : withSurvivor(findings, evidence), evidence);
   const checks = outcomes.map(({ name, findings: [first], gaps = [], proof }): CheckResult => {
     if (first) return { name, outcome: 'failed', text: first.text };
     return gaps.length > 0
@@ -73,6 +77,7 @@ export function diagnose(situation: Situation, site: SiteInputs, nowMs: number):
   );
   return {
     impact: impactOf(evidence),
+    loss: lossOf(evidence),
     checks,
     findings: start.open,
     steps: plan(start, evidence),
@@ -85,8 +90,8 @@ function evidenceOf(situation: Situation, given: SiteInputs, nowMs: number): Evi
   const isExternal = situation.description?.platform === 'external';
   const site: SiteInputs =
     isExternal && given.cluster ? { ...given, cluster: { ...given.cluster, platform: 'external' } } : given;
-  const nodes = withoutHearsay(situation.nodes);
-  const cluster = situation.cluster ?? presumedCluster(nodes, situation.lastHosts);
+  const nodes = withoutFoundersData(withoutHearsay(situation.nodes), situation.loss);
+  const cluster = situation.cluster ?? presumedCluster(nodes, situation);
   return { ...situation, nodes, cluster, isPresumed: !situation.cluster, site, nowMs: nowMs - ownClockOffset(nodes) };
 }
 
@@ -96,19 +101,25 @@ const HALF_DONE: ReadonlySet<FindingKind> = new Set([
   ...(['data-gone', 'removed-member-runs', 'cluster-apart'] as const),
 ]);
 
-function startOf(found: readonly Finding[], situation: Situation, evidence: Evidence): PlanState {
-  const { cluster, spares, site, overlay } = evidence;
+function startOf(found: readonly Finding[], evidence: Evidence): PlanState {
+  const { cluster, spares } = evidence;
   // While the data differ, a resumed run would fail at its verification, or copy corrupt data to a new member.
   const unfinishedRun = found.some(({ kind }) => kind === 'data-differ') ? undefined : evidence.unfinishedRun;
-  const apart = clusterApart(situation.nodes, manualSteps(site, overlay));
   const isHalfDone = ({ kind, node = '' }: Finding): boolean =>
     unfinishedRun ? HALF_DONE.has(kind) && unfinishedRun.nodes.includes(node) : kind === 'run-unfinished';
-  const open = [...(apart ? [apart] : []), ...found].filter(finding => !isHalfDone(finding));
+  const open = found.filter(finding => !isHalfDone(finding));
   const state = settled({ cluster, open, spares, givesUp: false });
   // Enough members run for a quorum, and nothing is seen to keep them from it.
   const isUnexplained = !cluster.linearizable && (state.cluster.linearizable || cluster.members.length === 0);
   const isExplained = open.some(({ kind }) =>
-    ['started-empty', 'run-unfinished', 'cluster-apart', 'link-down'].includes(kind),
+    [
+      'started-empty',
+      'empty-members-run',
+      'run-unfinished',
+      'cluster-undecided',
+      'cluster-apart',
+      'link-down',
+    ].includes(kind),
   );
   const present = state.open.filter(
     ({ kind }) => kind !== 'voters-few' || (found.some(one => one.kind === kind) && !unfinishedRun),

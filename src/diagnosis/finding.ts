@@ -28,7 +28,9 @@ const warning = (): Kind => ({ severity: 'warning' });
 export const KINDS = {
   'run-active': warning(),
   'platform-down': error(),
+  'cluster-undecided': error(),
   'cluster-apart': error('stops'),
+  'empty-members-run': error(),
   'access-denied': error(),
   'lock-broken': error(),
   'client-certificate-wrong': error(),
@@ -84,6 +86,8 @@ export const KINDS = {
   'outside-overlay': warning(),
   'voters-few': warning(),
   'snapshot-unusable': error(),
+  'stray-etcd': warning(),
+  'founds-alone': warning(),
   'quota-near': warning(),
   'quota-small': warning(),
   'certificate-expires': warning(),

@@ -10,7 +10,12 @@ export interface Impact {
 }
 
 export function impactOf(evidence: Evidence): Impact {
-  const { cluster } = evidence;
+  const { cluster, undecided } = evidence;
+  if (undecided)
+    return {
+      service: 'unknown',
+      text: `it is unknown which of ${undecided.length} clusters on these hosts is the right one`,
+    };
   if (cluster.linearizable) return impactWithQuorum(cluster);
   const voters = votersOf(cluster.members);
   const unseen = voters.filter(member => mayServe(member, evidence));

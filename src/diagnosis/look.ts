@@ -1,13 +1,16 @@
 // One look at a cluster, from gathering the evidence to what is remembered of it.
 
 import type { Probe } from '../core/host.ts';
+import { revisionOf, votersOf } from '../etcd/model/cluster.ts';
 import { disputeAfter } from './checks/data.ts';
-import { revisionOf } from './checks/identity.ts';
+import { hasFoundersData } from './checks/started-empty.ts';
 import type { SiteInputs } from './commands.ts';
+import { diagnose } from './diagnose.ts';
 import type { Memory } from './evidence/memory.ts';
 import { samplesToKeep } from './evidence/metrics.ts';
 import { type Gathered, readSituation, type Surroundings } from './evidence/read-situation.ts';
-import { type StatusReport, statusReport } from './report.ts';
+import { reportOf, type StatusReport } from './report.ts';
+import type { NodeState, PlacedCluster, Situation } from './situation.ts';
 
 export interface Look extends Pick<Gathered, 'failure'> {
   readonly report: StatusReport;
@@ -19,23 +22,38 @@ export async function lookAt(probe: Probe, surroundings: Surroundings, site: Sit
   const askedMs = probe.clock.now();
   const { situation, readings, bcmVersion, failure } = await readSituation(probe, surroundings);
   const otherClusters = probe.clusters.slice(1).map(({ name }) => name);
-  const report = statusReport(situation, site, probe.clock.now(), { bcmVersion, otherClusters });
+  const diagnosis = diagnose(situation, site, probe.clock.now());
+  const report = reportOf(diagnosis, situation, site, { bcmVersion, otherClusters });
   const { memory } = await surroundings.records;
-  const { cluster, nodes } = situation;
-  // The memory of the right cluster must outlast any number of looks at a wrong one.
-  const isDoubted = report.causes.some(({ kind }) =>
-    ['cluster-reset', 'started-empty', 'cluster-apart'].includes(kind),
-  );
+  const { cluster } = situation;
+  // The memory of the right data must outlast any number of looks at the wrong ones.
+  if (diagnosis.loss) return { report, failure, memory: { ...memory, loss: diagnosis.loss } };
+  const isDoubted = report.causes.some(({ kind }) => DOUBTS.includes(kind));
   if (!cluster?.linearizable || isDoubted) return { report, failure, memory };
+  const samples = readings.flatMap(reading => samplesToKeep(reading, memory.samples));
+  return { report, memory: { ...soundMemory(memory, { ...situation, cluster }, askedMs), samples } };
+}
+
+const DOUBTS: readonly string[] = ['started-empty', 'empty-members-run', 'cluster-undecided'];
+
+/** The memory after a look at a cluster that has a quorum and the right data. */
+function soundMemory(memory: Memory, situation: Situation & { readonly cluster: PlacedCluster }, atMs: number): Memory {
+  const { cluster, nodes, hashes = [], identity, loss } = situation;
+  const dispute = disputeAfter(situation);
+  const voters = votersOf(cluster.members).length;
+  const isVerified = dispute === undefined && (voters === 1 || hashes.length === voters);
+  const hasMember = ({ name }: NodeState): boolean => cluster.members.some(({ node }) => node === name);
   return {
-    report,
-    memory: {
-      seen: { clusterId: cluster.id, revision: revisionOf(cluster), atMs: askedMs },
-      memberIds: cluster.members.map(({ id }) => id),
-      acceptedMs: memory.acceptedMs,
-      hosts: nodes.map(({ name, address }) => ({ name, address })),
-      samples: readings.flatMap(reading => samplesToKeep(reading, memory.samples)),
-      dispute: disputeAfter({ ...situation, cluster }),
-    },
+    seen: { clusterId: cluster.id, revision: revisionOf(cluster), atMs },
+    memberIds: cluster.members.map(({ id }) => id),
+    hosts: nodes.filter(hasMember).map(({ name, address }) => ({ name, address })),
+    acceptedMs: memory.acceptedMs,
+    verifiedMs: isVerified ? atMs : memory.verifiedMs,
+    identity: identity && 'value' in identity.identity ? identity.identity.value : memory.identity,
+    restore: memory.restore?.clusterId === cluster.id ? memory.restore : undefined,
+    // The record of a repaired loss is needed as long as a member has data of the wrong history.
+    loss: nodes.some(node => hasFoundersData(node, loss)) ? loss : undefined,
+    samples: memory.samples,
+    dispute,
   };
 }

@@ -1,11 +1,7 @@
+import { parseFields, parseMemberData, startSettings } from '../etcd/client/survey/member-data.ts';
 import { forcingSettings } from '../etcd/model/new-cluster.ts';
-import {
-  type CertificateFiles,
-  describeShadowing,
-  type EtcdSettings,
-  type HostSettings,
-  type Setting,
-} from '../etcd/model/settings.ts';
+import { type CertificateFiles, describeShadowing, type HostSettings, type Setting } from '../etcd/model/settings.ts';
+import { foundsClusterAlone } from '../etcd/model/survey/next-start.ts';
 import { type DataOwner, ownerOfWal } from '../etcd/model/wal.ts';
 import { COMPARED_PROPERTIES } from '../host/scripts/examine-node.ts';
 import { DEFAULT_DATA_DIRECTORY } from '../host/shell-analysis/data-directory.ts';
@@ -50,6 +46,8 @@ export interface NodeReport extends NodeLog {
   readonly forcesNewCluster?: Setting | undefined;
   /** Set if etcd would refuse its next start, because a setting is both a flag and a variable. */
   readonly shadowing?: string | undefined;
+  /** Set if a start without data would make it a cluster of one: the file with its settings. */
+  readonly foundsAlone?: string | undefined;
   readonly data: {
     readonly directory: string;
     readonly exists: boolean;
@@ -63,9 +61,9 @@ export interface NodeReport extends NodeLog {
     /** Where its file system is to be mounted, and is not. */
     readonly unmounted?: string;
     /** When the write-ahead log was created; absent if the file system does not say. */
-    readonly createdMs?: number;
-    /** True if etcd created it by starting without data. */
-    readonly startedEmpty: boolean;
+    readonly createdMs?: number | undefined;
+    /** As in `MemberData`. */
+    readonly isFounder: boolean;
     /** When the database was last written; 0 where there is none. */
     readonly writtenMs: number;
   };
@@ -88,13 +86,10 @@ const REPORTED_SETTINGS = [
   ],
 ];
 
-/** Without a unit, something else has started the process. */
-const settingsOf = ({ nextStart, running }: HostSettings): EtcdSettings | undefined => nextStart ?? running;
-
 /** The arguments of `EXAMINE_NODE`. Where no setting names a data directory, BCM's usual one is examined. */
 export function examinedPaths(host: HostSettings): readonly string[] {
   const { unit } = host;
-  const nextStart = settingsOf(host);
+  const nextStart = startSettings(host);
   const dataDir = nextStart?.values.has('data-dir') ? nextStart.dataDir : DEFAULT_DATA_DIRECTORY;
   const walDir = nextStart?.values.has('wal-dir') ? nextStart.walDir : `${dataDir}/member/wal`;
   const files = [nextStart?.serverCertificate, nextStart?.peerCertificate];
@@ -108,21 +103,22 @@ export function readNodeReport(output: string, host: HostSettings): NodeReport |
   const [epoch = '', uptime = ''] = (sections.get('clock') ?? '').split('\n');
   const clockMs = Math.round(Number(epoch) * 1000);
   if (!(clockMs > 0) || !sections.has('end')) return undefined;
-  const unit = fieldsOf(sections.get('unit'));
+  const unit = parseFields(sections.get('unit'));
   const settings = new Map(
-    [...(settingsOf(host)?.values ?? [])].flatMap(([name, { value }]) =>
+    [...(startSettings(host)?.values ?? [])].flatMap(([name, { value }]) =>
       REPORTED_SETTINGS.includes(name) ? [[name, value]] : [],
     ),
   );
-  const data = fieldsOf(sections.get('data'));
-  const owner = ownerOfWal(Buffer.from(data.get('wal') ?? '', 'hex'));
+  const data = parseFields(sections.get('data'));
+  const start = startSettings(host);
+  const member = parseMemberData(data, start);
+  const owner = member && { memberId: member.memberId, clusterId: member.clusterId };
   const bootMs = clockMs - Number.parseFloat(uptime) * 1000;
   const changes = [...unit].flatMap(([name, micros]) => (name.endsWith('Monotonic') ? Number(micros) / 1000 : []));
   const changedMs = Date.parse(`${sections.get('changed')?.slice(0, 23)}Z`) || 0;
   const lastExit = exitOf(unit);
   const file = unit.get('file');
   const unmounted = data.get('unmounted');
-  const createdMs = Number(data.get('created') ?? 0) * 1000;
   const bytes = (name: string) => Number(data.get(name) ?? Number.NaN) * 1024;
   return {
     clockMs,
@@ -143,6 +139,10 @@ export function readNodeReport(output: string, host: HostSettings): NodeReport |
     changedMs: Math.max(bootMs, changedMs),
     settings,
     forcesNewCluster: forcingSettings(host)[0],
+    foundsAlone:
+      start && foundsClusterAlone(start)
+        ? (start.values.get('initial-cluster')?.file ?? file ?? 'its settings')
+        : undefined,
     shadowing: describeShadowing(host),
     addresses: (sections.get('addresses') ?? '').split(' '),
     ports: new Set((sections.get('ports') ?? '').split('\n').map(port => Number.parseInt(port, 16))),
@@ -152,10 +152,10 @@ export function readNodeReport(output: string, host: HostSettings): NodeReport |
       writable: data.get('writable') !== 'no',
       deleted: data.get('deleted') === 'yes',
       writtenMs: Number(data.get('written') ?? 0) * 1000,
-      ...(createdMs > 0 ? { createdMs } : {}),
-      startedEmpty: data.get('empty-start') === 'yes',
+      createdMs: member?.createdMs,
+      isFounder: member?.isFounder ?? false,
       ...(owner ? { owner } : {}),
-      elsewhere: ownersIn(fieldsOf(sections.get('elsewhere'))),
+      elsewhere: ownersIn(parseFields(sections.get('elsewhere'))),
       ...(unmounted === undefined ? {} : { unmounted }),
     },
     disk: {
@@ -175,7 +175,7 @@ function certificatesOf(sections: Sections, host: HostSettings): Pick<NodeReport
     const found = readCertificate(pem('certificate'), pem('authority'), pem('key'));
     return found ? { ...found, file: files?.cert, authorityFile: files?.authority } : null;
   };
-  const { serverCertificate: server, peerCertificate: peer } = settingsOf(host) ?? {};
+  const { serverCertificate: server, peerCertificate: peer } = startSettings(host) ?? {};
   const isSeparate = sections.has('peer-certificate') && JSON.stringify(server) !== JSON.stringify(peer);
   return {
     ...(sections.has('server-certificate') && { certificate: read('server', server) }),
@@ -187,13 +187,13 @@ function certificatesOf(sections: Sections, host: HostSettings): Pick<NodeReport
 const OWN_SETTING = /^(name|initial-.*|.*-urls|auth-token|discovery.*)$/;
 
 function traitsOf(sections: Sections, host: HostSettings): ReadonlyMap<string, string> {
-  const settings = [...(settingsOf(host)?.values ?? [])].filter(([name]) => !OWN_SETTING.test(name));
-  const limits = [...fieldsOf(sections.get('unit'))].filter(([name]) => COMPARED_PROPERTIES.includes(name));
+  const settings = [...(startSettings(host)?.values ?? [])].filter(([name]) => !OWN_SETTING.test(name));
+  const limits = [...parseFields(sections.get('unit'))].filter(([name]) => COMPARED_PROPERTIES.includes(name));
   return new Map([
-    ...[...fieldsOf(sections.get('drop-ins'))].map(([file, text]) => [`the drop-in ${file}`, text.trim()] as const),
+    ...[...parseFields(sections.get('drop-ins'))].map(([file, text]) => [`the drop-in ${file}`, text.trim()] as const),
     ...settings.map(([name, { value }]) => [`--${name}`, value] as const),
     ...limits,
-    ...fieldsOf(sections.get('files')),
+    ...parseFields(sections.get('files')),
   ]);
 }
 
@@ -203,16 +203,6 @@ function sectionsOf(output: string): Sections {
     i % 2 === 1 ? [[name, (parts[i + 1] ?? '').trim()]] : [],
   );
   return new Map(pairs);
-}
-
-/** `NAME=VALUE` lines; of a name that comes twice the last counts. */
-function fieldsOf(section = ''): ReadonlyMap<string, string> {
-  return new Map(
-    section.split('\n').flatMap((line): [string, string][] => {
-      const at = line.indexOf('=');
-      return at > 0 ? [[line.slice(0, at), line.slice(at + 1)]] : [];
-    }),
-  );
 }
 
 /** Of a name that comes several times, all values. */

@@ -19,9 +19,13 @@ interface About {
 }
 
 export function statusReport(situation: Situation, site: SiteInputs, nowMs: number, about: About = {}): StatusReport {
+  return reportOf(diagnose(situation, site, nowMs), situation, site, about);
+}
+
+export function reportOf(diagnosis: Diagnosis, situation: Situation, site: SiteInputs, about: About): StatusReport {
   const { cluster, lock, snapshotSchedule, backups } = situation;
   const { otherClusters = [], bcmVersion } = about;
-  const diagnosis = diagnose(situation, site, nowMs);
+  const tabulated = cluster ?? situation.storedCluster;
   const { impact, checks, steps, fallback } = diagnosis;
   const backup = backups?.newest;
   const shown = (step: Step): StatusReport['plan'][number] => ({ action: step.action, ...instructions(step, site) });
@@ -34,7 +38,7 @@ export function statusReport(situation: Situation, site: SiteInputs, nowMs: numb
     ...(fallback && { fallback: { nodes: [...fallback.nodes], plan: fallback.steps.map(shown) } }),
     checks: [...checks],
     members: [],
-    ...(cluster && membersOf(cluster, situation.nodes)),
+    ...(tabulated && membersOf(tabulated, situation.nodes)),
     ...(backup && { backup: { path: backup.path, revision: backup.revision, takenMs: backup.takenMs } }),
     ...(typeof snapshotSchedule === 'object' && { snapshotSchedule }),
     ...(lock && { lock }),

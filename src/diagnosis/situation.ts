@@ -1,5 +1,8 @@
 import type { LockHolder } from '../core/lock.ts';
+import type { RecordedLoss } from '../core/survey/cluster-memory.ts';
+import type { IdentityReading } from '../etcd/client/survey/identity.ts';
 import type { Cluster, MemberHash, MemberStatus, ObservedMember } from '../etcd/model/cluster.ts';
+import type { FoundCluster } from '../etcd/model/survey/clusters.ts';
 import type { ClusterDescription } from '../platforms/description.ts';
 import type { Backups } from './backups/choose.ts';
 import type { Certificate } from './certificate.ts';
@@ -79,6 +82,13 @@ export interface PlacedCluster extends Cluster {
   readonly members: readonly PlacedMember[];
 }
 
+/** A cluster that is not the user's. */
+export interface Stranger {
+  readonly cluster: FoundCluster;
+  /** The nodes on which its etcd runs. */
+  readonly nodes: readonly NodeState[];
+}
+
 /** What the cluster was at an earlier time, and who says so. */
 export interface Sighting {
   /** `quorate status`, `the run …`, `the snapshot …`. */
@@ -117,6 +127,12 @@ export interface ClientCertificate {
 export interface Situation {
   /** Absent where no member told who the members are. */
   readonly cluster?: PlacedCluster | undefined;
+  /** Then: the members as their databases have them, if any could be read. */
+  readonly storedCluster?: PlacedCluster | undefined;
+  /** Other clusters whose etcd runs on the hosts. */
+  readonly strangers?: readonly Stranger[] | undefined;
+  /** Set if the evidence does not decide which of these clusters is the user's. */
+  readonly undecided?: readonly FoundCluster[] | undefined;
   /** Why nobody told, if that is not etcd's fault: no host let ssh in, or none has an etcdctl that works. */
   readonly cannotAsk?: string | undefined;
   /** Those that were examined: the members' nodes, and those on which the platform runs etcd. */
@@ -150,6 +166,11 @@ export interface Situation {
   readonly clientCertificates?: readonly ClientCertificate[] | undefined;
   /** Since the last restore. */
   readonly sightings?: readonly Sighting[] | undefined;
+  /** When the cluster was last accepted, restored or verified. */
+  readonly settledMs?: number | undefined;
+  /** A loss of data that an earlier check has found. */
+  readonly loss?: RecordedLoss | undefined;
+  readonly identity?: IdentityReading | undefined;
   readonly backups?: Backups | undefined;
   /** The snapshots that the head nodes take by themselves. Absent where none are scheduled. */
   readonly snapshotSchedule?: ScheduleFound;

@@ -4,6 +4,7 @@ import { EXAMINE_NODE } from './scripts/examine-node.ts';
 import { FIND_API_SERVER } from './scripts/find-api-server.ts';
 import { GATHER_FACTS } from './scripts/gather-facts.ts';
 import { OLD_DATA } from './scripts/old-data.ts';
+import { READ_MEMBER_DATA } from './scripts/read-member-data.ts';
 import { READ_SETTINGS } from './scripts/read-settings.ts';
 import { PYTHON_PATH, RUN_ANSIBLE } from './scripts/run-ansible.ts';
 import { SNAPSHOT_SCHEDULE } from './scripts/snapshot-schedule.ts';
@@ -16,29 +17,7 @@ import { readCommandLine } from './shell-analysis/read-command-line.ts';
 const ruled: Readonly<Record<string, (argv: readonly string[], options: RunOptions) => boolean>> = {
   // Only the script that prints the environment of a module, with the module as its argument.
   bash: argv => argv[1] === '-lc' && argv[2] === MODULE_ENVIRONMENT && argv.length <= 6,
-  // Only these scripts: the checksums of a snapshot, what is known of a host, the status of a small database, a search for
-  // paths, what `stat` tells of a file, all that a look at a cluster needs, and modules of Ansible in check mode.
-  sh: (argv, { input }) =>
-    argv[1] === '-c' &&
-    ((argv[2] === RUN_ANSIBLE &&
-      argv.length === 6 &&
-      (argv[5] === '' || PYTHON_PATH.test(argv[5] ?? '')) &&
-      isCheckMode(input)) ||
-      (argv[2] === PATTERN_MATCHES && argv.length === 5) ||
-      (argv[2] === FILE_DETAILS && argv.length === 8 && /^((md5|sha\d+)sum)?$/.test(argv[5] ?? '')) ||
-      (argv[2] === CERTIFICATES_IN && argv.length === 5) ||
-      (argv[2] === SNAPSHOT_SUMS && argv.length === 5) ||
-      (argv[2] === FILE_BYTES && argv.length === 7) ||
-      (argv[2] === EXAMINE_NODE && argv.length === 14) ||
-      argv[2] === OLD_DATA ||
-      (argv[2] === FIND_API_SERVER && argv.length === 3) ||
-      (argv[2] === READ_SETTINGS && argv.length === 5) ||
-      (argv[2] === GATHER_FACTS && argv.length === 3) ||
-      (argv[2] === SNAPSHOT_SCHEDULE && argv.length === 5) ||
-      (argv[2] === CLUSTER_LOOK &&
-        /(^|\/)etcdctl$/.test(argv[7] ?? '') &&
-        argv.slice(8).every(word => word.startsWith('--'))) ||
-      (argv[2] === COPY_STATUS && argv.length === 6 && /\/etcd(ctl|utl)$/.test(argv[5] ?? ''))),
+  sh: ([, flag, script = '', , ...args], options) => flag === '-c' && isReadingScript(script, args, options),
   cmsh: (argv, options) =>
     argv.includes(INPUT_FILE) &&
     options.input !== undefined &&
@@ -162,6 +141,43 @@ function isPlainGet(words: readonly string[]): boolean {
 
 /** For etcdctl and curl. A proxy for the Internet in root's environment does not lead to members and API servers. */
 export const WITHOUT_PROXY = { no_proxy: '*', NO_PROXY: '*' };
+
+type ArgumentCheck = (args: readonly string[], options: RunOptions) => boolean;
+
+/** No argument can make such a script run a program or write a file. */
+const anyArguments: ArgumentCheck = () => true;
+
+const isProgram = (name: RegExp, path = ''): boolean => name.test(path.slice(path.lastIndexOf('/') + 1));
+
+/** The scripts that only read, each with the check of those arguments that name a program to run. */
+const READING_SCRIPTS: ReadonlyMap<string, ArgumentCheck> = new Map<string, ArgumentCheck>([
+  [CERTIFICATES_IN, anyArguments],
+  [EXAMINE_NODE, anyArguments],
+  [FILE_BYTES, anyArguments],
+  [FIND_API_SERVER, anyArguments],
+  [GATHER_FACTS, anyArguments],
+  [OLD_DATA, anyArguments],
+  [PATTERN_MATCHES, anyArguments],
+  [READ_MEMBER_DATA, anyArguments],
+  [READ_SETTINGS, anyArguments],
+  [SNAPSHOT_SCHEDULE, anyArguments],
+  [SNAPSHOT_SUMS, anyArguments],
+  [COPY_STATUS, ([, tool]) => isProgram(/^etcd(ctl|utl)$/, tool)],
+  [FILE_DETAILS, ([, checksum = '']) => /^((md5|sha\d+)sum)?$/.test(checksum)],
+  [
+    CLUSTER_LOOK,
+    ([, , , etcdctl, ...flags]) => isProgram(/^etcdctl$/, etcdctl) && flags.every(flag => flag.startsWith('--')),
+  ],
+  [
+    RUN_ANSIBLE,
+    ([, python = '', ...others], { input }) =>
+      others.length === 0 && (python === '' || PYTHON_PATH.test(python)) && isCheckMode(input),
+  ],
+]);
+
+function isReadingScript(script: string, args: readonly string[], options: RunOptions): boolean {
+  return READING_SCRIPTS.get(script)?.(args, options) ?? false;
+}
 
 /** Marks an argv as read-only. Throws if that is not certain: this is a bug in quorate, not an error of the user. */
 export function readCommand(argv: readonly string[], options: RunOptions = {}): ReadCommand {

@@ -1,6 +1,8 @@
 import { ETCD_GROUP, type PlatformName } from '../core/cluster.ts';
-import type { Probe } from '../core/host.ts';
+import type { DataPaths, Probe } from '../core/host.ts';
 import { undecidedCluster } from '../etcd/client/access.ts';
+import { attempt } from '../etcd/client/reads.ts';
+import { valueIfRead } from '../etcd/model/answer.ts';
 import { bcmCluster, USUAL_NAME } from './bcm/cluster.ts';
 import { bcm } from './bcm/platform.ts';
 import { hasCmsh } from './bcm/session.ts';
@@ -28,4 +30,12 @@ export async function learnAddresses(probe: Probe): Promise<void> {
   for (const [address, host] of addresses)
     if (probe.hostAt(address) === undefined && probe.hostAt(host) === host)
       probe.clusterCache.addresses.set(address, host);
+}
+
+/** Where the platform of the probe's cluster keeps the data of a member on `host`; undefined if it cannot tell. */
+export async function readDataPaths(probe: Probe, host: string): Promise<DataPaths | undefined> {
+  const description = valueIfRead(await attempt(async () => ({ value: await describeCluster(probe) })));
+  const dataDir = description?.data_dirs[host];
+  if (!description || dataDir === undefined) return undefined;
+  return { dataDir, walDir: description.wal_dirs[host] || `${dataDir}/member/wal` };
 }

@@ -2,11 +2,19 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ClusterHosts } from '../core/cluster.ts';
 import type { WatchedVoter, Where } from '../core/event.ts';
 import type { ClusterAccess, MembershipView } from '../core/guard.ts';
-import { clusterOn, ownCluster, readMembership, watchMembership } from './membership.ts';
-import { membersText } from './membership-tracker.ts';
+import {
+  clusterOn,
+  memberOn,
+  membersText,
+  ownCluster,
+  readMembership,
+  reportMembers,
+  reportView,
+  watchMembership,
+} from './membership.ts';
+import { haltIfClusterFounded } from './other-clusters.ts';
 import { Semaphore } from './parallel.ts';
 import type { RunState } from './run-state.ts';
-import { memberOn } from './steps/rolling-restart.ts';
 
 /** A series ends with the first command that ends after this time, so that a warning does not come late. */
 const SERIES_MS = 5_000;
@@ -34,9 +42,10 @@ export class CommandWatch {
   readonly #turns = new Semaphore(1);
   /** Readings in progress, which commands on several hosts share. */
   readonly #readings = new Map<ClusterAccess, Promise<MembershipView | undefined>>();
-  /** The members before the commands, if the run had not read them yet. Undefined if they cannot be read. */
-  readonly #firstViews = new Map<ClusterAccess, MembershipView | undefined>();
+  /** The members before the commands that have not been compared yet. Undefined if they cannot be read. */
+  readonly #viewsBefore = new Map<ClusterAccess, MembershipView | undefined>();
   #series: Series | undefined;
+  #firstCommandMs: number | undefined;
   #runningCommands = 0;
   /** The voters that were healthy before commands after which the members have not been read yet. */
   #uncompared: readonly WatchedVoter[] = [];
@@ -60,6 +69,7 @@ export class CommandWatch {
     if (before) this.#uncompared = [...elsewhere, ...this.#withHosts(before, cluster)];
     if (this.#record()) await persisted?.();
     const startMs = clock.now();
+    this.#firstCommandMs ??= startMs;
     return async () => {
       this.#runningCommands -= 1;
       this.#series ??= { names: new Set(), hosts: new Set(), startMs };
@@ -82,9 +92,12 @@ export class CommandWatch {
       this.#series = undefined;
       for (const cluster of this.#clustersOf(series.hosts)) {
         const before = await this.#baseline(cluster);
-        if (before) this.#report(series, cluster, before, await readMembership(this.#runState, undefined, cluster));
+        const after = before && (await readMembership(this.#runState, undefined, cluster));
+        if (before) this.#report(series, cluster, before, after);
+        const commands = { name: anyOf(series.names), hosts: [...series.hosts], sinceMs: this.#firstCommandMs ?? 0 };
+        await haltIfClusterFounded(this.#runState, cluster, commands, { before, after });
       }
-      this.#firstViews.clear();
+      this.#viewsBefore.clear();
       if (this.#runningCommands === 0 && !this.#series) this.#uncompared = [];
       this.#record();
     } finally {
@@ -94,19 +107,17 @@ export class CommandWatch {
 
   /** Forgets the stops of voters that are healthy again, so that their next stop is noticed. */
   release(view: MembershipView, { access }: ClusterHosts): void {
-    const { membership } = this.#runState;
     const recovered = healthyVoters(view).intersection(this.stoppedVoters);
     for (const id of recovered) this.stoppedVoters.delete(id);
-    membership.recordRecovery(access, recovered);
-    membership.report(access, view);
+    reportView(this.#runState, access, view);
     this.#record();
   }
 
   /** The members as they are, or were a moment ago. Undefined if they cannot be read. */
   async recentView(cluster: ClusterHosts): Promise<MembershipView | undefined> {
-    const { membership, deps } = this.#runState;
+    const { history, deps } = this.#runState;
     const { access } = cluster;
-    const last = membership.lastReading(access);
+    const last = history.lastReading(access);
     if (last && deps.clock.now() - last.atMs < SERIES_MS) return last.view;
     const reading = this.#readings.get(access) ?? watchMembership(this.#runState, cluster);
     this.#readings.set(access, reading);
@@ -154,18 +165,18 @@ export class CommandWatch {
 
   async #baseline(cluster: ClusterHosts): Promise<MembershipView | undefined> {
     const { access } = cluster;
-    const known = this.#runState.membership.get(access)?.view;
-    if (known) return known;
-    if (!this.#firstViews.has(access)) this.#firstViews.set(access, await this.recentView(cluster));
-    return this.#firstViews.get(access);
+    const { history } = this.#runState;
+    const known = history.lastReading(access) && history.known(access)?.view;
+    if (!this.#viewsBefore.has(access)) this.#viewsBefore.set(access, known ?? (await this.recentView(cluster)));
+    return this.#viewsBefore.get(access);
   }
 
   #report({ names, hosts }: Series, { access }: ClusterHosts, before: MembershipView, after?: MembershipView): void {
     const runState = this.#runState;
     const [name, on] = [anyOf(names), anyOf(hosts)];
     const hasChanged = after !== undefined && membersText(before) !== membersText(after);
-    runState.membership.report(access, after, hasChanged);
-    if (after) runState.membership.record(access, after, 'between');
+    reportView(runState, access, after, hasChanged);
+    if (after) reportMembers(runState, access, { before, view: after });
     if (hasChanged) {
       const message = `${name} on ${on} changed the membership: ${membersText(before)} → ${membersText(after)}`;
       runState.emit({ type: 'warning', message });

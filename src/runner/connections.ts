@@ -1,6 +1,6 @@
 import type { Clusters } from '../core/cluster.ts';
 import { Failure } from '../core/failure.ts';
-import { newClusterCache } from '../core/host.ts';
+import { type ClusterCache, newClusterCache } from '../core/host.ts';
 import type { Inventory, InventoryHost, Login } from '../core/inventory.ts';
 import type { Connection } from '../core/transport.ts';
 import type { RunDeps } from './run-deps.ts';
@@ -11,7 +11,8 @@ export class Connections {
   readonly clusters: Clusters;
   readonly learnAddresses: RunDeps['learnAddresses'];
   readonly caller: RunDeps['caller'];
-  readonly clusterCache = newClusterCache();
+  readonly readDataPaths: RunDeps['readDataPaths'];
+  readonly clusterCache: ClusterCache;
   /** As in `Probe`: cached facts remain valid for the whole run. */
   readonly frozen: boolean;
   /** The login with which the run reads a cluster outside of any task. Absent: the inventory's. */
@@ -35,24 +36,21 @@ export class Connections {
    * of other processes of the run; it must be safe as a part of a file name.
    */
   constructor(
-    {
-      inventory,
-      clusters,
-      learnAddresses,
-      caller,
-    }: Pick<RunDeps, 'inventory' | 'clusters' | 'learnAddresses' | 'caller'>,
+    site: Pick<RunDeps, 'inventory' | 'clusters' | 'learnAddresses' | 'readDataPaths' | 'caller' | 'memory'>,
     process: string,
     connect: (host: InventoryHost, signal: AbortSignal) => Promise<Connection>,
     still = false,
   ) {
     this.frozen = still;
     this.#process = process;
-    this.inventory = inventory;
-    this.clusters = clusters;
-    this.learnAddresses = learnAddresses;
-    this.caller = caller;
+    this.inventory = site.inventory;
+    this.clusters = site.clusters;
+    this.learnAddresses = site.learnAddresses;
+    this.caller = site.caller;
+    this.readDataPaths = site.readDataPaths;
+    this.clusterCache = newClusterCache(site.memory);
     this.#connect = connect;
-    this.#usesGateways = inventory.hosts.values().some(({ via }) => via !== undefined);
+    this.#usesGateways = site.inventory.hosts.values().some(({ via }) => via !== undefined);
   }
 
   /** True if some hosts are reached through gateways. */

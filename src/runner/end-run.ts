@@ -40,13 +40,10 @@ export async function endRun(
   return { outcome };
 }
 
-async function addLikelyCause(summary: RunSummary, { deps, membership }: RunState): Promise<RunSummary> {
+async function addLikelyCause(summary: RunSummary, { deps, history }: RunState): Promise<RunSummary> {
   if (!canBeCausedByMachine(summary.outcome)) return summary;
   const trouble = await deps.ownTrouble?.();
-  return withoutQuorum(
-    trouble ? withTrouble(summary, trouble) : summary,
-    membership.get(deps.clusters[0].access)?.view,
-  );
+  return withoutQuorum(trouble ? withTrouble(summary, trouble) : summary, history.lastView(deps.clusters[0].access));
 }
 
 /**

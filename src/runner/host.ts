@@ -85,6 +85,7 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     group: group => connections.inventory.groups.get(group) ?? [],
     hostAt: nameOrAddress => connections.hostAt(nameOrAddress),
     learnAddresses: async () => await connections.learnAddresses?.(probeOf(name, connectionOptions)),
+    dataPathsOn: async host => await connections.readDataPaths?.(probeOf(name, connectionOptions), host),
     progress: progress => connectionOptions.progress(progress),
     ...(connectionOptions.holdsSecret ? { holdsSecret: connectionOptions.holdsSecret } : {}),
     memo: async (key, compute) => await connections.memo(name, `${key}${nearKey(connectionOptions)}`, compute),

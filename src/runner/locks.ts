@@ -51,6 +51,13 @@ export class Locks {
     }
   }
 
+  /** Writes the identity of the run's own cluster, if the run holds its lock. */
+  async writeIdentity(): Promise<void> {
+    const { access, hosts } = ownCluster({ deps: this.#deps, inventory: this.#deps.inventory });
+    const [host] = hosts;
+    if (host !== undefined && this.#held.size > 0) await this.#deps.identity?.write(this.#hostFor({ host }), access);
+  }
+
   #warnOnce(message: string): void {
     if (this.#warned) return;
     this.#warned = true;

@@ -2,7 +2,9 @@ import type { ClusterHosts, EtcdCluster } from '../core/cluster.ts';
 import { isSameRoute } from '../core/cluster.ts';
 import { Failure } from '../core/failure.ts';
 import type { ClusterAccess, MembershipView, Risk } from '../core/guard.ts';
+import type { Probe } from '../core/host.ts';
 import type { Inventory } from '../core/inventory.ts';
+import { type HostLocator, hostOfMember } from '../core/survey/placement.ts';
 import { probeOf, withoutGateways } from './host.ts';
 import type { RunDeps } from './run-deps.ts';
 import type { RunState } from './run-state.ts';
@@ -37,6 +39,22 @@ export function clusterAt(access: ClusterAccess, site: Site): ClusterHosts {
   return { access, hosts: access.via ?? (named ?? ownCluster(site)).hosts };
 }
 
+/** A probe for reading a cluster outside of any task. With `assumed` risks, it is in check mode. */
+export function probeForRun(host: string, { deps, connections }: RunState, assumed?: readonly Risk[]): Probe {
+  const connectionOptions = {
+    connections,
+    ...(connections.defaultLogin ? { login: connections.defaultLogin } : {}),
+    task: 'membership',
+    signal: deps.abort,
+    clock: deps.clock,
+    check: assumed !== undefined,
+    ...(connections.frozen ? { frozen: true as const } : {}),
+    assumed: assumed ?? [],
+    progress: () => {},
+  };
+  return probeOf(host, withoutGateways(connectionOptions));
+}
+
 /**
  * Reads the current members through the first host of the cluster that can; undefined if none can. With `assumed` risks,
  * returns the members as they would be after these.
@@ -46,22 +64,11 @@ export async function readMembership(
   assumed?: readonly Risk[],
   { access, hosts }: ClusterHosts = ownCluster(runState),
 ): Promise<MembershipView | undefined> {
-  const { deps, connections } = runState;
+  const { deps } = runState;
   // Through an environment module, one reading asks all hosts of the cluster.
   for (const host of access.endpoints ? hosts : hosts.slice(0, 1)) {
-    const connectionOptions = {
-      connections,
-      ...(connections.defaultLogin ? { login: connections.defaultLogin } : {}),
-      task: 'membership',
-      signal: deps.abort,
-      clock: deps.clock,
-      check: assumed !== undefined,
-      ...(connections.frozen ? { frozen: true as const } : {}),
-      assumed: assumed ?? [],
-      progress: () => {},
-    };
     try {
-      const view = await deps.guard.membership(probeOf(host, withoutGateways(connectionOptions)), access);
+      const view = await deps.guard.membership(probeForRun(host, runState, assumed), access);
       if (view) return view;
     } catch (error) {
       // An unreachable host is no error here: the next one is tried.
@@ -75,6 +82,59 @@ export async function readMembership(
 export async function watchMembership(runState: RunState, cluster: ClusterHosts): Promise<MembershipView | undefined> {
   if (cluster.hosts.length === 0) return undefined;
   const view = await readMembership(runState, undefined, cluster);
-  runState.membership.report(cluster.access, view);
+  reportView(runState, cluster.access, view);
   return view;
+}
+
+/** Adds a reading to the run's history, if it is news. `isOwnDoing`: a command of the run has caused any difference. */
+export function reportView(
+  runState: RunState,
+  access: ClusterAccess,
+  view: MembershipView | undefined,
+  isOwnDoing = false,
+): void {
+  const { history, deps } = runState;
+  const last = history.lastReading(access);
+  history.noteReading(access, { view, atMs: deps.clock.now() });
+  const hasChangedMembers = (history.known(access)?.since.length ?? 0) > 0;
+  const isNews = !last || stateOf(last.view) !== stateOf(view) || isOwnDoing || hasChangedMembers;
+  // Check mode sees what it assumes, which is not history.
+  if (runState.check || !isNews) return;
+  runState.emit({ type: 'seen', access, ...(view && { view }), ...(isOwnDoing && { isOwnDoing }) });
+}
+
+/** Reports a view, and shows it to the user if the members are no longer those of `before`. */
+export function reportMembers(
+  runState: RunState,
+  access: ClusterAccess,
+  { before, view }: { readonly before: MembershipView | undefined; readonly view: MembershipView },
+): void {
+  reportView(runState, access, view);
+  if (!before || membersText(before) !== membersText(view))
+    runState.emit({ type: 'membership', moment: 'between', view });
+}
+
+/** The parts of a view that the history compares. Neither an election nor a write is a change of the cluster. */
+function stateOf(view: MembershipView | undefined): string {
+  return JSON.stringify([view?.clusterId, view?.members.map(member => ({ ...member, leader: false }))]);
+}
+
+/** Such as "node001 (voter), node002 (learner)". It changes whenever a member is added, removed or promoted. */
+export function membersText({ members }: MembershipView): string {
+  return members
+    .map(member => `${member.name === '' ? member.id : member.name} (${member.role})`)
+    .sort()
+    .join(', ');
+}
+
+type ViewMember = MembershipView['members'][number];
+
+/** The inventory host on which a member runs. */
+export function hostOfViewMember(locator: HostLocator, { id, peerUrl }: ViewMember): string | undefined {
+  return hostOfMember(locator, id, [peerUrl]);
+}
+
+/** The member that runs on a host of the inventory. */
+export function memberOn(host: string, { members }: MembershipView, { connections }: RunState): ViewMember | undefined {
+  return members.find(member => hostOfViewMember(connections, member) === host);
 }

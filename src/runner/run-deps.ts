@@ -3,13 +3,14 @@ import type { Caller } from '../core/commands/next-command.ts';
 import type { RunEvent, RunResult, Where } from '../core/event.ts';
 import type { Trouble } from '../core/failure.ts';
 import type { ClusterAccess, Guard, MembershipView, OwnChange, PlannedChange } from '../core/guard.ts';
-import type { Clock, Host, LocalFile, Probe } from '../core/host.ts';
+import type { Clock, DataPaths, Host, LocalFile, Probe } from '../core/host.ts';
 import type { Inventory, InventoryHost } from '../core/inventory.ts';
 import type { MembershipLock } from '../core/lock.ts';
 import type { Module } from '../core/module.ts';
 import type { RecordedRun } from '../core/recorded-run.ts';
 import type { ResumeCommandOptions, RunCommandOptions } from '../core/run-options.ts';
 import type { Source } from '../core/source.ts';
+import type { ClusterMemory, IdentityWriter } from '../core/survey/cluster-memory.ts';
 import type { Derived, Machine } from '../core/template.ts';
 import type { Connection } from '../core/transport.ts';
 import type { Json } from '../core/value.ts';
@@ -59,6 +60,12 @@ export interface RunDeps {
   readonly clusters: Clusters;
   /** As `Probe.learnAddresses`. */
   readonly learnAddresses?: (probe: Probe) => Promise<void>;
+  /** As `Probe.dataPathsOn`. */
+  readonly readDataPaths?: (probe: Probe, host: string) => Promise<DataPaths | undefined>;
+  /** The record of the run's cluster on this machine. */
+  readonly memory?: ClusterMemory | undefined;
+  /** Undefined if the user has turned the identity off. */
+  readonly identity?: IdentityWriter | undefined;
   /** Reads a local file from the first folder that has it, and `decrypts` it if Ansible Vault encrypted it. Throws Failure `file-not-found`. */
   localFile(name: string, folders: readonly string[], decrypts: boolean): Promise<LocalFile>;
   /** As `Probe.localPath`, for a task with these folders. */

@@ -18,7 +18,7 @@ import { ClusterHistory } from './history/cluster-history.ts';
 import { Locks } from './locks.ts';
 import { maskWhere } from './masking/mask-event.ts';
 import { secretsOfRole } from './masking/role-secrets.ts';
-import { MembershipTracker } from './membership-tracker.ts';
+import { hostOfViewMember } from './membership.ts';
 import { Semaphore } from './parallel.ts';
 import type { Decision } from './resume/interrupted-task.ts';
 import { ResumeState } from './resume/resume-state.ts';
@@ -82,8 +82,6 @@ export class RunState {
   readonly completed: ReadonlyMap<string, RecordedResult> | undefined;
   /** Check mode: the executions whose changes were skipped. */
   readonly assumedAt: Where[] = [];
-  /** The last known membership, to detect changes by others. */
-  readonly membership: MembershipTracker;
   readonly expectedOverlays = new ExpectedOverlays();
   readonly locks: Locks;
   /** Completed changes, for the summary of a run that stops early. */
@@ -145,10 +143,10 @@ export class RunState {
     this.completed = pass.completed && new Map(pass.completed.map(record => [executionKey(record.where), record]));
     this.history = new ClusterHistory(deps.clusters[0].access, {
       drift: (known, now) => deps.guard.drift(known, now),
-      hostAt: name => pass.connections.hostAt(name),
+      // A resume replays the journal before it has learned the addresses that the inventory lacks.
+      hostOf: member => hostOfViewMember(pass.connections, member) ?? member.name,
     });
     for (const event of pass.check ? [] : (deps.recordedRun?.history ?? [])) this.history.add(event);
-    this.membership = new MembershipTracker(event => this.emit(event), deps.clock, !pass.check);
     this.commandWatch = new CommandWatch(this, pass.check ? [] : deps.recordedRun?.watchedVoters);
     this.locks = new Locks(deps, pass.connections);
     this.resumeState = new ResumeState(deps.recordedRun, where => maskWhere(where, deps.mask));

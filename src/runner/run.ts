@@ -2,6 +2,7 @@ import type { MembershipView } from '../core/guard.ts';
 import { hostsOf, type Plan, tasksOfPlay } from '../core/plan.ts';
 import type { Json } from '../core/value.ts';
 import { Connections } from './connections.ts';
+import { announceIdentity } from './dry-run/announce-identity.ts';
 import { needsConfirmation } from './dry-run/dry-run.ts';
 import { planChanges, showPlannedChanges } from './dry-run/plan-changes.ts';
 import { endRun } from './end-run.ts';
@@ -9,6 +10,7 @@ import { type Fault, faultOf } from './fault.ts';
 import { judgeResult, predictLoss } from './fault-tolerance.ts';
 import { loginOfRun } from './login.ts';
 import { secretsOfPlan } from './masking/role-secrets.ts';
+import { refuseRivalClusters } from './other-clusters.ts';
 import { findDifferences } from './resume/recheck.ts';
 import { resumedEvent, settleInterruptedChanges } from './resume/resume.ts';
 import type { RunDeps, RunOutcome } from './run-deps.ts';
@@ -38,6 +40,7 @@ export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
       await runState.commandWatch.compare();
       await checkResult(plan, runState, before);
     }
+    await refuseRivalClusters(runState, pass);
   } catch (error) {
     fault = faultOf(error);
   }
@@ -76,6 +79,7 @@ async function finishJobs(runState: RunState): Promise<void> {
 /** Checks what the plays have done to the cluster, or in check mode what they would do. */
 async function checkResult(plan: Plan, runState: RunState, before: MembershipView | undefined): Promise<void> {
   if (runState.check) {
+    await announceIdentity(runState.plannedChanges, runState);
     showPlannedChanges(plan, runState.plannedChanges, runState);
     await predictLoss(plan, runState, before);
   } else if (!runState.deps.abort.aborted) {

@@ -17,7 +17,7 @@ export async function showMembership(
     return undefined;
   }
   const view = await watchMembership(runState, cluster);
-  if (view) runState.membership.record(cluster.access, view, moment);
+  if (view) runState.emit({ type: 'membership', moment, view });
   return view;
 }
 

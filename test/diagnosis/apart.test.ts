@@ -34,7 +34,7 @@ const others = ['node001', 'node002'];
 
 test.each<[string, Readonly<Record<string, Told>>, unknown]>([
   ['all are one cluster', {}, undefined],
-  ['one began with nothing', { node003: { cluster: 'c2' } }, 'node003'],
+  ['one with another cluster ID is left to the survey', { node003: { cluster: 'c2' } }, undefined],
   [
     'one was started with --force-new-cluster, and the others end',
     { node003: { removed: others }, node001: { state: 'failed' }, node002: { state: 'failed' } },

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import type { FindingKind } from '../../src/diagnosis/finding.ts';
-import { DISARM, type FakeSite, idOf, NOW_MS, nodeIn, REMOVE_LOCK } from './world.ts';
+import { clusterOn, DISARM, type FakeSite, idOf, NOW_MS, nodeIn, REMOVE_LOCK } from './world.ts';
 
 /** One thing that is wrong. */
 export interface CauseCase {
@@ -343,6 +343,38 @@ export const causeCases: readonly CauseCase[] = [
     },
     cause: 'started-empty',
     command: 'quorate run snapshot-without-quorum -e node=node003 -e nodes=node001,node002,node003',
+  },
+  {
+    title: 'A majority started as a new cluster while the member with the old data is off',
+    members: 3,
+    breaks: site => {
+      for (const name of ['node001', 'node002'])
+        Object.assign(nodeIn(site, name), { createdMs: NOW_MS - 60_000, startedEmpty: true });
+      nodeIn(site, 'node003').power = 'off';
+      site.seenRevision = 5;
+    },
+    cause: 'empty-members-run',
+    command: ['node001', 'node002']
+      .map(node => `cmsh -c 'configurationoverlay; use kube-default-etcd; removefrom nodes ${node}; commit'`)
+      .join(' && '),
+  },
+  {
+    title: 'Two clusters serve, and nothing shows which is the right one',
+    breaks: site => Object.assign(site, { undecided: [clusterOn('node001'), clusterOn('node002')] }),
+    cause: 'cluster-undecided',
+    command: null,
+  },
+  {
+    title: 'A package has started an etcd on a spare node',
+    breaks: site => Object.assign(site, { stray: spareOf(site) }),
+    cause: 'stray-etcd',
+    command: expect.stringMatching(/^ssh node00\d systemctl stop etcd$/),
+  },
+  {
+    title: 'A member would found a cluster of its own if it lost its data',
+    breaks: (site, node) => Object.assign(nodeIn(site, node), { foundsAlone: true }),
+    cause: 'founds-alone',
+    command: null,
   },
   {
     title: 'A single voter, or an even number of them',

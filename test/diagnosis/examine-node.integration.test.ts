@@ -130,7 +130,7 @@ test('a data directory that is not there', async () => {
     deleted: false,
     elsewhere: new Map(),
     writtenMs: 0,
-    startedEmpty: false,
+    isFounder: false,
   });
   expect(report?.disk.sizeBytes).toBeGreaterThan(0);
 });

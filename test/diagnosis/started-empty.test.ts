@@ -115,8 +115,9 @@ test('of several members with the old data, the one with the newest is saved', (
     ...member,
     ...(member.status ? { status: { ...member.status, revision: member.name === 'node005' ? 900 : 800 } } : {}),
   }));
+  const hashes = members.map(({ id, name }) => ({ memberId: id, hash: name < 'node004' ? 2 : 1 }));
   const [first] = statusReport(
-    { ...rest, ...(cluster ? { cluster: { ...cluster, members } } : {}) },
+    { ...rest, hashes, ...(cluster ? { cluster: { ...cluster, members } } : {}) },
     {},
     NOW_MS,
   ).causes;

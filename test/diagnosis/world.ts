@@ -12,8 +12,9 @@ import type {
   StoppedForBackup,
   UnfinishedRun,
 } from '../../src/diagnosis/situation.ts';
-import { initialMemberId } from '../../src/etcd/model/member-id.ts';
+import { initialIds } from '../../src/etcd/model/initial-ids.ts';
 import { quorumOf } from '../../src/etcd/model/quorum-status.ts';
+import type { FoundCluster } from '../../src/etcd/model/survey/clusters.ts';
 import { bcmCluster } from '../../src/platforms/bcm/cluster.ts';
 
 export const NOW_MS = Date.UTC(2026, 11, 17, 3);
@@ -67,6 +68,8 @@ export interface FakeNode {
   traits?: NodeReport['traits'];
   /** Something was changed on it after etcd failed. */
   isRepaired?: boolean;
+  /** Its --initial-cluster names no other member. */
+  foundsAlone?: boolean;
 }
 
 const FORCING = { value: 'true', form: 'variable', file: '/etc/systemd/system/etcd.service.d/recovery.conf' } as const;
@@ -113,6 +116,10 @@ export interface FakeSite {
   /** The revision at which it was seen an hour ago; it is at 9. */
   seenRevision: number;
   cmdaemonDown?: boolean;
+  /** The spare node on which Debian's package has started an etcd. */
+  stray?: string;
+  /** The clusters between which nothing decides. */
+  undecided?: readonly FoundCluster[];
   authentication?: Situation['authentication'];
   /** The days that the certificate of the API server is still valid. */
   clientDays: number;
@@ -123,7 +130,8 @@ export interface FakeSite {
 const nodeName = (n: number): string => `node00${n}`;
 const TOKEN = 'kube-default';
 /** The ID that etcd gives the member of a node when the cluster is created. */
-export const idOf = (name: string): string => initialMemberId(peerUrlOf(name), TOKEN).toString(16);
+export const idOf = (name: string): string =>
+  initialIds([{ name, peerUrl: peerUrlOf(name) }], TOKEN).memberIds.get(name) ?? '';
 
 /** `members` of the nodes run etcd, and all is well. */
 export function healthySite(members: number, nodes = members + 1): FakeSite {
@@ -195,6 +203,16 @@ export function hasQuorum(site: FakeSite): boolean {
 const hostOf = (node: string): string => (/^node00\d$/.test(node) ? `10.141.0.${node.slice(-1)}` : node);
 const peerUrlOf = (node: string): string => `https://${hostOf(node)}:2380`;
 
+/** A cluster of one member that serves. */
+export const clusterOn = (host: string): FoundCluster => ({
+  id: idOf(host),
+  hosts: [host],
+  servingHosts: [host],
+  memberIds: [idOf(host)],
+  revision: 9,
+  isUnconfigured: false,
+});
+
 export function situationOf(site: FakeSite): Situation {
   const quorate = hasQuorum(site);
   const tells = quorate || site.tellsWithoutQuorum;
@@ -206,6 +224,10 @@ export function situationOf(site: FakeSite): Situation {
     nodes: (relevant.length > 0 ? relevant : site.nodes).map(node => stateOf(site, node)),
     spares: site.nodes.filter(one => one.power === 'on' && !relevant.includes(one)).map(one => one.name),
     overlay: 'kube-default-etcd',
+    undecided: site.undecided,
+    strangers: site.nodes
+      .filter(({ name }) => name === site.stray)
+      .map(node => ({ cluster: { ...clusterOn(node.name), isUnconfigured: true }, nodes: [stateOf(site, node)] })),
     ...(site.locked ? { lock: { run: 'r1', who: 'ann on headnode', sinceMs: NOW_MS, process: 'p' } } : {}),
     ...(site.brokenLock && quorate ? { brokenLock: { remove: REMOVE_LOCK } } : {}),
     ...(site.run ? { unfinishedRun: site.run } : {}),
@@ -352,6 +374,7 @@ function reportOf(site: FakeSite, node: FakeNode): NodeReport {
       ...(node.lastExit === undefined ? {} : { lastExit: node.lastExit }),
     },
     forcesNewCluster: node.unit === 'forces' ? FORCING : undefined,
+    foundsAlone: node.foundsAlone ? '/etc/etcd.env' : undefined,
     mountPoints: node.lacksSharedStorage ? ['/'] : ['/', '/cm/shared'],
     traits: node.traits ?? new Map(),
     changedMs: node.isRepaired ? clockMs : 0,
@@ -380,7 +403,7 @@ function reportOf(site: FakeSite, node: FakeNode): NodeReport {
       deleted: node.deleted,
       writtenMs: owner && !isHidden ? NOW_MS : 0,
       createdMs: node.createdMs,
-      startedEmpty: node.startedEmpty,
+      isFounder: node.startedEmpty,
       ...(owner && !isHidden ? { owner } : {}),
     },
     disk: { sizeBytes: 2e10, freeBytes: node.freeBytes, freeInodes: 1e6 },

@@ -24,11 +24,11 @@ test('a failed member that is healthy again is not stopped, although its removal
   expect([outcome, error?.message]).toEqual(['refused', expect.stringContaining('node003 is healthy, so')]);
 });
 
-test('a run that is killed while it tries a new voter leaves no key behind', async () => {
+test('a run that is killed while it tries a new voter leaves no key of that trial behind', async () => {
   const cluster = await clusterOf('two and a learner');
   const at: AtMoment = moment =>
     'job' in moment && moment.job.argv.includes('quorate/written-through') ? 'kill' : undefined;
   const killed = await runOn(cluster, 'add-member', { node: 'node003' }, { at });
   expect([killed.outcome, (await killed.resume()).outcome]).toEqual(['killed', 'done']);
-  expect([...leadingServer(cluster).data.database.keys.keys()]).toEqual([]);
+  expect([...leadingServer(cluster).data.database.keys.keys()]).toEqual(['quorate/identity']);
 });

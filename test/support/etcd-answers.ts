@@ -1,7 +1,7 @@
 // What etcdctl and curl answer on a host of a cluster, in the very form in which they do (etcdctl 3.4 and 3.5).
 import { MODULE_ENVIRONMENT, PORT_OPEN } from '../../src/host/read-command.ts';
 import type { Answer } from '../../src/sdk/testing/module-case.ts';
-import { SETTINGS_COMMAND, settingsPrinted } from './settings-printed.ts';
+import { dataCommand, dataPrinted, SETTINGS_COMMAND, settingsPrinted } from './settings-printed.ts';
 
 export interface FakeMember {
   /** Hex. */
@@ -93,6 +93,10 @@ export function answersOn(node: string, cluster: FakeCluster): Answers {
   const answers: Record<string, string | Answer> = {
     ...environment(node),
     [SETTINGS_COMMAND]: settingsPrinted({ flags: ['--data-dir=/var/lib/etcd', '--initial-cluster-state=existing'] }),
+    [dataCommand('/var/lib/etcd')]: dataPrinted(
+      own && { memberId: own.answersAs ?? own.id, clusterId: own.clusterId ?? clusterId },
+    ),
+    [etcdctl([node], 'member list --write-out=json', 1)]: `{${own ? header(own) : ''},"members":[${list}]}`,
     [etcdctl([node], 'get health --write-out=json', 3)]: read,
     [etcdctl([node], 'member list --write-out=json', 5)]: `{${own ? header(own) : ''},"members":[${list}]}`,
     [etcdctl([node], 'alarm list --write-out=json', 5)]:

@@ -1,4 +1,6 @@
+import { READ_MEMBER_DATA } from '../../src/host/scripts/read-member-data.ts';
 import { READ_SETTINGS } from '../../src/host/scripts/read-settings.ts';
+import { bytesOf } from './memory-cluster/commands/bytes.ts';
 
 export const UNIT_FILE = '/etc/systemd/system/etcd.service';
 
@@ -31,4 +33,14 @@ export function settingsPrinted(etcd: EtcdOnHost): string {
     state === 'active' ? section('arguments 4711', command) + section('environment', variables) : '',
     '== end\n',
   ].join('');
+}
+
+/** The command with which a survey asks a host about this data directory. */
+export const dataCommand = (dataDir: string): string =>
+  `sh -c ${READ_MEMBER_DATA} data ${dataDir} ${dataDir}/member/wal`;
+
+/** What that command prints. Without `owner`, the directory is empty. */
+export function dataPrinted(owner?: { readonly memberId: string; readonly clusterId: string }): string {
+  const log = owner && { ...owner, term: 1, index: 1, members: [], removedIds: [] };
+  return `clock=0\nwal=${log ? bytesOf({ kind: 'log', log }).toString('hex') : ''}\nend=yes\n`;
 }

@@ -210,6 +210,8 @@ export function guardOf(
     membership: async () => view?.(),
     drift: () => [],
     locate: async risk => [risk],
+    rivalClusters: async () => [],
+    clustersFoundedSince: async () => [],
   };
 }
 

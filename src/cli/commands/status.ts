@@ -2,7 +2,8 @@ import { withFormerStatusFields } from '../../compatibility/status.ts';
 import { commandFor, STATUS } from '../../core/commands/next-command.ts';
 import { Cancelled, Failure, Unreachable } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
-import { acceptedAt } from '../../diagnosis/evidence/memory.ts';
+import { acceptClusterOn } from '../../diagnosis/evidence/accept.ts';
+import { acceptedAt, type Memory, readOnly } from '../../diagnosis/evidence/memory.ts';
 import { inBackground } from '../../diagnosis/evidence/or-nothing.ts';
 import type { Surroundings } from '../../diagnosis/evidence/read-situation.ts';
 import { type Look, lookAt } from '../../diagnosis/look.ts';
@@ -11,6 +12,7 @@ import type { PlacedCluster } from '../../diagnosis/situation.ts';
 import { takesSshConnections } from '../../host/transports/ssh-port.ts';
 import { BCM_DIRECTORIES } from '../../platforms/bcm/cluster.ts';
 import { callerOf } from '../command-line.ts';
+import { readMemory, writeMemory } from '../history/cluster-memory.ts';
 import { stateDirectory } from '../history/state.ts';
 import { exit, type Io, wantsColour } from '../io.ts';
 import { findCmsh } from '../load/hosts.ts';
@@ -23,7 +25,7 @@ import { foldersWithKeys } from '../status/exposed-keys.ts';
 import { withoutRepeatedAdvice } from '../status/failed-advice.ts';
 import { type NagiosResult, nagiosReport, nagiosResult, prometheusText } from '../status/monitoring.ts';
 import { runAsPlugin } from '../status/plugin.ts';
-import { foldersGiven, readMemory, readRecords, recentRuns, writeMemory } from '../status/records.ts';
+import { foldersGiven, readRecords, recentRuns } from '../status/records.ts';
 import { loadSite, type Site, type Wanted, withProbe } from '../status/site.ts';
 import { renderOverview, renderStatus } from '../status/status-report.ts';
 
@@ -32,7 +34,7 @@ export interface StatusOptions extends Wanted {
   readonly json?: true;
   readonly watch?: true;
   readonly details?: true;
-  readonly accept?: true;
+  readonly accept?: true | string;
   /** Seconds, for the format `nagios`. */
   readonly timeLimit?: number;
 }
@@ -67,9 +69,11 @@ async function reportStatus(caller: Io, options: StatusOptions, over?: AbortSign
     await printDiagnostics(io, diagnostics);
     if (!site) return withoutReport(diagnostics[0]?.message ?? 'there is no inventory');
     const active = activeHeadElsewhere(site.inventory, diagnostics);
-    return await withProbe(io, site, stop, async (probe, connections) => {
+    const accepted = options.accept === undefined ? undefined : await acceptedMemory(io, site, stop, options.accept);
+    const siteToRead = accepted ? { ...site, memory: readOnly(async () => accepted) } : site;
+    return await withProbe(io, siteToRead, stop, async (probe, connections) => {
       const lookFromHere = async (from: Site, onQuorum?: Surroundings['onQuorum']): Promise<Look> => {
-        const looked = look(io, probe, { ...from, onQuorum }, options);
+        const looked = look(io, probe, { ...from, onQuorum, accepted }, options);
         return active === undefined ? await looked : await onPassiveHead(looked, active, connections.to(active));
       };
       let begun = '';
@@ -94,10 +98,16 @@ async function reportStatus(caller: Io, options: StatusOptions, over?: AbortSign
   }
 }
 
+/** The memory with which `--accept` replaces all that is recorded. */
+async function acceptedMemory(io: Io, site: Site, stop: AbortSignal, host: true | string): Promise<Memory> {
+  if (host === true) return acceptedAt(io.clock.now());
+  return await withProbe(io, site, stop, probe => acceptClusterOn(probe, host));
+}
+
 async function look(
   io: Io,
   probe: Probe,
-  site: Site & Pick<Surroundings, 'onQuorum'>,
+  site: Site & Pick<Surroundings, 'onQuorum'> & { readonly accepted: Memory | undefined },
   options: StatusOptions,
 ): Promise<Look> {
   const { inventory, roles, platformProblem, onQuorum } = site;
@@ -105,7 +115,7 @@ async function look(
   const cmsh = cluster.platform === 'bcm' ? await findCmsh(io) : undefined;
   const subject = { ...probe.caller, cluster, inventory: options.inventory, isHeadNode: cmsh !== undefined };
   const runs = recentRuns(stateDirectory(io));
-  const memory = options.accept ? acceptedAt(io.clock.now()) : await readMemory(io, subject);
+  const memory = site.accepted ?? (await readMemory(io, subject));
   const records = inBackground(runs.then(found => readRecords(io, subject, found, memory)));
   const takesConnections = async (name: string): Promise<boolean> => {
     const host = inventory.hosts.get(name);
@@ -114,7 +124,10 @@ async function look(
   const surroundings = { inventory, roles, platformProblem, records, takesConnections, onQuorum };
   const isAskable = platformProblem === undefined && inventory.hosts.values().some(host => host.connection === 'local');
   const looked = await lookAt(probe, { ...surroundings, cmsh: isAskable ? cmsh : undefined }, subject);
-  const isStored = looked.memory === memory ? false : await writeMemory(io, subject, looked.memory);
+  const isStored =
+    looked.memory === memory && typeof options.accept !== 'string'
+      ? false
+      : await writeMemory(io, subject, looked.memory);
   if (options.accept && !isStored)
     throw new Failure(
       'journal-failed',

@@ -8,18 +8,20 @@ import { paramsValidator } from '../../core/validate.ts';
 import { isMap, type Json } from '../../core/value.ts';
 import { transferLeadership } from '../../etcd/client/change.ts';
 import { etcdLock } from '../../etcd/client/lock/lock.ts';
+import { identityWriter } from '../../etcd/client/survey/identity.ts';
 import { membershipGuard } from '../../etcd/guards/membership.ts';
 import { validators } from '../../generated/validators.js';
 import { EarlierJobs } from '../../host/transports/earlier-jobs.ts';
 import { withLocalhost } from '../../language/inventory/localhost.ts';
 import { clustersOf, inventoryForCluster } from '../../platforms/clusters.ts';
-import { learnAddresses } from '../../platforms/describe.ts';
+import { learnAddresses, readDataPaths } from '../../platforms/describe.ts';
 import type { EventSink } from '../../runner/event-sink.ts';
 import type { RunDeps } from '../../runner/run-deps.ts';
 import { jsonOf } from '../../runner/values.ts';
 import { callerOf, undoCommands } from '../command-line.ts';
 import { withCompleteHints } from '../complete-hints.ts';
 import { fullDisk } from '../full-disk.ts';
+import { clusterMemory } from '../history/cluster-memory.ts';
 import { lockOwner } from '../history/lock-owner.ts';
 import { finishedRuns, stateDirectory } from '../history/state.ts';
 import type { Io } from '../io.ts';
@@ -66,6 +68,9 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
     ownTrouble: async () => await fullDisk(stateDirectory(io), io.clock),
     clusters,
     learnAddresses,
+    readDataPaths,
+    memory: clusterMemory(io, { cluster: clusters[0], inventory: shared.options.inventory }),
+    identity: io.env.QUORATE_IDENTITY === 'off' ? undefined : identityWriter(io.random(16)),
     caller,
     undo: undoCommands(io, caller),
     localFile: (name, folders, decrypts) => readLocalFile(io, name, folders, decrypts),

@@ -1,25 +1,24 @@
 // What the state directory and the folders with snapshots hold for `quorate status`.
+
 import { existsSync } from 'node:fs';
-import { readdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { EtcdCluster } from '../../core/cluster.ts';
-import { digest } from '../../core/digest.ts';
 import type { Snapshot, SnapshotDisks, SnapshotStore } from '../../diagnosis/backups/choose.ts';
 import { listSnapshotFiles, whyChecksumFails } from '../../diagnosis/backups/files.ts';
 import type { Records } from '../../diagnosis/evidence/history.ts';
-import { type Memory, memoryText, parseMemory } from '../../diagnosis/evidence/memory.ts';
+import type { Memory } from '../../diagnosis/evidence/memory.ts';
 import { drift } from '../../etcd/guards/drift.ts';
 import { parseRecord } from '../../modules/etcd/restore/restore-record.ts';
 import { BCM_DIRECTORIES, SHARED_STORAGE } from '../../platforms/bcm/cluster.ts';
 import { stoppedForBackup } from '../../runner/history/backed-up.ts';
 import type { EarlierRun } from '../../runner/history/earlier-run.ts';
 import { unfinishedRun } from '../../runner/history/unfinished-run.ts';
-import { makeFolder } from '../../runner/journal/make-folder.ts';
+import { readState, type Subject, writeState } from '../history/cluster-memory.ts';
 import { isDead } from '../history/lock-owner.ts';
 import { earlierRuns } from '../history/recorded-runs.ts';
 import { isAbandoned, runningRun, stateDirectory } from '../history/state.ts';
 import type { Io } from '../io.ts';
-import { whyDistrusted } from '../trust.ts';
 
 const RECENT_RUNS = 10;
 
@@ -38,12 +37,6 @@ export function foldersGiven(runs: readonly EarlierRun[], input: string): readon
 export function snapshotFolders({ directories }: EtcdCluster, runs: readonly EarlierRun[]): readonly string[] {
   const folders = [(directories ?? BCM_DIRECTORIES).backup_dir, ...foldersGiven(runs, 'backup_dir')];
   return [...new Set(folders.filter(folder => folder.startsWith('/')).map(folder => resolve(folder)))];
-}
-
-export interface Subject {
-  readonly cluster: EtcdCluster;
-  /** The inventory file; absent on a head node that asks BCM. */
-  readonly inventory: string | undefined;
 }
 
 export async function readRecords(
@@ -127,46 +120,4 @@ export function snapshotStore(
   const isShared = isHeadNode && folders.at(-1)?.startsWith(`${SHARED_STORAGE}/`);
   const sharedStorage = isShared ? SHARED_STORAGE : undefined;
   return folders.length === 0 ? undefined : { folders, sharedStorage, list: () => disks.list(folders), verify };
-}
-
-/** Inventory files can describe different sites under the same name. */
-function memoryFile(io: Io, { cluster, inventory }: Subject): string {
-  const site =
-    inventory === undefined ? '' : `@${digest('sha256', resolve(io.cwd, inventory)).toString('hex').slice(0, 12)}`;
-  return `${encodeURIComponent(cluster.name)}${site}.json`;
-}
-
-export const readMemory = async (io: Io, subject: Subject): Promise<Memory> =>
-  parseMemory(await readState(io, memoryFile(io, subject)));
-
-export const writeMemory = (io: Io, subject: Subject, memory: Memory): Promise<boolean> =>
-  writeState(io, memoryFile(io, subject), memoryText(memory));
-
-/** The names of BCM's clusters that were seen from this machine. */
-export async function rememberedClusters(io: Io): Promise<readonly string[]> {
-  const files = await readdir(folderOf(io)).catch(() => []);
-  return files.flatMap(file => /^([\w.-]+)\.json$/.exec(file)?.[1] ?? []);
-}
-
-const folderOf = (io: Io): string => resolve(stateDirectory(io), 'clusters');
-
-/** Empty if there is no such file, or if another user could have written it. */
-async function readState(io: Io, name: string): Promise<string> {
-  const path = join(folderOf(io), name);
-  return existsSync(path) && whyDistrusted(path) === undefined ? await readFile(path, 'utf8').catch(() => '') : '';
-}
-
-/** False if it can't be written. The report does not depend on it, and says what the next look then lacks. */
-async function writeState(io: Io, name: string, text: string): Promise<boolean> {
-  const path = join(folderOf(io), name);
-  const temporary = `${path}.${io.random(4)}`;
-  try {
-    if (whyDistrusted(resolve(stateDirectory(io)), 'folder') !== undefined) return false;
-    makeFolder(folderOf(io), 0o700);
-    await writeFile(temporary, text, { mode: 0o600, flag: 'wx' });
-    await rename(temporary, path);
-    return true;
-  } catch {
-    return false;
-  }
 }

@@ -7,24 +7,26 @@ import { type Diagnostic, hasErrors } from '../../core/diagnostic.ts';
 import type { Probe } from '../../core/host.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import type { LoginOptions } from '../../core/run-options.ts';
+import type { ClusterMemory } from '../../core/survey/cluster-memory.ts';
 import { clusterToShow } from '../../diagnosis/cluster-to-show.ts';
 import { hostsOfApiServer, inventoryOfLastKnown } from '../../diagnosis/evidence/last-known.ts';
-import { acceptedAt } from '../../diagnosis/evidence/memory.ts';
+import { acceptedAt, readOnly } from '../../diagnosis/evidence/memory.ts';
 import { clustersOf, inventoryForCluster } from '../../platforms/clusters.ts';
 import { learnAddresses } from '../../platforms/describe.ts';
 import { Connections } from '../../runner/connections.ts';
 import { probeOf } from '../../runner/host.ts';
 import { callerOf } from '../command-line.ts';
+import { readMemory, rememberedClusters, writeMemory } from '../history/cluster-memory.ts';
 import type { Io } from '../io.ts';
 import { connector } from '../load/connector.ts';
 import { withLoginDefaults } from '../load/conventions.ts';
 import { loadInventory, type Roles } from '../load/hosts.ts';
-import { readMemory, rememberedClusters, writeMemory } from './records.ts';
 
 export interface Site {
   readonly inventory: Inventory;
   readonly clusters: Clusters;
   readonly caller?: Caller;
+  readonly memory?: ClusterMemory;
   readonly roles?: Roles | undefined;
   /** Why BCM lists no hosts, so that these are the last known ones. */
   readonly platformProblem?: string;
@@ -50,7 +52,9 @@ export async function loadSite(
   if (!hosts || hasErrors(diagnostics)) return { diagnostics };
   const name = clusterToShow(hosts, wanted.etcdCluster);
   const inventory = withLoginDefaults(io, inventoryForCluster(hosts, name));
-  return { site: { inventory, clusters: clustersOf(inventory, { name }), caller, roles }, diagnostics };
+  const clusters = clustersOf(inventory, { name });
+  const memory = readOnly(() => readMemory(io, { cluster: clusters[0], inventory: wanted.inventory }));
+  return { site: { inventory, clusters, caller, memory, roles }, diagnostics };
 }
 
 /** For a cluster that was just made: what was recorded of an earlier one in its place no longer counts. */

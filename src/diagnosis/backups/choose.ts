@@ -1,5 +1,5 @@
 // Which snapshot is the newest that can be restored. "Newest" goes by revision: copying a file back makes it look young.
-import type { DatabaseSummary } from './bolt.ts';
+import type { DatabaseSummary } from '../../etcd/model/database.ts';
 
 export interface Snapshot extends DatabaseSummary {
   readonly path: string;

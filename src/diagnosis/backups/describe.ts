@@ -1,6 +1,6 @@
 // What a file says about itself as a snapshot, wherever it lies.
 import { basename } from 'node:path/posix';
-import { readDatabase } from './bolt.ts';
+import { readDatabase } from '../../etcd/model/database.ts';
 import type { Snapshot } from './choose.ts';
 
 export const CHECKSUM_BYTES = 32;

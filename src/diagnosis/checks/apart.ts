@@ -1,6 +1,5 @@
-// A member that began a cluster of its own looks healthy, and so does that cluster of one. The data on all nodes tell who is apart.
-import type { ManualSteps } from '../commands.ts';
-import type { Finding } from '../finding.ts';
+// A member that has left its cluster for one of its own keeps the IDs of both, and looks healthy. The survey sees that only
+// while both clusters serve. The logs and data of all nodes show it at any time.
 import type { NodeReport } from '../node-report.ts';
 import type { NodeState } from '../situation.ts';
 
@@ -15,10 +14,20 @@ const isRunning = ({ report }: WithData): boolean =>
   report.unit.state === 'active' || report.unit.state === 'activating';
 
 /**
- * The node whose member is apart from a majority. Either it began with nothing, and its cluster has another ID than that of the others,
- * which run; or it was started with --force-new-cluster, and its log removes the others, of which none has heard. etcd removes nobody
- * without a quorum, so of members that were rightly removed a majority would know. Those that BCM does not run don't count.
+ * True if `apart` was started with --force-new-cluster: its log removes `other`, which has never heard of that. etcd removes
+ * nobody without a quorum, so a majority would know of a proper removal.
  */
+const hasForcedOut = (apart: WithData, other: WithData): boolean =>
+  apart.report.removed.sinceStart.has(other.memberId) && !other.report.removed.ever.has(other.memberId);
+
+/** True if `apart` has begun alone and empty, although `other`, which it once added, had data already. */
+function hasBegunAlone({ report }: WithData, other: WithData): boolean {
+  const { isFounder, createdMs = 0 } = report.data;
+  const isYounger = createdMs > (other.report.data.createdMs ?? createdMs);
+  return isFounder && report.foundsAlone !== undefined && isYounger && !other.report.data.isFounder;
+}
+
+/** The node whose member has left a majority of the others. Members that the platform no longer runs don't count. */
 function whoIsApart(
   nodes: readonly NodeState[],
 ): { readonly apart: WithData; readonly others: readonly WithData[] } | undefined {
@@ -28,11 +37,9 @@ function whoIsApart(
   for (const apart of members) {
     const others = members.filter(other => {
       if (other === apart || other.node.role === null) return false;
-      if (other.clusterId !== apart.clusterId) return isRunning(other);
-      return apart.report.removed.sinceStart.has(other.memberId) && !other.report.removed.ever.has(other.memberId);
+      return other.clusterId === apart.clusterId && (hasForcedOut(apart, other) || hasBegunAlone(apart, other));
     });
-    const isOneCluster = new Set(others.map(({ clusterId }) => clusterId)).size === 1;
-    if (isOneCluster && others.length > 1 && others.length * 2 > members.length) return { apart, others };
+    if (others.length > 1 && others.length * 2 > members.length) return { apart, others };
   }
   return undefined;
 }
@@ -41,19 +48,6 @@ function whoIsApart(
 export function nodeApart(nodes: readonly NodeState[]): NodeState | undefined {
   const found = whoIsApart(nodes);
   return found && isRunning(found.apart) ? found.apart.node : undefined;
-}
-
-export function clusterApart(nodes: readonly NodeState[], steps: ManualSteps): Finding | undefined {
-  const node = nodeApart(nodes);
-  const others = whoIsApart(nodes)?.others.map(other => other.node.name);
-  if (!node || !others) return undefined;
-  return {
-    kind: 'cluster-apart',
-    node: node.name,
-    text: `the member on ${node.name} runs as a separate cluster, without ${others.join(', ')}, and answers clients in their place`,
-    command: steps.stop(node),
-    hint: `This stops it. Its data stay on ${node.name}: what was written only there is not in the cluster`,
-  };
 }
 
 /**

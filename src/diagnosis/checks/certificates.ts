@@ -1,10 +1,11 @@
 // Every certificate between a client and the data: those of the members, their authorities, and those of the clients.
+
+import { CLOCK_LIMIT_MS } from '../../etcd/client/survey/member-data.ts';
 import { type Certificate, certificateFault, dayOf, expiresWithin, expiryText } from '../certificate.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeReport } from '../node-report.ts';
 import type { ClientCertificate, NodeState } from '../situation.ts';
 import { about, type Check, type Evidence, type ExaminedNode, examinedMembers, unexamined } from './check.ts';
-import { CLOCK_LIMIT_MS } from './clocks.ts';
 
 const URGENT_DAYS = 7;
 const SOON_DAYS = 30;

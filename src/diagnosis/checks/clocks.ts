@@ -1,10 +1,8 @@
+import { CLOCK_LIMIT_MS } from '../../etcd/client/survey/member-data.ts';
 import { onNode } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState } from '../situation.ts';
 import { about, type Check, examinedMembers, isExamined, unexamined } from './check.ts';
-
-/** Certificates and leases tolerate less. */
-export const CLOCK_LIMIT_MS = 5000;
 
 /** How far the clock of this machine is ahead. It is the wrong one if those of several nodes agree with each other, and not with it. */
 export function ownClockOffset(nodes: readonly NodeState[]): number {

@@ -1,52 +1,82 @@
-// A cluster that has lost everything comes back empty, often with the same IDs, and looks healthy. Only what is remembered of it tells.
+// A cluster that has lost everything comes back empty, often with the same IDs, and looks healthy. Only the age of its data
+// and the records of its past show the loss.
+import type { RecordedLoss } from '../../core/survey/cluster-memory.ts';
+import { IDENTITY_KEY } from '../../etcd/client/survey/identity.ts';
+import { revisionOf, votersOf } from '../../etcd/model/cluster.ts';
+import { quorumOf } from '../../etcd/model/quorum-status.ts';
+import { EMPTY_REVISION } from '../../etcd/model/survey/clusters.ts';
 import { statusCommand } from '../commands.ts';
-import type { Finding } from '../finding.ts';
-import type { PlacedCluster } from '../situation.ts';
+import type { Sighting } from '../situation.ts';
 import { timeOf } from '../words.ts';
 import { type Check, type Evidence, examinedMembers, WITHOUT_QUORUM } from './check.ts';
-import { CLOCK_LIMIT_MS } from './clocks.ts';
-import { isFounder } from './started-empty.ts';
-
-export const revisionOf = ({ id, members }: PlacedCluster): number =>
-  Math.max(0, ...members.flatMap(({ status }) => (status?.clusterId === id ? status.revision : [])));
+import { refoundingIn } from './started-empty.ts';
 
 export const checkIdentity: Check = evidence => {
-  const { cluster, sightings = [] } = evidence;
+  const { cluster, sightings = [], site } = evidence;
   const proof = `the same cluster as before; its revision, ${revisionOf(cluster)}, has not gone back`;
+  const loss = lossOf(evidence);
+  if (loss) {
+    const hint = `If this is as intended, such as after a restore by hand: ${statusCommand(site, '--accept')}`;
+    return { findings: [{ kind: 'cluster-reset', text: loss.text, hint }], proof };
+  }
   if (!cluster.linearizable) return { findings: [], gaps: [WITHOUT_QUORUM], proof };
-  if (sightings.length === 0) return { findings: [], gaps: ['nothing is recorded of this cluster yet'], proof };
-  const text = whatChanged(evidence);
-  const finding: Finding = {
-    kind: 'cluster-reset',
-    text: text ?? '',
-    hint: `If this is as intended, such as after a restore by hand: ${statusCommand(evidence.site, '--accept')}`,
-  };
-  return { findings: text === undefined ? [] : [finding], proof };
+  return { findings: [], gaps: sightings.length === 0 ? ['nothing is recorded of this cluster yet'] : [], proof };
 };
 
-function whatChanged(evidence: Evidence): string | undefined {
-  const { cluster, sightings = [] } = evidence;
-  const revision = revisionOf(cluster);
-  const ahead = sightings.filter(seen => seen.revision > revision).toSorted((a, b) => b.revision - a.revision);
-  // Clients may have written more to the new cluster than the old one ever had.
-  const foundedMs = foundedAt(evidence);
-  const earlier = sightings.filter(seen => seen.revision > 1 && seen.atMs < (foundedMs ?? 0));
-  const other = sightings.find(({ clusterId = cluster.id }) => clusterId !== cluster.id);
-  const seen = ahead[0] ?? earlier[0] ?? other;
-  if (!seen) return undefined;
-  const before = `${seen.source} had revision ${seen.revision} at ${timeOf(seen.atMs)}`;
-  if (foundedMs !== undefined && seen.atMs < foundedMs)
-    return `the data of the cluster are gone: it began empty at ${timeOf(foundedMs)}, and is at revision ${revision}; ${before}`;
-  if (ahead.length > 0) return `the cluster has lost data: it is at revision ${revision}, but ${before}`;
-  return `this is another cluster: its ID is ${cluster.id}, but ${seen.source} saw ${seen.clusterId} at ${timeOf(seen.atMs)}`;
+/** The loss that the evidence shows now, or else one that was recorded and is not repaired. */
+export function lossOf(evidence: Evidence): RecordedLoss | undefined {
+  const { loss: recorded, nowMs } = evidence;
+  const found = refoundingLoss(evidence) ?? (evidence.cluster.linearizable ? lossBySightings(evidence) : undefined);
+  if (found) return { ...found, atMs: recorded?.atMs ?? nowMs, foundedMs: found.foundedMs ?? recorded?.foundedMs };
+  return recorded && !isRepaired(recorded, evidence) ? recorded : undefined;
 }
 
-/** When the members began with nothing; undefined if any has older data, or may have. */
-function foundedAt(evidence: Evidence): number | undefined {
-  const members = examinedMembers(evidence);
-  const areAllNew =
-    members.length === evidence.cluster.members.length && members.every(({ node }) => isFounder(node.report));
-  const areOnTime = members.every(({ node }) => Math.abs(node.clockOffsetMs) < CLOCK_LIMIT_MS);
-  const times = members.map(({ node }) => node.report.data.createdMs ?? 0);
-  return areAllNew && areOnTime ? Math.min(...times) : undefined;
+type Loss = Omit<RecordedLoss, 'atMs'>;
+
+const describe = ({ source, revision, atMs }: Sighting): string =>
+  `${source} had revision ${revision} at ${timeOf(atMs)}`;
+
+const highestFirst = (a: Sighting, b: Sighting): number => b.revision - a.revision;
+
+function refoundingLoss(evidence: Evidence): Loss | undefined {
+  const refounding = refoundingIn(evidence);
+  if (!refounding?.isProven) return undefined;
+  const { foundedMs } = refounding;
+  const { cluster, sightings = [] } = evidence;
+  const [seen] = sightings
+    .filter(({ revision, atMs }) => revision > EMPTY_REVISION && atMs < foundedMs)
+    .toSorted(highestFirst);
+  const present = cluster.linearizable ? `, and is at revision ${revisionOf(cluster)}` : '';
+  const gone = `the data of the cluster are gone: it began empty at ${timeOf(foundedMs)}${present}`;
+  return { kind: 'replaced', text: seen ? `${gone}; ${describe(seen)}` : gone, foundedMs };
+}
+
+function lossBySightings({ cluster, sightings = [], identity }: Evidence): Loss | undefined {
+  const revision = revisionOf(cluster);
+  const [ahead] = sightings.filter(seen => seen.revision > revision).toSorted(highestFirst);
+  const other = sightings.find(({ clusterId = cluster.id }) => clusterId !== cluster.id);
+  // After a restore, the identity that was recorded before it says nothing.
+  const hasOtherIdentity =
+    identity?.continuity === 'other' && sightings.some(({ clusterId }) => clusterId === cluster.id);
+  const kind = other || hasOtherIdentity ? 'replaced' : 'rolled-back';
+  if (ahead) return { kind, text: `the cluster has lost data: it is at revision ${revision}, but ${describe(ahead)}` };
+  if (other) {
+    const text = `this is another cluster: its ID is ${cluster.id}, but ${other.source} saw ${other.clusterId} at ${timeOf(other.atMs)}`;
+    return { kind, text };
+  }
+  if (!hasOtherIdentity) return undefined;
+  return {
+    kind,
+    text: `the cluster has other data than before: its history never had the ${IDENTITY_KEY} that was recorded`,
+  };
+}
+
+/** A revision that has caught up repairs nothing. Data that were replaced are back if their identity or their age shows it. */
+function isRepaired({ kind, foundedMs }: RecordedLoss, evidence: Evidence): boolean {
+  if (kind === 'rolled-back') return false;
+  const { cluster, identity, sightings = [] } = evidence;
+  if (identity?.continuity === 'same') return true;
+  const beforeMs = foundedMs ?? Math.min(...sightings.map(({ atMs }) => atMs));
+  const old = examinedMembers(evidence).filter(({ node }) => (node.report.data.createdMs ?? beforeMs) < beforeMs);
+  return old.length >= quorumOf(votersOf(cluster.members).length);
 }

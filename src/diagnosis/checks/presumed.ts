@@ -1,9 +1,13 @@
-import type { NodeState, PlacedCluster, PlacedMember } from '../situation.ts';
+import type { NodeState, PlacedCluster, PlacedMember, Situation } from '../situation.ts';
 import { isJoining } from './check.ts';
 
-/** The cluster where nobody lists its members: the nodes that run etcd or should, and whom their logs name. */
-export function presumedCluster(nodes: readonly NodeState[], lastHosts: readonly string[] = []): PlacedCluster {
-  const peers = new Map(nodes.flatMap(({ report }) => [...(report?.peers ?? [])]));
+/** The cluster where nobody lists its members: the nodes that run etcd or should, and the members that their databases or logs name. */
+export function presumedCluster(
+  nodes: readonly NodeState[],
+  { lastHosts = [], storedCluster }: Situation,
+): PlacedCluster {
+  const stored = storedCluster?.members.map(({ id, peerUrls: [url = ''] }) => [id, url] as const);
+  const peers = new Map(stored ?? nodes.flatMap(({ report }) => [...(report?.peers ?? [])]));
   const peerOn = (node: NodeState) => [...peers].find(([, url]) => isAt(node, url));
   const hasTrace = (node: NodeState) => node.role !== null || node.report?.data.owner || peerOn(node);
   // If nothing is left of the cluster, only the last look tells where it was.

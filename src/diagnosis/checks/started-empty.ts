@@ -1,77 +1,152 @@
-// BCM starts etcd on an empty disk as if there had never been a cluster. Two such members of three form a cluster with the same IDs as
-// before, which the member that still has the data can neither lead nor follow.
-import { initialMemberId } from '../../etcd/model/member-id.ts';
-import { quorumOf } from '../../etcd/model/quorum-status.ts';
-import type { Finding, FindingKind } from '../finding.ts';
-import type { NodeReport } from '../node-report.ts';
+// A majority that has started without data forms a new cluster with the old IDs. A member that still has the old data can
+// neither lead nor follow it, and is overwritten if it tries.
+import { shellCommand } from '../../core/manual-steps.ts';
+import type { RecordedLoss } from '../../core/survey/cluster-memory.ts';
+import { CLOCK_LIMIT_MS } from '../../etcd/client/survey/member-data.ts';
+import { votersOf } from '../../etcd/model/cluster.ts';
+import { EMPTY_REVISION } from '../../etcd/model/survey/clusters.ts';
+import { findRefounding, type HostData, isOfRefounding, type Refounding } from '../../etcd/model/survey/refounding.ts';
+import { manualSteps, onNode } from '../commands.ts';
+import { effectOf, type Finding, type FindingKind } from '../finding.ts';
+import type { NodeState } from '../situation.ts';
 import type { Evidence } from './check.ts';
 
-/** The members of a new cluster start within this time. */
-const TOGETHER_MS = 10 * 60_000;
+const memberOn = (node: string, { cluster }: Evidence) => cluster.members.find(member => member.node === node);
 
-/** True if it started without data, as an initial member. One that was added later has another ID, and received the data of the others. */
-export function isFounder({ settings, data }: NodeReport): boolean {
-  const [url] = settings.get('initial-advertise-peer-urls')?.split(',') ?? [];
-  const token = settings.get('initial-cluster-token');
-  if (!data.startedEmpty || url === undefined || token === undefined) return false;
-  return data.owner?.memberId === initialMemberId(url, token).toString(16);
+/** The revision of the data on a node; 0 if it is unknown. */
+export function revisionOn(node: string, evidence: Evidence): number {
+  const stored = evidence.nodes.find(({ name }) => name === node)?.revision ?? 0;
+  return memberOn(node, evidence)?.status?.revision ?? Math.max(0, stored);
 }
 
-interface MemberData {
-  readonly name: string;
-  /** When its data directory was created. */
-  readonly createdMs: number;
-  readonly isFounder: boolean;
-  /** 0 if it does not answer. */
-  readonly revision: number;
-  readonly writtenMs: number;
+export function refoundingIn(evidence: Evidence): Refounding | undefined {
+  const { nodes, cluster, sightings = [], settledMs = 0, loss } = evidence;
+  const withData = sightings.filter(({ revision }) => revision > EMPTY_REVISION).map(({ atMs }) => atMs);
+  // A recorded founding stays proven, also after the member with the old data has written again.
+  const recorded = loss?.foundedMs === undefined ? [] : [loss.foundedMs - 1];
+  const past = { sightingsMs: [...withData, ...recorded], settledMs };
+  return findRefounding(nodes.map(hostData), votersOf(cluster.members).length, past);
 }
 
-/** A majority that has formed a new cluster, and the members that still have the old data, the newest first. */
-export interface Split {
-  readonly empty: readonly MemberData[];
-  readonly old: readonly [MemberData, ...MemberData[]];
-  readonly formedMs: number;
+function hostData({ name, report, revision, clockOffsetMs }: NodeState): HostData {
+  if (!report) return { name, data: { why: 'it was not examined' }, holdsNothing: false };
+  const { owner, createdMs, writtenMs, isFounder } = report.data;
+  const isOnTime = Math.abs(clockOffsetMs) < CLOCK_LIMIT_MS;
+  const value = owner && isOnTime ? { ...owner, createdMs, writtenMs: writtenMs || undefined, isFounder } : undefined;
+  return { name, data: { value }, holdsNothing: revision !== undefined && revision >= 0 && revision <= EMPTY_REVISION };
 }
 
-export function findSplit({ nodes, cluster }: Evidence): Split | undefined {
-  const members = nodes.flatMap(({ name, role, report }): readonly MemberData[] => {
-    const { owner, createdMs, writtenMs = 0 } = report?.data ?? {};
-    if (!report || !owner || createdMs === undefined || role === null) return [];
-    const revision = cluster.members.find(({ id }) => id === owner.memberId)?.status?.revision ?? 0;
-    return [{ name, createdMs, isFounder: isFounder(report), revision, writtenMs }];
+/** True if a node still has the data with which it took part in a recorded founding. */
+export const hasFoundersData = ({ report }: NodeState, loss: RecordedLoss | undefined): boolean =>
+  isOfRefounding(report?.data, loss?.foundedMs);
+
+/** Marks such data as those of another cluster. If their member were started, it could win an election with them. */
+export function withoutFoundersData(nodes: readonly NodeState[], loss: RecordedLoss | undefined): readonly NodeState[] {
+  return nodes.map(node => {
+    const { report } = node;
+    if (!report || !hasFoundersData(node, loss)) return node;
+    return { ...node, report: { ...report, signs: new Set([...report.signs, 'other-cluster'] as const) } };
   });
-  const lastMs = Math.max(...members.flatMap(member => (member.isFounder ? [member.createdMs] : [])));
-  const empty = members.filter(member => member.isFounder && lastMs - member.createdMs < TOGETHER_MS);
-  const formedMs = Math.min(...empty.map(({ createdMs }) => createdMs));
-  const old = members.filter(member => !empty.includes(member) && member.createdMs < formedMs);
-  const [newest, ...others] = old.toSorted((a, b) => b.revision - a.revision || b.writtenMs - a.writtenMs);
-  return newest && empty.length >= quorumOf(nodes.length) ? { empty, old: [newest, ...others], formedMs } : undefined;
 }
 
 /** What a member with the old data looks like then: as if its data were useless. */
-const LOOKS_LOST: ReadonlySet<FindingKind> = new Set([
-  ...(['etcd-hangs', 'etcd-crashes', 'data-gone', 'data-corrupt', 'data-differ', 'cut-from-leader'] as const),
+const LOOKS_LOST: ReadonlySet<FindingKind> = new Set<FindingKind>([
+  'etcd-hangs',
+  'etcd-crashes',
+  'data-gone',
+  'data-corrupt',
+  'data-differ',
+  'cut-from-leader',
   // If it was added later, the new cluster does not know it.
   'removed-member-runs',
   // Old and new members can also keep each other from electing a leader.
-  ...(['no-leader', 'cluster-reset', 'alarm-raised'] as const),
+  'no-leader',
+  'cluster-reset',
+  'alarm-raised',
 ]);
 
-/** Replaces the findings whose remedies would discard the only copies of the old data. */
+/** Remedies that start members, and so would bring old and new data together. */
+const STARTS: ReadonlySet<FindingKind> = new Set<FindingKind>(['etcd-stopped', 'overlay-emptied', 'unit-masked']);
+
+/** Replaces the findings whose remedies would discard or overwrite the only copies of the old data. */
 export function withSurvivor(findings: readonly Finding[], evidence: Evidence): readonly Finding[] {
-  const split = findSplit(evidence);
-  if (!split) return findings;
-  const { empty, old } = split;
-  const names = old.map(({ name }) => name);
-  const isAboutOld = ({ kind, node }: Finding): boolean => LOOKS_LOST.has(kind) && (!node || names.includes(node));
-  // Compared at the revision of a new cluster to which nothing was written, the data of all members are equally empty.
-  const isStillEmpty = old[0].revision > 1 && empty.every(({ revision }) => revision === 1);
-  if (evidence.cluster.linearizable && !findings.some(isAboutOld) && !isStillEmpty) return findings;
-  const text = `${empty.map(({ name }) => name).join(', ')} started with empty data directories and formed a new cluster; the old data are only on ${names.join(', ')}`;
-  // Started, a member with the old data would be overwritten by the new leader.
-  const remaining = findings.filter(
-    ({ kind, node = '' }) => !LOOKS_LOST.has(kind) && !(kind === 'etcd-stopped' && names.includes(node)),
-  );
-  return [{ kind: 'started-empty', node: old[0].name, text }, ...remaining];
+  const refounding = refoundingIn(evidence);
+  if (!refounding) return findings;
+  const survivors = intactSurvivors(refounding, evidence);
+  const isAboutOld = ({ kind, node }: Finding): boolean => LOOKS_LOST.has(kind) && (!node || survivors.includes(node));
+  const isTroubled = !evidence.cluster.linearizable || findings.some(isAboutOld) || isStillEmpty(refounding, evidence);
+  if (!refounding.isProven && !(isTroubled && survivors.length > 0)) return findings;
+
+  const harmless = findings.filter(({ kind }) => !LOOKS_LOST.has(kind) && !STARTS.has(kind));
+  const cause = `${refounding.founders.join(', ')} started with empty data directories and formed a new cluster`;
+  const founders = evidence.nodes.filter(({ name }) => refounding.founders.includes(name));
+  const hidden = founders.filter(({ report }) => report?.data.unmounted !== undefined);
+  if (hidden.length > 0) return [behindMounts(cause, { founders, hidden }, evidence), ...harmless.filter(isNotAbsence)];
+  const [newest] = survivors;
+  if (newest !== undefined)
+    return [
+      { kind: 'started-empty', node: newest, text: `${cause}; the old data are only on ${survivors.join(', ')}` },
+      ...harmless,
+    ];
+  const away = refounding.unreadable.filter(node => memberOn(node, evidence)?.health !== 'healthy');
+  if (away.length === 0) return findings.filter(({ kind }) => kind !== 'data-gone');
+  const reset = findings.filter(({ kind }) => kind === 'cluster-reset');
+  return [...stopBeforeReturn(cause, { founders, away }, evidence), ...harmless, ...reset];
+}
+
+/** A node that is away must stay so until the new cluster has stopped. */
+const isNotAbsence = (finding: Finding): boolean => effectOf(finding) !== 'away';
+
+/** The survivors that the new cluster has not overwritten yet, the one with the highest revision first. */
+function intactSurvivors(refounding: Refounding, evidence: Evidence): readonly string[] {
+  const hashOn = (node: string) =>
+    evidence.hashes?.find(({ memberId }) => memberId === memberOn(node, evidence)?.id)?.hash;
+  const newHashes = refounding.founders.flatMap(founder => hashOn(founder) ?? []);
+  const isOverwritten = (node: string): boolean =>
+    !isStillEmpty(refounding, evidence) && newHashes.some(hash => hash === hashOn(node));
+  const intact = refounding.survivors.filter(node => !isOverwritten(node));
+  return intact.toSorted((a, b) => revisionOn(b, evidence) - revisionOn(a, evidence));
+}
+
+/** Compared at the revision of a new cluster to which nothing was written, the data of all members are equally empty. */
+function isStillEmpty({ founders, survivors }: Refounding, evidence: Evidence): boolean {
+  const hasData = (node: string): boolean => revisionOn(node, evidence) > EMPTY_REVISION;
+  return survivors.some(hasData) && founders.every(node => revisionOn(node, evidence) === EMPTY_REVISION);
+}
+
+const namesOf = (nodes: readonly NodeState[]): string => nodes.map(({ name }) => name).join(', ');
+
+function stopCommand(nodes: readonly NodeState[], { site, overlay }: Evidence): string | undefined {
+  const running = nodes.filter(({ report }) => report?.unit.hasProcess);
+  const steps = manualSteps(site, overlay);
+  return running.length === 0 ? undefined : running.map(node => steps.stop(node)).join(' && ');
+}
+
+/** The old data are probably intact on file systems that are not mounted, so no restore is needed. */
+function behindMounts(
+  cause: string,
+  { founders, hidden }: Readonly<Record<'founders' | 'hidden', readonly NodeState[]>>,
+  evidence: Evidence,
+): Finding {
+  const mounts = hidden.map(node => onNode(node, shellCommand(['mount', node.report?.data.unmounted ?? ''])));
+  const points = [...new Set(hidden.map(({ report }) => report?.data.unmounted))].join(', ');
+  return {
+    kind: 'empty-members-run',
+    text: `${cause}, because ${points} is not mounted on ${namesOf(hidden)}`,
+    command: stopCommand(founders, evidence) ?? mounts.join(' && '),
+    hint: 'Stop these members, then mount their file systems; quorate status names each step. What clients wrote to the new cluster stays beneath the mounts',
+  };
+}
+
+function stopBeforeReturn(
+  cause: string,
+  { founders, away }: { readonly founders: readonly NodeState[]; readonly away: readonly string[] },
+  evidence: Evidence,
+): readonly Finding[] {
+  const command = stopCommand(founders, evidence);
+  if (command === undefined) return [];
+  const text = `${cause}; the old data may be only on ${away.join(', ')}, and would be overwritten when etcd starts there`;
+  return [
+    { kind: 'empty-members-run', text, command, hint: `Stop the new cluster before you bring ${away.join(', ')} back` },
+  ];
 }

@@ -1,3 +1,4 @@
+import { votersOf } from '../../etcd/model/cluster.ts';
 import { manualSteps, onNode, runCommand } from '../commands.ts';
 import { effectOf, type Finding } from '../finding.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
@@ -38,6 +39,12 @@ export function threats(member: PlacedMember, node: NodeState | undefined, evide
       kind: 'etcd-unsteady',
       text: `etcd on ${name} runs, but failed ${recentFailures} times in the last ten minutes`,
       hint: `Find out why: ${onNode(node, 'journalctl -u etcd -n 50')}`,
+    });
+  if (report.foundsAlone !== undefined && votersOf(evidence.cluster.members).length > 1)
+    found.push({
+      kind: 'founds-alone',
+      text: `if etcd on ${name} ever starts without its data, it founds a cluster of its own, because its --initial-cluster names no other member`,
+      hint: `Set --initial-cluster-state to existing in ${report.foundsAlone} on ${name}. That needs no restart`,
     });
   if (role === null)
     found.push({

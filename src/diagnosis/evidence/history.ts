@@ -42,6 +42,8 @@ interface Present {
 
 export interface History {
   readonly sightings: readonly Sighting[];
+  readonly settledMs: number;
+  readonly loss: Memory['loss'];
   readonly backups: Backups | undefined;
 }
 
@@ -54,7 +56,9 @@ export async function readHistory(
   const members = cluster?.members ?? [];
   const owners = nodes.flatMap(({ report }) => report?.data.owner ?? []);
   const clusterIds = cluster ? [cluster.id] : owners.map(({ clusterId }) => clusterId);
-  const own = restores.filter(({ clusterId }) => clusterIds.includes(clusterId));
+  const own = [...restores, ...(memory.restore ? [memory.restore] : [])].filter(({ clusterId }) =>
+    clusterIds.includes(clusterId),
+  );
   const sinceMs = Math.max(memory.acceptedMs, ...own.map(({ atMs }) => atMs));
   const remembered = memory.seen.clusterId !== '' && memory.seen.atMs >= sinceMs;
   const memberIds = [...members.map(({ id }) => id), ...(cluster ? [] : owners.map(({ memberId }) => memberId))];
@@ -79,5 +83,10 @@ export async function readHistory(
     })),
     ...newest.map(({ path, takenMs, revision }) => ({ source: `the snapshot ${path}`, atMs: takenMs, revision })),
   ];
-  return { sightings: sightings.filter(({ atMs }) => atMs >= sinceMs && atMs <= askedMs), backups };
+  return {
+    sightings: sightings.filter(({ atMs }) => atMs >= sinceMs && atMs <= askedMs),
+    settledMs: Math.max(sinceMs, memory.verifiedMs ?? 0),
+    loss: (memory.loss?.atMs ?? 0) >= sinceMs ? memory.loss : undefined,
+    backups,
+  };
 }

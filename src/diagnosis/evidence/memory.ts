@@ -1,20 +1,15 @@
-// What status keeps of a cluster from one look to the next, in the state directory.
+// The format in which the record of a cluster is kept in the state directory.
+import type { ClusterMemory, KnownCluster } from '../../core/survey/cluster-memory.ts';
 import type { Json } from '../../core/value.ts';
 import { listIn, mapIn, numberIn, textIn, textsIn } from '../../etcd/client/json.ts';
 import type { Dispute, Latency } from '../situation.ts';
 import type { Sample } from './metrics.ts';
 
-/** Format 1 has no `dispute`. */
-const FORMAT = 2;
+/** Format 1 has no `dispute`. Format 2 has no `verifiedMs`, `identity`, `restore` and `loss`. */
+const FORMAT = 3;
+const READABLE_FORMATS: readonly unknown[] = [1, 2, FORMAT];
 
-export interface Memory {
-  /** The cluster when it last had a quorum and was the one that it should be. Its ID is empty if it was never seen. */
-  readonly seen: { readonly clusterId: string; readonly revision: number; readonly atMs: number };
-  readonly memberIds: readonly string[];
-  /** What was recorded before this time is of a cluster that was given up on purpose. */
-  readonly acceptedMs: number;
-  /** The hosts of the members, for when the platform does not answer. */
-  readonly hosts: readonly { readonly name: string; readonly address: string }[];
+export interface Memory extends KnownCluster {
   readonly samples: readonly Sample[];
   /** Until all voters hold the same data again. */
   readonly dispute?: Dispute | undefined;
@@ -23,12 +18,15 @@ export interface Memory {
 /** A memory that begins now. */
 export const acceptedAt = (acceptedMs: number): Memory => ({ ...parseMemory(''), acceptedMs });
 
+/** For commands that only look. `status` stores its memory itself, after all its checks. */
+export const readOnly = (read: ClusterMemory['read']): ClusterMemory => ({ read, update: async () => undefined });
+
 export const memoryText = (memory: Memory): string => `${JSON.stringify({ format: FORMAT, ...memory })}\n`;
 
 /** It only adds evidence, so one that is missing, damaged or of a later format counts as empty. */
 export function parseMemory(text: string): Memory {
   const read = mapIn(jsonIn(text));
-  const fields = read.format === 1 || read.format === FORMAT ? read : {};
+  const fields = READABLE_FORMATS.includes(read.format) ? read : {};
   const seen = mapIn(fields.seen);
   const { memberIds, soundIds } = mapIn(fields.dispute);
   return {
@@ -38,7 +36,27 @@ export function parseMemory(text: string): Memory {
     hosts: listIn(fields.hosts).map(host => ({ name: textIn(mapIn(host).name), address: textIn(mapIn(host).address) })),
     samples: listIn(fields.samples).map(sampleIn),
     dispute: memberIds === undefined ? undefined : { memberIds: textsIn(memberIds), soundIds: textsIn(soundIds) },
+    verifiedMs: numberIn(fields.verifiedMs) || undefined,
+    identity: identityIn(fields.identity),
+    restore: restoreIn(fields.restore),
+    loss: lossIn(fields.loss),
   };
+}
+
+function identityIn(stored: Json | undefined): Memory['identity'] {
+  const { value, revision } = mapIn(stored);
+  return value === undefined ? undefined : { value: textIn(value), revision: numberIn(revision) };
+}
+
+function restoreIn(stored: Json | undefined): Memory['restore'] {
+  const { clusterId, atMs } = mapIn(stored);
+  return clusterId === undefined ? undefined : { clusterId: textIn(clusterId), atMs: numberIn(atMs) };
+}
+
+function lossIn(stored: Json | undefined): Memory['loss'] {
+  const { kind, text, atMs, foundedMs } = mapIn(stored);
+  if (kind !== 'replaced' && kind !== 'rolled-back') return undefined;
+  return { kind, text: textIn(text), atMs: numberIn(atMs), foundedMs: numberIn(foundedMs) || undefined };
 }
 
 function sampleIn(value: Json): Sample {

@@ -1,7 +1,7 @@
 // etcd counts since its start. A recent window comes from the difference to what an earlier look has stored, so nothing has to be watched.
 
+import type { Probe } from '../../core/host.ts';
 import { type Client, curlArgv, openClient, otherHost } from '../../etcd/client/client.ts';
-import type { ClusterView } from '../../etcd/client/read-cluster.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { LATENCY_LIMITS } from '../checks/performance.ts';
 import type { Latency, MemberMetrics, NodeState, PlacedCluster } from '../situation.ts';
@@ -80,21 +80,15 @@ export function samplesToKeep(reading: Reading, earlier: readonly Sample[]): rea
 
 /** On its own node where that is possible: the way from another one may be what is broken. */
 export async function readAllMetrics(
-  { client }: ClusterView,
+  via: Probe,
   { members }: PlacedCluster,
   nodes: readonly NodeState[],
 ): Promise<readonly Reading[]> {
   const readings = members.map(async ({ id, node, status, clientUrls: [url] }) => {
     if (!status || url === undefined) return undefined;
     const own = nodes.find(({ name, report }) => name === node && report);
-    return await orNothing(async () => {
-      const { probe } = client;
-      return await readMetrics(
-        own ? await openClient(otherHost(probe, own.name), probe.cluster.access) : client,
-        id,
-        url,
-      );
-    });
+    const host = own ? otherHost(via, own.name) : via;
+    return await orNothing(async () => await readMetrics(await openClient(host, via.cluster.access), id, url));
   });
   return (await Promise.all(readings)).filter(reading => reading !== undefined);
 }

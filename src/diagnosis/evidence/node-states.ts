@@ -1,8 +1,7 @@
 import type { Probe } from '../../core/host.ts';
 import type { Inventory } from '../../core/inventory.ts';
-import { openClient, otherHost } from '../../etcd/client/client.ts';
+import { otherHost } from '../../etcd/client/client.ts';
 import { reachableEndpoints } from '../../etcd/client/reachable-endpoints.ts';
-import { readStatus } from '../../etcd/client/reads.ts';
 import { isStarted } from '../../etcd/model/cluster.ts';
 import type { BcmSite } from '../bcm-site.ts';
 import type { Examination } from '../examine.ts';
@@ -36,26 +35,13 @@ export function nodeState(
   };
 }
 
-/** Where nobody lists the members: what the etcd of a node says of itself, or whether another node can connect to it at all. */
-async function withOwnAnswer(node: NodeState, running: readonly string[], probe: Probe): Promise<NodeState> {
-  const { name, report } = node;
-  if (!report?.unit.hasProcess) return node;
-  const urlsOf = (setting: string): readonly string[] => report.settings.get(setting)?.split(',') ?? [];
-  const peerUrls = urlsOf('initial-advertise-peer-urls');
-  const other = running.find(one => one !== name);
-  const [answer, open] = await Promise.all([
-    orNothing(async () => {
-      const client = await openClient(otherHost(probe, name), probe.cluster.access);
-      const own = urlsOf('advertise-client-urls');
-      return await readStatus(client, own.length > 0 ? own : client.endpoints);
-    }),
-    other === undefined ? undefined : orNothing(() => reachableEndpoints(otherHost(probe, other), peerUrls)),
-  ]);
-  return {
-    ...node,
-    ...(answer && 'value' in answer && { status: answer.value }),
-    ...(peerUrls.length > 0 && open?.length === 0 && { isBlocked: true }),
-  };
+/** If no member lists the others: finds out whether another node can connect to the etcd of this one at all. */
+async function withPeerPort(node: NodeState, running: readonly string[], probe: Probe): Promise<NodeState> {
+  const peerUrls = node.report?.settings.get('initial-advertise-peer-urls')?.split(',') ?? [];
+  const other = running.find(one => one !== node.name);
+  if (!running.includes(node.name) || other === undefined || peerUrls.length === 0) return node;
+  const open = await orNothing(() => reachableEndpoints(otherHost(probe, other), peerUrls));
+  return open?.length === 0 ? { ...node, isBlocked: true } : node;
 }
 
 /** Without quorum, it decides whose data are the newest. */
@@ -118,7 +104,7 @@ export async function withoutQuorum(
   const mayBeLost = nodes.some(({ report }) => !report?.data.owner || !report.unit.hasProcess);
   const completed = nodes.map(async node => {
     const status = cluster?.members.find(member => member.node === node.name)?.status;
-    const asked = cluster ? { ...node, ...(status && { status }) } : await withOwnAnswer(node, running, probe);
+    const asked = cluster ? { ...node, ...(status && { status }) } : await withPeerPort(node, running, probe);
     return mayBeLost ? await withRevision(asked, probe) : asked;
   });
   return await Promise.all(completed);

@@ -1,9 +1,14 @@
 import { Cancelled, Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import { hostOfMember } from '../../core/survey/placement.ts';
+import { noteLeaderless } from '../../etcd/client/ask-hosts.ts';
 import { openClient, otherHost } from '../../etcd/client/client.ts';
 import { nodeOf } from '../../etcd/client/find-member.ts';
-import { type ClusterView, readCluster, readThrough } from '../../etcd/client/read-cluster.ts';
+import { type ClusterView, readCluster } from '../../etcd/client/read-cluster.ts';
 import { listMembers, readStatus } from '../../etcd/client/reads.ts';
+import { observeCluster } from '../../etcd/client/survey/observe.ts';
+import { placeMembers } from '../../etcd/client/survey/placement.ts';
+import type { Cluster } from '../../etcd/model/cluster.ts';
 import { nodeApart } from '../checks/apart.ts';
 import type { NodeState, PlacedCluster } from '../situation.ts';
 import type { Memory } from './memory.ts';
@@ -35,18 +40,21 @@ export async function readLastMembers(probe: Probe, hosts: readonly string[]): P
     const told = await Promise.all(clients.map(client => readStatus(client, client.endpoints)));
     const isLeaderless = (one: (typeof told)[number]): boolean => 'value' in one && one.value.leaderId === undefined;
     if (!told.every(isLeaderless)) return undefined;
+    for (const client of clients) noteLeaderless(client);
     const timeoutS = LIST_WITHOUT_LEADER_S;
     const lists = await Promise.all(clients.map(client => listMembers(client, { timeoutS })));
     const client = clients.find((_, i) => 'value' in (lists[i] ?? {}));
-    if (client) return await readThrough(probe, access, { client });
-    return { failure: new Failure('no-quorum', `etcd on ${hosts.join(', ')} has no leader`) };
+    if (!client) return { failure: new Failure('no-quorum', `etcd on ${hosts.join(', ')} has no leader`) };
+    const view = await observeCluster(client);
+    await placeMembers(client.probe, probe.cluster.access, view.cluster.members);
+    return view;
   } catch (failure) {
     if (!(failure instanceof Failure) || failure instanceof Cancelled) throw failure;
     return undefined;
   }
 }
 
-/** The members as those tell them that are the cluster. `early` has asked all hosts, before anything was known of them. */
+/** Reads the members, ignoring a node that has left for a cluster of its own. `early` is the read that began before the nodes were examined. */
 export async function readAgreedMembers(
   probe: Probe,
   nodes: readonly NodeState[],
@@ -77,13 +85,9 @@ export async function readAgreedMembers(
   return isInDoubt ? await readMembers(probe, via) : seen;
 }
 
-/** If etcd uses another network than the inventory, only the data on a node may tell whose it is. */
-export const placed = ({ cluster }: ClusterView, probe: Probe, nodes: readonly NodeState[]): PlacedCluster => ({
+export const placed = (cluster: Cluster, probe: Probe): PlacedCluster => ({
   ...cluster,
-  members: cluster.members.map(member => ({
-    ...member,
-    node: nodeOf(probe, member) ?? nodes.find(({ report }) => report?.data.owner?.memberId === member.id)?.name,
-  })),
+  members: cluster.members.map(member => ({ ...member, node: nodeOf(probe, member) })),
 });
 
 /** Whom the logs of the nodes name; without any, the members of the last look. */
@@ -92,7 +96,7 @@ export function lastKnownMembers(
   memory: Memory,
   probe: Probe,
 ): readonly { node: string | undefined }[] {
-  const urls = nodes.flatMap(({ report }) => [...(report?.peers.values() ?? [])]);
-  const named = urls.map(url => nodeOf(probe, { id: '', name: '', role: 'voter', peerUrls: [url], clientUrls: [] }));
+  const peers = nodes.flatMap(({ report }) => [...(report?.peers ?? [])]);
+  const named = peers.map(([id, url]) => hostOfMember(probe, id, [url]));
   return (named.length > 0 ? named : memory.hosts.map(({ name }) => probe.hostAt(name))).map(node => ({ node }));
 }

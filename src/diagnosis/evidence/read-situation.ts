@@ -1,9 +1,11 @@
 // Gathers the evidence. Everything that can begin at once does, and nothing waits for a node that is off.
+
 import type { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { etcdctlOverSsh } from '../../etcd/client/manual-steps.ts';
+import { compareIdentity } from '../../etcd/client/survey/identity.ts';
 import { viewOf } from '../../etcd/guards/view.ts';
 import { problemsOf } from '../../etcd/model/problems.ts';
 import type { EffectiveRole } from '../../platforms/bcm/devices.ts';
@@ -22,6 +24,7 @@ import { Nodes } from './nodes.ts';
 import { inBackground, orNothing } from './or-nothing.ts';
 import { compareData, lacksHistory, readAuthentication, readLocks } from './read-data.ts';
 import { lastKnownMembers, placed, readAgreedMembers, readMembers } from './read-members.ts';
+import { holdingData, surveyNodes, withoutStrangers } from './survey-nodes.ts';
 
 /** After this time, the members are judged without the nodes that have not answered yet. */
 const NODES_MS = 2000;
@@ -74,7 +77,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   const seen = await readAgreedMembers(probe, nodes.states(site), nodes.listed, early);
   const view = 'failure' in seen ? undefined : seen;
   const failure = 'failure' in seen ? seen.failure : undefined;
-  const cluster = view && placed(view, probe, nodes.states(site));
+  const cluster = view && placed(view.cluster, probe);
   const quorate = view?.cluster.linearizable ? view : undefined;
   if (cluster?.linearizable) surroundings.onQuorum?.(cluster);
 
@@ -82,18 +85,29 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   const records = await surroundings.records;
   const memberNodes = nodesOf(cluster?.members ?? lastKnownMembers(nodes.states(site), records.memory, probe));
   nodes.add(memberNodes);
-  const [description, compared, locks, readings] = await Promise.all([
+  const { memory } = records;
+  const isInDoubt = memory.dispute !== undefined || memory.loss !== undefined;
+  const nodesRead = nodes.wait(site, SLOW_NODES_MS, memberNodes.length > 0 ? memberNodes : undefined);
+  const [description, compared, locks, identity, liveReadings, others] = await Promise.all([
     needsNoPlaybook(cluster) ? undefined : (describing ?? askPlatform()),
-    quorate && compareData(quorate, !needsNoPlaybook(cluster) || records.memory.dispute !== undefined),
+    quorate && compareData(quorate, !needsNoPlaybook(cluster) || isInDoubt),
     quorate && readLocks(quorate, records),
-    view && cluster ? readAllMetrics(view, cluster, nodes.states(site)) : [],
-    nodes.wait(site, SLOW_NODES_MS, memberNodes.length > 0 ? memberNodes : undefined),
+    quorate && compareIdentity(quorate.client, memory.identity),
+    view && cluster ? readAllMetrics(view.client.probe, cluster, nodes.states(site)) : [],
+    nodesRead.then(() => surveyNodes(probe, cluster, nodes.states(site))),
   ]);
+  const { storedCluster, strangers, undecided } = others;
+  const readings = storedCluster ? await readAllMetrics(probe, storedCluster, others.nodes) : liveReadings;
   // Without a list of members, the platform cannot tell a spare host from that of a member that is down. Logs and the last look can.
   const described = !cluster && memberNodes.length > 0 ? undefined : description?.configured_nodes;
   const configured = platform === 'bcm' ? nodes.listed : (described ?? []);
+  const ownNodes = storedCluster ? nodesOf(storedCluster.members) : memberNodes;
   const states = await withoutQuorum(
-    involved(nodes.states(site), [...memberNodes, ...configured], cluster),
+    involved(
+      withoutStrangers(others, ownNodes),
+      [...ownNodes, ...configured, ...holdingData(others.nodes, memory)],
+      cluster,
+    ),
     cluster,
     probe,
   );
@@ -119,6 +133,10 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   const situation: Situation = {
     ...{
       cluster,
+      storedCluster,
+      strangers,
+      undecided,
+      identity,
       nodes: states,
       platformProblem,
       description,
@@ -133,7 +151,11 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
     lastHosts: records.memory.hosts.map(host => host.name),
     cannotAsk: failure && whyCannotAsk(failure, certificates, askedMs),
     overlay: description?.overlay || overlayIn(site, names).overlay,
-    spares: sparesAmong(description?.free_nodes ?? nodes.free, { members: names, inventory, site }),
+    spares: sparesAmong(description?.free_nodes ?? nodes.free, {
+      members: [...names, ...strangers.flatMap(one => one.cluster.hosts)],
+      inventory,
+      site,
+    }),
     disarmCommand: quorate && etcdctlOverSsh(quorate.client, probe.cluster.access, 'alarm disarm'),
     metrics: new Map(readings.map(reading => [reading.memberId, overWindow(reading, records.memory.samples)])),
     clientCertificates: certificates.filter(one => !isOfMember(one, states)),

@@ -1,19 +1,18 @@
 // The last remedy: a new cluster from the newest data that are left.
 
 import { formatCommand, type NextRun } from '../../core/commands/next-command.ts';
+import { revisionOf } from '../../etcd/model/cluster.ts';
 import { problemsOf } from '../../etcd/model/problems.ts';
+import { EMPTY_REVISION } from '../../etcd/model/survey/clusters.ts';
 import type { Snapshot } from '../backups/choose.ts';
 import { type Evidence, type ExaminedNode, isExamined } from '../checks/check.ts';
-import { revisionOf } from '../checks/identity.ts';
-import { findSplit } from '../checks/started-empty.ts';
+import { lossOf } from '../checks/identity.ts';
+import { refoundingIn, revisionOn } from '../checks/started-empty.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState } from '../situation.ts';
 import { timeOf } from '../words.ts';
 import type { Proposal, Remedy } from './remedy.ts';
 import { blockersOf, type PlanState, withMembers, withoutAlarms, withVoters } from './state.ts';
-
-/** The revision of a database to which nothing was written. */
-const EMPTY_REVISION = 1;
 
 /** By the rule with which `restore-cluster` refuses to lose data. */
 function isNewer({ revision = -1, report }: ExaminedNode, snapshot: Snapshot | undefined): boolean {
@@ -143,23 +142,27 @@ function overNewCluster(snapshot: Snapshot, revision: number, ...context: [Findi
 const afterEmptyStart: Remedy = {
   cures: ['started-empty'],
   propose(finding, state, evidence) {
-    const split = findSplit(evidence);
-    if (!split) return undefined;
+    const refounding = refoundingIn(evidence);
+    const { node } = finding;
+    if (!refounding || node === undefined) return undefined;
     if (state.savedFrom !== undefined) return restore(undefined, state, evidence);
-    const [{ name }] = split.old;
     // An older snapshot may lack writes, and one of another member may hold the data of the new cluster.
     const snapshot = evidence.backups?.all.find(
-      ({ path, takenMs }) => path.includes(`/etcd-${name}-`) && takenMs > split.formedMs,
+      ({ path, takenMs }) => path.includes(`/etcd-${node}-`) && takenMs > refounding.foundedMs,
     );
-    if (!snapshot) return save(name, state, evidence);
-    return overNewCluster(snapshot, Math.max(...split.empty.map(({ revision }) => revision)), finding, state, evidence);
+    if (!snapshot) return save(node, state, evidence);
+    const newRevision = Math.max(...refounding.founders.map(founder => revisionOn(founder, evidence)));
+    return overNewCluster(snapshot, newRevision, finding, state, evidence);
   },
 };
 
 const afterReset: Remedy = {
   cures: ['cluster-reset'],
   propose(finding, state, evidence) {
-    const snapshot = evidence.backups?.newest ?? evidence.backups?.former;
+    const foundedMs = lossOf(evidence)?.foundedMs ?? Number.POSITIVE_INFINITY;
+    const { newest, former, all = [] } = evidence.backups ?? {};
+    // A snapshot of a cluster that was founded anew has the same member IDs, and none of the lost data.
+    const snapshot = [newest, former, ...all].find(one => one !== undefined && one.takenMs < foundedMs);
     if (!snapshot) return noSnapshot(finding, state, evidence);
     const proposal = overNewCluster(snapshot, revisionOf(evidence.cluster), finding, state, evidence);
     return proposal.isLast ? proposal : { ...proposal, hint: `${proposal.hint}. ${finding.hint}` };

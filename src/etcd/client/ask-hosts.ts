@@ -1,10 +1,12 @@
 import { Unreachable } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
+import { valuesWithin } from '../../core/limits/within.ts';
+import type { Answer } from '../model/answer.ts';
 import type { MemberStatus } from '../model/cluster.ts';
 import type { Client } from './client.ts';
 import { describeFailure, openClient, otherHost } from './client.ts';
-import { type Answer, readLinearizable, readStatus } from './reads.ts';
+import { readLinearizable, readStatus } from './reads.ts';
 
 /** How long an answer is waited for where members say that they know of no quorum. */
 const WITHOUT_ANSWER_MS = 4000;
@@ -15,8 +17,13 @@ export const NEEDS_LOGIN = /user name is empty|authentication failed|invalid aut
 /** How the question for a host's own member ended. */
 export type Attempt = { readonly host: string } & (
   | { readonly kind: 'answers'; readonly client: Client; readonly status: MemberStatus }
-  /** `answers`: it told its status, so it may be able to list the members. */
-  | { readonly kind: 'no-read'; readonly client: Client; readonly why: string; readonly answers: boolean }
+  /** `status` is set if etcd answers without serving reads: it is a learner, or has no quorum. */
+  | {
+      readonly kind: 'no-read';
+      readonly client: Client;
+      readonly why: string;
+      readonly status?: MemberStatus | undefined;
+    }
   | { readonly kind: 'no-client'; readonly why: string; readonly unreachable: boolean }
 );
 
@@ -37,6 +44,11 @@ export async function askHost(probe: Probe, host: string, access: ClusterAccess)
 /** In `unresponsive`, for a host that could not be reached at all. Its bare name stands there even if only its etcd did not answer. */
 export const loginTo = (host: string): string => `login to ${host}`;
 
+/** Spares later reads the wait for an election at these endpoints, for a caller that knows that there is no quorum. */
+export function noteLeaderless({ probe, endpoints }: Client): void {
+  probe.clusterCache.unresponsive.add(`leader of ${endpoints.join()}`);
+}
+
 /** A member that knows no leader may be in an election, so the read is waited for: once, until it has had a leader again. */
 async function readWithQuorum(client: Client, { leaderId }: MemberStatus): Promise<Answer<true>> {
   const { unresponsive } = client.probe.clusterCache;
@@ -53,20 +65,21 @@ async function attemptOn(probe: Probe, host: string, access: ClusterAccess): Pro
     const client = await openClient(otherHost(probe, host), access);
     if (client.endpoints.length === 0) return { host, kind: 'no-client', why: 'it has no etcd', unreachable: false };
     let why = '';
-    let answers = false;
+    let reported: MemberStatus | undefined;
     for (const endpoint of client.endpoints) {
       const own = { ...client, endpoints: [endpoint] };
       const status = await readStatus(own, own.endpoints);
       if ('value' in status && status.value.role === 'learner')
-        return { host, kind: 'no-read', client: own, why: 'it is a learner', answers: true };
-      answers ||= 'value' in status;
+        return { host, kind: 'no-read', client: own, why: 'it is a learner', status: status.value };
+      if ('value' in status) reported = status.value;
+      else if (status.lacksProgram) return { host, kind: 'no-client', why: status.why, unreachable: false };
       const read = 'value' in status ? await readWithQuorum(own, status.value) : status;
       if ('value' in status && 'value' in read) return { host, kind: 'answers', client: own, status: status.value };
       if ('why' in read) why = read.why;
       // That says nothing about the quorum.
       if (NEEDS_LOGIN.test(why)) return { host, kind: 'no-client', why, unreachable: false };
     }
-    return { host, kind: 'no-read', client, why, answers };
+    return { host, kind: 'no-read', client, why, status: reported };
   } catch (error) {
     // The host is named beside the reason.
     const why = describeFailure(error);
@@ -139,6 +152,11 @@ function firstOf<K extends Attempt['kind']>(
   });
 }
 
+/** The hosts that have not failed to accept a login in this process. Only they are waited for. */
+export function reachableHosts({ clusterCache }: Probe, hosts: readonly string[]): readonly string[] {
+  return hosts.filter(host => !clusterCache.unresponsive.has(loginTo(host)));
+}
+
 /** How each attempt ended, as soon as those on the hosts `waitedFor` have, and at latest after `limitMs`. */
 export async function settleWithin(
   limitMs: number,
@@ -146,18 +164,7 @@ export async function settleWithin(
   waitedFor: readonly string[],
   probe: Probe,
 ): Promise<readonly Attempt[]> {
-  const ends = new Map<string, Attempt>();
-  const ending = [...attempts].map(async ([host, attempt]) => {
-    ends.set(host, await attempt);
-    return host;
-  });
-  const hosts = [...attempts.keys()];
-  const needed = Promise.all(ending.filter((_, i) => waitedFor.includes(hosts[i] ?? '')));
-  const enough = new AbortController();
-  const limit = probe.clock.sleep(limitMs, AbortSignal.any([probe.signal, enough.signal])).catch(() => undefined);
-  await Promise.race([needed, limit]);
-  enough.abort();
-  Promise.all(ending).catch(() => undefined);
+  const ends = await valuesWithin(probe, limitMs, attempts, waitedFor);
   const pending = { kind: 'no-client', why: 'it does not answer', unreachable: true } as const;
-  return hosts.map(host => ends.get(host) ?? { host, ...pending });
+  return [...attempts.keys()].map(host => ends.get(host) ?? { host, ...pending });
 }

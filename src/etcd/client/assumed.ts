@@ -1,6 +1,7 @@
 import type { MembershipRisk, Risk, ServiceRisk } from '../../core/guard.ts';
 import type { ClusterCache, Probe } from '../../core/host.ts';
-import type { Cluster, ObservedMember } from '../model/cluster.ts';
+import { type HostLocator, hostOfMember } from '../../core/survey/placement.ts';
+import type { Cluster, Health, ObservedMember } from '../model/cluster.ts';
 import { quorumStatusOf } from '../model/quorum-status.ts';
 import { nodeOf, targetOf } from './find-member.ts';
 
@@ -12,33 +13,21 @@ export const ASSUMED_ID = 'assumed';
  * and to be in sync, because the tasks that see to that were not run either; but for one that a simulated past has added and
  * nothing has started. A restart is over. A voter that BCM starts is up.
  */
-export function applyAssumedChanges(
-  cluster: Cluster,
-  probe: Pick<Probe, 'assumed' | 'check' | 'clusterCache' | 'hostAt'>,
-): Cluster {
+export function applyAssumedChanges(cluster: Cluster, probe: Pick<Probe, 'assumed' | 'check'> & HostLocator): Cluster {
   const { check, clusterCache } = probe;
-  const assumed = probe.assumed
-    .filter(risk => !isElsewhere(risk, cluster, clusterCache))
-    .map(risk => withMemberNames(risk, cluster, probe));
+  const assumed = probe.assumed.filter(risk => !isElsewhere(risk, cluster, clusterCache));
   if (assumed.length === 0) return cluster;
   const leadership = assumed.findLast(risk => risk.kind === 'leadership');
   const started = (members: readonly ObservedMember[]) => (check ? members.map(startedLearner) : members);
   const members = assumed.reduce(
-    (seen, risk, index) => started(membersAfter(seen, risk, cluster, assumed.slice(0, index))),
+    (seen, risk, index) =>
+      started(membersAfter(seen, risk, { cluster, locator: probe, before: assumed.slice(0, index) })),
     started(cluster.members),
   );
   // No read is linearizable once the changes have cost the quorum.
   const losesQuorum = quorumStatusOf(cluster.members).spareVoters >= 0 && quorumStatusOf(members).spareVoters < 0;
   const linearizable = cluster.linearizable && !losesQuorum;
   return { ...cluster, members, linearizable, ...(leadership && { leaderId: leadership.to }) };
-}
-
-/** Risks name hosts; the member on a host may have another name. */
-function withMemberNames(risk: Risk, { members }: Cluster, probe: Pick<Probe, 'hostAt'>): Risk {
-  const names = (hosts: readonly string[]): readonly string[] =>
-    hosts.map(host => members.find(member => nodeOf(probe, member) === host)?.name || host);
-  if (risk.kind === 'service' || risk.kind === 'start') return { ...risk, hosts: names(risk.hosts) };
-  return risk.kind === 'configuration' && risk.starts ? { ...risk, starts: names(risk.starts) } : risk;
 }
 
 /** True for a change of another cluster: the way that it is made by has led there. */
@@ -55,31 +44,37 @@ export const startedLearner = (m: ObservedMember): ObservedMember =>
 /** One that a simulated past has added and nothing has started. */
 const isAddedUnstarted = (m: ObservedMember): boolean => m.name === '' && m.id.startsWith(ASSUMED_ID);
 
+interface AssumedPast {
+  readonly cluster: Cluster;
+  readonly locator: HostLocator;
+  /** The changes that were assumed earlier. */
+  readonly before: readonly Risk[];
+}
+
 function membersAfter(
   members: readonly ObservedMember[],
   risk: Risk,
-  cluster: Cluster,
-  before: readonly Risk[],
+  { cluster, locator, before }: AssumedPast,
 ): readonly ObservedMember[] {
+  const withHealth = (health: Health, hosts: readonly string[]): readonly ObservedMember[] =>
+    members.map(member => (hosts.includes(nodeOf(locator, member) ?? '') ? { ...member, health } : member));
+  // A member does not start on nothing.
+  const startable = (hosts: readonly string[]) => hosts.filter(host => dataAfter(before, host) !== false);
   switch (risk.kind) {
     case 'membership':
       return membershipAfter(members, risk, cluster);
     case 'service':
-      if (risk.effect === 'restart') return members;
-      return members.map(m => (risk.hosts.includes(m.name) ? { ...m, health: 'unhealthy' } : m));
+      return risk.effect === 'restart' ? members : withHealth('unhealthy', risk.hosts);
     case 'configuration':
-      return withStarted(members, risk.starts ?? [], before);
+      return withHealth('healthy', startable(risk.starts ?? []));
     case 'start':
-      return withStarted(members, risk.hosts, before);
+      return withHealth('healthy', startable(risk.hosts));
     case 'leadership':
     case 'compaction':
     case 'opaque':
       return members;
   }
 }
-
-const withStarted = (members: readonly ObservedMember[], hosts: readonly string[], before: readonly Risk[]) =>
-  members.map(m => (hosts.includes(m.name) && hasData(m.name, before) ? { ...m, health: 'healthy' as const } : m));
 
 /** True in check mode for a host on which an earlier task would have stopped etcd, and none would have started it again. */
 export function isAssumedStopped({ check, assumed }: Pick<Probe, 'check' | 'assumed'>, host: string): boolean {
@@ -89,13 +84,23 @@ export function isAssumedStopped({ check, assumed }: Pick<Probe, 'check' | 'assu
   return check && last?.kind === 'service' && last.effect !== 'restart';
 }
 
-/** False for a member whose data was taken away, and none of its own put in its place: it does not start on nothing. */
-function hasData(host: string, before: readonly Risk[]): boolean {
-  const last = before.findLast(
+/** Whether a host has the data of its member after these changes; undefined if none of them touches its data. */
+function dataAfter(changes: readonly Risk[], host: string): boolean | undefined {
+  const last = changes.findLast(
     (risk): risk is ServiceRisk =>
       risk.kind === 'service' && (risk.effect === 'wipe' || risk.effect === 'restore') && risk.hosts.includes(host),
   );
-  return last === undefined || last.effect === 'restore' || last.replaced === true;
+  return last && (last.effect === 'restore' || last.replaced === true);
+}
+
+/** The same for the changes that a dry run has assumed so far. A member that they add gets its data from the others. */
+export function assumedData(probe: Pick<Probe, 'assumed'> & HostLocator, host: string): boolean | undefined {
+  const addsHost = (risk: Risk): boolean =>
+    risk.kind === 'membership' &&
+    risk.change.startsWith('add') &&
+    (hostOfMember(probe, '', [risk.member.peerUrl ?? '']) ?? risk.member.name) === host;
+  const lastAddition = probe.assumed.findLastIndex(addsHost);
+  return dataAfter(probe.assumed.slice(lastAddition + 1), host) ?? (lastAddition >= 0 || undefined);
 }
 
 /** The members after one change of them. One that is added has an ID that begins with `ASSUMED_ID`. */

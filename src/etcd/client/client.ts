@@ -3,9 +3,7 @@ import { Cancelled, Failure, Unreachable } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Host, Out, Probe } from '../../core/host.ts';
 import { MODULE_ENVIRONMENT, readCommand } from '../../host/read-command.ts';
-import type { Member } from '../model/cluster.ts';
 import { clusterAt, undecidedCluster } from './access.ts';
-import { nodeOf } from './find-member.ts';
 import { loginVariables, readHostAccess } from './host-access.ts';
 
 /** How etcdctl is called on one host: everything by flags, because a variable and its flag together are an error. */
@@ -170,16 +168,12 @@ export function etcdctlHosts(probe: Probe, access: ClusterAccess): readonly stri
 
 /** The hosts of the members when the cluster was last read. */
 export function seenHosts({ clusterCache }: Probe, access: ClusterAccess): readonly string[] {
-  return clusterCache.members.get(cacheKey(access)) ?? [];
+  return clusterCache.members.get(cacheKey(access))?.hosts ?? [];
 }
 
-/** Where a cluster was seen, for `candidates`. A member that is on no host of the inventory is left out. */
-export function rememberMembers(probe: Probe, access: ClusterAccess, members: readonly Member[]): void {
-  const hosts = members.flatMap(member => nodeOf(probe, member) ?? []);
-  probe.clusterCache.members.set(cacheKey(access), hosts);
-}
-
-const cacheKey = ({ endpoints, group, module = '' }: ClusterAccess): string => endpoints?.join() ?? group ?? module;
+/** The same for all hosts through which a cluster is read. */
+export const cacheKey = ({ endpoints, group, module = '' }: ClusterAccess): string =>
+  endpoints?.join() ?? group ?? module;
 
 /** `probe` itself for its own name: a host that is not in an inventory can still be looked at from itself. */
 export function otherHost(probe: Host, host: string): Host;

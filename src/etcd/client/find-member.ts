@@ -1,6 +1,6 @@
 import { Failure } from '../../core/failure.ts';
 import type { MembershipRisk } from '../../core/guard.ts';
-import type { Probe } from '../../core/host.ts';
+import { type HostLocator, hostOfMember } from '../../core/survey/placement.ts';
 import type { Member } from '../model/cluster.ts';
 import { hasPeerUrl } from '../model/cluster.ts';
 
@@ -50,15 +50,14 @@ export function findMemberByName<M extends Member>(
   return member;
 }
 
-/** The host of the inventory on which a member runs. Its URLs decide, because a member may have any name. */
-export function nodeOf(probe: Pick<Probe, 'hostAt'>, { name, peerUrls, clientUrls }: Member): string | undefined {
-  const addresses = [...peerUrls, ...clientUrls].map(url => URL.parse(url)?.hostname ?? '');
-  return [...addresses, name].map(candidate => probe.hostAt(candidate)).find(host => host !== undefined);
+/** The host of the inventory on which a member runs. */
+export function nodeOf(locator: HostLocator, { id, peerUrls, clientUrls }: Member): string | undefined {
+  return hostOfMember(locator, id, [...peerUrls, ...clientUrls]);
 }
 
 /** Like `findMemberByName`; if no member has this name, the member on the host of this name. */
 export function findMemberOrNode<M extends Member>(
-  probe: Pick<Probe, 'hostAt'>,
+  probe: HostLocator,
   members: readonly M[],
   wanted: string,
   parameter: string,
@@ -67,7 +66,7 @@ export function findMemberOrNode<M extends Member>(
 }
 
 /** The name of the member that `wanted` stands for: that of the member on this host, unless a member has it as its name. */
-export function memberName(probe: Pick<Probe, 'hostAt'>, members: readonly Member[], wanted: string): string {
+export function memberName(probe: HostLocator, members: readonly Member[], wanted: string): string {
   if (members.some(({ name }) => name === wanted)) return wanted;
   return members.find(member => nodeOf(probe, member) === wanted)?.name || wanted;
 }

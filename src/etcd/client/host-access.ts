@@ -23,7 +23,6 @@ export async function readHostAccess(probe: Probe): Promise<HostAccess> {
   const host = await readSettings(probe);
   if (host.unreadable.length > 0 && !given.endpoints) throw notPermitted(probe.name, host.unreadable);
   const settings = effectiveSettings(host);
-  for (const url of settings?.peerUrls ?? []) noteAddress(probe, URL.parse(url)?.hostname ?? '');
   const etcdctl = given.etcdctl ?? (await etcdctlBeside(probe, settings?.program));
   const access = {
     endpoints: settings?.clientUrls ?? [],
@@ -77,35 +76,4 @@ async function etcdctlBeside(probe: Probe, program: string | undefined): Promise
   if (!program?.startsWith('/')) return 'etcdctl';
   const path = posix.join(posix.dirname(program), 'etcdctl');
   return (await probe.read(readCommand(['test', '-x', path]))).code === 0 ? path : 'etcdctl';
-}
-
-function noteAddress({ name, clusterCache }: Probe, address: string): void {
-  if (!['', 'localhost', '127.0.0.1', '[::1]'].includes(address)) clusterCache.addresses.set(address, name);
-}
-
-/**
- * Finds out which of `hosts` have the addresses in the members' URLs, for an inventory that has only their names. A host that is off is
- * known by what its name resolves to on `client`, which answers.
- */
-export async function learnAddresses(client: Probe, hosts: readonly Probe[]): Promise<void> {
-  const resolve = async (host: Probe): Promise<void> => {
-    const name = host.setting('ansible_host') ?? host.name;
-    const out = await client.read(readCommand(['getent', 'ahosts', '--', name], { timeoutMs: 10_000 }));
-    for (const [address = ''] of out.stdout.split('\n').map(line => line.split(/\s/, 1)))
-      if (!address.startsWith('127.') && !client.clusterCache.addresses.has(address)) noteAddress(host, address);
-  };
-  await Promise.all(hosts.map(resolve));
-}
-
-/** Asks hosts for their addresses, where etcd uses another network than the inventory. Waits at most `limitMs` for those that are off. */
-export async function askAddresses(probe: Probe, hosts: readonly string[], limitMs: number): Promise<void> {
-  const ask = async (name: string): Promise<void> => {
-    const host = name === probe.name ? probe : probe.peer(name);
-    const { stdout } = await host.read(readCommand(['hostname', '-I'], { timeoutMs: 10_000 }));
-    for (const address of stdout.split(/\s+/)) noteAddress(host, address);
-  };
-  const enough = new AbortController();
-  const limit = probe.clock.sleep(limitMs, enough.signal).catch(() => undefined);
-  await Promise.race([Promise.allSettled(hosts.map(ask)), limit]);
-  enough.abort();
 }

@@ -1,9 +1,9 @@
 import { readCommand } from '../../host/read-command.ts';
+import type { Answer } from '../model/answer.ts';
 import type { Cluster, Member, MemberStatus } from '../model/cluster.ts';
 import type { Client } from './client.ts';
 import { curlArgv, describeFailure, lastLine } from './client.ts';
 import { mapIn, numberIn, parseEtcdJson, textIn } from './json.ts';
-import type { Answer } from './reads.ts';
 import { readStatus } from './reads.ts';
 
 /** How far a learner is behind the leader, and whether it is alive, at one moment. */

@@ -1,5 +1,7 @@
+import { Unreachable } from '../../core/failure.ts';
 import type { Json } from '../../core/value.ts';
 import { readCommand } from '../../host/read-command.ts';
+import type { Answer } from '../model/answer.ts';
 import type { Alarm, Member, MemberStatus } from '../model/cluster.ts';
 import type { Client } from './client.ts';
 import { describeFailure, lastLine, readEtcdctl } from './client.ts';
@@ -7,16 +9,10 @@ import { listIn, mapIn, numberIn, parseEtcdJson, textIn, textsIn } from './json.
 import { reachableEndpoints } from './reachable-endpoints.ts';
 import { readStatusPages } from './status-pages.ts';
 
-/** An answer, or why there is none. */
-export type Answer<T> = { readonly value: T } | NoAnswer;
-
-interface NoAnswer {
-  readonly why: string;
-  /** Nothing took a TCP connection. */
-  readonly isClosed?: true;
-}
-
 const NO_ANSWER = 'its output is not JSON';
+
+/** The exit statuses with which a shell reports a program that is not executable, or missing. */
+const CANNOT_EXECUTE: readonly number[] = [126, 127];
 
 /** The version of etcdctl itself, which may be another than that of any member; empty where it does not say. Asked once a host and run. */
 export function readEtcdctlVersion({ probe, etcdctl }: Client): Promise<string> {
@@ -74,6 +70,7 @@ export async function readStatus(client: Client, endpoints: readonly string[]): 
     // Where only some of its URLs answer, the status is 1 and what answered is there all the same.
     const [first] = listIn(parseEtcdJson(out.stdout));
     if (first !== undefined) return { value: statusIn(mapIn(first).Status) };
+    if (CANNOT_EXECUTE.includes(out.code)) return { why: lastLine(out.stderr), lacksProgram: true };
     const isLearner = client.login !== undefined && out.stderr.includes('rpc not supported for learner');
     return (isLearner ? await readLearnerStatus(client, open) : undefined) ?? { why: lastLine(out.stderr) };
   });
@@ -110,6 +107,18 @@ export function statusIn(value: Json | undefined): MemberStatus {
   };
 }
 
+/** Reads the alarms from the member's status, where they appear among its errors. For a user who may not list them. */
+async function readAlarmsInStatus(client: Client): Promise<Answer<readonly Alarm[]>> {
+  const out = await readEtcdctl(client, ['endpoint', 'status'], { timeoutS: 3 });
+  const [first] = listIn(parseEtcdJson(out.stdout));
+  if (first === undefined) return { why: lastLine(out.stderr) };
+  const alarms = textsIn(mapIn(mapIn(first).Status).errors).flatMap(error => {
+    const [, memberId = '0', kind] = /^(?:memberID:\s*(\d+)\s+)?alarm:\s*(\w+)/.exec(error) ?? [];
+    return kind === undefined ? [] : [{ memberId: BigInt(memberId).toString(16), kind }];
+  });
+  return { value: alarms };
+}
+
 /** The endpoints among these that answer linearizable reads. Not for learners, which refuse them. */
 export async function readHealth(client: Client, endpoints: readonly string[]): Promise<readonly string[]> {
   if (endpoints.length === 0) return [];
@@ -131,7 +140,7 @@ const ALARMS: Readonly<Record<number, string>> = { 1: 'NOSPACE', 2: 'CORRUPT' };
 export async function readAlarms(client: Client): Promise<Answer<readonly Alarm[]>> {
   return attempt(async () => {
     const out = await readEtcdctl(client, ['alarm', 'list']);
-    if (out.code !== 0) return { why: lastLine(out.stderr) };
+    if (out.code !== 0) return await readAlarmsInStatus(client);
     return { value: alarmsIn(mapIn(parseEtcdJson(out.stdout))) };
   });
 }
@@ -162,10 +171,12 @@ export async function readHash(
   });
 }
 
-async function attempt<T>(read: () => Promise<Answer<T>>): Promise<Answer<T>> {
+/** Turns a failure to reach the host into an answer. */
+export async function attempt<T>(read: () => Promise<Answer<T>>): Promise<Answer<T>> {
   try {
     return await read();
   } catch (error) {
-    return { why: describeFailure(error) };
+    const why = describeFailure(error);
+    return error instanceof Unreachable ? { why, isUnreachable: true } : { why };
   }
 }

@@ -1,10 +1,10 @@
 import { readCommand } from '../../host/read-command.ts';
+import type { Answer } from '../model/answer.ts';
 import type { ObservedMember } from '../model/cluster.ts';
 import type { Client } from './client.ts';
 import { curlArgv, describeFailure, lastLine, otherHost, readEtcdctl } from './client.ts';
 import { nodeOf } from './find-member.ts';
 import { readSettings } from './read-settings.ts';
-import type { Answer } from './reads.ts';
 
 /** What the database of a member takes. Bytes. */
 export interface Space {

@@ -1,51 +1,56 @@
 import { Failure } from '../../core/failure.ts';
+import type { ClusterAccess } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
+import { addressesIn } from '../../core/survey/placement.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { describeFailure, otherHost } from '../client/client.ts';
-import type { Cluster, ObservedMember } from '../model/cluster.ts';
-import { isStarted } from '../model/cluster.ts';
+import { etcdctlHosts, otherHost } from '../client/client.ts';
+import { nodeOf } from '../client/find-member.ts';
+import { attempt } from '../client/reads.ts';
+import { placeMembers } from '../client/survey/placement.ts';
+import { type Cluster, isStarted, type ObservedMember } from '../model/cluster.ts';
 
 /**
- * The member that runs on this host. BCM names a member after its node; a host that no member is named after is asked
- * for its addresses, because a member may be called otherwise.
- * Throws Failure `unknown-state` where that can't be told, so that a voter is never taken for none.
+ * Returns the members that run on a host. Throws Failure `unknown-state` if that cannot be determined, so that a voter is
+ * never overlooked.
  */
-export async function memberOn(probe: Probe, host: string, { members }: Cluster): Promise<ObservedMember | undefined> {
-  const [named, ...others] = members.filter(m => sameHost(m.name, host) || hostsOf(m).includes(host));
-  if (named && others.length === 0) return named;
-  if (!isHost(probe, host)) return await memberAt(probe, host, members);
-  // A member that was never started has no name, but it has no vote to lose either: a learner. A voter is down already. Where several
-  // have one name, it does not tell where they run.
-  const isShared = (name: string) => members.filter(m => m.name === name).length > 1;
-  const unaccounted = members.filter(m => isStarted(m) && (isShared(m.name) || !isHost(probe, m.name)));
-  if (!named && unaccounted.length === 0) return undefined;
-  try {
-    const out = await otherHost(probe, host).read(readCommand(['hostname', '-I'], { timeoutMs: 10_000 }));
-    const addresses = out.stdout.split(/\s+/);
-    return members.find(m => hostsOf(m).some(address => addresses.includes(address)));
-  } catch (error) {
-    // A host that is away is still known by its address in the inventory.
-    const isPlaced = (m: ObservedMember): boolean => hostsOf(m).some(address => probe.hostAt(address) !== undefined);
-    if (!named && unaccounted.every(isPlaced))
-      return members.find(m => hostsOf(m).some(at => probe.hostAt(at) === host));
-    const who = (named ? [named, ...others] : unaccounted).map(m => m.name).join(', ');
-    throw new Failure('unknown-state', `cannot tell whether ${host} runs ${who}: ${describeFailure(error)}`, {
-      hint: named
-        ? `several members have the name ${named.name}: bring ${host} back, so that its addresses tell which it is`
-        : `name the member ${host} in the inventory as etcd does: ${who}`,
-    });
-  }
+export async function membersOn(
+  probe: Probe,
+  host: string,
+  { members }: Cluster,
+  access: ClusterAccess,
+): Promise<readonly ObservedMember[]> {
+  const known = probe.hostAt(host);
+  if (known === undefined) return await membersAt(probe, host, members);
+  const placedThere = (): readonly ObservedMember[] => members.filter(member => nodeOf(probe, member) === known);
+  if (placedThere().length > 0) return placedThere();
+  const silent = await placeMembers(probe, access, members, [...new Set([...etcdctlHosts(probe, access), known])]);
+  // A member that never started has no vote to lose: it is a learner, or a voter that is down already.
+  const unplaced = members.filter(member => isStarted(member) && nodeOf(probe, member) === undefined);
+  if (placedThere().length > 0 || unplaced.length === 0 || !silent.includes(known)) return placedThere();
+  const who = unplaced.map(({ name, peerUrls }) => `${name} (${peerUrls.join(', ')})`).join(', ');
+  throw new Failure('unknown-state', `cannot tell whether ${host} runs ${who}: it cannot be asked`, {
+    hint: `bring ${host} back, or give it the address of its member in the inventory`,
+  });
 }
 
-/** A host that only a command names, such as `ssh etcd-two`: the member with the address that this name has where the command runs. */
-async function memberAt(
+/** For a host that only a command names, such as `ssh etcd-two`: the members at the addresses that this name resolves to. */
+async function membersAt(
   probe: Probe,
   host: string,
   members: readonly ObservedMember[],
-): Promise<ObservedMember | undefined> {
+): Promise<readonly ObservedMember[]> {
+  const at = (addresses: readonly string[]): readonly ObservedMember[] =>
+    members.filter(
+      member =>
+        addressesIn(member.peerUrls).some(address => addresses.includes(address)) ||
+        addresses.some(address => probe.hostAt(address) === (nodeOf(probe, member) ?? '')),
+    );
+  // Modules name a member that runs on no host of the inventory by its own name.
+  const unplaced = members.filter(member => member.name === host && nodeOf(probe, member) === undefined);
+  const named = [...new Set([...at([host]), ...unplaced])];
+  if (named.length > 0) return named;
   const out = await probe.read(readCommand(['getent', 'ahosts', '--', host], { timeoutMs: 10_000 }));
-  const addresses = out.stdout.split('\n').map(line => line.split(/\s/, 1)[0] ?? '');
-  if (out.code === 0) return members.find(m => hostsOf(m).some(address => addresses.includes(address)));
+  if (out.code === 0) return at(out.stdout.split('\n').map(line => line.split(/\s/, 1)[0] ?? ''));
   throw new Failure('unknown-state', `cannot tell whether ${host} runs a member: ${probe.name} knows no such host`, {
     hint: 'name the host as the inventory does',
   });
@@ -60,39 +65,11 @@ export async function mayRunEtcd(probe: Probe, hosts: readonly string[]): Promis
   return found.some(({ code }) => code !== 1);
 }
 
-const hostsOf = ({ peerUrls }: ObservedMember): readonly string[] => peerUrls.map(hostOf);
-
-/** Those of these hosts that can't be asked anything. */
+/** Returns the hosts that accept no command. */
 export async function unreachableAmong(probe: Probe, hosts: readonly string[]): Promise<readonly string[]> {
+  const command = readCommand(['hostname', '-I'], { timeoutMs: 10_000 });
   const answers = await Promise.all(
-    hosts.map(async host => {
-      try {
-        await otherHost(probe, host).read(readCommand(['hostname', '-I'], { timeoutMs: 10_000 }));
-        return true;
-      } catch (error) {
-        describeFailure(error);
-        return false;
-      }
-    }),
+    hosts.map(host => attempt(async () => ({ value: await otherHost(probe, host).read(command) }))),
   );
-  return hosts.filter((_, i) => !answers[i]);
-}
-
-function isHost(probe: Probe, name: string): boolean {
-  try {
-    otherHost(probe, name);
-    return true;
-  } catch (error) {
-    if (error instanceof Failure && error.code === 'no-hosts') return false;
-    throw error;
-  }
-}
-
-/** `node001` and `node001.cm.cluster` are one host. */
-function sameHost(a: string, b: string): boolean {
-  return a === b || (a !== '' && (a.startsWith(`${b}.`) || b.startsWith(`${a}.`)));
-}
-
-function hostOf(url: string): string {
-  return URL.canParse(url) ? new URL(url).hostname.replace(/^\[|\]$/g, '') : '';
+  return hosts.filter((_, i) => !('value' in (answers[i] ?? {})));
 }

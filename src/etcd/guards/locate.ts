@@ -1,13 +1,12 @@
 import { posix } from 'node:path';
 import { accessTo, isSameRoute, namesCluster } from '../../core/cluster.ts';
 import { Failure } from '../../core/failure.ts';
-import type { ClusterAccess, Refusal, Risk, ServiceRisk } from '../../core/guard.ts';
+import type { ClusterAccess, Risk, ServiceRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { overlapsDirectory, touchesDataDirectory } from '../../host/shell-analysis/data-directory.ts';
 import { describeFailure, etcdctlHosts, openClient, otherHost, seenHosts } from '../client/client.ts';
 import { readSettings } from '../client/read-settings.ts';
-import { type Cluster, hasPeerUrl } from '../model/cluster.ts';
 import type { EtcdSettings, HostSettings } from '../model/settings.ts';
 
 /**
@@ -87,27 +86,4 @@ async function isCopy({ path, hosts: [host = ''] }: ServiceRisk, probe: Probe): 
   if (out.code !== 0 || realDirectories.length !== directories.length) return false;
   const isInUse = (one: string) => [...directories, ...realDirectories].some(used => overlapsDirectory(one, used));
   return !isInUse(path) && !isInUse(realPath);
-}
-
-/** Refuses a change on hosts that run an etcd which is not of this cluster, because the guard knows nothing of its quorum. */
-export async function strangerRefusals(
-  hosts: readonly string[],
-  probe: Probe,
-  { cluster, access }: { readonly cluster: Cluster; readonly access: ClusterAccess },
-): Promise<readonly Refusal[]> {
-  // In check mode, a member may only be assumed to be removed.
-  const others = hosts.filter(host => !seenHosts(probe, access).includes(host));
-  const found = await Promise.all(others.map(async host => ({ host, etcd: (await settingsOn(host, probe))?.running })));
-  const strangers = found.filter(({ etcd }) => etcd && !belongsTo(etcd, cluster)).map(({ host }) => host);
-  if (strangers.length === 0) return [];
-  const reason = `etcd runs on ${strangers.join(', ')} but is not a member of the cluster ${cluster.id}, so its own cluster cannot be checked`;
-  const next =
-    'list the hosts of that cluster as the group etcd_NAME in the inventory, or name it with environment_module';
-  return [{ name: 'unseen', reason, next }];
-}
-
-/** A member that was removed may still run, or be started again and again. Its settings name its former peers. */
-function belongsTo({ values }: EtcdSettings, { members }: Cluster): boolean {
-  const peers = (values.get('initial-cluster')?.value ?? '').split(',').map(entry => entry.replace(/^[^=]*=/, ''));
-  return members.some(member => peers.some(url => hasPeerUrl(member, url)));
 }

@@ -3,7 +3,7 @@ import type { Probe } from '../../core/host.ts';
 import { isUnnamed, targetOf } from '../client/find-member.ts';
 import { type Cluster, type ObservedMember, votersOf } from '../model/cluster.ts';
 import type { MemberChange } from '../model/quorum-impact.ts';
-import { memberOn } from './hosts.ts';
+import { membersOn } from './hosts.ts';
 
 /** What a risk means for a cluster. */
 interface Affected {
@@ -13,7 +13,7 @@ interface Affected {
   readonly otherHosts: readonly string[];
 }
 
-/** Throws as `memberOn` does. */
+/** Throws as `membersOn` does. */
 export async function memberChangeOf(
   risk: MembershipRisk | ServiceRisk,
   probe: Probe,
@@ -21,9 +21,11 @@ export async function memberChangeOf(
 ): Promise<Affected> {
   if (risk.kind === 'membership') return { step: membershipChangeOf(risk, cluster), otherHosts: [] };
   const { effect: kind, hosts, together } = risk;
-  const found = risk.anyHost ? cluster.members : await Promise.all(hosts.map(host => memberOn(probe, host, cluster)));
-  const ids = found.flatMap(member => member?.id ?? []);
-  const otherHosts = risk.anyHost ? [] : hosts.filter((_, i) => found[i] === undefined);
+  const found = risk.anyHost
+    ? [cluster.members]
+    : await Promise.all(hosts.map(host => membersOn(probe, host, cluster, risk.access)));
+  const ids = found.flat().map(({ id }) => id);
+  const otherHosts = risk.anyHost ? [] : hosts.filter((_, i) => found[i]?.length === 0);
   return { step: ids.length === 0 ? undefined : { kind, ids, together }, otherHosts };
 }
 

@@ -15,16 +15,19 @@ import {
   type Verdict,
 } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
-import { startedLearner } from '../client/assumed.ts';
+import { applyAssumedChanges, startedLearner } from '../client/assumed.ts';
 import { type ClusterView, readCluster } from '../client/read-cluster.ts';
+import { readStoredCluster } from '../client/survey/survey.ts';
 import { type Cluster, fingerprint } from '../model/cluster.ts';
 import { assessChange } from '../model/quorum-impact.ts';
 import { quorumStatusOf } from '../model/quorum-status.ts';
 import { drift } from './drift.ts';
 import { explainReason } from './explain-verdict.ts';
 import { mayRunEtcd } from './hosts.ts';
-import { locate, strangerRefusals } from './locate.ts';
+import { locate } from './locate.ts';
 import { memberChangeOf } from './member-change.ts';
+import { dataRefusals } from './only-copy.ts';
+import { clustersFoundedSince, rivalClusters, stopsOnlyEmptyStrays, strangerRefusals } from './other-clusters.ts';
 import { findRefusals, quorumElsewhere } from './refusals.ts';
 import { startRefusals } from './start.ts';
 import { hasVerifiedSnapshot } from './verified-snapshot.ts';
@@ -36,7 +39,7 @@ import { connectedLongEnough } from './wait-for-members.ts';
  * it cannot check.
  */
 export function membershipGuard(): Guard {
-  return { judge, membership, drift, locate };
+  return { judge, membership, drift, locate, rivalClusters, clustersFoundedSince };
 }
 
 async function judge(risk: Risk, context: GuardContext): Promise<Judgement> {
@@ -61,8 +64,8 @@ async function judge(risk: Risk, context: GuardContext): Promise<Judgement> {
   }
 }
 
-async function withStartRefusals({ verdict, ...rest }: Judgement, { probe }: GuardContext): Promise<Judgement> {
-  const refusals = await startRefusals(verdict.risk, probe);
+async function withStartRefusals({ verdict, ...rest }: Judgement, context: GuardContext): Promise<Judgement> {
+  const refusals = await startRefusals(verdict.risk, context);
   return {
     ...rest,
     verdict: refusals.length > 0 ? withRefusals(verdict, [...refusals, ...refusalsOf(verdict)]) : verdict,
@@ -111,8 +114,11 @@ async function verdictOn(risk: ClusterRisk, context: GuardContext, { cluster, cl
   const { probe } = context;
   if (risk.kind === 'membership' && risk.answers) return untouched(risk, cluster, 'the member answers at its new URL');
   const { step, otherHosts } = await memberChangeOf(risk, probe, cluster);
-  const strangers = await strangerRefusals(otherHosts, probe, { cluster, access: risk.access });
-  if (step === undefined) return withRefusals(untouched(risk, cluster, 'it affects no member'), strangers);
+  const ofHosts = await Promise.all([
+    dataRefusals(risk, probe, { cluster, step }),
+    strangerRefusals(otherHosts, probe, { cluster, access: risk.access }),
+  ]);
+  if (step === undefined) return withRefusals(untouched(risk, cluster, 'it affects no member'), ofHosts.flat());
   // In check mode, a learner is taken to have been started and waited for: the real run looks at it again.
   const members = probe.check ? cluster.members.map(startedLearner) : cluster.members;
   const snapshotFresh = hasVerifiedSnapshot(context, fingerprint(cluster.members));
@@ -120,19 +126,32 @@ async function verdictOn(risk: ClusterRisk, context: GuardContext, { cluster, cl
   const change = { cluster, step, assessment };
   const { kind, reason, before, after } = assessment;
   const verdict = { kind, risk, reason: explainReason(reason, change), before, after };
-  return withRefusals(verdict, [...strangers, ...(await findRefusals(risk, change, { probe, client }))]);
+  return withRefusals(verdict, [...ofHosts.flat(), ...(await findRefusals(risk, change, { probe, client }))]);
 }
 
 async function verdictWithoutCluster(risk: ClusterRisk, probe: Probe, error: Failure): Promise<Verdict> {
-  // Where no host knows of a quorum, a restore can't cost it.
-  if (error.code === 'no-quorum' && risk.kind === 'service' && risk.effect === 'restore') {
-    const safe = { kind: 'safe', risk, reason: `there is no quorum: ${error.message}` } as const;
+  const hasNoQuorum = error.code === 'no-quorum';
+  const numbers = hasNoQuorum && probe.check ? await storedNumbers(risk, probe) : {};
+  // If no host knows of a quorum, a restore can't cost it.
+  if (hasNoQuorum && risk.kind === 'service' && risk.effect === 'restore') {
+    const safe = { kind: 'safe', risk, reason: `there is no quorum: ${error.message}`, ...numbers } as const;
     return withRefusals(safe, await quorumElsewhere(probe, risk));
   }
+  if (hasNoQuorum && risk.kind === 'service' && (await stopsOnlyEmptyStrays(risk, probe)))
+    return { kind: 'safe', risk, reason: 'it only stops an empty etcd that is not a member' };
   const next = error.hint ?? 'to see the state of the cluster: quorate status';
-  return refusedVerdict({ risk }, [
+  return refusedVerdict({ risk, ...numbers }, [
     { name: 'unseen', reason: `the state of the cluster cannot be read: ${error.message}`, next },
   ]);
+}
+
+/** The numbers for the plan, from the members that the hosts have stored. They may be out of date, so they decide nothing. */
+async function storedNumbers(risk: ClusterRisk, probe: Probe): Promise<Pick<Verdict, 'before' | 'after'>> {
+  const stored = await readStoredCluster(probe, risk.access);
+  if (!stored) return {};
+  const statusAfter = (assumed: readonly Risk[]) =>
+    quorumStatusOf(applyAssumedChanges(stored, { ...probe, assumed }).members);
+  return { before: statusAfter(probe.assumed), after: statusAfter([...probe.assumed, risk]) };
 }
 
 function withRefusals(verdict: Verdict, [first, ...others]: readonly Refusal[]): Verdict {

@@ -1,22 +1,53 @@
-// No etcd is started whose settings would found a new cluster beside the one that it belongs to.
+// No etcd is started that would found a new cluster where one is known to exist, or that would lose the only copy of the data.
+
 import { posix } from 'node:path';
-import { Failure } from '../../core/failure.ts';
-import type { Refusal, Risk } from '../../core/guard.ts';
+import type { GuardContext, Refusal, Risk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
-import { PATTERN_MATCHES, readCommand } from '../../host/read-command.ts';
-import { describeFailure, otherHost } from '../client/client.ts';
+import { assumedData } from '../client/assumed.ts';
+import { otherHost } from '../client/client.ts';
 import { readSettings } from '../client/read-settings.ts';
+import { attempt } from '../client/reads.ts';
+import { readInstallationWith, startSettings } from '../client/survey/member-data.ts';
+import { type Answer, valueIfRead } from '../model/answer.ts';
 import { describeForcing, forcingSettings, isTrue, removeForcing } from '../model/new-cluster.ts';
-import { type EtcdSettings, type HostSettings, parseOptions, type Setting } from '../model/settings.ts';
+import { type HostSettings, parseOptions, type Setting } from '../model/settings.ts';
+import type { Installation } from '../model/survey/host.ts';
+import { nextStart } from '../model/survey/next-start.ts';
+import { existingCluster } from './existing-cluster.ts';
+import { survivorStartRefusals } from './only-copy.ts';
 
 const NEW_CLUSTER = 'new-cluster';
-const DELIBERATE = `Only to rebuild a lost cluster from this one member: --allow ${NEW_CLUSTER}`;
+const DELIBERATE = `Only to found a new cluster on purpose: --allow ${NEW_CLUSTER}`;
 
-/** The refusals for all hosts on which a change starts or restarts etcd. Needs no quorum, and reads no cluster. */
-export async function startRefusals(risk: Risk, probe: Probe): Promise<readonly Refusal[]> {
+/** One start of etcd. `roleOptions` is set if BCM writes the unit anew before it. */
+interface Start {
+  readonly host: string;
+  readonly roleOptions: readonly string[] | undefined;
+  /**
+   * False if an empty data directory is no reason to refuse: the platform already keeps starting etcd there, or a dry run
+   * has skipped changes that may fill the directory. The real run checks again.
+   */
+  readonly checksData: boolean;
+}
+
+/** The refusals for all hosts on which a change starts or restarts etcd. It needs no quorum. */
+export async function startRefusals(
+  risk: Risk,
+  { probe, hasSkippedChanges }: Pick<GuardContext, 'probe' | 'hasSkippedChanges'>,
+): Promise<readonly Refusal[]> {
   const roleOptions = 'roleOptions' in risk ? risk.roleOptions : undefined;
-  const found = await Promise.all(startedHosts(risk, probe).map(host => refusalOn(probe, host, roleOptions?.[host])));
-  return found.filter(refusal => refusal !== undefined);
+  const isKeptRunning = risk.kind === 'service' && roleOptions !== undefined;
+  const hosts = startedHosts(risk, probe);
+  const startOn = (host: string): Start => ({
+    host,
+    roleOptions: roleOptions?.[host],
+    checksData: !isKeptRunning && !hasSkippedChanges?.(host),
+  });
+  const found = await Promise.all([
+    ...hosts.map(host => refusalsOn(probe, startOn(host))),
+    risk.kind === 'service' ? [] : survivorStartRefusals(probe, hosts),
+  ]);
+  return found.flat();
 }
 
 function startedHosts(risk: Risk, probe: Probe): readonly string[] {
@@ -26,38 +57,45 @@ function startedHosts(risk: Risk, probe: Probe): readonly string[] {
   return risk.anyHost ? probe.group('etcd') : risk.hosts;
 }
 
-/** `roleOptions`: set if BCM writes the unit anew before the start. */
-async function refusalOn(
-  probe: Probe,
-  host: string,
-  roleOptions: readonly string[] | undefined,
-): Promise<Refusal | undefined> {
-  const refusal = (why: string, next: string): Refusal => ({
-    name: NEW_CLUSTER,
-    reason: `etcd on ${host} would found a new cluster, ${why}`,
-    next: `${next}. ${DELIBERATE}`,
-  });
+async function refusalsOn(probe: Probe, start: Start): Promise<readonly Refusal[]> {
+  const { host, roleOptions } = start;
+  const refusal = (why: string, next: string): readonly Refusal[] => [
+    {
+      name: NEW_CLUSTER,
+      reason: `etcd on ${host} would found a new cluster, because ${why}`,
+      next: `${next}. ${DELIBERATE}`,
+    },
+  ];
   if (isTrue(parseOptions(roleOptions ?? []).get('force-new-cluster')))
-    return refusal('because its role has the option --force-new-cluster', 'remove it from the options of the role');
-  try {
-    const settings = await readSettings(otherHost(probe, host));
-    const forcing = forcingSettings(settings).find(one => roleOptions === undefined || !isBcms(one, settings));
-    if (forcing) return refusal(`because of ${describeForcing(forcing)}`, removeForcing(host, forcing));
-    const { nextStart } = settings;
-    const peer = roleOptions === undefined && nextStart && (await peerLeftBehind(probe, host, nextStart));
-    if (!peer) return undefined;
-    const file = nextStart.values.get('initial-cluster')?.file ?? settings.unit.file;
-    return refusal(
-      `without ${peer}: ${nextStart.dataDir} has no data, and ${file} names no other member`,
-      'to see how the member comes back: quorate status',
-    );
-  } catch (error) {
-    const why = describeFailure(error);
-    // Nothing starts on a host that is off, and a host that only a command names cannot be asked.
-    if (error instanceof Failure && (error.code === 'unreachable' || error.code === 'no-hosts')) return undefined;
-    const reason = `cannot read the settings with which etcd would start on ${host}: ${why}`;
-    return { name: 'unseen', reason, next: `to see them: ssh ${host} systemctl cat etcd` };
-  }
+    return refusal('its role has the option --force-new-cluster', 'remove it from the options of the role');
+  // A host that only a command names cannot be asked.
+  if (probe.hostAt(host) !== host) return [];
+
+  const unseen = (why: string): readonly Refusal[] => [
+    {
+      name: 'unseen',
+      reason: `cannot tell what etcd would start with on ${host}: ${why}`,
+      next: 'to see what is wrong with that host: quorate status',
+    },
+  ];
+  const answer = await attempt(async () => ({ value: await readSettings(otherHost(probe, host)) }));
+  // Nothing starts on a host that is off.
+  if ('why' in answer) return answer.isUnreachable ? [] : unseen(answer.why);
+  const settings = answer.value;
+  const forcing = forcingSettings(settings).find(one => roleOptions === undefined || !isBcms(one, settings));
+  if (forcing) return refusal(`of ${describeForcing(forcing)}`, removeForcing(host, forcing));
+  if (!foundsIfEmpty(probe, start, settings)) return [];
+
+  const found = await readStartDirectory(probe, host, settings);
+  if ('why' in found) return unseen(found.why);
+  const { data, dataDir, unmounted } = found.value;
+  const existing = data ? undefined : await existingCluster(probe, host, startSettings(settings));
+  if (existing === undefined) return [];
+  const cause = unmounted === undefined ? '' : ` (${unmounted} is not mounted)`;
+  return refusal(
+    `${dataDir} has no data${cause}, although ${existing}`,
+    'to see how the cluster gets this member back, or a new one: quorate status',
+  );
 }
 
 /** True for a setting in the files that BCM writes. */
@@ -65,36 +103,19 @@ function isBcms({ file }: Setting, { unit }: HostSettings): boolean {
   return file !== undefined && (file === unit.file || posix.basename(file) === 'cm-etcd.conf');
 }
 
-/**
- * A host whose running etcd counts `host` among its members, while etcd there would begin alone and with nothing. Without such a peer, this is
- * the first start of a new installation.
- */
-async function peerLeftBehind(probe: Probe, host: string, settings: EtcdSettings): Promise<string | undefined> {
-  const names = new Set(initialMembers(settings).map(([name]) => name));
-  const joins = settings.values.get('initial-cluster-state')?.value === 'existing';
-  const others = probe.group('etcd').filter(other => other !== host);
-  if (joins || names.size > 1 || others.length === 0) return undefined;
-  const log = readCommand(['sh', '-c', PATTERN_MATCHES, 'sh', `${settings.walDir}/*.wal`]);
-  if ((await otherHost(probe, host).read(log)).code === 0) return undefined;
-  for (const other of others) {
-    const running = await runningOn(probe, other);
-    const urls = running ? initialMembers(running).map(([, url = '']) => url) : [];
-    if (urls.some(url => probe.hostAt(URL.parse(url)?.hostname ?? '') === host)) return other;
-  }
-  return undefined;
+/** True if only the contents of the data directory decide whether this start founds a cluster. */
+function foundsIfEmpty(probe: Probe, { host, roleOptions, checksData }: Start, found: HostSettings): boolean {
+  const settings = startSettings(found);
+  if (!checksData || (!settings && !roleOptions)) return false;
+  const state = roleOptions
+    ? parseOptions(roleOptions).get('initial-cluster-state')
+    : settings?.values.get('initial-cluster-state')?.value;
+  return nextStart(state, assumedData(probe, host) === true) === 'found';
 }
 
-/** Pairs of a name and a peer URL. */
-function initialMembers({ values }: EtcdSettings): readonly (readonly string[])[] {
-  const entries = values.get('initial-cluster')?.value.split(',') ?? [];
-  return entries.map(entry => entry.split('='));
-}
-
-async function runningOn(probe: Probe, host: string): Promise<EtcdSettings | undefined> {
-  try {
-    return (await readSettings(otherHost(probe, host))).running;
-  } catch (error) {
-    describeFailure(error);
-    return undefined;
-  }
+/** Until the platform has written the settings of a member, only the platform knows its data directory. */
+async function readStartDirectory(probe: Probe, host: string, settings: HostSettings): Promise<Answer<Installation>> {
+  const found = await readInstallationWith(otherHost(probe, host), settings);
+  if (startSettings(settings) || valueIfRead(found)?.data) return found;
+  return await readInstallationWith(otherHost(probe, host), settings, await probe.dataPathsOn?.(host));
 }

@@ -107,3 +107,7 @@ export interface MemberHash {
   readonly memberId: string;
   readonly hash: number;
 }
+
+/** The highest revision that a member of this cluster reports; 0 if none answers. */
+export const revisionOf = ({ id, members }: Cluster): number =>
+  Math.max(0, ...members.flatMap(({ status }) => (status?.clusterId === id ? status.revision : [])));

@@ -1,3 +1,5 @@
+import { MEMBER_DATA } from './read-member-data.ts';
+
 /**
  * Patterns of telling lines in etcd's log (plain text of 3.4, JSON since 3.5). Both grep and JavaScript must accept
  * them.
@@ -99,32 +101,12 @@ section mounts; awk '$2 !~ /^\/(proc|sys|dev|run|var\/lib)\// && n++ < 200 { pri
 section data
 echo "directory=$data"
 [ -d "$data" ] && echo there=yes && { [ -w "$data" ] || echo writable=no; }
-# The beginning of the newest file of a write-ahead log tells whose it is.
-beginning() {
-  for last in "$1"/*.wal; do :; done
-  [ -e "$last" ] && od -An -v -tx1 -N 512 -- "$last" | tr -d ' \n'
-}
-begun=$(beginning "$wal")
-echo "wal=$begun"
-# When the log was created; 0 or - if the file system does not say. A copy of it is new too, but etcd did not start without data there.
-created=$(stat -c %W -- "$wal" 2>/dev/null)
-echo "created=$created"
-case $created in
-  '' | - | 0) ;;
-  # After a month, this is settled, or the journal no longer says.
-  *) [ "$(date +%s)" -lt "$((created + 30 * 86400))" ] &&
-    journalctl --unit=etcd --no-pager --since="@$((created - 5))" --until="@$((created + 60))" 2>/dev/null |
-    grep -qE '[^e]starting (local )?member' && echo empty-start=yes ;;
-esac
-[ -f "$data/member/snap/db" ] && echo "written=$(date -r "$data/member/snap/db" +%s.%N)"
+${MEMBER_DATA}
 # Its files can be deleted while it runs: it keeps using them until its next start.
 ls -l "/proc/$pid/fd" 2>/dev/null | grep -q '/member/snap/db (deleted)$' && echo deleted=yes
 on=$data
 while [ ! -e "$on" ]; do on=$(dirname -- "$on"); done
 { df -Pk -- "$on"; df -Pi -- "$on"; } | awk 'NR == 2 { print "size-kib=" $2; print "free-kib=" $4 } NR == 4 && $2 > 0 { print "free-inodes=" $4 }'
-[ -z "$begun" ] && findmnt --fstab --noheadings --raw --output TARGET,OPTIONS 2>/dev/null | while read -r place options; do
-  case "$data/,$options," in "$place"/*,noauto,*) ;; "$place"/*) mountpoint -q -- "$place" || echo "unmounted=$place" ;; esac
-done
 
 # Data of a member in another directory: that of the unit's file without its drop-ins, that of an earlier start, and etcd's usual one.
 journal() { timeout 1 journalctl --unit=etcd --no-pager --output=short-precise "$@" 2>/dev/null; }

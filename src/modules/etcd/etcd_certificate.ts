@@ -5,9 +5,9 @@ import { type Static, Type } from '../../core/schema.ts';
 import { compareTexts } from '../../core/value.ts';
 import { type Certificate, certificateFault, expiresWithin } from '../../diagnosis/certificate.ts';
 import { hostsOf } from '../../diagnosis/checks/certificates.ts';
-import { CLOCK_LIMIT_MS } from '../../diagnosis/checks/clocks.ts';
 import { type Examined, examineNode } from '../../diagnosis/examine.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
+import { CLOCK_LIMIT_MS } from '../../etcd/client/survey/member-data.ts';
 
 const params = Type.Object(
   {

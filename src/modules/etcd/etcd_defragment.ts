@@ -3,7 +3,7 @@ import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { accessOf, givenAccess } from '../../etcd/client/access.ts';
 import { etcdctlArgv, lastLine, otherHost } from '../../etcd/client/client.ts';
-import { findMemberOrNode, MEMBER_PATTERN } from '../../etcd/client/find-member.ts';
+import { findMemberOrNode, MEMBER_PATTERN, nodeOf } from '../../etcd/client/find-member.ts';
 import { etcdctlWord, withModule } from '../../etcd/client/manual-steps.ts';
 import type { ClusterView } from '../../etcd/client/read-cluster.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
@@ -36,7 +36,7 @@ const returns = Type.Object({
 const TIMEOUT_S = 900;
 
 interface MemberDatabase {
-  readonly member: string;
+  readonly host: string;
   readonly urls: readonly string[];
   readonly size: number;
 }
@@ -61,16 +61,16 @@ export const etcdDefragment = converge<typeof params, typeof returns, MemberData
     const space = await readSpace(seen.client, member);
     if ('why' in space) return { kind: 'unknown', why: `${p.member}: ${space.why}` };
     const { size } = space.value;
-    const state = { member: member.name, urls: member.clientUrls, size };
+    const state = { host: nodeOf(probe, member) ?? member.name, urls: member.clientUrls, size };
     const result = { member: member.name, size, size_before: applied?.size ?? size };
     if (applied || !(p.always || isFragmented(space.value))) return { kind: 'same', state, result };
     return { kind: 'differs', state, changes: [changeOf(p.member, space.value)], foreseen: result };
   },
-  risks: (p, { member }) => [
+  risks: (p, { host }) => [
     {
       kind: 'service',
       effect: 'restart',
-      hosts: [member],
+      hosts: [host],
       together: false,
       keepsProcess: true,
       access: givenAccess(p),

@@ -68,8 +68,10 @@ export async function dryRun(plan: Plan, realRun: RunState): Promise<DryRunResul
     if (event.type !== 'progress') events.push(event);
   };
   const runState = new RunState(deps, { check: true, hosts: hostsOf(plan), connections, emit, allowed });
-  const known = realRun.membership.get(deps.clusters[0].access);
-  if (known) runState.membership.record(deps.clusters[0].access, known.view, 'before');
+  const [{ access }] = deps.clusters;
+  const before = realRun.history.lastReading(access);
+  if (before) runState.history.noteReading(access, before);
+  if (before?.view) runState.emit({ type: 'membership', moment: 'before', view: before.view });
   await runPlays(plan, runState);
   if (skippedNothing(runState)) return { runState, events };
 

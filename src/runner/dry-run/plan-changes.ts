@@ -8,6 +8,7 @@ import type { RunState } from '../run-state.ts';
 import { showMembership } from '../show-membership.ts';
 import { holdLocks, needsGuard } from '../tasks/check-guards.ts';
 import { refusalFailure } from '../tasks/refusal.ts';
+import { announceIdentity } from './announce-identity.ts';
 import { CLUSTER_CHANGED, confirmChanges, describeDifferences } from './confirm.ts';
 import { dryRun, needsConfirmation } from './dry-run.ts';
 import { refusedChanges } from './planned-changes.ts';
@@ -46,10 +47,12 @@ async function confirmPlannedChanges(plan: Plan, changes: readonly PlannedChange
       ofHost.map(({ verdict }) => verdict.risk),
       runState,
     );
+  const writesIdentity = await announceIdentity(changes, runState);
   showPlannedChanges(plan, changes, runState);
   if (!needsGuard(changes.map(({ verdict }) => verdict.risk))) return;
   await confirmChanges(changes, runState);
   if (!runState.deps.options.yes) await refuseIfChangedMeanwhile(runState);
+  if (writesIdentity) await runState.locks.writeIdentity();
 }
 
 /** A prompt can wait for hours, and tasks that no guard checks may come first, such as the stop of an API server. */

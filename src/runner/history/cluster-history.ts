@@ -1,6 +1,20 @@
 import { executionKey, type RunEvent } from '../../core/event.ts';
-import type { ClusterAccess, MembershipView, OwnChange, Risk } from '../../core/guard.ts';
+import {
+  type ClusterAccess,
+  type KnownMembership,
+  type MembershipView,
+  type OwnChange,
+  refusalsOf,
+  type Verdict,
+} from '../../core/guard.ts';
 import { type Comparison, ExpectedCluster } from './expected-cluster.ts';
+
+/** The last attempt of this process to read a cluster. */
+interface Reading {
+  /** Undefined if the cluster could not be read. */
+  readonly view: MembershipView | undefined;
+  readonly atMs: number;
+}
 
 /**
  * What a run has seen of its clusters and done to them, in all its processes. It is built from events alone, so the journal
@@ -11,8 +25,9 @@ export class ClusterHistory {
   readonly #comparison: Comparison;
   /** Several ways may lead to one cluster. */
   readonly #clusters = new Map<string, ExpectedCluster>();
-  /** The risks that the guard has judged for an execution, until its change begins. */
-  readonly #judged = new Map<string, Risk[]>();
+  /** The verdicts for an execution, until its change begins. */
+  readonly #judged = new Map<string, Verdict[]>();
+  readonly #readings = new Map<string, Reading>();
   readonly #changes: OwnChange[] = [];
   #locksTaken = 0;
   #recheckedRevision = 0;
@@ -31,6 +46,25 @@ export class ClusterHistory {
   /** Undefined if the run has not looked at it. */
   at(access: ClusterAccess): ExpectedCluster | undefined {
     return this.#clusters.get(keyOf(access));
+  }
+
+  /** The members that a guard expects at `access`. If the run has not used that access yet, `now` identifies the cluster. */
+  known(access: ClusterAccess, now?: MembershipView): KnownMembership | undefined {
+    return this.#find(access, now)?.known;
+  }
+
+  /** Undefined if this process has not tried to read the cluster, even if an earlier one has. */
+  lastReading(access: ClusterAccess): Reading | undefined {
+    return this.#readings.get(keyOf(access));
+  }
+
+  /** The members as the run last knew them. Check mode adds nothing to the history, so it has only its last reading. */
+  lastView(access: ClusterAccess): MembershipView | undefined {
+    return this.known(access)?.view ?? this.lastReading(access)?.view;
+  }
+
+  noteReading(access: ClusterAccess, reading: Reading): void {
+    this.#readings.set(keyOf(access), reading);
   }
 
   /** What has happened to any of the clusters that the run did not cause. */
@@ -90,24 +124,33 @@ export class ClusterHistory {
     }
   }
 
+  #find(access: ClusterAccess, view: MembershipView | undefined): ExpectedCluster | undefined {
+    return this.at(access) ?? this.clusters.find(({ latest }) => view && latest?.clusterId === view.clusterId);
+  }
+
   #see(access: ClusterAccess, view: MembershipView | undefined, isOwnDoing?: boolean): void {
-    const known = this.at(access) ?? this.clusters.find(({ latest }) => view && latest?.clusterId === view.clusterId);
+    const known = this.#find(access, view);
     known?.see(view, isOwnDoing);
     this.#clusters.set(keyOf(access), known ?? new ExpectedCluster(access, view, this.#comparison));
   }
 
-  #addVerdict({ where, verdict: { risk, before } }: Extract<RunEvent, { type: 'judged' }>): void {
+  #addVerdict({ where, verdict }: Extract<RunEvent, { type: 'judged' }>): void {
+    const { risk, before } = verdict;
     if (!('access' in risk)) return;
     if (before && before.healthy === before.voters) this.at(risk.access)?.endRestarts();
     const key = executionKey(where);
     // After a prompt or a retry, the guard judges the same risk again.
-    const others = this.#judged.get(key)?.filter(other => JSON.stringify(other) !== JSON.stringify(risk)) ?? [];
-    this.#judged.set(key, [...others, risk]);
+    const others = this.#judged.get(key)?.filter(other => JSON.stringify(other.risk) !== JSON.stringify(risk)) ?? [];
+    this.#judged.set(key, [...others, verdict]);
   }
 
   #addChange({ where, changes, starts = [], mayStop }: Extract<RunEvent, { type: 'changing' }>): void {
-    const risks = this.#judged.get(executionKey(where)) ?? [];
+    const verdicts = this.#judged.get(executionKey(where)) ?? [];
+    const risks = verdicts.map(({ risk }) => risk);
     this.#judged.delete(executionKey(where));
+    // A change that begins in spite of what others did to the members was allowed for the cluster as it is now.
+    const isDespiteOthers = verdicts.flatMap(refusalsOf).some(({ name }) => name === 'cluster-changed');
+    if (isDespiteOthers) for (const cluster of this.clusters) cluster.acceptMembers();
     for (const risk of risks) if ('access' in risk) (this.at(risk.access) ?? this.at(this.#own))?.change(risk);
     for (const cluster of this.clusters) {
       cluster.mayStart(starts);
@@ -124,6 +167,6 @@ export class ClusterHistory {
 }
 
 /** The same for all versions of an environment module, and for all hosts through which a cluster is read. */
-function keyOf({ endpoints, module = '' }: ClusterAccess): string {
-  return endpoints?.join() ?? module.split('/').slice(0, 2).join('/');
+function keyOf({ endpoints, group, module = '' }: ClusterAccess): string {
+  return endpoints?.join() ?? group ?? module.split('/').slice(0, 2).join('/');
 }

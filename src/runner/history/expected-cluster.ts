@@ -1,11 +1,11 @@
-import type { ClusterAccess, Guard, MembershipRisk, MembershipView, Risk } from '../../core/guard.ts';
+import type { ClusterAccess, Guard, KnownMembership, MembershipRisk, MembershipView, Risk } from '../../core/guard.ts';
 
 type Member = MembershipView['members'][number];
 
 /** What is needed to compare two views. */
 export interface Comparison extends Pick<Guard, 'drift'> {
-  /** The inventory host that has this name or address. */
-  hostAt(nameOrAddress: string): string | undefined;
+  /** The inventory host on which a member runs. */
+  hostOf(member: Member): string | undefined;
 }
 
 /** Stands for all hosts, if a command does not say which it affects. */
@@ -22,6 +22,8 @@ export class ExpectedCluster {
   #first: MembershipView | undefined;
   #expected: MembershipView | undefined;
   #latest: MembershipView | undefined;
+  /** The last view whose members the run can account for, whatever their health, and its changes of them since. */
+  #baseline: MembershipView | undefined;
   #memberChanges: MembershipRisk[] = [];
   /** Hosts on which the run may have stopped or started etcd. A restart is both. */
   readonly #stopped = new Set<string>();
@@ -33,6 +35,7 @@ export class ExpectedCluster {
     this.#comparison = comparison;
     this.#first = view;
     this.#expected = view;
+    this.#baseline = view;
     this.#latest = view;
   }
 
@@ -44,6 +47,12 @@ export class ExpectedCluster {
     return this.#latest;
   }
 
+  /** What a guard compares the members with. Undefined during a restore, which replaces the cluster. */
+  get known(): KnownMembership | undefined {
+    if (!this.#baseline || this.#isRestored) return undefined;
+    return { view: this.#baseline, since: [...this.#memberChanges] };
+  }
+
   /** How the latest view differs from what the run can have caused, a clause each. */
   get differences(): readonly string[] {
     return [...this.memberDifferences, ...this.#healthDifferences()];
@@ -51,7 +60,7 @@ export class ExpectedCluster {
 
   /** The same for the identity and the list of members alone. */
   get memberDifferences(): readonly string[] {
-    const [view, now] = [this.#expected, this.#latest];
+    const [view, now] = [this.#baseline, this.#latest];
     if (!view || !now || this.#isRestoredCluster(now)) return [];
     return this.#comparison.drift({ view, since: this.#memberChanges }, now);
   }
@@ -60,6 +69,14 @@ export class ExpectedCluster {
   see(view: MembershipView | undefined, isOwnDoing = false): void {
     this.#latest = view;
     if (isOwnDoing || this.differences.length === 0) this.#accept();
+    else if (this.memberDifferences.length === 0 && !this.#isRestored) this.acceptMembers();
+  }
+
+  /** Makes the members of the latest view the expected ones. */
+  acceptMembers(): void {
+    if (!this.#latest) return;
+    this.#baseline = this.#latest;
+    this.#memberChanges = [];
   }
 
   /** The run's checks were made again on the latest view. */
@@ -67,6 +84,7 @@ export class ExpectedCluster {
     this.#accept();
     this.#first = this.#latest;
     this.#expected = this.#latest;
+    this.#baseline = this.#latest;
   }
 
   /** Takes in a change that the run is about to make. */
@@ -98,7 +116,7 @@ export class ExpectedCluster {
 
   #accept(): void {
     const now = this.#latest ?? this.#withoutStopped();
-    if (this.#latest) this.#memberChanges = [];
+    this.acceptMembers();
     if (this.#latest && this.#isRestoredCluster(this.#latest)) {
       this.#isRestored = false;
       this.#stopped.clear();
@@ -107,7 +125,7 @@ export class ExpectedCluster {
     for (const member of now?.members ?? []) {
       if (this.#isAmong(member, this.#stopped) && this.#isAmong(member, this.#started)) continue;
       const reached = isHealthy(member) ? this.#started : this.#stopped;
-      for (const name of this.#namesOf(member)) reached.delete(name);
+      reached.delete(this.#hostOf(member));
     }
   }
 
@@ -145,11 +163,11 @@ export class ExpectedCluster {
   }
 
   #isAmong(member: Member, hosts: ReadonlySet<string>): boolean {
-    return hosts.has(ANY_HOST) || this.#namesOf(member).some(name => hosts.has(name));
+    return hosts.has(ANY_HOST) || hosts.has(this.#hostOf(member));
   }
 
-  #namesOf({ name, peerUrl }: Member): readonly string[] {
-    return [name, this.#comparison.hostAt(URL.parse(peerUrl)?.hostname ?? '') ?? name];
+  #hostOf(member: Member): string {
+    return this.#comparison.hostOf(member) ?? '';
   }
 }
 

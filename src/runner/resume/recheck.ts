@@ -26,7 +26,7 @@ interface NewRun {
 export async function findDifferences(plan: Plan, runState: RunState, wasSeen: boolean): Promise<readonly string[]> {
   const { deps, history } = runState;
   if (!deps.recordedRun) return [];
-  const unread = history.clusters.filter(({ access }) => !runState.membership.lastReading(access));
+  const unread = history.clusters.filter(({ access }) => !history.lastReading(access));
   for (const { access } of unread) await watchMembership(runState, clusterAt(access, runState));
   const isUnfounded = !wasSeen && needsConfirmation(plan) && history.clusters.length > 0 && hasRecordedAllow(runState);
   const differences = isUnfounded

@@ -3,7 +3,7 @@ import type { Task } from '../../core/plan.ts';
 import { Unknown, unknownIn } from '../../core/value.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
 import { type ConnectionOptions, probeOf, withoutTaskOptions } from '../host.ts';
-import { clusterOn, readMembership } from '../membership.ts';
+import { clusterOn, memberOn, readMembership } from '../membership.ts';
 import type { RunState } from '../run-state.ts';
 import type { Names } from '../scope.ts';
 import type { AttemptContext } from '../tasks/attempt-context.ts';
@@ -43,18 +43,6 @@ export async function restartOrder(
     atOnce: contexts.filter(context => !restartingContexts.includes(context)),
     oneByOne: restartingContexts.toSorted((a, b) => isLeader(a) - isLeader(b)),
   };
-}
-
-/** The member that runs on a host of the inventory. */
-export function memberOn(
-  host: string,
-  { members }: MembershipView,
-  { connections }: RunState,
-): MembershipView['members'][number] | undefined {
-  return (
-    members.find(({ peerUrl }) => connections.hostAt(URL.parse(peerUrl)?.hostname ?? '') === host) ??
-    members.find(({ name }) => name === host)
-  );
 }
 
 /** Decided by the parameters as far as they are known; the guard checks the rest. */

@@ -15,6 +15,7 @@ import { describeChange, isAllowed, plannedChange } from '../dry-run/planned-cha
 import { faultOf } from '../fault.ts';
 import { hostOf, probeOf, withoutGateways, withoutTaskOptions } from '../host.ts';
 import type { LockClient } from '../locks.ts';
+import { reportMembers, reportView } from '../membership.ts';
 import type { RunState } from '../run-state.ts';
 import { isSingleRestart, planLeadershipTransfer, waitForHealthyMembers } from '../steps/rolling-restart.ts';
 import type { AttemptContext } from './attempt-context.ts';
@@ -60,7 +61,6 @@ export async function checkGuards(risks: readonly Risk[], attempt: AttemptContex
   }
   // A prompt can wait for hours, so the guard judges again after each.
   while (!(await isPermitted(await assessRisks(risks, attempt), attempt))) await holdLocks(lockClient, risks, runState);
-  runState.membership.recordChanges(risks);
 }
 
 /** Returns false if the user had to be asked first. Throws as `checkGuards` does. */
@@ -125,7 +125,8 @@ async function assessRisks(risks: readonly Risk[], attempt: AttemptContext): Pro
       ...withoutTaskOptions(connectionOptions),
       assumed: [...connectionOptions.assumed, ...assessed],
     });
-    const context = { probe, evidence: runState.evidence, nowMs: clock.now() };
+    const hasSkippedChanges = (host: string): boolean => runState.assumedAt.some(({ on }) => on === host);
+    const context = { probe, evidence: runState.evidence, nowMs: clock.now(), hasSkippedChanges };
     const verdict = affectsCluster(risk)
       ? await judgeAndRecord(risk, context, runState)
       : (await guard.judge(risk, context)).verdict;
@@ -143,14 +144,12 @@ async function assessRisks(risks: readonly Risk[], attempt: AttemptContext): Pro
 async function judgeAndRecord(
   risk: MembershipRisk | ServiceRisk,
   context: GuardContext,
-  { deps, membership }: RunState,
+  runState: RunState,
 ): Promise<Verdict> {
-  const { verdict, seen } = await deps.guard.judge(risk, {
-    ...context,
-    known: now => membership.get(risk.access, now),
-  });
-  if (seen) membership.record(risk.access, seen, 'between');
-  else if (verdict.kind === 'refused' && !verdict.before) membership.report(risk.access, undefined);
+  const { deps, history } = runState;
+  const { verdict, seen } = await deps.guard.judge(risk, { ...context, known: now => history.known(risk.access, now) });
+  if (seen) reportMembers(runState, risk.access, { before: history.known(risk.access, seen)?.view, view: seen });
+  else if (verdict.kind === 'refused' && !verdict.before) reportView(runState, risk.access, undefined);
   return verdict;
 }
 
@@ -165,14 +164,14 @@ export async function recordMembership(
 ): Promise<void> {
   const { guard } = runState.deps;
   for (const access of affectedClusters(risks)) {
-    const known = runState.membership.get(access);
+    const known = runState.history.known(access);
     const readMembers = () => guard.membership(probeOf(where.on, withoutTaskOptions(connectionOptions)), access);
     const view = isSingleRestart(risks)
       ? await waitForHealthyMembers(readMembers, known?.view, connectionOptions)
       : await readMembers();
     if (!view) continue;
     const drift = known ? guard.drift(known, view) : [];
-    runState.membership.record(access, view, 'between');
+    reportMembers(runState, access, { before: known?.view, view });
     if (drift.length > 0)
       runState.halt(
         faultOf(

@@ -48,8 +48,8 @@ export function recordedCommands(
 }
 
 /** The names of the healthy voters; in check mode, as they would be by then. */
-function healthyVoters({ membership: known, deps, assumed }: RunState): ReadonlySet<string> {
-  const members = known.get(deps.clusters[0].access)?.view.members ?? [];
+function healthyVoters({ history, deps, assumed }: RunState): ReadonlySet<string> {
+  const members = history.lastView(deps.clusters[0].access)?.members ?? [];
   const healthy = members.filter(m => m.role === 'voter' && m.health === 'healthy');
   const names = new Set(healthy.map(m => m.name));
   for (const risk of assumed) {

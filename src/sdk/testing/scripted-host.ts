@@ -2,6 +2,8 @@ import { AnswerLost, Cancelled, Failure } from '../../core/failure.ts';
 import type { Clock, Host, LocalFile, LocalFiles, Out, RunOptions } from '../../core/host.ts';
 import { INPUT_FILE, newClusterCache } from '../../core/host.ts';
 import { CLUSTER_LOOK, FILE_BYTES, MODULE_ENVIRONMENT } from '../../host/read-command.ts';
+import { READ_MEMBER_DATA } from '../../host/scripts/read-member-data.ts';
+import { READ_SETTINGS } from '../../host/scripts/read-settings.ts';
 import { bcmCluster, USUAL_NAME } from '../../platforms/bcm/cluster.ts';
 import type { Answer, ModuleCase } from './module-case.ts';
 
@@ -114,13 +116,16 @@ function filesOf({ localFiles = {} }: ModuleCase): LocalFiles {
 
 const moment = (): Promise<void> => new Promise(resolve => setImmediate(resolve));
 
+const SILENT_SCRIPTS: readonly string[] = [CLUSTER_LOOK, FILE_BYTES, READ_SETTINGS, READ_MEMBER_DATA];
+
 /**
- * Where nothing else is written, there is no environment module, as on a host that knows nothing of etcd, and the short look at a cluster
- * shows nothing, so that the long one is made.
+ * Where nothing else is written, there is no environment module, as on a host that knows nothing of etcd, the short look at a cluster
+ * shows nothing, so that the long one is made, and a survey finds the host unreadable.
  */
 function notOfEtcd(text: string): Answer | undefined {
   if (text.startsWith(`bash -lc ${MODULE_ENVIRONMENT} `)) return { code: 1, stderr: 'no such module' };
-  return text.startsWith(`sh -c ${CLUSTER_LOOK} `) ? { stdout: '' } : undefined;
+  if (text.startsWith('getent ahosts ')) return { code: 2 };
+  return SILENT_SCRIPTS.some(script => text.startsWith(`sh -c ${script} `)) ? { stdout: '' } : undefined;
 }
 
 /** Answers the command that reads a part of a file, if the case has that file. */

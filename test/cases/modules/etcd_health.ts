@@ -205,7 +205,7 @@ export const cases: readonly ModuleCase[] = [
     name: 'in check mode, nor are those of a voter that is down and would be started',
     params: { voters: 3, equal_hashes: true },
     groups,
-    hosts: hosts([1, { members: [NODE1, NODE2, { ...NODE3, down: true }] }]),
+    hosts: { ...hosts([1, { members: [NODE1, NODE2, { ...NODE3, down: true }] }]), node003: {} },
     assumed: [{ kind: 'configuration', overlay: 'kube-default-etcd', starts: ['node003'] }],
     expect: { sleptMs: 0, result: { voters: 3, fault_tolerance: 1, hash: 'deadbeef' } },
   },

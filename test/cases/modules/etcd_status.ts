@@ -81,7 +81,10 @@ export const cases: readonly ModuleCase[] = [
       node002: { answers: answersOn('node002', { members: [NODE2], id: 'abcdef' }) },
     },
     expect: {
-      failure: { code: 'wrong-cluster', message: /node001 belongs to the cluster eef6e88516650e5b and node002/ },
+      failure: {
+        code: 'wrong-cluster',
+        message: /the cluster eef6e88516650e5b on node001 .*; the cluster abcdef on node002/,
+      },
     },
   },
 ];

@@ -58,7 +58,7 @@ test('nodes that never ran etcd have lost nothing', () => {
 
 test('where all is well it says so, and what it has checked', () => {
   expect(renderStatus(reportOn(healthySite(3)))).toMatch(
-    /\nall is well: 3 healthy voters, of which 1 may fail\nchecked: members, alarms, identity, .*backups, runs\nnothing to do\n$/,
+    /\nall is well: 3 healthy voters, of which 1 may fail\nchecked: members, alarms, other-clusters, identity, .*backups, runs\nnothing to do\n$/,
   );
 });
 

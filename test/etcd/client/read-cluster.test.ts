@@ -242,7 +242,7 @@ describe('readCluster', () => {
     });
     const two: FakeCluster = { members: [NODE1, NODE2] };
     const seen = async (...assumed: readonly Risk[]) =>
-      (await readCluster(scene({ node001: two }, { assumed }), access)).cluster.members.map(
+      (await readCluster(scene({ node001: two, node002: two }, { assumed }), access)).cluster.members.map(
         m => `${m.name} ${m.role} ${m.health}`,
       );
     expect(await seen(risk('add-learner'))).toEqual([

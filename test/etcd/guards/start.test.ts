@@ -1,27 +1,39 @@
 import { expect, test } from 'vitest';
 import type { Risk } from '../../../src/core/guard.ts';
 import { startRefusals } from '../../../src/etcd/guards/start.ts';
-import { PATTERN_MATCHES } from '../../../src/host/read-command.ts';
 import type { ScriptedHost } from '../../../src/sdk/testing/module-case.ts';
 import { scriptedHost } from '../../../src/sdk/testing/scripted-host.ts';
-import { type EtcdOnHost, SETTINGS_COMMAND, settingsPrinted, UNIT_FILE } from '../../support/settings-printed.ts';
+import {
+  dataCommand,
+  dataPrinted,
+  type EtcdOnHost,
+  SETTINGS_COMMAND,
+  settingsPrinted,
+  UNIT_FILE,
+} from '../../support/settings-printed.ts';
 
 const ALL = '--initial-cluster=one=https://10.141.0.1:2380,three=https://10.141.0.3:2380';
 const ALONE = ['--data-dir=/data', '--initial-cluster=three=https://10.141.0.3:2380'];
-const LOG = `sh -c ${PATTERN_MATCHES} sh /data/member/wal/*.wal`;
 
 const start: Risk = { kind: 'start', hosts: ['node003'] };
 const restart = { kind: 'service', effect: 'restart', hosts: ['node003'], together: false, access: {} } as const;
 const byBcm = (...options: string[]) => ({ roleOptions: { node003: options } });
 const newRole = { kind: 'configuration', overlay: 'kube-default-etcd', starts: ['node003'] } as const;
 
-const host = (etcd: EtcdOnHost, hasLog = true): ScriptedHost => ({
-  answers: { [SETTINGS_COMMAND]: settingsPrinted(etcd), [LOG]: { code: hasLog ? 0 : 1 } },
-});
+function host(etcd: EtcdOnHost, hasData = true): ScriptedHost {
+  const data = dataPrinted(hasData ? { memberId: 'a1', clusterId: 'c1' } : undefined);
+  const directories = ['/data', '/default.etcd', '/var/lib/etcd'];
+  const answers = directories.map(directory => [dataCommand(directory), data]);
+  return { answers: { [SETTINGS_COMMAND]: settingsPrinted(etcd), ...Object.fromEntries(answers) } };
+}
 const inDropIn = (value: string) => host({ flags: [ALL], variables: [`ETCD_FORCE_NEW_CLUSTER=${value}`] });
 const inUnit = host({ flags: [ALL, '--force-new-cluster'] });
 
-async function refusalsOn(risk: Risk, node003: ScriptedHost, node001 = host({ flags: [ALL] })) {
+async function refusalsOn(
+  risk: Risk,
+  node003: ScriptedHost,
+  node001 = host({ flags: [ALL, '--initial-advertise-peer-urls=https://10.141.0.1:2380'] }),
+) {
   const scene = {
     name: '',
     params: {},
@@ -29,7 +41,7 @@ async function refusalsOn(risk: Risk, node003: ScriptedHost, node001 = host({ fl
     groups: { etcd: ['node001', 'node003'] },
     expect: {},
   };
-  return await startRefusals(risk, scriptedHost(scene).host);
+  return await startRefusals(risk, { probe: scriptedHost(scene).host });
 }
 
 test.each<[string, Risk, ScriptedHost, string]>([
@@ -38,7 +50,8 @@ test.each<[string, Risk, ScriptedHost, string]>([
   ['a start on hosts that are not named', { ...start, hosts: [], anyHost: true }, inDropIn('1'), 'recovery.conf'],
   ['a new role, because BCM leaves drop-ins alone', { ...newRole, ...byBcm() }, inDropIn('true'), 'recovery.conf'],
   ['a role with the option', { ...newRole, ...byBcm('--force-new-cluster') }, host({}), 'its role has the option'],
-  ['a member that would begin alone and with nothing', start, host({ flags: ALONE }, false), 'without node001'],
+  ['a member that would begin alone and with nothing', start, host({ flags: ALONE }, false), 'has data on node001'],
+  ['a member without data whose settings name the others', start, host({ flags: [ALL] }, false), 'has data on node001'],
 ])('refused: %s', async (_, risk, node003, cause) => {
   expect(await refusalsOn(risk, node003)).toEqual([
     {
@@ -55,7 +68,8 @@ test.each<[string, Risk, ScriptedHost, ScriptedHost?]>([
   ['a defragmentation', { ...restart, keepsProcess: true }, inUnit],
   ['the option is taken out of the role', { ...restart, ...byBcm() }, inUnit],
   ['a member that has its data', start, host({ flags: ALONE })],
-  ['the first start of a new installation', start, host({ flags: ALONE }, false), host({})],
+  ['the first start of a new installation', start, host({ flags: ALONE }, false), host({}, false)],
+  ['a member without data that joins', start, host({ flags: [ALL, '--initial-cluster-state=existing'] }, false)],
 ])('permitted: %s', async (_, risk, node003, node001) => {
   expect(await refusalsOn(risk, node003, node001)).toEqual([]);
 });

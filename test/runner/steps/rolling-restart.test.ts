@@ -29,7 +29,7 @@ function cluster(leader = 'node001') {
       role: 'voter' as const,
       health: isAway(name) ? ('unhealthy' as const) : ('healthy' as const),
       leader: name === leads,
-      peerUrl: `https://10.0.0.${name}:2380`,
+      peerUrl: `https://${name}:2380`,
     }));
     const healthy = members.filter(({ health }) => health === 'healthy').length;
     return {

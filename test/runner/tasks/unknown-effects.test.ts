@@ -3,7 +3,7 @@ import { describe, expect, test, vi } from 'vitest';
 import type { RunEvent } from '../../../src/core/event.ts';
 import type { MembershipView } from '../../../src/core/guard.ts';
 import { recordedRunOf } from '../../../src/runner/journal/recorded-run.ts';
-import { acts, brings, eventsOf, guardOf, lit, runSteps, task } from '../../support/world.ts';
+import { acts, brings, eventsOf, expr, guardOf, lit, runSteps, task } from '../../support/world.ts';
 
 const HOSTS = ['node001', 'node002', 'node003'];
 
@@ -17,7 +17,14 @@ function cluster(awayFor = Number.POSITIVE_INFINITY) {
       const left = away.get(name) ?? 0;
       away.set(name, left - 1);
       const health = left > 0 ? ('unhealthy' as const) : ('healthy' as const);
-      return { id: name, name, role: 'voter' as const, health, leader: name === 'node001', peerUrl: '' };
+      return {
+        id: name,
+        name,
+        role: 'voter' as const,
+        health,
+        leader: name === 'node001',
+        peerUrl: `https://${name}:2380`,
+      };
     });
     const healthy = members.filter(({ health }) => health === 'healthy').length;
     return {
@@ -178,10 +185,8 @@ describe('after a resume', () => {
   test('a voter that was down before is not blamed on a command, and none is watched after the comparison', async () => {
     const seen = cluster();
     seen.away.set('node003', Number.POSITIVE_INFINITY);
-    const { events } = await runSteps([task(seen.command([]))], {
-      ...world(seen, ['unknown-effect']),
-      hosts: ['node001'],
-    });
+    const onFirstHost = [expr(scope => scope.get('inventory_hostname') === 'node001')];
+    const { events } = await runSteps([task(seen.command([]), { when: onFirstHost })], world(seen, ['unknown-effect']));
     const watched = eventsOf(events, 'watching').map(({ voters }) => voters.map(({ on }) => on));
     expect(watched).toEqual([['node001', 'node002'], []]);
   });

@@ -47,7 +47,7 @@ export interface Database {
   readonly leases: ReadonlyMap<string, number>;
   readonly roles: readonly string[];
   /** Of the members when it was last written. */
-  readonly memberIds?: readonly string[];
+  readonly members?: readonly Member[];
   /** The members that have raised the alarm NOSPACE. */
   readonly fullIds: readonly string[];
   /** Old values, which take space until the history is compacted. */

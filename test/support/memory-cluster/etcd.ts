@@ -272,7 +272,7 @@ export class Etcd {
       const { flaw } = own.log.index === 0 ? database : own.database;
       const replicated: Data = {
         log: { ...log, index, members, memberId: idOf(server) },
-        database: { ...database, fileBytes, flaw, memberIds: members.map(({ id }) => id) },
+        database: { ...database, fileBytes, flaw, members },
       };
       const isOfOtherHistory = own.log.history !== undefined && own.log.history !== log.history;
       server.data = isOfOtherHistory ? inOtherHistory(server, replicated, before) : replicated;

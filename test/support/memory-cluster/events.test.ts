@@ -1,6 +1,6 @@
 // The model behaves in these events as real etcd does. test/e2e/full/memory-cluster.test.ts compares the two.
 import { describe, expect, test } from 'vitest';
-import { readDatabase } from '../../../src/diagnosis/backups/bolt.ts';
+import { readDatabase } from '../../../src/etcd/model/database.ts';
 import { leadingServer, saveSnapshot } from './by-hand.ts';
 import { type ClusterOptions, type MemoryCluster, memoryCluster } from './cluster.ts';
 import { bytesOf } from './commands/bytes.ts';

@@ -16,7 +16,7 @@ export type AtMoment = (moment: Moment) => 'kill' | 'stop' | undefined;
 export class RunProcess {
   readonly events: StampedEvent[] = [];
   readonly commands: string[] = [];
-  readonly #cluster: MemoryCluster;
+  readonly cluster: MemoryCluster;
   readonly #at: AtMoment | undefined;
   readonly #stop = new AbortController();
   readonly #death = Promise.withResolvers<undefined>();
@@ -26,12 +26,12 @@ export class RunProcess {
 
   readonly interrupts = { stop: this.#stop.signal, abort: new AbortController().signal };
   readonly clock: Clock = {
-    now: () => this.#cluster.clock.now(),
-    sleep: (ms, signal) => this.#cancellable(signal, own => this.#cluster.clock.sleep(ms, own)),
+    now: () => this.cluster.clock.now(),
+    sleep: (ms, signal) => this.#cancellable(signal, own => this.cluster.clock.sleep(ms, own)),
   };
 
   constructor(cluster: MemoryCluster, at?: AtMoment) {
-    this.#cluster = cluster;
+    this.cluster = cluster;
     this.#at = at;
   }
 
@@ -41,7 +41,7 @@ export class RunProcess {
       await Promise.race([this.#death.promise, work]);
     } finally {
       this.#isDead = true;
-      await this.#cluster.pass(1);
+      await this.cluster.pass(1);
       for (const wait of this.#waits) wait.abort();
     }
   }
@@ -54,7 +54,7 @@ export class RunProcess {
   }
 
   async connect(host: string): Promise<Connection> {
-    const connection = await this.#whileAlive(() => connect(this.#cluster, host));
+    const connection = await this.#whileAlive(() => connect(this.cluster, host));
     const execute = async (job: Job): Promise<Out> => {
       this.commands.push(`${host}: ${job.argv.join(' ')}`);
       const out = await connection.execute(job);

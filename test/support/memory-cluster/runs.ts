@@ -17,12 +17,14 @@ import type { Prompts, RunDeps } from '../../../src/runner/run-deps.ts';
 import type { MemoryCluster } from './cluster.ts';
 import { ioOf } from './io.ts';
 import { type AtMoment, RunProcess } from './process.ts';
+import { clusterMemoryOf } from './status.ts';
 
 export type Inputs = Readonly<Record<string, Json>>;
 
 export interface ProcessOptions {
   readonly allow?: readonly string[];
   readonly check?: boolean;
+  readonly repeated?: boolean | undefined;
   /** Without them there is no terminal, and `--yes` is given. */
   readonly prompts?: Prompts;
   readonly at?: AtMoment;
@@ -113,9 +115,15 @@ function depsOf(process: RunProcess, { id, plan, inventory, allow, journal }: Be
     },
     suggestions: { again: 'quorate run', status: 'quorate status', details: `quorate runs show ${id}` },
     resume: `quorate resume ${id}`,
+    repeated: given.repeated === true,
     ...(isResumed && { recordedRun: recordedRunOf(journal, undefined, allow) }),
   });
-  return { ...deps, connect: ({ name }) => process.connect(name), ownTrouble: async () => undefined };
+  return {
+    ...deps,
+    connect: ({ name }) => process.connect(name),
+    ownTrouble: async () => undefined,
+    memory: clusterMemoryOf(process.cluster),
+  };
 }
 
 /** Reading a playbook takes longer than running it. */

@@ -1,7 +1,9 @@
 // Runs `quorate status` on the in-memory cluster, with the real evidence, checks and planner.
+import type { ClusterMemory } from '../../../src/core/survey/cluster-memory.ts';
 import type { Snapshot, SnapshotStore } from '../../../src/diagnosis/backups/choose.ts';
+import { acceptClusterOn } from '../../../src/diagnosis/evidence/accept.ts';
 import type { Records } from '../../../src/diagnosis/evidence/history.ts';
-import { type Memory, parseMemory } from '../../../src/diagnosis/evidence/memory.ts';
+import { acceptedAt, type Memory, memoryText, parseMemory, readOnly } from '../../../src/diagnosis/evidence/memory.ts';
 import { lookAt } from '../../../src/diagnosis/look.ts';
 import type { StatusReport } from '../../../src/diagnosis/report.ts';
 import { parseRecord } from '../../../src/modules/etcd/restore/restore-record.ts';
@@ -23,16 +25,49 @@ export function rememberFor(cluster: MemoryCluster, text: string): void {
   memories.set(cluster, parseMemory(text));
 }
 
-export async function statusOn(cluster: MemoryCluster, onQuorum?: () => void): Promise<StatusReport> {
+const readMemory = (cluster: MemoryCluster): Memory => memories.get(cluster) ?? parseMemory('');
+
+/** The record that runs share with `status`. It passes through the stored format. */
+export function clusterMemoryOf(cluster: MemoryCluster): ClusterMemory {
+  return {
+    read: async () => readMemory(cluster),
+    update: async fields => void memories.set(cluster, parseMemory(memoryText({ ...readMemory(cluster), ...fields }))),
+  };
+}
+
+/** From now on quorate runs on a machine that has never seen the cluster. */
+export function forgetCluster(cluster: MemoryCluster): void {
+  memories.delete(cluster);
+  cluster.journals.clear();
+}
+
+/** `quorate status --accept [HOST]` */
+export async function acceptOn(cluster: MemoryCluster, host?: string): Promise<StatusReport> {
+  const { probe, process } = probeOn(cluster);
+  const accepting =
+    host === undefined ? Promise.resolve(acceptedAt(cluster.clock.now())) : acceptClusterOn(probe, host);
+  await process.until(accepting);
+  memories.set(cluster, await accepting);
+  return await statusOn(cluster);
+}
+
+function probeOn(cluster: MemoryCluster) {
   const process = new RunProcess(cluster);
   const inventory = cluster.platform.inventory(cluster);
   const clusters = clustersOf(inventory);
-  const connections = new Connections({ inventory, clusters, learnAddresses }, 'status', ({ name }) =>
-    process.connect(name),
+  const connections = new Connections(
+    { inventory, clusters, learnAddresses, memory: readOnly(async () => readMemory(cluster)) },
+    'status',
+    ({ name }) => process.connect(name),
   );
   const options = { connections, task: 'status', signal: process.interrupts.stop, clock: process.clock };
   const [from = ''] = [...(inventory.groups.get('etcd') ?? []), ...inventory.hosts.keys()];
   const probe = probeOf(from, { ...options, check: false, assumed: [], progress: () => undefined });
+  return { probe, process, inventory, clusters };
+}
+
+export async function statusOn(cluster: MemoryCluster, onQuorum?: () => void): Promise<StatusReport> {
+  const { probe, process, inventory, clusters } = probeOn(cluster);
   const surroundings = {
     inventory,
     onQuorum,
@@ -43,7 +78,7 @@ export async function statusOn(cluster: MemoryCluster, onQuorum?: () => void): P
   const looking = lookAt(probe, surroundings, { cluster: clusters[0] });
   await process.until(looking);
   const { report, memory } = await looking;
-  memories.set(cluster, memory);
+  memories.set(cluster, parseMemory(memoryText(memory)));
   return report;
 }
 
@@ -61,7 +96,7 @@ function recordsOf(cluster: MemoryCluster): Records {
   });
   const restores = views.filter(({ isRestore }) => isRestore);
   return {
-    memory: memories.get(cluster) ?? parseMemory(''),
+    memory: readMemory(cluster),
     views,
     stoppedForBackup: [],
     restores: [
@@ -89,7 +124,7 @@ function storeOf(cluster: MemoryCluster): SnapshotStore {
       writtenMs: file.modifiedAtMs,
     };
     if (file.kind !== 'snapshot') return { ...found, revision: 0, memberIds: [], damage: 'it is empty' };
-    return { ...found, revision: file.database.revision, memberIds: file.database.memberIds ?? [] };
+    return { ...found, revision: file.database.revision, memberIds: file.database.members?.map(({ id }) => id) ?? [] };
   });
   return { folders: [SNAPSHOTS], list: async () => snapshots, verify: async () => undefined };
 }

@@ -8,10 +8,11 @@ import { accessOf, givenAccess } from '../../../etcd/client/access.ts';
 import { isAssumedStopped } from '../../../etcd/client/assumed.ts';
 import { withModule } from '../../../etcd/client/manual-steps.ts';
 import { readWalDir } from '../../../etcd/client/read-settings.ts';
-import { initialIds, initialMember } from '../../../etcd/client/restored-ids.ts';
 import { accessParams } from '../../../etcd/client/schemas.ts';
 import { checkSameSnapshot } from '../../../etcd/client/snapshot/check.ts';
 import { fetchSnapshot } from '../../../etcd/client/snapshot/copy.ts';
+import { recordRestore } from '../../../etcd/client/survey/evidence.ts';
+import { initialIds, initialMember } from '../../../etcd/model/initial-ids.ts';
 import { type DataOwner, lastSegment, ownerOfWal, readWal } from '../../../etcd/model/wal.ts';
 import { readBytes } from '../../../host/read-bytes.ts';
 import { bytesIn, watchTransfer } from '../../../host/transfer.ts';
@@ -179,6 +180,7 @@ export const etcdRestore = converge<typeof params, typeof returns, State>({
   async apply(host, given, { walDir, occupied, tool, hasChecksum, size }) {
     await fetchSnapshot(host, given.snapshot, size);
     const { dest, ids, peerUrls } = newIdentity(given);
+    await recordRestore(host, accessOf(host, given), ids.cluster);
     const fresh = `${dest}/${TEMPORARY}`;
     await runChecked(host, ['mkdir', '-p', '-m', '0700', '--', dest]);
     // An interrupted restore leaves this directory behind, and etcdctl refuses an existing one.

@@ -12,7 +12,10 @@ type Entry = readonly [key: Buffer, value: Buffer];
 
 /** The pages that are in use. Each bucket is one leaf, however long. */
 export function pagesOf(database: Database): Buffer {
-  const members = (database.memberIds ?? []).toSorted().map((id): Entry => [Buffer.from(id), Buffer.from('{}')]);
+  const members = (database.members ?? []).map(({ id, name, peerUrls, clientUrls, isLearner }): Entry => {
+    const stored = { peerURLs: peerUrls, isLearner, name, clientURLs: clientUrls };
+    return [Buffer.from(id), Buffer.from(JSON.stringify(stored))];
+  });
   // The model's other fields, so that databases have equal bytes only if they are equal.
   const rest: Entry = [Buffer.from('model'), Buffer.from(JSON.stringify(database))];
   const buckets = { key: revisionsOf(database), members, meta: [rest] };

@@ -52,19 +52,35 @@ function processSections({ server, pids, etcdUnit, etcdLaunch, login }: Machine)
   return section(`arguments ${pid}`, lines(etcdLaunch.argv)) + section('directory ', '/') + environment;
 }
 
+/** The lines of `MEMBER_DATA`. */
+function memberData(machine: Machine, directory: string, wal: string): readonly string[] {
+  const { disk } = machine;
+  const find = (path: string) => (machine.mayRead(path) ? disk.find(path) : undefined);
+  const [segment] = find(wal) ? disk.below(wal).values() : [];
+  const isEmptyStart = find(wal) !== undefined && find(wal)?.modifiedAtMs === machine.startedEmptyAtMs;
+  return [
+    machine.mayRead(wal) ? '' : 'denied=yes',
+    `wal=${segment ? bytesOf(segment).toString('hex') : ''}`,
+    `written=${(find(`${directory}/member/snap/db`)?.modifiedAtMs ?? 0) / 1000}`,
+    `created=${(find(wal)?.modifiedAtMs ?? 0) / 1000}`,
+    `empty-start=${isEmptyStart ? 'yes' : 'no'}`,
+    disk.mountPoints.get(directory) === false ? `unmounted=${directory}` : '',
+  ];
+}
+
+export const readMemberData: Program = ([directory = '', wal = ''], { machine, cluster }) =>
+  lines([
+    `clock=${Math.floor(cluster.clock.now() / 1000)}`,
+    `addresses=${machine.address}`,
+    ...memberData(machine, directory, wal),
+    'end=yes',
+  ]);
+
 export const examineNode: Program = ([directory = '', wal = '', file, , ...certificates], { machine, cluster }) => {
   const { disk } = machine;
   const nowMs = cluster.clock.now();
-  const find = (path: string) => (machine.mayRead(path) ? disk.find(path) : undefined);
-  const segmentIn = (path: string) => (find(path) ? [...disk.below(path).values()][0] : undefined);
-  const beginning = (path: string): string => {
-    const segment = segmentIn(path);
-    return segment ? bytesOf(segment).toString('hex') : '';
-  };
-  const segment = segmentIn(wal);
+  const [segment] = machine.mayRead(wal) && disk.find(wal) ? disk.below(wal).values() : [];
   const members = segment?.kind === 'log' ? segment.log.members : [];
-  const isUnmounted = !segment && disk.mountPoints.get(directory) === false;
-  const isEmptyStart = find(wal) !== undefined && find(wal)?.modifiedAtMs === machine.startedEmptyAtMs;
   const journal = machine.login === 'unprivileged' || machine.etcdUnit !== 'etcd.service' ? [] : machine.journal;
   const sections = {
     clock: `${nowMs / 1000}\n${machine.uptimeMs / 1000} 0`,
@@ -74,12 +90,8 @@ export const examineNode: Program = ([directory = '', wal = '', file, , ...certi
     data: lines([
       `directory=${directory}`,
       `there=${disk.find(directory) ? 'yes' : 'no'}`,
-      `wal=${beginning(wal)}`,
-      `written=${(find(`${directory}/member/snap/db`)?.modifiedAtMs ?? 0) / 1000}`,
-      `created=${(find(wal)?.modifiedAtMs ?? 0) / 1000}`,
-      `empty-start=${isEmptyStart ? 'yes' : 'no'}`,
+      ...memberData(machine, directory, wal),
       `size-kib=50000000\nfree-kib=${machine.isFull ? 0 : 40_000_000}`,
-      isUnmounted ? `unmounted=${directory}` : '',
     ]),
     ...certificateSections(machine, 'server', certificates.slice(0, 3)),
     ...certificateSections(machine, 'peer', certificates.slice(3)),

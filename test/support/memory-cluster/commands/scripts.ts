@@ -14,6 +14,7 @@ import {
 } from '../../../../src/host/read-command.ts';
 import { EXAMINE_NODE } from '../../../../src/host/scripts/examine-node.ts';
 import { FIND_API_SERVER } from '../../../../src/host/scripts/find-api-server.ts';
+import { READ_MEMBER_DATA } from '../../../../src/host/scripts/read-member-data.ts';
 import { READ_SETTINGS } from '../../../../src/host/scripts/read-settings.ts';
 import { SNAPSHOT_SCHEDULE } from '../../../../src/host/scripts/snapshot-schedule.ts';
 import { TEST_RESTORE } from '../../../../src/host/scripts/test-restore.ts';
@@ -22,7 +23,7 @@ import { PUT_IN_PLACE } from '../../../../src/modules/etcd/restore/restore-targe
 import { API_SERVER_UNIT } from '../api-server.ts';
 import type { Entry } from '../disk.ts';
 import { bytesOf, checksumOf, sizeOf } from './bytes.ts';
-import { examineNode, readSettings } from './examine.ts';
+import { examineNode, readMemberData, readSettings } from './examine.ts';
 import { installFile, putCertificateInPlace, requestCertificate, signCertificate } from './openssl.ts';
 import { failed, type Program, succeedsIf, unknown } from './program.ts';
 import { showUnit } from './systemd.ts';
@@ -139,6 +140,7 @@ const scripts: readonly (readonly [text: string, Program])[] = [
   [COPY_DATABASE, copyDatabase],
   [COPY_STATUS, ([path = '', tool = ''], { run }) => run([tool, 'snapshot', 'status', path, '--write-out=json'])],
   [EXAMINE_NODE, examineNode],
+  [READ_MEMBER_DATA, readMemberData],
   [READ_SETTINGS, readSettings],
   [CERTIFICATES_IN, ([path = ''], { machine }) => machine.disk.text(path) ?? ''],
   [SNAPSHOT_SCHEDULE, () => ''],

@@ -1,11 +1,17 @@
 // Reads a few pages of etcd's database (bbolt, format 2), so that a snapshot of any size tells its revision at once, and on a machine without
 // etcdutl. Every offset comes from the file, so every read is bounded.
+import type { Member } from './cluster.ts';
 
 export interface DatabaseSummary {
   /** Of its last change, as `etcdutl snapshot status` gives it. */
   readonly revision: number;
   /** In hex. A database does not hold the ID of its cluster. */
   readonly memberIds: readonly string[];
+}
+
+export interface Database extends DatabaseSummary {
+  /** The members when the database was last written, without any whose record is damaged. */
+  readonly members: readonly Member[];
 }
 
 const MAGIC = 0xed0cdaed;
@@ -18,9 +24,7 @@ const LARGEST_PAGE_BYTES = 64 * 1024 * 1024;
 const DEEPEST = 16;
 
 /** Throws `RangeError` if the file is no database, or is cut off. */
-export async function readDatabase(
-  readAt: (position: number, length: number) => Promise<Buffer>,
-): Promise<DatabaseSummary> {
+export async function readDatabase(readAt: (position: number, length: number) => Promise<Buffer>): Promise<Database> {
   const read = async (position: number, length: number): Promise<Buffer> => {
     if (length > LARGEST_PAGE_BYTES) throw new RangeError('a page is too large');
     const buffer = await readAt(position, length);
@@ -56,10 +60,26 @@ export async function readDatabase(
     const root = value.readBigUInt64LE(0);
     return await entries(root === 0n ? value.subarray(16) : await page(root), onlyLast);
   };
+  const [lastKeys, members] = await Promise.all([bucket('key', true), bucket('members', false)]);
   return {
-    revision: Number((await bucket('key', true)).at(-1)?.key.readBigUInt64BE(0) ?? 0),
-    memberIds: (await bucket('members', false)).map(({ key }) => key.toString()),
+    revision: Number(lastKeys.at(-1)?.key.readBigUInt64BE(0) ?? 0),
+    memberIds: members.map(({ key }) => key.toString()),
+    members: members.flatMap(storedMember),
   };
+}
+
+/** etcd stores each member as JSON, under its ID in hex. */
+function storedMember({ key, value }: Entry): readonly Member[] {
+  const strings = (list: unknown): readonly string[] => (Array.isArray(list) ? list.map(String) : []);
+  try {
+    const { name = '', isLearner, peerURLs, clientURLs } = JSON.parse(value.toString());
+    const role = isLearner === true ? 'learner' : 'voter';
+    return [
+      { id: key.toString(), name: String(name), role, peerUrls: strings(peerURLs), clientUrls: strings(clientURLs) },
+    ];
+  } catch {
+    return [];
+  }
 }
 
 interface Entry {

@@ -1,6 +1,6 @@
 // Read off etcdctl 3.4.23's own log of a restore, and off `member list` of a cluster with BCM's token.
 import { expect, test } from 'vitest';
-import { initialIds, initialMember } from '../../../src/etcd/client/restored-ids.ts';
+import { initialIds, initialMember } from '../../../src/etcd/model/initial-ids.ts';
 
 const members = [1, 2, 3].map(n => initialMember(`node00${n}=https://10.141.0.${n}:2380`));
 

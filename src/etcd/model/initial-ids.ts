@@ -1,6 +1,3 @@
-import { digest } from '../../core/digest.ts';
-import { initialMemberId } from '../model/member-id.ts';
-
 /** An entry of `--initial-cluster`. A member with several peer URLs has several. */
 export interface InitialMember {
   readonly name: string;
@@ -26,13 +23,19 @@ export interface InitialIds {
 export function initialIds(members: readonly InitialMember[], token: string): InitialIds {
   const ids = [...Map.groupBy(members, ({ name }) => name)].map(([name, entries]) => {
     const urls = entries.map(({ peerUrl }) => peerUrl).sort();
-    return [name, initialMemberId(urls.join(''), token)] as const;
+    return [name, idFrom(urls.join('') + token)] as const;
   });
   const sorted = ids.map(([, id]) => id).sort((a, b) => (a < b ? -1 : 1));
   const bytes = Buffer.alloc(8 * sorted.length);
   for (const [i, id] of sorted.entries()) bytes.writeBigUInt64BE(id, 8 * i);
   return {
-    clusterId: digest('sha1', bytes).readBigUInt64BE(0).toString(16),
+    clusterId: idFrom(bytes).toString(16),
     memberIds: new Map(ids.map(([name, id]) => [name, id.toString(16)])),
   };
+}
+
+/** An ID is the first eight bytes of a SHA-1 hash. */
+function idFrom(data: string | Uint8Array): bigint {
+  // An import at the top would cost every command 4 ms.
+  return process.getBuiltinModule('node:crypto').createHash('sha1').update(data).digest().readBigUInt64BE(0);
 }

@@ -1,0 +1,69 @@
+// The files in the state directory that describe clusters. `status` and runs share them.
+import { existsSync } from 'node:fs';
+import { readdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import type { EtcdCluster } from '../../core/cluster.ts';
+import { digest } from '../../core/digest.ts';
+import type { ClusterMemory } from '../../core/survey/cluster-memory.ts';
+import { type Memory, memoryText, parseMemory } from '../../diagnosis/evidence/memory.ts';
+import { makeFolder } from '../../runner/journal/make-folder.ts';
+import type { Io } from '../io.ts';
+import { whyDistrusted } from '../trust.ts';
+import { stateDirectory } from './state.ts';
+
+export interface Subject {
+  readonly cluster: EtcdCluster;
+  /** The inventory file; absent on a head node that asks BCM. */
+  readonly inventory: string | undefined;
+}
+
+export function clusterMemory(io: Io, subject: Subject): ClusterMemory {
+  return {
+    read: () => readMemory(io, subject),
+    update: async fields => {
+      await writeMemory(io, subject, { ...(await readMemory(io, subject)), ...fields });
+    },
+  };
+}
+
+/** Inventory files can describe different sites under the same name. */
+function memoryFile(io: Io, { cluster, inventory }: Subject): string {
+  const site =
+    inventory === undefined ? '' : `@${digest('sha256', resolve(io.cwd, inventory)).toString('hex').slice(0, 12)}`;
+  return `${encodeURIComponent(cluster.name)}${site}.json`;
+}
+
+export const readMemory = async (io: Io, subject: Subject): Promise<Memory> =>
+  parseMemory(await readState(io, memoryFile(io, subject)));
+
+export const writeMemory = (io: Io, subject: Subject, memory: Memory): Promise<boolean> =>
+  writeState(io, memoryFile(io, subject), memoryText(memory));
+
+/** The names of BCM's clusters that were seen from this machine. */
+export async function rememberedClusters(io: Io): Promise<readonly string[]> {
+  const files = await readdir(folderOf(io)).catch(() => []);
+  return files.flatMap(file => /^([\w.-]+)\.json$/.exec(file)?.[1] ?? []);
+}
+
+const folderOf = (io: Io): string => resolve(stateDirectory(io), 'clusters');
+
+/** Empty if there is no such file, or if another user could have written it. */
+export async function readState(io: Io, name: string): Promise<string> {
+  const path = join(folderOf(io), name);
+  return existsSync(path) && whyDistrusted(path) === undefined ? await readFile(path, 'utf8').catch(() => '') : '';
+}
+
+/** False if it can't be written. The report does not depend on it, and says what the next look then lacks. */
+export async function writeState(io: Io, name: string, text: string): Promise<boolean> {
+  const path = join(folderOf(io), name);
+  const temporary = `${path}.${io.random(4)}`;
+  try {
+    if (whyDistrusted(resolve(stateDirectory(io)), 'folder') !== undefined) return false;
+    makeFolder(folderOf(io), 0o700);
+    await writeFile(temporary, text, { mode: 0o600, flag: 'wx' });
+    await rename(temporary, path);
+    return true;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,22 @@
+import type { Probe } from '../host.ts';
+
+/** Finds the inventory hosts of addresses and members. A probe is one. */
+export type HostLocator = Pick<Probe, 'hostAt' | 'clusterCache'>;
+
+/** These addresses mean another host on each host. */
+const LOOPBACK: ReadonlySet<string> = new Set(['', 'localhost', '127.0.0.1', '::1']);
+
+/** The host names or addresses in these URLs that can identify a host. */
+export function addressesIn(urls: readonly string[]): readonly string[] {
+  const addresses = urls.map(url => URL.parse(url)?.hostname.replace(/^\[|\]$/g, '') ?? '');
+  return addresses.filter(address => !LOOPBACK.has(address));
+}
+
+/**
+ * Returns the inventory host on which a member runs. Its URLs decide, and otherwise the place where its data were
+ * found. Its name does not count, because a member may have the name of any host.
+ */
+export function hostOfMember(locator: HostLocator, id: string, urls: readonly string[]): string | undefined {
+  const hosts = addressesIn(urls).map(address => locator.hostAt(address));
+  return hosts.find(host => host !== undefined) ?? locator.clusterCache.memberHosts.get(id);
+}

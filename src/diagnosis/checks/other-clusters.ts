@@ -1,0 +1,50 @@
+// Etcds on the cluster's hosts that are not its members. Clients that reach one see other data.
+import { acceptCommand, describeCandidates, howToChoose } from '../../etcd/client/survey/survey.ts';
+import { describeCluster, isEmpty } from '../../etcd/model/survey/clusters.ts';
+import { manualSteps } from '../commands.ts';
+import type { Finding } from '../finding.ts';
+import type { NodeState, Stranger } from '../situation.ts';
+import { sentence } from '../words.ts';
+import { nodeApart } from './apart.ts';
+import type { Check, Evidence } from './check.ts';
+
+export const checkOtherClusters: Check = evidence => {
+  const { strangers = [], undecided, nodes, site } = evidence;
+  const proof = 'no other cluster runs on the hosts that answer';
+  if (undecided) {
+    const hint = sentence(howToChoose(undecided, site));
+    return { findings: [{ kind: 'cluster-undecided', text: describeCandidates(undecided), hint }], proof };
+  }
+  const findings = strangers.flatMap(stranger => stranger.nodes.map(node => aboutStranger(node, stranger, evidence)));
+  const apart = nodeApart(nodes);
+  const isReported = findings.some(({ node }) => node === apart?.name);
+  return { findings: apart && !isReported ? [...findings, separateMember(apart, evidence)] : findings, proof };
+};
+
+function separateMember(node: NodeState, { site, overlay }: Evidence): Finding {
+  return {
+    kind: 'cluster-apart',
+    node: node.name,
+    text: `the member on ${node.name} runs as a separate cluster, and answers clients in place of the others`,
+    command: manualSteps(site, overlay).stop(node),
+    hint: `The command stops it. Its data stay on ${node.name}: what was written only there is not in the cluster`,
+  };
+}
+
+function aboutStranger(node: NodeState, { cluster }: Stranger, evidence: Evidence): Finding {
+  const common = separateMember(node, evidence);
+  if (cluster.isUnconfigured)
+    return {
+      ...common,
+      kind: 'stray-etcd',
+      text: `${node.name} runs an etcd with default settings, as a package starts it; it is not a member`,
+      hint: 'The command stops it, and keeps its data',
+    };
+  const text = `etcd on ${node.name} runs as a separate cluster: ${describeCluster(cluster)}`;
+  if (isEmpty(cluster)) return { ...common, text, hint: 'The command stops it. Nothing was ever written to it' };
+  return {
+    ...common,
+    text,
+    hint: `${common.hint}. If that is the right cluster instead: ${acceptCommand(cluster, evidence.site)}`,
+  };
+}

@@ -1,0 +1,66 @@
+// The part of the evidence that comes from a survey: other clusters, and the members of a cluster without quorum.
+import type { Probe } from '../../core/host.ts';
+import { chosenCluster, runningStrangers, storedClusterIn, surveyCluster } from '../../etcd/client/survey/survey.ts';
+import { valueIfRead } from '../../etcd/model/answer.ts';
+import type { NodeState, PlacedCluster, Situation, Stranger } from '../situation.ts';
+import type { Memory } from './memory.ts';
+import { placed } from './read-members.ts';
+
+export interface SurveyedNodes extends Pick<Situation, 'storedCluster' | 'undecided'> {
+  /** If no member lists the others, each node has the status that its own etcd reports. */
+  readonly nodes: readonly NodeState[];
+  readonly strangers: readonly Stranger[];
+}
+
+/** Asks nothing if there is a quorum and every etcd that runs is a healthy member. */
+export async function surveyNodes(
+  probe: Probe,
+  cluster: PlacedCluster | undefined,
+  nodes: readonly NodeState[],
+): Promise<SurveyedNodes> {
+  const isHealthyMember = ({ name }: NodeState): boolean =>
+    cluster?.members.some(({ node, health }) => node === name && health === 'healthy') === true;
+  // A member that hangs has had its time already.
+  const hangs = ({ name }: NodeState): boolean =>
+    cluster?.members.some(({ node, status }) => node === name && status === undefined) === true;
+  const examined = nodes.filter(({ report }) => report !== undefined);
+  const running = examined.filter(({ report }) => report?.unit.hasProcess);
+  const isOrderly = running.every(node => isHealthyMember(node) || hangs(node));
+  if (cluster?.linearizable && cluster.leaderId !== undefined && isOrderly) return { nodes, strangers: [] };
+
+  const silentHosts = nodes.filter(node => !examined.includes(node)).map(({ name }) => name);
+  const survey = await surveyCluster(probe, probe.cluster.access, {
+    hosts: examined.map(({ name }) => name),
+    silentHosts,
+  });
+  if (survey.choice.kind === 'undecided') return { nodes, strangers: [], undecided: survey.choice.candidates };
+  const strangers = runningStrangers(survey).map(other => ({
+    cluster: other,
+    nodes: running.filter(({ name }) => other.hosts.includes(name)),
+  }));
+  if (cluster) return { nodes, strangers };
+
+  const ownHosts = survey.hosts.filter(({ name }) => chosenCluster(survey)?.hosts.includes(name));
+  const withStatus = (node: NodeState): NodeState => {
+    const answer = ownHosts.find(({ name }) => name === node.name)?.status;
+    const status = answer && valueIfRead(answer);
+    return status ? { ...node, status } : node;
+  };
+  const stored = storedClusterIn(survey);
+  return { nodes: nodes.map(withStatus), strangers, storedCluster: stored && placed(stored, probe) };
+}
+
+/** Leaves out the nodes of other clusters, unless a member of the user's cluster belongs there. */
+export function withoutStrangers(
+  { nodes, strangers }: SurveyedNodes,
+  memberNodes: readonly string[],
+): readonly NodeState[] {
+  const isStrange = ({ name }: NodeState): boolean => strangers.some(({ cluster }) => cluster.hosts.includes(name));
+  return nodes.filter(node => !isStrange(node) || memberNodes.includes(node.name));
+}
+
+/** The nodes that had a member at the last look and still have data. A cluster that was founded anew may not list them. */
+export function holdingData(nodes: readonly NodeState[], { hosts }: Memory): readonly string[] {
+  const holders = nodes.filter(({ name, report }) => report?.data.owner && hosts.some(host => host.name === name));
+  return holders.map(({ name }) => name);
+}

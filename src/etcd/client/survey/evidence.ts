@@ -1,0 +1,69 @@
+// The evidence from outside the hosts' present state that says which cluster is the user's.
+import { posix } from 'node:path';
+import { type ClusterAccess, isSameRoute } from '../../../core/cluster.ts';
+import type { Probe } from '../../../core/host.ts';
+import { type ClusterMemory, type KnownCluster, UNKNOWN_CLUSTER } from '../../../core/survey/cluster-memory.ts';
+import { valueIfRead } from '../../model/answer.ts';
+import type { EarlierLook, RestoreEvidence } from '../../model/survey/choose.ts';
+import type { SurveyedHost } from '../../model/survey/host.ts';
+import { clusterAt } from '../access.ts';
+import { cacheKey, etcdctlHosts, otherHost } from '../client.ts';
+import { mapIn, parseEtcdJson, textIn } from '../json.ts';
+import { attempt } from '../reads.ts';
+
+/** Undefined for any other cluster than the one that the command is about. */
+export function memoryOf(probe: Probe, access: ClusterAccess): ClusterMemory | undefined {
+  const isOwn = access.endpoints === undefined && isSameRoute(access, probe.cluster.access);
+  return isOwn ? probe.clusterCache.memory : undefined;
+}
+
+/** A record that has no host in common with the inventory describes another site with the same name. */
+export async function readKnownCluster(probe: Probe, access: ClusterAccess): Promise<KnownCluster> {
+  const known = (await memoryOf(probe, access)?.read()) ?? UNKNOWN_CLUSTER;
+  const isOfSite = known.hosts.length === 0 || known.hosts.some(({ name }) => probe.hostAt(name) !== undefined);
+  return isOfSite ? known : UNKNOWN_CLUSTER;
+}
+
+/** The newer of this process's last read and the record of earlier commands, unless a restore has come after both. */
+export async function readEarlierLook(probe: Probe, access: ClusterAccess): Promise<EarlierLook | undefined> {
+  const { seen, memberIds, hosts, restore, acceptedMs } = await readKnownCluster(probe, access);
+  const recorded = { ...seen, memberIds, hosts: hosts.map(({ name }) => name) };
+  const own = probe.clusterCache.members.get(cacheKey(access));
+  const last = own && own.atMs >= Math.max(seen.atMs, acceptedMs) ? own : recorded;
+  const isReplaced = restore !== undefined && restore.atMs >= last.atMs && restore.clusterId !== last.clusterId;
+  const candidates = etcdctlHosts(probe, access);
+  // Hosts that a task names may have nothing to do with the cluster that was seen.
+  const isAmongHosts = last.hosts.some(host => candidates.includes(host));
+  return last.clusterId !== '' && isAmongHosts && !isReplaced ? { ...last, isAccepted: acceptedMs > 0 } : undefined;
+}
+
+/** The restores that this machine has made, and those whose record lies on one of `hosts`. */
+export async function readRestores(
+  probe: Probe,
+  access: ClusterAccess,
+  hosts: readonly SurveyedHost[],
+): Promise<readonly RestoreEvidence[]> {
+  const { restore, seen, acceptedMs } = await readKnownCluster(probe, access);
+  const own = restore ? [{ ...restore, isFinished: seen.clusterId === restore.clusterId }] : [];
+  const { name, directories } = clusterAt(probe, access) ?? probe.cluster;
+  const path = posix.join(directories?.backup_dir ?? SHARED_BACKUP_DIR, `${name}.restored.json`);
+  const readable = hosts.filter(({ installation }) => 'value' in installation);
+  const recorded = await Promise.all(readable.map(host => readRestoreRecord(otherHost(probe, host.name), path)));
+  return [...own, ...recorded.flat()].filter(({ atMs }) => atMs >= acceptedMs);
+}
+
+/** The default of `backup_dir` on a site with shared storage. */
+const SHARED_BACKUP_DIR = '/cm/shared/backup/etcd';
+
+async function readRestoreRecord(host: Probe, path: string): Promise<readonly RestoreEvidence[]> {
+  const bytes = valueIfRead(await attempt(async () => ({ value: await host.readFile(path) })));
+  const record = mapIn(parseEtcdJson(new TextDecoder().decode(bytes)));
+  const clusterId = textIn(record.cluster_id);
+  if (clusterId === '') return [];
+  return [{ clusterId, atMs: Date.parse(textIn(record.started_at)) || 0, isFinished: record.finished !== false }];
+}
+
+/** Records that a restore is creating the cluster with this ID, so that it is preferred to what is left of the old one. */
+export async function recordRestore(probe: Probe, access: ClusterAccess, clusterId: string): Promise<void> {
+  await memoryOf(probe, access)?.update({ restore: { clusterId, atMs: probe.clock.now() } });
+}

@@ -1,0 +1,172 @@
+// Finds the user's cluster among the etcds that answer. The order of their answers never decides.
+import type { ClusterAccess } from '../../../core/cluster.ts';
+import { Failure, Unreachable } from '../../../core/failure.ts';
+import type { Probe } from '../../../core/host.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import { similarity } from '../../model/survey/choose.ts';
+import { describeCluster, type FoundCluster } from '../../model/survey/clusters.ts';
+import { isDefaultPeerUrl } from '../../model/survey/host.ts';
+import { type Attempt, type Attempts, askHost, firstAnswer, NEEDS_LOGIN, settleWithin } from '../ask-hosts.ts';
+import { etcdctlHosts } from '../client.ts';
+import { nodeOf } from '../find-member.ts';
+import { listMembers } from '../reads.ts';
+import { readEarlierLook, readKnownCluster } from './evidence.ts';
+import { type ClusterView, observeCluster } from './observe.ts';
+import {
+  chosenCluster,
+  noteRivalHosts,
+  runningStrangers,
+  type Survey,
+  surveyCluster,
+  undecidedFailure,
+} from './survey.ts';
+
+/** How long the host that answered the last read is asked alone. */
+const ALONE_MS = 1000;
+
+/** How long the other hosts may contradict a cluster that is already known. */
+const OBJECTION_MS = 500;
+
+/**
+ * Asks all hosts at once. If the first answer comes from the cluster that is known, and nothing contradicts it, silent hosts
+ * are not waited for. Otherwise a survey of all hosts decides.
+ */
+export async function findCluster(probe: Probe, access: ClusterAccess): Promise<ClusterView> {
+  const hosts = etcdctlHosts(probe, access);
+  const lively = hosts.filter(host => !probe.clusterCache.unresponsive.has(host));
+  const attempts = await askHosts(probe, access, hosts);
+  const first = await firstAnswer(attempts, lively, probe);
+  if (!first) return await findWithoutQuorum(probe, access, attempts);
+
+  const [view, others] = await Promise.all([
+    observeCluster(first.client, first.status),
+    settleWithin(OBJECTION_MS, attempts, lively, probe),
+  ]);
+  if (hosts.length === 1) return view;
+  noteRivals(probe, access, attempts, view.cluster);
+  if (!isContradicted(view.cluster, others) && (await isKnown(probe, access, view.cluster))) return view;
+
+  const survey = await surveyCluster(probe, access, { attempts });
+  if (chosenCluster(survey)?.hosts.includes(first.host)) return view;
+  const all = new Map(hosts.map(host => [host, attempts.get(host) ?? askHost(probe, host, access)]));
+  return await readChosen(probe, access, survey, all);
+}
+
+/** Asks only the host through which the cluster was last read, if that still serves. */
+async function askHosts(probe: Probe, access: ClusterAccess, hosts: readonly string[]): Promise<Attempts> {
+  const last = hosts.find(host => host === probe.clusterCache.lastClient.get(JSON.stringify(access)));
+  const alone = new Map(last === undefined ? [] : [[last, askHost(probe, last, access)]]);
+  const [again] = await settleWithin(ALONE_MS, alone, [...alone.keys()], probe);
+  if (again?.kind === 'answers') return alone;
+  return new Map(hosts.map(host => [host, alone.get(host) ?? askHost(probe, host, access)]));
+}
+
+/** Notes the hosts on which another etcd serves, also if they answer late, so that a run can check them before it ends. */
+function noteRivals(probe: Probe, access: ClusterAccess, attempts: Attempts, { id, members }: Cluster): void {
+  const note = (end: Attempt): void => {
+    if (end.kind !== 'answers') return;
+    const isMember = end.status.clusterId === id && members.some(member => member.id === end.status.memberId);
+    if (!isMember) noteRivalHosts(probe, access, [end.host]);
+  };
+  for (const attempt of attempts.values()) attempt.then(note, () => undefined);
+}
+
+/** True if an etcd has answered, on a host or at a member's URL, that is not one of this cluster's members. */
+function isContradicted({ id, members, leaderId }: Cluster, attempts: readonly Attempt[]): boolean {
+  const onHosts = attempts.flatMap(attempt => (attempt.kind === 'no-client' ? [] : (attempt.status ?? [])));
+  const atUrls = members.flatMap(({ status }) => status ?? []);
+  const isListed = (memberId: string): boolean => members.some(member => member.id === memberId);
+  const isStranger = [...onHosts, ...atUrls].some(status => status.clusterId !== id || !isListed(status.memberId));
+  // Two leaders are usually an election, but a member that has founded a cluster of its own keeps both IDs.
+  return isStranger || (leaderId === undefined && atUrls.every(status => status.leaderId !== undefined));
+}
+
+/** True for the cluster of the last look. Without one, true for a cluster with members on most hosts of the inventory. */
+async function isKnown(probe: Probe, access: ClusterAccess, { id, members }: Cluster): Promise<boolean> {
+  const [earlier, { restore }] = await Promise.all([readEarlierLook(probe, access), readKnownCluster(probe, access)]);
+  if (restore && restore.clusterId !== id) return false;
+  const memberIds = members.map(member => member.id);
+  const isUnconfigured = members.flatMap(({ peerUrls }) => peerUrls).every(isDefaultPeerUrl);
+  if (isUnconfigured) return false;
+  if (earlier) return earlier.clusterId === id && similarity(memberIds, earlier.memberIds) >= 0.5;
+  const hosts = etcdctlHosts(probe, access);
+  return members.filter(member => hosts.includes(nodeOf(probe, member) ?? '')).length * 2 > hosts.length;
+}
+
+async function findWithoutQuorum(probe: Probe, access: ClusterAccess, attempts: Attempts): Promise<ClusterView> {
+  const ends = await settleWithin(0, attempts, [...attempts.keys()], probe);
+  const clusterIds = new Set(ends.flatMap(end => (end.kind === 'no-read' ? (end.status?.clusterId ?? []) : [])));
+  if (clusterIds.size > 1)
+    return await readChosen(probe, access, await surveyCluster(probe, access, { attempts }), attempts);
+  const view = await observeWithoutQuorum(ends);
+  if (view) return view;
+  throw noneAnswers(ends, whereToAsk(probe, access));
+}
+
+/** Reads the cluster that a survey has chosen, through its own hosts. */
+async function readChosen(
+  probe: Probe,
+  access: ClusterAccess,
+  survey: Survey,
+  attempts: Attempts,
+): Promise<ClusterView> {
+  if (survey.choice.kind === 'undecided')
+    throw undecidedFailure(survey.choice.candidates, { ...probe.caller, cluster: probe.cluster });
+  const hosts = chosenCluster(survey)?.hosts ?? [];
+  const strangers = runningStrangers(survey);
+  const ends = await settleWithin(0, attempts, hosts, probe);
+  const own = ends.filter(({ host }) => hosts.includes(host));
+  const serving = own.find(end => end.kind === 'answers');
+  const view = serving ? await observeCluster(serving.client, serving.status) : await observeWithoutQuorum(own);
+  if (view) return view;
+  const others = ends.filter(({ host }) => !strangers.some(stranger => stranger.hosts.includes(host)));
+  throw besideStrangers(others.length > 0 ? noneAnswers(others, whereToAsk(probe, access)) : undefined, strangers);
+}
+
+function besideStrangers(failure: Failure | undefined, strangers: readonly FoundCluster[]): Failure {
+  const found = strangers.map(stranger => `${describeCluster(stranger)} is not the one that is meant`);
+  const message = [failure?.message ?? 'no member of etcd answers', ...found].join('; ');
+  return new Failure('no-quorum', message, { hint: 'to see the state of these clusters: quorate status' });
+}
+
+/** A member without a leader needs only milliseconds to list the others, or else never does. */
+const LIST_WITHOUT_LEADER_S = 1;
+
+/** etcd 3.4 lists its members without a quorum too. Returns undefined if no member does. */
+async function observeWithoutQuorum(ends: readonly Attempt[]): Promise<ClusterView | undefined> {
+  const answering = ends.filter(end => end.kind === 'no-read').filter(({ status }) => status !== undefined);
+  const lists = await Promise.all(
+    answering.map(({ client, status }) =>
+      listMembers(client, status?.leaderId === undefined ? { timeoutS: LIST_WITHOUT_LEADER_S } : {}),
+    ),
+  );
+  const listing = answering.find((_, i) => 'value' in (lists[i] ?? {}));
+  return listing && (await observeCluster(listing.client));
+}
+
+function noneAnswers(attempts: readonly Attempt[], hint: string): Failure {
+  const hosts = attempts.map(a => a.host);
+  const whys = attempts.map(a => (a.kind === 'answers' ? '' : `${a.host}: ${a.why}`)).join('; ');
+  if (attempts.every(a => a.kind === 'no-client' && a.unreachable)) {
+    const reasons = [...new Set(attempts.map(a => (a.kind === 'answers' ? '' : a.why)))];
+    return new Unreachable(hosts.join(', '), reasons.length === 1 ? reasons.join() : whys);
+  }
+  if (NEEDS_LOGIN.test(whys))
+    return new Failure('task-failed', `etcd does not accept the login: ${whys}`, {
+      hint: 'set etcdctl_user and etcdctl_password for the group etcd in the inventory',
+    });
+  if (attempts.every(a => a.kind === 'no-client'))
+    return new Failure('task-failed', `etcdctl cannot be used: ${whys}`, { hint });
+  return new Failure('no-quorum', `no member of etcd answers: ${whys}`, {
+    hint: `check etcd on its nodes: ssh ${hosts[0]} systemctl status etcd`,
+  });
+}
+
+function whereToAsk(probe: Probe, access: ClusterAccess): string {
+  const [first] = etcdctlHosts(probe, access);
+  if (access.group !== undefined)
+    return `list the hosts of the members in the group ${access.group}; the inventory variables etcdctl_path and etcdctl_endpoints replace what is discovered`;
+  if (!access.via && !access.endpoints && probe.group('etcd').length === 0)
+    return `only ${first} was asked: name the nodes of etcd as the group etcd in the inventory, or in via`;
+  return `to list the modules: ssh ${first} bash -lc 'module avail etcd'; or give endpoints, cacert, cert and key`;
+}

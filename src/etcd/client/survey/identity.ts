@@ -1,0 +1,85 @@
+// The key `quorate/identity` tells one history of data from another, even if both have the same cluster ID and revision.
+
+import type { ClusterAccess } from '../../../core/cluster.ts';
+import type { Host, Probe } from '../../../core/host.ts';
+import { valuesWithin } from '../../../core/limits/within.ts';
+import type { DataIdentity, IdentityWriter } from '../../../core/survey/cluster-memory.ts';
+import { type Answer, valueIfRead } from '../../model/answer.ts';
+import { type Client, lastLine, readEtcdctl } from '../client.ts';
+import { listIn, mapIn, numberIn, parseEtcdJson, textIn } from '../json.ts';
+import { runEtcdctl } from '../lock/key.ts';
+import { readCluster } from '../read-cluster.ts';
+import { attempt } from '../reads.ts';
+import { memoryOf, readKnownCluster } from './evidence.ts';
+
+export const IDENTITY_KEY = 'quorate/identity';
+
+/** Any client of etcd can write the key, so only this much of its value is kept. */
+const LONGEST_VALUE = 64;
+
+/** The value is undefined if the key does not exist. With `revision`, reads the key as it was then. */
+export function readIdentity(client: Client, revision?: number): Promise<Answer<DataIdentity | undefined>> {
+  return attempt(async () => {
+    const out = await readEtcdctl(client, ['get', IDENTITY_KEY, ...(revision ? [`--rev=${revision}`] : [])]);
+    const answer = out.code === 0 ? parseEtcdJson(out.stdout) : undefined;
+    if (answer === undefined) return { why: lastLine(out.stderr) };
+    const [entry] = listIn(mapIn(answer).kvs).map(mapIn);
+    if (!entry) return { value: undefined };
+    const value = Buffer.from(textIn(entry.value), 'base64').toString().slice(0, LONGEST_VALUE);
+    return { value: { value, revision: numberIn(entry.mod_revision) } };
+  });
+}
+
+/** How the data of a cluster relate to those that had a known identity. */
+export type Continuity = 'same' | 'other' | 'unknown';
+
+export interface IdentityReading {
+  readonly identity: Answer<DataIdentity | undefined>;
+  readonly continuity: Continuity;
+}
+
+/**
+ * A key that is missing or different proves nothing by itself, because a client may have deleted it. But the history
+ * shows what the key was at the revision at which it was written, unless that revision has been compacted.
+ */
+export async function compareIdentity(client: Client, known: DataIdentity | undefined): Promise<IdentityReading> {
+  const identity = await readIdentity(client);
+  if (!known || 'why' in identity) return { identity, continuity: 'unknown' };
+  const present = identity.value;
+  if (present?.value === known.value) return { identity, continuity: 'same' };
+  if (present && present.revision <= known.revision) return { identity, continuity: 'other' };
+  const then = await readIdentity(client, known.revision);
+  if ('why' in then) return { identity, continuity: 'unknown' };
+  return { identity, continuity: then.value?.value === known.value ? 'same' : 'other' };
+}
+
+/** A write takes milliseconds. A repair does not wait longer for one that is in trouble. */
+const WRITE_MS = 1000;
+
+/** Gives a cluster the identity `value`, which must be random, if it has none. */
+export function identityWriter(value: string): IdentityWriter {
+  return {
+    isMissing: async (probe, access) => valueIfRead(await attempt(() => lacksIdentity(probe, access))) === true,
+    write: async (host, access) => {
+      const writing = attempt(() => writeIdentity(host, access, value));
+      await valuesWithin(host, WRITE_MS, new Map([[IDENTITY_KEY, writing]]));
+    },
+  };
+}
+
+/** A cluster that has lost a known identity gets no new one until `status` has found out why. */
+async function lacksIdentity(probe: Probe, access: ClusterAccess): Promise<Answer<boolean>> {
+  const [{ client, cluster }, known] = await Promise.all([readCluster(probe, access), readKnownCluster(probe, access)]);
+  if (!cluster.linearizable || cluster.alarms.length > 0 || known.identity || known.loss) return { value: false };
+  const present = await readIdentity(client);
+  return 'value' in present ? { value: present.value === undefined } : present;
+}
+
+async function writeIdentity(host: Host, access: ClusterAccess, value: string): Promise<Answer<unknown>> {
+  const { client } = await readCluster(host, access);
+  const onlyIfAbsent = `mod("${IDENTITY_KEY}") = "0"\n\nput ${IDENTITY_KEY} "${value}"\n\n\n`;
+  await runEtcdctl(host, client, ['txn', '--write-out=json'], onlyIfAbsent);
+  const written = await readIdentity(client);
+  if ('value' in written) await memoryOf(host, access)?.update({ identity: written.value });
+  return written;
+}

@@ -1,0 +1,98 @@
+import type { ClusterAccess } from '../../../core/cluster.ts';
+import type { Probe } from '../../../core/host.ts';
+import { valuesWithin } from '../../../core/limits/within.ts';
+import type { KnownCluster } from '../../../core/survey/cluster-memory.ts';
+import { type Answer, valueIfRead } from '../../model/answer.ts';
+import { EMPTY_REVISION } from '../../model/survey/clusters.ts';
+import type { Installation } from '../../model/survey/host.ts';
+import { initialNames } from '../../model/survey/next-start.ts';
+import { findRefounding, type HostData, type Past, type Refounding } from '../../model/survey/refounding.ts';
+import { reachableHosts } from '../ask-hosts.ts';
+import { cacheKey, etcdctlHosts, otherHost } from '../client.ts';
+import { readKnownCluster } from './evidence.ts';
+import { readInstallation, readStoredDatabase, startSettings } from './member-data.ts';
+import { SURVEY_MS } from './survey.ts';
+
+/** What this machine's record says about the past of a cluster. */
+function pastOf({ seen, acceptedMs, verifiedMs = 0, restore }: KnownCluster): Past {
+  const restoredMs = restore?.clusterId === seen.clusterId ? restore.atMs : 0;
+  return {
+    sightingsMs: seen.revision > EMPTY_REVISION ? [seen.atMs] : [],
+    settledMs: Math.max(acceptedMs, verifiedMs, restoredMs),
+  };
+}
+
+/** Reads the data directories of the cluster's hosts and of `moreHosts`, to find out whether it was founded anew. */
+export async function readRefounding(
+  probe: Probe,
+  access: ClusterAccess,
+  moreHosts: readonly string[],
+): Promise<Refounding | undefined> {
+  const hosts = [...new Set([...etcdctlHosts(probe, access), ...moreHosts])];
+  const reads = new Map(hosts.map(host => [host, readInstallation(otherHost(probe, host))]));
+  const [known, answers] = await Promise.all([
+    readKnownCluster(probe, access),
+    valuesWithin(probe, SURVEY_MS, reads, reachableHosts(probe, hosts)),
+  ]);
+  const installations = hosts.map(name => ({ name, answer: answers.get(name) ?? { why: 'it does not answer' } }));
+  const voters = probe.clusterCache.members.get(cacheKey(access))?.memberIds.length;
+  const candidates = refoundingsAmong(installations, { known, voters, emptyHosts: [] });
+  if (candidates.length === 0) return undefined;
+  // A member that was started first and never saw its peers has old data too, but nothing in them.
+  const survivors = candidates.flatMap(candidate => candidate.survivors);
+  const holdNothing = await Promise.all(survivors.map(host => holdsNothing(otherHost(probe, host), answers.get(host))));
+  const empty = survivors.filter((_, i) => holdNothing[i]);
+  return refoundingsAmong(installations, { known, voters, emptyHosts: empty })[0];
+}
+
+async function holdsNothing(host: Probe, installation: Answer<Installation> | undefined): Promise<boolean> {
+  const dataDir = installation && valueIfRead(installation)?.dataDir;
+  const database = dataDir === undefined ? undefined : valueIfRead(await readStoredDatabase(host, dataDir));
+  return database !== undefined && database.revision <= EMPTY_REVISION;
+}
+
+interface HostInstallation {
+  readonly name: string;
+  readonly answer: Answer<Installation>;
+}
+
+interface Circumstances {
+  readonly known: KnownCluster;
+  /** The size of the cluster, if this process has read its members. */
+  readonly voters: number | undefined;
+  /** The hosts whose data are proven to hold no keys. */
+  readonly emptyHosts: readonly string[];
+}
+
+/** Considers each cluster that has a founder, if it has the ID or the hosts of the cluster that was there before. */
+function refoundingsAmong(
+  hosts: readonly HostInstallation[],
+  { known, voters, emptyHosts }: Circumstances,
+): readonly Refounding[] {
+  const clusterIdOn = ({ answer }: HostInstallation): string | undefined => valueIfRead(answer)?.data?.clusterId;
+  const founders = hosts.filter(({ answer }) => valueIfRead(answer)?.data?.isFounder);
+  const wasMember = (host: HostInstallation): boolean => known.hosts.some(({ name }) => name === host.name);
+  return [...Map.groupBy(founders, clusterIdOn)].flatMap(([clusterId, group]) => {
+    const replacesKnown = clusterId === known.seen.clusterId || group.filter(wasMember).length * 2 > known.hosts.length;
+    const relatedIds = [clusterId, undefined, ...(replacesKnown ? [known.seen.clusterId] : [])];
+    const related = hosts.filter(host => relatedIds.includes(clusterIdOn(host)));
+    const data = related.map(
+      ({ name, answer }): HostData => ({
+        name,
+        data: 'value' in answer ? { value: answer.value.data } : answer,
+        holdsNothing: emptyHosts.includes(name),
+      }),
+    );
+    const past = pastOf(known);
+    const sightingsMs = replacesKnown ? past.sightingsMs : [];
+    return findRefounding(data, voters ?? foundingVoters(group), { ...past, sightingsMs }) ?? [];
+  });
+}
+
+/** The number of members with which these founders began. */
+function foundingVoters(founders: readonly HostInstallation[]): number {
+  const settings = founders.flatMap(({ answer }) =>
+    'value' in answer ? (startSettings(answer.value.settings) ?? []) : [],
+  );
+  return Math.max(...settings.map(one => initialNames(one).size));
+}

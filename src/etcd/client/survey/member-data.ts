@@ -1,0 +1,95 @@
+import { posix } from 'node:path';
+import type { DataPaths, Probe } from '../../../core/host.ts';
+import { readBytes } from '../../../host/read-bytes.ts';
+import { readCommand } from '../../../host/read-command.ts';
+import { READ_MEMBER_DATA } from '../../../host/scripts/read-member-data.ts';
+import { DEFAULT_DATA_DIRECTORY } from '../../../host/shell-analysis/data-directory.ts';
+import type { Answer } from '../../model/answer.ts';
+import { type Database, readDatabase } from '../../model/database.ts';
+import type { EtcdSettings, HostSettings } from '../../model/settings.ts';
+import type { Installation, MemberData } from '../../model/survey/host.ts';
+import { foundingIds } from '../../model/survey/next-start.ts';
+import { ownerOfWal } from '../../model/wal.ts';
+import { readSettings } from '../read-settings.ts';
+import { attempt } from '../reads.ts';
+
+/** If the clock of a host is further off than this, the times of its files cannot be compared with others. */
+export const CLOCK_LIMIT_MS = 5000;
+
+/** The settings with which etcd would start; without a unit, those with which something else has started it. */
+export const startSettings = ({ nextStart, running }: HostSettings): EtcdSettings | undefined => nextStart ?? running;
+
+/** A host without settings may still have data in the usual place. */
+export function dataPathsIn(settings: EtcdSettings | undefined): DataPaths {
+  return settings ?? { dataDir: DEFAULT_DATA_DIRECTORY, walDir: posix.join(DEFAULT_DATA_DIRECTORY, 'member/wal') };
+}
+
+/** Reads the settings of etcd on a host, and whose data lie there. `paths` replaces the directories in its settings. */
+export function readInstallation(probe: Probe, paths?: DataPaths): Promise<Answer<Installation>> {
+  return attempt(async () => await readInstallationWith(probe, await readSettings(probe), paths));
+}
+
+/** The same for a host whose settings were just read. */
+export function readInstallationWith(
+  probe: Probe,
+  settings: HostSettings,
+  paths?: DataPaths,
+): Promise<Answer<Installation>> {
+  return attempt(async () => {
+    if (settings.unreadable.length > 0) return { why: `the user may not read ${settings.unreadable.join(', ')}` };
+    const { dataDir, walDir } = paths ?? dataPathsIn(startSettings(settings));
+    const askedMs = probe.clock.now();
+    const argv = ['sh', '-c', READ_MEMBER_DATA, 'data', dataDir, walDir];
+    const fields = parseFields((await probe.read(readCommand(argv, { timeoutMs: 10_000 }))).stdout);
+    if (!fields.has('end')) return { why: `${dataDir} could not be examined` };
+    if (fields.has('denied')) return { why: `the user may not read ${walDir}` };
+    const clockMs = Number(fields.get('clock')) * 1000;
+    const isOnTime = clockMs > askedMs - CLOCK_LIMIT_MS && clockMs < probe.clock.now() + CLOCK_LIMIT_MS;
+    const data = parseMemberData(fields, startSettings(settings));
+    const addresses = fields.get('addresses')?.split(' ').filter(Boolean) ?? [];
+    const unmounted = fields.get('unmounted');
+    return { value: { settings, dataDir, data: isOnTime ? data : withoutTimes(data), unmounted, addresses } };
+  });
+}
+
+/** Parses `NAME=VALUE` lines. If a name comes twice, the last value counts. */
+export function parseFields(text = ''): ReadonlyMap<string, string> {
+  return new Map(
+    text.split('\n').flatMap((line): [string, string][] => {
+      const at = line.indexOf('=');
+      return at > 0 ? [[line.slice(0, at), line.slice(at + 1)]] : [];
+    }),
+  );
+}
+
+/** Interprets the output of `MEMBER_DATA`; undefined if there is no write-ahead log. */
+export function parseMemberData(
+  fields: ReadonlyMap<string, string>,
+  settings: EtcdSettings | undefined,
+): MemberData | undefined {
+  const owner = ownerOfWal(Buffer.from(fields.get('wal') ?? '', 'hex'));
+  if (!owner) return undefined;
+  const timeMs = (name: string): number | undefined => Number(fields.get(name)) * 1000 || undefined;
+  // A member that was added later also starts empty, but it has another ID and receives the data of the others.
+  const hasFoundingId = settings !== undefined && foundingIds(settings).memberId === owner.memberId;
+  const isFounder = fields.get('empty-start') === 'yes' && hasFoundingId;
+  return { ...owner, createdMs: timeMs('created'), writtenMs: timeMs('written'), isFounder };
+}
+
+/** For the data on a host whose clock is wrong. */
+export function withoutTimes(data: MemberData | undefined): MemberData | undefined {
+  return data && { ...data, createdMs: undefined, writtenMs: undefined };
+}
+
+/** Reads a few pages of a member's database. That also works while etcd has locked it, and for a database of any size. */
+export function readStoredDatabase(probe: Probe, dataDir: string): Promise<Answer<Database>> {
+  const path = posix.join(dataDir, 'member/snap/db');
+  return attempt(async () => {
+    try {
+      return { value: await readDatabase((position, length) => readBytes(probe, path, position, length)) };
+    } catch (error) {
+      if (error instanceof RangeError) return { why: `${path} cannot be read: ${error.message}` };
+      throw error;
+    }
+  });
+}

@@ -1,0 +1,84 @@
+// Reads a cluster through one client, whichever cluster that is.
+import { Failure } from '../../../core/failure.ts';
+import type { Answer } from '../../model/answer.ts';
+import type { Alarm, Cluster, Health, Member, MemberStatus, ObservedMember } from '../../model/cluster.ts';
+import { isStarted, votersOf } from '../../model/cluster.ts';
+import type { Client } from '../client.ts';
+import { listMembers, readAlarms, readHealth, readStatus } from '../reads.ts';
+
+/** A cluster, and a client whose own endpoint answered. */
+export interface ClusterView {
+  readonly cluster: Cluster;
+  readonly client: Client;
+}
+
+/**
+ * `own` is the status of the client's own member, if that has just answered a linearizable read. Throws Failure
+ * `no-quorum` if the members cannot be listed, and `unknown-state` if the alarms cannot.
+ */
+export async function observeCluster(client: Client, own?: MemberStatus): Promise<ClusterView> {
+  const linearizable = own !== undefined;
+  const listed = await listMembers(client);
+  if ('why' in listed)
+    throw new Failure('no-quorum', `${client.probe.name}: the members of etcd cannot be listed: ${listed.why}`, {
+      hint: 'bring the voters that do not answer back first',
+    });
+  const { clusterId, members } = listed.value;
+  const [observed, alarms] = await Promise.all([
+    observeMembers(client, members, { clusterId, own }),
+    // Listing them needs a quorum.
+    linearizable ? requireAlarms(client) : [],
+  ]);
+  return { client, cluster: withAgreedLeader({ id: clusterId, members: observed, alarms, linearizable }) };
+}
+
+async function requireAlarms(client: Client): Promise<readonly Alarm[]> {
+  const alarms = await readAlarms(client);
+  if ('value' in alarms) return alarms.value;
+  throw new Failure('unknown-state', `${client.probe.name}: the alarms of etcd cannot be read: ${alarms.why}`, {
+    hint: 'to see the state of the cluster: quorate status',
+  });
+}
+
+async function observeMembers(
+  client: Client,
+  members: readonly Member[],
+  { clusterId, own }: { clusterId: string; own: MemberStatus | undefined },
+): Promise<readonly ObservedMember[]> {
+  const linearizable = own !== undefined;
+  const ask = async (m: Member): Promise<Answer<MemberStatus> | undefined> => {
+    if (!isStarted(m)) return undefined;
+    return own?.memberId === m.id ? { value: own } : await readStatus(client, m.clientUrls);
+  };
+  const answers = await Promise.all(members.map(ask));
+  const statuses = answers.map(answer => (answer && 'value' in answer ? answer.value : undefined));
+  // One that says nothing of itself would only be waited for once more.
+  const voters = members.filter((m, i) => m.role === 'voter' && statuses[i] !== undefined);
+  const answering = await readHealth(client, linearizable ? voters.flatMap(m => m.clientUrls) : []);
+  return members.map((member, i) => {
+    const status = statuses[i];
+    const reads = !linearizable || member.role === 'learner' || member.clientUrls.some(url => answering.includes(url));
+    const health = healthOf(member, status, { clusterId, reads });
+    if (status) return { ...member, health, status };
+    const answer = answers[i];
+    return { ...member, health, ...(answer && 'why' in answer && answer.isClosed ? { isClosed: true } : {}) };
+  });
+}
+
+function healthOf(
+  member: Member,
+  status: MemberStatus | undefined,
+  o: { readonly clusterId: string; readonly reads: boolean },
+): Health {
+  if (!isStarted(member)) return member.role === 'learner' ? 'unknown' : 'unhealthy';
+  const itself = status?.memberId === member.id && status.clusterId === o.clusterId;
+  return itself && o.reads ? 'healthy' : 'unhealthy';
+}
+
+/** Sets the leader that all healthy voters name, or none if they disagree. */
+export function withAgreedLeader({ leaderId: _, ...cluster }: Cluster): Cluster {
+  const healthy = votersOf(cluster.members).filter(m => m.health === 'healthy');
+  const named = new Set(healthy.map(m => m.status?.leaderId));
+  const leader = cluster.members.find(({ id }) => named.has(id));
+  return leader && named.size === 1 ? { ...cluster, leaderId: leader.id } : cluster;
+}

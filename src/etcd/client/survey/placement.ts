@@ -1,0 +1,97 @@
+// Finds the hosts of members whose addresses the inventory does not have. `hostOfMember` returns the results.
+import type { ClusterAccess } from '../../../core/cluster.ts';
+import type { Probe } from '../../../core/host.ts';
+import { valuesWithin } from '../../../core/limits/within.ts';
+import { addressesIn } from '../../../core/survey/placement.ts';
+import { readCommand } from '../../../host/read-command.ts';
+import { valueIfRead } from '../../model/answer.ts';
+import type { Member } from '../../model/cluster.ts';
+import { effectiveSettings } from '../../model/settings.ts';
+import { type Installation, isUnconfigured, ownerOn, type SurveyedHost } from '../../model/survey/host.ts';
+import { etcdctlHosts, otherHost } from '../client.ts';
+import { nodeOf } from '../find-member.ts';
+import { attempt } from '../reads.ts';
+import { readInstallation } from './member-data.ts';
+
+/** How long hosts are waited for to report their addresses and data. */
+const PLACEMENT_MS = 3000;
+
+/** Remembers the addresses of a surveyed host, and the member that was found on it. */
+export function noteHost(probe: Probe, host: SurveyedHost): void {
+  const installation = valueIfRead(host.installation);
+  if (installation) noteAddresses(probe, host.name, installation);
+  const owner = ownerOn(host);
+  // Every unconfigured etcd has the same ID, so that ID identifies no host.
+  if (owner && !isUnconfigured(host)) probe.clusterCache.memberHosts.set(owner.memberId, host.name);
+}
+
+function noteAddresses({ clusterCache }: Probe, host: string, { settings, addresses }: Installation): void {
+  const advertised = addressesIn(effectiveSettings(settings)?.peerUrls ?? []);
+  for (const address of addresses) clusterCache.addresses.set(address, host);
+  // Settings may have been copied from another host, so they count less than the addresses that a host really has.
+  for (const address of advertised) if (!clusterCache.addresses.has(address)) clusterCache.addresses.set(address, host);
+}
+
+/**
+ * Places the members that the inventory alone cannot place. It tries the cheapest source first, and asks each source
+ * only once per run. `via` is a host that answers. Returns the hosts that could not be asked.
+ */
+export async function placeMembers(
+  via: Probe,
+  access: ClusterAccess,
+  members: readonly Member[],
+  hosts: readonly string[] = etcdctlHosts(via, access),
+): Promise<readonly string[]> {
+  const unplaced = (): readonly Member[] => members.filter(member => nodeOf(via, member) === undefined);
+  if (unplaced().length === 0) return [];
+  await via.memo('addresses known to the platform', async () => await via.learnAddresses?.());
+  if (unplaced().length === 0) return [];
+  await Promise.all(hosts.map(host => via.memo(`addresses of ${host}`, () => resolveName(via, host))));
+  if (unplaced().length === 0) return [];
+
+  const reading = (host: string) =>
+    via.memo(`installation on ${host}`, () => attempt(() => readInstallation(otherHost(via, host))));
+  const answers = await valuesWithin(via, PLACEMENT_MS, new Map(hosts.map(host => [host, reading(host)])));
+  const silent = hosts.filter(host => !('value' in (answers.get(host) ?? {})));
+  for (const [host, answer] of answers) if ('value' in answer) noteAddresses(via, host, answer.value);
+  for (const member of unplaced()) {
+    const host = hostWithData(member, answers) ?? silentNamesake(via, member, members, silent);
+    if (host !== undefined) via.clusterCache.memberHosts.set(member.id, host);
+  }
+  return silent;
+}
+
+/** A host that is off is still known by the addresses that its name resolves to. */
+async function resolveName(via: Probe, host: string): Promise<void> {
+  const resolved = await attempt(async () => {
+    const name = otherHost(via, host).setting('ansible_host') ?? host;
+    return { value: await via.read(readCommand(['getent', 'ahosts', '--', name], { timeoutMs: 10_000 })) };
+  });
+  const lines = valueIfRead(resolved)?.stdout.split('\n') ?? [];
+  // The third field of the first line is the full name, which members' URLs often have.
+  const names = lines.flatMap(line => line.split(/\s+/).filter((_, field) => field !== 1)).filter(Boolean);
+  for (const address of names.filter(one => !one.startsWith('127.')))
+    if (!via.clusterCache.addresses.has(address)) via.clusterCache.addresses.set(address, host);
+}
+
+type Installations = ReadonlyMap<string, SurveyedHost['installation']>;
+
+function hostWithData({ id }: Member, installations: Installations): string | undefined {
+  return [...installations].find(([, answer]) => valueIfRead(answer)?.data?.memberId === id)?.[0];
+}
+
+/**
+ * The last resort for a host that is off, if etcd has a network of its own: no host that answers has the member, the host
+ * with its name has no other member, and no other member has that name.
+ */
+function silentNamesake(
+  via: Probe,
+  member: Member,
+  members: readonly Member[],
+  silent: readonly string[],
+): string | undefined {
+  const isTaken = members.some(
+    other => other !== member && (other.name === member.name || nodeOf(via, other) === member.name),
+  );
+  return silent.includes(member.name) && !isTaken ? member.name : undefined;
+}

@@ -1,0 +1,49 @@
+// What a run records of the cluster that it has read. It cannot judge whether data were lost, which takes all the checks
+// of `status`, so it never overwrites the evidence for that.
+import type { ClusterAccess } from '../../../core/cluster.ts';
+import type { Probe, SeenMembers } from '../../../core/host.ts';
+import type { KnownCluster } from '../../../core/survey/cluster-memory.ts';
+import { type Cluster, revisionOf } from '../../model/cluster.ts';
+import { similarity } from '../../model/survey/choose.ts';
+import { cacheKey } from '../client.ts';
+import { nodeOf } from '../find-member.ts';
+import { memoryOf } from './evidence.ts';
+
+/** Records a cluster for the rest of this process and, where that is safe, for later commands. */
+export async function rememberCluster(probe: Probe, access: ClusterAccess, cluster: Cluster): Promise<void> {
+  const { members, clusterIds } = probe.clusterCache;
+  const before = members.get(cacheKey(access));
+  const now: SeenMembers = {
+    clusterId: cluster.id,
+    memberIds: cluster.members.map(({ id }) => id),
+    hosts: cluster.members.flatMap(member => nodeOf(probe, member) ?? []),
+    atMs: probe.clock.now(),
+  };
+  clusterIds.set(JSON.stringify(access), cluster.id);
+  // A task may name a host in `via` in order to find out whether it belongs to another cluster.
+  const isUnchecked = access.via?.length === 1;
+  if (!isUnchecked || !before || before.clusterId === cluster.id) members.set(cacheKey(access), now);
+
+  const memory = memoryOf(probe, access);
+  if (!memory || probe.check || !cluster.linearizable) return;
+  const known = await memory.read();
+  const hosts = now.hosts.map(name => ({ name, address: probe.peer(name).setting('ansible_host') ?? name }));
+  const seen = { clusterId: cluster.id, revision: revisionOf(cluster), atMs: now.atMs };
+  const isFirst = known.seen.clusterId === '' && !isUnchecked;
+  if (isFirst || isNewlyRestored(known, cluster))
+    await memory.update({ seen, memberIds: now.memberIds, hosts, identity: undefined, loss: undefined });
+  else if (before && hasWitnessedChange(known, before, now)) await memory.update({ memberIds: now.memberIds, hosts });
+}
+
+const isNewlyRestored = ({ restore, seen }: KnownCluster, { id }: Cluster): boolean =>
+  restore?.clusterId === id && seen.clusterId !== id;
+
+/** True if the recorded members have changed while this process was watching them. */
+function hasWitnessedChange(known: KnownCluster, before: SeenMembers, now: SeenMembers): boolean {
+  const isSameCluster = known.seen.clusterId === now.clusterId && before.clusterId === now.clusterId;
+  return (
+    isSameCluster &&
+    similarity(known.memberIds, before.memberIds) === 1 &&
+    similarity(before.memberIds, now.memberIds) < 1
+  );
+}

@@ -1,0 +1,147 @@
+// The survey asks every host that may belong to a cluster what runs there and whose data lie there, and decides which of
+// the clusters that it finds is the user's.
+
+import type { ClusterAccess } from '../../../core/cluster.ts';
+import { type Caller, formatCommand, STATUS } from '../../../core/commands/next-command.ts';
+import { Failure } from '../../../core/failure.ts';
+import type { Probe } from '../../../core/host.ts';
+import { valuesWithin } from '../../../core/limits/within.ts';
+import { sharedRead } from '../../../host/shared-reads.ts';
+import { type Answer, valueIfRead } from '../../model/answer.ts';
+import type { Cluster, Member } from '../../model/cluster.ts';
+import { type Choice, chooseCluster } from '../../model/survey/choose.ts';
+import { describeCluster, type FoundCluster, groupClusters, storedCluster } from '../../model/survey/clusters.ts';
+import { isServing, type SurveyedHost } from '../../model/survey/host.ts';
+import { type Attempt, type Attempts, askHost, reachableHosts } from '../ask-hosts.ts';
+import { cacheKey, etcdctlHosts, otherHost } from '../client.ts';
+import { listMembers } from '../reads.ts';
+import { readEarlierLook, readRestores } from './evidence.ts';
+import { readInstallation, readStoredDatabase } from './member-data.ts';
+import { noteHost } from './placement.ts';
+
+/** The deadline for all hosts: about as long as ssh takes to give up. */
+export const SURVEY_MS = 12_000;
+
+export interface Survey {
+  readonly hosts: readonly SurveyedHost[];
+  readonly clusters: readonly FoundCluster[];
+  readonly choice: Choice;
+}
+
+interface SurveyOptions {
+  /** Default: all hosts that may belong to the cluster. */
+  readonly hosts?: readonly string[];
+  /** Further hosts, which are known not to answer. */
+  readonly silentHosts?: readonly string[];
+  /** Questions to the hosts' etcds that are already under way. */
+  readonly attempts?: Attempts;
+}
+
+export async function surveyCluster(probe: Probe, access: ClusterAccess, options: SurveyOptions = {}): Promise<Survey> {
+  const hosts = [...(await surveyHosts(probe, access, options)), ...(options.silentHosts ?? []).map(silentHost)];
+  const clusters = groupClusters(hosts);
+  const [earlier, restores] = await Promise.all([
+    readEarlierLook(probe, access),
+    readRestores(probe, access, clusters.length > 1 ? hosts : []),
+  ]);
+  const unreadableHosts = hosts.filter(isUnreadable).map(({ name }) => name);
+  const survey = { hosts, clusters, choice: chooseCluster(clusters, { earlier, restores, unreadableHosts }) };
+  for (const stranger of runningStrangers(survey)) noteRivalHosts(probe, access, stranger.servingHosts);
+  return survey;
+}
+
+export function noteRivalHosts({ clusterCache }: Probe, access: ClusterAccess, hosts: readonly string[]): void {
+  const known = clusterCache.rivalHosts.get(cacheKey(access)) ?? [];
+  clusterCache.rivalHosts.set(cacheKey(access), new Set([...known, ...hosts]));
+}
+
+const isUnreadable = ({ installation, status }: SurveyedHost): boolean => 'why' in installation && 'why' in status;
+
+/** Asks all hosts in parallel. One that was unreachable before is asked too, but nobody waits for it. */
+export async function surveyHosts(
+  probe: Probe,
+  access: ClusterAccess,
+  { hosts = etcdctlHosts(probe, access), attempts }: SurveyOptions = {},
+): Promise<readonly SurveyedHost[]> {
+  const awaited = reachableHosts(probe, hosts);
+  const surveys = new Map(
+    hosts.map(host => [host, surveyHost(otherHost(probe, host), attempts?.get(host) ?? askHost(probe, host, access))]),
+  );
+  const found = await valuesWithin(probe, SURVEY_MS, surveys, awaited);
+  return hosts.map(name => found.get(name) ?? silentHost(name));
+}
+
+function silentHost(name: string): SurveyedHost {
+  const silence = { why: 'it does not answer' };
+  return { name, installation: silence, status: silence, members: silence, database: silence };
+}
+
+async function surveyHost(host: Probe, asking: Promise<Attempt>): Promise<SurveyedHost> {
+  const [installation, asked] = await Promise.all([readInstallation(host), asking]);
+  const found = valueIfRead(installation);
+  const readsDatabase = found?.data !== undefined && asked.kind !== 'answers';
+  const [members, database] = await Promise.all([
+    membersListedBy(asked),
+    readsDatabase ? readStoredDatabase(host, found.dataDir) : { why: 'it was not read' },
+  ]);
+  const surveyed = { name: host.name, installation, status: statusIn(asked), members, database };
+  noteHost(host, surveyed);
+  return surveyed;
+}
+
+function statusIn(asked: Attempt): SurveyedHost['status'] {
+  if (asked.kind === 'answers') return { value: asked.status };
+  return asked.kind === 'no-read' && asked.status ? { value: asked.status } : { why: asked.why };
+}
+
+async function membersListedBy(asked: Attempt): Promise<Answer<readonly Member[]>> {
+  if (asked.kind !== 'answers') return { why: asked.why };
+  const listed = await listMembers(asked.client);
+  return 'value' in listed ? { value: listed.value.members } : listed;
+}
+
+/** The user's cluster; undefined if none was found, or if the evidence does not decide. */
+export const chosenCluster = ({ choice }: Survey): FoundCluster | undefined =>
+  choice.kind === 'chosen' ? choice.cluster : undefined;
+
+/** The user's cluster as its databases describe it; undefined if none was chosen, or if no database could be read. */
+export function storedClusterIn(survey: Survey): Cluster | undefined {
+  const chosen = chosenCluster(survey);
+  return chosen && storedCluster(chosen, survey.hosts);
+}
+
+/** A dry run only shows these members, so one survey serves all its tasks. */
+const SHARED_MS = 60_000;
+
+/** The members of a cluster without quorum. */
+export async function readStoredCluster(probe: Probe, access: ClusterAccess): Promise<Cluster | undefined> {
+  const survey = () => surveyCluster(probe, access);
+  return storedClusterIn(await sharedRead(probe, `survey of ${cacheKey(access)}`, SHARED_MS, survey));
+}
+
+/** The clusters besides the user's in which etcd runs. Leftover data alone are harmless. */
+export function runningStrangers(survey: Survey): readonly FoundCluster[] {
+  const runs = (host: SurveyedHost): boolean =>
+    isServing(host) || valueIfRead(host.installation)?.settings.running !== undefined;
+  const running = survey.hosts.filter(runs).map(({ name }) => name);
+  const others = survey.clusters.filter(cluster => cluster !== chosenCluster(survey));
+  return others.filter(({ hosts }) => hosts.some(host => running.includes(host)));
+}
+
+/** The error for clusters between which the evidence does not decide. */
+export function undecidedFailure(candidates: readonly FoundCluster[], caller: Caller): Failure {
+  return new Failure('wrong-cluster', describeCandidates(candidates), { hint: howToChoose(candidates, caller) });
+}
+
+export function describeCandidates(candidates: readonly FoundCluster[]): string {
+  return `nothing shows which of these clusters is the right one: ${candidates.map(describeCluster).join('; ')}`;
+}
+
+export function howToChoose(candidates: readonly FoundCluster[], caller: Caller): string {
+  const commands = candidates.map(cluster => acceptCommand(cluster, caller));
+  return `choose one by naming one of its hosts: ${commands.join('  or  ')}`;
+}
+
+export function acceptCommand({ servingHosts, hosts }: FoundCluster, caller: Caller): string {
+  return formatCommand({ ...STATUS, options: ['--accept', servingHosts[0] ?? hosts[0] ?? ''] }, caller);
+}

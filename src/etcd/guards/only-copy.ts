@@ -1,0 +1,102 @@
+// Protects data that no other member has: those of a member that has outlived a loss, and those that another host shares.
+import type { ClusterAccess, MembershipRisk, Refusal, ServiceRisk } from '../../core/guard.ts';
+import type { Probe } from '../../core/host.ts';
+import { assumedData } from '../client/assumed.ts';
+import { otherHost } from '../client/client.ts';
+import { nodeOf } from '../client/find-member.ts';
+import { readKnownCluster } from '../client/survey/evidence.ts';
+import { readRefounding } from '../client/survey/lost-data.ts';
+import { readInstallation } from '../client/survey/member-data.ts';
+import { valueIfRead } from '../model/answer.ts';
+import { type Cluster, displayName } from '../model/cluster.ts';
+import type { MemberChange } from '../model/quorum-impact.ts';
+import type { MemberData } from '../model/survey/host.ts';
+import { isOfRefounding, type Refounding } from '../model/survey/refounding.ts';
+
+const NEXT = 'to see how to bring these data back: quorate status. Only to give them up: --allow only-copy';
+
+function refusalsFor(hosts: readonly string[], refounding: Refounding | undefined, harm: string): readonly Refusal[] {
+  if (!refounding) return [];
+  const { founders, survivors, unreadable } = refounding;
+  const endangered = hosts.filter(host => survivors.includes(host) || unreadable.includes(host));
+  if (endangered.length === 0) return [];
+  const cause = `${founders.join(', ')} started without data and founded the cluster anew`;
+  const reason = `${endangered.join(', ')} may have the only copy of the earlier data, because ${cause}; ${harm}`;
+  return [{ name: 'only-copy', reason, next: NEXT }];
+}
+
+/** Refuses starts that would bring the old data together with those of a cluster that was founded anew. */
+export async function survivorStartRefusals(probe: Probe, hosts: readonly string[]): Promise<readonly Refusal[]> {
+  const unchanged = hosts.filter(host => probe.hostAt(host) === host && assumedData(probe, host) === undefined);
+  const installations = await Promise.all(unchanged.map(host => readInstallation(otherHost(probe, host))));
+  const stopped = new Map(
+    unchanged.flatMap((host, i): [string, MemberData][] => {
+      const found = installations[i] && valueIfRead(installations[i]);
+      return found?.data && !found.settings.running ? [[host, found.data]] : [];
+    }),
+  );
+  if (stopped.size === 0) return [];
+  const hostsToStart = [...stopped.keys()];
+  const { access } = probe.cluster;
+  const [refounding, { loss }] = await Promise.all([
+    readRefounding(probe, access, hostsToStart),
+    readKnownCluster(probe, access),
+  ]);
+  const founders = hostsToStart.filter(host => isOfRefounding(stopped.get(host), loss?.foundedMs));
+  // If no other data are left, the cluster that was founded anew is all there is.
+  const mayOverwrite = !refounding || refounding.survivors.length + refounding.unreadable.length > 0;
+  if (founders.length > 0 && mayOverwrite) {
+    const reason = `the data on ${founders.join(', ')} are those of a cluster that was founded anew, and could overwrite the only copy of the earlier data`;
+    return [{ name: 'only-copy', reason, next: NEXT }];
+  }
+  return refusalsFor(hostsToStart, refounding?.isProven ? refounding : undefined, 'they would overwrite it');
+}
+
+/** Refuses to remove or wipe a member with the old data, and to wipe the directory of a member on another host. */
+export async function dataRefusals(
+  risk: MembershipRisk | ServiceRisk,
+  probe: Probe,
+  { cluster, step }: { readonly cluster: Cluster; readonly step: MemberChange | undefined },
+): Promise<readonly Refusal[]> {
+  if (risk.kind === 'service') return risk.effect === 'wipe' ? await wipeRefusals(risk, probe, cluster) : [];
+  const member = step?.kind === 'remove' ? cluster.members.find(({ id }) => id === step.id) : undefined;
+  const host = member?.role === 'voter' ? nodeOf(probe, member) : undefined;
+  if (host === undefined) return [];
+  return await lossRefusals([host], probe, risk.access, 'a removed member can never start with it again');
+}
+
+async function wipeRefusals(risk: ServiceRisk, probe: Probe, cluster: Cluster): Promise<readonly Refusal[]> {
+  const hosts = risk.hosts.filter(host => probe.hostAt(host) === host);
+  const found = await Promise.all([
+    ...hosts.map(host => sharingRefusals(host, risk, probe, cluster)),
+    lossRefusals(hosts, probe, risk.access, 'this change takes it away'),
+  ]);
+  return found.flat();
+}
+
+async function lossRefusals(
+  hosts: readonly string[],
+  probe: Probe,
+  access: ClusterAccess,
+  harm: string,
+): Promise<readonly Refusal[]> {
+  // After a restore in the same dry run, the hosts no longer show the data that the cluster would have.
+  const isRestored = probe.assumed.some(risk => risk.kind === 'service' && risk.effect === 'restore');
+  return isRestored ? [] : refusalsFor(hosts, await readRefounding(probe, access, hosts), harm);
+}
+
+async function sharingRefusals(
+  host: string,
+  { path }: ServiceRisk,
+  probe: Probe,
+  cluster: Cluster,
+): Promise<readonly Refusal[]> {
+  const paths = path === undefined ? undefined : { dataDir: path, walDir: `${path}/member/wal` };
+  const found = valueIfRead(await readInstallation(otherHost(probe, host), paths));
+  const owner = cluster.members.find(({ id }) => id === found?.data?.memberId && cluster.id === found.data.clusterId);
+  const ownersHost = owner && nodeOf(probe, owner);
+  if (!found || !owner || ownersHost === undefined || ownersHost === host) return [];
+  const reason = `${found.dataDir} on ${host} holds the data of the member ${displayName(owner)} on ${ownersHost}, so both hosts seem to share that directory`;
+  const next = `give each member a data directory on its own disk. Only if these data are a mere copy: --allow shared-data`;
+  return [{ name: 'shared-data', reason, next }];
+}

@@ -1,0 +1,101 @@
+// The clusters besides the user's: guards must not stop them blindly, and a run must not overlook them.
+
+import type { ClusterAccess, FoundingQuery, Refusal, ServiceRisk } from '../../core/guard.ts';
+import type { Probe } from '../../core/host.ts';
+import { reachableHosts } from '../client/ask-hosts.ts';
+import { cacheKey, etcdctlHosts, otherHost, seenHosts } from '../client/client.ts';
+import { readSettings } from '../client/read-settings.ts';
+import { attempt } from '../client/reads.ts';
+import { readKnownCluster } from '../client/survey/evidence.ts';
+import { surveyHosts } from '../client/survey/survey.ts';
+import { valueIfRead } from '../model/answer.ts';
+import { type Cluster, hasPeerUrl } from '../model/cluster.ts';
+import { initialMember } from '../model/initial-ids.ts';
+import type { EtcdSettings } from '../model/settings.ts';
+import { describeCluster, groupClusters, isEmpty } from '../model/survey/clusters.ts';
+import { dataFoundOn, isServing, type SurveyedHost } from '../model/survey/host.ts';
+import { initialCluster } from '../model/survey/next-start.ts';
+
+/**
+ * Refuses a change on hosts that run an etcd of another cluster, because the guard knows nothing of its quorum. An empty
+ * cluster of one has nothing to lose.
+ */
+export async function strangerRefusals(
+  hosts: readonly string[],
+  probe: Probe,
+  { cluster, access }: { readonly cluster: Cluster; readonly access: ClusterAccess },
+): Promise<readonly Refusal[]> {
+  // In check mode, a member may only be assumed to be removed.
+  const others = hosts.filter(host => !seenHosts(probe, access).includes(host));
+  const running = await Promise.all(others.map(host => runningOn(probe, host)));
+  const foreign = others.filter((_, i) => running[i] && !namesPeerIn(running[i], cluster));
+  const empty = await emptyStrays(probe, access, foreign);
+  const strangers = foreign.filter(host => !empty.includes(host));
+  if (strangers.length === 0) return [];
+  const reason = `etcd runs on ${strangers.join(', ')} but is not a member of the cluster ${cluster.id}, so its own cluster cannot be checked`;
+  const next =
+    'list the hosts of that cluster as the group etcd_NAME in the inventory, or name it with environment_module';
+  return [{ name: 'unseen', reason, next }];
+}
+
+async function runningOn(probe: Probe, host: string): Promise<EtcdSettings | undefined> {
+  const settings = await attempt(async () => ({ value: await readSettings(otherHost(probe, host)) }));
+  return valueIfRead(settings)?.running;
+}
+
+/** A member that was removed may still run, or be started again and again. Its settings name its former peers. */
+function namesPeerIn(settings: EtcdSettings, { members }: Cluster): boolean {
+  const urls = initialCluster(settings).map(entry => initialMember(entry).peerUrl);
+  return members.some(member => urls.some(url => hasPeerUrl(member, url)));
+}
+
+/** Returns those of the hosts whose etcd is a cluster of one to which nothing was ever written. */
+async function emptyStrays(probe: Probe, access: ClusterAccess, hosts: readonly string[]): Promise<readonly string[]> {
+  if (hosts.length === 0) return [];
+  const clusters = groupClusters(await surveyHosts(probe, access, { hosts }));
+  return clusters.filter(one => isEmpty(one) && one.memberIds.length === 1).flatMap(one => one.servingHosts);
+}
+
+/** True if a change only stops such etcds. It is then safe, even if the user's cluster cannot be read. */
+export async function stopsOnlyEmptyStrays(
+  { effect, hosts, anyHost, access }: ServiceRisk,
+  probe: Probe,
+): Promise<boolean> {
+  if (effect !== 'stop' || anyHost || hosts.length === 0) return false;
+  return (await emptyStrays(probe, access, hosts)).length === hosts.length;
+}
+
+/**
+ * Describes the clusters that clients could take for the one that was last read through `access`: those that serve on
+ * its hosts and can be reached from other hosts. It asks only hosts that have given reason to.
+ */
+export async function rivalClusters(probe: Probe, access: ClusterAccess): Promise<readonly string[]> {
+  const own = probe.clusterCache.members.get(cacheKey(access));
+  const hosts = reachableHosts(probe, [...(probe.clusterCache.rivalHosts.get(cacheKey(access)) ?? [])]);
+  if (!own || hosts.length === 0) return [];
+  const clusters = groupClusters(await surveyHosts(probe, access, { hosts }));
+  const isOwn = ({ id, memberIds }: (typeof clusters)[number]): boolean =>
+    id === own.clusterId && memberIds.length === own.memberIds.length;
+  return clusters.filter(one => one.servingHosts.length > 0 && !one.isUnconfigured && !isOwn(one)).map(describeCluster);
+}
+
+/** File systems record the creation of a directory in whole seconds. */
+const TIME_RESOLUTION_MS = 1000;
+
+/** Describes the clusters that etcds on these hosts have founded since `sinceMs`, and that serve by now. */
+export async function clustersFoundedSince(
+  probe: Probe,
+  access: ClusterAccess,
+  { hosts, sinceMs, wasSeen }: FoundingQuery,
+): Promise<readonly string[]> {
+  const { seen } = await readKnownCluster(probe, access);
+  if (!wasSeen && (seen.clusterId === '' || seen.atMs > sinceMs)) return [];
+  const candidates = etcdctlHosts(probe, access).filter(host => hosts.includes(host));
+  const isNewFounder = (host: SurveyedHost): boolean => {
+    const { isFounder, createdMs = 0 } = dataFoundOn(host) ?? {};
+    return isFounder === true && createdMs > sinceMs - TIME_RESOLUTION_MS && isServing(host);
+  };
+  const founders = (await surveyHosts(probe, access, { hosts: candidates })).filter(isNewFounder);
+  const clusters = groupClusters(founders).filter(one => one.servingHosts.length * 2 > one.memberIds.length);
+  return clusters.map(describeCluster);
+}

@@ -1,0 +1,20 @@
+/**
+ * The result of a read: its value, or the reason why there is none. Callers must handle the second case, so that
+ * "could not be read" never turns into "down", "none" or "passed".
+ */
+export type Answer<T> = { readonly value: T } | NoAnswer;
+
+export interface NoAnswer {
+  readonly why: string;
+  /** Set if the host could not be reached at all. */
+  readonly isUnreachable?: true;
+  /** Set if nothing accepted a TCP connection. */
+  readonly isClosed?: true;
+  /** Set if etcdctl itself could not be started, which says nothing about etcd. */
+  readonly lacksProgram?: true;
+}
+
+/** For code that only looks for positive evidence, and draws no conclusion from its absence. */
+export function valueIfRead<T>(answer: Answer<T>): T | undefined {
+  return 'value' in answer ? answer.value : undefined;
+}

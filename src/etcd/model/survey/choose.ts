@@ -1,0 +1,95 @@
+// Decides which of the clusters on the hosts is the user's.
+import { type FoundCluster, isEmpty } from './clusters.ts';
+
+/** The cluster as an earlier command, or an earlier read of this one, saw it. */
+export interface EarlierLook {
+  readonly clusterId: string;
+  readonly memberIds: readonly string[];
+  readonly hosts: readonly string[];
+  /** True if the user has chosen this cluster. */
+  readonly isAccepted: boolean;
+}
+
+export interface RestoreEvidence {
+  readonly clusterId: string;
+  readonly atMs: number;
+  readonly isFinished: boolean;
+}
+
+export interface ChoiceEvidence {
+  readonly restores: readonly RestoreEvidence[];
+  readonly earlier: EarlierLook | undefined;
+  /** The hosts that could not be read, and so may have a member of any cluster. */
+  readonly unreadableHosts: readonly string[];
+}
+
+export type Choice =
+  | { readonly kind: 'chosen'; readonly cluster: FoundCluster }
+  /** Whatever was found is not the user's cluster. */
+  | { readonly kind: 'none' }
+  | { readonly kind: 'undecided'; readonly candidates: readonly FoundCluster[] };
+
+/** The strongest evidence comes first: the record of a restore, earlier looks, the data, and the inventory. */
+export function chooseCluster(found: readonly FoundCluster[], evidence: ChoiceEvidence): Choice {
+  const restored = lastRestored(found, evidence.restores);
+  if (restored.length > 0) return strongestOf(restored);
+  const { earlier, unreadableHosts } = evidence;
+  if (earlier) return strongestOf(successorsOf(earlier, found));
+  const configured = found.filter(cluster => !cluster.isUnconfigured);
+  const mayHaveOthers = configured.length > 0 || unreadableHosts.length > 0;
+  const plausible = mayHaveOthers ? configured : found;
+  const withData = plausible.filter(cluster => !isEmpty(cluster));
+  return strongestOf(withData.length > 0 ? withData : plausible);
+}
+
+/** An interrupted restore may have been given up, so it counts only if its cluster serves. */
+function lastRestored(found: readonly FoundCluster[], restores: readonly RestoreEvidence[]): readonly FoundCluster[] {
+  const madeBy = ({ clusterId, isFinished }: RestoreEvidence): readonly FoundCluster[] =>
+    found.filter(({ id, servingHosts }) => id === clusterId && (isFinished || servingHosts.length > 0));
+  const newestFirst = restores.toSorted((a, b) => b.atMs - a.atMs);
+  return newestFirst.map(madeBy).find(clusters => clusters.length > 0) ?? [];
+}
+
+/**
+ * The clusters that can be the one that was seen earlier. One that serves on most of its hosts has taken its place, as
+ * after a restore by hand; `status` then reports whether data were lost.
+ */
+function successorsOf(earlier: EarlierLook, found: readonly FoundCluster[]): readonly FoundCluster[] {
+  const sharedHosts = (hosts: readonly string[]): number => hosts.filter(host => earlier.hosts.includes(host)).length;
+  const withItsId = found.filter(
+    ({ id, hosts, isUnconfigured }) => id === earlier.clusterId && (!isUnconfigured || sharedHosts(hosts) > 0),
+  );
+  const serving = withItsId.filter(({ servingHosts }) => servingHosts.length > 0);
+  if (serving.length > 0) return withMembersOf(earlier, serving);
+  const inItsPlace = found.filter(({ servingHosts }) => sharedHosts(servingHosts) * 2 > earlier.hosts.length);
+  if (inItsPlace.length > 0) return inItsPlace;
+  return withItsId.length > 0 ? withItsId : found.filter(({ hosts }) => sharedHosts(hosts) > 0);
+}
+
+/** Narrows down clusters with the same ID. Members may have been added since the earlier look. */
+function withMembersOf(earlier: EarlierLook, clusters: readonly FoundCluster[]): readonly FoundCluster[] {
+  const unchanged = clusters.filter(({ memberIds }) => similarity(memberIds, earlier.memberIds) === 1);
+  if (earlier.isAccepted && unchanged.length > 0) return unchanged;
+  const complete = clusters.filter(({ memberIds }) => earlier.memberIds.every(id => memberIds.includes(id)));
+  return complete.length > 0 ? complete : clusters;
+}
+
+/** The share of all members in either list that are in both. */
+export function similarity(a: readonly string[], b: readonly string[]): number {
+  const all = new Set([...a, ...b]);
+  return all.size === 0 ? 0 : new Set(a).intersection(new Set(b)).size / all.size;
+}
+
+function strongestOf(candidates: readonly FoundCluster[]): Choice {
+  if (candidates.length === 0) return { kind: 'none' };
+  const cluster = candidates.find(one => candidates.every(other => other === one || outweighs(one, other)));
+  return cluster ? { kind: 'chosen', cluster } : { kind: 'undecided', candidates };
+}
+
+/** True if `a` has more hosts than `b` or serves while `b` does not, and nothing speaks for `b`. */
+function outweighs(a: FoundCluster, b: FoundCluster): boolean {
+  const hosts = a.hosts.length - b.hosts.length;
+  const service = Math.sign(a.servingHosts.length) - Math.sign(b.servingHosts.length);
+  const isOlder = a.revision !== undefined && b.revision !== undefined && a.revision < b.revision;
+  return hosts >= 0 && service >= 0 && hosts + service > 0 && !isOlder;
+}

@@ -1,0 +1,108 @@
+// Groups the hosts of a survey into the clusters that they belong to.
+import { valueIfRead } from '../answer.ts';
+import { type Cluster, isStarted, type Member, type ObservedMember } from '../cluster.ts';
+import { dataFoundOn, isServing, isUnconfigured, ownerOn, revisionOn, type SurveyedHost } from './host.ts';
+
+/** The revision of a cluster to which nothing was ever written. Its database file says 0. */
+export const EMPTY_REVISION = 1;
+
+/** A cluster whose members or data were found on some hosts. */
+export interface FoundCluster {
+  readonly id: string;
+  /** The hosts that run one of its members, or have the data of one. */
+  readonly hosts: readonly string[];
+  /** Those of them that serve clients. */
+  readonly servingHosts: readonly string[];
+  /** From its list of members if it has a quorum; otherwise those found on the hosts. */
+  readonly memberIds: readonly string[];
+  /** The highest one that could be read. */
+  readonly revision: number | undefined;
+  readonly isUnconfigured: boolean;
+}
+
+/** True only if the cluster is proven to hold no data. */
+export const isEmpty = ({ revision }: FoundCluster): boolean => revision !== undefined && revision <= EMPTY_REVISION;
+
+/** The result is in the order of `hosts`, never in that of their answers. */
+export function groupClusters(hosts: readonly SurveyedHost[]): readonly FoundCluster[] {
+  const owned = hosts.filter(host => ownerOn(host) !== undefined);
+  // All unconfigured etcds have the same IDs, and still have nothing to do with each other.
+  const byId = Map.groupBy(owned, host => (isUnconfigured(host) ? host : ownerOn(host)?.clusterId));
+  return [...byId.values()].flatMap(splitByMembership).map(summarize);
+}
+
+const listedIds = ({ members }: SurveyedHost): readonly string[] => valueIfRead(members)?.map(({ id }) => id) ?? [];
+
+const lists = (host: SurveyedHost, other: SurveyedHost): boolean =>
+  listedIds(host).includes(ownerOn(other)?.memberId ?? '');
+
+/**
+ * Two clusters can serve under one ID, after `--force-new-cluster` or after the first member has started without its
+ * data. One of them then does not list the members of the other.
+ */
+function splitByMembership(hosts: readonly SurveyedHost[]): readonly (readonly SurveyedHost[])[] {
+  const groups: [SurveyedHost, ...SurveyedHost[]][] = [];
+  for (const host of hosts.filter(isServing)) {
+    const group = groups.find(([first]) => lists(first, host) && lists(host, first));
+    if (group) group.push(host);
+    else groups.push([host]);
+  }
+  const [largest] = groups.toSorted(([a], [b]) => listedIds(b).length - listedIds(a).length);
+  if (!largest) return [hosts];
+  largest.push(...hosts.filter(host => !isServing(host)));
+  return groups.map(group => hosts.filter(host => group.includes(host)));
+}
+
+function summarize(hosts: readonly SurveyedHost[]): FoundCluster {
+  const owners = hosts.flatMap(host => ownerOn(host) ?? []);
+  const serving = hosts.filter(isServing);
+  const revisions = (serving.length > 0 ? serving : hosts).flatMap(host => revisionOn(host) ?? []);
+  return {
+    id: owners[0]?.clusterId ?? '',
+    hosts: hosts.map(({ name }) => name),
+    servingHosts: serving.map(({ name }) => name),
+    memberIds: serving[0] ? listedIds(serving[0]) : owners.map(({ memberId }) => memberId),
+    revision: revisions.length > 0 ? Math.max(...revisions) : undefined,
+    isUnconfigured: hosts.every(isUnconfigured),
+  };
+}
+
+/** Such as `the cluster 1a2b on node001, node002 (serves clients, revision 12)`. */
+export function describeCluster(cluster: FoundCluster): string {
+  const state = cluster.servingHosts.length > 0 ? 'serves clients' : 'has no quorum';
+  return `the cluster ${cluster.id} on ${cluster.hosts.join(', ')} (${state}, ${describeContents(cluster)})`;
+}
+
+function describeContents(cluster: FoundCluster): string {
+  if (cluster.revision === undefined) return 'revision unknown';
+  return isEmpty(cluster) ? 'empty' : `revision ${cluster.revision}`;
+}
+
+/**
+ * Reconstructs a cluster without quorum from the newest database on its hosts, because etcd 3.5 lists its members only
+ * with a quorum. Returns undefined if no database could be read.
+ */
+export function storedCluster(found: FoundCluster, surveyed: readonly SurveyedHost[]): Cluster | undefined {
+  const hosts = surveyed.filter(({ name }) => found.hosts.includes(name));
+  const [newest] = hosts
+    .flatMap(host => {
+      const database = valueIfRead(host.database);
+      // A database that does not list its own member has not been brought up to date since a restore.
+      return database?.memberIds.includes(dataFoundOn(host)?.memberId ?? '') ? [database] : [];
+    })
+    .toSorted((a, b) => b.revision - a.revision);
+  if (!newest) return undefined;
+  const present = newest.members.filter(({ id }) => found.memberIds.includes(id));
+  // etcd 3.4 keeps the members from before a restore in its database, beside those that now have their URLs.
+  const isSuperseded = (member: Member): boolean =>
+    !present.includes(member) && present.some(({ peerUrls }) => peerUrls.some(url => member.peerUrls.includes(url)));
+  const members = newest.members.filter(member => !isSuperseded(member)).map(member => observe(member, hosts));
+  return { id: found.id, members, alarms: [], linearizable: false };
+}
+
+function observe(member: Member, hosts: readonly SurveyedHost[]): ObservedMember {
+  const status = hosts.map(host => valueIfRead(host.status)).find(one => one?.memberId === member.id);
+  if (status) return { ...member, role: status.role, health: 'healthy', status };
+  // etcd 3.5.1 to 3.5.19 do not store a promotion, so a silent member that has ever started may be a voter.
+  return { ...member, role: isStarted(member) ? 'voter' : member.role, health: 'unhealthy' };
+}

@@ -1,0 +1,67 @@
+// What a survey finds on one host.
+import type { Answer } from '../answer.ts';
+import type { Member, MemberStatus } from '../cluster.ts';
+import type { Database } from '../database.ts';
+import { effectiveSettings, type HostSettings } from '../settings.ts';
+import type { DataOwner } from '../wal.ts';
+
+/** The data of a member. Times are undefined if the file system or the host's clock cannot be trusted for them. */
+export interface MemberData extends DataOwner {
+  readonly createdMs: number | undefined;
+  readonly writtenMs: number | undefined;
+  /** True if etcd created these data from nothing, as one of the initial members of a new cluster. */
+  readonly isFounder: boolean;
+}
+
+/** The etcd that the platform runs on a host, whether it is running or not. */
+export interface Installation {
+  readonly settings: HostSettings;
+  readonly dataDir: string;
+  /** Undefined if the data directory is empty. */
+  readonly data: MemberData | undefined;
+  /** The file system that should hold the data directory, if it is not mounted. */
+  readonly unmounted: string | undefined;
+  /** All IP addresses of the host. */
+  readonly addresses: readonly string[];
+}
+
+export interface SurveyedHost {
+  readonly name: string;
+  readonly installation: Answer<Installation>;
+  /** How its etcd describes itself. This needs no quorum. */
+  readonly status: Answer<MemberStatus>;
+  /** The members of its cluster. They are only listed if its etcd has a quorum, and so serves clients. */
+  readonly members: Answer<readonly Member[]>;
+  /** Its database file, which is only read if its etcd does not serve. */
+  readonly database: Answer<Database>;
+}
+
+export const isServing = (host: SurveyedHost): boolean => 'value' in host.members;
+
+/** The data that were found on a host; undefined if there are none, or if the host could not be read. */
+export function dataFoundOn({ installation }: SurveyedHost): MemberData | undefined {
+  return 'value' in installation ? installation.value.data : undefined;
+}
+
+/** The member that runs on a host, or else the one whose data were found there. */
+export function ownerOn(host: SurveyedHost): DataOwner | undefined {
+  return 'value' in host.status ? host.status.value : dataFoundOn(host);
+}
+
+/** Undefined if neither etcd nor its database could be read. */
+export function revisionOn({ status, database }: SurveyedHost): number | undefined {
+  if ('value' in status) return status.value.revision;
+  return 'value' in database ? database.value.revision : undefined;
+}
+
+/** The peer URL of an etcd that nobody has configured, such as the one that Debian's package starts. */
+const DEFAULT_PEER_URL = /^http:\/\/(localhost|127\.0\.0\.1):2380$/;
+
+export const isDefaultPeerUrl = (url: string): boolean => DEFAULT_PEER_URL.test(url);
+
+/** True for an etcd that advertises only etcd's default peer URL, so that it cannot have peers. */
+export function isUnconfigured({ installation, members }: SurveyedHost): boolean {
+  if ('value' in members) return members.value.flatMap(({ peerUrls }) => peerUrls).every(isDefaultPeerUrl);
+  if ('why' in installation) return false;
+  return effectiveSettings(installation.value.settings)?.peerUrls.every(isDefaultPeerUrl) ?? false;
+}

@@ -1,0 +1,47 @@
+// What etcd does when it starts, given its settings and its data directory.
+import { initialIds, initialMember } from '../initial-ids.ts';
+import type { EtcdSettings } from '../settings.ts';
+import type { DataOwner } from '../wal.ts';
+
+/** etcd's default for `--initial-cluster-token`. */
+const DEFAULT_TOKEN = 'etcd-cluster';
+
+export type NextStart =
+  /** It has data, and continues as the member to which they belong. */
+  | 'resume'
+  /** It has no data, and asks its peers for them. That fails unless they have just added it as a member. */
+  | 'join'
+  /** It has no data, and begins a new, empty cluster. It waits for a quorum of its `--initial-cluster`. */
+  | 'found';
+
+export function nextStart(initialClusterState: string | undefined, hasData: boolean): NextStart {
+  if (hasData) return 'resume';
+  return initialClusterState === 'existing' ? 'join' : 'found';
+}
+
+/** The entries of `--initial-cluster` as `NAME=URL`. Without that flag, the member is its only entry. */
+export function initialCluster({ values, name, peerUrls }: EtcdSettings): readonly string[] {
+  return values.get('initial-cluster')?.value.split(',') ?? peerUrls.map(url => `${name}=${url}`);
+}
+
+/** The names of the members with which a new cluster would begin. */
+export const initialNames = (settings: EtcdSettings): ReadonlySet<string> =>
+  new Set(initialCluster(settings).map(entry => initialMember(entry).name));
+
+/** The IDs that a member gets if it founds a cluster. They depend only on its settings, so they are the same each time. */
+export function foundingIds(settings: EtcdSettings): DataOwner {
+  const token = settings.values.get('initial-cluster-token')?.value ?? DEFAULT_TOKEN;
+  const own = settings.peerUrls.map(peerUrl => ({ name: settings.name, peerUrl }));
+  return {
+    memberId: initialIds(own, token).memberIds.get(settings.name) ?? '',
+    clusterId: initialIds(initialCluster(settings).map(initialMember), token).clusterId,
+  };
+}
+
+/** True if a start without data would make this member a cluster of one, which serves clients at once. */
+export function foundsClusterAlone(settings: EtcdSettings): boolean {
+  const { values } = settings;
+  const discoversPeers = values.keys().some(name => name.startsWith('discovery'));
+  const founds = nextStart(values.get('initial-cluster-state')?.value, false) === 'found';
+  return founds && initialNames(settings).size === 1 && !discoversPeers;
+}

@@ -1,0 +1,83 @@
+// Members that start without data can found their cluster anew. It gets the same IDs as before and looks healthy, so
+// only the age of the data shows what has happened.
+import type { Answer } from '../answer.ts';
+import { quorumOf } from '../quorum-status.ts';
+import type { MemberData } from './host.ts';
+
+/** The initial members of a new installation are assumed to start within this time. */
+const INSTALLATION_MS = 10 * 60_000;
+
+export interface HostData {
+  readonly name: string;
+  /** The value is undefined if the data directory is empty. */
+  readonly data: Answer<MemberData | undefined>;
+  /** True if these data are proven to hold no keys. */
+  readonly holdsNothing: boolean;
+}
+
+/** What is recorded of the cluster's past. */
+export interface Past {
+  /** The times at which the cluster was seen to hold data. */
+  readonly sightingsMs: readonly number[];
+  /** The cluster was accepted, restored or verified at this time, which settles any earlier founding. */
+  readonly settledMs: number;
+}
+
+export interface Refounding {
+  /** The hosts whose members started empty. */
+  readonly founders: readonly string[];
+  readonly foundedMs: number;
+  /** The hosts that have data from before, the most recently written first. */
+  readonly survivors: readonly string[];
+  /** The hosts that could not be read, and may have such data. */
+  readonly unreadable: readonly string[];
+  /** False if only the age of the survivors' data suggests it. An unusually slow installation looks the same. */
+  readonly isProven: boolean;
+}
+
+interface DatedData {
+  readonly name: string;
+  readonly createdMs: number;
+  readonly writtenMs: number;
+  readonly isFounder: boolean;
+  readonly holdsNothing: boolean;
+}
+
+/** Returns undefined unless a quorum of the `voters` began empty after the cluster had already held data. */
+export function findRefounding(hosts: readonly HostData[], voters: number, past: Past): Refounding | undefined {
+  const dated = hosts.flatMap(datedData).toSorted((a, b) => b.createdMs - a.createdMs);
+  // A founder that joins its peers late gets their data. So the loss happens only when a quorum is empty at once.
+  const foundedMs = dated.filter(({ isFounder }) => isFounder)[quorumOf(voters) - 1]?.createdMs;
+  if (foundedMs === undefined || foundedMs <= past.settledMs) return undefined;
+
+  const older = dated.filter(({ createdMs, holdsNothing }) => createdMs < foundedMs && !holdsNothing);
+  // A member that has written nothing since cannot have taken part in the founding.
+  const proofsMs = [...past.sightingsMs, ...older.map(({ writtenMs }) => writtenMs)].filter(atMs => atMs < foundedMs);
+  const isProven = proofsMs.length > 0;
+  const lastOldMs = isProven ? Math.max(...proofsMs) : foundedMs - INSTALLATION_MS;
+  const survivors = older.filter(({ createdMs }) => createdMs <= lastOldMs);
+  if (!isProven && survivors.length === 0) return undefined;
+
+  const founders = dated.filter(one => one.isFounder && !survivors.includes(one));
+  return {
+    founders: hosts.map(({ name }) => name).filter(name => founders.some(founder => founder.name === name)),
+    foundedMs: Math.min(...founders.map(({ createdMs }) => createdMs)),
+    survivors: survivors.toSorted((a, b) => b.writtenMs - a.writtenMs).map(({ name }) => name),
+    unreadable: hosts.filter(({ data }) => 'why' in data).map(({ name }) => name),
+    isProven,
+  };
+}
+
+function datedData({ name, data, holdsNothing }: HostData): readonly DatedData[] {
+  if ('why' in data || data.value?.createdMs === undefined) return [];
+  const { createdMs, writtenMs = Number.POSITIVE_INFINITY, isFounder } = data.value;
+  return [{ name, createdMs, writtenMs, isFounder, holdsNothing }];
+}
+
+/** True for the data with which a member took part in the founding at `foundedMs`, or joined it later. */
+export function isOfRefounding(
+  data: Partial<Pick<MemberData, 'isFounder' | 'createdMs'>> | undefined,
+  foundedMs: number | undefined,
+): boolean {
+  return foundedMs !== undefined && data?.isFounder === true && (data.createdMs ?? 0) >= foundedMs;
+}

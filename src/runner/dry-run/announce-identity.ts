@@ -1,0 +1,26 @@
+import { isSameRoute } from '../../core/cluster.ts';
+import type { PlannedChange } from '../../core/guard.ts';
+import { ownCluster, probeForRun } from '../membership.ts';
+import type { RunState } from '../run-state.ts';
+import { refusedChanges } from './planned-changes.ts';
+
+const ANNOUNCEMENT =
+  'this run also writes the key quorate/identity, by which quorate recognizes the data of this cluster later; QUORATE_IDENTITY=off prevents that';
+
+/**
+ * Returns true, and says so, if the run will give its cluster an identity. Only a run that locks the cluster does. A restore
+ * does not, because the write would count as data that are newer than its snapshot.
+ */
+export async function announceIdentity(changes: readonly PlannedChange[], runState: RunState): Promise<boolean> {
+  const { access, hosts } = ownCluster(runState);
+  const risks = changes.map(({ verdict }) => verdict.risk);
+  const locksCluster = risks.some(risk => 'access' in risk && isSameRoute(risk.access, access));
+  const restores = risks.some(risk => risk.kind === 'service' && risk.effect === 'restore');
+  const isRefused = refusedChanges(changes, runState.allowed).length > 0;
+  const [host] = hosts;
+  if (host === undefined || !locksCluster || restores || isRefused) return false;
+  const probe = probeForRun(host, runState, runState.check ? [] : undefined);
+  if (!(await runState.deps.identity?.isMissing(probe, access))) return false;
+  runState.emit({ type: 'warning', message: ANNOUNCEMENT });
+  return true;
+}
