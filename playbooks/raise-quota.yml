@@ -30,7 +30,7 @@
       block:
         - name: Take a snapshot
           etcd_snapshot: { directory: "{{ backup_dir }}" }
-        - include_tasks: platforms/{{ site.platform }}/set-quota.yml
+        - include_tasks: platforms/{{ site.steps }}/set-quota.yml
         - name: Wait until all members have the new quota
           etcd_space:
           register: raised

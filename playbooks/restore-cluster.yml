@@ -44,18 +44,18 @@
     api_hosts, api_manifests]
   vars:
     record: "{{ backup_dir }}/{{ site.etcd_cluster }}.restored.json"
-    # Without BCM, the machine that runs quorate need not have `backup_dir`.
-    record_host: "{{ inventory_hostname if site.platform == 'bcm' else nodes[0] }}"
+    # Without a head node, the machine that runs quorate need not have `backup_dir`.
+    record_host: "{{ inventory_hostname if site.traits.has_head_node else nodes[0] }}"
   tasks:
     - import_tasks: steps/plan-restore.yml
 
     - include_tasks: steps/restore-cluster.yml
       when: restore.restores
 
-    # Only BCM keeps etcd from starting on the nodes that were off during the restore.
-    - include_tasks: platforms/{{ site.platform }}/stop-cluster.yml
+    # Not every platform keeps etcd from starting on the nodes that were off during the restore.
+    - include_tasks: platforms/{{ site.steps }}/stop-cluster.yml
       vars: { old_nodes: "{{ restore.record.fenced | difference(plan.silent) }}" }
-      when: site.platform != 'bcm' and not restore.restores
+      when: not site.traits.fences_absent_nodes and not restore.restores
 
     # Check mode still sees the old cluster, so it cannot verify the new one.
     - include_tasks: steps/finish-restore.yml

@@ -29,7 +29,7 @@
     - name: Verify
       block:
         - name: Wait until etcd runs steadily on {{ node }}
-          systemd_check: { unit: etcd, stable_for: "{{ stable_for }}", timeout: "{{ start_timeout }}" }
+          wait_for_etcd: { stable_for: "{{ stable_for }}", timeout: "{{ start_timeout }}" }
           delegate_to: "{{ node }}"
           when: node in site.configured_nodes
         # Only comparing the data reveals a lost write: members can differ although their terms and indexes are equal.

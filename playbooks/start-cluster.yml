@@ -16,7 +16,7 @@
         - import_tasks: steps/read-site.yml
         - name: Look for an interrupted restore
           etcd_restore_record: { path: "{{ backup_dir }}/{{ site.etcd_cluster }}.restored.json", nodes: "{{ nodes }}" }
-          delegate_to: "{{ inventory_hostname if site.platform == 'bcm' else nodes[0] }}"
+          delegate_to: "{{ inventory_hostname if site.traits.has_head_node else nodes[0] }}"
           register: earlier
         - name: Check that etcd will find its data on {{ item }}
           etcd_unit_check: { unit_required: false }
@@ -37,9 +37,12 @@
         - name: Take a snapshot
           etcd_snapshot: { directory: "{{ backup_dir }}", via: "{{ nodes }}" }
           when: nodes is not subset(site.nodes) and plan.has_quorum
-        - include_tasks: platforms/{{ site.platform }}/start-members.yml
+        - include_tasks: platforms/{{ site.steps }}/start-members.yml
           vars: { refill: "{{ earlier.refill }}" }
           when: nodes is not subset(site.nodes)
+        # A platform that writes the settings also starts an etcd that was only stopped.
+        - include_tasks: platforms/{{ site.steps }}/start-etcd.yml
+          when: nodes is subset(site.nodes) and not site.traits.writes_settings
         # Check mode still sees the stopped members.
         - name: Wait until {{ item }} is healthy
           wait_for_member:

@@ -21,7 +21,7 @@
         - when: not plan.has_quorum and node is not subset(groups.etcd | default([]))
           block:
             - include_tasks: steps/read-site.yml
-            - include_tasks: platforms/{{ site.platform }}/start-members.yml
+            - include_tasks: platforms/{{ site.steps }}/start-members.yml
               vars: { nodes: "{{ node }}" }
         # Unmasking can expose a unit that would start a new, separate cluster.
         - name: Check that etcd will find its data on {{ item }}
@@ -29,20 +29,12 @@
           delegate_to: "{{ item }}"
           loop: "{{ node }}"
           register: units
-        - name: Start etcd
-          systemd_service: { name: etcd, state: started, masked: false, no_block: true }
-          delegate_to: "{{ item }}"
-          loop: "{{ node }}"
-          register: started
-        - name: Restart etcd if it does not answer
-          systemd_service: { name: etcd, state: restarted, no_block: true }
-          delegate_to: "{{ item.item }}"
-          loop: "{{ started.results }}"
-          loop_control: { label: "{{ item.item }}" }
-          when:
-            - item is not changed and item.status.ActiveState == 'active' and item.item in plan.unhealthy_nodes
-            # Otherwise the platform has just started it.
-            - plan.has_quorum or node is subset(groups.etcd | default([]))
+        - include_tasks: platforms/{{ plan.steps }}/start-etcd.yml
+          vars:
+            nodes: "{{ node }}"
+            repairs: true
+            # Otherwise the platform has just started them.
+            hanging: "{{ plan.unhealthy_nodes if plan.has_quorum or node is subset(groups.etcd | default([])) else [] }}"
 
     - name: Verify
       block:

@@ -10,9 +10,9 @@
     - name: Find the API servers
       block:
         - import_tasks: steps/read-site.yml
-        - name: Check that BCM runs the API servers
+        - name: Check that the platform can update the API servers
           etcd_preconditions: { of: update-api-servers, site: "{{ site }}" }
-          when: site.platform != 'bcm'
+          when: not site.traits.updates_api_servers
         - name: Check that there is an API server
           api_server_status: { hosts: "{{ site.api_hosts }}", other_urls: "{{ site.taken_urls }}", required: true }
 

@@ -14,10 +14,6 @@
   vars:
     outdated: "{{ found.results | selectattr('differs') | map(attribute='item.node') | list }}"
     versions: "{{ found.results | map(attribute='installed') | unique | list }}"
-    member_nodes: "{{ plan.member_nodes | sort | join(',') }}"
-    install: >-
-      {{ 'update the package cm-etcd in the software image of the nodes, then: cmsh -c "device; imageupdate -w -n ' ~ member_nodes ~ '"'
-      if plan.platform == 'bcm' else 'install it on ' ~ member_nodes ~ ', without restarting etcd' }}
   tasks:
     - name: Check the cluster
       block:
@@ -40,7 +36,7 @@
         - name: Check that the same version is installed everywhere
           assert:
             that: versions | length == 1
-            fail_msg: "different versions are installed: {{ versions | join(', ') }}. To get the same one everywhere, {{ install }}"
+            fail_msg: "different versions are installed: {{ versions | join(', ') }}. To get the same one everywhere, {{ plan.install_hint }}"
         - name: Check that {{ item.item.node }} can be updated to that version
           assert: { that: item.problem == '', fail_msg: "{{ item.item.node }}: {{ item.problem }}" }
           loop: "{{ found.results }}"
@@ -49,7 +45,7 @@
           debug: { msg: "{{ item }}" }
           loop: "{{ found.results | map(attribute='warnings') | flatten | unique | list }}"
         - name: Show how to get a newer version
-          debug: { msg: "all members run the installed version. To get a newer one, {{ install }}" }
+          debug: { msg: "all members run the installed version. To get a newer one, {{ plan.install_hint }}" }
           when: outdated == []
 
     - name: Take a snapshot

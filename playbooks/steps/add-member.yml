@@ -11,14 +11,14 @@
     - when: node not in seen.member_nodes and peer_url not in seen.peer_urls
       block:
         - name: Check that etcd is stopped on {{ node }}
-          systemd_check: { unit: etcd, state: inactive, timeout: 0 }
+          wait_for_etcd: { state: inactive, timeout: 0 }
           delegate_to: "{{ node }}"
         - name: Move old data on {{ node }} aside
           directory: { path: "{{ site.data_dirs[node] }}", state: empty, keep: "{{ keep }}", mode: "0700", unless_active: etcd }
           delegate_to: "{{ node }}"
         - include_tasks: move-wal-aside.yml
 
-    - include_tasks: platforms/{{ site.platform }}/prepare-node.yml
+    - include_tasks: platforms/{{ site.steps }}/prepare-node.yml
       when: node not in seen.voter_nodes
 
     - name: Add {{ node }} as a learner
@@ -30,20 +30,20 @@
       register: added
 
     # `started` stays true once the member has joined.
-    - include_tasks: platforms/{{ site.platform }}/start-learner.yml
+    - include_tasks: platforms/{{ site.steps }}/start-learner.yml
       vars: { db_size: "{{ seen.members | map(attribute='db_size') | max }}" }
       when: not added.started
 
-    # BCM restarts a new learner once more, and its sync is watched after that.
+    # If the platform restarts a new learner once more, its sync is watched after that.
     - name: Wait until {{ node }} is in sync
       wait_for_learner:
         peer_url: "{{ peer_url }}"
         data_dir: "{{ site.data_dirs[node] }}"
         stall: "{{ stall_timeout }}"
         timeout: 0
-        polls: "{{ 1 if site.platform == 'bcm' and not added.started else 3 }}"
+        polls: "{{ 1 if site.traits.restarts_learners and not added.started else 3 }}"
 
-    - include_tasks: platforms/{{ site.platform }}/finish-joining.yml
+    - include_tasks: platforms/{{ site.steps }}/finish-joining.yml
 
     - name: Promote {{ node }}
       etcdctl_member: { name: "{{ node }}", peer_url: "{{ peer_url }}", state: voter }

@@ -18,12 +18,12 @@
       etcd_move_leader: { away_from: "{{ node }}" }
     - name: Take a snapshot before {{ node }} is stopped
       etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
-    - include_tasks: platforms/{{ site.platform }}/stop-member.yml
+    - include_tasks: platforms/{{ site.steps }}/stop-member.yml
 
 - name: Copy the data of {{ node }}
   block:
     - name: Wait until etcd has stopped on {{ node }}
-      systemd_check: { unit: etcd, state: inactive, timeout: "{{ stop_timeout }}" }
+      wait_for_etcd: { state: inactive, timeout: "{{ stop_timeout }}" }
       delegate_to: "{{ node }}"
     - name: Copy the data of {{ node }}
       rsync_dir: { src: "{{ site.data_dirs[node] }}", dest: "{{ copies_dir }}/{{ node }}/etcd", wal_dir: "{{ site.wal_dirs[node] }}", marker: write }

@@ -19,9 +19,9 @@
         that: checked_api.outdated == []
         fail_msg: >-
           the API server on {{ checked_api.outdated | join(', ') }} does not know every voter.
-          {{ 'Add the others to its --etcd-servers' if site.platform != 'bcm'
+          {{ 'Add the others to its --etcd-servers' if not site.traits.updates_api_servers
           else 'To update its list' if is_updatable
           else 'BCM writes its list: check the overlays, then restart it with: systemctl restart kube-apiserver' }}
         next: "{{ {'playbook': 'update-api-servers'} if is_updatable else omit }}"
       vars:
-        is_updatable: "{{ site.platform == 'bcm' and 'static pod' in checked_api.servers | map(attribute='runs_as') }}"
+        is_updatable: "{{ site.traits.updates_api_servers and 'static pod' in checked_api.servers | map(attribute='runs_as') }}"

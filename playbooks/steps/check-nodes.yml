@@ -1,12 +1,12 @@
 # What a change of members needs of other hosts, before its first step. `plan` is the result of etcd_preconditions.
 - name: Check that etcd is stopped on {{ item }}
-  systemd_check: { unit: etcd, state: inactive, timeout: 0 }
+  wait_for_etcd: { state: inactive, timeout: 0 }
   delegate_to: "{{ item }}"
   loop: "{{ plan.unlisted }}"
 
-- include_tasks: check-setup.yml
+- include_tasks: platforms/{{ site.steps }}/check-new-nodes.yml
   vars: { new_nodes: "{{ plan.to_fill }}" }
-  when: site.platform != 'bcm'
+  when: not site.traits.writes_settings
 
 - name: Check the installation, disk and certificate of {{ item }}
   etcd_node_check: { data_dir: "{{ site.data_dirs[item] }}", peer_url: "{{ site.peer_urls[item] }}", db_size: "{{ plan.db_size }}" }
@@ -15,4 +15,4 @@
 
 - name: Check that the API servers can be updated
   api_server_status: { hosts: "{{ site.api_hosts }}", other_urls: "{{ site.taken_urls }}", updatable: true, readiness: false }
-  when: site.platform == 'bcm' and api_manifests == 'regenerate'
+  when: site.traits.updates_api_servers and api_manifests == 'regenerate'

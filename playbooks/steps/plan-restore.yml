@@ -26,10 +26,8 @@
         required: true
         readiness: false
       register: api
-    - name: Read the overlay
-      cmsh_overlay: { overlays: [{ name: "{{ site.overlay }}" }] }
-      register: overlays
-      when: site.platform == 'bcm'
+    - include_tasks: platforms/{{ site.steps }}/read-before-restore.yml
+      when: site.traits.writes_settings
     - name: Decide whether and how to restore
       etcd_restore_plan:
         nodes: "{{ nodes }}"
@@ -62,9 +60,9 @@
               no answer from {{ silent | difference(lost) | join(', ') }}. If these nodes are only cut off, they may still have a quorum and serve
               clients. If they are off, or their data is lost, confirm it: -e lost={{ silent | join(',') }}
             again_with: -e lost={{ (lost + silent) | unique | join(',') }}
-        - include_tasks: check-setup.yml
+        - include_tasks: platforms/{{ site.steps }}/check-new-nodes.yml
           vars: { new_nodes: "{{ nodes }}" }
-          when: site.platform != 'bcm'
+          when: not site.traits.writes_settings
         - name: Check the installation, disk and certificate of {{ item }}
           etcd_node_check: { data_dir: "{{ site.data_dirs[item] }}", peer_url: "{{ site.peer_urls[item] }}", db_size: "{{ file.size }}" }
           delegate_to: "{{ item }}"

@@ -21,7 +21,7 @@
   debug:
     msg: the API servers of Kubernetes may still list the removed member. When the alarm is cleared
     next: { playbook: update-api-servers }
-  when: plan.alarms != [] and site.platform == 'bcm'
+  when: plan.alarms != [] and site.traits.updates_api_servers
 
 - name: Verify
   block:

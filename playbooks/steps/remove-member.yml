@@ -6,7 +6,7 @@
       etcd_status:
       register: seen
     - include_tasks: check-dependent-api-servers.yml
-      when: site.platform != 'bcm' and site.api_hosts != [] and node in seen.healthy_voter_nodes
+      when: not site.traits.updates_api_servers and site.api_hosts != [] and node in seen.healthy_voter_nodes
 
     - name: Find out whether {{ node }} answers
       ping:
@@ -34,10 +34,10 @@
       etcdctl_member: { name: "{{ node }}", peer_url: "{{ site.peer_urls[node] }}", state: absent }
       when: node in seen.voter_nodes and seen.voters == 2
 
-    - include_tasks: platforms/{{ site.platform }}/stop-member.yml
+    - include_tasks: platforms/{{ site.steps }}/stop-member.yml
 
     - name: Wait until etcd has stopped on {{ node }}
-      systemd_check: { unit: etcd, state: inactive, timeout: "{{ stop_timeout }}" }
+      wait_for_etcd: { state: inactive, timeout: "{{ stop_timeout }}" }
       delegate_to: "{{ node }}"
       when: answer is reachable
 

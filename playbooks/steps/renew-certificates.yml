@@ -8,12 +8,9 @@
     - name: Move leadership away from {{ nodes | first }}
       etcd_move_leader: { away_from: "{{ nodes | first }}" }
       when: replaced != [] and plan.has_quorum and plan.quorum_status.healthy > 1 and nodes[0] in plan.healthy_voter_nodes
-    - include_tasks: platforms/{{ plan.platform }}/replace-certificates.yml
+    - include_tasks: platforms/{{ plan.steps }}/replace-certificates.yml
       when: replaced != []
-    - name: Start etcd on {{ item }}
-      systemd_service: { name: etcd, state: started, no_block: true }
-      delegate_to: "{{ item }}"
-      loop: "{{ nodes }}"
+    - include_tasks: platforms/{{ plan.steps }}/start-etcd.yml
     - name: Read the certificate of {{ item }}
       etcd_certificate: { address: "{{ hostvars[item].address }}", days: 0 }
       delegate_to: "{{ item }}"
@@ -22,9 +19,7 @@
     - name: Check that the certificate is valid now
       assert:
         that: item.good
-        fail_msg: >-
-          the new certificate of {{ item.item }} {{ item.problem }}: {{ 'correct the URLs that its etcd advertises' if plan.platform != 'bcm' else
-          'BCM takes the address from the role etcd::host and the device, so correct it there: cmsh -c "device; use ' ~ item.item ~ '; interfaces; list"' }}
+        fail_msg: "the new certificate of {{ item.item }} {{ item.problem }}: {{ plan.address_hints[item.item] }}"
       loop: "{{ renewed.results }}"
       loop_control: { label: "{{ item.item }}" }
       when: not check_mode

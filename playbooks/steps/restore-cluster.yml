@@ -4,7 +4,7 @@
     - name: Create the directory for the record
       directory: { path: "{{ backup_dir }}" }
       delegate_to: "{{ record_host }}"
-    - include_tasks: platforms/{{ site.platform }}/prepare-node.yml
+    - include_tasks: platforms/{{ site.steps }}/prepare-node.yml
       loop: "{{ nodes }}"
       loop_control: { loop_var: node }
     # Afterwards only this record says which old members must not come back. A later run recognizes the new cluster by it.
@@ -15,10 +15,10 @@
       api_server: { state: stopped }
       delegate_to: "{{ item }}"
       loop: "{{ api.hosts }}"
-    - include_tasks: platforms/{{ site.platform }}/stop-cluster.yml
+    - include_tasks: platforms/{{ site.steps }}/stop-cluster.yml
       vars: { old_nodes: "{{ (nodes + restore.record.fenced) | difference(plan.silent) }}" }
     - name: Wait until etcd has stopped on {{ item }}
-      systemd_check: { unit: etcd, state: inactive, timeout: "{{ stop_timeout }}" }
+      wait_for_etcd: { state: inactive, timeout: "{{ stop_timeout }}" }
       delegate_to: "{{ item }}"
       loop: "{{ (nodes + restore.record.fenced) | difference(plan.silent) }}"
     - name: Report old members that may come back with old data
@@ -26,7 +26,7 @@
         msg: >-
           {{ plan.silent | join(', ') }}: no longer set up to run etcd. Move {{ site.data_dir }} aside on a node before it becomes a member
           again; add-member does that
-      when: plan.silent != [] and site.platform == 'bcm'
+      when: plan.silent != [] and site.traits.fences_absent_nodes
 
 - name: Restore the snapshot
   block:
@@ -48,13 +48,13 @@
 
 - name: Start the new cluster
   block:
-    - include_tasks: platforms/{{ site.platform }}/start-members.yml
+    - include_tasks: platforms/{{ site.steps }}/start-members.yml
       vars: { refill: "{{ restore.refill }}", members: "{{ restore.members }}" }
     - name: Report that {{ site.overlay }} now lists its nodes by name
       debug: { msg: "{{ site.overlay }} no longer applies to categories or head nodes, because that would start old members that are left out" }
       when: restore.record.bound_nodes != [] and restore.refill.categories is not defined
     - name: Wait until etcd runs on {{ item }}
-      systemd_check: { unit: etcd, timeout: "{{ start_timeout }}" }
+      wait_for_etcd: { timeout: "{{ start_timeout }}" }
       delegate_to: "{{ item }}"
       loop: "{{ nodes }}"
     # A snapshot holds the alarms of the old cluster. If this fails, the next task says why.

@@ -3,7 +3,7 @@
 - name: Restore {{ node }}
   block:
     - name: Check that etcd is stopped on {{ node }}
-      systemd_check: { unit: etcd, state: inactive, timeout: 0 }
+      wait_for_etcd: { state: inactive, timeout: 0 }
       delegate_to: "{{ node }}"
     - name: Restore the data of {{ node }}
       rsync_dir:
@@ -24,10 +24,10 @@
   block:
     - name: Take a snapshot before the start
       etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
-    - include_tasks: platforms/{{ site.platform }}/start-members.yml
+    - include_tasks: platforms/{{ site.steps }}/start-members.yml
       vars: { nodes: ["{{ node }}"] }
     - name: Wait until etcd runs steadily on {{ node }}
-      systemd_check: { unit: etcd, stable_for: "{{ stable_for }}", timeout: "{{ start_timeout }}", data_dir: "{{ site.data_dirs[node] }}" }
+      wait_for_etcd: { stable_for: "{{ stable_for }}", timeout: "{{ start_timeout }}", data_dir: "{{ site.data_dirs[node] }}" }
       delegate_to: "{{ node }}"
     # Until the voters are back, any task that reads the cluster would fail.
     - name: Wait until all voters are healthy

@@ -1,6 +1,6 @@
 # Tells the API servers of Kubernetes who the members are now, one after the other. BCM 9 does this itself.
 - name: Update the API servers
-  when: site.platform == 'bcm'
+  when: site.traits.updates_api_servers
   block:
     - name: Read the voters
       etcd_status:
@@ -22,7 +22,7 @@
 
 # Elsewhere, their options belong to whatever has installed Kubernetes.
 - name: Check the API servers
-  when: site.platform != 'bcm' and site.api_hosts != []
+  when: not site.traits.updates_api_servers and site.api_hosts != []
   vars: { urls: "{{ site.client_urls | dict2items | selectattr('key', 'in', listed.voter_nodes) | list | items2dict }}" }
   block:
     - name: Read the voters

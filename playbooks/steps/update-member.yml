@@ -4,9 +4,7 @@
     - name: Move leadership away from {{ node }}
       etcd_move_leader: { away_from: "{{ node }}" }
       when: plan.members | length > 1
-    - name: Restart etcd on {{ node }}
-      systemd_service: { name: etcd, state: restarted }
-      delegate_to: "{{ node }}"
+    - include_tasks: platforms/{{ plan.steps }}/restart-etcd.yml
     - name: Wait until {{ node }} is healthy
       wait_for_member: { name: "{{ node }}", stable_for: "{{ stable_for }}", timeout: "{{ settle_timeout }}" }
     - name: Read the version that {{ node }} runs

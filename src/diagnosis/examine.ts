@@ -1,8 +1,7 @@
 import { Cancelled, Failure, Unreachable } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
 import { readSettings } from '../etcd/client/read-settings.ts';
-import { readCommand } from '../host/read-command.ts';
-import { EXAMINE_NODE } from '../host/scripts/examine-node.ts';
+import { platformOf } from '../platforms/registry.ts';
 import { examinedPaths, type NodeReport, readNodeReport } from './node-report.ts';
 import type { LoginProblem } from './situation.ts';
 
@@ -67,8 +66,6 @@ export function examineNodes(
   return { found, unreachable, locked, wait };
 }
 
-const SCRIPT_LIMIT_MS = 10_000;
-
 /** Undefined where the node can't be asked. */
 export async function examineNode(probe: Probe): Promise<Examined | undefined> {
   const examined = await tryToExamine(probe);
@@ -78,10 +75,9 @@ export async function examineNode(probe: Probe): Promise<Examined | undefined> {
 async function tryToExamine(probe: Probe): Promise<Examined | Failure> {
   try {
     const settings = await readSettings(probe);
-    const argv = ['sh', '-c', EXAMINE_NODE, 'examine', ...examinedPaths(settings)];
     const askedMs = probe.clock.now();
-    const { stdout } = await probe.read(readCommand(argv, { timeoutMs: SCRIPT_LIMIT_MS }));
-    const report = readNodeReport(stdout, settings);
+    const output = await platformOf(probe.cluster).examine(probe, examinedPaths(settings));
+    const report = readNodeReport(output, settings);
     if (!report) return new Failure('command-failed', 'what the examination printed is cut off');
     // It read its clock at some moment between the question and the answer: only what lies outside is surely wrong.
     const { clockMs } = report;

@@ -1,4 +1,5 @@
 import type { Module } from '../core/module.ts';
+import { apiServerMembers } from './bcm/api_server_members.ts';
 import { cmshDevice } from './cmsh/cmsh_device.ts';
 import { cmshOverlay } from './cmsh/cmsh_overlay.ts';
 import { command } from './commands/command.ts';
@@ -39,6 +40,7 @@ import { etcdRestore } from './etcd/restore/etcd_restore.ts';
 import { etcdRestorePlan } from './etcd/restore/etcd_restore_plan.ts';
 import { etcdRestoreRecord } from './etcd/restore/etcd_restore_record.ts';
 import { etcdTestRestore } from './etcd/restore/etcd_test_restore.ts';
+import { waitForEtcd } from './etcd/wait_for_etcd.ts';
 import { waitForLearner } from './etcd/wait_for_learner.ts';
 import { waitForMember } from './etcd/wait_for_member.ts';
 import { copy } from './files/copy.ts';
@@ -62,7 +64,6 @@ import { systemdService } from './hosts/systemd_service.ts';
 import { waitFor } from './hosts/wait_for.ts';
 import { waitForConnection } from './hosts/wait_for_connection.ts';
 import { apiServer } from './kubernetes/api_server.ts';
-import { apiServerMembers } from './kubernetes/api_server_members.ts';
 import { apiServerStatus } from './kubernetes/api_server_status.ts';
 import { etcdPostconditions } from './procedure/etcd_postconditions.ts';
 import { etcdPreconditions } from './procedure/etcd_preconditions.ts';
@@ -140,6 +141,7 @@ export const modules: readonly Module[] = [
   validateArgumentSpec,
   waitFor,
   waitForConnection,
+  waitForEtcd,
   waitForLearner,
   waitForMember,
 ];

@@ -1,12 +1,32 @@
-import type { EtcdCluster } from '../core/cluster.ts';
+import type { EtcdCluster, PlatformName } from '../core/cluster.ts';
 import { inputTexts, nameToRepeat } from '../core/commands/next-command.ts';
 import { shellQuote } from '../core/manual-steps.ts';
 import { type Static, Type } from '../core/schema.ts';
+
+const flag = (description: string) => Type.Boolean({ description });
+
+export const traits = Type.Object(
+  {
+    starts_members: flag('quorate can start and stop members.'),
+    has_head_node: flag(
+      'A head node decides where etcd runs, and shares its storage with the nodes. The group of the cluster then has only the nodes that run etcd.',
+    ),
+    writes_settings: flag('It writes the settings of members and issues their certificates. Otherwise quorate does.'),
+    fences_absent_nodes: flag('A node that is off can be kept from starting etcd when it is back.'),
+    restarts_learners: flag('A new member is restarted once more before it is promoted.'),
+    updates_api_servers: flag('The API servers of Kubernetes can be told who the members are.'),
+  },
+  { description: 'What the platform can do.' },
+);
+
+export type Traits = Static<typeof traits>;
 
 /** How its platform runs a cluster. The live members come from `readCluster`, what each runs with from `readSettings`. */
 export const clusterDescription = Type.Object({
   etcd_cluster: Type.String(),
   platform: Type.String({ description: 'What starts and stops the members, such as `bcm`.' }),
+  steps: Type.String({ description: "The folder in `playbooks/platforms` that has the platform's steps." }),
+  traits,
   overlay: Type.String(),
   learners_overlay: Type.String(),
   data_dir: Type.String(),
@@ -67,6 +87,9 @@ export const clusterDescription = Type.Object({
 });
 
 export type ClusterDescription = Static<typeof clusterDescription>;
+
+/** The part of a description that a platform reads. It may name another platform that turns out to run the cluster. */
+export type Layout = Omit<ClusterDescription, 'platform' | 'steps' | 'traits'> & { readonly platform: PlatformName };
 
 /** What a user knows better than the platform. An empty value counts as absent. */
 export interface Overrides {

@@ -1,14 +1,86 @@
 import type { EtcdCluster } from '../core/cluster.ts';
 import type { Probe } from '../core/host.ts';
-import type { ClusterDescription, Overrides } from './description.ts';
+import type { Inventory } from '../core/inventory.ts';
+import type { Service } from '../core/platform/service.ts';
+import type { Procedure } from '../etcd/model/preconditions/procedures.ts';
+import type { HostSettings } from '../etcd/model/settings.ts';
+import type { EffectiveRole } from './bcm/devices.ts';
+import type { Layout, Overrides, Traits } from './description.ts';
+import type { EtcdRoleSource, ManualSteps } from './manual-steps.ts';
 
 /**
- * What starts and stops the members of a cluster. Code asks it here; the steps by which procedures change it are in
- * `playbooks/platforms/NAME`.
+ * Everything that differs between the systems that run the members of a cluster. Code reads a platform only through this interface, and
+ * playbooks change it only through the steps in `playbooks/platforms/STEPS`, which also start and stop members.
  */
 export interface Platform {
+  /** The folder of its steps. Platforms that are changed in the same way share one. Empty if quorate cannot change it. */
+  readonly steps: string;
+  /** The shipped playbooks that it has. */
+  readonly procedures: readonly Procedure[];
+  /** The facts by which shared steps decide. */
+  readonly traits: Traits;
+
   /** Reads how it runs the cluster. Throws Failure if it does not run it, or cannot tell. */
-  describe(probe: Probe, cluster: EtcdCluster, overrides: Overrides): Promise<ClusterDescription>;
-  /** The hosts by all addresses that it knows for them. Empty if it cannot be asked. */
+  describe(probe: Probe, cluster: EtcdCluster, overrides: Overrides): Promise<Layout>;
+  /** Reads the hosts by all addresses that it knows for them. Empty if it cannot be asked. */
   addresses?(probe: Probe): Promise<ReadonlyMap<string, string>>;
+  /** Reads what it knows of the nodes without asking them. Leaves out whatever it cannot find out. */
+  readNodes(probe: Probe, inventory: Inventory, loaded: LoadedWithInventory): Promise<PlatformNodes>;
+  /** Returns the hosts that control the cluster and may keep snapshots: the head node, or else this machine. */
+  controlHosts(probe: Probe): readonly string[];
+  /** The directory that its head node shares with the nodes. */
+  readonly sharedStorage?: string;
+
+  /** The member's process on a host: its state, its log, and the commands for a person. */
+  readonly etcd: Service;
+  /** Collects the evidence about a member's host, in the sections that `diagnosis/node-report.ts` parses. `paths`: `examinedPaths`. */
+  examine(host: Probe, paths: readonly string[]): Promise<string>;
+  /** Returns the etcd that the next start would run, to be run by itself; undefined if none is set up. Throws Failure if it cannot be. */
+  findEtcd(host: Probe, settings: HostSettings): Promise<string | undefined>;
+  /** The etcdctl of a host on which no member is set up. */
+  readonly spareEtcdctl: string;
+  /** Throws Failure `task-failed` if the host lacks the software for a member. `program`: the one in its settings, if it has any. */
+  checkInstallation?(host: Probe, program: string | undefined): Promise<void>;
+
+  /** Throws Failure `task-failed` if it tells static pods of API servers about new members, and cannot. `otherwise` ends the hint. */
+  checkApiServersUpdatable?(probe: Probe, otherwise?: string): Promise<void>;
+
+  /** `overlay`: the name of the platform's configuration for the members, if it is known. */
+  manualSteps(overlay?: string): ManualSteps;
+  readonly advice: PlatformAdvice;
 }
+
+/** Parts of sentences that tell a person what to do. */
+export interface PlatformAdvice {
+  /** How to install another version of etcd on these nodes. */
+  install(nodes: readonly string[]): string;
+  /** How to correct the address for which the certificate of a node is issued. */
+  correctAddress(node: string): string;
+  /** How to run a line of shell on every node of Kubernetes. */
+  onAllNodes(line: string): string;
+}
+
+/** What was found out while the inventory was loaded, so that the platform need not be asked again. */
+export interface LoadedWithInventory {
+  /** The path of cmsh on this machine, if BCM is to be asked. */
+  readonly cmsh?: string | undefined;
+  /** The roles of the nodes, if they were just read from BCM. */
+  readonly roles?: ReadonlyMap<string, readonly EffectiveRole[]> | undefined;
+}
+
+/** What a platform knows of itself and of the nodes. */
+export interface PlatformNodes {
+  /** Its own version, such as `11.0`. */
+  readonly version?: string;
+  /** `UP`, `DOWN`, `INSTALLING` …, by node. */
+  readonly statuses: ReadonlyMap<string, string>;
+  /** Why it runs etcd on each node; null if it does not. */
+  readonly roles: ReadonlyMap<string, EtcdRoleSource | null>;
+  /** The name of the etcd cluster of each node that it runs a member on. */
+  readonly clusters: ReadonlyMap<string, string>;
+  /** The hosts on which an API server of Kubernetes may run. */
+  readonly apiHosts: readonly string[];
+}
+
+/** For a platform that keeps no records of nodes, or that cannot be asked. */
+export const NO_NODES: PlatformNodes = { statuses: new Map(), roles: new Map(), clusters: new Map(), apiHosts: [] };

@@ -6,9 +6,7 @@
   etcd_move_leader: { away_from: "{{ node }}" }
   when: plan.members | length > 1
 
-- name: Restart etcd on {{ node }}
-  systemd_service: { name: etcd, state: restarted }
-  delegate_to: "{{ node }}"
+- import_tasks: restart-etcd.yml
 
 - name: Wait until {{ node }} is healthy
   wait_for_member: { name: "{{ node }}", timeout: "{{ settle_timeout }}" }

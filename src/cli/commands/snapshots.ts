@@ -6,6 +6,7 @@ import { readLineage } from '../../diagnosis/backups/lineage.ts';
 import { snapshotsOn, whyChecksumFailsOn } from '../../diagnosis/backups/on-hosts.ts';
 import { readSchedule } from '../../diagnosis/snapshot-schedule.ts';
 import { describeFailure, otherHost } from '../../etcd/client/client.ts';
+import { platformOf } from '../../platforms/registry.ts';
 import type { EarlierRun } from '../../runner/history/earlier-run.ts';
 import { stateDirectory } from '../history/state.ts';
 import { exit, type Io, wantsColour } from '../io.ts';
@@ -45,7 +46,10 @@ async function list(io: Io, probe: Probe, options: SnapshotsOptions): Promise<nu
   const runs = await recentRuns(stateDirectory(io), RUNS_READ);
   const folders =
     options.directory === undefined ? await usualFolders(probe, runs) : [resolve(io.cwd, options.directory)];
-  const hosts = new Set([...keepers(probe), ...probe.clusters.flatMap(({ group }) => probe.group(group))]);
+  const hosts = new Set([
+    ...platformOf(probe.cluster).controlHosts(probe),
+    ...probe.clusters.flatMap(({ group }) => probe.group(group)),
+  ]);
   const [found, lineages] = await Promise.all([
     snapshotsOn(probe, [...hosts], folders),
     Promise.all(probe.clusters.map(cluster => readLineage(probe, cluster))),
@@ -83,11 +87,6 @@ async function usualFolders(probe: Probe, runs: readonly EarlierRun[]): Promise<
   );
   const scheduled = schedules.flatMap(schedule => (typeof schedule === 'object' ? [schedule.directory] : []));
   return [...new Set([...snapshotFolders(probe.cluster, runs), ...scheduled])];
-}
-
-/** The hosts without a member that may have snapshots: the head node, or else this machine. */
-function keepers(probe: Probe): readonly string[] {
-  return probe.cluster.platform === 'bcm' ? probe.group('headnode') : [probe.hostAt('localhost') ?? []].flat();
 }
 
 /** A host that cannot read it is added to `unasked`. */

@@ -1,6 +1,6 @@
 import type { Probe } from '../../core/host.ts';
-import type { BcmSite } from '../../diagnosis/bcm-site.ts';
 import type { CmshOutput } from '../../platforms/bcm/output.ts';
+import type { PlatformNodes } from '../../platforms/platform.ts';
 
 /** The site that is examined. */
 export interface Site {
@@ -10,7 +10,7 @@ export interface Site {
   readonly cmsh: string;
   /** All nodes that BCM names; none if its list can't be read. */
   readonly nodes: readonly string[];
-  readonly bcm: BcmSite;
+  readonly bcm: PlatformNodes;
   /** Runs commands that only look, in one process of cmsh. */
   ask(commands: readonly string[]): Promise<CmshOutput>;
 }

@@ -1,4 +1,3 @@
-import type { EtcdRoleSource } from '../../diagnosis/situation.ts';
 import { readCommand } from '../../host/read-command.ts';
 import {
   deviceQuestions,
@@ -10,6 +9,7 @@ import { etcdRolePath, etcdRoleProperties, overlayNamesQuestion, readEtcdRole } 
 import { cleanLines, problemIn } from '../../platforms/bcm/output.ts';
 import { overlayPath, parseTogether, readTogether } from '../../platforms/bcm/reading.ts';
 import { RELEASE_FILE, versionInRelease, versionQuestion } from '../../platforms/bcm/version.ts';
+import type { EtcdRoleSource } from '../../platforms/manual-steps.ts';
 import { type Answer, type Assumption, type Site, shown } from './assumption.ts';
 
 const NO_OVERLAY = 'quorate-doctor';

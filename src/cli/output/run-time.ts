@@ -32,6 +32,7 @@ const usual: Readonly<Record<string, Range>> = {
   rsync_dir: [2, 60],
   stat: [0, 1],
   systemd_check: [5, 30],
+  wait_for_etcd: [5, 30],
   systemd_service: [1, 15],
   template: [0, 1],
   wait_for_learner: [3, 60],

@@ -1,6 +1,6 @@
 // Members of which nothing can be examined: they never started, or their host is unknown or does not answer.
 import { isStarted, votersOf } from '../../etcd/model/cluster.ts';
-import { manualSteps, onNode } from '../commands.ts';
+import { etcdCommands, manualSteps, onNode } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
 import { sentence } from '../words.ts';
@@ -48,7 +48,7 @@ export function neverStarted(
     {
       kind: 'etcd-starting',
       text: `BCM is starting the new voter on ${node.name}, and there is no quorum without it`,
-      hint: `Wait until it answers. If that takes more than two minutes, see why: ${onNode(node, 'journalctl -u etcd -n 50')}`,
+      hint: `Wait until it answers. If that takes more than two minutes, see why: ${onNode(node, etcdCommands(evidence.site).log)}`,
     },
   ];
 }

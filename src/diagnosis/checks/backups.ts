@@ -1,4 +1,5 @@
 import { shellCommand } from '../../core/manual-steps.ts';
+import { platformOf } from '../../platforms/registry.ts';
 import { onNode, runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import { isLate, type SnapshotSchedule } from '../snapshot-schedule.ts';
@@ -27,7 +28,8 @@ export const checkBackups: Check = evidence => {
 };
 
 function howToTake({ site }: Evidence): string {
-  if ((site.cluster?.platform ?? 'bcm') !== 'bcm') return `To take one: ${runCommand(site, 'snapshot')}`;
+  if (!platformOf(site.cluster).procedures.includes('schedule-snapshots'))
+    return `To take one: ${runCommand(site, 'snapshot')}`;
   return `To take them regularly: ${runCommand(site, 'schedule-snapshots')}`;
 }
 

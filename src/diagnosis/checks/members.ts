@@ -1,7 +1,8 @@
 // Why members do not serve.
 
 import { isStarted, votersOf } from '../../etcd/model/cluster.ts';
-import { manualSteps, onNode } from '../commands.ts';
+import { platformOf } from '../../platforms/registry.ts';
+import { etcdCommands, manualSteps, onNode } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
 import { hostUnknown, neverStarted, whyUnexamined } from './absent.ts';
@@ -42,7 +43,7 @@ function whyDown(member: PlacedMember, node: NodeState | undefined, evidence: Ev
   if (!node) return [hostUnknown(member, evidence)];
   if (!isExamined(node)) return [whyUnexamined(node)];
   // Without a process or a unit, nothing says where its data should be.
-  if (evidence.site.cluster?.platform === 'external' && !node.report.unit.hasProcess)
+  if (!platformOf(evidence.site.cluster).traits.starts_members && !node.report.unit.hasProcess)
     return [{ ...notRunning([node.name]), shared: notRunning }];
   const steps = manualSteps(evidence.site, evidence.overlay);
   const wanted = evidence.isPresumed ? {} : { memberId: member.id, clusterId: evidence.cluster.id };
@@ -140,7 +141,7 @@ function crashes(node: ExaminedNode, evidence: Evidence): Finding {
     kind: 'etcd-crashes',
     text: `etcd on ${name} failed ${how}: ${report.lastWords ?? report.unit.lastExit ?? 'its log does not say why'}`,
     evidence: found.length > 0 || healthy.length === 0 ? found : ['it is set up like the healthy members'],
-    hint: `Nothing shows that its data are damaged. Remove the cause; its log has more: ${onNode(node, 'journalctl -u etcd -n 50')}`,
+    hint: `Nothing shows that its data are damaged. Remove the cause; its log has more: ${onNode(node, etcdCommands(evidence.site).log)}`,
   };
 }
 
@@ -158,6 +159,6 @@ function whySilent(member: PlacedMember, node: ExaminedNode, evidence: Evidence)
   if (isStarting)
     return [{ kind: 'etcd-starting', text: `etcd on ${name} has just started`, hint: 'Wait until it answers' }];
   // start-member restarts only what the others list as unhealthy.
-  const command = evidence.isPresumed ? onNode(node, 'systemctl restart --no-block etcd') : undefined;
+  const command = evidence.isPresumed ? onNode(node, etcdCommands(evidence.site).restart) : undefined;
   return [{ kind: 'etcd-hangs', text: `etcd on ${name} runs, but does not answer`, command }];
 }

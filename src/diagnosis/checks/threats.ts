@@ -1,5 +1,5 @@
 import { votersOf } from '../../etcd/model/cluster.ts';
-import { manualSteps, onNode, runCommand } from '../commands.ts';
+import { etcdCommands, manualSteps, onNode, runCommand } from '../commands.ts';
 import { effectOf, type Finding } from '../finding.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
 import { certificateObstacles } from './certificates.ts';
@@ -38,7 +38,7 @@ export function threats(member: PlacedMember, node: NodeState | undefined, evide
     found.push({
       kind: 'etcd-unsteady',
       text: `etcd on ${name} runs, but failed ${recentFailures} times in the last ten minutes`,
-      hint: `Find out why: ${onNode(node, 'journalctl -u etcd -n 50')}`,
+      hint: `Find out why: ${onNode(node, etcdCommands(evidence.site).log)}`,
     });
   if (report.foundsAlone !== undefined && votersOf(evidence.cluster.members).length > 1)
     found.push({

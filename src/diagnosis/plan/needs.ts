@@ -1,6 +1,7 @@
 import { isProcedure, refusalOf } from '../../etcd/model/preconditions/procedures.ts';
 import type { Situation } from '../../etcd/model/preconditions/situation.ts';
 import { assessChange } from '../../etcd/model/quorum-impact.ts';
+import { USUAL_PLATFORM, whyUnsupported } from '../../platforms/registry.ts';
 import type { Evidence } from '../checks/check.ts';
 import { effectOf, nodesOf } from '../finding.ts';
 import type { Proposal } from './remedy.ts';
@@ -14,24 +15,21 @@ export function whyRefused(proposal: Proposal, state: PlanState, evidence: Evide
 /** By the very rules that the playbook checks first. */
 function byPlaybook({ run }: Proposal, state: PlanState, evidence: Evidence): string | undefined {
   if (!run || !isProcedure(run.playbook)) return undefined;
+  const unsupported = whyUnsupported(run.playbook, evidence.site.cluster?.platform ?? USUAL_PLATFORM);
+  if (unsupported !== undefined) return unsupported;
   const text = (name: string): string => String(run.inputs?.[name] || '');
   const inputs = {
     ...{ node: text('node'), id: text('id'), replacement: text('replacement'), to: text('to') },
     nodes: (text('nodes') || text('node')).split(',').filter(Boolean),
     despite_data: run.inputs?.despite_data === true,
   };
-  const refusal = refusalOf(run.playbook, inputs, situationIn(state, evidence));
-  const [byHand] =
-    refusal?.remedies.flatMap(({ purpose, command }) =>
-      typeof command === 'object' && 'line' in command ? `${purpose}: ${command.line}` : [],
-    ) ?? [];
-  return refusal && [refusal.reason, byHand].filter(Boolean).join('. ');
+  return refusalOf(run.playbook, inputs, situationIn(state, evidence))?.reason;
 }
 
 /** Where the platform has not described the cluster, it is taken to run the members as they are. */
 function situationIn(
   { cluster, spares }: PlanState,
-  { description, nodes, site, hashes, overlay = '' }: Evidence,
+  { description, nodes, hashes, overlay = '' }: Evidence,
 ): Situation {
   const members = cluster.members.map(member => {
     const planned = member.peerUrls.length === 0 ? description?.peer_urls[member.node ?? ''] : undefined;
@@ -49,7 +47,6 @@ function situationIn(
     members,
     hashes,
     site: {
-      platform: site.cluster?.platform ?? 'bcm',
       overlay,
       peer_urls: description?.peer_urls ?? Object.fromEntries(urls),
       ...{ nodes: placed, configured_nodes: placed, joining_nodes: [], free_nodes: spares, taken_nodes: [] },

@@ -31,16 +31,6 @@ export async function readSettings(probe: Probe, unit = 'etcd'): Promise<HostSet
   });
 }
 
-/**
- * Throws Failure `task-failed` if the unit starts etcd in a container. Its program would then start a second container with the member's
- * name and data, whatever arguments it is given. `instead`: what the user can do.
- */
-export function refuseContainer(host: string, { containerLauncher }: HostSettings, instead: string): void {
-  if (containerLauncher === undefined) return;
-  const message = `${containerLauncher} on ${host} starts etcd in a container, so quorate cannot run the program etcd there by itself`;
-  throw new Failure('task-failed', message, { hint: instead });
-}
-
 /** The directory in which the member with `dataDir` keeps its write-ahead log: `declared`, or else what its settings say; empty for `member/wal`. */
 export async function readWalDir(probe: Probe, dataDir: string, declared: string, unit: string): Promise<string> {
   if (declared === '') return separateWalDir((await readSettings(probe, unit)).nextStart, dataDir);

@@ -2,7 +2,7 @@
 // healthy, an unchanged raft term rules out an election, and the age of its process a restart.
 
 import type { ClusterCache, Probe } from '../../core/host.ts';
-import { unitAgeMs } from '../../host/unit-age.ts';
+import { unitAgeMs } from '../../host/systemd-unit.ts';
 import { type Cluster, type Member, termOf, votersOf } from '../model/cluster.ts';
 import { loginTo } from './ask-hosts.ts';
 import { describeFailure, otherHost } from './client.ts';

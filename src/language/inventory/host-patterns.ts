@@ -89,7 +89,9 @@ export function splitPattern(pattern: string): readonly string[] {
   return part === '' ? parts : [...parts, part];
 }
 
-const lacksHeadNode = ({ clusters = [] }: Inventory): boolean => clusters.some(({ platform }) => platform !== 'bcm');
+/** Only a cluster without a head node is reached through the settings of the hosts in a group. */
+const lacksHeadNode = ({ clusters = [] }: Inventory): boolean =>
+  clusters.some(({ access }) => access.group !== undefined);
 
 function matchOne(part: string, inventory: Inventory, semantics: Semantics): readonly string[] {
   const { hosts, groups } = inventory;

@@ -95,8 +95,9 @@ function actionsOf(at: TaskOccurrence, nodes: Nodes, overlays: OverlayReader): r
       return [{ kind: 'snapshot', node: params.without_quorum === false ? member(params.member) : undefined }];
     case 'etcd_move_leader':
       return [{ kind: 'move-leader', node: member(params.to) }];
+    case 'wait_for_etcd':
     case 'systemd_check':
-      if (!isEtcdUnit(params.unit) || textIfKnown(params.state) === undefined) return [];
+      if (!isEtcdUnit(params.unit ?? 'etcd') || textIfKnown(params.state) === undefined) return [];
       return [{ kind: params.state === 'active' ? 'await-active' : 'await-inactive', node: here() }];
     case 'directory':
       return params.state === 'empty' && isDataDirectory(params.path) ? [{ kind: 'wipe', node: here() }] : [];

@@ -8,6 +8,7 @@ import { hostsOf } from '../../diagnosis/checks/certificates.ts';
 import { type Examined, examineNode } from '../../diagnosis/examine.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { CLOCK_LIMIT_MS } from '../../etcd/client/survey/member-data.ts';
+import { platformOf } from '../../platforms/registry.ts';
 
 const params = Type.Object(
   {
@@ -82,7 +83,7 @@ export const etcdCertificate = observe<typeof params, typeof returns>({
     const [shown] = wrong.length > 0 ? wrong : results.toSorted((a, b) => compareTexts(a.expires, b.expires));
     if (!shown)
       throw new Failure('task-failed', `etcd on ${probe.name} is started without a certificate`, {
-        hint: `to see its unit: ssh ${probe.name} systemctl cat etcd`,
+        hint: `to see its unit: ssh ${probe.name} ${platformOf(probe.cluster).etcd.commands.settings}`,
       });
     const files = [...new Set(wrong.flatMap(one => [one.certificate, one.key]))];
     return { ...shown, good: wrong.length === 0, files };

@@ -4,6 +4,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { observe } from '../../core/module.ts';
+import { isStopped } from '../../core/platform/service.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { certificateFault, readCertificate } from '../../diagnosis/certificate.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
@@ -11,9 +12,10 @@ import { ETCD_CLUSTER } from '../../etcd/client/schemas.ts';
 import { type CertificateFiles, separateWalDir } from '../../etcd/model/settings.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { LOG_SIGNS, type LogSign } from '../../host/scripts/examine-node.ts';
-import { requireEtcdPackage } from '../../platforms/bcm/etcd-package.ts';
 import { clusterNamed } from '../../platforms/clusters.ts';
+import { platformOf } from '../../platforms/registry.ts';
 import { PATH } from '../paths.ts';
+import { serviceNamed } from '../services.ts';
 
 const params = Type.Object(
   {
@@ -83,7 +85,7 @@ export const etcdNodeCheck = observe<typeof params, typeof returns>({
         },
       );
     const { unit, nextStart } = await readSettings(probe, given.unit);
-    if (clusterNamed(probe, given.etcd_cluster).platform === 'bcm') await requireEtcdPackage(probe, nextStart?.program);
+    await platformOf(clusterNamed(probe, given.etcd_cluster)).checkInstallation?.(probe, nextStart?.program);
     const peerHost = new URL(given.peer_url).hostname.replace(/^\[|\]$/g, '');
     const certificates = nextStart
       ? [
@@ -154,8 +156,6 @@ const DAMAGED = new RegExp(
 const OTHER_FAILURE =
   /no space left|permission denied|x509|tls: |address already in use|cannot assign requested address/i;
 
-const isStopped = (state: string): boolean => state === 'inactive' || state === 'failed';
-
 async function isStartable(probe: Probe, { data_dir, unit }: Params, walDir: string): Promise<boolean> {
   for (const part of [walDir, posix.join(data_dir, 'member/snap/db')]) {
     const there = await probe.read(readCommand(['test', '-s', part]));
@@ -164,9 +164,6 @@ async function isStartable(probe: Probe, { data_dir, unit }: Params, walDir: str
   // BCM may have started etcd meanwhile, which creates these files on an empty disk.
   const { state } = (await readSettings(probe, unit)).unit;
   if (!isStopped(state)) return false;
-  const log = await probe.read(
-    readCommand(['journalctl', `--unit=${unit}`, '--output=cat', '--lines=40', '--no-pager']),
-  );
-  const dataMayBeIntact = state === 'inactive' || OTHER_FAILURE.test(log.stdout);
-  return log.code === 0 && dataMayBeIntact && !DAMAGED.test(log.stdout);
+  const log = await serviceNamed(probe, unit).readLog(probe, { lines: 40 });
+  return log !== undefined && (state === 'inactive' || OTHER_FAILURE.test(log)) && !DAMAGED.test(log);
 }

@@ -9,6 +9,7 @@ import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { checkSnapshot, snapshotContents } from '../../etcd/client/snapshot/check.ts';
 import { snapshotHolder, snapshotHosts } from '../../etcd/client/snapshot/copy.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { platformOf } from '../../platforms/registry.ts';
 import { timeName } from '../paths.ts';
 import { modifiedAt } from './written-at.ts';
 
@@ -80,7 +81,7 @@ export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
     },
   ],
   async observe(asked, { path, directory, without_checksum, other_hosts, environment_module }) {
-    const hosts = other_hosts || asked.cluster.platform !== 'bcm' ? snapshotHosts(asked) : [asked.name];
+    const hosts = other_hosts || !platformOf(asked.cluster).traits.has_head_node ? snapshotHosts(asked) : [asked.name];
     if (path === '')
       throw new Failure('invalid-value', 'no snapshot is given', {
         hint: await newestSnapshots(asked, hosts, directory),

@@ -1,13 +1,15 @@
 import { completeCommands } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
+import { onNode } from '../../core/manual-steps.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { lastLine } from '../../etcd/client/client.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
-import { readSettings, refuseContainer } from '../../etcd/client/read-settings.ts';
+import { readSettings } from '../../etcd/client/read-settings.ts';
 import { dataProblemFor36, flagProblem } from '../../etcd/client/update-checks.ts';
 import { isSameSeries, knownFaults, updateProblem } from '../../etcd/model/version.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { platformOf } from '../../platforms/registry.ts';
 
 const params = Type.Object(
   {
@@ -45,12 +47,12 @@ export const etcdVersion = observe<typeof params, typeof returns>({
   ],
   async observe(probe, { running }) {
     const host = await readSettings(probe);
-    refuseContainer(probe.name, host, 'update etcd with the tool that has installed it, such as kubespray');
+    const platform = platformOf(probe.cluster);
     const settings = host.nextStart;
-    const program = settings?.program;
+    const program = await platform.findEtcd(probe, host);
     if (!settings || program === undefined)
       throw new Failure('task-failed', `${probe.name} has no unit that starts etcd`, {
-        hint: `to see its units: ssh ${probe.name} systemctl list-unit-files 'etcd*'`,
+        hint: `to see how it is set up: ${onNode(probe, platform.etcd.commands.settings)}`,
       });
     const out = await probe.read(readCommand([program, '--version']));
     const installed = /^etcd Version: (\S+)/m.exec(out.stdout)?.[1];

@@ -17,6 +17,7 @@ import type { Answer } from '../../etcd/model/answer.ts';
 import type { ObservedMember } from '../../etcd/model/cluster.ts';
 import { displayName, isStarted } from '../../etcd/model/cluster.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
+import { platformOf } from '../../platforms/registry.ts';
 
 const params = Type.Object(
   {
@@ -125,7 +126,7 @@ export const waitForLearner = observe<typeof params, typeof returns>({
       probe.progress(
         (receiving && (await followSnapshot(probe, look.found, p, wait))) || describeProgress(look, p, wait),
       );
-      failIfStuck(look, p, { wait, startMs, nowMs: probe.clock.now() });
+      failIfStuck(probe, look, p, { wait, startMs, nowMs: probe.clock.now() });
       // List the members again only if the leader stops reporting the progress of this learner.
       const isUnchanged = progress?.answers === true && progress.source === 'debug/vars';
       found = look.kind === 'found' && isUnchanged ? look.found : undefined;
@@ -234,6 +235,7 @@ function describeProgress(look: Look, p: Params, { inARow }: Wait) {
 }
 
 function failIfStuck(
+  { cluster }: Probe,
   look: Look,
   p: Params,
   { wait, startMs, nowMs }: { readonly wait: Wait; readonly startMs: number; readonly nowMs: number },
@@ -242,7 +244,7 @@ function failIfStuck(
   const last = describeProgress(look, p, wait).text;
   if (nowMs - wait.movedMs >= p.stall * 1000) {
     // Only the name in the task is a known host: a member can choose any name for itself.
-    const logs = `to see why: ${p.name === undefined ? 'on its host,' : `ssh ${p.name}`} journalctl -u etcd -n 50`;
+    const logs = `to see why: ${p.name === undefined ? 'on its host,' : `ssh ${p.name}`} ${platformOf(cluster).etcd.commands.log}`;
     const isLearner = look.kind === 'found' && look.found.member.role === 'learner';
     throw new Failure('stalled', `${name} has made no progress for ${p.stall} s: ${last}`, {
       hint: isLearner

@@ -13,8 +13,8 @@ import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
 import { Arrival, leaderBytes } from '../../etcd/client/snapshot/arrival.ts';
 import type { ObservedMember } from '../../etcd/model/cluster.ts';
-import { readCommand } from '../../host/read-command.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
+import { platformOf } from '../../platforms/registry.ts';
 
 const params = Type.Object(
   {
@@ -130,10 +130,8 @@ async function readMember(
 /** Also true while etcd starts and waits for a quorum, and while a restart stops it. */
 async function etcdRuns(probe: Probe, host: string): Promise<boolean> {
   try {
-    const out = await otherHost(probe, host).read(
-      readCommand(['systemctl', 'show', '--property=ActiveState', '--', 'etcd']),
-    );
-    return /^ActiveState=(active|activating|reloading|deactivating)$/m.test(out.stdout);
+    const state = await platformOf(probe.cluster).etcd.readState(otherHost(probe, host));
+    return ['active', 'activating', 'reloading', 'deactivating'].includes(state);
   } catch (error) {
     describeFailure(error);
     return false;

@@ -4,6 +4,7 @@ import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
+import { isStopped } from '../../core/platform/service.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { givenAccess } from '../../etcd/client/access.ts';
 import { accessParams, ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
@@ -11,6 +12,7 @@ import { readCommand } from '../../host/read-command.ts';
 import { MODE, OWNER, octal, PATH, pathRefusal, plainPath, timeName } from '../paths.ts';
 import { deleteOlder, keepParam } from '../retention.ts';
 import { runChecked } from '../run-checked.ts';
+import { serviceNamed } from '../services.ts';
 
 const params = Type.Object(
   {
@@ -215,10 +217,10 @@ function changesFrom(found: DirectoryState, given: Params): readonly Change[] {
 
 async function refuseWhileActive(probe: Probe, { path, unless_active }: Params): Promise<void> {
   if (unless_active === undefined) return;
-  const out = await probe.read(readCommand(['systemctl', 'show', '--property=ActiveState', '--', unless_active]));
-  const state = /^ActiveState=(.*)$/m.exec(out.stdout)?.[1] ?? 'unknown';
-  if (state === 'inactive' || state === 'failed') return;
+  const service = serviceNamed(probe, unless_active);
+  const state = await service.readState(probe);
+  if (isStopped(state)) return;
   throw new Failure('task-failed', `${unless_active} on ${probe.name} is ${state}, so ${path} was not changed`, {
-    hint: `take the node out of its configuration overlay first; to see the unit, on ${probe.name}: systemctl status ${unless_active}`,
+    hint: `stop it first (under BCM, take the node out of its configuration overlay); to see it, on ${probe.name}: ${service.commands.status}`,
   });
 }

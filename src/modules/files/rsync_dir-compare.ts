@@ -1,9 +1,12 @@
 // Checks that `rsync_dir` makes before it copies: what the directories contain, whether they are in use, and how they differ.
+
 import { digest } from '../../core/digest.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import { isStopped } from '../../core/platform/service.ts';
 import { lastSegment } from '../../etcd/model/wal.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { serviceNamed } from '../services.ts';
 
 /** In addition to the article's `-r`, which `-a` implies: hard links, ACLs and extended attributes. */
 export const COPY_FLAGS = ['--archive', '--hard-links', '--acls', '--xattrs'] as const;
@@ -55,9 +58,8 @@ export async function whyInUse(
   listing: Listing,
   unit: string,
 ): Promise<string | undefined> {
-  const shown = await probe.read(readCommand(['systemctl', 'show', '--property=ActiveState', '--', unit]));
-  const state = /^ActiveState=(.*)$/m.exec(shown.stdout)?.[1] ?? 'unknown';
-  if (state !== 'inactive' && state !== 'failed') return `${unit} on ${probe.name} is ${state}`;
+  const state = await serviceNamed(probe, unit).readState(probe);
+  if (!isStopped(state)) return `${unit} on ${probe.name} is ${state}`;
   if (!listing.entries.includes('member/snap/db')) return undefined;
   // etcd may have been started without its unit. It locks the database while it is open.
   const database = `${path}/member/snap/db`;

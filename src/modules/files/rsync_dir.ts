@@ -12,6 +12,7 @@ import { accessParams } from '../../etcd/client/schemas.ts';
 import { walDirParam } from '../etcd/wal-dir-param.ts';
 import { PATH, pathRefusal, plainPath } from '../paths.ts';
 import { runChecked } from '../run-checked.ts';
+import { serviceNamed } from '../services.ts';
 import {
   differences,
   digestOf,
@@ -367,7 +368,7 @@ async function backUp(host: Host, given: Params, { src, dest, walDir, copied }: 
     const [first] = await differences(host, transfers, true);
     if (first !== undefined) {
       throw new Failure('task-failed', `${src} on ${host.name} changed while it was copied: ${first}`, {
-        hint: `something is writing to it; check ssh ${host.name} systemctl status ${given.unless_active}`,
+        hint: `something is writing to it; check ssh ${host.name} ${serviceNamed(host, given.unless_active).commands.status}`,
       });
     }
     await runChecked(host, ['sh', '-c', REPLACE, 'sh', dest]);

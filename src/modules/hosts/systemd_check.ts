@@ -1,69 +1,6 @@
-import { Failure } from '../../core/failure.ts';
-import type { Probe, Progress } from '../../core/host.ts';
-import { shellCommand } from '../../core/manual-steps.ts';
 import { observe } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
-import { Arrival } from '../../etcd/client/snapshot/arrival.ts';
-import { readCommand } from '../../host/read-command.ts';
-import { AGAIN, poll } from '../../host/retry.ts';
-import { unitAgeMs } from '../../host/unit-age.ts';
-
-const seconds = (fallback: number, description: string) => Type.Number({ minimum: 0, default: fallback, description });
-
-const params = Type.Object(
-  {
-    unit: Type.String({
-      pattern: '^[A-Za-z0-9@:._\\\\-]+$',
-      description: 'The unit; without a suffix, `.service` is assumed.',
-    }),
-    state: Type.Enum(['active', 'inactive'], {
-      default: 'active',
-      description: '`inactive` means that the unit does not run: it is stopped, has failed, or does not exist.',
-    }),
-    enabled: Type.Optional(Type.Boolean({ description: 'Whether the unit must start at boot.' })),
-    stable_for: seconds(0, 'Seconds that the unit must keep the state, with the same main process.'),
-    count_proven: Type.Boolean({
-      default: false,
-      description: 'Whether `stable_for` includes the time for which the unit has already been active.',
-    }),
-    timeout: seconds(300, 'Seconds to wait for the state, not including `stable_for`; 0 checks once.'),
-    tolerate_for: seconds(90, 'Seconds to keep waiting for a failed unit, because BCM starts it again.'),
-    data_dir: Type.Optional(
-      Type.String({
-        pattern: '^/',
-        description:
-          "For etcd: its data directory. While the leader's database arrives there, that is shown, and `timeout` begins anew.",
-      }),
-    ),
-    db_size: Type.Optional(
-      Type.Integer({ minimum: 0, description: 'The bytes expected in `data_dir`, for the time left.' }),
-    ),
-    other_than_pid: Type.Optional(
-      Type.Integer({
-        minimum: 0,
-        description: 'The ID of the old main process; waits until the unit has another one, so until it was restarted.',
-      }),
-    ),
-  },
-  { additionalProperties: false },
-);
-
-const returns = Type.Object({
-  unit: Type.String(),
-  exists: Type.Boolean(),
-  state: Type.String({ description: "systemd's ActiveState: active, inactive, failed, activating …" }),
-  sub_state: Type.String({ description: "systemd's SubState: running, dead, auto-restart …" }),
-  enabled: Type.Boolean(),
-  main_pid: Type.Integer({ description: '0 if the unit has no main process.' }),
-  restarts: Type.Integer({ description: 'How often systemd has restarted the unit automatically.' }),
-  waited: Type.Number({ description: 'The duration in seconds.' }),
-});
-
-type Params = Static<typeof params>;
-type Unit = Omit<Static<typeof returns>, 'waited'>;
-
-const POLL_MS = 250;
-const PROPERTIES = 'LoadState,ActiveState,SubState,MainPID,NRestarts,UnitFileState,Result';
+import { systemdUnit } from '../../host/systemd-unit.ts';
+import { serviceParams, serviceResult, waitByHand, waitForService } from './wait-for-service.ts';
 
 export const systemdCheck = observe({
   name: 'systemd_check',
@@ -76,8 +13,8 @@ export const systemdCheck = observe({
     '`stable_for` starts again when the main process changes, when systemd restarts the unit, or when the unit leaves the state. An active service',
     'does not prove that its member is healthy: for that, use `etcd_health`.',
   ].join('\n'),
-  params,
-  returns,
+  params: serviceParams,
+  returns: serviceResult,
   answer: () => true,
   failureKeeps: true,
   examples: [
@@ -91,111 +28,6 @@ export const systemdCheck = observe({
     },
   ],
   foresees: false,
-  byHand({ unit, state, stable_for, other_than_pid }, { host, unknown }) {
-    const command = shellCommand(['systemctl', 'status', unit]);
-    if (state === 'inactive') {
-      const stopped = `! ${shellCommand(['systemctl', 'is-active', '--quiet', unit])}`;
-      return [{ host, command: `${command}; ${stopped}`, until: 'it is stopped' }];
-    }
-    const restarted = other_than_pid !== undefined || unknown.includes('other_than_pid');
-    const pid = restarted ? ', with another Main PID than before' : '';
-    const steady = stable_for > 0 ? `, and stays so for ${stable_for} s` : '';
-    return [{ host, command, until: `it is active (running)${pid}${steady}; BCM may need minutes` }];
-  },
-  async observe(probe, given) {
-    const startedMs = probe.clock.now();
-    let since = startedMs;
-    let before: Unit | undefined;
-    const arrival = new Arrival();
-    return await poll(probe, POLL_MS, async () => {
-      const unit = await look(probe, given.unit);
-      const nowMs = probe.clock.now();
-      const counts = before === undefined && given.count_proven && given.stable_for > 0;
-      if (before === undefined || !sameRun(before, unit))
-        since = nowMs - (counts ? await unitAgeMs(probe, given.unit) : 0);
-      before = unit;
-      const waitedMs = nowMs - startedMs;
-      const missing = whyNotReady(unit, given);
-      const stableMs = missing === undefined ? nowMs - since : 0;
-      if (missing === undefined && stableMs >= given.stable_for * 1000) return { ...unit, waited: waitedMs / 1000 };
-      const { data_dir, db_size = 0 } = given;
-      const arriving = data_dir && unit.state === 'activating' && (await arrival.follow(probe, data_dir, db_size));
-      const lost = mayRecover(unit, given) && waitedMs >= given.tolerate_for * 1000;
-      // If the state was reached in time, allow `stable_for` on top.
-      const limitMs = (given.timeout + (missing === undefined ? given.stable_for : 0)) * 1000;
-      if (lost || nowMs - Math.max(startedMs, arrival.movedMs) >= limitMs)
-        throw failure(probe.name, unit, given, missing, waitedMs, lost);
-      probe.progress(arriving || progressOf(unit, given, missing, stableMs));
-      return AGAIN;
-    });
-  },
+  byHand: (given, context) => waitByHand(systemdUnit(given.unit), given, context),
+  observe: (probe, given) => waitForService(probe, systemdUnit(given.unit), given),
 });
-
-async function look(probe: Probe, unit: string): Promise<Unit> {
-  const out = await probe.read(readCommand(['systemctl', 'show', `--property=${PROPERTIES}`, '--', unit]));
-  if (out.code !== 0) {
-    throw new Failure('command-failed', `systemctl on ${probe.name}: ${out.stderr.trim() || `status ${out.code}`}`);
-  }
-  const shown = new Map(out.stdout.split('\n').map(line => [line.split('=', 1)[0] ?? '', line.replace(/^[^=]*=/, '')]));
-  const number = (property: string): number => Number(shown.get(property) ?? '') || 0;
-  return {
-    unit,
-    exists: shown.get('LoadState') !== 'not-found',
-    state: shown.get('ActiveState') ?? 'unknown',
-    sub_state: shown.get('SubState') ?? '',
-    enabled: /^(enabled|enabled-runtime|static|alias|indirect|generated)$/.test(shown.get('UnitFileState') ?? ''),
-    main_pid: number('MainPID'),
-    restarts: number('NRestarts'),
-  };
-}
-
-/** BCM restarts a failed etcd until its certificates exist. */
-function mayRecover(unit: Unit, given: Params): boolean {
-  return given.state === 'active' && unit.state === 'failed';
-}
-
-function sameRun(a: Unit, b: Unit): boolean {
-  return a.state === b.state && a.main_pid === b.main_pid && a.restarts === b.restarts;
-}
-
-/** Explains why the unit is not in the requested state; undefined if it is. */
-function whyNotReady(unit: Unit, given: Params): string | undefined {
-  const stopped = unit.state === 'inactive' || unit.state === 'failed';
-  const shown = `it is ${unit.state}${unit.sub_state === '' ? '' : ` (${unit.sub_state})`}`;
-  if (given.state === 'inactive' ? !stopped : unit.state !== 'active')
-    return unit.exists ? shown : 'there is no such unit';
-  if (given.other_than_pid !== undefined && given.other_than_pid === unit.main_pid) {
-    return `it has not been restarted yet (process ${unit.main_pid})`;
-  }
-  if (given.enabled !== undefined && given.enabled !== unit.enabled) {
-    return unit.enabled ? 'it is enabled' : 'it is not enabled';
-  }
-  return undefined;
-}
-
-function failure(
-  host: string,
-  unit: Unit,
-  given: Params,
-  missing: string | undefined,
-  waitedMs: number,
-  lost: boolean,
-): Failure {
-  const waited = Math.round(waitedMs / 1000);
-  const why = missing ?? `it was not ${given.state} for ${given.stable_for} s without interruption`;
-  const wanted = given.enabled === undefined ? given.state : `${given.state} and ${given.enabled ? '' : 'not '}enabled`;
-  const text = `${given.unit} on ${host} is not ${wanted}${waited > 0 ? ` after ${waited} s` : ''}: ${why}`;
-  return new Failure(given.timeout === 0 || lost ? 'task-failed' : 'timed-out', text, {
-    hint: `on ${host}: systemctl status ${given.unit}; journalctl -u ${given.unit} -n 50`,
-    result: { ...unit, waited: waitedMs / 1000 },
-  });
-}
-
-function progressOf(unit: Unit, given: Params, missing: string | undefined, stableMs: number): Progress {
-  if (missing === undefined) {
-    const text = `${given.unit} is ${unit.state}, steady for ${Math.round(stableMs / 1000)} of ${given.stable_for} s`;
-    return { text, fraction: Math.min(stableMs / (given.stable_for * 1000), 1) };
-  }
-  if (mayRecover(unit, given)) return { text: `${given.unit} has failed; waiting until BCM starts it again` };
-  return { text: `${given.unit}: ${missing}` };
-}

@@ -3,9 +3,10 @@ import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
-import { requireKubeadmManage } from '../../platforms/bcm/kubeadm-manage.ts';
+import { confirmPlatform } from '../../platforms/describe.ts';
 import { askIfReady, etcdServersOf, listsAll, readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { findApiServers } from '../../platforms/kubernetes/find-api-servers.ts';
+import { platformOf } from '../../platforms/registry.ts';
 
 const params = Type.Object(
   {
@@ -38,7 +39,7 @@ const params = Type.Object(
     updatable: Type.Boolean({
       default: false,
       description:
-        'Before a change of members: fail if there are static pods, and this host lacks `cm-kubeadm-manage` to update them.',
+        'Before a change of members under BCM: fail if there are static pods, and this host lacks `cm-kubeadm-manage` to update them.',
     }),
   },
   { additionalProperties: false },
@@ -95,7 +96,7 @@ export const apiServerStatus = observe<typeof params, typeof returns>({
         hint: 'there is neither a systemd unit kube-apiserver nor a static pod of that name. Name the hosts that have one: -e api_hosts=HOST,… If Kubernetes does not use this etcd: -e api_hosts=none',
       });
     if (updatable && [...found.values()].some(({ runsAs }) => runsAs === 'static pod'))
-      await requireKubeadmManage(probe);
+      await platformOf(await confirmPlatform(probe, probe.cluster)).checkApiServersUpdatable?.(probe);
     const deadlineMs = probe.clock.now() + (probe.check ? 0 : timeout * 1000);
     const servers = await Promise.all(
       [...found.keys()].map(async host => await untilReady(probe.peer(host), deadlineMs, readiness)),

@@ -18,7 +18,8 @@ import {
 import { differingVoters, type Inputs, NO_INPUTS, type Situation } from '../../etcd/model/preconditions/situation.ts';
 import { workOf } from '../../etcd/model/preconditions/work.ts';
 import { describeCluster } from '../../platforms/describe.ts';
-import { repeatedInputs } from '../../platforms/description.ts';
+import { clusterDescription, repeatedInputs } from '../../platforms/description.ts';
+import { platformOf, whyUnsupported } from '../../platforms/registry.ts';
 import { type ClusterStatus, NO_MEMBERS, readStatus, statusProperties } from '../etcd/etcd_status.ts';
 import { recordSchema } from '../etcd/restore/restore-record.ts';
 import { failureOf, findings, findingsOf, nodeList, type Site, siteSchema, situationOf } from './situation.ts';
@@ -77,6 +78,11 @@ const returns = Type.Object({
   silent: nodes('For `restore-cluster`: those that do not.'),
   etcd_cluster: Type.String({ description: 'The name of the cluster.' }),
   platform: Type.String({ description: 'What starts and stops the members, such as `bcm`.' }),
+  steps: clusterDescription.properties.steps,
+  install_hint: Type.String({ description: 'How to install another version of etcd on the nodes of the members.' }),
+  address_hints: Type.Record(Type.String(), Type.String(), {
+    description: 'By node: how to correct the address in its certificate.',
+  }),
   inputs: Type.String({
     description: 'What a command about the same etcd cluster must repeat, such as ` -e etcd_cluster=…`.',
   }),
@@ -116,7 +122,11 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
   ],
   async observe(probe, given) {
     const site =
-      given.site ?? (probe.cluster.platform === 'bcm' ? siteFromInventory(probe) : await describeCluster(probe));
+      given.site ??
+      (platformOf(probe.cluster).traits.has_head_node ? siteFromInventory(probe) : await describeCluster(probe));
+    const unsupported = whyUnsupported(given.of, site.platform);
+    if (unsupported !== undefined) throw new Failure('condition-not-met', unsupported);
+    const { steps, advice } = platformOf(site);
     const asked = nodesToAsk(probe, given, site);
     // Without a cluster, only the nodes that answer can tell what is left of it.
     const early = given.of === 'restore-cluster' ? await readBootIds(probe, asked) : undefined;
@@ -148,6 +158,11 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
       silent: asked.filter(node => !answering.includes(node)),
       etcd_cluster: probe.cluster.name,
       platform: site.platform,
+      steps,
+      install_hint: advice.install(status.member_nodes.toSorted()),
+      address_hints: Object.fromEntries(
+        [...site.nodes, ...given.nodes].map(node => [node, advice.correctAddress(node)]),
+      ),
       inputs: site.inputs,
     };
   },
@@ -169,7 +184,7 @@ function unread(probe: Probe): ClusterStatus {
   return { ...NO_MEMBERS, unseen: 'the members were not asked' };
 }
 
-/** Enough for the procedures that work without asking BCM, whose group has exactly the nodes on which it runs etcd. */
+/** Enough for the procedures that work without asking the head node: the cluster's group has exactly the nodes on which it runs etcd. */
 function siteFromInventory(probe: Probe): Site {
   const { cluster } = probe;
   const hosts = [...probe.group(cluster.group)];

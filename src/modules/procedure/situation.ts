@@ -17,6 +17,7 @@ export const siteSchema = Type.Object(
   {
     ...{ platform, overlay, learners_overlay, inputs, given_inputs, peer_urls, nodes },
     ...{ configured_nodes, joining_nodes, free_nodes, taken_nodes, bound_nodes },
+    traits: Type.Optional(others.traits),
   },
   { additionalProperties: true, description: 'The result of `etcd_site`.' },
 );

@@ -1,256 +1,49 @@
-import { posix } from 'node:path';
-import type { EtcdCluster } from '../../core/cluster.ts';
-import { Failure } from '../../core/failure.ts';
-import type { Probe } from '../../core/host.ts';
-import { parseOptions } from '../../etcd/model/settings.ts';
-import type { ClusterDescription, Overrides } from '../description.ts';
-import { repeatedInputs } from '../description.ts';
-import type { Platform } from '../platform.ts';
-import { type Device, type EffectiveRole, winningRole } from './devices.ts';
-import { devicesByAddress, withEtcdAddresses } from './etcd-network.ts';
-import { type EtcdRole, type RoleSource, urlOn } from './etcd-role.ts';
-import { assumedOverlays, sameName } from './overlay.ts';
-import { roleHint } from './role-hint.ts';
-import {
-  readDevices,
-  readEffectiveRoles,
-  readEtcdRoleOf,
-  readNodesWithApiServer,
-  readOverlay,
-  readOverlayNames,
-  Unreadable,
-} from './session.ts';
+import { otherHost } from '../../etcd/client/client.ts';
+import { procedureNames } from '../../etcd/model/preconditions/procedures.ts';
+import { NO_NODES, type Platform } from '../platform.ts';
+import { etcdAsUnit } from '../systemd/unit.ts';
+import { SHARED_STORAGE } from './cluster.ts';
+import { describeOverlays } from './describe.ts';
+import { devicesByAddress } from './etcd-network.ts';
+import { PACKAGED_ETCDCTL, requireEtcdPackage } from './etcd-package.ts';
+import { requireKubeadmManage } from './kubeadm-manage.ts';
+import { bcmSteps } from './manual-steps.ts';
+import { readBcmSite } from './site.ts';
 
-type Params = Required<Overrides>;
-
-const NO_OVERRIDES = {
-  overlay: '',
-  learners_overlay: '',
-  data_dir: '',
-  certificate_dir: '',
-  api_hosts: [],
-  cmsh: 'cmsh',
-};
-
-/** BCM's default directory for certificates, from public notes and the article. */
-const CERTIFICATE_DIR = '/cm/local/apps/etcd/var/etc';
-
-/** Bright Cluster Manager runs etcd on the nodes that have the role Etcd::Host. It is asked on the active head node. */
+/** Bright Cluster Manager writes the unit `etcd` on the nodes that have the role Etcd::Host, and starts it. */
 export const bcm: Platform = {
-  async describe(probe, cluster, overrides) {
-    try {
-      return await describe(probe, cluster, { ...NO_OVERRIDES, ...overrides, etcd_cluster: cluster.name });
-    } catch (error) {
-      if (!(error instanceof Unreadable)) throw error;
-      throw new Failure('bcm-refused', error.message, {
-        hint: 'to see the overlays: cmsh -c "configurationoverlay; list"',
-      });
-    }
+  ...etcdAsUnit,
+  steps: 'bcm',
+  procedures: procedureNames,
+  traits: {
+    starts_members: true,
+    has_head_node: true,
+    writes_settings: true,
+    fences_absent_nodes: true,
+    restarts_learners: true,
+    updates_api_servers: true,
   },
+  describe: describeOverlays,
   addresses: devicesByAddress,
+  async readNodes(probe, { hosts }, { cmsh, roles }) {
+    const [head] = ['headnode', 'passive_headnode'].flatMap(group => probe.group(group));
+    const here = hosts.values().find(({ connection }) => connection === 'local')?.name ?? probe.group('headnode')[0];
+    const isAskable = here !== undefined && cmsh !== undefined;
+    const site = isAskable ? await readBcmSite(otherHost(probe, here), cmsh, [...hosts.keys()], roles) : NO_NODES;
+    return head === undefined ? site : { ...site, apiHosts: [head, ...site.apiHosts] };
+  },
+  controlHosts: probe => probe.group('headnode'),
+  sharedStorage: SHARED_STORAGE,
+  // A node without a member has the package, but not the environment module.
+  spareEtcdctl: PACKAGED_ETCDCTL,
+  checkInstallation: requireEtcdPackage,
+  checkApiServersUpdatable: requireKubeadmManage,
+  manualSteps: bcmSteps,
+  advice: {
+    install: nodes =>
+      `update the package cm-etcd in the software image of the nodes, then: cmsh -c "device; imageupdate -w -n ${nodes.join(',')}"`,
+    correctAddress: node =>
+      `BCM takes the address from the role etcd::host and the device, so correct it there: cmsh -c "device; use ${node}; interfaces; list"`,
+    onAllNodes: line => `pdsh -a ${line}`,
+  },
 };
-
-async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Promise<ClusterDescription> {
-  const devices = await readDevices(probe, given.cmsh);
-  const roles = await readEffectiveRoles(
-    probe,
-    given.cmsh,
-    devices.map(device => device.name),
-  );
-  const reader = new RoleReader(probe, given.cmsh);
-  const nodeRoles = await Promise.all(
-    devices.map(async device => await roleOn(device, roles.get(device.name) ?? [], reader)),
-  );
-  const members = nodeRoles.filter(({ role }) => role?.etcdCluster === given.etcd_cluster);
-  const overlay = given.overlay || (await findOverlay(given.etcd_cluster, members, reader));
-  const role = await reader.read({ from: 'overlay', name: overlay });
-  if (role?.etcdCluster !== given.etcd_cluster) throw await noOverlay(given, role, reader);
-  const learners = given.learners_overlay || `${overlay}-learners`;
-  const nodes = members.map(({ device }) => device.name);
-  const [learnersRole, voting, joining, addressed, api_hosts] = await Promise.all([
-    reader.read({ from: 'overlay', name: learners }),
-    reader.nodesNamedBy(overlay),
-    reader.nodesNamedBy(learners),
-    withEtcdAddresses(
-      probe,
-      given.cmsh,
-      devices,
-      members.map(({ device }) => device),
-    ),
-    apiHosts(probe, given, roles, nodes),
-  ]);
-  refuseOtherSettings(learners, learnersRole, { name: overlay, role });
-  const ownRoles = new Map(members.map(member => [member.device.name, member.role]));
-  const urlsOf = (urls: (of: EtcdRole) => readonly string[]): Record<string, string[]> =>
-    Object.fromEntries(
-      addressed.map(device => [device.name, urls(ownRoles.get(device.name) ?? role).map(url => urlOn(url, device))]),
-    );
-  const peerUrls = urlsOf(({ advertisePeerUrls }) => advertisePeerUrls);
-  const isOtherSource = ({ role: name, from, source }: EffectiveRole): boolean =>
-    sameName(name, 'Etcd::Host') && !(from === 'overlay' && [overlay, learners].includes(source));
-  const taken = nodeRoles.filter(({ role: own }) => own && own.etcdCluster !== given.etcd_cluster);
-  const bound = nodes.filter(node => !voting.includes(node) && !joining.includes(node));
-  const assumed = assumedOverlays(probe);
-  const nodesBy = (name: string, now: readonly string[]) =>
-    assumed.has(name) ? (assumed.get(name)?.nodes ?? []) : now;
-  const joiningNodes = nodesBy(learners, joining);
-  const [dataDir, walDir] = [given.data_dir || role.dataDir, parseOptions(role.options).get('wal-dir') ?? ''];
-  const otherRoles = nodes.flatMap(node => roles.get(node)?.filter(isOtherSource) ?? []);
-  const others = new Map(otherRoles.map(({ from, source: name }) => [`${from} ${name}`, { from, name }]));
-  const differing = members.flatMap(({ source, role: own }) =>
-    source && others.has(`${source.from} ${source.name}`) && JSON.stringify(own) !== JSON.stringify(role)
-      ? [source]
-      : [],
-  );
-  return {
-    etcd_cluster: given.etcd_cluster,
-    platform: 'bcm',
-    overlay,
-    learners_overlay: learners,
-    data_dir: dataDir,
-    wal_dir: walDir,
-    data_dirs: Object.fromEntries(devices.map(({ name }) => [name, dataDir])),
-    wal_dirs: Object.fromEntries(devices.map(({ name }) => [name, walDir])),
-    member_names: firstOfEach(urlsOf(({ memberName }) => [memberName])),
-    certificate_dir: given.certificate_dir || (role.certificate ? posix.dirname(role.certificate) : CERTIFICATE_DIR),
-    options: [...role.options],
-    ...repeatedInputs(cluster, {
-      overlay: given.overlay,
-      learners_overlay: given.learners_overlay,
-      spool: given.data_dir,
-    }),
-    peer_urls: firstOfEach(peerUrls),
-    all_peer_urls: peerUrls,
-    client_urls: firstOfEach(urlsOf(({ advertiseClientUrls }) => advertiseClientUrls)),
-    api_hosts,
-    nodes,
-    configured_nodes: [...nodesBy(overlay, voting), ...bound].filter(node => !joiningNodes.includes(node)),
-    joining_nodes: [...joiningNodes],
-    free_nodes: nodeRoles.flatMap(({ device, source }) => (source || device.kind === 'head' ? [] : [device.name])),
-    taken_nodes: taken.map(({ device }) => device.name),
-    taken_urls: taken.flatMap(({ device, role: own }) =>
-      (own?.advertisePeerUrls ?? []).map(url => urlOn(url, device).replace(/(?<!\d)\d+$/, '')),
-    ),
-    bound_nodes: bound,
-    other_role_nodes: nodes.filter(node => roles.get(node)?.some(isOtherSource)),
-    role_hint: roleHint({ overlay, unnamed: bound, others: [...others.values()], differing }),
-  };
-}
-
-const firstOfEach = (urls: Readonly<Record<string, readonly string[]>>): Record<string, string> =>
-  Object.fromEntries(Object.entries(urls).map(([node, [first = '']]) => [node, first]));
-
-async function apiHosts(
-  probe: Probe,
-  { api_hosts: given, cmsh }: Params,
-  roles: ReadonlyMap<string, readonly EffectiveRole[]>,
-  members: readonly string[],
-): Promise<string[]> {
-  if (given.length > 0) return given.filter(host => host !== 'none');
-  const named = await readNodesWithApiServer(probe, cmsh, roles);
-  // Of two head nodes, BCM may name the one that is passive now.
-  return [...new Set([probe.name, ...(named.length > 0 ? named : members)])];
-}
-
-/** A node with its etcd role, if it has one. */
-interface NodeRole {
-  readonly device: Device;
-  readonly source?: RoleSource;
-  readonly role?: EtcdRole;
-}
-
-async function roleOn(device: Device, roles: readonly EffectiveRole[], reader: RoleReader): Promise<NodeRole> {
-  const winner = winningRole(roles, 'Etcd::Host');
-  if (!winner) return { device };
-  const source = { from: winner.from, name: winner.source };
-  const role = await reader.read(source);
-  return { device, source, ...(role ? { role } : {}) };
-}
-
-/** Reads and caches roles. */
-class RoleReader {
-  readonly #probe: Probe;
-  readonly #cmsh: string;
-  readonly #roles = new Map<string, Promise<EtcdRole | undefined>>();
-
-  constructor(probe: Probe, cmsh: string) {
-    this.#probe = probe;
-    this.#cmsh = cmsh;
-  }
-
-  read(source: RoleSource): Promise<EtcdRole | undefined> {
-    const key = JSON.stringify(source);
-    const known = this.#roles.get(key) ?? readEtcdRoleOf(this.#probe, this.#cmsh, source);
-    this.#roles.set(key, known);
-    return known;
-  }
-
-  /** All overlays with the role, even without nodes. */
-  async overlays(): Promise<readonly { readonly name: string; readonly role: EtcdRole }[]> {
-    const names = await readOverlayNames(this.#probe, this.#cmsh);
-    const found = await Promise.all(
-      names.map(async name => ({ name, role: await this.read({ from: 'overlay', name }) })),
-    );
-    return found.flatMap(({ name, role }) => (role ? [{ name, role }] : []));
-  }
-
-  async nodesNamedBy(overlay: string): Promise<readonly string[]> {
-    return (await readOverlay(this.#probe, this.#cmsh, overlay, [], 'Etcd::Host'))?.nodes ?? [];
-  }
-}
-
-/** The overlay that starts the members. If there are no members (during a restore), the one that would start them. */
-async function findOverlay(cluster: string, members: readonly NodeRole[], reader: RoleReader): Promise<string> {
-  const starting = members.flatMap(({ source, role }) =>
-    source?.from === 'overlay' && role && !role.joinsExisting ? [source.name] : [],
-  );
-  const empty = async () =>
-    (await reader.overlays()).flatMap(({ name, role }) =>
-      role.etcdCluster === cluster && !role.joinsExisting ? [name] : [],
-    );
-  const names = starting.length > 0 ? [...new Set(starting)] : await empty();
-  const [first, second] = names;
-  if (first === undefined) return `${cluster}-etcd`;
-  if (second === undefined) return first;
-  throw new Failure(
-    'bcm-refused',
-    `several overlays start members of the etcd cluster ${cluster}: ${names.join(', ')}`,
-    {
-      hint: `choose the one for new members: -e overlay=${first}`,
-    },
-  );
-}
-
-/** Explains why the overlay cannot be used, and suggests another. */
-async function noOverlay(
-  { etcd_cluster, overlay }: Params,
-  role: EtcdRole | undefined,
-  reader: RoleReader,
-): Promise<Failure> {
-  const others = (await reader.overlays()).filter(other => !other.role.joinsExisting);
-  const fitting = others.find(other => other.role.etcdCluster === etcd_cluster);
-  const shown = others.map(other => `${other.name} (etcd cluster ${other.role.etcdCluster})`).join(', ');
-  const why =
-    overlay === ''
-      ? `no overlay of BCM starts members of an etcd cluster ${etcd_cluster}`
-      : role
-        ? `the overlay ${overlay} starts members of the etcd cluster ${role.etcdCluster}, not of ${etcd_cluster}`
-        : `BCM has no overlay ${overlay} that starts etcd`;
-  const say = fitting ? `-e overlay=${fitting.name}` : `-e etcd_cluster=${others[0]?.role.etcdCluster}`;
-  return new Failure('bcm-refused', `${why}; overlays with etcd: ${shown || 'none'}`, {
-    hint: others.length === 0 ? 'to see the overlays: cmsh -c "configurationoverlay; list"' : `use ${say}`,
-  });
-}
-
-/** The overlay for learners was cloned when the first learner was added. The original may have changed since. */
-function refuseOtherSettings(learners: string, role: EtcdRole | undefined, of: { name: string; role: EtcdRole }): void {
-  const same =
-    !role ||
-    (role.etcdCluster === of.role.etcdCluster &&
-      role.dataDir === of.role.dataDir &&
-      role.advertisePeerUrls.join() === of.role.advertisePeerUrls.join());
-  if (same) return;
-  throw new Failure('bcm-refused', `the overlay ${learners} would start etcd with other settings than ${of.name}`, {
-    hint: `remove it, so that quorate clones it again: cmsh -c "configurationoverlay; remove ${learners}; commit"`,
-  });
-}

@@ -4,7 +4,7 @@ import { hostname, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { parseSettings, refuseContainer } from '../../../src/etcd/client/read-settings.ts';
+import { parseSettings } from '../../../src/etcd/client/read-settings.ts';
 import {
   certificateForClients,
   describeShadowing,
@@ -182,7 +182,6 @@ test.each([
   const start = `ExecStart={ path=${at('etcd')} ; argv[]=${at('etcd')} ; ignore_errors=no }`;
   const found = await read(['LoadState=loaded', start], { etcd: script });
   expect(found.containerLauncher).toBe(isContainer ? at('etcd') : undefined);
-  if (isContainer) expect(() => refuseContainer('kv1', found, 'do else')).toThrow('on kv1 starts etcd in a container');
 });
 
 test('behind a mask, and through a shell', async () => {

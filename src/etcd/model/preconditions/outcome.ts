@@ -42,7 +42,7 @@ function* differences({ voters, gone, settled }: Outcome, situation: Situation):
   if (!settled) return;
   if (site.joining_nodes.length > 0) yield 'an addition is not complete';
   // Of a cluster that is known only by its endpoints, no host tells how it is set up.
-  if (site.platform === 'external' && site.configured_nodes.length === 0) return;
+  if (site.traits?.starts_members === false && site.configured_nodes.length === 0) return;
   if (site.configured_nodes.toSorted().join() !== memberLabels(situation).join())
     yield 'etcd is not set up on exactly the members';
 }

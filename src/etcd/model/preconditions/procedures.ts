@@ -1,12 +1,12 @@
 import * as maintenance from './maintenance.ts';
 import * as membership from './membership.ts';
 import { needsQuorum } from './rules.ts';
-import { type Inputs, NO_INPUTS, type Refusal, type Refusals, refusal, type Situation } from './situation.ts';
+import { type Inputs, NO_INPUTS, type Refusal, type Refusals, type Situation } from './situation.ts';
 
 interface Preconditions {
   readonly rules: (inputs: Inputs, situation: Situation) => Refusals;
-  /** The platforms that have its steps. Absent: it needs only etcd itself. */
-  readonly platforms?: readonly string[];
+  /** True if it needs no steps of a platform, so that every platform has it. */
+  readonly apiOnly?: true;
   /** True if it can begin although no member can list the others. */
   readonly withoutQuorum?: true;
   /** True if the members are not even asked: it can begin although the cluster is gone. */
@@ -17,35 +17,32 @@ interface Preconditions {
 
 const quorum: Preconditions['rules'] = (_inputs, situation) => needsQuorum(situation);
 
-/** The platforms on which quorate starts and stops members. */
-const MANAGED = ['bcm', 'systemd', 'local'];
-
 const procedures = {
-  'add-member': { rules: membership.addMember, platforms: MANAGED, comparesData: 'always' },
-  'backup-member': { rules: maintenance.backupMember, platforms: MANAGED },
-  'cancel-add': { rules: membership.cancelAdd, platforms: MANAGED, comparesData: 'if possible' },
-  compact: { rules: quorum },
-  defragment: { rules: quorum },
-  'extend-to-three': { rules: membership.extendCluster, platforms: MANAGED, comparesData: 'always' },
-  'migrate-member': { rules: membership.migrateMember, platforms: MANAGED, comparesData: 'always' },
-  'move-leader': { rules: maintenance.moveLeader },
-  preflight: { rules: maintenance.preflight, platforms: MANAGED },
-  'raise-quota': { rules: quorum, platforms: MANAGED },
-  'remove-member': { rules: membership.removeMember, platforms: MANAGED, comparesData: 'if possible' },
-  'renew-certificate': { rules: maintenance.renewCertificate, platforms: MANAGED, withoutQuorum: true },
-  'replace-failed-member': { rules: membership.replaceFailedMember, platforms: MANAGED, comparesData: 'always' },
-  'replace-online-member': { rules: membership.replaceOnlineMember, platforms: ['bcm'], comparesData: 'always' },
-  'restart-api-server': { rules: quorum },
-  'restore-cluster': { rules: maintenance.restoreCluster, platforms: MANAGED, withoutQuorum: true },
-  'restore-member': { rules: maintenance.restoreMember, platforms: MANAGED },
-  'schedule-snapshots': { rules: () => [], platforms: ['bcm'], withoutQuorum: true, withoutMembers: true },
-  snapshot: { rules: quorum },
-  'start-api-servers': { rules: quorum },
-  'start-cluster': { rules: maintenance.startCluster, platforms: MANAGED, withoutQuorum: true },
-  'start-member': { rules: maintenance.startMember, platforms: MANAGED, withoutQuorum: true },
-  'update-api-servers': { rules: quorum, platforms: ['bcm'] },
-  'update-etcd': { rules: maintenance.updateEtcd, platforms: MANAGED },
-  'update-peer-url': { rules: maintenance.updatePeerUrl },
+  'add-member': { rules: membership.addMember, comparesData: 'always' },
+  'backup-member': { rules: maintenance.backupMember },
+  'cancel-add': { rules: membership.cancelAdd, comparesData: 'if possible' },
+  compact: { rules: quorum, apiOnly: true },
+  defragment: { rules: quorum, apiOnly: true },
+  'extend-to-three': { rules: membership.extendCluster, comparesData: 'always' },
+  'migrate-member': { rules: membership.migrateMember, comparesData: 'always' },
+  'move-leader': { rules: maintenance.moveLeader, apiOnly: true },
+  preflight: { rules: maintenance.preflight },
+  'raise-quota': { rules: quorum },
+  'remove-member': { rules: membership.removeMember, comparesData: 'if possible' },
+  'renew-certificate': { rules: maintenance.renewCertificate, withoutQuorum: true },
+  'replace-failed-member': { rules: membership.replaceFailedMember, comparesData: 'always' },
+  'replace-online-member': { rules: membership.replaceOnlineMember, comparesData: 'always' },
+  'restart-api-server': { rules: quorum, apiOnly: true },
+  'restore-cluster': { rules: maintenance.restoreCluster, withoutQuorum: true },
+  'restore-member': { rules: maintenance.restoreMember },
+  'schedule-snapshots': { rules: () => [], withoutQuorum: true, withoutMembers: true },
+  snapshot: { rules: quorum, apiOnly: true },
+  'start-api-servers': { rules: quorum, apiOnly: true },
+  'start-cluster': { rules: maintenance.startCluster, withoutQuorum: true },
+  'start-member': { rules: maintenance.startMember, withoutQuorum: true },
+  'update-api-servers': { rules: quorum },
+  'update-etcd': { rules: maintenance.updateEtcd },
+  'update-peer-url': { rules: maintenance.updatePeerUrl, apiOnly: true },
 } as const satisfies Readonly<Record<string, Preconditions>>;
 
 /** A shipped playbook that has preconditions. */
@@ -54,6 +51,8 @@ export type Procedure = keyof typeof procedures;
 export const isProcedure = (name: string): name is Procedure => Object.hasOwn(procedures, name);
 
 export const procedureNames: readonly Procedure[] = Object.keys(procedures).filter(isProcedure);
+
+export const API_ONLY_PROCEDURES: readonly Procedure[] = procedureNames.filter(name => 'apiOnly' in procedures[name]);
 
 export const beginsWithoutQuorum = (procedure: Procedure): boolean => 'withoutQuorum' in procedures[procedure];
 
@@ -66,10 +65,7 @@ export function comparesData(procedure: Procedure): Preconditions['comparesData'
 
 /** Why a procedure with these inputs must not begin in this situation; undefined if it may. */
 export function refusalOf(procedure: Procedure, inputs: Partial<Inputs>, situation: Situation): Refusal | undefined {
-  const { rules, platforms }: Preconditions = procedures[procedure];
-  const { platform } = situation.site;
-  if (platforms && !platforms.includes(platform))
-    return refusal(`${procedure} cannot be run on the platform ${platform}, only on ${platforms.join(', ')}`);
+  const { rules }: Preconditions = procedures[procedure];
   const [first] = rules({ ...NO_INPUTS, ...inputs }, situation);
   return first;
 }

@@ -9,7 +9,8 @@ export interface PlacedMember extends ObservedMember {
 
 /** How the platform runs the cluster: a part of its description, as `etcd_site` returns it. */
 export interface Site {
-  readonly platform: string;
+  /** Absent in the results of earlier releases. */
+  readonly traits?: { readonly starts_members: boolean };
   readonly overlay: string;
   readonly peer_urls: Readonly<Record<string, string>>;
   readonly nodes: readonly string[];

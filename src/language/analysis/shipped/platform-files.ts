@@ -3,7 +3,7 @@ import type { Template } from '../../../core/template.ts';
 import { type Files, includedTasksPaths } from '../../syntax/files.ts';
 
 /** The one file name with an expression whose possible values are known before the run: they are the folders in `platforms`. */
-const BY_PLATFORM = /^["']?((?:[\w.-]+\/)*platforms)\/\{\{ ?\w+\.platform ?\}\}\/([\w.-]+)["']?$/;
+const BY_PLATFORM = /^["']?((?:[\w.-]+\/)*platforms)\/\{\{ ?\w+\.(?:steps|platform) ?\}\}\/([\w.-]+)["']?$/;
 
 export interface PlatformFile {
   /** What the name of the include renders to on this platform. */
@@ -12,7 +12,7 @@ export interface PlatformFile {
 }
 
 /**
- * The files that `include_tasks: platforms/{{ site.platform }}/STEP.yml` can enter, in alphabetical order. Empty for any other
+ * The files that `include_tasks: platforms/{{ site.steps }}/STEP.yml` can enter (copies of earlier releases have `site.platform`), in alphabetical order. Empty for any other
  * include. `from` is the file that has it.
  */
 export function platformFiles(

@@ -8,7 +8,7 @@ import { readSettings } from '../../../etcd/client/read-settings.ts';
 import { checkSameSnapshot } from '../../../etcd/client/snapshot/check.ts';
 import { initialIds, initialMember } from '../../../etcd/model/initial-ids.ts';
 import { separateWalDir } from '../../../etcd/model/settings.ts';
-import { requireKubeadmManage } from '../../../platforms/bcm/kubeadm-manage.ts';
+import { platformOf } from '../../../platforms/registry.ts';
 import { plainPath } from '../../paths.ts';
 import { BUMP_VERSIONS, findRestoreTool, type RestoreTool } from './restore-command.ts';
 import { type Params, params, type Result, returns } from './restore-plan-schema.ts';
@@ -29,7 +29,7 @@ export const etcdRestorePlan = observe<typeof params, typeof returns>({
   description: [
     'Fails if the cluster has a quorum, unless `despite_quorum` is set or an earlier restore from the same snapshot is to be completed. Fails if',
     'a node sees another snapshot, has no program to restore it, has another data directory, or keeps the role Etcd::Host when',
-    'the overlays are emptied, and if static pods would need `cm-kubeadm-manage` and it is missing.',
+    'the overlays are emptied, and under BCM if static pods would need `cm-kubeadm-manage` and it is missing.',
     '',
     `The new cluster begins ${REVISION_MARGIN / 1e9} billion revisions above the highest one known, if all nodes have ${BUMP_VERSIONS}.`,
   ].join('\n'),
@@ -69,7 +69,7 @@ export const etcdRestorePlan = observe<typeof params, typeof returns>({
       return { ...resultWith(earlier.record), ...NO_NEWER_DATA, restores: false, bump_revision: 0, revision_note: '' };
     if (cluster.quorum_status.spare_voters >= 0 && !given.despite_quorum) throw hasQuorum(probe, given);
     refuseOtherRoles(given);
-    await checkKubeadmManage(probe, given);
+    await checkApiServers(probe, given);
 
     const tools = await Promise.all(nodes.map(node => checkNode(otherHost(probe, node), given)));
     // Members whose revisions differ would answer differently, so all bump or none.
@@ -151,12 +151,12 @@ function refuseOtherRoles({ site: { other_role_nodes: nodes, overlay, role_hint 
   );
 }
 
-/** Static pods learn of other members only through this script of BCM. */
-async function checkKubeadmManage(probe: Probe, given: Params): Promise<void> {
+/** A platform that tells static pods of other members must be able to. */
+async function checkApiServers(probe: Probe, given: Params): Promise<void> {
   const { nodes, api_servers } = given;
   const isSameNodes = overlayBefore(given).old_nodes.toSorted().join() === nodes.toSorted().join();
   if (isSameNodes || !api_servers.some(({ runs_as }) => runs_as === 'static pod')) return;
-  await requireKubeadmManage(probe, '; or restore the cluster on the same nodes');
+  await platformOf(given.site).checkApiServersUpdatable?.(probe, '; or restore the cluster on the same nodes');
 }
 
 /** Finds what would keep the restore, or the start after it, from working on this node. */
@@ -228,7 +228,8 @@ function overlayBefore({ overlay, site, earlier: { record } }: Params) {
 }
 
 /** A watch from a revision that the new cluster has not reached stays open, and misses the writes up to there. */
-function watcherRestarts({ api_servers }: Params): string {
+function watcherRestarts({ api_servers, site }: Params): string {
+  const { onAllNodes } = platformOf(site).advice;
   const why = `the revision went back, because only ${BUMP_VERSIONS} can bump it. Clients that watch etcd miss writes until they are restarted`;
   if (api_servers.length === 0) return why;
   const controllers = api_servers.map(({ host, runs_as }) =>
@@ -238,11 +239,11 @@ function watcherRestarts({ api_servers }: Params): string {
   );
   const proxies = api_servers.some(({ runs_as }) => runs_as === 'static pod')
     ? 'kubectl -n kube-system rollout restart daemonset kube-proxy'
-    : 'pdsh -a systemctl try-restart kube-proxy';
+    : onAllNodes('systemctl try-restart kube-proxy');
   return [
     `${why}. Run these, and restart operators of your own:`,
     ...controllers,
-    'pdsh -a systemctl try-restart kubelet',
+    onAllNodes('systemctl try-restart kubelet'),
     proxies,
   ].join('\n');
 }

@@ -8,10 +8,10 @@ import { NEEDS_LOGIN } from '../../../etcd/client/ask-hosts.ts';
 import { lastLine, openClient, otherHost } from '../../../etcd/client/client.ts';
 import { loginVariables } from '../../../etcd/client/host-access.ts';
 import { mapIn, numberIn, parseEtcdJson } from '../../../etcd/client/json.ts';
-import { readSettings, refuseContainer } from '../../../etcd/client/read-settings.ts';
+import { readSettings } from '../../../etcd/client/read-settings.ts';
 import { checkSnapshot } from '../../../etcd/client/snapshot/check.ts';
 import { SCRATCH, SNAPSHOT_FAILS, TEST_RESTORE } from '../../../host/scripts/test-restore.ts';
-import { PACKAGED_ETCDCTL } from '../../../platforms/bcm/etcd-package.ts';
+import { platformOf } from '../../../platforms/registry.ts';
 import { PATH } from '../../paths.ts';
 import { findRestoreTool, restoreWords } from './restore-command.ts';
 import { chooseSnapshot } from './snapshot-to-test.ts';
@@ -95,18 +95,12 @@ export const etcdTestRestore = act<typeof params, typeof returns>({
 });
 
 async function restoreAndRead(host: Host, snapshot: string, given: Static<typeof params>, neededKib: number) {
-  // A host of BCM without a member has the package, but not the environment module.
+  const platform = platformOf(host.cluster);
   const client = await orNothing(() => openClient(host, host.cluster.access));
-  const etcdctl = client?.etcdctl ?? PACKAGED_ETCDCTL;
+  const etcdctl = client?.etcdctl ?? platform.spareEtcdctl;
   // The program that a real restore would start; a unit that no member uses says nothing about it.
-  const settings = client && (await readSettings(host));
-  if (settings)
-    refuseContainer(
-      host.name,
-      settings,
-      'test the snapshot on a host that has the programs etcd and etcdctl: set `node`',
-    );
-  const etcd = settings?.nextStart?.program ?? etcdctl.replace(/etcdctl$/, 'etcd');
+  const ofMember = client && (await platform.findEtcd(host, await readSettings(host)));
+  const etcd = ofMember ?? etcdctl.replace(/etcdctl$/, 'etcd');
   const tool = await findRestoreTool(host, { endpoints: [], etcdctl });
   const { name, peerUrl, dataDir } = SCRATCH;
   const restore = restoreWords(

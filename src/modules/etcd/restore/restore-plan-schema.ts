@@ -40,6 +40,7 @@ export const params = Type.Object(
     site: Type.Object(
       {
         etcd_cluster: Type.String(),
+        platform: Type.Optional(Type.String()),
         overlay: Type.String(),
         data_dir: Type.String(),
         wal_dir: Type.String(),

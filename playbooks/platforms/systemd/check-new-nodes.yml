@@ -1,4 +1,4 @@
-# Without BCM, quorate itself writes the unit and the certificates of `new_nodes`. This finds what it could not write, and changes nothing.
+# quorate itself writes the unit and the certificates of `new_nodes`. This finds what it could not write, and changes nothing.
 - check_mode: true
   block:
     - name: Check that {{ item }} can get a unit

@@ -1,0 +1,52 @@
+import { observe } from '../../core/module.ts';
+import { Type } from '../../core/schema.ts';
+import { platformOf } from '../../platforms/registry.ts';
+import { serviceParams, serviceResult, waitByHand, waitForService } from '../hosts/wait-for-service.ts';
+
+const { data_dir, db_size, timeout } = serviceParams.properties;
+
+const params = Type.Object(
+  {
+    state: Type.Enum(['active', 'inactive'], {
+      default: 'active',
+      description: '`inactive` means that etcd is stopped, has failed, or is not set up on the host.',
+    }),
+    stable_for: Type.Number({
+      minimum: 0,
+      default: 0,
+      description: 'Seconds that etcd must keep the state, with the same process.',
+    }),
+    timeout,
+    tolerate_for: Type.Number({
+      minimum: 0,
+      default: 90,
+      description: 'Seconds to keep waiting for an etcd that has failed, because its platform may start it again.',
+    }),
+    data_dir,
+    db_size,
+  },
+  { additionalProperties: false },
+);
+
+export const waitForEtcd = observe({
+  name: 'wait_for_etcd',
+  summary: "Waits until the etcd process of a host runs or has stopped, however the cluster's platform runs it.",
+  description: [
+    'Runs on the host of the member, and checks four times a second. `stable_for` starts again when the process changes or leaves the state.',
+    'A running process does not prove that its member is healthy: for that, use `wait_for_member` or `etcd_health`.',
+  ].join('\n'),
+  params,
+  returns: serviceResult,
+  answer: () => true,
+  failureKeeps: true,
+  examples: [
+    {
+      title: 'Check that etcd is stopped',
+      yaml: ['- wait_for_etcd:', '    state: inactive', '    timeout: 0', '  delegate_to: node003'].join('\n'),
+    },
+  ],
+  foresees: false,
+  byHand: (given, context) => waitByHand(platformOf(context.cluster).etcd, given, context),
+  observe: (probe, given) =>
+    waitForService(probe, platformOf(probe.cluster).etcd, { ...given, unit: 'etcd', count_proven: false }),
+});

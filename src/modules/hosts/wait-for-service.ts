@@ -1,0 +1,168 @@
+// Waits until a service has a state and keeps it, for `systemd_check` and `wait_for_etcd`.
+import { Failure } from '../../core/failure.ts';
+import type { Probe, Progress } from '../../core/host.ts';
+import type { ManualStep, ManualStepContext } from '../../core/manual-steps.ts';
+import { isStopped, type Service } from '../../core/platform/service.ts';
+import { type Static, Type } from '../../core/schema.ts';
+import { Arrival } from '../../etcd/client/snapshot/arrival.ts';
+import { AGAIN, poll } from '../../host/retry.ts';
+
+const seconds = (fallback: number, description: string) => Type.Number({ minimum: 0, default: fallback, description });
+
+export const serviceParams = Type.Object(
+  {
+    unit: Type.String({
+      pattern: '^[A-Za-z0-9@:._\\\\-]+$',
+      description: 'The unit; without a suffix, `.service` is assumed.',
+    }),
+    state: Type.Enum(['active', 'inactive'], {
+      default: 'active',
+      description: '`inactive` means that the unit does not run: it is stopped, has failed, or does not exist.',
+    }),
+    enabled: Type.Optional(Type.Boolean({ description: 'Whether the unit must start at boot.' })),
+    stable_for: seconds(0, 'Seconds that the unit must keep the state, with the same main process.'),
+    count_proven: Type.Boolean({
+      default: false,
+      description: 'Whether `stable_for` includes the time for which the unit has already been active.',
+    }),
+    timeout: seconds(300, 'Seconds to wait for the state, not including `stable_for`; 0 checks once.'),
+    tolerate_for: seconds(90, 'Seconds to keep waiting for a failed unit, because BCM starts it again.'),
+    data_dir: Type.Optional(
+      Type.String({
+        pattern: '^/',
+        description:
+          "For etcd: its data directory. While the leader's database arrives there, that is shown, and `timeout` begins anew.",
+      }),
+    ),
+    db_size: Type.Optional(
+      Type.Integer({ minimum: 0, description: 'The bytes expected in `data_dir`, for the time left.' }),
+    ),
+    other_than_pid: Type.Optional(
+      Type.Integer({
+        minimum: 0,
+        description: 'The ID of the old main process; waits until the unit has another one, so until it was restarted.',
+      }),
+    ),
+  },
+  { additionalProperties: false },
+);
+
+export const serviceResult = Type.Object({
+  unit: Type.String(),
+  exists: Type.Boolean(),
+  state: Type.String({ description: "systemd's ActiveState: active, inactive, failed, activating …" }),
+  sub_state: Type.String({ description: "systemd's SubState: running, dead, auto-restart …" }),
+  enabled: Type.Boolean(),
+  main_pid: Type.Integer({ description: '0 if the unit has no main process.' }),
+  restarts: Type.Integer({ description: 'How often systemd has restarted the unit automatically.' }),
+  waited: Type.Number({ description: 'The duration in seconds.' }),
+});
+
+type Params = Static<typeof serviceParams>;
+type Unit = Omit<Static<typeof serviceResult>, 'waited'>;
+
+const POLL_MS = 250;
+
+export async function waitForService(
+  probe: Probe,
+  service: Service,
+  given: Params,
+): Promise<Static<typeof serviceResult>> {
+  const startedMs = probe.clock.now();
+  let since = startedMs;
+  let before: Unit | undefined;
+  const arrival = new Arrival();
+  return await poll(probe, POLL_MS, async () => {
+    const unit = await look(probe, service, given.unit);
+    const nowMs = probe.clock.now();
+    const counts = before === undefined && given.count_proven && given.stable_for > 0;
+    if (before === undefined || !sameRun(before, unit)) since = nowMs - (counts ? await service.readAgeMs(probe) : 0);
+    before = unit;
+    const waitedMs = nowMs - startedMs;
+    const missing = whyNotReady(unit, given);
+    const stableMs = missing === undefined ? nowMs - since : 0;
+    if (missing === undefined && stableMs >= given.stable_for * 1000) return { ...unit, waited: waitedMs / 1000 };
+    const { data_dir, db_size = 0 } = given;
+    const arriving = data_dir && unit.state === 'activating' && (await arrival.follow(probe, data_dir, db_size));
+    const lost = mayRecover(unit, given) && waitedMs >= given.tolerate_for * 1000;
+    // If the state was reached in time, allow `stable_for` on top.
+    const limitMs = (given.timeout + (missing === undefined ? given.stable_for : 0)) * 1000;
+    if (lost || nowMs - Math.max(startedMs, arrival.movedMs) >= limitMs)
+      throw failure(probe.name, service, unit, given, missing, waitedMs, lost);
+    probe.progress(arriving || progressOf(unit, given, missing, stableMs));
+    return AGAIN;
+  });
+}
+
+export function waitByHand(
+  { commands }: Service,
+  { state, stable_for, other_than_pid }: Pick<Params, 'state' | 'stable_for' | 'other_than_pid'>,
+  { host, unknown }: ManualStepContext,
+): readonly ManualStep[] {
+  const command = commands.status;
+  if (state === 'inactive') {
+    const stopped = `! ${commands.isActive}`;
+    return [{ host, command: `${command}; ${stopped}`, until: 'it is stopped' }];
+  }
+  const restarted = other_than_pid !== undefined || unknown.includes('other_than_pid');
+  const pid = restarted ? ', with another Main PID than before' : '';
+  const steady = stable_for > 0 ? `, and stays so for ${stable_for} s` : '';
+  return [{ host, command, until: `it is active (running)${pid}${steady}; BCM may need minutes` }];
+}
+
+async function look(probe: Probe, service: Service, unit: string): Promise<Unit> {
+  const { exists, state, detail, isEnabled, pid, restarts } = await service.readProcess(probe);
+  return { unit, exists, state, sub_state: detail, enabled: isEnabled, main_pid: pid, restarts };
+}
+
+/** BCM restarts a failed etcd until its certificates exist. */
+function mayRecover(unit: Unit, given: Params): boolean {
+  return given.state === 'active' && unit.state === 'failed';
+}
+
+function sameRun(a: Unit, b: Unit): boolean {
+  return a.state === b.state && a.main_pid === b.main_pid && a.restarts === b.restarts;
+}
+
+/** Explains why the unit is not in the requested state; undefined if it is. */
+function whyNotReady(unit: Unit, given: Params): string | undefined {
+  const stopped = isStopped(unit.state);
+  const shown = `it is ${unit.state}${unit.sub_state === '' ? '' : ` (${unit.sub_state})`}`;
+  if (given.state === 'inactive' ? !stopped : unit.state !== 'active')
+    return unit.exists ? shown : 'there is no such unit';
+  if (given.other_than_pid !== undefined && given.other_than_pid === unit.main_pid) {
+    return `it has not been restarted yet (process ${unit.main_pid})`;
+  }
+  if (given.enabled !== undefined && given.enabled !== unit.enabled) {
+    return unit.enabled ? 'it is enabled' : 'it is not enabled';
+  }
+  return undefined;
+}
+
+function failure(
+  host: string,
+  { commands }: Service,
+  unit: Unit,
+  given: Params,
+  missing: string | undefined,
+  waitedMs: number,
+  lost: boolean,
+): Failure {
+  const waited = Math.round(waitedMs / 1000);
+  const why = missing ?? `it was not ${given.state} for ${given.stable_for} s without interruption`;
+  const wanted = given.enabled === undefined ? given.state : `${given.state} and ${given.enabled ? '' : 'not '}enabled`;
+  const text = `${given.unit} on ${host} is not ${wanted}${waited > 0 ? ` after ${waited} s` : ''}: ${why}`;
+  return new Failure(given.timeout === 0 || lost ? 'task-failed' : 'timed-out', text, {
+    hint: `on ${host}: ${commands.status}; ${commands.log}`,
+    result: { ...unit, waited: waitedMs / 1000 },
+  });
+}
+
+function progressOf(unit: Unit, given: Params, missing: string | undefined, stableMs: number): Progress {
+  if (missing === undefined) {
+    const text = `${given.unit} is ${unit.state}, steady for ${Math.round(stableMs / 1000)} of ${given.stable_for} s`;
+    return { text, fraction: Math.min(stableMs / (given.stable_for * 1000), 1) };
+  }
+  if (mayRecover(unit, given)) return { text: `${given.unit} has failed; waiting until BCM starts it again` };
+  return { text: `${given.unit}: ${missing}` };
+}

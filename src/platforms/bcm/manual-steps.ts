@@ -1,0 +1,31 @@
+import { onNode, shellCommand } from '../../core/manual-steps.ts';
+import type { ManualSteps } from '../manual-steps.ts';
+
+const cmsh = (commands: string): string => shellCommand(['cmsh', '-c', commands]);
+
+export function bcmSteps(overlay = 'OVERLAY'): ManualSteps {
+  const role = `configurationoverlay; use ${overlay}; roles; use etcd::host`;
+  return {
+    stop: node =>
+      node.role?.from === 'overlay'
+        ? cmsh(`configurationoverlay; use ${node.role.name}; removefrom nodes ${node.name}; commit`)
+        : onNode(node, 'systemctl stop etcd'),
+    restoreUnit: node => ({
+      hint:
+        node.role === null
+          ? `No overlay makes BCM run etcd there. To change that: ${cmsh(`configurationoverlay; use ${overlay}; append nodes ${node.name}; commit`)}`
+          : `To have BCM write it again: ${onNode(node, 'systemctl restart cmd')}. If that doesn't help: ${cmsh(`device; use ${node.name}; reboot`)}`,
+    }),
+    correctOptions: () => ({ hint: `Correct the options of its role in cmsh: ${role}` }),
+    correctDataDirectory: directory => ({ hint: `Change it back in cmsh: ${role}; set spool ${directory}; commit` }),
+    join: node => {
+      const learners = `${overlay}-learners`;
+      const option = 'roles; use etcd::host; append options "--initial-cluster-state=existing"';
+      const nodes = `set priority 510; set allheadnodes no; clear categories; set nodes ${node}`;
+      return {
+        command: cmsh(`configurationoverlay; clone ${overlay} ${learners}; ${nodes}; ${option}; commit`),
+        hint: `If ${learners} exists already: ${cmsh(`configurationoverlay; use ${learners}; set nodes ${node}; commit`)}`,
+      };
+    },
+  };
+}

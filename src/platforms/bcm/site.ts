@@ -1,0 +1,83 @@
+import { Cancelled, Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { INPUT_FILE } from '../../core/host.ts';
+import { readCommand } from '../../host/read-command.ts';
+import type { EtcdRoleSource } from '../manual-steps.ts';
+import type { PlatformNodes } from '../platform.ts';
+import { nodesWithApiServer } from './control-plane.ts';
+import {
+  deviceStatusesQuestion,
+  type EffectiveRole,
+  effectiveRolesQuestion,
+  type Question,
+  winningRole,
+} from './devices.ts';
+import { etcdRolePath } from './etcd-role.ts';
+import { type CmshOutput, problemIn } from './output.ts';
+import { parseTogether, readTogether } from './reading.ts';
+import { invocation, scriptText } from './script.ts';
+import { RELEASE_FILE, versionInRelease, versionQuestion } from './version.ts';
+
+const LIMIT_MS = 5000;
+
+/** Asks `cmsh` (a path) on the head node, for all at once. `known`: the roles of the nodes, where they were asked for a moment ago. */
+export async function readBcmSite(
+  head: Probe,
+  cmsh: string,
+  nodes: readonly string[],
+  known?: ReadonlyMap<string, readonly EffectiveRole[]>,
+): Promise<PlatformNodes> {
+  const ask = async <T>({ commands, parse }: Question<T>): Promise<T | undefined> => {
+    const out = await readOrNothing(head, invocation(INPUT_FILE, cmsh), scriptText(commands));
+    return out && !problemIn(out) ? parse(out.stdout) : undefined;
+  };
+  const asked = ask(deviceStatusesQuestion);
+  // The file is there at once; cmsh takes a process more.
+  const versionAsked = readOrNothing(head, ['cat', RELEASE_FILE]).then(
+    out => versionInRelease(out?.stdout ?? '') ?? ask(versionQuestion),
+  );
+  const roles = known ?? (await ask(effectiveRolesQuestion(nodes)));
+  const sources = [...(roles ?? [])].map(([node, all]): [string, EtcdRoleSource | null] => {
+    const role = winningRole(all, 'Etcd::Host');
+    return [node, role ? { from: role.from, name: role.source } : null];
+  });
+  const names = new Map<string, Promise<string | undefined>>();
+  const clusterOf = async (source: EtcdRoleSource): Promise<string | undefined> => {
+    if (head.clusters.length === 1 && !head.cluster.isAssumed) return head.cluster.name;
+    const key = JSON.stringify(source);
+    const name = names.get(key) ?? ask(clusterQuestion(source));
+    names.set(key, name);
+    return await name;
+  };
+  const clusters = sources.map(async ([node, role]): Promise<readonly [string, string][]> => {
+    const name = role ? await clusterOf(role) : undefined;
+    return name === undefined ? [] : [[node, name]];
+  });
+  const version = await versionAsked;
+  const apiHosts = await nodesWithApiServer(roles ?? new Map(), ask);
+  return {
+    ...(version === undefined ? {} : { version }),
+    statuses: (await asked) ?? new Map(),
+    roles: new Map(sources),
+    clusters: new Map((await Promise.all(clusters)).flat()),
+    apiHosts,
+  };
+}
+
+/** Which etcd cluster the role of a source makes members of. */
+function clusterQuestion(source: EtcdRoleSource): Question<string> {
+  const path = etcdRolePath(source);
+  return {
+    commands: readTogether(path, ['etcdcluster']),
+    parse: stdout => parseTogether(path, ['etcdcluster'], stdout)?.get('etcdcluster')?.[0]?.trim() || undefined,
+  };
+}
+
+async function readOrNothing(head: Probe, argv: readonly string[], input?: string): Promise<CmshOutput | undefined> {
+  try {
+    return await head.read(readCommand(argv, { ...(input === undefined ? {} : { input }), timeoutMs: LIMIT_MS }));
+  } catch (error) {
+    if (error instanceof Cancelled || !(error instanceof Failure)) throw error;
+    return undefined;
+  }
+}

@@ -1,0 +1,11 @@
+import { API_ONLY_PROCEDURES } from '../../etcd/model/preconditions/procedures.ts';
+import type { Platform } from '../platform.ts';
+import { systemd } from '../systemd/platform.ts';
+
+/** Something that quorate cannot ask runs the members. A member is known by its process, or by the list of members. */
+export const external: Platform = {
+  ...systemd,
+  steps: '',
+  procedures: API_ONLY_PROCEDURES,
+  traits: { ...systemd.traits, starts_members: false },
+};

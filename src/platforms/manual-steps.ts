@@ -1,0 +1,31 @@
+/** The part of a platform's configuration that makes it run etcd on a node. */
+export interface EtcdRoleSource {
+  /** On BCM: `overlay`, `category` or `node`. */
+  readonly from: string;
+  readonly name: string;
+}
+
+/** A node on which a person is to do something. */
+export interface ManualNode {
+  readonly name: string;
+  /** True for the machine that quorate runs on. */
+  readonly isLocal?: boolean;
+  /** Null if nothing makes the platform run etcd there; absent if that is not known. */
+  readonly role?: EtcdRoleSource | null;
+}
+
+interface Step {
+  readonly command?: string;
+  readonly hint?: string;
+}
+
+/** The repairs that `status` leaves to a person, and that differ by platform. */
+export interface ManualSteps {
+  /** Stops etcd so that nothing starts it again. */
+  stop(node: ManualNode): string;
+  restoreUnit(node: ManualNode): Step;
+  correctOptions(node: ManualNode): Step;
+  correctDataDirectory(directory: string): Step;
+  /** Starts a member that was added and has no data yet. */
+  join(node: string): Step;
+}

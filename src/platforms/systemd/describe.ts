@@ -1,0 +1,154 @@
+// An etcd that the unit `etcd` runs, with nobody above systemd. Everything is read from the hosts themselves.
+import { posix } from 'node:path';
+import type { EtcdCluster } from '../../core/cluster.ts';
+import { Failure, Unreachable } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { describeFailure, otherHost } from '../../etcd/client/client.ts';
+import { nodeOf } from '../../etcd/client/find-member.ts';
+import { readCluster } from '../../etcd/client/read-cluster.ts';
+import type { Member } from '../../etcd/model/cluster.ts';
+import { type EtcdSettings, effectiveSettings, separateWalDir } from '../../etcd/model/settings.ts';
+import type { Layout, Overrides } from '../description.ts';
+import { repeatedInputs } from '../description.ts';
+import { deriveUnit } from './derive.ts';
+import { type EtcdHost, inventoryIdentity, readUnitFiles } from './read-host.ts';
+import { runsMember, surveyHosts, templateAmong } from './survey.ts';
+import { settingsOf } from './unit-files.ts';
+
+/** The group in which kubespray lists the hosts of the API servers. */
+const CONTROL_PLANE = 'kube_control_plane';
+
+/** A host of the cluster's group, as far as it is known. */
+interface Node {
+  readonly name: string;
+  /** Undefined if it does not answer. */
+  readonly host: EtcdHost | undefined;
+  /** Its own, or those that it would get. */
+  readonly settings: EtcdSettings | undefined;
+  readonly member: Member | undefined;
+}
+
+export async function describeUnits(probe: Probe, cluster: EtcdCluster, overrides: Overrides): Promise<Layout> {
+  const hosts = await surveyHosts(probe, probe.group(cluster.group));
+  const answering = [...hosts.values()].filter(host => host !== undefined);
+  if (hosts.size > 0 && answering.length === 0)
+    throw new Unreachable([...hosts.keys()].join(', '), 'no host of etcd answers');
+  refuseBcm(answering);
+  const members = await readMembers(probe, cluster);
+  const template = templateAmong(answering);
+  const isExternal = cluster.platform === 'external' || answering.some(isStartedByOthers) || !answering.some(hasUnit);
+  if (isExternal && !members && !answering.some(({ member }) => member)) throw noEtcd(cluster, [...hosts.keys()]);
+  const derive = template && !isExternal ? await deriver(template) : undefined;
+  const nodes = [...hosts].map(([name, host]): Node => {
+    const identity = host?.identity ?? inventoryIdentity(otherHost(probe, name));
+    const member = members?.find(one => nodeOf(probe, one) === name);
+    const own = member && host ? effectiveSettings(host.etcd) : undefined;
+    return { name, host, member, settings: host?.member ?? derive?.(identity) ?? own };
+  });
+  // Without a list of members, a host that does not answer may run one.
+  const runs = ({ host, member }: Node): boolean =>
+    host && !isExternal ? runsMember(host) || (!template && member !== undefined) : member !== undefined || !members;
+  const running = nodes.filter(node => assumedToRun(probe, node) ?? runs(node)).map(({ name }) => name);
+  return {
+    ...layoutOf(nodes, template?.member ?? nodes.find(({ settings }) => settings)?.settings, overrides),
+    etcd_cluster: cluster.name,
+    platform: isExternal ? 'external' : cluster.platform,
+    ...repeatedInputs(cluster),
+    api_hosts: (overrides.api_hosts?.length ? overrides.api_hosts : probe.group(CONTROL_PLANE)).filter(
+      name => name !== 'none',
+    ),
+    nodes: running,
+    configured_nodes: running,
+    free_nodes: [...hosts.keys()].filter(name => !running.includes(name)),
+    ...WITHOUT_BCM,
+  };
+}
+
+const WITHOUT_BCM = {
+  overlay: '',
+  learners_overlay: '',
+  options: [],
+  joining_nodes: [],
+  taken_nodes: [],
+  taken_urls: [],
+  bound_nodes: [],
+  other_role_nodes: [],
+} satisfies Partial<Layout>;
+
+const hasUnit = ({ etcd }: EtcdHost): boolean => etcd.afterReload !== undefined;
+
+/** Such as the kubelet, or a container runtime. */
+const isStartedByOthers = ({ member, etcd }: EtcdHost): boolean =>
+  member !== undefined && etcd.running !== undefined && ['inactive', 'failed', 'unknown'].includes(etcd.unit.state);
+
+/** CMDaemon would undo whatever is changed in its unit. */
+function refuseBcm(hosts: readonly EtcdHost[]): void {
+  const managed = hosts.find(({ member }) => member?.program?.startsWith('/cm/'));
+  if (!managed) return;
+  throw new Failure('task-failed', `BCM runs etcd on ${managed.probe.name}, and the inventory names no head node`, {
+    hint: 'run quorate on the active head node, or list that in the group headnode',
+  });
+}
+
+function noEtcd({ group }: EtcdCluster, hosts: readonly string[]): Failure {
+  return new Failure('task-failed', `no host of the group ${group} runs etcd: ${hosts.join(', ')}`, {
+    hint: 'list the hosts of the members there; for an etcd elsewhere, set etcdctl_endpoints in the inventory',
+  });
+}
+
+/** Undefined if no member tells. */
+async function readMembers(probe: Probe, { access }: EtcdCluster): Promise<readonly Member[] | undefined> {
+  try {
+    return (await readCluster(probe, access)).cluster.members;
+  } catch (error) {
+    describeFailure(error);
+    return undefined;
+  }
+}
+
+/** The settings that a host would get; undefined if they cannot be derived, which `etcd_unit` explains when it matters. */
+async function deriver(template: EtcdHost) {
+  const unit = await readUnitFiles(template);
+  return (identity: EtcdHost['identity']): EtcdSettings | undefined => {
+    try {
+      return settingsOf(deriveUnit(unit, template.identity, identity).unit);
+    } catch (error) {
+      describeFailure(error);
+      return undefined;
+    }
+  };
+}
+
+/** In a dry run: whether the planned changes leave etcd running on a host; undefined if none is about it. */
+function assumedToRun({ assumed }: Probe, { name, settings }: Node): boolean | undefined {
+  const outcomes = assumed.flatMap(risk => {
+    // The start of a new member is no risk while its files are still to be written.
+    if (risk.kind === 'membership')
+      return risk.change === 'promote' && risk.member.peerUrl === settings?.peerUrls[0] ? [true] : [];
+    if (risk.kind === 'start') return risk.hosts.includes(name) ? [true] : [];
+    return risk.kind === 'service' && risk.effect === 'stop' && risk.hosts.includes(name) ? [false] : [];
+  });
+  return outcomes.at(-1);
+}
+
+function layoutOf(nodes: readonly Node[], usual: EtcdSettings | undefined, overrides: Overrides) {
+  const byNode = <T>(value: (node: Node) => T): Record<string, T> =>
+    Object.fromEntries(nodes.map(node => [node.name, value(node)]));
+  // What is derived for a host that does not answer is a guess.
+  const known = ({ host, settings, member }: Node) => (host ? (settings ?? member) : (member ?? settings));
+  const dataDir = (settings: EtcdSettings | undefined): string =>
+    overrides.data_dir || (settings ?? usual)?.dataDir || '/var/lib/etcd';
+  const walDir = (settings: EtcdSettings | undefined): string => separateWalDir(settings, dataDir(settings));
+  const certificate = usual?.peerCertificate.cert ?? usual?.serverCertificate.cert;
+  return {
+    data_dir: dataDir(usual),
+    wal_dir: walDir(usual),
+    data_dirs: byNode(({ settings }) => dataDir(settings)),
+    wal_dirs: byNode(({ settings }) => walDir(settings)),
+    certificate_dir: overrides.certificate_dir || (certificate ? posix.dirname(certificate) : ''),
+    member_names: byNode(node => known(node)?.name || node.name),
+    peer_urls: byNode(node => known(node)?.peerUrls[0] ?? ''),
+    all_peer_urls: byNode(node => [...(known(node)?.peerUrls ?? [])]),
+    client_urls: byNode(node => known(node)?.clientUrls[0] ?? ''),
+  };
+}

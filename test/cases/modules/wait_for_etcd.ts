@@ -1,0 +1,22 @@
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
+
+const SHOW = 'systemctl show --property=LoadState,ActiveState,SubState,MainPID,NRestarts,UnitFileState,Result -- etcd';
+const STOPPED = 'LoadState=loaded\nActiveState=inactive\nSubState=dead\nMainPID=0\n';
+const RUNNING = 'LoadState=loaded\nActiveState=active\nSubState=running\nMainPID=4711\n';
+
+export const cases: readonly ModuleCase[] = [
+  {
+    name: 'it starts, and keeps running for two seconds',
+    params: { stable_for: 2 },
+    hosts: { node001: { answers: { [SHOW]: { stdout: STOPPED, later: [{ stdout: RUNNING }] } } } },
+    expect: { sleptMs: 2250, result: { state: 'active', main_pid: 4711 } },
+  },
+  {
+    name: 'it runs although it must be stopped',
+    params: { state: 'inactive', timeout: 0 },
+    hosts: { node001: { answers: { [SHOW]: RUNNING } } },
+    expect: {
+      failure: { code: 'task-failed', message: /^etcd on node001 is not inactive/, hint: /systemctl status etcd/ },
+    },
+  },
+];
