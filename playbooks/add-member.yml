@@ -27,6 +27,8 @@
     - include_tasks: steps/add-member.yml
       when: node in plan.to_add
 
+    - import_tasks: steps/list-all-members.yml
+
     - import_tasks: steps/update-api-servers.yml
 
     - import_tasks: steps/verify-members.yml

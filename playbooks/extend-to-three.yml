@@ -27,6 +27,8 @@
       loop: "{{ plan.to_add }}"
       loop_control: { loop_var: node }
 
+    - import_tasks: steps/list-all-members.yml
+
     - import_tasks: steps/update-api-servers.yml
 
     - name: Verify

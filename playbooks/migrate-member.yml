@@ -46,6 +46,8 @@
     - include_tasks: steps/remove-member.yml
       vars: { node: "{{ from }}" }
 
+    - import_tasks: steps/list-all-members.yml
+
     - import_tasks: steps/update-api-servers.yml
 
     - import_tasks: steps/verify-members.yml

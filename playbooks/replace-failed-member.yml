@@ -51,6 +51,8 @@
           vars: { node: "{{ replacement }}" }
       when: replacement in plan.to_add
 
+    - import_tasks: steps/list-all-members.yml
+
     - import_tasks: steps/update-api-servers.yml
 
     - import_tasks: steps/verify-members.yml

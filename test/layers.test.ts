@@ -1,6 +1,8 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { dirname, join, normalize } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { PLATFORM_NAMES } from '../src/core/cluster.ts';
+import { platformOf } from '../src/platforms/registry.ts';
 
 /** The parts of the language, each of which may import those before it. */
 const language = [
@@ -22,7 +24,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   'language/inventory': ['core', ...before('analysis')],
   'language/analysis': ['core', 'compatibility', 'language/inventory', ...before('analysis')],
   'language/plan': ['core', 'language/inventory', ...before('plan')],
-  'etcd/model': [],
+  'etcd/model': ['core'],
   'etcd/client': ['core', 'compatibility', 'host', 'etcd/model'],
   'etcd/guards': ['core', 'host', 'etcd/model', 'etcd/client'],
   platforms: ['core', 'host', 'etcd/model', 'etcd/client'],
@@ -222,5 +224,84 @@ describe('layers', () => {
   test('there is one barrel, the list of modules, and no utils', () => {
     expect(files.filter(f => f.endsWith('/index.ts'))).toEqual(['modules/index.ts']);
     expect(files.filter(f => f.includes('utils/'))).toEqual([]);
+  });
+});
+
+/** Code that is about one platform by its purpose, with the platforms that it may name and import. */
+const ofPlatforms: Readonly<Record<string, readonly string[]>> = {
+  'platforms/': PLATFORM_NAMES,
+  // The list of names, against which inventories are checked.
+  'core/cluster.ts': PLATFORM_NAMES,
+  // Modules that only a platform's own steps use.
+  'modules/bcm/': ['bcm'],
+  'modules/cmsh/': ['bcm'],
+  'modules/systemd/': ['systemd'],
+  // BCM's inventory, the doctor for BCM, and the cluster that tests of custom modules have.
+  'cli/load/bcm-inventory.ts': ['bcm'],
+  'cli/load/hosts.ts': ['bcm'],
+  'cli/commands/doctor.ts': ['bcm'],
+  'cli/doctor/': ['bcm'],
+  'sdk/testing/scripted-host.ts': ['bcm'],
+  // The practice cluster and the demo build one.
+  'lab/': PLATFORM_NAMES,
+  'cli/commands/lab.ts': PLATFORM_NAMES,
+  'cli/commands/demo.ts': PLATFORM_NAMES,
+  'cli/program.ts': PLATFORM_NAMES,
+};
+
+describe('platforms', () => {
+  const names = PLATFORM_NAMES.join('|');
+
+  test('no other code names one, or imports its folder', async () => {
+    // `local`, `systemd` and `external` also mean other things, so these count only beside the word "platform".
+    const named = new RegExp(`platforms/(${names})/|'(bcm)'|[Pp]latform\\w*\\b[^\\n]{0,40}?'(${names})'`, 'g');
+    const wrong: string[] = [];
+    for (const file of files) {
+      const allowed = Object.entries(ofPlatforms).find(([place]) => file.startsWith(place))?.[1] ?? [];
+      for (const [whole, ...groups] of (await readFile(join(root, file), 'utf8')).matchAll(named))
+        if (!allowed.includes(groups.find(Boolean) ?? '')) wrong.push(`${file}: ${whole}`);
+    }
+    expect(wrong).toEqual([]);
+  });
+
+  test('the client, the guards and the diagnosis do not ask systemd about etcd', async () => {
+    const wrong: string[] = [];
+    for (const file of files.filter(one => /^(etcd\/(client|guards)|diagnosis)\//.test(one))) {
+      const text = await readFile(join(root, file), 'utf8');
+      if (/'(systemctl|journalctl)', '(show|--)|(systemctl|journalctl) [\w -]*\betcd\b|systemdUnit/.test(text))
+        wrong.push(file);
+    }
+    expect(wrong).toEqual([]);
+  });
+
+  test('no shared playbook names one, or takes etcd for a unit', async () => {
+    const folder = join(root, '../playbooks');
+    const shared = (await readdir(folder, { recursive: true })).filter(
+      // These are procedures that only BCM has.
+      file => file.endsWith('.yml') && !/^platforms\/|replace-online-member|schedule/.test(file),
+    );
+    const named = new RegExp(
+      `\\.platform\\b|platforms/(${names})|\\b(systemd_\\w+|cmsh_\\w+|etcd_unit|etcd_issue_certificates):`,
+    );
+    const wrong: string[] = [];
+    for (const file of shared) if (named.test(await readFile(join(folder, file), 'utf8'))) wrong.push(file);
+    expect(wrong).toEqual([]);
+    expect(shared.length).toBeGreaterThan(40);
+  });
+
+  test('each has the steps that shared playbooks include for it', async () => {
+    const folder = join(root, '../playbooks');
+    const shared = (await readdir(folder, { recursive: true })).filter(file => /^(steps\/)?[\w-]+\.yml$/.test(file));
+    const texts = await Promise.all(shared.map(file => readFile(join(folder, file), 'utf8')));
+    const included = new Set([...texts.join('').matchAll(/\.steps \}\}\/([\w-]+\.yml)/g)].map(([, step = '']) => step));
+    for (const { steps, traits } of PLATFORM_NAMES.map(platform => platformOf({ platform }))) {
+      if (steps === '') continue;
+      const unused = traits.writes_settings
+        ? ['check-new-nodes.yml', 'list-all-members.yml']
+        : ['check-member.yml', 'read-before-restore.yml'];
+      const present = new Set([...(await readdir(join(folder, 'platforms', steps))), ...unused]);
+      expect([...included.difference(present)], steps).toEqual([]);
+    }
+    expect(included.size).toBeGreaterThan(10);
   });
 });

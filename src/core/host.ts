@@ -3,6 +3,7 @@ import type { Clusters, EtcdCluster } from './cluster.ts';
 import type { Caller } from './commands/next-command.ts';
 import type { Evidence, Risk } from './guard.ts';
 import type { InventoryHost } from './inventory.ts';
+import type { MemberPlatform } from './platform/member-platform.ts';
 import type { ClusterMemory } from './survey/cluster-memory.ts';
 
 /** The result of a command. Output is UTF-8 text; `code` is the exit status, 128 + n if signal n ended it. */
@@ -186,6 +187,8 @@ export interface Probe {
   readonly cluster: EtcdCluster;
   /** That one, and the others of the site. */
   readonly clusters: Clusters;
+  /** The platform of that cluster. */
+  readonly platform: MemberPlatform;
   /** How the user called quorate, for the commands that a module suggests. */
   readonly caller?: Caller | undefined;
   readonly clusterCache: ClusterCache;

@@ -1,5 +1,8 @@
 // From evidence to advice: the checks give findings, and the planner orders their remedies.
+
+import { PLATFORM_NAMES } from '../core/cluster.ts';
 import type { RecordedLoss } from '../core/survey/cluster-memory.ts';
+import { platformOf } from '../platforms/registry.ts';
 import { checkApiServers, checkRuns } from './checks/access.ts';
 import { checkAlarms } from './checks/alarms.ts';
 import { withoutHearsay } from './checks/apart.ts';
@@ -86,13 +89,22 @@ export function diagnose(situation: Situation, site: SiteInputs, nowMs: number):
 }
 
 function evidenceOf(situation: Situation, given: SiteInputs, nowMs: number): Evidence {
-  // The hosts may show that something else than systemd starts the members.
-  const isExternal = situation.description?.platform === 'external';
-  const site: SiteInputs =
-    isExternal && given.cluster ? { ...given, cluster: { ...given.cluster, platform: 'external' } } : given;
+  const site = withActualPlatform(given, situation);
   const nodes = withoutFoundersData(withoutHearsay(situation.nodes), situation.loss);
   const cluster = situation.cluster ?? presumedCluster(nodes, situation);
   return { ...situation, nodes, cluster, isPresumed: !situation.cluster, site, nowMs: nowMs - ownClockOffset(nodes) };
+}
+
+/**
+ * Another platform may run the members than the inventory suggests. If there is no description, for example because it took too long, the
+ * examined nodes decide by the same rule.
+ */
+function withActualPlatform(given: SiteInputs, { description, nodes }: Situation): SiteInputs {
+  const { cluster } = given;
+  const services = nodes.flatMap(({ report }) => report?.unit ?? []);
+  const actual = description?.platform ?? platformOf(cluster).recognizeOther?.(services);
+  const platform = PLATFORM_NAMES.find(name => name === actual);
+  return cluster && platform ? { ...given, cluster: { ...cluster, platform } } : given;
 }
 
 /** What a run that stops halfway leaves behind. Its resume ends it. */

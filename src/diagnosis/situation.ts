@@ -4,17 +4,11 @@ import type { IdentityReading } from '../etcd/client/survey/identity.ts';
 import type { Cluster, MemberHash, MemberStatus, ObservedMember } from '../etcd/model/cluster.ts';
 import type { FoundCluster } from '../etcd/model/survey/clusters.ts';
 import type { ClusterDescription } from '../platforms/description.ts';
+import type { EtcdRoleSource } from '../platforms/manual-steps.ts';
 import type { Backups } from './backups/choose.ts';
 import type { Certificate } from './certificate.ts';
 import type { NodeReport } from './node-report.ts';
 import type { ScheduleFound } from './snapshot-schedule.ts';
-
-/** Why BCM runs etcd on a node: a role that comes from there. */
-export interface EtcdRoleSource {
-  /** `overlay`, `category`, `node`. */
-  readonly from: string;
-  readonly name: string;
-}
 
 /** Why ssh can't log in to a node, and what helps. */
 export interface LoginProblem {

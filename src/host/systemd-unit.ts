@@ -62,7 +62,7 @@ const START_FIELD = 19;
  * For how long a systemd unit has been active with its present main process, by the host's own monotonic clocks. 0 if it is not active, or
  * if the host does not tell. Throws as `probe.read` does.
  */
-export async function unitAgeMs(probe: Probe, unit: string): Promise<number> {
+async function unitAgeMs(probe: Probe, unit: string): Promise<number> {
   const read = async (...argv: string[]): Promise<string> =>
     (await probe.read(readCommand(argv, { timeoutMs: 5000 }))).stdout;
   const shown = await read(

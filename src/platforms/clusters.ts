@@ -8,6 +8,9 @@ import { bcmCluster, USUAL_NAME } from './bcm/cluster.ts';
 
 type Site = Pick<Inventory, 'groups' | 'clusters'>;
 
+/** Where snapshots go on hosts without shared storage. */
+export const BACKUP_DIRECTORY = '/var/backups/etcd';
+
 /** No etcd cluster has more members: a larger group only has a similar name. */
 const MOST_MEMBERS = 9;
 
@@ -67,7 +70,7 @@ export function clustersWithoutBcm(inventory: Inventory, isOnHeadNode: boolean):
   const listed = clustersInGroups(inventory).filter(({ group }) => groups.get(group)?.length);
   if (platform === undefined || platform === 'bcm' || listed.length === 0) return undefined;
   const folder = variable('quorate_folder');
-  const backups = variable('etcd_backup_dir') ?? (folder ? posix.join(folder, '../backups') : '/var/backups/etcd');
+  const backups = variable('etcd_backup_dir') ?? (folder ? posix.join(folder, '../backups') : BACKUP_DIRECTORY);
   return listed.map(({ name, group, isDefault }) => ({
     name: group === ETCD_GROUP ? ETCD_GROUP : name,
     platform,

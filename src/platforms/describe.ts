@@ -1,5 +1,5 @@
-import type { DataPaths, Probe } from '../core/host.ts';
 import { ETCD_GROUP, type EtcdCluster } from '../core/cluster.ts';
+import type { DataPaths, Probe } from '../core/host.ts';
 import { undecidedCluster } from '../etcd/client/access.ts';
 import { attempt } from '../etcd/client/reads.ts';
 import { valueIfRead } from '../etcd/model/answer.ts';

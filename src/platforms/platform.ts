@@ -1,7 +1,7 @@
-import type { EtcdCluster } from '../core/cluster.ts';
+import type { EtcdCluster, PlatformName } from '../core/cluster.ts';
 import type { Probe } from '../core/host.ts';
 import type { Inventory } from '../core/inventory.ts';
-import type { Service } from '../core/platform/service.ts';
+import type { MemberPlatform } from '../core/platform/member-platform.ts';
 import type { Procedure } from '../etcd/model/preconditions/procedures.ts';
 import type { HostSettings } from '../etcd/model/settings.ts';
 import type { EffectiveRole } from './bcm/devices.ts';
@@ -12,7 +12,7 @@ import type { EtcdRoleSource, ManualSteps } from './manual-steps.ts';
  * Everything that differs between the systems that run the members of a cluster. Code reads a platform only through this interface, and
  * playbooks change it only through the steps in `playbooks/platforms/STEPS`, which also start and stop members.
  */
-export interface Platform {
+export interface Platform extends MemberPlatform {
   /** The folder of its steps. Platforms that are changed in the same way share one. Empty if quorate cannot change it. */
   readonly steps: string;
   /** The shipped playbooks that it has. */
@@ -26,13 +26,9 @@ export interface Platform {
   addresses?(probe: Probe): Promise<ReadonlyMap<string, string>>;
   /** Reads what it knows of the nodes without asking them. Leaves out whatever it cannot find out. */
   readNodes(probe: Probe, inventory: Inventory, loaded: LoadedWithInventory): Promise<PlatformNodes>;
-  /** Returns the hosts that control the cluster and may keep snapshots: the head node, or else this machine. */
-  controlHosts(probe: Probe): readonly string[];
-  /** The directory that its head node shares with the nodes. */
-  readonly sharedStorage?: string;
+  /** Returns the platform that runs the members instead of this one, if the services of the examined hosts show that. */
+  recognizeOther?(services: readonly SeenService[]): PlatformName | undefined;
 
-  /** The member's process on a host: its state, its log, and the commands for a person. */
-  readonly etcd: Service;
   /** Collects the evidence about a member's host, in the sections that `diagnosis/node-report.ts` parses. `paths`: `examinedPaths`. */
   examine(host: Probe, paths: readonly string[]): Promise<string>;
   /** Returns the etcd that the next start would run, to be run by itself; undefined if none is set up. Throws Failure if it cannot be. */
@@ -48,6 +44,14 @@ export interface Platform {
   /** `overlay`: the name of the platform's configuration for the members, if it is known. */
   manualSteps(overlay?: string): ManualSteps;
   readonly advice: PlatformAdvice;
+}
+
+/** The service that would run etcd on a host. */
+export interface SeenService {
+  readonly exists: boolean;
+  readonly state: string;
+  /** True if the member's etcd runs, whatever has started it. */
+  readonly hasProcess: boolean;
 }
 
 /** Parts of sentences that tell a person what to do. */

@@ -9,6 +9,7 @@ import type { RunDeps } from './run-deps.ts';
 export class Connections {
   readonly inventory: Inventory;
   readonly clusters: Clusters;
+  readonly platform: RunDeps['platform'];
   readonly learnAddresses: RunDeps['learnAddresses'];
   readonly caller: RunDeps['caller'];
   readonly readDataPaths: RunDeps['readDataPaths'];
@@ -36,7 +37,10 @@ export class Connections {
    * of other processes of the run; it must be safe as a part of a file name.
    */
   constructor(
-    site: Pick<RunDeps, 'inventory' | 'clusters' | 'learnAddresses' | 'readDataPaths' | 'caller' | 'memory'>,
+    site: Pick<
+      RunDeps,
+      'inventory' | 'clusters' | 'platform' | 'learnAddresses' | 'readDataPaths' | 'caller' | 'memory'
+    >,
     process: string,
     connect: (host: InventoryHost, signal: AbortSignal) => Promise<Connection>,
     still = false,
@@ -45,6 +49,7 @@ export class Connections {
     this.#process = process;
     this.inventory = site.inventory;
     this.clusters = site.clusters;
+    this.platform = site.platform;
     this.learnAddresses = site.learnAddresses;
     this.caller = site.caller;
     this.readDataPaths = site.readDataPaths;

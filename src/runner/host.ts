@@ -91,6 +91,7 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     memo: async (key, compute) => await connections.memo(name, `${key}${nearKey(connectionOptions)}`, compute),
     cluster: connections.clusters[0],
     clusters: connections.clusters,
+    platform: connections.platform,
     caller: connections.caller,
     clusterCache: connections.clusterCache,
     files: connectionOptions.files ?? new Map(),

@@ -7,6 +7,7 @@ import type { Clock, DataPaths, Host, LocalFile, Probe } from '../core/host.ts';
 import type { Inventory, InventoryHost } from '../core/inventory.ts';
 import type { MembershipLock } from '../core/lock.ts';
 import type { Module } from '../core/module.ts';
+import type { MemberPlatform } from '../core/platform/member-platform.ts';
 import type { RecordedRun } from '../core/recorded-run.ts';
 import type { ResumeCommandOptions, RunCommandOptions } from '../core/run-options.ts';
 import type { Source } from '../core/source.ts';
@@ -58,6 +59,8 @@ export interface RunDeps {
   transferLeadership(host: Host, access: ClusterAccess, to: string): Promise<void>;
   /** The members of the first are shown before and after the run. */
   readonly clusters: Clusters;
+  /** The platform of the first cluster. */
+  readonly platform: MemberPlatform;
   /** As `Probe.learnAddresses`. */
   readonly learnAddresses?: (probe: Probe) => Promise<void>;
   /** As `Probe.dataPathsOn`. */

@@ -6,9 +6,9 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { certificateFault } from '../../src/diagnosis/certificate.ts';
 import { examinedPaths, type NodeReport, readNodeReport } from '../../src/diagnosis/node-report.ts';
-import { parseSettings } from '../../src/etcd/client/read-settings.ts';
 import { EXAMINE_NODE } from '../../src/host/scripts/examine-node.ts';
 import { READ_SETTINGS } from '../../src/host/scripts/read-settings.ts';
+import { parseSettings } from '../../src/platforms/systemd/read-settings.ts';
 
 const ADDRESS = '10.141.0.3';
 /** The beginning of a log that etcd 3.4.23 wrote: a member bd786940e5446229 of the cluster eef6e88516650e5b. */

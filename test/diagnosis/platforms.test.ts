@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { PlatformName } from '../../src/core/cluster.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
 import { causeCases } from './cases.ts';
-import { healthySite, NOW_MS, situationOf } from './world.ts';
+import { healthySite, NOW_MS, nodeIn, situationOf } from './world.ts';
 
 const ONLY_BCM = /^(platform-down|overlay-emptied|outside-overlay|awaits-restore|node-starting|storage-not-shared)$/;
 
@@ -26,6 +26,25 @@ function adviceOn(platform: PlatformName): readonly string[] {
 
 test.each(['systemd', 'local', 'external'] as const)('on %s, no advice is about BCM', platform => {
   expect(adviceOn(platform).filter(step => /BCM|cmsh|overlay|CMDaemon/.test(step))).toEqual([]);
+});
+
+test('without a description, nodes that have no unit are not taken for those of systemd', () => {
+  const cluster = {
+    name: 'etcd',
+    platform: 'systemd',
+    group: 'etcd',
+    access: { group: 'etcd' },
+    isDefault: true,
+  } as const;
+  const site = healthySite(3);
+  Object.assign(nodeIn(site, 'node003'), { etcd: 'stopped' });
+  const situation = situationOf(site);
+  const nodes = situation.nodes.map(({ role: _, report, ...node }) => ({
+    ...node,
+    report: report && { ...report, unit: { ...report.unit, exists: false, state: 'inactive' } },
+  }));
+  const { causes } = statusReport({ ...situation, description: undefined, nodes }, { cluster }, NOW_MS);
+  expect(causes).toMatchObject([{ text: 'etcd does not run on node003', hint: 'Look at whatever starts it there' }]);
 });
 
 test('on external, no playbook is advised that stops or starts members', () => {

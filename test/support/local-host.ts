@@ -2,6 +2,7 @@ import { type Host, newClusterCache, type RunOptions } from '../../src/core/host
 import type { Connection } from '../../src/core/transport.ts';
 import { openLocal } from '../../src/host/transports/local.ts';
 import { bcmCluster } from '../../src/platforms/bcm/cluster.ts';
+import { platformOf } from '../../src/platforms/registry.ts';
 import { realClock } from './real-clock.ts';
 
 /** This machine as the host of a module, through the transport that runs use. Close the connection at the end. */
@@ -31,6 +32,7 @@ export async function localHost(run: string): Promise<{ host: Host; connection: 
     setting: () => undefined,
     cluster: bcmCluster('kube-default'),
     clusters: [bcmCluster('kube-default')],
+    platform: platformOf(bcmCluster('kube-default')),
     clusterCache: newClusterCache(),
     progress: () => undefined,
     memo: (_key, compute) => compute(),

@@ -1,6 +1,6 @@
 import { examinedPaths } from '../../src/diagnosis/node-report.ts';
-import { parseSettings } from '../../src/etcd/client/read-settings.ts';
 import { EXAMINE_NODE } from '../../src/host/scripts/examine-node.ts';
+import { parseSettings } from '../../src/platforms/systemd/read-settings.ts';
 import { SETTINGS_COMMAND, settingsPrinted } from './settings-printed.ts';
 
 /** A line of `journalctl --output=short-precise` in UTC. */

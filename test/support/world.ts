@@ -13,6 +13,7 @@ import type { Connection, Job } from '../../src/core/transport.ts';
 import type { Json, Value } from '../../src/core/value.ts';
 import { Unknown } from '../../src/core/value.ts';
 import { bcmCluster } from '../../src/platforms/bcm/cluster.ts';
+import { platformOf } from '../../src/platforms/registry.ts';
 import { run } from '../../src/runner/run.ts';
 import type { RunDeps, RunOptions } from '../../src/runner/run-deps.ts';
 
@@ -306,6 +307,7 @@ export function world(more: WorldMore = {}): World {
     transferLeadership: async () => {},
     lock: more.lock ?? freeLock(),
     clusters: [bcmCluster('kube-default')],
+    platform: platformOf(bcmCluster('kube-default')),
     localFile: async (name, folders) => {
       const path = [...folders.map(folder => `${folder}/${name}`), name].find(
         at => more.localFiles?.[at] !== undefined,

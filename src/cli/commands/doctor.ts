@@ -7,6 +7,7 @@ import { readCommand } from '../../host/read-command.ts';
 import { invocation, scriptText } from '../../platforms/bcm/script.ts';
 import { readBcmSite } from '../../platforms/bcm/site.ts';
 import { clustersOf } from '../../platforms/clusters.ts';
+import { platformOf } from '../../platforms/registry.ts';
 import { Connections } from '../../runner/connections.ts';
 import { probeOf } from '../../runner/host.ts';
 import { anonymizer } from '../doctor/anonymous.ts';
@@ -38,8 +39,9 @@ export async function doctorCommand(io: Io, { output, names }: DoctorOptions): P
   // Without a list of devices, cmsh itself can still be examined.
   const inventory = (await loadInventory(io, undefined)).value ?? onlyThisHost();
   const local = [...inventory.hosts.values()].find(({ connection }) => connection === 'local')?.name ?? hostname();
+  const clusters = clustersOf(inventory);
   const connections = new Connections(
-    { inventory, clusters: clustersOf(inventory) },
+    { inventory, clusters, platform: platformOf(clusters[0]) },
     'doctor',
     connector(io, `doctor-${io.random(4)}`),
   );

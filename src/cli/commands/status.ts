@@ -10,7 +10,7 @@ import { type Look, lookAt } from '../../diagnosis/look.ts';
 import { overviewOf } from '../../diagnosis/report.ts';
 import type { PlacedCluster } from '../../diagnosis/situation.ts';
 import { takesSshConnections } from '../../host/transports/ssh-port.ts';
-import { BCM_DIRECTORIES } from '../../platforms/bcm/cluster.ts';
+import { directoriesOf, platformOf } from '../../platforms/registry.ts';
 import { callerOf } from '../command-line.ts';
 import { readMemory, writeMemory } from '../history/cluster-memory.ts';
 import { stateDirectory } from '../history/state.ts';
@@ -112,7 +112,7 @@ async function look(
 ): Promise<Look> {
   const { inventory, roles, platformProblem, onQuorum } = site;
   const { cluster } = probe;
-  const cmsh = cluster.platform === 'bcm' ? await findCmsh(io) : undefined;
+  const cmsh = platformOf(cluster).traits.has_head_node ? await findCmsh(io) : undefined;
   const subject = { ...probe.caller, cluster, inventory: options.inventory, isHeadNode: cmsh !== undefined };
   const runs = recentRuns(stateDirectory(io));
   const memory = site.accepted ?? (await readMemory(io, subject));
@@ -137,7 +137,7 @@ async function look(
       },
     );
   const exposedKeys = [
-    ...(await foldersWithKeys([BCM_DIRECTORIES.copies_dir, ...foldersGiven(await runs, 'copies_dir')])),
+    ...(await foldersWithKeys([directoriesOf(cluster).copies_dir, ...foldersGiven(await runs, 'copies_dir')])),
   ];
   return {
     ...looked,

@@ -15,6 +15,7 @@ import { EarlierJobs } from '../../host/transports/earlier-jobs.ts';
 import { withLocalhost } from '../../language/inventory/localhost.ts';
 import { clustersOf, inventoryForCluster } from '../../platforms/clusters.ts';
 import { learnAddresses, readDataPaths } from '../../platforms/describe.ts';
+import { platformOf } from '../../platforms/registry.ts';
 import type { EventSink } from '../../runner/event-sink.ts';
 import type { RunDeps } from '../../runner/run-deps.ts';
 import { jsonOf } from '../../runner/values.ts';
@@ -67,6 +68,7 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
     lock: etcdLock(lockOwner(io, id)),
     ownTrouble: async () => await fullDisk(stateDirectory(io), io.clock),
     clusters,
+    platform: platformOf(clusters[0]),
     learnAddresses,
     readDataPaths,
     memory: clusterMemory(io, { cluster: clusters[0], inventory: shared.options.inventory }),

@@ -10,7 +10,7 @@ import type { Records } from '../../diagnosis/evidence/history.ts';
 import type { Memory } from '../../diagnosis/evidence/memory.ts';
 import { drift } from '../../etcd/guards/drift.ts';
 import { parseRecord } from '../../modules/etcd/restore/restore-record.ts';
-import { BCM_DIRECTORIES, SHARED_STORAGE } from '../../platforms/bcm/cluster.ts';
+import { directoriesOf, platformOf } from '../../platforms/registry.ts';
 import { stoppedForBackup } from '../../runner/history/backed-up.ts';
 import type { EarlierRun } from '../../runner/history/earlier-run.ts';
 import { unfinishedRun } from '../../runner/history/unfinished-run.ts';
@@ -34,8 +34,8 @@ export function foldersGiven(runs: readonly EarlierRun[], input: string): readon
 }
 
 /** Where the playbooks have put the snapshots of a cluster, as far as runs tell. */
-export function snapshotFolders({ directories }: EtcdCluster, runs: readonly EarlierRun[]): readonly string[] {
-  const folders = [(directories ?? BCM_DIRECTORIES).backup_dir, ...foldersGiven(runs, 'backup_dir')];
+export function snapshotFolders(cluster: EtcdCluster, runs: readonly EarlierRun[]): readonly string[] {
+  const folders = [directoriesOf(cluster).backup_dir, ...foldersGiven(runs, 'backup_dir')];
   return [...new Set(folders.filter(folder => folder.startsWith('/')).map(folder => resolve(folder)))];
 }
 
@@ -47,7 +47,7 @@ export async function readRecords(
 ): Promise<Records> {
   const state = stateDirectory(io);
   const folders = [
-    ...(subject.isHeadNode ? [BCM_DIRECTORIES.backup_dir] : []),
+    ...(subject.isHeadNode ? [directoriesOf(subject.cluster).backup_dir] : []),
     ...foldersGiven(runs, 'backup_dir').filter(existsSync),
   ];
   const views = runs.flatMap(({ run, events }) => {
@@ -71,8 +71,12 @@ export async function readRecords(
     ],
     snapshots: (more, disks) =>
       disks
-        ? snapshotStore(io, snapshotFolders(subject.cluster, runs), false, disks)
-        : snapshotStore(io, [...new Set([...folders, ...more])], subject.isHeadNode),
+        ? snapshotStore(io, snapshotFolders(subject.cluster, runs), undefined, disks)
+        : snapshotStore(
+            io,
+            [...new Set([...folders, ...more])],
+            subject.isHeadNode ? platformOf(subject.cluster).sharedStorage : undefined,
+          ),
     runningRun: await runningRun(state),
     stoppedForBackup: await stoppedForBackup(iterate(runs)),
     isDead: async ({ process, run }) => isDead(process) || (await isAbandoned(state, run)),
@@ -103,7 +107,7 @@ const THIS_MACHINE: SnapshotDisks = { list: listSnapshotFiles, whyChecksumFails 
 export function snapshotStore(
   io: Io,
   folders: readonly string[],
-  isHeadNode: boolean,
+  shared: string | undefined,
   disks = THIS_MACHINE,
 ): SnapshotStore | undefined {
   const verify = async (snapshot: Snapshot): Promise<string | undefined> => {
@@ -117,7 +121,6 @@ export function snapshotStore(
     if (why === undefined) await writeState(io, 'verified-snapshots', [...verified, line].join('\n'));
     return why;
   };
-  const isShared = isHeadNode && folders.at(-1)?.startsWith(`${SHARED_STORAGE}/`);
-  const sharedStorage = isShared ? SHARED_STORAGE : undefined;
+  const sharedStorage = shared && folders.at(-1)?.startsWith(`${shared}/`) ? shared : undefined;
   return folders.length === 0 ? undefined : { folders, sharedStorage, list: () => disks.list(folders), verify };
 }

@@ -13,6 +13,7 @@ import { hostsOfApiServer, inventoryOfLastKnown } from '../../diagnosis/evidence
 import { acceptedAt, readOnly } from '../../diagnosis/evidence/memory.ts';
 import { clustersOf, inventoryForCluster } from '../../platforms/clusters.ts';
 import { learnAddresses } from '../../platforms/describe.ts';
+import { platformOf } from '../../platforms/registry.ts';
 import { Connections } from '../../runner/connections.ts';
 import { probeOf } from '../../runner/host.ts';
 import { callerOf } from '../command-line.ts';
@@ -84,7 +85,11 @@ export async function withProbe<T>(
   signal: AbortSignal,
   work: (probe: Probe, connections: Connections) => Promise<T>,
 ): Promise<T> {
-  const connections = new Connections({ ...site, learnAddresses }, 'status', connector(io, `status-${io.random(4)}`));
+  const connections = new Connections(
+    { ...site, platform: platformOf(site.clusters[0]), learnAddresses },
+    'status',
+    connector(io, `status-${io.random(4)}`),
+  );
   const [from = ''] = [...(site.inventory.groups.get('etcd') ?? []), ...site.inventory.hosts.keys()];
   const options = { connections, task: 'status', signal, clock: io.clock, check: false, assumed: [] };
   try {

@@ -3,7 +3,7 @@ import type { Inventory } from '../../core/inventory.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { reachableEndpoints } from '../../etcd/client/reachable-endpoints.ts';
 import { isStarted } from '../../etcd/model/cluster.ts';
-import type { BcmSite } from '../bcm-site.ts';
+import type { PlatformNodes } from '../../platforms/platform.ts';
 import type { Examination } from '../examine.ts';
 import type { NodeState, PlacedCluster } from '../situation.ts';
 import { readDataRevision } from './data-revision.ts';
@@ -14,7 +14,7 @@ export function nodeState(
   name: string,
   { hosts }: Inventory,
   examinations: readonly Examination[],
-  { statuses, roles }: BcmSite,
+  { statuses, roles }: PlatformNodes,
 ): NodeState {
   const found = examinations.map(one => one.found.get(name)).find(one => one !== undefined);
   const deviceStatus = statuses.get(name);
@@ -56,7 +56,7 @@ async function withRevision(node: NodeState, probe: Probe): Promise<NodeState> {
 /** Returns nodes that BCM reports as up, or all where BCM was not asked; those in the category of a member come first. */
 export function sparesAmong(
   nodes: readonly string[],
-  o: { members: readonly string[]; inventory: Inventory; site: BcmSite },
+  o: { members: readonly string[]; inventory: Inventory; site: PlatformNodes },
 ): readonly string[] {
   const { members, inventory, site } = o;
   const groups = [...inventory.groups].filter(([name]) => name !== 'all' && name !== 'etcd').map(([, hosts]) => hosts);
@@ -70,7 +70,7 @@ export function sparesAmong(
  * Returns the overlay from which most of the `nodes` have the role, because nodes stay in the one for learners only
  * briefly.
  */
-export function overlayIn({ roles }: BcmSite, nodes: readonly string[]): { readonly overlay?: string } {
+export function overlayIn({ roles }: PlatformNodes, nodes: readonly string[]): { readonly overlay?: string } {
   const names = [...roles].flatMap(([node, role]) =>
     role?.from === 'overlay' && nodes.includes(node) ? [role.name] : [],
   );

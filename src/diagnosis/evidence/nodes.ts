@@ -5,7 +5,8 @@ import type { Probe } from '../../core/host.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { hostsOfAnyEtcd } from '../../platforms/clusters.ts';
-import type { BcmSite } from '../bcm-site.ts';
+import type { PlatformNodes } from '../../platforms/platform.ts';
+import { platformOf } from '../../platforms/registry.ts';
 import { type Examination, examineNodes } from '../examine.ts';
 import type { NodeState } from '../situation.ts';
 import { nodeState } from './node-states.ts';
@@ -40,7 +41,7 @@ export class Nodes {
     this.listed = probe.group(ETCD_GROUP);
     const taken = new Set([...this.heads, ...hostsOfAnyEtcd(inventory)]);
     const others = [...inventory.hosts.values()].filter(({ name, isImplicit }) => !taken.has(name) && !isImplicit);
-    this.free = probe.cluster.platform === 'bcm' ? others.map(({ name }) => name) : this.listed;
+    this.free = platformOf(probe.cluster).traits.has_head_node ? others.map(({ name }) => name) : this.listed;
     this.add(this.listed.length > 0 ? this.listed : [...this.free.slice(0, MANY_NODES), ...this.heads]);
   }
 
@@ -52,12 +53,12 @@ export class Nodes {
   }
 
   /** For those of `names` that BCM does not know to be off. */
-  async wait({ statuses }: BcmSite, limitMs: number, names: readonly string[] = this.#names): Promise<void> {
+  async wait({ statuses }: PlatformNodes, limitMs: number, names: readonly string[] = this.#names): Promise<void> {
     const maybeOn = names.filter(name => statuses.get(name) !== 'DOWN');
     await Promise.all(this.#examinations.map(examination => examination.wait(maybeOn, limitMs)));
   }
 
-  states(site: BcmSite): readonly NodeState[] {
+  states(site: PlatformNodes): readonly NodeState[] {
     return this.#names.map(name => nodeState(name, this.#inventory, this.#examinations, site));
   }
 

@@ -8,11 +8,11 @@ import { etcdctlOverSsh } from '../../etcd/client/manual-steps.ts';
 import { compareIdentity } from '../../etcd/client/survey/identity.ts';
 import { viewOf } from '../../etcd/guards/view.ts';
 import { problemsOf } from '../../etcd/model/problems.ts';
-import type { EffectiveRole } from '../../platforms/bcm/devices.ts';
 import { describeCluster } from '../../platforms/describe.ts';
 import type { ClusterDescription } from '../../platforms/description.ts';
+import type { LoadedWithInventory } from '../../platforms/platform.ts';
+import { platformOf } from '../../platforms/registry.ts';
 import { disksOf } from '../backups/on-hosts.ts';
-import { type BcmSite, readBcmSite } from '../bcm-site.ts';
 import { nodesOf } from '../finding.ts';
 import type { PlacedCluster, Situation } from '../situation.ts';
 import { readSchedule } from '../snapshot-schedule.ts';
@@ -33,12 +33,8 @@ const SLOW_NODES_MS = 10_000;
 const DESCRIPTION_MS = 4000;
 
 /** What the evidence is gathered with. */
-export interface Surroundings {
+export interface Surroundings extends LoadedWithInventory {
   readonly inventory: Inventory;
-  /** The path of cmsh on this machine, if BCM is to be asked. */
-  readonly cmsh?: string | undefined;
-  /** The roles of the nodes, if they were just read from BCM. */
-  readonly roles?: ReadonlyMap<string, readonly EffectiveRole[]> | undefined;
   readonly platformProblem?: string | undefined;
   readonly records: Promise<Records>;
   /** Whether ssh can connect to a host at all, which is known earlier than why it can't. */
@@ -58,7 +54,8 @@ export interface Gathered {
 /** About the cluster of `probe`, which can belong to any host. */
 export async function readSituation(probe: Probe, surroundings: Surroundings): Promise<Gathered> {
   const { inventory, platformProblem, takesConnections } = surroundings;
-  const { name, platform } = probe.cluster;
+  const { name } = probe.cluster;
+  const platform = platformOf(probe.cluster);
   const askedMs = probe.clock.now();
 
   // What needs no answer of anybody else.
@@ -67,9 +64,8 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   const [head] = nodes.heads;
   const schedules = inBackground(nodes.onEach(nodes.heads.slice(0, 1), host => readSchedule(host, name)));
   const ownCertificates = inBackground(nodes.onEach(nodes.listed, etcdctlCertificate));
-  const site = await askBcm(probe, surroundings);
-  const apiHosts = platform === 'bcm' ? [...nodes.heads.slice(0, 1), ...site.apiHosts] : nodes.listed;
-  const apiServers = inBackground(nodes.onEach(apiHosts, examineApiServer));
+  const site = await platform.readNodes(probe, inventory, surroundings);
+  const apiServers = inBackground(nodes.onEach(site.apiHosts, examineApiServer));
   await nodes.wait(site, NODES_MS);
   const askPlatform = () =>
     platformProblem ? undefined : inBackground(describe(otherHost(probe, head ?? probe.name)));
@@ -100,7 +96,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   const readings = storedCluster ? await readAllMetrics(probe, storedCluster, others.nodes) : liveReadings;
   // Without a list of members, the platform cannot tell a spare host from that of a member that is down. Logs and the last look can.
   const described = !cluster && memberNodes.length > 0 ? undefined : description?.configured_nodes;
-  const configured = platform === 'bcm' ? nodes.listed : (described ?? []);
+  const configured = platform.traits.has_head_node ? nodes.listed : (described ?? []);
   const ownNodes = storedCluster ? nodesOf(storedCluster.members) : memberNodes;
   const states = await withoutQuorum(
     involved(
@@ -116,10 +112,9 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   const lock = locks?.lock ?? records.runningRun;
   const [snapshotSchedule] = await schedules;
   const examined = nodes.states(site).flatMap(node => (node.report ? [node.name] : []));
-  const disks =
-    platform === 'bcm'
-      ? undefined
-      : disksOf(probe, [...new Set([...examined, ...[probe.hostAt('localhost') ?? []].flat()])]);
+  const disks = platform.traits.has_head_node
+    ? undefined
+    : disksOf(probe, [...new Set([...examined, ...platform.controlHosts(probe)])]);
   const [history, isCompacted, unfinishedRun, servers] = await Promise.all([
     readHistory(records, { name, cluster, nodes: states, schedule: snapshotSchedule, disks, askedMs }),
     quorate && lacksHistory(quorate, states),
@@ -167,13 +162,6 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
 function needsNoPlaybook(cluster: PlacedCluster | undefined): boolean {
   const count = cluster?.members.length ?? 0;
   return cluster !== undefined && problemsOf(cluster).length === 0 && count > 1 && count % 2 === 1;
-}
-
-async function askBcm(probe: Probe, { inventory: { hosts }, cmsh, roles }: Surroundings): Promise<BcmSite> {
-  const here = [...hosts.values()].find(({ connection }) => connection === 'local')?.name ?? probe.group('headnode')[0];
-  if (here === undefined || cmsh === undefined)
-    return { statuses: new Map(), roles: new Map(), clusters: new Map(), apiHosts: [] };
-  return await readBcmSite(otherHost(probe, here), cmsh, [...hosts.keys()], roles);
 }
 
 /** A platform that asks its hosts may wait long for one that is off. */

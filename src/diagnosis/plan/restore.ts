@@ -4,6 +4,7 @@ import { formatCommand, type NextRun } from '../../core/commands/next-command.ts
 import { revisionOf } from '../../etcd/model/cluster.ts';
 import { problemsOf } from '../../etcd/model/problems.ts';
 import { EMPTY_REVISION } from '../../etcd/model/survey/clusters.ts';
+import { platformOf } from '../../platforms/registry.ts';
 import type { Snapshot } from '../backups/choose.ts';
 import { type Evidence, type ExaminedNode, isExamined } from '../checks/check.ts';
 import { lossOf } from '../checks/identity.ts';
@@ -70,7 +71,7 @@ function restore(
   evidence: Evidence,
   allow: readonly string[] = [],
 ): Proposal {
-  if (evidence.site.cluster?.platform === 'external') return restoreByHand(snapshot?.path ?? 'that snapshot');
+  if (!canRestore(evidence)) return restoreByHand(evidence, snapshot?.path ?? 'that snapshot');
   const { nodes } = nodesFor(state, evidence);
   const source = snapshot ? `the snapshot of ${timeOf(snapshot.takenMs)}` : 'that snapshot';
   return {
@@ -84,9 +85,11 @@ function restore(
   };
 }
 
-const restoreByHand = (source: string): Proposal => ({
+const canRestore = ({ site }: Evidence): boolean => platformOf(site.cluster).procedures.includes('restore-cluster');
+
+const restoreByHand = ({ site }: Evidence, source: string): Proposal => ({
   action: 'restore the cluster by hand',
-  hint: `On the platform external, quorate cannot stop or start members. With whatever runs them, restore the cluster from ${source}`,
+  hint: `On the platform ${site.cluster?.platform}, quorate cannot stop or start members. With whatever runs them, restore the cluster from ${source}`,
   cures: [],
   isLast: true,
 });
@@ -99,7 +102,7 @@ const deadEnd = (finding: Finding, hint: string): Proposal => ({
 });
 
 function noSnapshot(finding: Finding, state: PlanState, evidence: Evidence): Proposal {
-  if (evidence.site.cluster?.platform === 'external') return restoreByHand('a snapshot');
+  if (!canRestore(evidence)) return restoreByHand(evidence, 'a snapshot');
   const { nodes } = nodesFor(state, evidence);
   const command = formatCommand(restoreCommand('FILE', state, evidence), evidence.site);
   if (nodes.length === 0) return deadEnd(finding, 'Find a snapshot, and nodes to restore the cluster on');
@@ -131,7 +134,7 @@ function newestFirst(a: ExaminedNode, b: ExaminedNode): number {
 /** If the new cluster has outgrown the old data, both hold something of value. */
 function overNewCluster(snapshot: Snapshot, revision: number, ...context: [Finding, PlanState, Evidence]): Proposal {
   const [finding, state, evidence] = context;
-  if (revision <= snapshot.revision) return restore(snapshot, state, evidence);
+  if (revision <= snapshot.revision || !canRestore(evidence)) return restore(snapshot, state, evidence);
   const command = formatCommand(restoreCommand(snapshot.path, state, evidence, ['newer-data']), evidence.site);
   return deadEnd(
     finding,

@@ -39,7 +39,7 @@ function clientWith(probe: Probe, access: ClusterAccess): Client {
 /** A host on which no etcd can be seen may still have an environment module for it. */
 async function clientBySettings(probe: Probe, access: ClusterAccess): Promise<Client> {
   const own = clientWith(probe, { ...(await readHostAccess(probe)), ...access });
-  if (own.endpoints.length > 0 || probe.cluster.platform === 'local') return own;
+  if (own.endpoints.length > 0 || !probe.platform.mayHaveModules) return own;
   const environment = await probe.memo('any environment', () =>
     loadModule(probe, 'etcd').catch(error => void describeFailure(error)),
   );

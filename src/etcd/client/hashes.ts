@@ -1,5 +1,6 @@
 import { Failure } from '../../core/failure.ts';
-import type { Cluster, MemberHash, ObservedMember } from '../model/cluster.ts';
+import { valueIfRead } from '../model/answer.ts';
+import type { Cluster, Member, MemberHash, MemberStatus, ObservedMember } from '../model/cluster.ts';
 import { displayName, votersOf } from '../model/cluster.ts';
 import type { Client } from './client.ts';
 import { readHash, readStatus } from './reads.ts';
@@ -7,6 +8,8 @@ import { readHash, readStatus } from './reads.ts';
 /** Compactions move on while hashes are taken; so often it is tried to get them all from the same one. */
 const ATTEMPTS = 5;
 const PAUSE_MS = 1000;
+/** Long enough for a write that is being applied to be counted in both the revision and the index. */
+const SETTLE_MS = 250;
 
 /**
  * The hash that the data of all voters have at one revision. Only this finds an acknowledged write that one of them lost:
@@ -31,7 +34,7 @@ export async function readHashes(
   client: Client,
   voters: readonly ObservedMember[],
 ): Promise<readonly MemberHash[] | undefined> {
-  const looked = await hashesAt(Math.min(...voters.map(({ status }) => status?.revision ?? 0)), client, voters);
+  const looked = await compare(client, voters);
   return 'why' in looked ? undefined : looked.hashes.map(({ memberId, hash }) => ({ memberId, hash }));
 }
 
@@ -71,15 +74,50 @@ interface Hashes {
 type Looked = Hashes | { readonly why: string };
 
 async function hashesOf(client: Client, voters: readonly ObservedMember[]): Promise<Looked> {
-  const statuses = await Promise.all(voters.map(v => readStatus(client, v.clientUrls)));
-  const revisions = statuses.flatMap(s => ('value' in s ? [s.value.revision] : []));
-  if (revisions.length < voters.length) return { why: 'not all voters answer' };
-  // What all of them have by now.
-  return await hashesAt(Math.min(...revisions), client, voters);
+  const current = await withCurrentStatus(client, voters);
+  return current.every(({ status }) => status) ? await compare(client, current) : { why: 'not all voters answer' };
 }
 
-async function hashesAt(revision: number, client: Client, voters: readonly ObservedMember[]): Promise<Looked> {
-  const answers = await Promise.all(voters.map(voter => hashAt(revision, client, voter)));
+type Voter = Member & {
+  readonly status?: MemberStatus | undefined;
+};
+
+async function withCurrentStatus(client: Client, voters: readonly Voter[]): Promise<readonly Voter[]> {
+  return await Promise.all(
+    voters.map(async voter => ({ ...voter, status: valueIfRead(await readStatus(client, voter.clientUrls)) })),
+  );
+}
+
+const revisionOf = ({ status }: Voter): number => status?.revision ?? 0;
+
+/** Returns the voters that have applied the same entries as another one, but have a lower revision. */
+function lackingWrites(voters: readonly Voter[]): readonly Voter[] {
+  const isBehind = (voter: Voter, other: Voter): boolean =>
+    voter.status !== undefined &&
+    voter.status.raftAppliedIndex === other.status?.raftAppliedIndex &&
+    revisionOf(voter) < revisionOf(other);
+  return voters.filter(voter => voters.some(other => isBehind(voter, other)));
+}
+
+/** A member reads its revision and its index at different moments, so only numbers that stand still prove anything. */
+async function findLackingWrites(client: Client, voters: readonly Voter[]): Promise<readonly Voter[]> {
+  if (lackingWrites(voters).length === 0) return [];
+  await client.probe.clock.sleep(SETTLE_MS, client.probe.signal);
+  const current = await withCurrentStatus(client, voters);
+  const isUnchanged = (voter: Voter, at: number): boolean =>
+    current[at]?.status?.raftAppliedIndex === voter.status?.raftAppliedIndex &&
+    current[at]?.status?.revision === voter.status?.revision;
+  return lackingWrites(voters.filter(isUnchanged));
+}
+
+/**
+ * Takes the hashes at the newest revision that all voters have. That would hide a voter that has skipped the last writes, so such a voter
+ * does not lower the revision: it gets the hash of what it has, which differs.
+ */
+async function compare(client: Client, voters: readonly Voter[]): Promise<Looked> {
+  const lacking = await findLackingWrites(client, voters);
+  const revision = Math.min(...voters.filter(voter => !lacking.includes(voter)).map(revisionOf));
+  const answers = await Promise.all(voters.map(voter => hashAt(Math.min(revision, revisionOf(voter)), client, voter)));
   const hashes: NamedHash[] = [];
   for (const [i, voter] of voters.entries()) {
     const answer = answers[i];
@@ -97,7 +135,7 @@ const NEWEST = 0;
  * Up to 3.4.26 and 3.5.9, etcd refuses a hash at the revision at which it was compacted, which is the newest one of an idle cluster. It
  * gives the same hash if it is asked for its newest revision, provided that nothing was written since.
  */
-async function hashAt(revision: number, client: Client, { clientUrls }: ObservedMember): ReturnType<typeof readHash> {
+async function hashAt(revision: number, client: Client, { clientUrls }: Voter): ReturnType<typeof readHash> {
   const answer = await readHash(client, clientUrls, revision);
   if (!('why' in answer) || !answer.why.includes('has been compacted')) return answer;
   const newest = await readHash(client, clientUrls, NEWEST);

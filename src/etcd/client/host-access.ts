@@ -1,10 +1,8 @@
 // How a host without an environment module reaches its own member: as the settings of its etcd say, unless the inventory knows better.
-import { posix } from 'node:path';
 import type { ClusterAccess } from '../../core/cluster.ts';
 import { Failure } from '../../core/failure.ts';
 import type { ClusterCache, Probe } from '../../core/host.ts';
-import { readCommand } from '../../host/read-command.ts';
-import { type EtcdSettings, effectiveSettings } from '../model/settings.ts';
+import { certificateForClients, type EtcdSettings, effectiveSettings } from '../model/settings.ts';
 import { readSettings } from './read-settings.ts';
 
 /** Endpoints are empty on a host that has no etcd. */
@@ -23,7 +21,7 @@ export async function readHostAccess(probe: Probe): Promise<HostAccess> {
   const host = await readSettings(probe);
   if (host.unreadable.length > 0 && !given.endpoints) throw notPermitted(probe.name, host.unreadable);
   const settings = effectiveSettings(host);
-  const etcdctl = given.etcdctl ?? (await etcdctlBeside(probe, settings?.program));
+  const etcdctl = given.etcdctl ?? (await probe.platform.findEtcdctl(probe, settings?.program));
   const access = {
     endpoints: settings?.clientUrls ?? [],
     ...(settings && certificatesOf(settings)),
@@ -60,20 +58,8 @@ export function loginVariables(probe: Probe): Readonly<Record<string, string>> |
   return { ETCDCTL_USER: probe.setting('etcdctl_user') ?? 'root', ETCDCTL_PASSWORD: password };
 }
 
-/** The certificate for peers is certain to be valid for a client, and serves if clients have the same authority. */
-function certificatesOf({
-  clientUrls,
-  serverCertificate: server,
-  peerCertificate: peer,
-}: EtcdSettings): Partial<HostAccess> {
-  if (!clientUrls.some(url => url.startsWith('https:'))) return {};
-  const { cert, key } = peer.cert && peer.authority === server.authority ? peer : server;
-  const cacert = server.authority ?? peer.authority;
+function certificatesOf(settings: EtcdSettings): Partial<HostAccess> {
+  if (!settings.clientUrls.some(url => url.startsWith('https:'))) return {};
+  const { cert, key, authority: cacert } = certificateForClients(settings);
   return { ...(cacert && { cacert }), ...(cert && key && { cert, key }) };
-}
-
-async function etcdctlBeside(probe: Probe, program: string | undefined): Promise<string> {
-  if (!program?.startsWith('/')) return 'etcdctl';
-  const path = posix.join(posix.dirname(program), 'etcdctl');
-  return (await probe.read(readCommand(['test', '-x', path]))).code === 0 ? path : 'etcdctl';
 }

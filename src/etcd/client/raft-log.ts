@@ -1,17 +1,15 @@
 import type { Probe } from '../../core/host.ts';
-import { readCommand } from '../../host/read-command.ts';
 import { describeFailure, otherHost } from './client.ts';
 
 /**
  * Whether raft itself has a member as a voter, by the log that etcd writes at each change of its configuration. The list of
- * members can say otherwise (etcd-io/etcd #18347). Undefined if the log of the unit `etcd` on that host can't be read, or has no
+ * members can say otherwise (etcd-io/etcd #18347). Undefined if the log of etcd on that host can't be read, or has no
  * change of the last minutes.
  */
 export async function isVoterByLog(probe: Probe, host: string, id: string): Promise<boolean | undefined> {
-  const argv = ['journalctl', '--unit=etcd', '--output=cat', '--no-pager', '--since=-5min'];
   try {
-    const out = await otherHost(probe, host).read(readCommand(argv, { timeoutMs: 10_000 }));
-    return votersInLog(out.stdout)?.includes(id);
+    const log = await probe.platform.etcd.readLog(otherHost(probe, host), { minutes: 5 });
+    return votersInLog(log ?? '')?.includes(id);
   } catch (error) {
     describeFailure(error);
     return undefined;

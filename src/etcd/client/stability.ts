@@ -2,7 +2,6 @@
 // healthy, an unchanged raft term rules out an election, and the age of its process a restart.
 
 import type { ClusterCache, Probe } from '../../core/host.ts';
-import { unitAgeMs } from '../../host/systemd-unit.ts';
 import { type Cluster, type Member, termOf, votersOf } from '../model/cluster.ts';
 import { loginTo } from './ask-hosts.ts';
 import { describeFailure, otherHost } from './client.ts';
@@ -57,7 +56,7 @@ async function ageOf(probe: Probe, member: Member): Promise<number> {
   const node = nodeOf(probe, member);
   if (node === undefined || probe.clusterCache.unresponsive.has(loginTo(node))) return 0;
   try {
-    return await unitAgeMs(otherHost(probe, node), 'etcd');
+    return await probe.platform.etcd.readAgeMs(otherHost(probe, node));
   } catch (error) {
     describeFailure(error);
     return 0;

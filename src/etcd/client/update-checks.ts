@@ -16,7 +16,7 @@ export async function flagProblem(probe: Probe, program: string, { flags }: Etcd
   const [, name] = /(?:not defined: |for flag )-([\w-]+)/.exec(complaint) ?? [];
   const file = flags.get(name ?? '')?.file;
   const flag = name === undefined ? 'that flag' : `--${name}`;
-  const place = probe.cluster.platform === 'bcm' ? 'the options of the role Etcd::Host' : (file ?? 'the unit');
+  const place = probe.platform.placeOfSetting(file);
   return `the installed etcd would not start: ${complaint}. First remove or correct ${flag} in ${place}`;
 }
 

@@ -10,7 +10,7 @@ import { attempt } from '../client/reads.ts';
 import { readInstallationWith, startSettings } from '../client/survey/member-data.ts';
 import { type Answer, valueIfRead } from '../model/answer.ts';
 import { describeForcing, forcingSettings, isTrue, removeForcing } from '../model/new-cluster.ts';
-import { type HostSettings, parseOptions, type Setting } from '../model/settings.ts';
+import { describeShadowing, type HostSettings, parseOptions, type Setting } from '../model/settings.ts';
 import type { Installation } from '../model/survey/host.ts';
 import { nextStart } from '../model/survey/next-start.ts';
 import { existingCluster } from './existing-cluster.ts';
@@ -84,18 +84,26 @@ async function refusalsOn(probe: Probe, start: Start): Promise<readonly Refusal[
   const settings = answer.value;
   const forcing = forcingSettings(settings).find(one => roleOptions === undefined || !isBcms(one, settings));
   if (forcing) return refusal(`of ${describeForcing(forcing)}`, removeForcing(host, forcing));
-  if (!foundsIfEmpty(probe, start, settings)) return [];
+  if (!foundsIfEmpty(probe, start, settings)) return restartRefusals(start, settings);
 
   const found = await readStartDirectory(probe, host, settings);
   if ('why' in found) return unseen(found.why);
   const { data, dataDir, unmounted } = found.value;
   const existing = data ? undefined : await existingCluster(probe, host, startSettings(settings));
-  if (existing === undefined) return [];
+  if (existing === undefined) return restartRefusals(start, settings);
   const cause = unmounted === undefined ? '' : ` (${unmounted} is not mounted)`;
   return refusal(
     `${dataDir} has no data${cause}, although ${existing}`,
     'to see how the cluster gets this member back, or a new one: quorate status',
   );
+}
+
+/** A member that runs must not be restarted with settings that etcd refuses. Those that the platform writes anew do not count. */
+function restartRefusals({ host, roleOptions }: Start, settings: HostSettings): readonly Refusal[] {
+  const shadowing = settings.running && roleOptions === undefined ? describeShadowing(settings) : undefined;
+  if (shadowing === undefined) return [];
+  const reason = `etcd on ${host} would not start again, because ${shadowing}`;
+  return [{ name: 'cannot-start', reason, next: 'remove one of the two first' }];
 }
 
 /** True for a setting in the files that BCM writes. */

@@ -1,6 +1,6 @@
 /**
  * Prints everything from which the settings of etcd follow: the systemd unit `$1` as it is loaded, its files and drop-ins on disk, the
- * environment and configuration files that any of these name, and every etcd process of the host. It only collects; `etcd/client/read-settings.ts`
+ * environment and configuration files that any of these name, and every etcd process of the host. It only collects; `parseSettings`
  * decides what counts. A section begins with `== KIND NAME`, and its lines with `|`, so that no file can pose as another section.
  * Starting programs takes most of its time, so it starts none for what the host does not have.
  */

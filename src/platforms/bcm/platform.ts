@@ -2,7 +2,7 @@ import { otherHost } from '../../etcd/client/client.ts';
 import { procedureNames } from '../../etcd/model/preconditions/procedures.ts';
 import { NO_NODES, type Platform } from '../platform.ts';
 import { etcdAsUnit } from '../systemd/unit.ts';
-import { SHARED_STORAGE } from './cluster.ts';
+import { BCM_DIRECTORIES, SHARED_STORAGE } from './cluster.ts';
 import { describeOverlays } from './describe.ts';
 import { devicesByAddress } from './etcd-network.ts';
 import { PACKAGED_ETCDCTL, requireEtcdPackage } from './etcd-package.ts';
@@ -33,6 +33,9 @@ export const bcm: Platform = {
     return head === undefined ? site : { ...site, apiHosts: [head, ...site.apiHosts] };
   },
   controlHosts: probe => probe.group('headnode'),
+  mayHaveModules: true,
+  placeOfSetting: () => 'the options of the role Etcd::Host',
+  backupDirectory: BCM_DIRECTORIES.backup_dir,
   sharedStorage: SHARED_STORAGE,
   // A node without a member has the package, but not the environment module.
   spareEtcdctl: PACKAGED_ETCDCTL,

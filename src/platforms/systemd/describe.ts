@@ -1,8 +1,10 @@
 // An etcd that the unit `etcd` runs, with nobody above systemd. Everything is read from the hosts themselves.
+
 import { posix } from 'node:path';
 import type { EtcdCluster } from '../../core/cluster.ts';
 import { Failure, Unreachable } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import { isStopped } from '../../core/platform/service.ts';
 import { describeFailure, otherHost } from '../../etcd/client/client.ts';
 import { nodeOf } from '../../etcd/client/find-member.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
@@ -10,6 +12,7 @@ import type { Member } from '../../etcd/model/cluster.ts';
 import { type EtcdSettings, effectiveSettings, separateWalDir } from '../../etcd/model/settings.ts';
 import type { Layout, Overrides } from '../description.ts';
 import { repeatedInputs } from '../description.ts';
+import type { SeenService } from '../platform.ts';
 import { deriveUnit } from './derive.ts';
 import { type EtcdHost, inventoryIdentity, readUnitFiles } from './read-host.ts';
 import { runsMember, surveyHosts, templateAmong } from './survey.ts';
@@ -36,7 +39,8 @@ export async function describeUnits(probe: Probe, cluster: EtcdCluster, override
   refuseBcm(answering);
   const members = await readMembers(probe, cluster);
   const template = templateAmong(answering);
-  const isExternal = cluster.platform === 'external' || answering.some(isStartedByOthers) || !answering.some(hasUnit);
+  const isExternal =
+    cluster.platform === 'external' || answering.length === 0 || isRunByOthers(answering.map(serviceOn));
   if (isExternal && !members && !answering.some(({ member }) => member)) throw noEtcd(cluster, [...hosts.keys()]);
   const derive = template && !isExternal ? await deriver(template) : undefined;
   const nodes = [...hosts].map(([name, host]): Node => {
@@ -75,11 +79,18 @@ const WITHOUT_BCM = {
   other_role_nodes: [],
 } satisfies Partial<Layout>;
 
-const hasUnit = ({ etcd }: EtcdHost): boolean => etcd.afterReload !== undefined;
+const serviceOn = ({ member, etcd }: EtcdHost): SeenService => ({
+  exists: etcd.afterReload !== undefined,
+  state: etcd.unit.state,
+  hasProcess: member !== undefined && etcd.running !== undefined,
+});
 
-/** Such as the kubelet, or a container runtime. */
-const isStartedByOthers = ({ member, etcd }: EtcdHost): boolean =>
-  member !== undefined && etcd.running !== undefined && ['inactive', 'failed', 'unknown'].includes(etcd.unit.state);
+/** True if no host has the unit, or a member runs although its unit does not, as under the kubelet or a container runtime. */
+export function isRunByOthers(services: readonly SeenService[]): boolean {
+  const runsWithoutUnit = ({ state, hasProcess }: SeenService): boolean =>
+    hasProcess && (isStopped(state) || state === 'unknown');
+  return services.some(runsWithoutUnit) || (services.length > 0 && !services.some(({ exists }) => exists));
+}
 
 /** CMDaemon would undo whatever is changed in its unit. */
 function refuseBcm(hosts: readonly EtcdHost[]): void {

@@ -1,7 +1,8 @@
 import { ETCD_GROUP } from '../../core/cluster.ts';
 import { type Procedure, procedureNames } from '../../etcd/model/preconditions/procedures.ts';
+import { BACKUP_DIRECTORY } from '../clusters.ts';
 import { NO_NODES, type Platform } from '../platform.ts';
-import { describeUnits } from './describe.ts';
+import { describeUnits, isRunByOthers } from './describe.ts';
 import { systemdSteps } from './manual-steps.ts';
 import { etcdAsUnit } from './unit.ts';
 
@@ -24,6 +25,10 @@ export const systemd: Platform = {
   describe: describeUnits,
   readNodes: async probe => ({ ...NO_NODES, apiHosts: probe.group(ETCD_GROUP) }),
   controlHosts: probe => [probe.hostAt('localhost') ?? []].flat(),
+  recognizeOther: services => (isRunByOthers(services) ? 'external' : undefined),
+  mayHaveModules: true,
+  placeOfSetting: file => file ?? 'the unit',
+  backupDirectory: BACKUP_DIRECTORY,
   spareEtcdctl: 'etcdctl',
   manualSteps: () => systemdSteps,
   advice: {

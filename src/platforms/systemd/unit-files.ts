@@ -1,7 +1,7 @@
 // The files from which systemd starts an etcd, and how one setting is changed in them without touching the rest.
 import { type Document, parseDocument } from 'yaml';
 import { type EtcdSettings, resolveSettings, type Setting, variableOf } from '../../etcd/model/settings.ts';
-import { launchOf, specifiersOf, type UnitHost, writtenService } from '../../etcd/model/systemd-unit.ts';
+import { launchOf, specifiersOf, type UnitHost, writtenService } from './unit-syntax.ts';
 
 export interface UnitFile {
   /** `unit` is the unit file or a drop-in. */

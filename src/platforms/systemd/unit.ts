@@ -1,18 +1,34 @@
 // The parts of a platform that are the same wherever the unit `etcd` of systemd runs the member.
+import { posix } from 'node:path';
 import { Failure } from '../../core/failure.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { EXAMINE_NODE } from '../../host/scripts/examine-node.ts';
+import { READ_MEMBER_DATA } from '../../host/scripts/read-member-data.ts';
 import { systemdUnit } from '../../host/systemd-unit.ts';
 import type { Platform } from '../platform.ts';
+import { readUnitSettings } from './read-settings.ts';
 
-const EXAMINE_LIMIT_MS = 10_000;
+const SCRIPT_LIMIT_MS = 10_000;
 
 export const etcdAsUnit = {
   etcd: systemdUnit('etcd'),
 
+  readSettings: readUnitSettings,
+
+  async readMemberData(host, { dataDir, walDir }) {
+    const argv = ['sh', '-c', READ_MEMBER_DATA, 'data', dataDir, walDir];
+    return (await host.read(readCommand(argv, { timeoutMs: SCRIPT_LIMIT_MS }))).stdout;
+  },
+
+  async findEtcdctl(host, program) {
+    if (!program?.startsWith('/')) return 'etcdctl';
+    const path = posix.join(posix.dirname(program), 'etcdctl');
+    return (await host.read(readCommand(['test', '-x', path]))).code === 0 ? path : 'etcdctl';
+  },
+
   async examine(host, paths) {
     const argv = ['sh', '-c', EXAMINE_NODE, 'examine', ...paths];
-    return (await host.read(readCommand(argv, { timeoutMs: EXAMINE_LIMIT_MS }))).stdout;
+    return (await host.read(readCommand(argv, { timeoutMs: SCRIPT_LIMIT_MS }))).stdout;
   },
 
   async findEtcd(host, { containerLauncher, nextStart }) {

@@ -5,6 +5,7 @@ import { CLUSTER_LOOK, FILE_BYTES, MODULE_ENVIRONMENT } from '../../host/read-co
 import { READ_MEMBER_DATA } from '../../host/scripts/read-member-data.ts';
 import { READ_SETTINGS } from '../../host/scripts/read-settings.ts';
 import { bcmCluster, USUAL_NAME } from '../../platforms/bcm/cluster.ts';
+import { platformOf } from '../../platforms/registry.ts';
 import type { Answer, ModuleCase } from './module-case.ts';
 
 /** What happened on the hosts of a case. */
@@ -82,6 +83,7 @@ export function scriptedHost(scene: ModuleCase): { host: Host; recording: Record
     hostAt: nameOrAddress => (nameOrAddress in hosts ? nameOrAddress : nodeAt(nameOrAddress, hosts)),
     cluster,
     clusters: [cluster],
+    platform: platformOf(cluster),
     clusterCache,
     files: filesOf(scene),
     localPath: path => `/site/${path}`,

@@ -161,5 +161,14 @@ export const cases: readonly ModuleCase[] = [
     { nodes: ['node001'], api_servers: [{ host: 'headnode', runs_as: 'static pod', running: true }] },
     fails(/has no \S+cm-kubeadm-manage/),
   ),
+  planning(
+    'without BCM, static pods need no script of BCM',
+    {
+      nodes: ['node001'],
+      site: { ...site, platform: 'systemd' },
+      api_servers: [{ host: 'headnode', runs_as: 'static pod', running: true }],
+    },
+    { result: { restores: true } },
+  ),
   planning('something else in the data directory', {}, fails(/but mysql/), { [list(SPOOL)]: `${SPOOL}/:\nmysql/\n` }),
 ];

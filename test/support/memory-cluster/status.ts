@@ -1,4 +1,5 @@
 // Runs `quorate status` on the in-memory cluster, with the real evidence, checks and planner.
+
 import type { ClusterMemory } from '../../../src/core/survey/cluster-memory.ts';
 import type { Snapshot, SnapshotStore } from '../../../src/diagnosis/backups/choose.ts';
 import { acceptClusterOn } from '../../../src/diagnosis/evidence/accept.ts';
@@ -9,6 +10,7 @@ import type { StatusReport } from '../../../src/diagnosis/report.ts';
 import { parseRecord } from '../../../src/modules/etcd/restore/restore-record.ts';
 import { clustersOf } from '../../../src/platforms/clusters.ts';
 import { learnAddresses } from '../../../src/platforms/describe.ts';
+import { platformOf } from '../../../src/platforms/registry.ts';
 import { Connections } from '../../../src/runner/connections.ts';
 import { probeOf } from '../../../src/runner/host.ts';
 import type { MemoryCluster } from './cluster.ts';
@@ -56,7 +58,13 @@ function probeOn(cluster: MemoryCluster) {
   const inventory = cluster.platform.inventory(cluster);
   const clusters = clustersOf(inventory);
   const connections = new Connections(
-    { inventory, clusters, learnAddresses, memory: readOnly(async () => readMemory(cluster)) },
+    {
+      inventory,
+      clusters,
+      platform: platformOf(clusters[0]),
+      learnAddresses,
+      memory: readOnly(async () => readMemory(cluster)),
+    },
     'status',
     ({ name }) => process.connect(name),
   );

@@ -8,7 +8,7 @@ import { describeFailure, lastLine, otherHost } from '../client.ts';
 /** The hosts that may have the snapshots of the cluster: this one first, then the members' hosts, then the head node or this machine. */
 export function snapshotHosts(probe: Probe): readonly string[] {
   const isSilent = (host: string): number => Number(probe.clusterCache.unresponsive.has(host));
-  const control = probe.cluster.platform === 'bcm' ? probe.group('headnode') : (probe.hostAt('localhost') ?? []);
+  const control = probe.platform.controlHosts(probe);
   const others = [probe.group(probe.cluster.group), control].flat();
   return [...new Set([probe.name, ...others.toSorted((a, b) => isSilent(a) - isSilent(b))])];
 }

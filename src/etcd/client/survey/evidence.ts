@@ -46,14 +46,11 @@ export async function readRestores(
   const { restore, seen, acceptedMs } = await readKnownCluster(probe, access);
   const own = restore ? [{ ...restore, isFinished: seen.clusterId === restore.clusterId }] : [];
   const { name, directories } = clusterAt(probe, access) ?? probe.cluster;
-  const path = posix.join(directories?.backup_dir ?? SHARED_BACKUP_DIR, `${name}.restored.json`);
+  const path = posix.join(directories?.backup_dir ?? probe.platform.backupDirectory, `${name}.restored.json`);
   const readable = hosts.filter(({ installation }) => 'value' in installation);
   const recorded = await Promise.all(readable.map(host => readRestoreRecord(otherHost(probe, host.name), path)));
   return [...own, ...recorded.flat()].filter(({ atMs }) => atMs >= acceptedMs);
 }
-
-/** The default of `backup_dir` on a site with shared storage. */
-const SHARED_BACKUP_DIR = '/cm/shared/backup/etcd';
 
 async function readRestoreRecord(host: Probe, path: string): Promise<readonly RestoreEvidence[]> {
   const bytes = valueIfRead(await attempt(async () => ({ value: await host.readFile(path) })));

@@ -100,7 +100,7 @@ async function findWithoutQuorum(probe: Probe, access: ClusterAccess, attempts: 
     return await readChosen(probe, access, await surveyCluster(probe, access, { attempts }), attempts);
   const view = await observeWithoutQuorum(ends);
   if (view) return view;
-  throw noneAnswers(ends, whereToAsk(probe, access));
+  throw noneAnswers(probe, ends, whereToAsk(probe, access));
 }
 
 /** Reads the cluster that a survey has chosen, through its own hosts. */
@@ -120,7 +120,10 @@ async function readChosen(
   const view = serving ? await observeCluster(serving.client, serving.status) : await observeWithoutQuorum(own);
   if (view) return view;
   const others = ends.filter(({ host }) => !strangers.some(stranger => stranger.hosts.includes(host)));
-  throw besideStrangers(others.length > 0 ? noneAnswers(others, whereToAsk(probe, access)) : undefined, strangers);
+  throw besideStrangers(
+    others.length > 0 ? noneAnswers(probe, others, whereToAsk(probe, access)) : undefined,
+    strangers,
+  );
 }
 
 function besideStrangers(failure: Failure | undefined, strangers: readonly FoundCluster[]): Failure {
@@ -144,7 +147,7 @@ async function observeWithoutQuorum(ends: readonly Attempt[]): Promise<ClusterVi
   return listing && (await observeCluster(listing.client));
 }
 
-function noneAnswers(attempts: readonly Attempt[], hint: string): Failure {
+function noneAnswers(probe: Probe, attempts: readonly Attempt[], hint: string): Failure {
   const hosts = attempts.map(a => a.host);
   const whys = attempts.map(a => (a.kind === 'answers' ? '' : `${a.host}: ${a.why}`)).join('; ');
   if (attempts.every(a => a.kind === 'no-client' && a.unreachable)) {
@@ -158,7 +161,7 @@ function noneAnswers(attempts: readonly Attempt[], hint: string): Failure {
   if (attempts.every(a => a.kind === 'no-client'))
     return new Failure('task-failed', `etcdctl cannot be used: ${whys}`, { hint });
   return new Failure('no-quorum', `no member of etcd answers: ${whys}`, {
-    hint: `check etcd on its nodes: ssh ${hosts[0]} systemctl status etcd`,
+    hint: `check etcd on its nodes: ssh ${hosts[0]} ${probe.platform.etcd.commands.status}`,
   });
 }
 

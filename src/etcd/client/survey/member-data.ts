@@ -1,8 +1,6 @@
 import { posix } from 'node:path';
 import type { DataPaths, Probe } from '../../../core/host.ts';
 import { readBytes } from '../../../host/read-bytes.ts';
-import { readCommand } from '../../../host/read-command.ts';
-import { READ_MEMBER_DATA } from '../../../host/scripts/read-member-data.ts';
 import { DEFAULT_DATA_DIRECTORY } from '../../../host/shell-analysis/data-directory.ts';
 import type { Answer } from '../../model/answer.ts';
 import { type Database, readDatabase } from '../../model/database.ts';
@@ -39,8 +37,7 @@ export function readInstallationWith(
     if (settings.unreadable.length > 0) return { why: `the user may not read ${settings.unreadable.join(', ')}` };
     const { dataDir, walDir } = paths ?? dataPathsIn(startSettings(settings));
     const askedMs = probe.clock.now();
-    const argv = ['sh', '-c', READ_MEMBER_DATA, 'data', dataDir, walDir];
-    const fields = parseFields((await probe.read(readCommand(argv, { timeoutMs: 10_000 }))).stdout);
+    const fields = parseFields(await probe.platform.readMemberData(probe, { dataDir, walDir }));
     if (!fields.has('end')) return { why: `${dataDir} could not be examined` };
     if (fields.has('denied')) return { why: `the user may not read ${walDir}` };
     const clockMs = Number(fields.get('clock')) * 1000;

@@ -1,6 +1,6 @@
 // How systemd turns a unit into the command line and environment of a process: systemd.service(5), systemd.exec(5).
 import { posix } from 'node:path';
-import type { Launch, Sourced } from './settings.ts';
+import type { Launch, Sourced } from '../../etcd/model/settings.ts';
 
 /** What a unit says about its process, before environment files are read and variables are expanded. */
 export interface Service {

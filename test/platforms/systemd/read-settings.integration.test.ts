@@ -4,7 +4,6 @@ import { hostname, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { parseSettings } from '../../../src/etcd/client/read-settings.ts';
 import {
   certificateForClients,
   describeShadowing,
@@ -12,6 +11,7 @@ import {
   type HostSettings,
 } from '../../../src/etcd/model/settings.ts';
 import { READ_SETTINGS } from '../../../src/host/scripts/read-settings.ts';
+import { parseSettings } from '../../../src/platforms/systemd/read-settings.ts';
 
 let folder = '';
 const at = (name: string): string => join(folder, name);

@@ -1,0 +1,28 @@
+import type { DataPaths, Probe } from '../host.ts';
+import type { Service } from './service.ts';
+import type { HostSettings } from './settings.ts';
+
+/** The part of a platform that etcd's client and the guards use. Every probe has that of its cluster; `Platform` is the whole. */
+export interface MemberPlatform {
+  /** The member's process on a host: its state, its log, and the commands for a person. */
+  readonly etcd: Service;
+  /**
+   * Reads whether a host has an etcd, what it runs with, and what it would be started with. `unit` names another unit of systemd than
+   * `etcd`. Throws Failure `unknown-state` if the host does not say.
+   */
+  readSettings(host: Probe, unit?: string): Promise<HostSettings>;
+  /** Reads whose data lie in these directories, as the lines that `etcd/client/survey/member-data.ts` parses. */
+  readMemberData(host: Probe, paths: DataPaths): Promise<string>;
+  /** Returns the path of the etcdctl that belongs to the etcd `program`, which is undefined if the host has none. */
+  findEtcdctl(host: Probe, program: string | undefined): Promise<string>;
+  /** False if its hosts cannot have an environment module for etcd, so that none is looked for. */
+  readonly mayHaveModules: boolean;
+  /** Says where a person changes a setting that is written in `file`. */
+  placeOfSetting(file: string | undefined): string;
+  /** Returns the hosts that control the cluster and may keep snapshots: the head node, or else this machine. */
+  controlHosts(probe: Probe): readonly string[];
+  /** The directory that its head node shares with the nodes. */
+  readonly sharedStorage?: string;
+  /** The default of the input `backup_dir` for a cluster that has no directories of its own. */
+  readonly backupDirectory: string;
+}

@@ -1,0 +1,78 @@
+// The settings of etcd on a host, as every platform reports them. `etcd/model/settings.ts` interprets them.
+
+/** A text, and the file in which it is written. No file has what only a process or systemd's memory still holds. */
+export interface Sourced {
+  readonly value: string;
+  readonly file: string | undefined;
+}
+
+export interface Setting extends Sourced {
+  readonly form: 'flag' | 'variable' | 'config-file';
+}
+
+export interface ShadowedVariable {
+  readonly variable: string;
+  readonly flag: string;
+  /** Where the variable is set. */
+  readonly file: string | undefined;
+}
+
+export interface CertificateFiles {
+  readonly cert: string | undefined;
+  readonly key: string | undefined;
+  readonly authority: string | undefined;
+}
+
+/** The settings that count for one start of etcd. Paths are absolute; etcd's defaults are filled in, except in `values`. */
+export interface EtcdSettings {
+  /** Undefined if the command line names no program called etcd. */
+  readonly program: string | undefined;
+  /** All that are set, by the name of the flag without its dashes. */
+  readonly values: ReadonlyMap<string, Setting>;
+  /** Those on the command line, which etcd parses even if a configuration file replaces them. */
+  readonly flags: ReadonlyMap<string, Setting>;
+  /** The variables that a flag of the same name shadows. etcd refuses to start with any, even if it is empty. */
+  readonly shadowed: readonly ShadowedVariable[];
+  readonly name: string;
+  readonly dataDir: string;
+  /** `member/wal` in the data directory, unless `--wal-dir` is set. */
+  readonly walDir: string;
+  /** As advertised. */
+  readonly peerUrls: readonly string[];
+  readonly clientUrls: readonly string[];
+  /** What etcd presents to clients. */
+  readonly serverCertificate: CertificateFiles;
+  readonly peerCertificate: CertificateFiles;
+  /** If these are set, etcd presents them when it is the client, and the two above may be valid only for servers. */
+  readonly clientCertificate: CertificateFiles;
+  readonly peerClientCertificate: CertificateFiles;
+}
+
+/** The etcd of one host. */
+export interface HostSettings {
+  readonly unit: {
+    readonly load: 'loaded' | 'masked' | 'missing';
+    /** systemd's ActiveState: `active`, `activating`, `inactive`, `failed` … */
+    readonly state: string;
+    /** For a masked unit, the file behind the mask. */
+    readonly file: string | undefined;
+  };
+  /**
+   * The platform's own etcd, if it runs: a process of the unit, or one with the unit's data directory. On a host without a unit, and on
+   * the platform `external`, any etcd counts.
+   */
+  readonly running: EtcdSettings | undefined;
+  /** All other etcd processes of the host, such as kubespray's `etcd-events`. */
+  readonly others: readonly EtcdSettings[];
+  /** What `systemctl start` would use; for a masked unit, after unmasking. Undefined without a unit. */
+  readonly nextStart: EtcdSettings | undefined;
+  /** The same after `systemctl daemon-reload`, which BCM or a reboot may do at any time. */
+  readonly afterReload: EtcdSettings | undefined;
+  /** The program of the unit, if it starts etcd in a container, as with kubespray's deployment type `docker`. */
+  readonly containerLauncher?: string | undefined;
+  readonly machineId?: string | undefined;
+  /** The unit file, its drop-ins in systemd's order, and the files of settings that they name. */
+  readonly files: readonly { readonly kind: 'unit' | 'environment' | 'config'; readonly path: string }[];
+  /** Files that may hold settings and that the user may not read. */
+  readonly unreadable: readonly string[];
+}

@@ -1,2 +1,0 @@
-export { readBcmSite } from '../platforms/bcm/site.ts';
-export type { PlatformNodes as BcmSite } from '../platforms/platform.ts';

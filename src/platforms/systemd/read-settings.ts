@@ -1,0 +1,141 @@
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import {
+  type EtcdSettings,
+  type HostSettings,
+  type Launch,
+  resolveSettings,
+  type Sourced,
+} from '../../etcd/model/settings.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { READ_SETTINGS } from '../../host/scripts/read-settings.ts';
+import { assignments, launchOf, loadedService, orderDropIns, specifiersOf, writtenService } from './unit-syntax.ts';
+
+const TIMEOUT_MS = 10_000;
+
+/** Reads with one command whether a host has an etcd, what it runs with, and what it would be started with. */
+export async function readUnitSettings(probe: Probe, unit = 'etcd', isStartedByUnit = true): Promise<HostSettings> {
+  const out = await probe.read(readCommand(['sh', '-c', READ_SETTINGS, 'settings', unit], { timeoutMs: TIMEOUT_MS }));
+  const settings = parseSettings(out.stdout, unit, isStartedByUnit);
+  if (settings) return settings;
+  throw new Failure('unknown-state', `${probe.name} does not report how etcd is started`, {
+    hint: `on ${probe.name}: systemctl cat ${unit}`,
+  });
+}
+
+interface Section {
+  readonly kind: string;
+  readonly name: string;
+  readonly text: string;
+}
+
+/**
+ * Interprets the output of `READ_SETTINGS`; undefined if it is cut off. `isStartedByUnit` is false if something else than the unit is known
+ * to start the member.
+ */
+export function parseSettings(output: string, unit = 'etcd', isStartedByUnit = true): HostSettings | undefined {
+  const sections = [...output.matchAll(/^== (\S+) ?(.*)\n((?:\|[^\n]*\n)*)/gm)].map(
+    ([, kind = '', name = '', lines = '']): Section => ({ kind, name, text: lines.replace(/^\|/gm, '').trimEnd() }),
+  );
+  /** The texts of all sections of a kind, by name. */
+  const texts = (wanted: string): ReadonlyMap<string, string> =>
+    new Map(sections.filter(({ kind }) => kind === wanted).map(({ name, text }) => [name, text]));
+  const text = (kind: string): string | undefined => [...texts(kind).values()][0];
+  if (text('end') === undefined) return undefined;
+
+  const properties = text('loaded') ?? '';
+  const property = (name: string): string | undefined => new RegExp(`^${name}=(.+)$`, 'm').exec(properties)?.[1];
+  const load = LOAD_STATES.get(property('LoadState') ?? '') ?? 'missing';
+  const unitFiles = [...texts('unit')].slice(0, 1);
+  const resolve = (launch: Launch): EtcdSettings => resolveSettings(launch, texts('config-file'));
+
+  const machineId = text('machine-id');
+  const specifiers = specifiersOf(unit, { hostname: text('hostname') ?? '', machineId });
+  const units = new Map([...unitFiles, ...orderDropIns(texts('drop-in'))]);
+  const service = writtenService(units, specifiers);
+  const written = service.command.length > 0 ? launchOf(service, texts('environment-file')) : undefined;
+  const loaded =
+    load === 'loaded' ? withFiles(launchOf(loadedService(properties), texts('environment-file')), written) : written;
+  const nextStart = loaded && resolve(loaded);
+  const afterReload = written && resolve(written);
+
+  const processes = parseProcesses(sections);
+  const dataDirs = [nextStart?.dataDir, afterReload?.dataDir].filter(path => path !== undefined);
+  const own =
+    processes.find(({ pid }) => pid === property('MainPID')) ??
+    processes.find(({ isInUnit }) => isInUnit) ??
+    processes.find(({ launch }) => dataDirs.includes(resolve(launch).dataDir)) ??
+    (isStartedByUnit && dataDirs.length > 0 ? undefined : likeliestMember(processes, resolve));
+  // Without its environment, a process cannot be told from the platform's own.
+  const candidates = own ? [own] : processes;
+  return {
+    unit: { load, state: property('ActiveState') ?? 'unknown', file: unitFiles[0]?.[0] },
+    running: own && resolve(withFiles(own.launch, written)),
+    others: processes.filter(other => other !== own).map(({ launch }) => resolve(launch)),
+    machineId,
+    containerLauncher: text('container'),
+    nextStart,
+    afterReload,
+    files: [
+      ...[...units.keys()].map(path => ({ kind: 'unit', path }) as const),
+      ...[...texts('environment-file').keys()].map(path => ({ kind: 'environment', path }) as const),
+      ...[...texts('config-file').keys()].map(path => ({ kind: 'config', path }) as const),
+    ],
+    unreadable: [...texts('unreadable').keys(), ...candidates.flatMap(({ unreadable }) => unreadable ?? [])],
+  };
+}
+
+const LOAD_STATES: ReadonlyMap<string, HostSettings['unit']['load']> = new Map([
+  ['loaded', 'loaded'],
+  ['masked', 'masked'],
+]);
+
+interface EtcdProcess {
+  readonly pid: string;
+  /** True if it is in the unit's control group, as the child of a wrapper script is. */
+  readonly isInUnit: boolean;
+  readonly launch: Launch;
+  /** The file with its environment, if the user may not read that. */
+  readonly unreadable: string | undefined;
+}
+
+/** The sections about a process follow the one with its arguments. */
+function parseProcesses(sections: readonly Section[]): readonly EtcdProcess[] {
+  const starts = sections.flatMap(({ kind }, at) => (kind === 'arguments' ? [at] : []));
+  return starts.flatMap((start, index): EtcdProcess[] => {
+    const [words, ...details] = sections.slice(start, starts[index + 1]);
+    // A process that has ended and is not yet reaped has no arguments.
+    if (!words?.text) return [];
+    const detail = (wanted: string): Section | undefined => details.find(({ kind }) => kind === wanted);
+    const launch = {
+      words: words.text.split('\n').map(value => ({ value, file: undefined })),
+      environment: assignments(detail('environment')?.text.split('\n') ?? [], undefined),
+      workingDirectory: detail('directory')?.text ?? '',
+    };
+    const unreadable = detail('unreadable-environment')?.name;
+    return [{ pid: words.name, isInUnit: detail('in-unit') !== undefined, launch, unreadable }];
+  });
+}
+
+/** If no unit decides between several processes, the one on etcd's usual port counts, whichever was started first. */
+function likeliestMember(
+  processes: readonly EtcdProcess[],
+  resolve: (launch: Launch) => EtcdSettings,
+): EtcdProcess | undefined {
+  return processes.find(({ launch }) => resolve(launch).clientUrls.some(url => url.endsWith(':2379'))) ?? processes[0];
+}
+
+/** Neither a process nor systemd tells where a word comes from, so this looks it up in the files as they are now. */
+function withFiles(launch: Launch, written: Launch | undefined): Launch {
+  if (!written) return launch;
+  const lineOf = ({ words }: Launch): string => words.map(({ value }) => value).join(' ');
+  const located = (found: Sourced, candidates: readonly (Sourced | undefined)[]): Sourced =>
+    candidates.findLast(candidate => candidate?.value === found.value) ?? found;
+  return {
+    words: lineOf(launch) === lineOf(written) ? written.words : launch.words.map(word => located(word, written.words)),
+    environment: new Map(
+      [...launch.environment].map(([name, found]) => [name, located(found, [written.environment.get(name)])]),
+    ),
+    workingDirectory: launch.workingDirectory,
+  };
+}
