@@ -8,6 +8,17 @@ const e2e = 'test/e2e/**';
 /** What releases made, which includes tests for `quorate test`. */
 const fixtures = 'test/compatibility/*releases/**';
 
+/** They run a sample of their combinations as unit tests, and all of them in `npm run e2e:full`. */
+const inMemory = ['test/playbooks/{platforms,resume}.test.ts', 'test/diagnosis/pairs.test.ts'];
+const inCi = ['test/e2e/*.test.ts', 'test/e2e/playbooks/*.test.ts'];
+/** By the value of QUORATE_E2E. */
+const endToEndFiles: Readonly<Record<string, string[]>> = {
+  ci: inCi,
+  full: [...inCi, 'test/e2e/full/**/*.test.ts', ...inMemory],
+  every: ['test/e2e/playbooks/*.test.ts'],
+  bench: ['test/e2e/bench/*.test.ts'],
+};
+
 /** The files that run playbooks take longest: begun last, they would be waited for alone. */
 class PlaybooksFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -54,8 +65,7 @@ export default defineConfig({
       {
         test: {
           name: 'e2e',
-          include: ['test/e2e/**/*.test.ts'],
-          exclude: process.env.QUORATE_E2E === undefined ? ['test/e2e/full/**'] : [],
+          include: endToEndFiles[process.env.QUORATE_E2E ?? 'ci'] ?? [],
           // Each file has labs of its own, which mostly wait: for BCM, and for etcd to have been connected long enough.
           maxWorkers: 4,
           testTimeout: 600_000,

@@ -21,7 +21,6 @@
       block:
         - name: Check that there is a quorum
           etcd_preconditions: { of: defragment }
-          register: plan
         - import_tasks: steps/measure-space.yml
 
     # The compaction cannot be undone; the snapshot still has the history.

@@ -16,8 +16,8 @@ import {
   undisturbed,
 } from './faults/combination.ts';
 import { kinds } from './faults/kinds.ts';
-import { makeLab, scenarioOf } from './faults/prepared.ts';
-import { campaignScenarios } from './prepare.ts';
+import { makeLab } from './faults/prepared.ts';
+import { campaignPlaybooks, scenarioOf } from './prepare.ts';
 import { remember, remembered } from './progress-file.ts';
 import { randomFrom } from './random.ts';
 
@@ -38,7 +38,7 @@ const wanted = Number(values.combinations);
 const stateFile = values.state ?? `.campaigns/faults-${seed}.json`;
 const only = listed(values.only);
 const faults = listed(values.faults);
-const playbooks = Object.keys(campaignScenarios).filter(name => only.length === 0 || only.includes(name));
+const playbooks = campaignPlaybooks.filter(name => only.length === 0 || only.includes(name));
 const faultNames = Object.keys(kinds).filter(name => faults.length === 0 || faults.includes(name));
 
 /** So many of the playbooks that are known, before the next one is run undisturbed. */

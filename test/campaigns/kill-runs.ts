@@ -56,7 +56,7 @@ export function killing(lab: TestLab, random: () => number, done: KillProgress):
   async function reference(playbook: string): Promise<Undisturbed> {
     const known = undisturbed.get(playbook);
     if (known) return known;
-    const { words, asked } = await prepared(lab, playbook, MEMBERS);
+    const { words, asked } = await prepared(lab, playbook);
     const begunMs = Date.now();
     const { stdout } = succeeded(await lab.exec('headnode', ['quorate', 'run', ...words, '--yes', '--json']));
     const seconds = (Date.now() - begunMs) / 1000;
@@ -69,7 +69,7 @@ export function killing(lab: TestLab, random: () => number, done: KillProgress):
   /** One run, killed again and again, and resumed to its end. */
   async function chain(playbook: string, most: number): Promise<string> {
     const { end, seconds } = await reference(playbook);
-    const { words, asked } = await prepared(lab, playbook, MEMBERS);
+    const { words, asked } = await prepared(lab, playbook);
     if (keepsWrites(playbook)) succeeded(await lab.lab('writer', 'start'));
     await lab.must('headnode', ['tee', COVERED], (done.covered[playbook] ?? []).map(key => `${key}\n`).join(''));
     const begunMs = Date.now();
@@ -104,7 +104,7 @@ export function killing(lab: TestLab, random: () => number, done: KillProgress):
     const { boundaries } = await reference(playbook);
     const { words, scenario, subjects } = await prepare(lab, playbook);
     const world = new DisturbedLab(lab, random);
-    const kept = scenario.inOverlay ?? scenario.voters;
+    const kept = scenario.running ?? scenario.voters;
     const taken = playbook === 'replace-online-member' ? subjects : NODES.filter(node => !kept.includes(node));
     const confirmed = votersOn(await world.assets(), taken);
 

@@ -12,7 +12,7 @@ import { parseArgs } from 'node:util';
 import { labNamed } from '../support/lab.ts';
 import { nothing } from './kill-progress.ts';
 import { killing, makeLab } from './kill-runs.ts';
-import { campaignScenarios } from './prepare.ts';
+import { campaignPlaybooks } from './prepare.ts';
 import { remember, remembered } from './progress-file.ts';
 import { randomFrom, shuffled } from './random.ts';
 import { simulatedFigures, simulatedKills, sum } from './simulated.ts';
@@ -39,7 +39,7 @@ const wanted = Number(values.kills);
 const simulated = values.simulated === undefined ? undefined : Number(values.simulated);
 const stateFile = values.state ?? `.campaigns/${simulated === undefined ? 'kill' : 'simulated'}-${seed}.json`;
 const only = values.only.split(',').filter(Boolean);
-const playbooks = Object.keys(campaignScenarios).filter(name => only.length === 0 || only.includes(name));
+const playbooks = campaignPlaybooks.filter(name => only.length === 0 || only.includes(name));
 
 const random = randomFrom(seed);
 const done = remembered(stateFile, nothing());

@@ -4,9 +4,11 @@
 //   npm run campaign:pairs -- --pairs 30 --seed 7 --minutes 15
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { heal, judge } from '../support/healing.ts';
 import { labNamed, succeeded } from '../support/lab.ts';
-import { faults } from './pairs/faults.ts';
+import { strikesOn } from '../support/stage/faults.ts';
+import { labFaults } from '../support/stage/lab-faults.ts';
+import { labStage } from '../support/stage/lab-stage.ts';
+import { expectHealth, healAfter, strikeIfPossible } from '../support/stage/trials.ts';
 import { remember, remembered } from './progress-file.ts';
 import { randomFrom, shuffled } from './random.ts';
 
@@ -16,35 +18,40 @@ const { values } = parseArgs({
     pairs: { type: 'string', default: '30' },
     only: { type: 'string' },
     minutes: { type: 'string', default: '600' },
+    platform: { type: 'string', default: 'bcm' },
     state: { type: 'string' },
     lab: { type: 'string', default: 'campaign-pairs' },
   },
 });
+const platform = values.platform === 'systemd' ? 'systemd' : 'bcm';
+if (platform !== values.platform) throw new Error(`--platform must be bcm or systemd, not ${values.platform}`);
 const NODES = ['node001', 'node002', 'node003'];
 /** Until BCM and the other members have noticed. */
 const SHOWS_MS = 8000;
 
 const random = randomFrom(Number(values.seed));
-const all = Object.entries(faults).toSorted(([, a], [, b]) => Number(b.isEarly ?? false) - Number(a.isEarly ?? false));
+const all = Object.entries(labFaults)
+  .filter(([, fault]) => !fault.isAlone && strikesOn(fault, platform))
+  .toSorted(([, a], [, b]) => Number(b.isEarly ?? false) - Number(a.isEarly ?? false));
 const pairs = shuffled(
   all.flatMap((first, i) => all.slice(i + 1).map(second => [first, second])),
   random,
 ).map(pair => {
   const nodes = shuffled(NODES, random);
   const strikes = pair.map(([name, fault], i) => ({ name, fault, node: nodes[i] ?? '' }));
-  return { strikes, name: pair.map(([name]) => name).join('+') };
+  return { strikes, name: pair.map(([name]) => name.replaceAll(' ', '-')).join('+') };
 });
 const chosen = pairs
   .filter(({ name }) => values.only?.split(',').includes(name) ?? true)
   .slice(0, Number(values.pairs));
-const stateFile = values.state ?? `.campaigns/pairs-${values.seed}.json`;
+const stateFile = values.state ?? `.campaigns/pairs-${platform}-${values.seed}.json`;
 const outcomes = remembered<Record<string, { readonly passed: boolean; readonly story: string }>>(stateFile, {});
 const deadlineMs = Date.now() + Number(values.minutes) * 60_000;
 
 const lab = labNamed(values.lab);
 console.log(`campaign pairs, seed ${values.seed}`);
 try {
-  succeeded(await lab.lab('up', '--nodes', '4', '--members', '3'));
+  succeeded(await lab.lab('up', '--platform', platform, '--nodes', '5', '--members', '3'));
   succeeded(await lab.lab('checkpoint', 'base'));
   for (const { name, strikes } of chosen.filter(pair => !outcomes[pair.name])) {
     if (Date.now() > deadlineMs) break;
@@ -66,16 +73,14 @@ process.exitCode = passed < chosen.length ? 1 : 0;
 
 async function play(strikes: (typeof pairs)[number]['strikes']): Promise<string> {
   succeeded(await lab.lab('restore', 'base'));
-  succeeded(await lab.lab('writer', 'start'));
-  for (const { fault, node } of strikes) await fault.strike(lab, node);
+  const stage = await labStage(lab);
+  await stage.startWriting();
+  for (const strike of strikes) await strikeIfPossible(stage, strike);
   await sleep(SHOWS_MS);
-  const steps = await heal(
-    lab,
-    strikes.map(({ fault, node }) => fault.repairs?.(lab, node) ?? {}),
-  );
-  const end = await judge(lab);
-  const story = steps.map(step => `\n    ${step}`).join('');
-  if (end.members.length !== NODES.length || end.lost > 0 || !end.hashesEqual)
-    throw new Error(`${JSON.stringify(end)}${story}`);
+  const story = (await healAfter(stage, strikes)).steps.map(step => `\n    ${step}`).join('');
+  const members = await expectHealth(stage, story);
+  const { lost, hashesEqual } = await stage.checkWrites();
+  if (members.length !== NODES.length || lost > 0 || !hashesEqual)
+    throw new Error(`${JSON.stringify({ members, lost, hashesEqual })}${story}`);
   return story;
 }

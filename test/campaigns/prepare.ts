@@ -1,60 +1,38 @@
-import type { Scenario } from '../e2e/playbooks/scenario.ts';
-import { type MemberCount, scenarios } from '../e2e/playbooks/scenarios.ts';
+import { healthyAtEnd, prepare, type Scenario } from '../playbooks/scenario.ts';
+import { PLAYBOOKS, scenarioFor } from '../playbooks/scenarios.ts';
 import { succeeded, type TestLab } from '../support/lab.ts';
+import { labStage, wordsOf } from '../support/stage/lab-stage.ts';
 
 export const MEMBERS = 3;
 
 /** Which of a lab's states the scenarios begin with. */
 export const BASE = 'base';
 
-/** A majority is lost: one node is off for good, one has lost its data. What is written after the snapshot is lost, as is meant. */
-const restoreCluster: Scenario = {
-  seconds: 90,
-  before: async lab => {
-    succeeded(await lab.exec('headnode', ['quorate', 'run', 'snapshot']));
-    const newest = 'ls -t /cm/shared/backup/etcd/etcd-node001-* | head -n 1';
-    const snapshot = (await lab.must('node001', ['sh', '-c', newest])).trim();
-    succeeded(await lab.lab('fault', 'power-off', 'node003'));
-    succeeded(await lab.lab('fault', 'wipe', 'node002'));
-    succeeded(await lab.lab('fault', 'power-on', 'node002'));
-    return [
-      'nodes=node001,node002,node004',
-      `snapshot=${snapshot}`,
-      'lost=node003',
-      '--allow quorum-lost',
-      '--allow newer-data',
-    ];
-  },
-  voters: ['node001', 'node002', 'node004'],
-  end: 'changes',
-  gap: 'all voters restart',
-};
+/** A campaign cannot judge these: they leave no quorum, begin with no member, or change the programs or the API server of the lab. */
+const LEFT_OUT = ['snapshot-without-quorum', 'start-cluster', 'start-api-servers', 'update-etcd', 'test-restore'];
 
-/** What the campaigns run, by playbook. */
-export const campaignScenarios: Readonly<Record<string, (members: MemberCount) => Scenario>> = {
-  ...scenarios,
-  'restore-cluster': () => restoreCluster,
-};
+export const campaignPlaybooks: readonly string[] = PLAYBOOKS.filter(playbook => !LEFT_OUT.includes(playbook));
 
-/** False where a playbook begins with a majority lost, so that nothing can be written until it has come to its goal. */
-export const beginsWithQuorum = (playbook: string): boolean => playbook !== 'restore-cluster';
+export function scenarioOf(playbook: string): Scenario {
+  const scenario = campaignPlaybooks.includes(playbook) ? scenarioFor(playbook, MEMBERS) : undefined;
+  if (!scenario) throw new Error(`there is no scenario ${playbook}; there are ${campaignPlaybooks.join(', ')}`);
+  return scenario;
+}
 
-/** True where a client's writes can be checked at the end: not after a return to a snapshot, nor where a member is left stopped. */
+/** False if a playbook begins with a majority lost, so that nothing can be written until it has reached its goal. */
+export const beginsWithQuorum = (playbook: string): boolean => !scenarioOf(playbook).withoutClient;
+
+/** True if a client's writes can be checked at the end: not after a return to a snapshot, nor if a member is left stopped. */
 export const keepsWrites = (playbook: string): boolean =>
-  beginsWithQuorum(playbook) && campaignScenarios[playbook]?.(MEMBERS).inOverlay === undefined;
+  beginsWithQuorum(playbook) && scenarioOf(playbook).running === undefined;
 
-/** The cluster as a scenario wants it; answers the words of its run, and a node that can be asked at its end. */
+/** Brings the cluster into the state of a scenario. Returns the words of its run, and a node that can be asked at its end. */
 export async function prepared(
   lab: TestLab,
   playbook: string,
-  members: MemberCount,
 ): Promise<{ readonly words: readonly string[]; readonly asked: string }> {
-  const scenario = campaignScenarios[playbook]?.(members);
-  if (!scenario) throw new Error(`no scenario for ${playbook}`);
+  const scenario = scenarioOf(playbook);
   succeeded(await lab.lab('restore', BASE));
-  const found = await scenario.before?.(lab);
-  const inputs = [...(scenario.inputs ?? []), ...(found ?? [])];
-  const words = inputs.flatMap(input => (input.startsWith('--') ? input.split(' ') : ['-e', input]));
-  const asked = scenario.voters.find(node => scenario.inOverlay?.includes(node) ?? true) ?? 'node001';
-  return { words: [playbook, ...words], asked };
+  const inputs = await prepare(await labStage(lab), scenario);
+  return { words: wordsOf(playbook, inputs, scenario.allow), asked: healthyAtEnd(scenario)[0] ?? 'node001' };
 }

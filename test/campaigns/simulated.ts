@@ -1,7 +1,7 @@
 import type { PlanReport } from '../../src/cli/output/plan.ts';
 import type { TestLab } from '../support/lab.ts';
 import type { KillProgress } from './kill-progress.ts';
-import { MEMBERS, prepared } from './prepare.ts';
+import { prepared } from './prepare.ts';
 import { remember } from './progress-file.ts';
 
 export interface SimulatedCampaign {
@@ -25,7 +25,7 @@ export async function simulatedKills(campaign: SimulatedCampaign): Promise<void>
     if (done.simulated[playbook] || Date.now() >= deadlineMs) continue;
     const share = Math.ceil((kills - sum(done, 'kills')) / (playbooks.length - Object.keys(done.simulated).length));
     try {
-      const { words } = await prepared(lab, playbook, MEMBERS);
+      const { words } = await prepared(lab, playbook);
       const random = ['--kills', String(Math.max(1, share)), '--seed', String(seed + index)];
       const { exitCode, stdout, stderr } = await lab.exec('headnode', [
         'quorate',

@@ -7,7 +7,7 @@ import { parseArgs } from 'node:util';
 import { labNamed } from '../support/lab.ts';
 import type { Course } from './faults/combination.ts';
 import { makeLab, NODES } from './faults/prepared.ts';
-import { campaignScenarios, MEMBERS } from './prepare.ts';
+import { campaignPlaybooks, scenarioOf } from './prepare.ts';
 import { remember, remembered } from './progress-file.ts';
 import { randomFrom } from './random.ts';
 import { type Drawn, draw } from './soak/draw.ts';
@@ -28,9 +28,7 @@ const { values } = parseArgs({
 const seed = Number(values.seed);
 const wanted = Number(values.scenarios);
 const stateFile = values.state ?? `.campaigns/soak-${seed}.json`;
-const playbooks = Object.fromEntries(
-  Object.entries(campaignScenarios).map(([name, scenario]) => [name, scenario(MEMBERS).seconds]),
-);
+const playbooks = Object.fromEntries(campaignPlaybooks.map(name => [name, scenarioOf(name).seconds]));
 
 /** What is remembered between the pieces. */
 interface Remembered {

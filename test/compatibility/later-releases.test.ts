@@ -7,10 +7,13 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { Type } from '../../src/api.ts';
 import { withFormerResults } from '../../src/compatibility/modules.ts';
 import { withFormerStatusFields } from '../../src/compatibility/status.ts';
+import type { PlatformName } from '../../src/core/cluster.ts';
 import { parseMemory } from '../../src/diagnosis/evidence/memory.ts';
 import { modules } from '../../src/modules/index.ts';
 import { readJournal } from '../../src/runner/journal/read.ts';
-import { scenarios, staged, titleOf } from '../playbooks/scenarios.ts';
+import { healthyAtEnd, titleOf } from '../playbooks/scenario.ts';
+import { usualScenarios } from '../playbooks/scenarios.ts';
+import { runsOn, staged } from '../playbooks/staged.ts';
 import { type Site, site } from '../support/cli.ts';
 import { faultsIn } from '../support/journal-lines.ts';
 import { memoryCluster } from '../support/memory-cluster/cluster.ts';
@@ -130,18 +133,24 @@ describe('of 4a95258d', () => {
 });
 
 // playbooks.test.ts has copies with the folder procedures/.
-describe.each(['543e2508', '4a95258d'])('copies of the playbooks of %s, with their steps', commit => {
+const COPIES: readonly (readonly [commit: string, PlatformName])[] = [
+  ['543e2508', 'bcm'],
+  ['4a95258d', 'bcm'],
+  ['4a95258d', 'systemd'],
+];
+
+describe.each(COPIES)('copies of the playbooks of %s, with their steps, on %s', (commit, platform) => {
   const release = `../later-releases/${commit}`;
-  const firstOfEach = scenarios.filter(
-    (scenario, i) => scenarios.findIndex(({ playbook }) => playbook === scenario.playbook) === i,
+  const firstOfEach = usualScenarios.filter(
+    one => one.variant === undefined && one.members !== 2 && runsOn(one, platform),
   );
   const released = firstOfEach.filter(({ playbook }) => existsSync(fixturePath(release, `playbooks/${playbook}.yml`)));
 
   test.each(released.map(scenario => [titleOf(scenario), scenario] as const))('%s', async (_, scenario) => {
-    const { cluster, inputs } = await staged(scenario);
+    const { cluster, inputs } = await staged(scenario, platform);
     const copy = copyOfPlaybook(release, scenario.playbook);
     const { outcome, error } = await runOn(cluster, copy, inputs, { allow: scenario.allow ?? [] });
     expect({ outcome, error }).toEqual({ outcome: 'done', error: undefined });
-    expect(cluster.healthyVoters.map(({ host }) => host.name)).toEqual(scenario.ends);
+    expect(cluster.healthyVoters.map(({ host }) => host.name)).toEqual(healthyAtEnd(scenario));
   });
 });

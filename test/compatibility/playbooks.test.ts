@@ -2,19 +2,19 @@
 
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { ONLY_LOOKING, type Scenario, scenarios, staged, titleOf } from '../playbooks/scenarios.ts';
+import { healthyAtEnd, titleOf } from '../playbooks/scenario.ts';
+import { usualScenarios } from '../playbooks/scenarios.ts';
+import { clusterFor, staged } from '../playbooks/staged.ts';
 import { type MemoryCluster, memoryCluster } from '../support/memory-cluster/cluster.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { copyOfPlaybook, fixturePath, releases } from './releases.ts';
 
-const looking = ONLY_LOOKING.map((playbook): Scenario => ({ playbook, ends: ['node001', 'node002', 'node003'] }));
-
 /** Other variants are for what playbooks have learned since. */
-const variants = [undefined, 'by learner', 'by rsync', 'with two nodes cut off', 'despite a quorum'];
+const variants = [undefined, 'by rsync', 'with two nodes cut off', 'despite a quorum'];
 
 describe.each(releases)('the playbooks of %s', release => {
   const names = readdirSync(fixturePath(release, 'playbooks')).flatMap(file => /^(.*)\.yml$/.exec(file)?.[1] ?? []);
-  const tried = [...looking, ...scenarios].filter(
+  const tried = usualScenarios.filter(
     ({ playbook, variant }) => names.includes(playbook) && variants.includes(variant),
   );
 
@@ -29,14 +29,17 @@ describe.each(releases)('the playbooks of %s', release => {
 
   test.each(tried.map(scenario => [titleOf(scenario), scenario] as const))('%s', async (_title, scenario) => {
     const isRestore = scenario.playbook === 'restore-member';
-    const { cluster, inputs } = await staged(isRestore ? { ...scenario, prepare: backUp } : scenario);
+    const { cluster, inputs = {} } = isRestore
+      ? { ...scenario, cluster: await clusterFor(scenario) }
+      : await staged(scenario);
+    if (isRestore) await backUp(cluster);
     const { outcome, error } = await runOn(cluster, copyOfPlaybook(release, scenario.playbook), inputs, {
       allow: scenario.allow ?? [],
       // As released, this playbook asks a second time if the member still runs, so it needs a terminal.
       ...(scenario.playbook === 'renew-certificate' && { prompts: { ask: async () => true } }),
     });
     expect({ outcome, error }).toEqual({ outcome: 'done', error: undefined });
-    expect(cluster.healthyVoters.map(({ host }) => host.name)).toEqual(scenario.ends);
+    expect(cluster.healthyVoters.map(({ host }) => host.name)).toEqual(healthyAtEnd(scenario));
   });
 
   test("make a backup that today's restore-member puts back", async () => {

@@ -2,11 +2,12 @@ import { expect, test } from 'vitest';
 import { leadingServer } from '../support/memory-cluster/by-hand.ts';
 import { memoryCluster } from '../support/memory-cluster/cluster.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
-import { faults } from './memory-faults.ts';
+import { faults } from '../support/stage/faults.ts';
+import { memoryStage } from '../support/stage/memory-stage.ts';
 
 test('no playbook adds a member while the data of the voters differ', async () => {
   const cluster = await memoryCluster({ voters: 3 });
-  const strike = (fault: string, node: string) => faults[fault]?.strike(cluster, cluster.machine(node));
+  const strike = (fault: string, node: string) => faults[fault]?.strike(memoryStage(cluster), node);
   const { members } = leadingServer(cluster).data.log;
   const isRefused = async (playbook: string, inputs: Record<string, string>): Promise<void> => {
     const { error } = await runOn(cluster, playbook, inputs);

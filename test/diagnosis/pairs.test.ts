@@ -1,7 +1,108 @@
-// A sample: each pair takes half a second. test/e2e/full/pairs.test.ts has them all.
-import { test } from 'vitest';
-import { leadsToHealth, trialsOf } from './pairs.ts';
+// One or two faults of the catalogue strike the in-memory cluster, and the advice of `quorate status` is followed with the real
+// playbooks. It must end in health, without a refusal or a circle, and with the newest data that survived. `npm test` runs a sample of the
+// pairs, and `npm run e2e:full` all of them. QUORATE_SEED lets them strike other members.
+import { describe, expect, test } from 'vitest';
+import type { PlatformName } from '../../src/core/cluster.ts';
+import { randomFrom, shuffled } from '../campaigns/random.ts';
+import { full } from '../support/full.ts';
+import { type MemoryCluster, memoryCluster } from '../support/memory-cluster/cluster.ts';
+import { copiesIn } from '../support/memory-cluster/whereabouts.ts';
+import { faults, strikesOn } from '../support/stage/faults.ts';
+import { memoryStage } from '../support/stage/memory-stage.ts';
+import { MANAGED, nodesUpTo, type Stage } from '../support/stage/stage.ts';
+import { expectHealth, healAfter, healsAlone, type Strike, strikeIfPossible } from '../support/stage/trials.ts';
 
-const SAMPLE = 50;
+const SAMPLE = 10;
+const seed = Number(process.env.QUORATE_SEED ?? 0);
 
-for (const trial of trialsOf(0).slice(0, SAMPLE)) test(trial.title, () => leadsToHealth(trial));
+interface Trial {
+  readonly title: string;
+  readonly voters: number;
+  readonly strikes: readonly Strike<Stage>[];
+}
+
+const faultsOn = (platform: PlatformName) => Object.entries(faults).filter(([, fault]) => strikesOn(fault, platform));
+
+/** Every pair with 1, 3 and 5 voters. The seed decides their order, and which members they strike. */
+function trialsOn(platform: PlatformName): readonly Trial[] {
+  const random = randomFrom(seed);
+  const named = faultsOn(platform);
+  const pairs = named.flatMap((first, i) => named.slice(i).map(second => [first, second]));
+  const trials = [1, 3, 5].flatMap(voters =>
+    // The same fault twice needs two members.
+    pairs
+      .filter(([first, second]) => voters > 1 || first !== second)
+      .map((pair): Trial => {
+        const members = shuffled(nodesUpTo(voters), random);
+        const strikes = pair.map(([name, fault], i) => ({ name, fault, node: members[i % voters] ?? '' }));
+        const title = `${voters} voters: ${strikes.map(({ name, node }) => `${node} ${name}`).join(', ')}`;
+        return { title, voters, strikes };
+      }),
+  );
+  return shuffled(trials, random);
+}
+
+/** A cluster that has a snapshot, and later writes, and that `status` has seen. */
+async function knownCluster(platform: PlatformName, voters: number): Promise<[MemoryCluster, Stage]> {
+  const cluster = await memoryCluster({ voters, platform });
+  const stage = memoryStage(cluster);
+  cluster.write();
+  await stage.run('snapshot');
+  cluster.write();
+  await stage.status();
+  return [cluster, stage];
+}
+
+/** In any database or snapshot on a disk that can still be reached. */
+function newestSurvivingKeys(
+  cluster: MemoryCluster,
+  stage: Stage,
+  strikes: readonly Strike<Stage>[],
+): readonly string[] {
+  const gone = strikes.filter(({ fault, node }) => fault.repair?.(stage, node).apply === 'never comes back');
+  const copies = copiesIn(cluster).filter(({ host }) => !gone.some(({ node }) => node === host));
+  const [newest] = copies.toSorted((a, b) => b.database.revision - a.database.revision);
+  return cluster.acknowledged.filter(key => newest?.database.keys.has(key));
+}
+
+async function leadsToHealth(platform: PlatformName, { title, voters, strikes }: Trial): Promise<void> {
+  const [cluster, stage] = await knownCluster(platform, voters);
+  for (const strike of strikes) {
+    if (!strike.fault.isEarly || cluster.healthyVoters.length > 0) await strikeIfPossible(stage, strike);
+    await cluster.pass(5);
+    cluster.write();
+  }
+  const surviving = newestSurvivingKeys(cluster, stage, strikes);
+  await cluster.pass(60);
+
+  const { steps, failed } = await healAfter(stage, strikes);
+  const story = steps.join('\n');
+  // Damage shows only when etcd is started.
+  const unexplained = failed.filter(({ command }) => !(command.includes('start-member') && title.includes('damaged')));
+  expect(unexplained, `${story}\n${unexplained[0]?.said}`).toEqual([]);
+  expect((await expectHealth(stage, story)).length, story).toBeGreaterThanOrEqual(3);
+  const databases = cluster.healthyVoters.map(({ data }) => data.database);
+  expect(
+    surviving.filter(key => databases.some(({ keys }) => !keys.has(key))),
+    story,
+  ).toEqual([]);
+  // A single voter has nobody to differ from.
+  if (voters > 1)
+    expect(
+      databases.flatMap(({ flaw }) => flaw ?? []),
+      story,
+    ).toEqual([]);
+  // A cluster that keeps its quorum is never restored.
+  if (voters === 5 && !title.includes('never started')) expect(story).not.toContain('restore-cluster');
+}
+
+describe.each(MANAGED)('on %s', platform => {
+  for (const [name, fault] of faultsOn(platform))
+    test(`a member ${name}`, async () => {
+      const [, stage] = await knownCluster(platform, 3);
+      await healsAlone(stage, fault);
+    });
+
+  for (const trial of trialsOn(platform).slice(0, full ? undefined : SAMPLE))
+    test(trial.title, () => leadsToHealth(platform, trial));
+});

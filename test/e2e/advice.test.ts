@@ -1,50 +1,35 @@
-// What `quorate status` says to type leads to health: each situation is brought about, its advice is typed until there is none, and
-// then the members and their data are looked at with etcdctl, while a client writes.
-import { beforeAll, expect, test } from 'vitest';
-import { followAdvice, untilWell } from '../support/advice.ts';
-import { describeOnLab, full, succeeded, type TestLab, withLab } from '../support/lab.ts';
-import { memberList, overlays } from '../support/runs.ts';
-import { type Situation, situations } from '../support/situations.ts';
+// Each fault of the catalogue strikes a practice cluster, and what `quorate status` says leads back to health, while a client writes.
+import { beforeAll, test } from 'vitest';
+import { describeOnLab, full, succeeded, withLab } from '../support/lab.ts';
+import { strikesOn } from '../support/stage/faults.ts';
+import { labFaults } from '../support/stage/lab-faults.ts';
+import { labStage } from '../support/stage/lab-stage.ts';
+import { healsAlone } from '../support/stage/trials.ts';
 
-// Without quorum, 3.5 does not tell who the members are.
-const clusters = full
-  ? ([
-      [3, '3.5'],
-      [5, '3.4'],
-    ] as const)
-  : ([[3, '3.4']] as const);
+/** In `.ci/run`. */
+const ALWAYS = ['stopped', 'with a wrong certificate'];
+/** Without a quorum, 3.5 does not list the members, so the faults that cost the quorum strike both versions. */
+const COST_QUORUM = /majority|like all others/;
 
-for (const [members, etcd] of clusters) {
-  describeOnLab(`advice for ${members} members of etcd ${etcd}`, () => {
-    const size = ['--nodes', `${members + 1}`, '--members', `${members}`];
-    const lab = withLab(`e2e-advice-${members}`, ...size, '--etcd', etcd);
-    const all = Array.from({ length: members }, (_, i) => `node00${i + 1}`);
+const CLUSTERS = [
+  { platform: 'bcm', members: 3, etcd: '3.5', takes: (name: string) => full || ALWAYS.includes(name) },
+  { platform: 'bcm', members: 5, etcd: '3.4', takes: (name: string) => full && COST_QUORUM.test(name) },
+  { platform: 'systemd', members: 3, etcd: '3.4', takes: () => full },
+] as const;
+
+for (const { platform, members, etcd, takes } of CLUSTERS) {
+  const chosen = Object.entries(labFaults).filter(([name, fault]) => takes(name) && strikesOn(fault, platform));
+  if (chosen.length === 0) continue;
+  describeOnLab(`advice on ${platform}, for ${members} members of etcd ${etcd}`, () => {
+    const options = ['--platform', platform, '--nodes', `${members + 1}`, '--members', `${members}`, '--etcd', etcd];
+    const lab = withLab(`e2e-advice-${platform}-${members}`, ...options);
     beforeAll(async () => void succeeded(await lab.lab('checkpoint', 'base')));
     let isFirst = true;
-    for (const situation of situations.filter(one => full || one.always === true))
-      test(situation.name, async () => {
+    for (const [name, fault] of chosen)
+      test(`a member ${name}`, async () => {
         if (!isFirst) succeeded(await lab.lab('restore', 'base'));
         isFirst = false;
-        await leadsToHealth(lab, all, situation);
+        await healsAlone(await labStage(lab), fault);
       });
   });
-}
-
-async function leadsToHealth(lab: TestLab, all: readonly string[], situation: Situation): Promise<void> {
-  succeeded(await lab.lab('writer', 'start'));
-  await situation.comesAbout(lab, all);
-  const { typed, reason } = await followAdvice(lab);
-  expect([typed.join('\n'), reason].join('\n')).toMatch(situation.advice);
-  if (situation.outside) {
-    await situation.outside(lab, all);
-    await followAdvice(lab);
-  }
-  await untilWell(lab, all);
-  expect(await memberList(lab, 'node001')).toEqual(all);
-  expect(await overlays(lab)).toEqual({ members: all, learners: [] });
-  // It ends with 4 where writes are lost.
-  const { stdout } = await lab.lab('writer', 'check', '--json');
-  const written = JSON.parse(stdout);
-  expect(written).toMatchObject({ ...(situation.loses ? {} : { lost: 0 }), hashesEqual: true });
-  expect(written.voters.toSorted()).toEqual(all);
 }

@@ -14,7 +14,7 @@ import {
   serve,
   startLearnerByHand,
 } from '../support/runs.ts';
-import { stopForGood } from '../support/situations.ts';
+import { stopForGood } from '../support/stage/lab-platforms.ts';
 
 const VOTERS = ['node001', 'node002', 'node003'];
 const UNTOUCHED = { changes: [] };

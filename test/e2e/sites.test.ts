@@ -1,4 +1,4 @@
-// A site that differs from the article's in every way that the practice cluster knows. e2e/full/sites has ten others.
+// A site that differs from the article's in every way that the practice cluster knows. e2e/full/sites has three others.
 import { expect, test } from 'vitest';
 import { traits } from '../../src/lab/site/traits.ts';
 import { describeOnLab, withLab } from '../support/lab.ts';

@@ -9,6 +9,8 @@ import {
   removeNode,
 } from '../support/memory-cluster/by-hand.ts';
 import { type MemoryCluster, NODES } from '../support/memory-cluster/cluster.ts';
+import { bringBack, takeAway } from '../support/memory-cluster/events.ts';
+import type { Machine } from '../support/memory-cluster/machine.ts';
 
 export interface Disturbance {
   readonly name: string;
@@ -22,14 +24,15 @@ const running = (cluster: MemoryCluster): readonly string[] =>
   NODES.filter(node => cluster.machine(node).isReachable && cluster.machine(node).server);
 const voting = (cluster: MemoryCluster): readonly string[] => cluster.healthyVoters.map(({ host }) => host.name);
 
+/** A folder of `local` is always there, so it counts as away if its member was ended. */
+const isAway = ({ isReachable, folder, server, enabledUnits }: Machine): boolean =>
+  folder === undefined ? !isReachable : enabledUnits.size > 0 && !server;
+
 const membersReturn: Disturbance = {
   name: 'members return',
-  nodes: cluster => NODES.filter(node => !cluster.machine(node).isReachable),
+  nodes: ({ nodes }) => nodes.filter(isAway).map(({ name }) => name),
   happen: async (cluster, nodes) => {
-    for (const node of nodes) {
-      cluster.machine(node).powerOn();
-      cluster.machine(node).setCut(false);
-    }
+    bringBack(cluster, ...nodes);
     return `${nodes.join(' and ')} returned`;
   },
 };
@@ -39,9 +42,9 @@ const memberDies: Disturbance = {
   nodes: running,
   happen: async (cluster, nodes, random) => {
     const machine = cluster.machine(pick(nodes, random));
-    if (random() < 0.5) machine.powerOff();
+    if (random() < 0.5 || machine.folder !== undefined) takeAway(cluster, machine.name);
     else machine.setCut(true);
-    return `${machine.name} ${machine.isOn ? 'was cut off' : 'lost power'}`;
+    return `${machine.name} ${machine.isCut ? 'was cut off' : 'went down'}`;
   },
 };
 

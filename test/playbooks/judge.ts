@@ -2,10 +2,8 @@
 import type { Assets } from '../support/losses.ts';
 import { API_SERVER_UNIT, etcdServersOn } from '../support/memory-cluster/api-server.ts';
 import type { MemoryCluster } from '../support/memory-cluster/cluster.ts';
+import type { Disk } from '../support/memory-cluster/disk.ts';
 import { idOf } from '../support/memory-cluster/etcd.ts';
-
-/** A kill between the `mkdir` and the move leaves an empty directory here, which is no copy. */
-const ASIDE = '/var/lib/etcd.aside';
 
 export function assetsOf({ acknowledged, healthyVoters, machines }: MemoryCluster): Assets {
   const stored = machines.flatMap(({ data }) => data?.database ?? []);
@@ -22,7 +20,6 @@ export function assetsOf({ acknowledged, healthyVoters, machines }: MemoryCluste
 
 /** All that a run is meant to leave behind, without what differs from run to run: IDs, times, and the number of snapshots. */
 export function endStateOf(cluster: MemoryCluster): object {
-  const [head] = cluster.machines;
   const { commits, objects } = cluster.bcm.state;
   const members = cluster.healthyVoters.map(({ host, settings, data: { log, database } }) => ({
     host: host.name,
@@ -33,19 +30,28 @@ export function endStateOf(cluster: MemoryCluster): object {
     isCompacted: database.compactedAt > 0,
     megabytes: Math.round(database.fileBytes / 2 ** 20),
   }));
-  const hosts = cluster.machines.map(({ name, pids, bootId, disk }) => ({
-    name,
-    bootId,
-    units: [...pids.keys()].sort(),
-    copiesAside: disk.find(ASIDE)
-      ? disk.names(ASIDE).filter(time => disk.names(`${ASIDE}/${time}`).length > 0).length
-      : 0,
+  const hosts = cluster.machines.map(machine => ({
+    name: machine.name,
+    bootId: machine.bootId,
+    units: [...machine.pids.keys()].sort(),
+    enabled: [...machine.enabledUnits].sort(),
+    copiesAside: copiesAside(machine.disk, `${cluster.platform.dataDirectory(machine)}.aside`),
   }));
+  const { apiHost } = cluster;
   return {
     members,
     hosts,
     commits,
     overlays: objects.configurationoverlay,
-    apiServer: { runs: head.pids.has(API_SERVER_UNIT), isReady: cluster.isApiServerReady, etcd: etcdServersOn(head) },
+    apiServer: apiHost && {
+      runs: apiHost.pids.has(API_SERVER_UNIT),
+      isReady: cluster.isApiServerReady,
+      etcd: etcdServersOn(apiHost),
+    },
   };
+}
+
+/** A kill between the `mkdir` and the move leaves an empty directory, which is no copy. */
+function copiesAside(disk: Disk, aside: string): number {
+  return disk.find(aside) ? disk.names(aside).filter(time => disk.names(`${aside}/${time}`).length > 0).length : 0;
 }

@@ -1,30 +1,52 @@
-// Every scenario runs to its end on every platform that has its playbook, and `status` then finds nothing wrong with a healthy cluster.
+// The scenarios on every platform of the in-memory cluster. `npm run e2e:full` has all sizes, and all ways to write the settings.
+import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { PLATFORM_NAMES } from '../../src/core/cluster.ts';
-import { memoryCluster } from '../support/memory-cluster/cluster.ts';
+import { full } from '../support/full.ts';
+import { type ClusterOptions, memoryCluster } from '../support/memory-cluster/cluster.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { statusOn } from '../support/memory-cluster/status.ts';
-import { ONLY_LOOKING, scenariosOn, titleOf } from './scenarios.ts';
-import { uninterrupted } from './trial.ts';
+import { memoryStage } from '../support/stage/memory-stage.ts';
+import { play, titleOf } from './scenario.ts';
+import { allScenarios, PLAYBOOKS, usualScenarios } from './scenarios.ts';
+import { clusterFor, fitsInMemory, runsOn } from './staged.ts';
+
+test('every shipped playbook has a scenario', () => {
+  const files = readdirSync(new URL('../../playbooks', import.meta.url));
+  expect(PLAYBOOKS.toSorted()).toEqual(files.flatMap(file => /^(.*)\.yml$/.exec(file)?.[1] ?? []).sort());
+});
 
 describe.each(PLATFORM_NAMES)('on %s', platform => {
-  test.each(scenariosOn(platform).map(scenario => [titleOf(scenario), scenario] as const))(
-    '%s',
-    async (_, scenario) => {
-      await uninterrupted(scenario);
-    },
-  );
+  for (const scenario of (full ? allScenarios : usualScenarios).filter(
+    one => fitsInMemory(one) && runsOn(one, platform),
+  ))
+    test(titleOf(scenario), async () => {
+      await play(memoryStage(await clusterFor(scenario, { platform })), scenario);
+    });
 
-  // An external etcd cannot be changed, and `preflight` says so.
-  test.each(platform === 'external' ? ['verify'] : ONLY_LOOKING)('%s', async playbook => {
-    expect((await runOn(await memoryCluster({ voters: 3, platform }), playbook)).error).toBeUndefined();
-  });
-
-  test('status', async () => {
+  test('status finds nothing wrong with a healthy cluster', async () => {
     const cluster = await memoryCluster({ voters: 3, platform });
     await runOn(cluster, 'snapshot');
     const report = await statusOn(cluster);
     expect(report.causes).toEqual([]);
     expect(report.members).toHaveLength(3);
   });
+});
+
+const INSTALLATIONS: readonly Partial<ClusterOptions>[] = [{ settings: 'flags' }, { settings: 'file', tls: false }];
+
+describe.each(INSTALLATIONS)('on systemd with the settings in $settings', installation => {
+  const writesSettings = ['extend-to-three', 'restore-cluster'];
+  const chosen = usualScenarios.filter(({ playbook, variant }) => writesSettings.includes(playbook) && !variant);
+  for (const scenario of full
+    ? usualScenarios.filter(one => runsOn(one, 'systemd') && !readsLaunch(one.playbook))
+    : chosen)
+    test(titleOf(scenario), async () => {
+      await play(memoryStage(await clusterFor(scenario, { ...installation, platform: 'systemd' })), scenario);
+    });
+
+  /** Their checks look for a setting in the process, which a configuration file does not show there. */
+  function readsLaunch(playbook: string): boolean {
+    return installation.settings === 'file' && ['raise-quota', 'renew-certificate'].includes(playbook);
+  }
 });

@@ -1,18 +1,20 @@
 // Every shipped playbook that changes something is interrupted anywhere on the in-memory cluster, and resumed with --yes. If the world
 // has changed in between, the resume costs no acknowledged write and no healthy voter but those that the command named; if not, it ends
-// as an uninterrupted run does.
+// as an uninterrupted run does. In `npm test`, the platforms share the seeds; with QUORATE_SEEDS and in `npm run e2e:full`, each gets all.
 //
-//   QUORATE_SEEDS=0-599 vitest run --project unit test/playbooks -t restore-cluster
-import { readdirSync } from 'node:fs';
-import { beforeAll, describe, expect, test } from 'vitest';
-import { runOn } from '../support/memory-cluster/runs.ts';
-import { clusterOf } from '../support/memory-cluster/states.ts';
-import { ONLY_LOOKING, type Scenario, scenarios, titleOf } from './scenarios.ts';
+//   QUORATE_SEEDS=0-599 vitest run --project unit test/playbooks/resume -t 'restore-cluster.*systemd'
+import { beforeAll, describe, test } from 'vitest';
+import { PLATFORM_NAMES } from '../../src/core/cluster.ts';
+import { full } from '../support/full.ts';
+import { type Scenario, titleOf } from './scenario.ts';
+import { usualScenarios } from './scenarios.ts';
+import { runsOn } from './staged.ts';
 import { trial, type Uninterrupted, uninterrupted } from './trial.ts';
 
-/** Six consecutive seeds have each disturbance once, and once none. The first restore can lose the most, so it gets more. */
-const riskiest = scenarios.find(({ playbook }) => playbook === 'restore-cluster');
-const defaultSeeds = (scenario: Scenario): string => (scenario === riskiest ? '0-17' : '0-5');
+const given = process.env.QUORATE_SEEDS;
+
+/** Six consecutive seeds have each disturbance once, and once none. A restore with hosts that can return can lose the most. */
+const defaultSeeds = ({ variant }: Scenario): string => (variant === 'with two nodes cut off' ? '0-17' : '0-5');
 
 /** One seed, or a range. */
 function seedsIn(text: string): readonly number[] {
@@ -22,26 +24,17 @@ function seedsIn(text: string): readonly number[] {
   return Array.from({ length: Number(to) - Number(from) + 1 }, (_, i) => Number(from) + i);
 }
 
-test('every shipped playbook has a scenario, or only looks', () => {
-  const shipped = readdirSync(new URL('../../playbooks', import.meta.url)).flatMap(
-    file => /^(.*)\.yml$/.exec(file)?.[1] ?? [],
-  );
-  expect(new Set([...scenarios.map(({ playbook }) => playbook), ...ONLY_LOOKING])).toEqual(new Set(shipped));
-});
+for (const [row, scenario] of usualScenarios.filter(({ end }) => end === undefined).entries()) {
+  const platforms = PLATFORM_NAMES.filter(platform => runsOn(scenario, platform));
+  for (const [turn, platform] of platforms.entries())
+    describe(`${titleOf(scenario)} on ${platform}`, () => {
+      let reference: Uninterrupted;
+      beforeAll(async () => {
+        reference = await uninterrupted(scenario, platform);
+      });
 
-test.each(ONLY_LOOKING)('%s only looks', async playbook => {
-  const { outcome, events } = await runOn(await clusterOf('three'), playbook);
-  expect(outcome).toBe('done');
-  expect(events.filter(event => event.type === 'ended' && event.status === 'changed')).toEqual([]);
-});
-
-describe.each(scenarios.map(scenario => [titleOf(scenario), scenario] as const))('%s', (_, scenario) => {
-  let reference: Uninterrupted;
-  beforeAll(async () => {
-    reference = await uninterrupted(scenario);
-  });
-
-  test.each(seedsIn(process.env.QUORATE_SEEDS ?? defaultSeeds(scenario)))('seed %i', seed =>
-    trial(scenario, reference, seed),
-  );
-});
+      const isOwn = (seed: number): boolean => (row + seed) % platforms.length === turn;
+      const seeds = seedsIn(given ?? defaultSeeds(scenario)).filter(seed => full || given !== undefined || isOwn(seed));
+      test.each(seeds)('seed %i', seed => trial(scenario, reference, seed));
+    });
+}

@@ -1,265 +1,418 @@
-// For every shipped playbook that changes something, the states of the in-memory cluster in which it has work to do.
-import type { PlatformName } from '../../src/core/cluster.ts';
-import { API_SERVER_UNIT } from '../support/memory-cluster/api-server.ts';
+// The one table of scenarios, for the in-memory cluster and for the practice cluster. It is long because it has every shipped playbook.
+import { expect } from 'vitest';
+import { PLATFORM_NAMES } from '../../src/core/cluster.ts';
 import {
-  addLearner,
-  leadingServer,
-  loseData,
-  memberOn,
-  removeNode,
+  announce,
+  bootOf,
+  etcdctl,
+  exceedQuota,
+  isActive,
+  leaderNode,
+  misplace,
+  must,
+  removeByHand,
   saveSnapshot,
-  stopForGood,
-} from '../support/memory-cluster/by-hand.ts';
-import { type MemoryCluster, memoryCluster } from '../support/memory-cluster/cluster.ts';
-import { withKey } from '../support/memory-cluster/database.ts';
-import { emptyDisk, expireCertificateSoon, takeAway } from '../support/memory-cluster/events.ts';
-import { updateMember } from '../support/memory-cluster/membership.ts';
-import { type Inputs, runOn } from '../support/memory-cluster/runs.ts';
+  serves,
+  statusAt,
+  until,
+} from '../support/stage/by-hand.ts';
+import { type Inputs, MACHINES, node, nodesUpTo, type Stage } from '../support/stage/stage.ts';
+import type { MemberCount, Scenario } from './scenario.ts';
 
-export interface Scenario {
-  readonly playbook: string;
-  /** Tells it from other scenarios of the playbook. */
-  readonly variant?: string;
-  /** The platforms that have the playbook and can be in this state; default `MANAGED`. */
-  readonly platforms?: readonly PlatformName[];
-  /** The platform on which it is staged; default `bcm`. */
-  readonly platform?: PlatformName;
-  /** Without BCM, there is an API server only if this is set. */
-  readonly apiServer?: boolean;
-  /** How many voters the cluster is made with; default 3. */
-  readonly voters?: number;
-  /** Of etcd, where it is not the default of the in-memory cluster. */
-  readonly version?: string;
-  /** Brings the healthy cluster into the state. */
-  readonly prepare?: (cluster: MemoryCluster) => unknown;
-  /** As a function, they are read before `prepare`. */
-  readonly inputs?: Inputs | ((cluster: MemoryCluster) => Inputs);
-  readonly allow?: readonly string[];
-  /** The nodes of the healthy voters at the end. */
-  readonly ends: readonly string[];
-  /** The nodes whose members the command asks to stop, remove or replace although they are healthy. */
-  readonly takes?: readonly string[];
+/** A scenario without its playbook and its size. By default, the voters stay as they are. */
+type Row = Omit<Scenario, 'playbook' | 'members' | 'voters'> & Partial<Pick<Scenario, 'voters'>>;
+
+const THREE = nodesUpTo(3);
+const RESTORING = ['quorum-lost', 'unseen'];
+const without = (members: number, gone: string): readonly string[] => nodesUpTo(members).filter(one => one !== gone);
+
+/** For a state that adds no inputs. */
+const doing =
+  (action: (stage: Stage) => Promise<unknown>) =>
+  async (stage: Stage): Promise<undefined> =>
+    void (await action(stage));
+
+const refused = (says: RegExp, inputs: Inputs): Row => ({ seconds: 10, inputs, end: { exit: 4, says } });
+const ONLY_VOTER = refused(/node001 is the only voter/, { node: node(1) });
+
+const isStopped = (stopped: string) => async (stage: Stage) => expect(await isActive(stage, stopped)).toBe(false);
+
+async function loseData(stage: Stage, emptied: string): Promise<undefined> {
+  await stage.loseData(emptied);
+  const log = ['journalctl', '--unit=etcd', '--no-pager'];
+  await until(stage, 'etcd says why it dies', async () =>
+    (await stage.exec(emptied, log)).stdout.includes('has already been bootstrapped'),
+  );
 }
 
-/** Those that need no scenario. */
-export const ONLY_LOOKING: readonly string[] = ['preflight', 'verify'];
+const snapshot = (members: MemberCount): Row => ({
+  seconds: 15,
+  platforms: PLATFORM_NAMES,
+  inputs: { keep: 1 },
+  // Each run takes new ones, and `keep` leaves the newest of each member.
+  again: 'changes',
+  async after(stage) {
+    const listings = await Promise.all(stage.members.map(one => must(stage, one, 'ls', stage.backupDirectory)));
+    expect(new Set(listings.join('\n').match(/^etcd-.*\d$/gm)).size).toBe(members);
+  },
+});
 
-/** The platforms on which quorate starts and stops members. */
-const MANAGED: readonly PlatformName[] = ['bcm', 'systemd', 'local'];
-const ALL: readonly PlatformName[] = [...MANAGED, 'external'];
-/** Those whose hosts are machines, which can be off and have certificates. */
-const MACHINES: readonly PlatformName[] = ['bcm', 'systemd'];
-
-const nodes = (...numbers: readonly number[]): string[] => numbers.map(number => `node00${number}`);
-const THREE = nodes(1, 2, 3);
-
-const powerOff =
-  (...numbers: readonly number[]) =>
-  (cluster: MemoryCluster): void => {
-    takeAway(cluster, ...nodes(...numbers));
+function moveLeader(members: MemberCount): Row {
+  if (members === 1) return refused(/no healthy voter except/, { away_from: node(1) });
+  return {
+    seconds: 20,
+    platforms: PLATFORM_NAMES,
+    prepare: async stage => ({ away_from: (await leaderNode(stage, node(1))) ?? '' }),
+    after: async (stage, inputs) => expect(await leaderNode(stage, node(1))).not.toBe(inputs.away_from),
   };
-
-const cutOff =
-  (...numbers: readonly number[]) =>
-  (cluster: MemoryCluster): void => {
-    for (const node of nodes(...numbers)) cluster.machine(node).setCut(true);
-  };
-
-function fillHistory(cluster: MemoryCluster): void {
-  const value = 'x'.repeat(2 ** 20);
-  for (let i = 0; i < 20; i += 1) cluster.etcd.write(leadingServer(cluster), old => withKey(old, 'filling', value));
 }
 
-export const scenarios: readonly Scenario[] = [
-  {
-    playbook: 'add-member',
-    prepare: cluster => removeNode(cluster, 'node003'),
-    inputs: { node: 'node003' },
-    ends: THREE,
-  },
-  { playbook: 'backup-member', inputs: { node: 'node003' }, ends: nodes(1, 2), takes: nodes(3) },
-  {
-    playbook: 'cancel-add',
-    prepare: cluster => addLearner(cluster, 'node004'),
-    inputs: { node: 'node004' },
-    ends: THREE,
-  },
-  { playbook: 'compact', platforms: ALL, prepare: fillHistory, ends: THREE },
-  { playbook: 'defragment', platforms: ALL, prepare: fillHistory, inputs: { full_at: 1 }, ends: THREE },
-  {
-    playbook: 'defragment',
-    variant: 'under the alarm NOSPACE',
-    prepare: async cluster => {
-      await cluster.platform.configure(cluster, { 'quota-backend-bytes': String(20 * 2 ** 20) });
-      await cluster.pass(30);
-      fillHistory(cluster);
-      cluster.write();
-    },
-    ends: THREE,
-  },
-  { playbook: 'extend-to-three', voters: 1, inputs: { nodes: THREE }, ends: THREE },
-  { playbook: 'migrate-member', inputs: { from: 'node001', to: 'node004' }, ends: nodes(2, 3, 4), takes: nodes(1) },
-  { playbook: 'move-leader', platforms: ALL, inputs: { away_from: 'node001' }, ends: THREE },
-  { playbook: 'raise-quota', inputs: { gib: 4 }, ends: THREE },
-  { playbook: 'remove-member', inputs: { node: 'node001' }, ends: nodes(2, 3), takes: nodes(1) },
-  {
-    playbook: 'remove-member',
-    variant: 'of two',
-    voters: 2,
-    inputs: { node: 'node002' },
-    ends: nodes(1),
-    takes: nodes(2),
-  },
-  {
-    playbook: 'renew-certificate',
+/** Not with a single member: the client cannot begin to write while it is down. */
+function startMember(members: MemberCount): Row | undefined {
+  if (members === 1) return undefined;
+  return { seconds: 15, prepare: doing(stage => stage.stop(node(members))), inputs: { node: [node(members)] } };
+}
+
+function renewCertificate(members: MemberCount): Row | undefined {
+  if (members === 1) return undefined;
+  const spoilt = node(members);
+  return {
+    seconds: 25,
     platforms: MACHINES,
-    prepare: cluster => {
-      for (const node of nodes(1, 3)) expireCertificateSoon(cluster, node);
+    prepare: doing(stage => stage.spoilCertificate(spoilt)),
+    inputs: { node: [spoilt] },
+    gap: members === 5 ? 'elections are forced' : 'calm',
+    // The old certificate is kept.
+    async after(stage) {
+      const path = /cert[-_]file=([^\s\0]*member[^\s\0]*)/i.exec(await stage.launchOf(spoilt))?.[1];
+      await must(stage, spoilt, 'test', '-s', `${path}${stage.platform === 'bcm' ? '.old' : '.~1~'}`);
     },
-    ends: THREE,
+  };
+}
+
+async function expectSmallDatabases(stage: Stage): Promise<void> {
+  for (const one of stage.members) expect((await statusAt(stage, one)).dbSize, one).toBeLessThan(5_000_000);
+}
+
+const defragment: Row = {
+  seconds: 30,
+  platforms: PLATFORM_NAMES,
+  prepare: doing(async stage => {
+    await stage.fillHistory();
+    await etcdctl(stage, node(1), 'del', 'filling');
+    await etcdctl(stage, node(1), 'compact', `${(await statusAt(stage, node(1))).header.revision}`, '--physical');
+  }),
+  after: expectSmallDatabases,
+};
+
+const compact: Row = {
+  seconds: 15,
+  platforms: PLATFORM_NAMES,
+  async prepare(stage) {
+    for (const value of ['1', '2', '3']) await etcdctl(stage, node(1), 'put', 'key', value);
+    return { revision: (await statusAt(stage, node(1))).header.revision };
   },
-  {
-    playbook: 'replace-failed-member',
-    platforms: MACHINES,
-    prepare: cutOff(3),
-    inputs: { node: 'node003', replacement: 'node004' },
-    ends: nodes(1, 2, 4),
+  async after(stage, { revision }) {
+    const { stderr } = await stage.etcdctl(node(1), ['get', 'key', `--rev=${Number(revision) - 1}`]);
+    expect(stderr).toContain('required revision has been compacted');
   },
-  {
-    playbook: 'replace-failed-member',
-    variant: 'on its own node, with etcd 3.5',
-    version: '3.5.16',
-    prepare: cluster => loseData(cluster, 'node003'),
-    inputs: { node: 'node003' },
-    ends: THREE,
+};
+
+const raiseQuota: Row = {
+  seconds: 40,
+  inputs: { gib: 4 },
+  gap: 'all voters restart',
+  async after(stage) {
+    for (const one of stage.members) expect(await stage.launchOf(one)).toContain('=4294967296');
   },
-  ...['learner', 'rsync'].map(
-    (way): Scenario => ({
-      playbook: 'replace-online-member',
-      variant: `by ${way}`,
-      platforms: ['bcm'],
-      inputs: cluster => ({ node: 'node003', boot: cluster.machine('node003').bootId, way }),
-      allow: way === 'rsync' ? ['voters-down'] : [],
-      ends: THREE,
-      takes: nodes(3),
+};
+
+const apiServer = (how: 'hangs' | 'stopped'): Row => ({
+  seconds: 20,
+  platforms: MACHINES,
+  apiServer: true,
+  prepare: doing(stage => stage.breakApiServer(how)),
+});
+
+const removal = (members: MemberCount, gone: string): Row => ({
+  seconds: 45,
+  inputs: { node: gone },
+  voters: without(members, gone),
+  takes: [gone],
+  aside: [gone],
+  after: isStopped(gone),
+});
+
+function addMember(members: MemberCount): Row {
+  const gap = 'all voters restart';
+  if (members === 1) return { seconds: 75, inputs: { node: node(2), even: true }, voters: nodesUpTo(2), gap };
+  // The node still has its old data.
+  const added = node(members);
+  return {
+    seconds: 85,
+    prepare: doing(stage => removeByHand(stage, added)),
+    inputs: { node: added },
+    aside: [added],
+    gap,
+  };
+}
+
+/** With three members the learner was started, with the others not. */
+function cancelAdd(members: MemberCount): Row {
+  const stuck = node(members + 1);
+  return {
+    seconds: 45,
+    prepare: doing(async stage => {
+      await announce(stage, stuck, 'learner');
+      if (members === 3) await stage.startLearner(stuck);
     }),
-  ),
-  {
-    playbook: 'restart-api-server',
+    inputs: { node: stuck },
+    aside: members === 3 ? [stuck] : [],
+    after: isStopped(stuck),
+  };
+}
+
+function extendToThree(members: MemberCount): Row {
+  const voters = nodesUpTo(members === 1 ? 3 : 5);
+  const row: Row = { seconds: 135, inputs: { nodes: voters }, voters, gap: 'all voters restart' };
+  if (members !== 5) return row;
+  return { ...row, seconds: 90, prepare: doing(stage => removeByHand(stage, node(4))), aside: [node(4)] };
+}
+
+function replaceFailed(members: MemberCount): Row {
+  if (members === 1) return refused(/is healthy, so there is nothing to replace/, { node: node(1) });
+  const row: Row = { seconds: 110, gap: 'all voters restart' };
+  if (members === 3) return { ...row, prepare: stage => loseData(stage, node(3)), inputs: { node: node(3) } };
+  return {
+    ...row,
     platforms: MACHINES,
-    apiServer: true,
-    prepare: cluster => {
-      cluster.hungApiServerPid = cluster.apiHost?.pids.get(API_SERVER_UNIT);
-    },
-    ends: THREE,
+    prepare: doing(stage => stage.takeAway(node(5))),
+    inputs: { node: node(5), replacement: node(6) },
+    voters: [...nodesUpTo(4), node(6)],
+  };
+}
+
+/** The only member goes away, or the first that quorate asks. */
+function migrate(members: MemberCount): Row {
+  const [from, to] = [node(members === 5 ? 4 : 1), node(members + 1)];
+  const voters = [...without(members, from), to];
+  return { ...removal(members, from), seconds: 105, inputs: { from, to }, voters, gap: 'all voters restart' };
+}
+
+const replaceOnline = (renewed: string): Row => ({
+  seconds: 120,
+  platforms: ['bcm'],
+  prepare: async stage => ({ boot: await bootOf(stage, renewed) }),
+  inputs: { node: renewed },
+  takes: [renewed],
+  gap: 'all voters restart',
+  after: async (stage, { boot }) => expect(await bootOf(stage, renewed)).not.toBe(boot),
+});
+
+function backUp(members: MemberCount): Row {
+  if (members === 1) return ONLY_VOTER;
+  const stopped = node(members === 3 ? 3 : 1);
+  return {
+    seconds: 50,
+    inputs: { node: stopped },
+    running: without(members, stopped),
+    takes: [stopped],
+    after: isStopped(stopped),
+  };
+}
+
+function restoreMember(members: MemberCount): Row {
+  const back = node(members);
+  if (members === 1) return { seconds: 30, inputs: { node: back }, end: 'nothing to do' };
+  return {
+    seconds: 70,
+    prepare: doing(async stage => {
+      expect(await stage.run('backup-member', { node: back })).toMatchObject({ exitCode: 0 });
+      await must(stage, back, 'rm', '-rf', `${stage.dataDirectory(back)}/member`);
+    }),
+    inputs: { node: back },
+    allow: ['voters-down'],
+    gap: 'all voters restart',
+  };
+}
+
+/** `loses` is what happens after the snapshot. */
+const restore = (
+  voters: readonly string[],
+  lost: readonly string[],
+  loses: (stage: Stage) => Promise<unknown>,
+): Row => ({
+  seconds: 90,
+  async prepare(stage) {
+    const snapshot = await saveSnapshot(stage);
+    await loses(stage);
+    return { snapshot };
   },
-  {
-    playbook: 'restore-cluster',
+  inputs: { nodes: voters, lost },
+  allow: RESTORING,
+  // If anything was written since, even a lock, it refuses.
+  again: 'no changes',
+  voters,
+  withoutClient: true,
+  gap: 'all voters restart',
+});
+
+async function takeAwayTwo(stage: Stage): Promise<void> {
+  for (const one of [node(2), node(3)]) await stage.takeAway(one);
+}
+
+/** One node is off for good, and one has lost its data. */
+const restoreCluster: Row = {
+  ...restore([node(1), node(2), node(4)], [node(3)], async stage => {
+    await stage.takeAway(node(3));
+    await stage.loseData(node(2));
+  }),
+  allow: [...RESTORING, 'newer-data'],
+};
+
+const snapshotWithoutQuorum: Row = {
+  seconds: 20,
+  prepare: doing(takeAwayTwo),
+  inputs: { node: node(1) },
+  again: 'changes',
+  running: [],
+  withoutClient: true,
+  async after(stage) {
+    expect(await serves(stage, node(1))).toBe(false);
+    expect(await must(stage, node(1), 'ls', stage.backupDirectory)).toMatch(/^etcd-.*\d$/m);
+  },
+};
+
+const startCluster: Row = {
+  seconds: 40,
+  prepare: doing(async stage => {
+    for (const one of THREE) await stage.retire(one);
+  }),
+  inputs: { nodes: THREE },
+  withoutClient: true,
+};
+
+const onlyThree = (row: Row) => (members: MemberCount) => (members === 3 ? row : undefined);
+
+/** Each playbook, for each number of members with which it makes sense. There is one node more than that, or two. */
+const BY_SIZE: Readonly<Record<string, (members: MemberCount) => Row | undefined>> = {
+  preflight: () => ({ seconds: 20, end: 'nothing to do' }),
+  verify: () => ({ seconds: 25, platforms: PLATFORM_NAMES, end: 'nothing to do' }),
+  snapshot,
+  'test-restore': () => ({
+    seconds: 15,
+    platforms: PLATFORM_NAMES,
+    prepare: async stage => ({ snapshot: await saveSnapshot(stage) }),
+    end: 'nothing to do',
+  }),
+  'schedule-snapshots': () => ({ seconds: 15, platforms: ['bcm'] }),
+  'move-leader': moveLeader,
+  'start-member': startMember,
+  'update-peer-url': members => ({
+    seconds: 15,
+    prepare: doing(stage => misplace(stage, node(members))),
+    inputs: { node: node(members) },
+  }),
+  'renew-certificate': renewCertificate,
+  defragment: () => defragment,
+  compact: () => compact,
+  'raise-quota': () => raiseQuota,
+  'restart-api-server': () => apiServer('hangs'),
+  'start-api-servers': onlyThree(apiServer('stopped')),
+  'update-api-servers': () => ({ seconds: 15, platforms: ['bcm'], end: 'nothing to do' }),
+  'update-etcd': onlyThree({
+    seconds: 60,
+    version: '3.4.23',
+    prepare: doing(stage => stage.installLaterEtcd()),
+    gap: 'all voters restart',
+  }),
+  'remove-member': members => (members === 1 ? ONLY_VOTER : removal(members, node(members === 3 ? 3 : 2))),
+  'add-member': addMember,
+  'cancel-add': cancelAdd,
+  'extend-to-three': extendToThree,
+  'replace-failed-member': replaceFailed,
+  'migrate-member': migrate,
+  'replace-online-member': members =>
+    members === 1 ? { ...ONLY_VOTER, platforms: ['bcm'] } : replaceOnline(node(members === 3 ? 3 : 2)),
+  'backup-member': backUp,
+  'restore-member': restoreMember,
+  'snapshot-without-quorum': onlyThree(snapshotWithoutQuorum),
+  'restore-cluster': onlyThree(restoreCluster),
+  'start-cluster': onlyThree(startCluster),
+};
+
+const scenarioFrom = (playbook: string, members: MemberCount, row: Row): Scenario => ({
+  playbook,
+  members,
+  voters: nodesUpTo(members),
+  ...row,
+});
+
+/** Other states that are worth a trial. */
+const VARIANTS: readonly Scenario[] = [
+  scenarioFrom('defragment', 3, {
+    variant: 'under the alarm NOSPACE',
+    seconds: 45,
+    prepare: doing(exceedQuota),
+    withoutClient: true,
+    after: expectSmallDatabases,
+  }),
+  scenarioFrom('remove-member', 3, { ...removal(3, node(1)), variant: 'of the first node' }),
+  scenarioFrom('remove-member', 2, removal(2, node(2))),
+  scenarioFrom('replace-failed-member', 3, {
+    variant: 'by another node, with etcd 3.5',
+    seconds: 110,
+    platforms: MACHINES,
+    version: '3.5.16',
+    prepare: doing(stage => stage.setCut(node(3), true)),
+    inputs: { node: node(3), replacement: node(4) },
+    voters: [node(1), node(2), node(4)],
+    gap: 'all voters restart',
+  }),
+  scenarioFrom('replace-online-member', 3, {
+    ...replaceOnline(node(3)),
+    variant: 'by rsync',
+    inputs: { node: node(3), way: 'rsync' },
+    allow: ['voters-down'],
+  }),
+  scenarioFrom('restore-cluster', 3, {
+    ...restore([node(1)], [node(2), node(3)], async stage => {
+      for (const one of [node(2), node(3)]) await stage.setCut(one, true);
+    }),
     variant: 'with two nodes cut off',
     platforms: MACHINES,
-    prepare: cutOff(2, 3),
-    inputs: cluster => ({ nodes: nodes(1), lost: nodes(2, 3), snapshot: saveSnapshot(cluster) }),
-    allow: ['quorum-lost', 'unseen'],
-    ends: nodes(1),
-  },
-  {
-    playbook: 'restore-cluster',
+  }),
+  scenarioFrom('restore-cluster', 3, {
+    ...restore(THREE, [], async () => {}),
     variant: 'despite a quorum',
-    inputs: cluster => ({ nodes: THREE, despite_quorum: true, snapshot: saveSnapshot(cluster) }),
+    inputs: { nodes: THREE, despite_quorum: true },
     // Without BCM, the members are stopped one by one, and the first may be the leader.
-    allow: ['quorum-lost', 'unseen', 'newer-data', 'leader'],
-    ends: THREE,
+    allow: [...RESTORING, 'newer-data', 'leader'],
+    again: 'changes',
     takes: THREE,
-  },
-  {
-    playbook: 'restore-cluster',
+  }),
+  scenarioFrom('restore-cluster', 3, {
+    ...restore([node(1), node(4), node(5)], [node(2), node(3)], takeAwayTwo),
     variant: 'onto new nodes, with etcd 3.6',
     version: '3.6.14',
-    prepare: powerOff(2, 3),
-    inputs: cluster => ({ nodes: nodes(1, 4, 5), lost: nodes(2, 3), snapshot: saveSnapshot(cluster) }),
-    allow: ['quorum-lost', 'unseen'],
-    ends: nodes(1, 4, 5),
-  },
-  {
-    playbook: 'restore-member',
-    prepare: async cluster => {
-      await runOn(cluster, 'backup-member', { node: 'node003' });
-      emptyDisk(cluster, 'node003');
-    },
-    inputs: { node: 'node003' },
-    allow: ['voters-down'],
-    ends: THREE,
-  },
-  { playbook: 'schedule-snapshots', platforms: ['bcm'], ends: THREE },
-  { playbook: 'snapshot', platforms: ALL, ends: THREE },
-  { playbook: 'snapshot-without-quorum', prepare: powerOff(2, 3), inputs: { node: 'node001' }, ends: [] },
-  {
-    playbook: 'start-api-servers',
-    platforms: MACHINES,
-    apiServer: true,
-    prepare: cluster => cluster.apiHost?.stop(API_SERVER_UNIT),
-    ends: THREE,
-  },
-  {
-    playbook: 'start-cluster',
-    prepare: async cluster => {
-      if (cluster.platform.name !== 'bcm') {
-        for (const node of THREE) await cluster.platform.retire(cluster, cluster.machine(node));
-        return;
-      }
-      const overlays = '[{ name: kube-default-etcd, nodes: [] }]';
-      const tasks = `[{ api_server: { state: stopped } }, { cmsh_overlay: { overlays: ${overlays} } }]`;
-      await runOn(
-        cluster,
-        `- hosts: headnode\n  lowers_fault_tolerance: true\n  tasks: ${tasks}\n`,
-        {},
-        { allow: ['quorum-lost'] },
-      );
-    },
-    inputs: { nodes: THREE },
-    ends: THREE,
-  },
-  {
-    playbook: 'start-member',
-    prepare: cluster => stopForGood(cluster, 'node003'),
-    inputs: { node: nodes(3) },
-    ends: THREE,
-  },
-  { playbook: 'test-restore', platforms: ALL, inputs: cluster => ({ snapshot: saveSnapshot(cluster) }), ends: THREE },
-  // With BCM 9, CMDaemon keeps the list, so this one finds nothing to change.
-  { playbook: 'update-api-servers', platforms: ['bcm'], ends: THREE },
-  {
-    playbook: 'update-etcd',
-    prepare: cluster => {
-      for (const machine of cluster.machines) machine.installedVersion = '3.4.37';
-    },
-    ends: THREE,
-  },
-  {
-    playbook: 'update-peer-url',
-    prepare: cluster =>
-      updateMember(cluster.etcd, leadingServer(cluster), memberOn(cluster, 'node003').id, ['https://wrong:2380']),
-    inputs: { node: 'node003' },
-    ends: THREE,
-  },
+  }),
 ];
 
-export function scenariosOn(platform: PlatformName): readonly Scenario[] {
-  return scenarios.filter(({ platforms = MANAGED }) => platforms.includes(platform)).map(one => ({ ...one, platform }));
+export const PLAYBOOKS: readonly string[] = Object.keys(BY_SIZE);
+
+export function scenarioFor(playbook: string, members: MemberCount): Scenario | undefined {
+  const row = BY_SIZE[playbook]?.(members);
+  return row && scenarioFrom(playbook, members, row);
 }
 
-export const titleOf = ({ playbook, variant }: Scenario): string => (variant ? `${playbook} ${variant}` : playbook);
+/** Every scenario there is. */
+export const allScenarios: readonly Scenario[] = [
+  ...PLAYBOOKS.flatMap(playbook => ([1, 3, 5] as const).flatMap(members => scenarioFor(playbook, members) ?? [])),
+  ...VARIANTS,
+];
 
-/** A cluster in the state of a scenario, with a few keys, and the inputs of its run. */
-export async function staged(
-  scenario: Scenario,
-  customize?: (cluster: MemoryCluster) => Promise<void>,
-): Promise<{ cluster: MemoryCluster; inputs: Inputs }> {
-  const cluster = await memoryCluster({ voters: 3, ...scenario });
-  await customize?.(cluster);
-  for (let i = 0; i < 3; i += 1) cluster.write();
-  const inputs = typeof scenario.inputs === 'function' ? scenario.inputs(cluster) : (scenario.inputs ?? {});
-  await scenario.prepare?.(cluster);
-  await cluster.pass(10);
-  return { cluster, inputs };
-}
+/** Each playbook with the number of members that it is mostly run with, and the variants. */
+export const usualScenarios: readonly Scenario[] = [
+  ...PLAYBOOKS.flatMap(playbook => scenarioFor(playbook, playbook === 'extend-to-three' ? 1 : 3) ?? []),
+  ...VARIANTS,
+];

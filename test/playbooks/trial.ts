@@ -1,5 +1,7 @@
 // One trial of a scenario: its run is interrupted, the world may change, and the run is resumed with --yes. All follows from the seed.
 import { expect } from 'vitest';
+import type { PlatformName } from '../../src/core/cluster.ts';
+import { LOCK_TTL_S } from '../../src/etcd/client/lock/key.ts';
 import { pick, randomFrom } from '../campaigns/random.ts';
 import { losses, votersOn } from '../support/losses.ts';
 import type { MemoryCluster } from '../support/memory-cluster/cluster.ts';
@@ -8,7 +10,8 @@ import type { AtMoment, Moment } from '../support/memory-cluster/process.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
 import { type Disturbance, disturbances } from './disturbances.ts';
 import { assetsOf, endStateOf } from './judge.ts';
-import { type Scenario, staged, titleOf } from './scenarios.ts';
+import { healthyAtEnd, type Scenario, titleOf } from './scenario.ts';
+import { staged } from './staged.ts';
 
 /** Longer than BCM takes to act on a commit. */
 const SETTLE_S = 90;
@@ -17,6 +20,7 @@ const PAUSES_S = [0, 0, 5, 30, 700];
 
 /** The run of a scenario that nothing interrupts. */
 export interface Uninterrupted {
+  readonly platform: PlatformName;
   readonly end: object;
   /** The moments at which it can be interrupted, by their numbers. */
   readonly moments: readonly number[];
@@ -24,22 +28,27 @@ export interface Uninterrupted {
   readonly nearChanges: readonly number[];
 }
 
-export async function uninterrupted(scenario: Scenario): Promise<Uninterrupted> {
-  const { cluster, inputs } = await staged(scenario);
+export async function uninterrupted(scenario: Scenario, platform: PlatformName): Promise<Uninterrupted> {
+  const { cluster, inputs } = await staged(scenario, platform);
   const seen: Moment[] = [];
   const at = withClient(scenario, cluster, moment => void seen.push(moment));
   const run = await runOn(cluster, scenario.playbook, inputs, { allow: scenario.allow ?? [], at });
   expect(run.error, run.error?.message).toBeUndefined();
   await cluster.pass(SETTLE_S);
   const { keys, voters } = assetsOf(cluster);
-  expect([...voters.values()]).toEqual(scenario.ends);
+  expect([...voters.values()]).toEqual(healthyAtEnd(scenario));
   expect(keys).toEqual(cluster.acknowledged);
   const numbers = [...seen.keys()].slice(
     0,
     seen.findIndex(moment => 'event' in moment && moment.event.type === 'run-ended'),
   );
   const nearChanges = numbers.filter(number => isNearChange(seen[number]));
-  return { end: endStateOf(cluster), moments: numbers, nearChanges: nearChanges.length > 0 ? nearChanges : numbers };
+  return {
+    platform,
+    end: endStateOf(cluster),
+    moments: numbers,
+    nearChanges: nearChanges.length > 0 ? nearChanges : numbers,
+  };
 }
 
 function isNearChange(moment: Moment | undefined): boolean {
@@ -61,7 +70,7 @@ export async function trial(scenario: Scenario, reference: Uninterrupted, seed: 
   const random = randomFrom(
     [...titleOf(scenario)].reduce((hash, letter) => Math.imul(hash, 31) + letter.charCodeAt(0), seed),
   );
-  const { cluster, inputs } = await staged(scenario);
+  const { cluster, inputs } = await staged(scenario, reference.platform);
   const begun = assetsOf(cluster);
   const story: string[] = [];
 
@@ -80,7 +89,8 @@ export async function trial(scenario: Scenario, reference: Uninterrupted, seed: 
     const again = random() < 0.2 ? interruption(Math.floor(random() * 300), 'kill', story) : () => undefined;
     last = await last.resume({ allow, at: withClient(scenario, cluster, again) });
   }
-  await cluster.pass(SETTLE_S);
+  // A process that is killed after the end of its run leaves its lock to expire.
+  await cluster.pass(story.at(-1)?.startsWith('kill') ? LOCK_TTL_S + 10 : SETTLE_S);
   const told = [...story, `it ended ${last.outcome}`, last.error?.message ?? []].flat().join('; ');
   const after = assetsOf(cluster);
 

@@ -9,6 +9,7 @@ import { parseNodeList } from '../../src/host/node-list.ts';
 import { mustReadRecord } from '../../src/lab/record.ts';
 import { etcdClusterOf } from '../../src/lab/site/traits.ts';
 import { cleanLines } from '../../src/platforms/bcm/output.ts';
+import { changesIn } from './changes.ts';
 import { etcdctlArgv, projectRoot, succeeded, type TestLab } from './lab.ts';
 
 type EventOf<T extends StampedEvent['type']> = Extract<StampedEvent, { type: T }>;
@@ -110,16 +111,6 @@ function ended(exitCode: number, stdout: string, stderr: string): LabRun {
     said: [error?.message, error?.hint, stderr].filter(Boolean).join('\n'),
     changes: changesIn(events),
   };
-}
-
-/** A command that says itself that it changes nothing is announced as a change, because it might be one, and ends `ok`. */
-function changesIn(events: readonly StampedEvent[]): string[] {
-  const endedOk = new Set(
-    events.flatMap(event => (event.type === 'ended' && event.status === 'ok' ? [JSON.stringify(event.where)] : [])),
-  );
-  return events.flatMap(event =>
-    event.type === 'changing' && !endedOk.has(JSON.stringify(event.where)) ? [event.where.name] : [],
-  );
 }
 
 /** The host of a member; some sites call it `etcd-HOST`. */

@@ -1,7 +1,7 @@
+import { scenarioOf } from '../prepare.ts';
 import { shuffled } from '../random.ts';
 import type { Combination } from './combination.ts';
 import { kinds } from './kinds.ts';
-import { scenarioOf } from './prepared.ts';
 
 const SAMPLE = 400;
 

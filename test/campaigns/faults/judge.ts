@@ -1,7 +1,7 @@
 // What is right after a fault, seen by other eyes than quorate's. Each check throws with what is wrong.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { LONGEST_GAP_MS } from '../../e2e/playbooks/scenario.ts';
+import { LONGEST_GAP_MS } from '../../playbooks/scenario.ts';
 import type { TestLab } from '../../support/lab.ts';
 import { isActive, type LabRun, memberList, overlays, startByHand, until } from '../../support/runs.ts';
 import { beginsWithQuorum } from '../prepare.ts';
@@ -78,9 +78,9 @@ export async function checkGoal(
   { playbook, scenario }: Pick<Prepared, 'playbook' | 'scenario'>,
   { leaves = NOTHING, swept = false }: Pick<FaultKind, 'leaves' | 'swept'> = {},
 ): Promise<number> {
-  const asked = scenario.voters.find(node => scenario.inOverlay?.includes(node) ?? true) ?? 'node001';
+  const asked = scenario.voters.find(node => scenario.running?.includes(node) ?? true) ?? 'node001';
   const members = [...scenario.voters].sort();
-  const inOverlay = [...(scenario.inOverlay ?? scenario.voters)].sort();
+  const inOverlay = [...(scenario.running ?? scenario.voters)].sort();
   const isGoal = async () =>
     isDeepStrictEqual(await memberList(lab, asked).catch(() => []), members) &&
     isDeepStrictEqual(await overlays(lab), { members: inOverlay, learners: [] }) &&
@@ -117,7 +117,7 @@ export function checkGap(
   { scenario }: Pick<Prepared, 'scenario'>,
   { stallsMs = STALLS_MS }: FaultKind,
 ): void {
-  const limitMs = LONGEST_GAP_MS[scenario.gap] + stallsMs;
+  const limitMs = LONGEST_GAP_MS[scenario.gap ?? 'calm'] + stallsMs;
   if (gapMs > limitMs)
     throw new Error(`no write was acknowledged for ${gapMs} ms; at most ${limitMs} were to be expected`);
 }

@@ -1,9 +1,10 @@
 // The scenarios of the campaigns, with waits short enough to be waited out.
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
-import type { Scenario } from '../../e2e/playbooks/scenario.ts';
+import type { Scenario } from '../../playbooks/scenario.ts';
 import { projectRoot, succeeded, type TestLab } from '../../support/lab.ts';
-import { campaignScenarios, MEMBERS } from '../prepare.ts';
+import { startLab } from '../../support/start-lab.ts';
+import { MEMBERS, prepared, scenarioOf } from '../prepare.ts';
 
 /** The first three are members. */
 export const NODES = ['node001', 'node002', 'node003', 'node004', 'node005'];
@@ -32,17 +33,9 @@ export interface Prepared {
   readonly subjects: readonly string[];
 }
 
-export function scenarioOf(playbook: string): Scenario {
-  const scenario = campaignScenarios[playbook]?.(MEMBERS);
-  if (!scenario)
-    throw new Error(`there is no scenario ${playbook}; there are ${Object.keys(campaignScenarios).join(', ')}`);
-  return scenario;
-}
-
 /** Makes the lab whose checkpoint `base` all scenarios begin from. */
 export async function makeLab(lab: TestLab): Promise<void> {
-  await lab.lab('down');
-  succeeded(await lab.lab('up', ...LAB_OPTIONS));
+  await startLab(lab, LAB_OPTIONS);
   await lab.must(
     'headnode',
     ['tee', PEAK],
@@ -66,15 +59,12 @@ export async function peakMb(lab: TestLab): Promise<number> {
 
 /** Brings the cluster to where a scenario begins. The lab has a checkpoint `base`. */
 export async function prepare(lab: TestLab, playbook: string): Promise<Prepared> {
-  const scenario = scenarioOf(playbook);
-  succeeded(await lab.lab('restore', 'base'));
-  const found = await scenario.before?.(lab);
-  const inputs = [...(scenario.inputs ?? []), ...(found ?? []), ...(await waitsOf(playbook))];
+  const { words } = await prepared(lab, playbook);
   return {
     playbook,
-    scenario,
-    words: [playbook, ...inputs.flatMap(input => (input.startsWith('--') ? input.split(' ') : ['-e', input]))],
-    subjects: [...new Set(inputs.flatMap(input => input.match(/node\d{3}/g) ?? []))],
+    scenario: scenarioOf(playbook),
+    words: [...words, ...(await waitsOf(playbook)).flatMap(input => ['-e', input])],
+    subjects: [...new Set(words.flatMap(word => word.match(/node\d{3}/g) ?? []))],
   };
 }
 

@@ -2,7 +2,8 @@
 import { type Course, combine, textOf, undisturbed } from '../faults/combination.ts';
 import { checkGoal } from '../faults/judge.ts';
 import { kinds } from '../faults/kinds.ts';
-import { peakMb, scenarioOf } from '../faults/prepared.ts';
+import { peakMb } from '../faults/prepared.ts';
+import { scenarioOf } from '../prepare.ts';
 import type { Drawn } from './draw.ts';
 import type { Measured } from './flat.ts';
 import { type History, wrongJournals } from './journals.ts';

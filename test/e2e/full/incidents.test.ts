@@ -1,8 +1,10 @@
 // `quorate status` names each incident, and its advice leads to health: judged by plain etcdctl, while a client writes.
 import { beforeAll, expect, test } from 'vitest';
-import { heal, judge, on } from '../../support/healing.ts';
-import { incidents } from '../../support/incidents.ts';
+import { incidents, on } from '../../support/incidents.ts';
 import { describeOnLab, succeeded, withLab } from '../../support/lab.ts';
+import { heal } from '../../support/stage/heal.ts';
+import { labStage } from '../../support/stage/lab-stage.ts';
+import { expectHealth } from '../../support/stage/trials.ts';
 
 const SITES = {
   'BCM 9': ['--nodes', '4', '--members', '3'],
@@ -19,15 +21,18 @@ for (const [site, options] of Object.entries(SITES)) {
       test(incident.name, async () => {
         if (!isFirst) succeeded(await lab.lab('restore', 'base'));
         isFirst = false;
-        succeeded(await lab.lab('writer', 'start'));
-        await incident.comesAbout(lab);
+        const stage = await labStage(lab);
+        await stage.startWriting();
+        await incident.comesAbout(stage);
         await expect
-          .poll(() => on(lab, 'headnode', 'quorate status'), { timeout: 60_000, interval: 2000 })
+          .poll(() => on(stage, 'headnode', 'quorate status'), { timeout: 60_000, interval: 2000 })
           .toMatch(incident.says);
-        const steps = await heal(lab, [incident.repairs?.(lab) ?? {}]);
-        expect(steps.join('\n')).toMatch(incident.steps);
+        const story = (await heal(stage, incident.repair && [incident.repair(stage)])).steps.join('\n');
+        expect(story).toMatch(incident.steps);
         const { members = ['node001', 'node002', 'node003'], loses } = incident;
-        expect(await judge(lab)).toMatchObject({ members, hashesEqual: true, ...(!loses && { lost: 0 }) });
+        expect(await expectHealth(stage, story)).toEqual(members);
+        const { lost, hashesEqual } = await stage.checkWrites();
+        expect({ lost: loses ? 0 : lost, hashesEqual }).toEqual({ lost: 0, hashesEqual: true });
       });
   });
 }

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { nothing } from '../../campaigns/kill-progress.ts';
 import { killing, makeLab } from '../../campaigns/kill-runs.ts';
-import { MEMBERS, prepared } from '../../campaigns/prepare.ts';
+import { prepared } from '../../campaigns/prepare.ts';
 import { randomFrom } from '../../campaigns/random.ts';
 import { describeOnLab, labNamed } from '../../support/lab.ts';
 
@@ -22,7 +22,7 @@ describeOnLab('killed anywhere, a short choice', () => {
   });
 
   test('add-member does so on the model, whichever 200 boundaries it is killed at', async () => {
-    const { words } = await prepared(lab, 'add-member', MEMBERS);
+    const { words } = await prepared(lab, 'add-member');
     const simulate = ['--simulate', '--kills', '200', '--seed', String(SEED), '--json'];
     const { exitCode, stdout } = await lab.exec('headnode', ['quorate', 'plan', ...words, ...simulate]);
     expect(exitCode).toBe(0);

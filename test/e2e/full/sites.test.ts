@@ -1,12 +1,15 @@
-// The main job and replace-failed-member on ten sites, while a client writes. `QUORATE_SITES=11,12` takes other seeds.
+// The main job and replace-failed-member on three sites that have all traits between them, while a client writes.
+// `QUORATE_SITES=11,12` takes other seeds.
 import process from 'node:process';
 import { afterEach, expect, test } from 'vitest';
 import { releases } from '../../../src/lab/releases.ts';
-import { readSite, type Site } from '../../../src/lab/site/traits.ts';
+import { readSite, type Site, traits } from '../../../src/lab/site/traits.ts';
 import { describeOnLab, succeeded, type TestLab, withLab } from '../../support/lab.ts';
 import { cmsh, memberList, replaceDisk, runPlaybook } from '../../support/runs.ts';
 
-const SEEDS = (process.env.QUORATE_SITES ?? '1,2,3,4,5,6,7,8,9,10').split(',').map(Number);
+const SEEDS = (process.env.QUORATE_SITES ?? '1,6,10').split(',').map(Number);
+
+const releaseFor = (seed: number): '9' | '11' => (seed % 3 === 0 ? '9' : '11');
 
 /** What an administrator does about a refusal that some sites deserve. */
 const REMEDIES = [
@@ -42,8 +45,13 @@ async function runPastRefusals(lab: TestLab, site: Site, etcd: string, words: re
   return await runPlaybook(lab, words);
 }
 
+test.runIf(process.env.QUORATE_SITES === undefined)('the sites have all traits', () => {
+  const found = SEEDS.flatMap(seed => readSite(`${seed}`, releases[releaseFor(seed)]));
+  expect(new Set(found)).toEqual(new Set(Object.keys(traits)));
+});
+
 for (const seed of SEEDS) {
-  const bcm = seed % 3 === 0 ? '9' : '11';
+  const bcm = releaseFor(seed);
   const etcd = seed % 2 === 0 ? '3.4' : '3.5';
   const site = readSite(`${seed}`, releases[bcm]);
   const nodes = [site.includes('head-member') ? 'headnode' : 'node001', 'node002', 'node003'];

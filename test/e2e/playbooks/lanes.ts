@@ -1,66 +1,24 @@
-// Which playbooks run on which practice clusters. `.ci/run` runs most playbooks once, so that every profile of cmsh, version of
-// etcd and release of BCM occurs. `npm run e2e:full` has every two values of all five meet, `npm run e2e:every` all
-// combinations there are. Playbooks of one combination share a lab.
+// Deals the planned runs out to files that run at the same time. Runs that need the same kind of practice cluster share one.
 import process from 'node:process';
-import { beforeAll, test } from 'vitest';
-import type { Site } from '../../../src/lab/site/traits.ts';
+import { beforeAll, expect, test } from 'vitest';
+import { LONGEST_GAP_MS, play, type Scenario, titleOf } from '../../playbooks/scenario.ts';
 import { describeOnLab, full, succeeded, withLab } from '../../support/lab.ts';
-import { type Combination, every, pairwise } from '../../support/pairwise.ts';
-import { play, type Scenario } from './scenario.ts';
-import { type MemberCount, scenarios } from './scenarios.ts';
+import { labStage } from '../../support/stage/lab-stage.ts';
+import { EVERY, FULL, type LabKind, ONCE, type PlannedRun } from './plans.ts';
 
-const FACTORS = {
-  playbook: Object.keys(scenarios),
-  members: [1, 3, 5],
-  profile: ['strict', 'lax', 'silent'],
-  etcd: ['3.4', '3.5'],
-  bcm: ['9', '11'],
-} as const;
-
-/**
- * `extend-to-three` and `restore-cluster` have files of their own; `restore-member` runs `backup-member` first, and the advice of status
- * leads to `start-member` and `renew-certificate`. `cancel-add` and `replace-online-member` consist of steps that the others run.
- */
-const ONCE: readonly Combination<typeof FACTORS>[] = [
-  ...['preflight', 'snapshot', 'verify', 'remove-member', 'restore-member'].map(
-    playbook => ({ playbook, members: 3, profile: 'strict', etcd: '3.5', bcm: '9' }) as const,
-  ),
-  ...['defragment', 'move-leader', 'replace-failed-member'].map(
-    playbook => ({ playbook, members: 3, profile: 'lax', etcd: '3.4', bcm: '9' }) as const,
-  ),
-  ...['migrate-member'].map(playbook => ({ playbook, members: 3, profile: 'silent', etcd: '3.5', bcm: '11' }) as const),
-  ...['add-member'].map(playbook => ({ playbook, members: 1, profile: 'silent', etcd: '3.4', bcm: '11' }) as const),
-];
-
-/**
- * Each kind of lab is another site. The scenarios begin with node001 as an ordinary member and expect no refusal, so the traits that are
- * not here have e2e/sites and e2e/full/sites.
- */
-const SITES: Readonly<Record<string, Site>> = {
-  'strict 9': ['cluster-name', 'member-names', 'settings-file', 'rhel7'],
-  'lax 9': ['peer-certificate', 'https-proxy', 'noisy-login'],
-  'silent 9': ['settings-file', 'late-installer', 'cmsh-forms'],
-  'strict 11': ['member-names', 'https-proxy', 'rhel7'],
-  'lax 11': ['late-installer', 'noisy-login'],
-  'silent 11': ['cluster-name', 'member-names', 'peer-certificate', 'cmsh-forms'],
-};
-
-/** A lab to itself, and what runs on it one after the other. */
+/** A practice cluster, and what runs on it one after the other. */
 interface LabPlan {
-  readonly members: MemberCount;
-  readonly profile: string;
-  readonly etcd: string;
-  readonly bcm: string;
+  readonly kind: LabKind;
   /** Among those of the same kind, from 1. */
   readonly number: number;
-  readonly chain: { readonly playbook: string; readonly scenario: Scenario }[];
+  readonly chain: Scenario[];
 }
 
 /** About how long a lab, its checkpoint, and each restoring of that take, in seconds. */
 const LAB_SECONDS = 12;
 const RESTORE_SECONDS = 5;
 
-/** Where one combination has more to do than this, in seconds, it gets another lab: so that the lanes come out even. */
+/** A kind with more to do than this, in seconds, gets another lab, so that the lanes come out even. */
 const MOST_SECONDS = 300;
 
 /** As many files as run at the same time; each takes the labs of one lane. */
@@ -68,48 +26,50 @@ const LANES = 3;
 
 /** Makes the suites of a lane, counted from 0. */
 export function playLane(lane: number): void {
-  for (const plan of dealOut(labsFor(combinations()), LANES)[lane] ?? []) suiteOn(plan);
+  for (const plan of dealOut(labsFor(plannedRuns()), LANES)[lane] ?? []) suiteOn(plan);
 }
 
-function combinations(): readonly Combination<typeof FACTORS>[] {
-  if (process.env.QUORATE_E2E === 'every') return every(FACTORS);
-  return full ? pairwise(FACTORS) : ONCE;
+function plannedRuns(): readonly PlannedRun[] {
+  if (process.env.QUORATE_E2E === 'every') return EVERY;
+  return full ? FULL : ONCE;
 }
 
-function suiteOn({ members, profile, etcd, bcm, number, chain }: LabPlan): void {
-  const site = SITES[`${profile} ${bcm}`] ?? [];
-  describeOnLab(`${members} members, etcd ${etcd}, BCM ${bcm}, cmsh ${profile}, ${site.join(', ')}`, () => {
-    const lab = withLab(
-      `e2e-${members}-${profile}-${etcd.replace('.', '')}-${bcm}-${number}`,
-      ...['--nodes', `${members === 1 ? 3 : members === 3 ? 5 : 6}`, '--members', `${members}`],
-      ...['--profile', profile, '--etcd', etcd, '--bcm', bcm, '--site', site.join()],
-    );
-    beforeAll(async () => {
-      succeeded(await lab.lab('checkpoint', 'base'));
-    });
-    let asAtFirst = true;
-    for (const { playbook, scenario } of chain)
-      test(playbook, async () => {
-        if (!asAtFirst) succeeded(await lab.lab('restore', 'base'));
-        asAtFirst = false;
-        await play(lab, playbook, scenario);
-        asAtFirst = scenario.end !== 'changes';
+const nameOf = ({ members, etcd, bcm }: LabKind): string =>
+  `${bcm ? 'bcm' : 'systemd'}-${members}-${etcd.replace('.', '')}`;
+
+function suiteOn({ kind, number, chain }: LabPlan): void {
+  const { members, etcd, bcm } = kind;
+  const site = bcm ? `BCM ${bcm.release}, cmsh ${bcm.profile}, ${bcm.site.join(', ')}` : 'systemd';
+  describeOnLab(`${members} members, etcd ${etcd}, ${site}`, () => {
+    const size = ['--nodes', `${Math.min(members + 2, 6)}`, '--members', `${members}`, '--etcd', etcd];
+    const platform = bcm
+      ? ['--profile', bcm.profile, '--bcm', bcm.release, '--site', bcm.site.join()]
+      : ['--platform', 'systemd'];
+    const lab = withLab(`e2e-${nameOf(kind)}-${number}`, ...size, ...platform);
+    beforeAll(async () => void succeeded(await lab.lab('checkpoint', 'base')));
+    let isAsAtFirst = true;
+    for (const scenario of chain)
+      test(titleOf(scenario), async () => {
+        if (!isAsAtFirst) succeeded(await lab.lab('restore', 'base'));
+        isAsAtFirst = false;
+        const written = await play(await labStage(lab), scenario);
+        isAsAtFirst = scenario.end !== undefined && scenario.prepare === undefined;
+        if (!written) return;
+        expect(written.acknowledged).toBeGreaterThan(20);
+        const { gap = 'calm' } = scenario;
+        // A machine that is busy with other tests makes it longer.
+        if (full) expect(written.longestGapMs, `longest gap, ${gap}`).toBeLessThan(LONGEST_GAP_MS[gap]);
       });
   });
 }
 
-function labsFor(combinations: readonly Combination<typeof FACTORS>[]): readonly LabPlan[] {
-  const kinds = Map.groupBy(combinations, ({ members, profile, etcd, bcm }) => `${members} ${profile} ${etcd} ${bcm}`);
-  return [...kinds.values()].flatMap(ofOneKind => {
+function labsFor(runs: readonly PlannedRun[]): readonly LabPlan[] {
+  return [...Map.groupBy(runs, ({ kind }) => nameOf(kind)).values()].flatMap(ofOneKind => {
     const labs: LabPlan[] = [];
-    for (const { playbook, members, profile, etcd, bcm } of ofOneKind) {
-      const scenario = scenarios[playbook]?.(members, etcd);
-      if (scenario === undefined) continue;
-      const step = { playbook, scenario };
+    for (const { kind, scenario } of ofOneKind) {
       const last = labs.at(-1);
-      if (last === undefined || secondsOf([last]) + scenario.seconds > MOST_SECONDS)
-        labs.push({ members, profile, etcd, bcm, number: labs.length + 1, chain: [step] });
-      else last.chain.push(step);
+      if (last && secondsOf([last, { kind, number: 0, chain: [scenario] }]) <= MOST_SECONDS) last.chain.push(scenario);
+      else labs.push({ kind, number: labs.length + 1, chain: [scenario] });
     }
     return labs;
   });
@@ -123,9 +83,10 @@ function dealOut(labs: readonly LabPlan[], lanes: number): readonly (readonly La
   return dealt;
 }
 
+/** Without BCM's delays, a scenario takes about half the time. */
 function secondsOf(labs: readonly LabPlan[]): number {
-  const each = labs.map(({ chain }) =>
-    chain.reduce((sum, { scenario }) => sum + RESTORE_SECONDS + scenario.seconds, LAB_SECONDS),
+  const each = labs.map(({ kind, chain }) =>
+    chain.reduce((sum, { seconds }) => sum + RESTORE_SECONDS + (kind.bcm ? seconds : seconds / 2), LAB_SECONDS),
   );
   return each.reduce((sum, one) => sum + one, 0);
 }

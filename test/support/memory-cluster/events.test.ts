@@ -1,4 +1,4 @@
-// The model behaves in these events as real etcd does. test/e2e/full/memory-cluster.test.ts compares the two.
+// How the model behaves in the events that put the identity of the data in doubt.
 import { describe, expect, test } from 'vitest';
 import { readDatabase } from '../../../src/etcd/model/database.ts';
 import { leadingServer, saveSnapshot } from './by-hand.ts';

@@ -1,4 +1,4 @@
-// What tests rely on besides the rules of etcd, which test/e2e/full/memory-cluster.test.ts checks against real members.
+// What tests rely on besides the rules of etcd, which test/e2e/bench/memory-cluster.test.ts checks against real members.
 import { expect, test } from 'vitest';
 import { ETCD_UNIT } from './machine.ts';
 import { runOn } from './runs.ts';

@@ -127,7 +127,10 @@ export async function revokeLease(host: Host, access: ClusterAccess, lease: stri
 async function throughAny(host: Host, access: ClusterAccess, words: readonly string[]): Promise<void> {
   for (const name of hostsInTurn(host, access)) {
     try {
-      const out = await runEtcdctl(host, await openClient(otherHost(host, name), access), words);
+      const client = await openClient(otherHost(host, name), access);
+      // A spare host has no endpoint.
+      if (client.endpoints.length === 0) continue;
+      const out = await runEtcdctl(host, client, words);
       if (out.code === 0 || /lease not found/.test(out.stderr)) return;
     } catch (error) {
       describeFailure(error);

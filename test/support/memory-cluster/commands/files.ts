@@ -97,6 +97,8 @@ const find: Program = (words, { machine: { disk }, cluster }) => {
     return lines(paths.filter(path => cluster.clock.now() - disk.get(path).modifiedAtMs < Number(minutes) * 60_000));
   }
   if (text.includes('-name etcd-* -printf')) return findSnapshots(disk, words.slice(0, words.indexOf('-maxdepth')));
+  const [, folder = '', start] = /^(\S+) -maxdepth 1 -type f -name (\S+)\[0-9\]\*$/.exec(text) ?? [];
+  if (start) return lines(disk.names(folder).flatMap(name => (name.startsWith(start) ? [`${folder}/${name}`] : [])));
   // No unit has drop-ins.
   return text.includes('-name *.conf') ? failed(1) : unknown('expression');
 };
@@ -123,6 +125,7 @@ const cat: Program = (words, { machine }) => {
   const [path = ''] = optionsOf(words, '').operands;
   if (path === '/proc/uptime')
     return `${machine.uptimeMs / 1000} 0\n1 (etcd) S ${'0 '.repeat(18)}${Math.floor(machine.etcdStartedAtMs / 10)} 0\n`;
+  if (path === '/proc/sys/kernel/random/boot_id') return `${machine.bootId}\n`;
   if (path === '/proc/locks') return machine.server ? '1: FLOCK  ADVISORY  WRITE 111 00:01:1 0 EOF\n' : '';
   return bytesOf(machine.disk.get(path)).toString();
 };
@@ -135,6 +138,7 @@ export const filePrograms: Readonly<Record<string, Program>> = {
   mv,
   rsync,
   test,
+  touch: forEachPath('', (disk, path) => disk.writeText(path, '')),
   chown,
   df: forEachPath('output= block-size=', (disk, path) => disk.get(path) && `Avail\n${FREE_MB}`),
   du: forEachPath('s k', (disk, path) => disk.find(path) && `20\t${path}`),

@@ -52,7 +52,7 @@ export function showUnit(machine: Machine, unit: string, names: string): string 
 }
 
 export const systemctl: Program = async (words, { machine, wait }) => {
-  const { flags, operands } = optionsOf(words, 'property= no-block');
+  const { flags, operands } = optionsOf(words, 'property= no-block now');
   const [verb, name = ''] = operands;
   const unit = name.includes('.') ? name : `${name}.service`;
   if (verb === 'show') return showUnit(machine, unit, flags.get('property') ?? '');
@@ -65,9 +65,11 @@ export const systemctl: Program = async (words, { machine, wait }) => {
   switch (verb) {
     case 'enable':
       machine.enabledUnits.add(unit);
+      if (flags.has('now')) break;
       return '';
     case 'disable':
       machine.enabledUnits.delete(unit);
+      if (flags.has('now')) machine.stop(unit);
       return '';
     case 'stop':
       machine.stop(unit);

@@ -17,6 +17,16 @@ export const bcmPlatform: MemoryPlatform = {
   apiHost: HEAD_NODE.name,
   install: ({ bcm, machines, clock }) => startCmDaemon(bcm, machines, clock),
 
+  dataDirectory: () => '/var/lib/etcd',
+
+  configured({ bcm }) {
+    const nodesIn = (overlay: string): readonly string[] => {
+      const nodes = bcm.state.objects.configurationoverlay.find(({ name }) => name === overlay)?.values.nodes;
+      return Array.isArray(nodes) ? nodes.toSorted() : [];
+    };
+    return { members: nodesIn(OVERLAY), learners: nodesIn(LEARNERS) };
+  },
+
   inventory({ machines, bcm }) {
     const hosts = machines.map(({ name, address }): InventoryHost => ({ name, address, connection: 'ssh', vars: {} }));
     const groups = {
@@ -50,6 +60,8 @@ export const bcmPlatform: MemoryPlatform = {
       if (Array.isArray(values.nodes) && values.nodes.includes(node))
         await cluster.cmsh(`configurationoverlay; use ${name}; removefrom nodes ${node}; commit`);
   },
+
+  enlist: (cluster, { name }) => cluster.cmsh(`configurationoverlay; use ${OVERLAY}; append nodes ${name}; commit`),
 
   async stop(cluster, machine) {
     const setGivesUp = (givesUp: boolean): Promise<unknown> =>

@@ -66,7 +66,10 @@ export function enableAndStart(machine: Machine): void {
   machine.start();
 }
 
-type Administration = Pick<MemoryPlatform, 'startLearner' | 'finishJoining' | 'retire' | 'stop' | 'configure'>;
+type Administration = Pick<
+  MemoryPlatform,
+  'startLearner' | 'finishJoining' | 'retire' | 'enlist' | 'configured' | 'stop' | 'configure'
+>;
 
 export function administration(installMember: InstallMember): Administration {
   return {
@@ -84,6 +87,13 @@ export function administration(installMember: InstallMember): Administration {
       if (!machine.isReachable) return;
       machine.enabledUnits.delete(machine.etcdUnit);
       machine.stop();
+    },
+    enlist: async (_, machine) => enableAndStart(machine),
+    configured({ nodes }) {
+      const enabled = nodes.filter(
+        ({ isReachable, enabledUnits, etcdUnit }) => isReachable && enabledUnits.has(etcdUnit),
+      );
+      return { members: enabled.map(({ name }) => name), learners: [] };
     },
     stop: async (_, machine) => machine.stop(),
     async configure(cluster, flags) {

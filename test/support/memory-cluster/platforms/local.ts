@@ -45,6 +45,7 @@ export function localPlatform({ voters }: ClusterOptions): MemoryPlatform {
         enableAndStart(machine);
       }
     },
+    dataDirectory: ({ folder }) => `${folder}/data`,
     inventory: () => inventoryFrom(`[etcd]\n${lines.join('')}[etcd:vars]\nansible_connection=local\n`),
     installMember,
     ...administration(installMember),

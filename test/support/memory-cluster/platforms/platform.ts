@@ -36,6 +36,10 @@ export interface MemoryPlatform {
   readonly apiHost: string | undefined;
   /** Installs and starts the first members. */
   install(cluster: MemoryCluster): void;
+  /** The data directory that a member on this host has or would get. */
+  dataDirectory(machine: Machine): string;
+  /** The nodes on which it runs etcd, as far as an administrator can see now. Only BCM keeps those of learners apart. */
+  configured(cluster: MemoryCluster): { members: readonly string[]; learners: readonly string[] };
   /** The inventory that quorate would read now. */
   inventory(cluster: MemoryCluster): Inventory;
   /** Writes the files that make `machine` one of `members`, which found a cluster together. Absent if the platform writes them itself. */
@@ -49,6 +53,8 @@ export interface MemoryPlatform {
   finishJoining(cluster: MemoryCluster, machine: Machine): Promise<void>;
   /** Has the platform no longer run etcd on the node. */
   retire(cluster: MemoryCluster, machine: Machine): Promise<void>;
+  /** Undoes `retire`. */
+  enlist(cluster: MemoryCluster, machine: Machine): Promise<void>;
   /** Stops etcd so that the platform does not start it again before the next boot. */
   stop(cluster: MemoryCluster, machine: Machine): Promise<void>;
   /** Sets flags of etcd on all members, and restarts them. */

@@ -94,6 +94,7 @@ export function systemdPlatform(name: 'systemd' | 'external', options: ClusterOp
       );
       apiHost.start(API_SERVER_UNIT);
     },
+    dataDirectory: ({ name, address }) => dataDirectory({ settings, tls }, { name, ip: address }),
     inventory: () =>
       inventoryFrom(`[etcd]\n${group(NODE_HOSTS)}${apiServer ? `[kube_control_plane]\n${group(controlPlane)}` : ''}`),
     installMember,

@@ -1,0 +1,31 @@
+// The scenarios on the in-memory cluster.
+import type { PlatformName } from '../../src/core/cluster.ts';
+import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../support/memory-cluster/cluster.ts';
+import { memoryStage } from '../support/stage/memory-stage.ts';
+import { type Inputs, MANAGED } from '../support/stage/stage.ts';
+import { prepare, type Scenario } from './scenario.ts';
+
+export const runsOn = ({ platforms = MANAGED }: Scenario, platform: PlatformName): boolean =>
+  platforms.includes(platform);
+
+/** The in-memory cluster has five nodes. */
+export const fitsInMemory = ({ inputs }: Scenario): boolean => !JSON.stringify(inputs ?? {}).includes('node006');
+
+/** A healthy cluster for the scenario, with a few keys. */
+export async function clusterFor(scenario: Scenario, options: Partial<ClusterOptions> = {}): Promise<MemoryCluster> {
+  const { members: voters, version, apiServer } = scenario;
+  const cluster = await memoryCluster({ voters, version, apiServer, ...options });
+  for (let i = 0; i < 3; i += 1) cluster.write();
+  return cluster;
+}
+
+/** A cluster in the state of the scenario, and the inputs of its run. */
+export async function staged(
+  scenario: Scenario,
+  platform: PlatformName = 'bcm',
+): Promise<{ cluster: MemoryCluster; inputs: Inputs }> {
+  const cluster = await clusterFor(scenario, { platform });
+  const inputs = await prepare(memoryStage(cluster), scenario);
+  await cluster.pass(10);
+  return { cluster, inputs };
+}

@@ -1,0 +1,139 @@
+// What an administrator sees and does with etcdctl and a shell, on any stage.
+import type { Finished } from '../lab.ts';
+import { node, type Stage } from './stage.ts';
+
+/** etcd has refused what was asked of it. */
+export class Refused extends Error {}
+
+const PATIENCE_S = 60;
+
+export async function until(stage: Stage, what: string, holds: () => Promise<boolean>): Promise<void> {
+  for (let waitedS = 0; !(await holds()); waitedS += 0.5) {
+    if (waitedS > PATIENCE_S) throw new Error(`waited in vain until ${what}`);
+    await stage.pause(0.5);
+  }
+}
+
+function stdoutOf({ exitCode, stdout, stderr }: Finished, what: string): string {
+  if (exitCode !== 0) throw new Refused(`${what} ended with ${exitCode}: ${stderr}${stdout}`);
+  return stdout;
+}
+
+export const must = async (stage: Stage, host: string, ...argv: readonly string[]): Promise<string> =>
+  stdoutOf(await stage.exec(host, argv), `${argv.join(' ')} on ${host}`);
+
+/** etcd refuses changes of members until all voters have been connected for five seconds, so this asks again for a while. */
+export async function etcdctl(stage: Stage, asked: string, ...words: readonly string[]): Promise<string> {
+  let answer = await stage.etcdctl(asked, words);
+  for (let tries = 0; tries < 20 && answer.stderr.includes('unhealthy cluster'); tries += 1) {
+    await stage.pause(1);
+    answer = await stage.etcdctl(asked, words);
+  }
+  return stdoutOf(answer, `etcdctl ${words.join(' ')} at ${asked}`);
+}
+
+/** IDs become hexadecimal strings, because they do not fit into numbers. */
+async function askJson(stage: Stage, asked: string, ...words: readonly string[]) {
+  const text = await etcdctl(stage, asked, ...words, '--write-out=json');
+  return JSON.parse(text.replace(/("(?:ID|leader)":)(\d+)/g, (_, name, id) => `${name}"${BigInt(id).toString(16)}"`));
+}
+
+export interface ListedMember {
+  readonly id: string;
+  /** By the last number of the address in its peer URL; the URL itself if that has none. */
+  readonly node: string;
+  readonly isLearner: boolean;
+}
+
+export async function membersAt(stage: Stage, asked: string): Promise<readonly ListedMember[]> {
+  const { members }: { members: { ID: string; peerURLs: string[]; isLearner?: true }[] } = await askJson(
+    stage,
+    asked,
+    'member',
+    'list',
+  );
+  return members.map(({ ID, peerURLs: [url = ''], isLearner = false }) => {
+    const [, number] = /\.(\d):\d+$/.exec(url) ?? [];
+    return { id: ID, node: number === undefined ? url : node(Number(number)), isLearner };
+  });
+}
+
+/** Sorted. A learner is marked as one. */
+export async function memberNodes(stage: Stage, asked: string): Promise<readonly string[]> {
+  return (await membersAt(stage, asked)).map(one => (one.isLearner ? `${one.node} learner` : one.node)).sort();
+}
+
+export async function idOn(stage: Stage, wanted: string, asked = wanted): Promise<string> {
+  const member = (await membersAt(stage, asked)).find(one => one.node === wanted);
+  if (!member) throw new Refused(`${wanted} is not a member`);
+  return member.id;
+}
+
+export async function statusAt(
+  stage: Stage,
+  asked: string,
+): Promise<{ leader: string; dbSize: number; header: { revision: number } }> {
+  return (await askJson(stage, asked, 'endpoint', 'status'))[0].Status;
+}
+
+export async function leaderNode(stage: Stage, asked: string): Promise<string | undefined> {
+  const { leader } = await statusAt(stage, asked);
+  return (await membersAt(stage, asked)).find(({ id }) => id === leader)?.node;
+}
+
+export const serves = async (stage: Stage, asked: string): Promise<boolean> =>
+  (await stage.etcdctl(asked, ['get', 'health', '--command-timeout=2s'])).exitCode === 0;
+
+export async function untilServing(stage: Stage, nodes: readonly string[]): Promise<void> {
+  for (const one of nodes) await until(stage, `${one} serves`, () => serves(stage, one));
+}
+
+export const isActive = async (stage: Stage, host: string): Promise<boolean> =>
+  (await stage.exec(host, ['systemctl', 'show', '--property=ActiveState', 'etcd'])).stdout.includes('=active');
+
+export const bootOf = async (stage: Stage, host: string): Promise<string> =>
+  (await must(stage, host, 'cat', '/proc/sys/kernel/random/boot_id')).trim();
+
+/** Adds a member that nobody starts. */
+export async function announce(
+  stage: Stage,
+  added: string,
+  role: 'learner' | 'voter',
+  url = stage.peerUrl(added),
+): Promise<void> {
+  await etcdctl(
+    stage,
+    node(1),
+    'member',
+    'add',
+    added,
+    `--peer-urls=${url}`,
+    ...(role === 'learner' ? ['--learner'] : []),
+  );
+}
+
+/** Its data stay where they are. */
+export async function removeByHand(stage: Stage, removed: string): Promise<void> {
+  const id = await idOn(stage, removed, node(1));
+  await stage.retire(removed);
+  await etcdctl(stage, node(1), 'member', 'remove', id);
+}
+
+/** Lists a member at a peer URL that leads nowhere. */
+export async function misplace(stage: Stage, misplaced: string): Promise<void> {
+  const url = stage.peerUrl(misplaced).replace(/\/\/[\d.]+/, `//wrong-${misplaced}`);
+  await etcdctl(stage, misplaced, 'member', 'update', await idOn(stage, misplaced), `--peer-urls=${url}`);
+}
+
+export async function exceedQuota(stage: Stage): Promise<void> {
+  await stage.configure('quota-backend-bytes', String(16 * 2 ** 20));
+  await stage.fillHistory();
+}
+
+/** Returns the path of a snapshot that node001 has saved. */
+export async function saveSnapshot(stage: Stage): Promise<string> {
+  const path = `${stage.backupDirectory}/etcd-by-hand`;
+  await must(stage, node(1), 'mkdir', '-p', '-m', '700', stage.backupDirectory);
+  await etcdctl(stage, node(1), 'snapshot', 'save', path);
+  return path;
+}

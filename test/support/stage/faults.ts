@@ -1,0 +1,131 @@
+// The catalogue of what can go wrong with a member, on any stage. lab-faults.ts continues it with those that need real hosts.
+import type { PlatformName } from '../../../src/core/cluster.ts';
+import type { StatusReport } from '../../../src/diagnosis/report.ts';
+import { announce, etcdctl, exceedQuota, idOn, misplace, must, serves } from './by-hand.ts';
+import type { Repair } from './heal.ts';
+import { MACHINES, MANAGED, node as nodeNumber, type Stage } from './stage.ts';
+
+export interface Fault<On extends Stage = Stage> {
+  /** Default `MANAGED`. */
+  readonly platforms?: readonly PlatformName[];
+  /** It needs a quorum, so of two faults it strikes first. It throws `Refused` if etcd does not let it happen. */
+  readonly isEarly?: true;
+  /** It takes the whole cluster or the client, so it is not combined with another. */
+  readonly isAlone?: true;
+  strike(stage: On, node: string): Promise<unknown>;
+  /** What is in the advice if this is the only fault, on node002 of at least three members. */
+  readonly advice: RegExp;
+  /** What a person does when `status` asks for it. */
+  repair?(stage: On, node: string): Repair;
+  /** Some writes reach only a member that is then given up. */
+  readonly loses?: true;
+}
+
+export const strikesOn = ({ platforms = MANAGED }: Pick<Fault, 'platforms'>, platform: PlatformName): boolean =>
+  platforms.includes(platform);
+
+const AWAY = ['node-off', 'node-unreachable'] as const;
+const REPLACED = /^quorate run replace-failed-member -e node=node002/m;
+const REMOVED = /^quorate run remove-member -e node=node002/m;
+
+/** On the first node after the members, or on a host that nobody knows if there is none. */
+async function announceStranger(stage: Stage, role: 'learner' | 'voter'): Promise<void> {
+  const spare = nodeNumber(stage.members.length + (role === 'voter' ? 1 : 2));
+  const isThere = stage.members.length < 5 && role === 'voter';
+  const url = stage.peerUrl(nodeNumber(1)).replace(/\.1:/, role === 'voter' ? '.76:' : '.77:');
+  await announce(stage, spare, role, isThere ? stage.peerUrl(spare) : url);
+}
+
+/** If no majority tells whose data are right, a person finds out, and types the command that the advice has for that. */
+async function removeSpoilt(stage: Stage, node: string, { advice }: StatusReport): Promise<void> {
+  await stage.compareData?.(advice.reason);
+  const [command] = /quorate run remove-member -e node=NODE/.exec(advice.reason) ?? [];
+  if (command === undefined) throw new Error(`the advice has no command to remove a member: ${advice.reason}`);
+  const { exitCode, said } = await stage.type(command.replace('NODE', node));
+  if (exitCode !== 0) throw new Error(`${node} was not removed: ${said}`);
+}
+
+export const faults: Readonly<Record<string, Fault>> = {
+  'over its quota': { isEarly: true, strike: exceedQuota, advice: /^quorate run defragment/m },
+  'with a spoilt value': {
+    isEarly: true,
+    strike: (stage, node) => stage.spoilValue(node),
+    advice: REMOVED,
+    repair: (stage, node) => ({ shownAs: ['data-differ'], apply: report => removeSpoilt(stage, node, report) }),
+  },
+  'with a wrong peer URL': { isEarly: true, strike: misplace, advice: /^quorate run update-peer-url -e node=node002/m },
+  'with a key in the place of the lock': {
+    isEarly: true,
+    strike: (stage, node) => etcdctl(stage, node, 'put', 'quorate/lock', 'nobody'),
+    advice: /etcdctl .*del quorate\/lock/,
+  },
+  'with a forgotten learner': {
+    isEarly: true,
+    strike: stage => announceStranger(stage, 'learner'),
+    advice: /^quorate run cancel-add -e id=\w+/m,
+  },
+  'with a voter that never started': {
+    isEarly: true,
+    strike: stage => announceStranger(stage, 'voter'),
+    advice: /^quorate run remove-member /m,
+  },
+  removed: {
+    isEarly: true,
+    async strike(stage, node) {
+      const others = stage.members.filter(other => other !== node);
+      const answers = await Promise.all(others.map(other => serves(stage, other)));
+      const asked = others.find((_, i) => answers[i]) ?? node;
+      await etcdctl(stage, asked, 'member', 'remove', await idOn(stage, node, asked));
+    },
+    // Without BCM, there is no overlay to take it out of first.
+    advice: /^quorate run (remove-member -e node=node002|extend-to-three)/m,
+  },
+  'with a hanging API server': {
+    platforms: ['bcm'],
+    strike: stage => stage.breakApiServer('hangs'),
+    advice: /^quorate run restart-api-server/m,
+  },
+  'with an empty snapshot': {
+    async strike(stage, node) {
+      if ((await stage.exec(node, ['ls', stage.backupDirectory])).stdout === '') await stage.run('snapshot');
+      await stage.pause(1);
+      const now = new Date(Number(await must(stage, node, 'date', '+%s')) * 1000);
+      await must(
+        stage,
+        node,
+        'touch',
+        `${stage.backupDirectory}/etcd-${node}-${now.toISOString().replace(/\D/g, '').slice(0, 14)}`,
+      );
+    },
+    advice: /^quorate run snapshot/m,
+  },
+  retired: { strike: (stage, node) => stage.retire(node), advice: /^quorate run (add|start)-member -e node=node002/m },
+  stopped: { strike: (stage, node) => stage.stop(node), advice: /^quorate run start-member -e node=node002/m },
+  'with a damaged database': { strike: (stage, node) => stage.damage(node, 'database'), advice: REPLACED },
+  'with a damaged log': { strike: (stage, node) => stage.damage(node, 'log'), advice: REPLACED },
+  'with a new disk': { strike: (stage, node) => stage.loseData(node), advice: REPLACED },
+  'with a full disk': {
+    platforms: MACHINES,
+    strike: (stage, node) => stage.setFull(node, true),
+    advice: /node002.*full|full.*node002/,
+    repair: (stage, node) => ({ node, shownAs: ['disk-full'], apply: () => stage.setFull(node, false) }),
+  },
+  'cut off': {
+    platforms: MACHINES,
+    strike: (stage, node) => stage.setCut(node, true),
+    advice: /^by hand: node-/m,
+    repair: (stage, node) => ({ node, shownAs: AWAY, apply: () => stage.setCut(node, false) }),
+  },
+  off: {
+    platforms: MACHINES,
+    strike: (stage, node) => stage.takeAway(node),
+    advice: /^by hand: node-/m,
+    repair: (stage, node) => ({ node, shownAs: AWAY, apply: () => stage.bringBack(node) }),
+  },
+  'off for good': {
+    platforms: MACHINES,
+    strike: (stage, node) => stage.takeAway(node),
+    advice: /^quorate run (replace-failed|remove)-member -e node=node002/m,
+    repair: (_, node) => ({ node, shownAs: AWAY, apply: 'never comes back' }),
+  },
+};

@@ -1,0 +1,70 @@
+// A person on call who does what `quorate status` says and nothing else, until it finds nothing more.
+import type { FindingKind } from '../../../src/diagnosis/finding.ts';
+import type { StatusReport } from '../../../src/diagnosis/report.ts';
+import type { Ended, Stage } from './stage.ts';
+
+/** What the person can do by hand, once, if a finding of one of these kinds has no command, or one that did not help. */
+export interface Repair {
+  readonly shownAs: readonly FindingKind[];
+  /** If it is given, the finding must name this node. */
+  readonly node?: string | undefined;
+  /** For a node that never comes back, the person follows the plan for that case. */
+  readonly apply: ((report: StatusReport) => Promise<unknown>) | 'never comes back';
+}
+
+export interface Healed {
+  /** What was typed, and `by hand: KIND` for each repair. */
+  readonly steps: readonly string[];
+  /** The advice that led to each repair. */
+  readonly reasons: readonly string[];
+  /** The commands that failed. A failure may lead on all the same, because it shows what is wrong. */
+  readonly failed: readonly (Ended & { readonly command: string })[];
+}
+
+const MOST_STEPS = 9;
+const PAUSE_S = 2;
+/** What was done may take a moment to show. */
+const MOST_PAUSES = 20;
+const REFUSED = 6;
+
+/** Throws on a dead end, on a circle, and if a guard refuses an advised command. */
+export async function heal(stage: Stage, repairs: readonly Repair[] = []): Promise<Healed> {
+  const open = new Set(repairs);
+  const [steps, reasons]: [string[], string[]] = [[], []];
+  const failed: Healed['failed'][number][] = [];
+  for (let pauses = 0; ; ) {
+    const report = await stage.status();
+    const cause = report.causes.find(({ kind }) => !stage.noise.includes(kind));
+    if (!cause) return { steps, reasons, failed };
+    const stuck = (why: string): Error =>
+      new Error(
+        [`${why}: ${report.advice.reason}`, 'after:', ...steps, ...failed.map(({ said }) => said)].join('\n  '),
+      );
+    if (steps.length === MOST_STEPS) throw stuck('too many steps');
+
+    const fitting = [...open].filter(
+      ({ shownAs, node = '' }) => shownAs.includes(cause.kind) && cause.text.includes(node),
+    );
+    const actions = fitting.flatMap(({ apply }) => (typeof apply === 'function' ? [apply] : []));
+    const isGivenUp = fitting.length > 0 && actions.length === 0;
+    const command = isGivenUp ? report.fallback?.plan[0]?.command : cause.command;
+    if (command !== undefined && command !== steps.at(-1)) {
+      steps.push(command);
+      const ended = await stage.type(command);
+      if (ended.exitCode !== 0) failed.push({ ...ended, command });
+      if (ended.exitCode === REFUSED) throw stuck('refused');
+    } else if (actions.length > 0) {
+      steps.push(`by hand: ${cause.kind}`);
+      reasons.push(report.advice.reason);
+      for (const repair of fitting) if (repair.apply !== 'never comes back') open.delete(repair);
+      for (const action of actions) await action(report);
+    } else {
+      pauses += 1;
+      if (pauses > MOST_PAUSES) throw stuck('a dead end');
+      await stage.pause(PAUSE_S);
+      continue;
+    }
+    pauses = 0;
+    await stage.settle();
+  }
+}

@@ -1,0 +1,109 @@
+// What an administrator of the practice cluster does differently on each platform.
+import { clientUrlOf, tlsOptions } from '../../../src/lab/client.ts';
+import { hostOf, type LabRecord, mayRunEtcd, mustReadRecord } from '../../../src/lab/record.ts';
+import { etcdClusterOf } from '../../../src/lab/site/traits.ts';
+import { certificateOf } from '../../../src/lab/systemd/installation.ts';
+import { etcdctlArgv, succeeded, type TestLab } from '../lab.ts';
+import { cmsh, isActive, overlays, replaceDisk, runTasks, startLearnerByHand, until } from '../runs.ts';
+import type { Stage } from './stage.ts';
+
+type Administration = Pick<Stage, 'configured' | 'stop' | 'retire' | 'enlist' | 'startLearner' | 'loseData'>;
+
+export interface LabPlatform extends Administration, Pick<Stage, 'platform' | 'backupDirectory'> {
+  /** A line for bash on `node` that asks the member there. */
+  etcdctl(node: string, words: string): readonly string[];
+  /** The certificate that the member shows to its peers, and its key. */
+  certificate(node: string): { readonly cert: string; readonly key: string };
+  /** Has all members restarted with the flag; it does not wait for that. */
+  setFlag(flag: string, value: string): Promise<unknown>;
+  /** Keeps the platform from starting etcd while `work` stops and starts it by hand. */
+  undisturbed(work: () => Promise<unknown>): Promise<void>;
+}
+
+const BCM_CERTIFICATES = '/cm/local/apps/etcd/var/etc';
+
+/** etcd is stopped, and BCM gives up on it. */
+export async function stopForGood(lab: TestLab, nodes: readonly string[]): Promise<void> {
+  await whileBcmGivesUp(lab, async () => {
+    await Promise.all(nodes.map(node => lab.must(node, ['systemctl', 'stop', 'etcd'])));
+    await until('CMDaemon has given up', async () => {
+      const events = await cmsh(lab, 'events 20');
+      return nodes.every(node => events.includes(`${node}: Service etcd died`));
+    });
+  });
+}
+
+async function whileBcmGivesUp(lab: TestLab, work: () => Promise<unknown>): Promise<void> {
+  succeeded(await lab.lab('fault', 'cmdaemon', 'givesUp=true'));
+  await work();
+  succeeded(await lab.lab('fault', 'cmdaemon', 'givesUp=false'));
+}
+
+export function bcmOnLab(lab: TestLab, { site, members }: LabRecord): LabPlatform {
+  const inOverlay = (commands: string): Promise<string> =>
+    cmsh(lab, `configurationoverlay; use ${etcdClusterOf(site)}-etcd; ${commands}; commit`);
+  return {
+    platform: 'bcm',
+    backupDirectory: '/cm/shared/backup/etcd',
+    etcdctl: (_, words) => etcdctlArgv(words),
+    certificate: () => ({ cert: `${BCM_CERTIFICATES}/member.pem`, key: `${BCM_CERTIFICATES}/member.key` }),
+    setFlag: (flag, value) => inOverlay(`roles; use etcd::host; append options "--${flag}=${value}"`),
+    undisturbed: work => whileBcmGivesUp(lab, work),
+    configured: () => overlays(lab),
+    stop: (...nodes) => stopForGood(lab, nodes),
+    async retire(node) {
+      await inOverlay(`removefrom nodes ${node}`);
+      await until(`${node} is stopped`, async () => !(await isActive(lab, node)));
+    },
+    enlist: async node => void (await inOverlay(`append nodes ${node}`)),
+    startLearner: node => startLearnerByHand(lab, node, members),
+    loseData: node => replaceDisk(lab, node),
+  };
+}
+
+/** For the installation `environment`. */
+export function systemdOnLab(lab: TestLab, record: LabRecord): LabPlatform {
+  const sh = async (node: string, script: string): Promise<void> => void (await lab.must(node, ['sh', '-ec', script]));
+  const nodes = record.hosts.filter(host => mayRunEtcd(record, host)).map(({ name }) => name);
+  const isEnabled = async (node: string): Promise<boolean> =>
+    (await lab.exec(node, ['systemctl', 'is-enabled', 'etcd'])).exitCode === 0;
+  return {
+    platform: 'systemd',
+    backupDirectory: '/var/backups/etcd',
+    etcdctl(node, words) {
+      const host = hostOf(record, node);
+      return [
+        'bash',
+        '-c',
+        `etcdctl --endpoints=${clientUrlOf(record, host)} ${tlsOptions(record, host).join(' ')} ${words}`,
+      ];
+    },
+    certificate: node => certificateOf('member', node),
+    setFlag(flag, value) {
+      const variable = `ETCD_${flag.toUpperCase().replaceAll('-', '_')}=${value}`;
+      const script = `echo ${variable} >> /etc/etcd.env; systemctl restart --no-block etcd`;
+      return Promise.all(record.members.map(node => sh(node, script)));
+    },
+    undisturbed: async work => void (await work()),
+    async configured() {
+      const [now, enabled] = await Promise.all([
+        mustReadRecord(lab.paths, lab.name),
+        Promise.all(nodes.map(isEnabled)),
+      ]);
+      return { members: nodes.filter((node, i) => enabled[i] && !hostOf(now, node).cut), learners: [] };
+    },
+    stop: async (...stopped) => void (await Promise.all(stopped.map(node => sh(node, 'systemctl stop etcd')))),
+    retire: node => sh(node, 'systemctl disable --now etcd'),
+    enlist: node => sh(node, 'systemctl enable --now --no-block etcd'),
+    async startLearner(node) {
+      const modules = ['etcd_issue_certificates: {}', 'etcd_unit: { joins: true, started: true }'];
+      const { exitCode, said } = await runTasks(
+        lab,
+        modules.map(module => `{ ${module}, delegate_to: ${node} }`),
+      );
+      if (exitCode !== 0) throw new Error(`the learner on ${node} was not started: ${said}`);
+      await until(`${node} runs`, () => isActive(lab, node));
+    },
+    loseData: node => sh(node, 'systemctl stop etcd; rm -rf /var/lib/etcd/member; systemctl start --no-block etcd'),
+  };
+}

@@ -1,0 +1,137 @@
+// The stage on a practice cluster.
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { FindingKind } from '../../../src/diagnosis/finding.ts';
+import type { StatusReport } from '../../../src/diagnosis/report.ts';
+import { mustReadRecord } from '../../../src/lab/record.ts';
+import { succeeded, type TestLab } from '../lab.ts';
+import { addressOf, quickly, runPlaybook } from '../runs.ts';
+import { until, untilServing } from './by-hand.ts';
+import { bcmOnLab, systemdOnLab } from './lab-platforms.ts';
+import { type Ended, type Inputs, node as nodeNumber, type Stage } from './stage.ts';
+
+export interface LabStage extends Stage {
+  readonly lab: TestLab;
+  /** Runs a script of bash that must succeed, and returns its output. */
+  sh(host: string, script: string): Promise<string>;
+  /** `quorate lab fault WORDS…` */
+  fault(...words: readonly string[]): Promise<void>;
+}
+
+const DATA = '/var/lib/etcd';
+const GOOD_VALUE = 'AAAABBBBCCCC';
+const SPOILT_VALUE = 'AAAABBBBCCCX';
+
+/** They tell how busy the machine is on which the test runs. */
+const LATENCY: readonly FindingKind[] = ['disk-slow', 'peers-slow'];
+
+export const withoutLatency = <T extends { kind: FindingKind }>(causes: readonly T[]): readonly T[] =>
+  causes.filter(({ kind }) => !LATENCY.includes(kind));
+
+/** What stands after `quorate run`. */
+export function wordsOf(playbook: string, inputs: Inputs = {}, allow: readonly string[] = []): readonly string[] {
+  const given = Object.entries(inputs).flatMap(([name, value]) => ['-e', `${name}=${value}`]);
+  return [playbook, ...given, ...allow.flatMap(risk => ['--allow', risk])];
+}
+
+async function statusOf(lab: TestLab): Promise<StatusReport> {
+  const { stdout, stderr } = await lab.exec('headnode', ['quorate', 'status', '--json']);
+  if (stdout === '') throw new Error(`status gives no report: ${stderr}`);
+  return JSON.parse(stdout);
+}
+
+/** In a login shell, as it stands there. A run is told that its question is answered, and need not watch health for long. */
+async function type(lab: TestLab, command: string): Promise<Ended> {
+  const run = /^quorate run (.*)$/.exec(command)?.[1];
+  const words = run === undefined ? command : `quorate run ${quickly(run.split(' ')).join(' ')}`;
+  const line = /^quorate (run|resume) /.test(command) ? `${words} --yes` : words;
+  const { exitCode, stdout, stderr } = await lab.exec('headnode', ['bash', '--login', '-c', line]);
+  return { exitCode, said: exitCode === 0 ? '' : `${stdout}${stderr}` };
+}
+
+export async function labStage(lab: TestLab): Promise<LabStage> {
+  const record = await mustReadRecord(lab.paths, lab.name);
+  const { certificate, setFlag, undisturbed, etcdctl, ...platform } = (record.systemd ? systemdOnLab : bcmOnLab)(
+    lab,
+    record,
+  );
+  const sh = (host: string, script: string): Promise<string> => lab.must(host, ['bash', '-c', script]);
+  const fault = async (...words: readonly string[]): Promise<void> => void succeeded(await lab.lab('fault', ...words));
+  /** Unlike the fault `kill-etcd`, it does not mind if no etcd runs. */
+  const kill = (node: string): Promise<unknown> => lab.exec(node, ['systemctl', 'kill', '--signal=KILL', 'etcd']);
+
+  const stage: LabStage = {
+    ...platform,
+    lab,
+    sh,
+    fault,
+    members: record.members,
+    // The others tell of the last minutes, or only ask for a first snapshot.
+    noise: [...LATENCY, 'etcd-unsteady', 'leader-unstable', 'backup-missing'],
+    dataDirectory: () => DATA,
+    peerUrl: node => `https://${addressOf(node)}:${record.etcdPorts.peer}`,
+    run: (...given) => runPlaybook(lab, wordsOf(...given)),
+    status: () => statusOf(lab),
+    type: command => type(lab, command),
+    exec: lab.exec,
+    etcdctl: (node, words) => lab.exec(node, etcdctl(node, words.join(' '))),
+    launchOf: node => sh(node, 'cd /proc/$(systemctl show -p MainPID etcd | cut -d= -f2) && cat cmdline environ; true'),
+    async compareData(advice) {
+      const [compare = 'true'] = /diff -a <\(.*\)(?=\. Then)/.exec(advice) ?? [];
+      const { stdout } = await lab.exec('headnode', ['bash', '--login', '-c', `module load etcd; ${compare}`]);
+      if (!stdout.includes(SPOILT_VALUE)) throw new Error(`${compare} shows: ${stdout}`);
+    },
+    startWriting: async () => void succeeded(await lab.lab('writer', 'start')),
+    async checkWrites() {
+      // It ends with 4 if writes are lost.
+      const { stdout, stderr } = await lab.lab('writer', 'check', '--json');
+      if (stdout === '') throw new Error(stderr);
+      return JSON.parse(stdout);
+    },
+    pause: seconds => sleep(seconds * 1000),
+    settle: async () => {},
+    takeAway: node => fault('power-off', node),
+    bringBack: node => fault('power-on', node),
+    setCut: (node, isCut) => fault(isCut ? 'cut' : 'heal', node),
+    async configure(flag, value) {
+      await setFlag(flag, value);
+      for (const node of record.members)
+        await until(stage, `${node} has --${flag}`, async () => (await stage.launchOf(node)).includes(`=${value}`));
+      await untilServing(stage, record.members);
+    },
+    async damage(node, part) {
+      const zero =
+        'dd if=/dev/zero of=$db bs=4096 seek=2 count=$(($(stat -c %s $db) / 4096 - 2)) conv=notrunc status=none';
+      const scripts = {
+        log: `for f in ${DATA}/member/wal/*.wal; do head -c 4096 /dev/urandom > $f; done`,
+        database: `systemctl kill --signal=STOP etcd; db=${DATA}/member/snap/db; ${zero}`,
+      };
+      await sh(node, scripts[part]);
+      await kill(node);
+    },
+    async setFull(node, isFull) {
+      await fault(isFull ? 'fill' : 'free', node);
+      if (isFull) await kill(node);
+    },
+    async spoilValue(node) {
+      succeeded(await stage.etcdctl(node, ['put', 'odd', GOOD_VALUE]));
+      // etcd writes its database every 100 ms. The file keeps its owner.
+      const spoil = `sed -i s/${GOOD_VALUE}/${SPOILT_VALUE}/g ${DATA}/member/snap/db`;
+      await undisturbed(() => sh(node, `sleep 1; systemctl stop etcd; ${spoil}; systemctl start etcd`));
+    },
+    async spoilCertificate(node) {
+      const { cert, key } = certificate(node);
+      const request = 'openssl req -x509 -newkey rsa:2048 -nodes -days 1 -subj /CN=wrong';
+      await sh(node, `${request} -keyout ${key} -out ${cert} 2>/dev/null && systemctl restart --no-block etcd`);
+    },
+    async fillHistory() {
+      const put = etcdctl(nodeNumber(1), 'put filling');
+      for (let i = 0; i < 20; i += 1)
+        if ((await lab.exec(nodeNumber(1), put, 'x'.repeat(2 ** 20))).exitCode !== 0) return;
+    },
+    async breakApiServer(how) {
+      await sh('headnode', how === 'hangs' ? 'kill -STOP $(pgrep -x kube-apiserver)' : 'systemctl stop kube-apiserver');
+    },
+    installLaterEtcd: async () => void succeeded(await lab.lab('install-etcd', '3.5')),
+  };
+  return stage;
+}

@@ -1,0 +1,170 @@
+// The stage on the in-memory cluster.
+import { exitCode } from '../../../src/runner/exit-code.ts';
+import { changesIn } from '../changes.ts';
+import type { Finished } from '../lab.ts';
+import { API_SERVER_UNIT } from '../memory-cluster/api-server.ts';
+import { leadingServer, peerUrlOf } from '../memory-cluster/by-hand.ts';
+import type { MemoryCluster } from '../memory-cluster/cluster.ts';
+import { execute } from '../memory-cluster/connection.ts';
+import { EtcdError, withKey } from '../memory-cluster/database.ts';
+import { bringBack, emptyDisk, expireCertificateSoon, takeAway } from '../memory-cluster/events.ts';
+import type { AtMoment } from '../memory-cluster/process.ts';
+import { runOn } from '../memory-cluster/runs.ts';
+import { statusOn } from '../memory-cluster/status.ts';
+import { type Ended, type Inputs, nodesUpTo, type Stage, type StageRun } from './stage.ts';
+
+/** Longer than BCM takes to issue a certificate and start a member. */
+const SETTLE_S = 90;
+const MEGABYTE = 'x'.repeat(2 ** 20);
+
+export function memoryStage(cluster: MemoryCluster): Stage {
+  const { platform } = cluster;
+  let isWriting = false;
+  let lastJob = '';
+  const settle = (): Promise<void> => cluster.pass(SETTLE_S);
+
+  async function exec(host: string, argv: readonly string[]): Promise<Finished> {
+    const machine = cluster.machine(host);
+    if (!machine.isOn) return { exitCode: 4, stdout: '', stderr: `${host} is off` };
+    const { code, stdout, stderr } = await execute(cluster, machine, { argv });
+    return { exitCode: code, stdout, stderr };
+  }
+
+  const etcdctl = (node: string, words: readonly string[]): Promise<Finished> =>
+    exec(node, ['etcdctl', `--endpoints=${peerUrlOf(cluster, node).replace(':2380', ':2379')}`, ...words]);
+
+  /** The client writes before each change. */
+  const at: AtMoment = moment => {
+    if (isWriting && 'event' in moment && moment.event.type === 'changing') cluster.write();
+    return undefined;
+  };
+
+  async function run(playbook: string, inputs: Inputs = {}, allow: readonly string[] = []): Promise<StageRun> {
+    const job = JSON.stringify([playbook, inputs]);
+    const { outcome, error, events } = await runOn(cluster, playbook, inputs, { allow, at, repeated: job === lastJob });
+    lastJob = job;
+    if (outcome === 'killed') throw new Error(`${playbook} has not ended`);
+    const said = [error?.message, error?.hint].filter(Boolean).join('\n');
+    return { exitCode: exitCode(outcome), said, changes: changesIn(events) };
+  }
+
+  async function type(command: string): Promise<Ended> {
+    const [, playbook] = /^quorate run (\S+)/.exec(command) ?? [];
+    if (playbook !== undefined) {
+      const inputs = [...command.matchAll(/-e (\w+)=(\S+)/g)].map(([, name, value]) => [name, value]);
+      const allow = [...command.matchAll(/--allow (\S+)/g)].map(([, risk = '']) => risk);
+      return await run(playbook, Object.fromEntries(inputs), allow);
+    }
+    const { exitCode, stderr } = await typeInShell(command);
+    return { exitCode, said: stderr };
+  }
+
+  /** The model has no shell, so it takes only the program and its plain words from the line. */
+  function typeInShell(command: string): Promise<Finished> {
+    const [, cmsh] = /^cmsh -c '(.*)'$/.exec(command) ?? [];
+    if (cmsh !== undefined) return exec('headnode', ['cmsh', '-q', '-c', cmsh]);
+    const [, host = 'headnode', line = command] = /^ssh (\w+) (.*)$/.exec(command) ?? [];
+    const [, request] = /etcdctl (?:--\S+ )*([\w /]+)/.exec(line) ?? [];
+    const asked = cluster.machine(host).server ? host : leadingServer(cluster).host.name;
+    return request === undefined ? exec(host, line.split(' ')) : etcdctl(asked, request.trim().split(' '));
+  }
+
+  return {
+    platform: platform.name,
+    members: nodesUpTo(cluster.healthyVoters.length),
+    noise: [],
+    backupDirectory: platform.backupDirectory,
+    dataDirectory: node => platform.dataDirectory(cluster.machine(node)),
+    peerUrl: node => peerUrlOf(cluster, node),
+    run,
+    status: () => statusOn(cluster),
+    type,
+    exec,
+    etcdctl,
+    configured: async () => platform.configured(cluster),
+    async launchOf(node) {
+      const { argv, environment } = cluster.machine(node).etcdLaunch;
+      return [...argv, ...[...environment].map(pair => pair.join('='))].join('\n');
+    },
+    async startWriting() {
+      isWriting = true;
+      cluster.write();
+    },
+    async checkWrites() {
+      isWriting = false;
+      const databases = cluster.healthyVoters.map(({ data }) => data.database);
+      const lost = cluster.acknowledged.filter(key => databases.some(({ keys }) => !keys.has(key)));
+      const contents = new Set(databases.map(({ keys, flaw }) => JSON.stringify([flaw, ...keys.keys()])));
+      return { acknowledged: cluster.acknowledged.length, lost: lost.length, hashesEqual: contents.size === 1 };
+    },
+    pause: seconds => cluster.pass(seconds),
+    settle,
+    takeAway: async node => takeAway(cluster, node),
+    bringBack: async node => bringBack(cluster, node),
+    setCut: async (node, isCut) => cluster.machine(node).setCut(isCut),
+    async stop(...nodes) {
+      for (const node of nodes) await platform.stop(cluster, cluster.machine(node));
+    },
+    async retire(node) {
+      await platform.retire(cluster, cluster.machine(node));
+      await cluster.pass(5);
+    },
+    async enlist(node) {
+      await platform.enlist(cluster, cluster.machine(node));
+      await settle();
+    },
+    async startLearner(node) {
+      await platform.startLearner(cluster, cluster.machine(node));
+      await settle();
+    },
+    async configure(flag, value) {
+      await platform.configure(cluster, { [flag]: value });
+      await cluster.pass(30);
+    },
+    async loseData(node) {
+      emptyDisk(cluster, node);
+      restart(cluster, node);
+    },
+    async damage(node, part) {
+      const { disk, dataPaths } = cluster.machine(node);
+      const directory = part === 'log' ? dataPaths.wal : dataPaths.snap;
+      cluster.machine(node).stop();
+      for (const name of disk.find(directory) ? disk.names(directory) : [])
+        disk.writeText(`${directory}/${name}`, 'garbage', 0o600, disk.get(directory).owner);
+      restart(cluster, node);
+    },
+    async setFull(node, isFull) {
+      cluster.machine(node).isFull = isFull;
+      if (isFull) restart(cluster, node);
+    },
+    async spoilValue(node) {
+      const { server } = cluster.machine(node);
+      if (!server) return;
+      server.data = { ...server.data, database: { ...server.data.database, flaw: node } };
+      server.host.save(server.data);
+    },
+    spoilCertificate: async node => expireCertificateSoon(cluster, node),
+    async fillHistory() {
+      try {
+        for (let i = 0; i < 20; i += 1)
+          cluster.etcd.write(leadingServer(cluster), old => withKey(old, 'filling', MEGABYTE));
+      } catch (error) {
+        if (!(error instanceof EtcdError)) throw error;
+      }
+    },
+    async breakApiServer(how) {
+      if (how === 'stopped') cluster.apiHost?.stop(API_SERVER_UNIT);
+      else cluster.hungApiServerPid = cluster.apiHost?.pids.get(API_SERVER_UNIT);
+    },
+    async installLaterEtcd() {
+      for (const machine of cluster.machines) machine.installedVersion = '3.4.37';
+    },
+  };
+}
+
+/** On a host that is off, that is left to the next boot. */
+function restart(cluster: MemoryCluster, node: string): void {
+  const machine = cluster.machine(node);
+  machine.stop();
+  if (machine.isOn) machine.start();
+}

@@ -1,0 +1,115 @@
+// The driver behind which the scenarios and the faults are written once, for the in-memory cluster and for the practice cluster.
+import type { PlatformName } from '../../../src/core/cluster.ts';
+import type { Json } from '../../../src/core/value.ts';
+import type { FindingKind } from '../../../src/diagnosis/finding.ts';
+import type { StatusReport } from '../../../src/diagnosis/report.ts';
+import type { Finished } from '../lab.ts';
+
+export type Inputs = Readonly<Record<string, Json>>;
+
+/** How a run or a typed command has ended. */
+export interface Ended {
+  readonly exitCode: number;
+  /** The error with its hint; empty after a success. */
+  readonly said: string;
+}
+
+export interface StageRun extends Ended {
+  /** The names of the tasks that changed something. */
+  readonly changes: readonly string[];
+}
+
+/** What became of the writes of the client. */
+export interface Written {
+  readonly acknowledged: number;
+  /** How many of them a voter lacks. */
+  readonly lost: number;
+  readonly hashesEqual: boolean;
+  /** Absent in memory, where an election takes no time. */
+  readonly longestGapMs?: number | undefined;
+}
+
+/** The nodes on which the platform runs etcd. Only BCM keeps those of learners apart. */
+export interface Configured {
+  readonly members: readonly string[];
+  readonly learners: readonly string[];
+}
+
+export interface Stage {
+  readonly platform: PlatformName;
+  /** The nodes of the members that the cluster began with. */
+  readonly members: readonly string[];
+  /** Findings that say more about the machine on which the test runs, or about a young cluster, than about a fault. */
+  readonly noise: readonly FindingKind[];
+  readonly backupDirectory: string;
+  dataDirectory(node: string): string;
+  peerUrl(node: string): string;
+
+  // quorate.
+
+  /** With `--yes`. */
+  run(playbook: string, inputs?: Inputs, allow?: readonly string[]): Promise<StageRun>;
+  status(): Promise<StatusReport>;
+  /** Types a command that `status` has printed. */
+  type(command: string): Promise<Ended>;
+
+  // Other eyes and hands than quorate's.
+
+  exec(host: string, argv: readonly string[]): Promise<Finished>;
+  /** Asks the member on `node`. */
+  etcdctl(node: string, words: readonly string[]): Promise<Finished>;
+  configured(): Promise<Configured>;
+  /** The arguments and the environment of the etcd that runs there. */
+  launchOf(node: string): Promise<string>;
+  /** Runs the comparison of the members' keys that an advice has in it, and throws unless that shows the spoilt value. It needs a shell. */
+  compareData?(advice: string): Promise<void>;
+  startWriting(): Promise<void>;
+  /** Stops the client, and looks for its writes on all voters. */
+  checkWrites(): Promise<Written>;
+
+  // Time.
+
+  pause(seconds: number): Promise<void>;
+  /** Lets the platform finish what it has begun. On the practice cluster, time passes by itself. */
+  settle(): Promise<void>;
+
+  // What happens to a cluster.
+
+  /** Switches the node off. On `local`, where hosts are folders, it only stops etcd. */
+  takeAway(node: string): Promise<void>;
+  bringBack(node: string): Promise<void>;
+  setCut(node: string, isCut: boolean): Promise<void>;
+  /** Stops etcd so that the platform does not start it again. */
+  stop(...nodes: readonly string[]): Promise<void>;
+  /** Has the platform no longer run etcd on the node, which stays a member. */
+  retire(node: string): Promise<void>;
+  /** Undoes `retire`. */
+  enlist(node: string): Promise<void>;
+  /** Starts etcd on the node of a learner that was added. */
+  startLearner(node: string): Promise<void>;
+  /** Sets a flag of etcd on all members, and restarts them. */
+  configure(flag: string, value: string): Promise<void>;
+  /** The platform starts etcd there without data. */
+  loseData(node: string): Promise<void>;
+  /** The platform starts etcd there on garbage. */
+  damage(node: string, part: 'database' | 'log'): Promise<void>;
+  /** A full disk ends etcd. */
+  setFull(node: string, isFull: boolean): Promise<void>;
+  /** Changes a value in the database of one member, which does not notice. */
+  spoilValue(node: string): Promise<void>;
+  /** Gives the member a certificate that has to be renewed. */
+  spoilCertificate(node: string): Promise<void>;
+  /** Overwrites one key with a megabyte, twenty times or until etcd refuses. */
+  fillHistory(): Promise<void>;
+  breakApiServer(how: 'hangs' | 'stopped'): Promise<void>;
+  /** Puts a later etcd in the place of 3.4 on all hosts, without restarting anything. */
+  installLaterEtcd(): Promise<void>;
+}
+
+export const node = (number: number): string => `node00${number}`;
+export const nodesUpTo = (count: number): readonly string[] => Array.from({ length: count }, (_, i) => node(i + 1));
+
+/** The platforms on which quorate starts and stops members. */
+export const MANAGED: readonly PlatformName[] = ['bcm', 'systemd', 'local'];
+/** Those whose hosts are machines, which can be off, and have certificates. */
+export const MACHINES: readonly PlatformName[] = ['bcm', 'systemd'];
