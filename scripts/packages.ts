@@ -16,6 +16,9 @@ const testPackages = {
   shellcheck: '/usr/bin/shellcheck',
   // Shows and prints the report of a run.
   chromium: '/usr/bin/chromium',
+  // The manual's lines that show lint's findings in an editor.
+  vim: '/usr/bin/vim.basic',
+  neovim: '/usr/bin/nvim',
   // Expressions, templates and filters are compared with the originals.
   'python3-jinja2': '/usr/lib/python3/dist-packages/jinja2',
   'ansible-core': '/usr/lib/python3/dist-packages/ansible',

@@ -13,7 +13,7 @@ function nonNegativeInteger(text: string): number {
   return text === '0' ? 0 : positiveInteger(text);
 }
 
-const lintFormats = ['human', 'json', 'sarif', 'junit', 'github', 'gitlab'] as const;
+const lintFormats = ['human', 'line', 'json', 'sarif', 'junit', 'github', 'gitlab'] as const;
 
 /**
  * Parses `argv` (without node and script), runs the command and returns its exit code. The code of a command is loaded
@@ -175,6 +175,8 @@ export function createProgram(argv: readonly string[], io: Io) {
         nonNegativeInteger,
       ),
     )
+    .option('--strict', 'make errors of what is unsupported, not checked or unproven (default with `params`)')
+    .option('--no-strict', 'keep these as warnings, also in playbooks with `params`')
     .option('--baseline <file>', 'ignore the known findings that this file lists')
     .option('--write-baseline', 'record the current findings as the baseline')
     .addOption(new Option('--fix', 'fix simple problems automatically').conflicts('writeBaseline'))

@@ -7,6 +7,8 @@ export const codes = {
   'file-not-found': 'A file does not exist or cannot be read.',
   'outside-file': 'A file is outside the folder that is linted, directly or through a link, and was not read.',
   'unreadable-file': 'A file is not UTF-8 text, contains control characters, or is too large.',
+  unsupported: 'Ansible accepts this, but quorate cannot run it; a run refuses it before the first change.',
+  'not-checked': 'Lint could not find or follow something, so it was not checked; a run decides whether it is there.',
   'lint-limit': 'Checking a file needs more time or memory than lint allows, so the check was stopped.',
   'yaml-syntax': 'The text is not valid YAML; only the first error is shown, because it often causes the later ones.',
   'encrypted-value': 'A value or a file is encrypted with Ansible Vault, and no given password opens it.',
@@ -120,7 +122,7 @@ export const codes = {
   // Configuring lint
   'invalid-config': 'The lint configuration `quorate.yml` or a baseline is not valid.',
   'invalid-ignore':
-    'A `# quorate-ignore` comment has no reason, names a code that does not exist, or one that cannot be ignored because `run` reports it too.',
+    'A `# quorate-ignore` comment has no reason, names a code that does not exist, or stands at a file that cannot be parsed.',
   'unused-ignore': 'A `# quorate-ignore` comment matches no finding.',
   'obsolete-baseline': 'The baseline contains a finding that no longer occurs.',
 } as const satisfies Record<string, string>;

@@ -13,6 +13,40 @@ export interface Diagnostic {
   readonly fix?: Fix;
   /** The filter, test or lookup that does not exist: a project or a collection may have it. */
   readonly plugin?: MissingPlugin;
+  /** Set if the finding does not prove that the playbook is wrong. `severity` is then what it means for a run. */
+  readonly doubt?: Doubt | undefined;
+  /** The thing that was not found. Lint looks for signs that it exists where the playbook runs. */
+  readonly absent?: Absent | undefined;
+  /** True for a warning about something that is usually intended in a playbook without `params`. Lint leaves it out. */
+  readonly isMinor?: boolean | undefined;
+  /** In a report of lint, the specific code of a finding that is reported as `unsupported` or `not-checked`. */
+  readonly cause?: Code | undefined;
+}
+
+/**
+ * Why a finding is no proof of a mistake.
+ *
+ * - `unsupported`: Ansible accepts this, but quorate cannot run it.
+ * - `not-checked`: something could not be found, read or followed.
+ * - `unproven`: it is a mistake only if a branch is taken, or if a value is what lint assumes.
+ */
+export type Doubt = 'unsupported' | 'not-checked' | 'unproven';
+
+export interface Absent {
+  readonly kind: 'role' | 'file' | 'module' | 'variable';
+  /** As the playbook writes it. */
+  readonly name: string;
+}
+
+/** Adds a doubt to an error that has none. */
+export function withDoubt(finding: Diagnostic, doubt: Doubt): Diagnostic {
+  return finding.severity === 'error' && finding.doubt === undefined ? { ...finding, doubt } : finding;
+}
+
+/** Orders findings with the same place and message: a proven error outweighs one in doubt, and that a warning. */
+export function weightOf({ severity, doubt }: Diagnostic): number {
+  if (severity === 'warning') return 0;
+  return doubt === undefined ? 2 : 1;
 }
 
 export interface MissingPlugin {

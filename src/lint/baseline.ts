@@ -1,11 +1,15 @@
+import { rulesOfFormerBaselines } from '../compatibility/baseline-rules.ts';
 import { currentCode } from '../compatibility/former-names.ts';
+import { codes } from '../core/codes.ts';
 import type { Diagnostic, Outcome } from '../core/diagnostic.ts';
 import type { Source } from '../core/source.ts';
-import { entry, type Node, startOf } from '../language/syntax/document.ts';
+import { entry, type Node, startOf, textsIn } from '../language/syntax/document.ts';
 import { Findings } from '../language/syntax/findings.ts';
 import { parseYaml } from '../language/syntax/yaml.ts';
 import { baselineFingerprint, fingerprint } from './fingerprint.ts';
-import { isRefused, type JudgedFinding } from './report.ts';
+import { type JudgedFinding, mayHideFindings } from './report.ts';
+import { isParseError } from './severity/doubts.ts';
+import { reportedCode } from './severity/severity.ts';
 
 /** A finding in the baseline, with the number of times it occurs. `path` is relative to the baseline's folder; `message` is for people who read the file. */
 interface BaselineFinding {
@@ -18,14 +22,27 @@ interface BaselineFinding {
 
 /** The findings that existed when a team started to lint, so that only new ones count. */
 export interface Baseline {
+  /** The codes that lint could report when the baseline was written. */
+  readonly rules: readonly string[];
   readonly entries: readonly { readonly known: BaselineFinding; readonly node: Node }[];
 }
 
 /** Converts a file name, as in messages, to the path relative to the baseline's folder. */
 export type RelativePath = (name: string) => string;
 
-/** In version 1, a fingerprint also depended on the message. */
-const VERSION = 2;
+/** In version 1, a fingerprint also depended on the message. Version 3 lists the rules. */
+const VERSION = 3;
+
+const allCodes = Object.keys(codes);
+
+/** The codes that lint can report: all but those that need hosts, inputs or a run. */
+const currentRules: readonly string[] = [
+  ...allCodes.slice(0, allCodes.indexOf('task-failed')),
+  'untrusted-file',
+  ...allCodes.slice(allCodes.indexOf('invalid-config')),
+]
+  .filter(code => !['unknown-node', 'no-hosts', 'host-count', 'unknown-tag'].includes(code))
+  .toSorted();
 
 const REWRITE = 'write a new one with `quorate lint --write-baseline`';
 
@@ -35,13 +52,14 @@ export function readBaseline(source: Source): Outcome<Baseline> {
   if (diagnostics.length > 0) return { diagnostics };
   const found = new Findings();
   const version = value && at(value, 'version');
-  const isKnown = version === 1 || version === VERSION;
-  const list = value?.kind === 'map' && isKnown ? entry(value, 'findings')?.value : undefined;
-  if (list?.kind !== 'list') {
+  const map = value?.kind === 'map' ? value : undefined;
+  const rules = version === VERSION ? rulesIn(map && entry(map, 'rules')?.value) : rulesOfFormerBaselines.get(version);
+  const list = map && entry(map, 'findings')?.value;
+  if (!rules || list?.kind !== 'list') {
     found.error(
       'invalid-config',
       value?.span ?? startOf(source),
-      `${source.name} is not a baseline of version 1 or ${VERSION}`,
+      `${source.name} is not a baseline of version 1 to ${VERSION}`,
       {
         hint: REWRITE,
       },
@@ -54,7 +72,13 @@ export function readBaseline(source: Source): Outcome<Baseline> {
       found.error('invalid-config', node.span, 'this is not a valid finding of a baseline', { hint: REWRITE });
     return known ? [{ known, node }] : [];
   });
-  return found.diagnostics.length > 0 ? { diagnostics: found.diagnostics } : { value: { entries }, diagnostics: [] };
+  return found.diagnostics.length > 0
+    ? { diagnostics: found.diagnostics }
+    : { value: { rules, entries }, diagnostics: [] };
+}
+
+function rulesIn(node: Node | undefined): readonly string[] | undefined {
+  return node?.kind === 'list' ? textsIn(node)?.map(({ value }) => currentCode(value)) : undefined;
 }
 
 function parseFinding(node: Node): BaselineFinding | undefined {
@@ -72,13 +96,14 @@ function at(node: Node, key: string) {
 }
 
 /**
- * Creates a baseline of all open findings. Returns its text, their count, and as `left` the findings that cannot be in a baseline because `run`
- * refuses them. `others` are entries of the old baseline for files that were not checked.
+ * Creates a baseline of all open findings. Returns its text, their count, and as `left` the findings that cannot be in a baseline such as parse
+ * errors. `others` are entries of the old baseline for files that were not checked.
  */
 export function createBaseline(
   judged: readonly JudgedFinding[],
   relative: RelativePath,
   others: readonly BaselineFinding[] = [],
+  rules: readonly string[] = currentRules,
 ): { readonly text: string; readonly count: number; readonly left: readonly JudgedFinding[] } {
   const known = new Map<string, BaselineFinding>();
   const left: JudgedFinding[] = [];
@@ -95,13 +120,13 @@ export function createBaseline(
   }
   const count = [...known.values()].reduce((sum, one) => sum + one.count, 0);
   const findings = [...known.values(), ...others].toSorted((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
-  return { text: `${JSON.stringify({ version: VERSION, findings }, undefined, 2)}\n`, count, left };
+  return { text: `${JSON.stringify({ version: VERSION, rules, findings }, undefined, 2)}\n`, count, left };
 }
 
-/** Marks the findings that are in the baseline, and reports its entries for `checked` files that no longer occur (`obsolete-baseline`). */
+/** Marks the findings that are in the baseline, and reports its entries for `checked` files that no longer occur (`obsolete-baseline`). Warnings of rules that are newer than the baseline are exempt. */
 export function applyBaseline(
   judged: readonly JudgedFinding[],
-  { entries }: Baseline,
+  { entries, rules }: Baseline,
   relative: RelativePath,
   checked: (path: string) => boolean,
 ): readonly JudgedFinding[] {
@@ -119,7 +144,7 @@ export function applyBaseline(
   });
   const obsolete = new Findings();
   // Errors can hide other findings, so nothing is obsolete for certain.
-  const hidden = judged.some(({ finding }) => isRefused(finding));
+  const hidden = mayHideFindings(marked);
   for (const { known, node } of hidden ? [] : entries) {
     const count = left.get(keyOf(known)) ?? 0;
     if (count === 0 || !checked(known.path)) continue;
@@ -133,7 +158,14 @@ export function applyBaseline(
       },
     );
   }
-  return [...marked, ...obsolete.diagnostics.map(finding => ({ finding }))];
+  const isNewer = (finding: Diagnostic): boolean =>
+    finding.severity === 'warning' && !rules.includes(reportedCode(finding));
+  // A finding can also be gone because a newer release is more precise.
+  const isOutdated = currentRules.some(code => !rules.includes(code));
+  return [
+    ...marked.map(one => (!one.suppressed && isNewer(one.finding) ? { ...one, isExempt: true } : one)),
+    ...obsolete.diagnostics.map(finding => ({ finding, isExempt: isOutdated })),
+  ];
 }
 
 /**
@@ -148,7 +180,7 @@ function* possibleKeys(finding: Diagnostic, path: string, nearby: Baseline['entr
 }
 
 function canBeInBaseline(finding: Diagnostic): boolean {
-  return finding.span !== undefined && finding.code !== 'obsolete-baseline' && !isRefused(finding);
+  return finding.span !== undefined && finding.code !== 'obsolete-baseline' && !isParseError(finding);
 }
 
 const keyOf = ({ code, path, fingerprint }: Pick<BaselineFinding, 'code' | 'path' | 'fingerprint'>): string =>

@@ -8,9 +8,13 @@ import { rules } from './rules.ts';
 
 const inOrder = [...rules.filter(rule => !rule.afterOthers), ...rules.filter(rule => rule.afterOthers)];
 
-/** The findings about the procedure, and those of all rules. A shipped procedure that the playbook calls has none. */
-export function checkRules(sequences: TaskSequences, inventory: Inventory | undefined): readonly Diagnostic[] {
-  const inProcedures = checkProcedures(sequences);
+/** The findings about the procedure, and those of all rules. A shipped procedure that the playbook calls has none. A procedure is followed only if `isWhole`: all of its tasks were understood. */
+export function checkRules(
+  sequences: TaskSequences,
+  inventory: Inventory | undefined,
+  isWhole = true,
+): readonly Diagnostic[] {
+  const inProcedures = isWhole ? checkProcedures(sequences) : [];
   const reported = new Set(
     inProcedures.filter(({ diagnostic }) => taskCodes.some(code => code === diagnostic.code)).map(({ task }) => task),
   );

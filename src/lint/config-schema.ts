@@ -37,7 +37,7 @@ export const configSchema = Type.Object(
     rules: Type.Optional(
       Type.Object(Object.fromEntries([...rules, ...formerRules]), {
         additionalProperties: false,
-        description: 'The severity of each code. Codes that `run` refuses are always errors and cannot be set here.',
+        description: 'The severity of each code. Codes whose errors `run` refuses cannot be set here.',
       }),
     ),
     exclude: Type.Optional(paths('Globs of files, such as `charts/**`, to skip when a folder or a glob is linted.')),
@@ -48,6 +48,12 @@ export const configSchema = Type.Object(
     semantics: Type.Optional(
       Type.Enum([...semanticsNames], {
         description: 'For `run` and `plan`: whose meaning holds where quorate and Ansible differ on purpose.',
+      }),
+    ),
+    strict: Type.Optional(
+      Type.Boolean({
+        description:
+          'True makes errors of what is unsupported, not checked or unproven, as with `--strict`. By default, playbooks with `params` are strict.',
       }),
     ),
     max_warnings: Type.Optional(

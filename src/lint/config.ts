@@ -1,6 +1,7 @@
 import type { Diagnostic } from '../core/diagnostic.ts';
 import type { Severity } from './config-schema.ts';
 import { matchesAny } from './globs.ts';
+import { reportedCode } from './severity/severity.ts';
 
 export interface Rule {
   /** If absent, findings keep their severity. */
@@ -15,6 +16,7 @@ export interface Config {
   readonly modules: readonly string[];
   readonly inventory?: string;
   readonly maxWarnings?: number;
+  readonly strict?: boolean | undefined;
   readonly baseline?: string;
 }
 
@@ -24,7 +26,7 @@ export const noConfig: Config = { rules: new Map(), exclude: [], modules: [] };
 
 /** Applies the configured severity; undefined if the code is off for this file. `path` is relative to the configuration's folder. */
 export function applyConfig(config: Config, finding: Diagnostic, path: string): Diagnostic | undefined {
-  const rule = config.rules.get(finding.code);
+  const rule = config.rules.get(finding.code) ?? config.rules.get(reportedCode(finding));
   if (!rule) return finding;
   if (rule.severity === 'off' || matchesAny(path, rule.exclude)) return undefined;
   return rule.severity === undefined ? finding : { ...finding, severity: rule.severity };

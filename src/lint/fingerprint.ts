@@ -2,8 +2,13 @@ import type { Diagnostic } from '../core/diagnostic.ts';
 import { digest } from '../core/digest.ts';
 
 /** Identifies a finding in reports when lines above it are added or removed: by its code, its message and its line. */
-export function fingerprint({ code, message, span }: Pick<Diagnostic, 'message' | 'span'> & { code: string }): string {
-  return hash([code, message, lineOf(span)]);
+export function fingerprint({
+  code,
+  cause,
+  message,
+  span,
+}: Pick<Diagnostic, 'cause' | 'message' | 'span'> & { code: string }): string {
+  return hash([cause ?? code, message, lineOf(span)]);
 }
 
 /** Identifies a finding in a baseline, which outlives the wording of messages: by its code and its line. */

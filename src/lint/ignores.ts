@@ -1,11 +1,15 @@
 import { currentCode } from '../compatibility/former-names.ts';
+import { codes as allCodes } from '../core/codes.ts';
 import type { Diagnostic } from '../core/diagnostic.ts';
 import { positionOf, type Source, type Span } from '../core/source.ts';
 import { didYouMean } from '../language/hints/did-you-mean.ts';
 import { Findings } from '../language/syntax/findings.ts';
-import { adjustableCodes, isCode } from './adjustable.ts';
+import { isCode } from './adjustable.ts';
 import { commentsOf } from './comments.ts';
-import { isRefused, type JudgedFinding } from './report.ts';
+import { noqaComments } from './noqa.ts';
+import { isRefused, type JudgedFinding, mayHideFindings } from './report.ts';
+import { isParseError } from './severity/doubts.ts';
+import { codeOfDoubt } from './severity/severity.ts';
 
 const WORD = 'quorate-ignore';
 const SYNTAX = 'write `# quorate-ignore CODE: reason`; separate several codes by commas';
@@ -20,44 +24,57 @@ interface Ignore {
 }
 
 /**
- * Applies `# quorate-ignore CODE: reason`: suppresses findings of that code on the comment's line, or on the next line if the comment has a line of its
- * own. `sources` are all YAML files that were read. Reports comments without a reason, with an unknown code, or with one that `run` refuses
- * (`invalid-ignore`). Reports comments with nothing to ignore (`unused-ignore`), unless errors may hide other findings.
+ * Applies `# quorate-ignore CODE: reason`, which accepts findings of that code on the comment's line, or on the next line
+ * if the comment has a line of its own, and ansible-lint's `# noqa`. `sources` are all YAML files that were read. Reports
+ * comments without a reason, with an unknown code, or for a parse error (`invalid-ignore`). Reports comments with nothing
+ * to accept (`unused-ignore`), unless errors may hide other findings.
  */
-export function applyIgnores(found: readonly Diagnostic[], sources: Iterable<Source>): readonly JudgedFinding[] {
+export function applyIgnores(found: readonly Diagnostic[], sources: readonly Source[]): readonly JudgedFinding[] {
   const own = new Findings();
-  const ignores = [...sources].flatMap(source => (source.text.includes(WORD) ? ignoresIn(source, own) : []));
-  if (ignores.length === 0) return [...found, ...own.diagnostics].map(finding => ({ finding }));
-  const byCode = Map.groupBy(ignores, ({ file, code }) => JSON.stringify([file, code]));
+  const ignores = sources.flatMap(source => (source.text.includes(WORD) ? ignoresIn(source, own) : []));
+  const byFile = Map.groupBy(ignores, ({ file }) => file);
+  const noqaRuleFor = noqaComments(sources);
   const used = new Set<Ignore>();
   const judged = found.map((finding): JudgedFinding => {
-    const { code, span } = finding;
-    const alike = span && byCode.get(JSON.stringify([span.source.name, code]));
-    const line = alike ? positionOf(span.source, span.start).line : 0;
-    const ignore = alike?.find(({ lines: [first, last] }) => line >= first && line <= last);
-    if (!ignore) return { finding };
-    used.add(ignore);
-    if (!isRefused(finding)) return { finding, suppressed: { kind: 'ignored', reason: ignore.reason } };
-    own.error('invalid-ignore', ignore.span, `\`${ignore.code}\` cannot be ignored: \`run\` refuses it too`, {
-      hint: 'fix the finding, and remove the comment',
-    });
-    return { finding };
+    const ignore = ignoreFor(finding, byFile);
+    if (ignore) used.add(ignore);
+    if (isParseError(finding)) {
+      const message = 'a file that cannot be parsed cannot be accepted';
+      if (ignore) own.error('invalid-ignore', ignore.span, message, { hint: 'fix the file, and remove the comment' });
+      return { finding };
+    }
+    const reason = ignore?.reason ?? noqaRuleFor(finding);
+    return reason === undefined ? { finding } : { finding, suppressed: { kind: 'ignored', reason } };
   });
-  if (!found.some(finding => isRefused(finding))) {
+  if (!mayHideFindings(judged)) {
     for (const { code, span } of ignores.filter(ignore => !used.has(ignore)))
       own.warning('unused-ignore', span, `there is no \`${code}\` to ignore here`, { hint: 'remove the comment' });
   }
   return [...judged, ...own.diagnostics.map(finding => ({ finding }))];
 }
 
-/** The findings that no comment suppresses, without any about the comments themselves. `files` has the texts by their names. */
+function ignoreFor(finding: Diagnostic, byFile: ReadonlyMap<string, readonly Ignore[]>): Ignore | undefined {
+  const { span } = finding;
+  const ignores = span && byFile.get(span.source.name);
+  if (!ignores) return undefined;
+  const { line } = positionOf(span.source, span.start);
+  const codes = [finding.code, codeOfDoubt(finding)];
+  return ignores.find(
+    ({ code, lines: [first, last] }) => line >= first && line <= last && codes.some(one => one === code),
+  );
+}
+
+/**
+ * For a run: the findings that no comment accepts, without any about the comments themselves. Errors for which a run
+ * refuses the playbook stay in any case. `files` has the texts by their names.
+ */
 export function withoutIgnored(
   found: readonly Diagnostic[],
   files: ReadonlyMap<string, string>,
 ): readonly Diagnostic[] {
   const sources = [...files].map(([name, text]) => ({ name, text }));
   const suppressed = new Set(applyIgnores(found, sources).flatMap(one => (one.suppressed ? [one.finding] : [])));
-  return found.filter(finding => !suppressed.has(finding));
+  return found.filter(finding => isRefused(finding) || !suppressed.has(finding));
 }
 
 function ignoresIn(source: Source, own: Findings): readonly Ignore[] {
@@ -76,11 +93,7 @@ function ignoresIn(source: Source, own: Findings): readonly Ignore[] {
       const from = start + text.indexOf(codes, text.indexOf(WORD) + WORD.length) + index;
       const place = { source, start: from, end: from + written.length };
       if (isCode(code)) return [{ code, reason: reason.trim(), span: place, file: source.name, lines }];
-      const hint =
-        didYouMean(
-          code,
-          adjustableCodes.map(([known]) => known),
-        ) ?? 'docs/reference/errors.md lists the codes';
+      const hint = didYouMean(code, Object.keys(allCodes)) ?? 'docs/reference/errors.md lists the codes';
       own.error('invalid-ignore', place, `there is no code \`${code}\``, { hint });
       return [];
     });

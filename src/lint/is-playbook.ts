@@ -147,6 +147,12 @@ export function isInventory(node: Node): boolean {
   );
 }
 
+/** True for a map that is neither an inventory nor a play that lacks its dash. */
+export function isMapOfVars(node: Node): boolean {
+  if (node.kind !== 'map' || isInventory(node)) return false;
+  return !keysOf(node).some(key => plays.includes(key) || sections.includes(key) || /^-+$/.test(key));
+}
+
 /** True for the list of what `ansible-galaxy` installs. A playbook or a file of tasks can have the same name. */
 export function isGalaxyRequirements(path: string, node: Node): boolean {
   if (!/(?:^|\/)requirements\.ya?ml$/.test(path) || node.kind === 'scalar') return false;

@@ -1,7 +1,12 @@
 import { posix } from 'node:path';
-import type { Diagnostic } from '../core/diagnostic.ts';
+import { type Diagnostic, weightOf } from '../core/diagnostic.ts';
 import type { Source } from '../core/source.ts';
-import { analyzePlaybook, namesBesideIn, type ReadOptions } from '../language/analysis/analyze-playbook.ts';
+import {
+  type Analyzed,
+  analyzePlaybook,
+  namesBesideIn,
+  type ReadOptions,
+} from '../language/analysis/analyze-playbook.ts';
 import { anyNames } from '../language/analysis/expressions/checked.ts';
 import { type Awaitable, whenReady } from '../language/analysis/modules/awaitable.ts';
 import { analyzeStandaloneFile, rolePartAt, type StandaloneKind } from '../language/analysis/standalone-file.ts';
@@ -15,15 +20,25 @@ import { FileLoader, type Files, isTasksFile } from '../language/syntax/files.ts
 import { Findings, leftOutside } from '../language/syntax/findings.ts';
 import { parseTemplate } from '../language/syntax/parse-values.ts';
 import { withoutKnownPlugins } from '../language/syntax/project-plugins.ts';
-import { checkRules } from './check-rules.ts';
-import { type FoundFile, isGalaxyRequirements, isInventory } from './is-playbook.ts';
+import { type FoundFile, isGalaxyRequirements, isInventory, isMapOfVars } from './is-playbook.ts';
 import { planText } from './plan-text.ts';
+import type { Standing } from './severity/doubts.ts';
+import { judge } from './severity/judge.ts';
+import type { Project } from './severity/project.ts';
 
 export interface LintOptions extends ReadOptions {
   /** Returns true for a file to skip. By default, no file is skipped. */
   readonly passOver?: (file: FoundFile) => boolean;
   /** Called with each path before it is checked. */
   readonly begin?: (path: string) => void;
+  /** Returns true for a file that must not even be parsed. It is asked after `begin`. */
+  readonly isStopped?: (path: string) => boolean;
+  /** Returns true for a file that was found in a folder or by a glob. By default, all files count as named. */
+  readonly isFound?: (path: string) => boolean;
+  /** By default, nothing is known of the project around the files. */
+  readonly project?: Project;
+  /** True makes every finding that is in doubt an error, false a warning. By default, `params` decide. */
+  readonly strict?: boolean | undefined;
   /** Called once for each further file that belongs to the one that is checked. */
   readonly include?: () => void;
   /** Within `limited`: true if there is time for another file. By default, each file has a time limit of its own. */
@@ -60,14 +75,20 @@ export class Linter {
 
   constructor(options: LintOptions) {
     this.#files = new FileLoader({ ...options, machine: undefined });
-    this.#options = { ...options, checkTasks: sequences => checkRules(sequences, options.inventory) };
+    this.#options = options;
   }
 
   /** The findings about all checked files, each once. */
   get findings(): readonly Diagnostic[] {
     const all = new Map<string, Diagnostic>();
     for (const { findings } of this.#checked.values()) {
-      for (const d of findings) all.set(`${d.code} ${d.span?.source.name}:${d.span?.start} ${d.message}`, d);
+      for (const finding of findings) {
+        const { code, span, message } = finding;
+        const key = `${code} ${span?.source.name}:${span?.start} ${message}`;
+        const other = all.get(key);
+        if (!other || (other.isMinor && other.severity === 'warning') || weightOf(finding) > weightOf(other))
+          all.set(key, finding);
+      }
     }
     return [...all.values()];
   }
@@ -79,33 +100,45 @@ export class Linter {
       ...(varsFolders ? { namesBeside: onceEach(namesBesideIn(varsFolders)) } : {}),
     };
     await this.#each(paths, path => this.#record(path, files => this.#findingsOf(path, { ...options, files })));
-    const entered = new Set(
-      [...this.#checked].flatMap(([path, { read }]) => (this.#included.has(path) ? [] : [...read])),
-    );
-    for (const path of this.#included.keys()) if (entered.has(posix.normalize(path))) this.#checked.delete(path);
-    const apart = [...this.#included.keys()].filter(path => !entered.has(posix.normalize(path)));
-    await this.#each(
-      apart.filter(path => !this.#checked.has(path)),
-      path =>
-        this.#record(path, files => {
-          const kind = this.#included.get(path);
-          return kind
-            ? analyzeStandaloneFile(path, kind, { ...options, files })
-            : playbookFindings(path, { ...options, files });
-        }),
-    );
+    const checkAlone = (path: string) =>
+      this.#record(path, files => {
+        const kind = this.#included.get(path);
+        if (!kind) return playbookFindings(path, { ...options, files });
+        return whenReady(analyzeStandaloneFile(path, kind, { ...options, files }), analyzed =>
+          judge(analyzed, standingOf(path, options), options),
+        );
+      });
+    // The main file of a role comes first, because it knows under which conditions its other files are included.
+    const byPlaybooks = this.#enteredBy(path => !this.#included.has(path));
+    await this.#each(this.#apartFrom(byPlaybooks).filter(isMainOfRole), checkAlone);
+    const byRoles = this.#enteredBy(isMainOfRole);
+    const others = this.#apartFrom(byRoles.union(byPlaybooks), path => !isMainOfRole(path));
+    await this.#each(others, checkAlone);
+  }
+
+  /** The files that were read for these checked ones. */
+  #enteredBy(isIncluding: (path: string) => boolean): ReadonlySet<string> {
+    return new Set([...this.#checked].flatMap(([path, { read }]) => (isIncluding(path) ? [...read] : [])));
+  }
+
+  /** Drops the findings that entered files had by themselves, and returns the files that still need a check. */
+  #apartFrom(entered: ReadonlySet<string>, isMeant: (path: string) => boolean = () => true): readonly string[] {
+    const paths = [...this.#included.keys()].filter(isMeant);
+    const isEntered = (path: string): boolean => entered.has(posix.normalize(path));
+    for (const path of paths.filter(isEntered)) this.#checked.delete(path);
+    return paths.filter(path => !isEntered(path) && !this.#checked.has(path));
   }
 
   /** Checks several files within one time limit: starting one takes as long as checking a small file. */
   async #each(paths: readonly string[], check: (path: string) => Awaitable<void>): Promise<void> {
-    const { begin, hasTime = () => false, limited = work => work() } = this.#options;
+    const { begin, isStopped, hasTime = () => false, limited = work => work() } = this.#options;
     let next = 0;
     const checkSome = (): Awaitable<void> => {
       do {
         const path = paths[next] ?? '';
         next += 1;
         begin?.(path);
-        const waiting = check(path);
+        const waiting = isStopped?.(path) ? undefined : check(path);
         if (waiting instanceof Promise) return waiting;
       } while (next < paths.length && hasTime());
     };
@@ -147,17 +180,20 @@ export class Linter {
     path: string,
     options: LintOptions & { readonly files: Files },
   ): Awaitable<readonly Diagnostic[] | undefined> {
-    if (options.isOutside?.(path)) return [leftOutside(path)];
+    if (options.isOutside?.(path)) return judge({ diagnostics: [leftOutside(path)] }, 'part', options);
     const { node, source, diagnostics = [] } = options.files.get(path) ?? {};
     if (source && options.passOver?.({ path, text: source.text, node })) return undefined;
     if (node && isGalaxyRequirements(path, node)) return diagnostics;
     const part = node && rolePartAt(path, node);
-    if (!part && source && isVarsFile(path)) return [...diagnostics, ...varsFindings(source, options)];
+    if (!part && source && (isVarsFile(path) || (node && isMapOfVars(node)))) {
+      return judge({ diagnostics: [...diagnostics, ...varsFindings(source, options)] }, 'part', options);
+    }
     if (source && isEmptyRolePart(path, node, diagnostics)) return [];
     if (!part && source && (isIni(source) || (node && isInventory(node)))) {
       // A template can look like an inventory: if a playbook reads the file, only its findings count.
       this.#included.set(path, undefined);
-      return [...(isIni(source) ? [] : diagnostics), ...inventoryFindings(source, options)];
+      const found = [...(isIni(source) ? [] : diagnostics), ...inventoryFindings(source, options)];
+      return judge({ diagnostics: found }, options.isFound?.(path) ? 'guess' : 'part', options);
     }
     if (node?.kind === 'list' && !part && !isTasksFile(node)) {
       return whenReady(playbookFindings(path, options), findings => {
@@ -181,16 +217,40 @@ function onceEach<T>(find: (name: string) => T): (name: string) => T {
   };
 }
 
-/** The findings of the parser and, if there are no errors, of the rules. */
 function playbookFindings(path: string, options: LintOptions): Awaitable<readonly Diagnostic[]> {
-  return whenReady(analyzePlaybook(path, options), ({ value, diagnostics }) => {
+  return whenReady(analyzePlaybook(path, options), analyzed => {
+    const { value } = analyzed;
     const { planned, limited = work => work() } = options;
     if (value && planned) {
       const plan = limited(() => planText(value.plays));
       planned(path, plan);
     }
-    return diagnostics;
+    return judge(withUnfollowed(analyzed, path, options), 'playbook', options);
   });
+}
+
+/**
+ * Warns of tasks that were not checked because their file or role has a computed name. If a whole folder is linted, the
+ * files that it can name are checked by themselves.
+ */
+function withUnfollowed<T>(analyzed: Analyzed<T>, path: string, { isFound }: LintOptions): Analyzed<T> {
+  if (isFound?.(path) !== false) return analyzed;
+  const found = new Findings();
+  for (const span of analyzed.unfollowed ?? []) {
+    found.warning('not-checked', span, 'the name is computed during the run, so what it includes is not checked', {
+      hint: 'lint the whole folder, to check each file by itself',
+      doubt: 'not-checked',
+    });
+  }
+  return { ...analyzed, diagnostics: [...analyzed.diagnostics, ...found.diagnostics] };
+}
+
+const isMainOfRole = (path: string): boolean => /(?:^|\/)tasks\/main\.ya?ml$/.test(path);
+
+function standingOf(path: string, { isFound }: LintOptions): Standing {
+  if (isMainOfRole(path)) return 'role';
+  const isInItsFolder = /(?:^|\/)(?:tasks|handlers|defaults|vars|meta)\//.test(path);
+  return isInItsFolder || !isFound?.(path) ? 'part' : 'guess';
 }
 
 function inventoryFindings(

@@ -27,8 +27,8 @@ function configErrors(node: Node, validate: Validate): readonly Diagnostic[] {
   const wording = { what: 'the configuration', part: 'key', root: startOf(node.span.source) };
   for (const f of explain(node, configSchema, validate(toJson(node)), [], wording)) {
     if (f.kind === 'unknown' && f.key !== undefined && isCode(f.key)) {
-      found.error('invalid-config', f.span, `\`${f.key}\` is always an error, because \`run\` refuses it too`, {
-        hint: 'remove the entry, and fix the findings',
+      found.error('invalid-config', f.span, `\`${f.key}\` cannot be set here, because \`run\` refuses its errors`, {
+        hint: 'remove the entry; to accept a finding, use a `# quorate-ignore` comment or the baseline',
       });
     } else found.error('invalid-config', f.span, f.message, { hint: f.hint });
   }
@@ -57,11 +57,13 @@ function configOf(node: Node, source: Source): Config {
   const most = scalar(at('max_warnings'));
   const baseline = scalar(at('baseline'));
   const rules = at('rules');
+  const strict = scalar(at('strict'));
   return {
     rules: new Map(
       rules?.kind === 'map' ? rules.entries.map(({ key, value }) => [currentCode(key), ruleOf(value)]) : [],
     ),
     exclude: textsOf(at('exclude')),
+    strict: typeof strict === 'boolean' ? strict : undefined,
     modules: textsOf(at('modules')).map(here),
     ...(typeof inventory === 'string' ? { inventory: here(inventory) } : {}),
     ...(typeof most === 'number' ? { maxWarnings: most } : {}),

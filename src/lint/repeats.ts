@@ -1,22 +1,32 @@
 import type { Code } from '../core/codes.ts';
 import type { Diagnostic } from '../core/diagnostic.ts';
 import { NAME_INVENTORY } from '../language/hints/foreign-names.ts';
+import { EXPECTED_FILE } from './severity/doubts.ts';
 
 /** From this number on, warnings with one cause are reported as one. */
 const MANY = 3;
 
 /** What the warnings of a code have in common if they have one cause. Those of other codes need attention in each place. */
 const causes: Partial<Record<Code, (warning: Diagnostic) => string | undefined>> = {
+  unsupported: ({ cause, hint, message }) => (cause === 'file-not-found' ? hint : message),
+  'type-mismatch': ({ message }) => message,
+  'expression-syntax': ({ message }) => message,
+  'not-checked': causeOfMissing,
   'boolean-string': () => '',
-  'command-for-module': ({ hint }) => hint,
+  'command-for-module': ({ hint }) => (/^use (?:etcd|cmsh)/.test(hint ?? '') ? hint : ''),
   'unmasked-secret': ({ hint }) => hint,
   'invalid-inventory': ({ hint, message }) => hint ?? message,
   'undefined-name': ({ hint, message }) => (hint === NAME_INVENTORY ? hint : message),
   'invalid-value': ({ message }) => message,
   'unknown-keyword': ({ message }) => message,
   'unknown-attribute': ({ message }) => message,
-  'file-not-found': ({ hint, message }) => (hint?.includes('ansible-galaxy') ? hint : message),
+  'file-not-found': causeOfMissing,
 };
+
+function causeOfMissing({ absent, hint, message }: Diagnostic): string {
+  if (absent?.kind === 'role') return 'role';
+  return hint === EXPECTED_FILE ? hint : message;
+}
 
 /** The most names that a hint lists. */
 const MOST_NAMES = 10;
@@ -45,9 +55,8 @@ const isAbove = ({ span: a }: Diagnostic, { span: b }: Diagnostic): boolean =>
 function hintOf({ code, message, hint }: Diagnostic, others: readonly Diagnostic[]): string {
   const places = `${others.length} more places`;
   if (code === 'boolean-string') return `${hint}, here and in ${places}: quorate lint --fix`;
-  const names = [
-    ...new Set(others.flatMap(one => (one.message === message ? [] : (/^`[\w -]+`/.exec(one.message) ?? [])))),
-  ];
+  const nameOf = (one: Diagnostic) => (one.absent ? `\`${one.absent.name}\`` : (/^`[\w -]+`/.exec(one.message) ?? []));
+  const names = [...new Set(others.filter(one => one.message !== message).flatMap(nameOf))];
   const listed = [...names.slice(0, MOST_NAMES), ...(names.length > MOST_NAMES ? ['…'] : [])].join(', ');
   const repeated = names.length > 0 ? `the same in ${places}, also for ${listed}` : `the same in ${places}`;
   return hint === undefined ? repeated : `${hint}; ${repeated}`;

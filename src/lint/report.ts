@@ -8,6 +8,8 @@ export type Suppression = { readonly kind: 'ignored'; readonly reason: string } 
 export interface JudgedFinding {
   readonly finding: Diagnostic;
   readonly suppressed?: Suppression;
+  /** True for a warning of a rule that is newer than the baseline. It is shown, but does not count for the limit. */
+  readonly isExempt?: boolean | undefined;
 }
 
 /** Everything that the output formats show. */
@@ -30,6 +32,10 @@ export interface Counts {
   readonly warnings: number;
   readonly ignored: number;
   readonly baselined: number;
+  /** Of the warnings: those that do not count for the limit. */
+  readonly exempt: number;
+  /** The places with a warning that something was not checked. */
+  readonly notChecked: number;
 }
 
 export function countsOf(judged: readonly JudgedFinding[]): Counts {
@@ -40,10 +46,12 @@ export function countsOf(judged: readonly JudgedFinding[]): Counts {
     warnings: open.filter(({ finding }) => finding.severity === 'warning').length,
     ignored: of('ignored'),
     baselined: of('baseline'),
+    exempt: open.filter(({ isExempt }) => isExempt).length,
+    notChecked: open.filter(({ finding }) => finding.severity === 'warning' && finding.doubt === 'not-checked').length,
   };
 }
 
-/** True for errors with which `run` refuses a playbook; neither a comment nor a baseline can suppress them. */
+/** True for errors with which `run` refuses a playbook, even if a comment or the baseline accepts them for lint. */
 export function isRefused({ severity, code }: Diagnostic): boolean {
   return severity === 'error' && !isAdjustable(code);
 }
@@ -56,4 +64,9 @@ export function sortFindings(judged: readonly JudgedFinding[]): readonly JudgedF
   const file = (one: JudgedFinding): number => files.get(nameOf(one)) ?? 0;
   const start = ({ finding }: JudgedFinding): number => finding.span?.start ?? 0;
   return judged.toSorted((a, b) => file(a) - file(b) || start(a) - start(b));
+}
+
+/** True if an error may keep other findings from being made, so that their absence means nothing. */
+export function mayHideFindings(judged: readonly JudgedFinding[]): boolean {
+  return judged.some(({ finding, suppressed }) => !suppressed && isRefused(finding));
 }

@@ -17,7 +17,7 @@ describe('what is printed', () => {
     const before = Object.keys(codes).slice(0, Object.keys(codes).indexOf('task-failed'));
     const shown = cases.map(([, given]) => given.expected).join('');
     // Those of rules have theirs in test/lint; nothing is ended here.
-    const ofLint = [...rules.map(rule => rule.code), ...procedureCodes, 'lint-limit'];
+    const ofLint = [...rules.map(rule => rule.code), ...procedureCodes, 'lint-limit', 'unsupported', 'not-checked'];
     const reading = before.filter(code => !ofLint.includes(code));
     expect(reading.filter(code => !shown.includes(`[${code}]`))).toEqual([]);
   });

@@ -54,7 +54,7 @@ test('every sound playbook and file of tasks in the repository is valid', async 
   });
   const rejected: string[] = [];
   for (const { path } of lists.filter(({ value }) => !accepts(value))) {
-    const findings = await lint([path], { ...world, readFile: read });
+    const findings = await lint([path], { ...world, strict: true, readFile: read });
     // In a task whose failure is handled, a wrong module or parameter is only a warning.
     const isWrong = findings.some(({ code }) => /^(?:unknown-(?:module|parameter)|invalid-value)$/.test(code));
     if (!hasErrors(findings) && !isWrong) rejected.push(path);
@@ -72,7 +72,11 @@ const others = new Map([
 
 async function isSound(text: string): Promise<boolean> {
   return !hasErrors(
-    await lint(['play.yml'], { ...world, readFile: path => (path === 'play.yml' ? text : others.get(path)) }),
+    await lint(['play.yml'], {
+      ...world,
+      strict: true,
+      readFile: path => (path === 'play.yml' ? text : others.get(path)),
+    }),
   );
 }
 

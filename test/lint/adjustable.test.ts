@@ -15,7 +15,7 @@ test('what only ever warns and what rules find is for a team to judge, and what 
   const errors = found('error');
   const warnings = [...found('warning')].filter(code => !errors.has(code));
   expect(warnings.length).toBeGreaterThan(3);
-  const own = ['unused-ignore', 'obsolete-baseline'];
+  const own = ['unused-ignore', 'obsolete-baseline', 'unsupported', 'not-checked', 'lint-limit'];
   const expected = new Set([...warnings, ...procedureCodes, ...rules.map(rule => rule.code), ...own]);
   expect(adjustableCodes.map(([code]) => code).toSorted()).toEqual([...expected].toSorted());
 });

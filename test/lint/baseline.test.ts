@@ -39,13 +39,14 @@ test.each<[string, string, string, readonly string[]]>([
 });
 
 test.each([
-  ['version 2', async () => await written(text(NO))],
+  ['version 3', async () => await written(text(NO))],
+  ['version 2', async () => JSON.stringify({ version: 2, findings: JSON.parse(await written(text(NO))).findings })],
   [
     'version 1',
     async () => JSON.stringify({ version: 1, findings: (await judged({ 'a.yml': text(NO) })).map(asEntry) }),
   ],
 ])('a baseline of %s knows a finding whose message was reworded', async (_version, baseline) => {
-  const { value = { entries: [] } } = readBaseline({ name: 'b.json', text: await baseline() });
+  const { value = { rules: [], entries: [] } } = readBaseline({ name: 'b.json', text: await baseline() });
   const now = await judged({ 'a.yml': text(NO, YES) });
   const reworded = now.map(({ finding }) => ({ finding: { ...finding, message: 'in other words' } }));
   const marked = applyBaseline(reworded, value, relative, () => true);
@@ -60,27 +61,33 @@ test('a file that was not checked has nothing obsolete', async () => {
   expect(await left(text(NO), text('member: { name: a }'), false)).toEqual([]);
 });
 
-test('it holds each finding once, in order, without what run refuses and what a comment ignores', async () => {
+test('it holds each finding once, in order, with the rules, and without what a comment ignores', async () => {
   const ignored = `${NO} # quorate-ignore boolean-string: why`;
   const all = await judged({ 'a.yml': text(YES, ignored, 'membr: {}', NO, NO) });
   const { text: json, count, left } = createBaseline(all, relative);
   expect(JSON.parse(json)).toEqual({
-    version: 2,
+    version: 3,
+    rules: expect.arrayContaining(['boolean-string', 'not-checked']),
     findings: [
       expect.objectContaining({ code: 'boolean-string', path: 'a.yml', count: expect.any(Number) }),
       expect.objectContaining({ code: 'boolean-string', path: 'a.yml', count: expect.any(Number) }),
+      expect.objectContaining({ code: 'unknown-module', path: 'a.yml', count: 1 }),
     ],
   });
-  expect(count).toBe(3);
-  expect(left.map(({ finding }) => finding.code)).toEqual(['boolean-string', 'unknown-module']);
+  expect(count).toBe(4);
+  expect(left.map(({ finding }) => finding.code)).toEqual(['boolean-string']);
 });
 
-test.each(['', '{', '[]', '{"version": 3, "findings": []}', '{"version": 1, "findings": [{"code": "x"}]}'])(
-  '%j is not a baseline, which is one finding',
-  text => {
-    const { value, diagnostics } = readBaseline({ name: 'b.json', text });
-    expect(value).toBeUndefined();
-    expect(diagnostics).toHaveLength(1);
-    expect(diagnostics[0]?.span?.source.name).toBe('b.json');
-  },
-);
+test.each([
+  '',
+  '{',
+  '[]',
+  '{"version": 3, "findings": []}',
+  '{"version": 4, "rules": [], "findings": []}',
+  '{"version": 1, "findings": [{"code": "x"}]}',
+])('%j is not a baseline, which is one finding', text => {
+  const { value, diagnostics } = readBaseline({ name: 'b.json', text });
+  expect(value).toBeUndefined();
+  expect(diagnostics).toHaveLength(1);
+  expect(diagnostics[0]?.span?.source.name).toBe('b.json');
+});

@@ -44,7 +44,7 @@ test('an empty one, and one that holds only comments, decides nothing', () => {
 test.each<[string, string]>([
   [
     'rules:\n  unknown-module: warning\n',
-    'error: `unknown-module` is always an error, because `run` refuses it too [invalid-config]\n  team/quorate.yml:2:3\n',
+    'error: `unknown-module` cannot be set here, because `run` refuses its errors [invalid-config]\n  team/quorate.yml:2:3\n',
   ],
   [
     'rules:\n  unused-names: off\n',

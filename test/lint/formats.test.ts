@@ -97,6 +97,8 @@ describe('json', async () => {
       warnings: 1,
       ignored: 1,
       baselined: 1,
+      exempt: 0,
+      not_checked: 0,
     };
     expect(JSON.parse(asJson(report)).summary).toEqual(summary);
   });

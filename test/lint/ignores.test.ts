@@ -51,12 +51,9 @@ test.each<[string, string, readonly string[]]>([
     ],
   ],
   [
-    'what run refuses stays',
+    'an error can be accepted too',
     play('    - membr: { name: a } # quorate-ignore unknown-module: not yet\n'),
-    [
-      '3:7 unknown-module: there is no module `membr`',
-      '3:43 invalid-ignore: `unknown-module` cannot be ignored: `run` refuses it too',
-    ],
+    ['3:7 unknown-module: ignored: not yet'],
   ],
   [
     'no reason',

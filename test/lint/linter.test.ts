@@ -63,13 +63,10 @@ test.each([
 test.each([
   ['with', { inventory: standIns.inventory }, 'error'],
   ['without', {}, 'warning'],
-])(
-  '%s an inventory, a near miss of a var under a condition is judged by what else can define it',
-  async (_, known, severity) => {
-    const text = play('{ run: "{{ fodler }}", vars: { folder: /srv }, when: inventory_hostname == "a" }');
-    const { modules, validators } = standIns;
-    const linter = new Linter({ modules, validators, ...known, readFile: () => text });
-    await linter.check(['a.yml']);
-    expect(linter.findings.filter(({ code }) => code === 'undefined-name')).toMatchObject([{ severity }]);
-  },
-);
+])('%s an inventory, a near miss of a var is judged by what else can define it', async (_, known, severity) => {
+  const text = play('{ run: "{{ fodler }}", vars: { folder: /srv } }');
+  const { modules, validators } = standIns;
+  const linter = new Linter({ modules, validators, ...known, readFile: () => text });
+  await linter.check(['a.yml']);
+  expect(linter.findings.filter(({ code }) => code === 'undefined-name')).toMatchObject([{ severity }]);
+});

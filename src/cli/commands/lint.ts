@@ -3,9 +3,10 @@ import { dirname, resolve } from 'node:path';
 import { type Diagnostic, hasErrors } from '../../core/diagnostic.ts';
 import { withEscapes } from '../../core/visible.ts';
 import { BASELINE, noConfig } from '../../lint/config.ts';
-import { excessWarningsText, summaryText } from '../../lint/formats/words.ts';
+import { excessWarningsText, exemptWarningsText, summaryText } from '../../lint/formats/words.ts';
 import { withoutRepeats } from '../../lint/repeats.ts';
 import { countsOf, type LintReport, sortFindings } from '../../lint/report.ts';
+import { asReported } from '../../lint/severity/severity.ts';
 import { exit, type Io } from '../io.ts';
 import type { Checked, Settings } from '../lint/lint-check.ts';
 import { loadConfig } from '../lint/lint-config.ts';
@@ -17,7 +18,7 @@ import { packageVersion } from '../package.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
 
 export interface LintCommandOptions {
-  readonly format: 'human' | 'json' | 'sarif' | 'junit' | 'github' | 'gitlab';
+  readonly format: 'human' | 'line' | 'json' | 'sarif' | 'junit' | 'github' | 'gitlab';
   readonly inventory?: string;
   readonly modules?: readonly string[];
   readonly config?: string;
@@ -25,6 +26,7 @@ export interface LintCommandOptions {
   /** False leaves ignored findings and those in the baseline out of the report. */
   readonly suppressed: boolean;
   readonly maxWarnings?: number;
+  readonly strict?: boolean;
   readonly baseline?: string;
   readonly writeBaseline?: true;
   readonly fix?: true;
@@ -61,6 +63,7 @@ export async function lintCommand(io: Io, paths: readonly string[], options: Lin
     modules: { trusted: options.modules ?? [], named: config.modules },
     ...(await inputOf(io, paths, options.stdinFilename)),
     named,
+    strict: options.strict ?? config.strict,
     givenInventory: options.inventory,
     ...(inventory === undefined ? {} : { inventory }),
     ...(baseline === undefined || options.writeBaseline ? {} : { baseline }),
@@ -96,14 +99,20 @@ const onlyThese = (diagnostics: readonly Diagnostic[]): Checked => ({
 function eachCauseOnce(judged: Checked['judged']): Checked['judged'] {
   const open = judged.flatMap(({ finding, suppressed }) => (suppressed ? [] : [finding]));
   const suppressed = judged.filter(one => one.suppressed);
-  return sortFindings([...withoutRepeats(open).map(finding => ({ finding })), ...suppressed]);
+  const exempt = new Set(judged.flatMap(({ finding, isExempt }) => (isExempt ? finding.code : [])));
+  const shown = withoutRepeats(open).map(finding => ({
+    finding,
+    isExempt: finding.severity === 'warning' && exempt.has(finding.code),
+  }));
+  return sortFindings([...shown, ...suppressed]);
 }
 
 /** Prints the findings and returns the exit code: 3 if there is an error, or more warnings than allowed. */
 async function show(io: Io, options: LintCommandOptions, checked: Checked, maxWarnings?: number): Promise<number> {
   const { format, output } = options;
-  const judged = eachCauseOnce(checked.judged);
-  const counts = countsOf(judged);
+  const all = sortFindings(checked.judged.map(one => ({ ...one, finding: asReported(one.finding) })));
+  const judged = eachCauseOnce(all);
+  const counts = { ...countsOf(judged), notChecked: countsOf(all).notChecked };
   const excess = excessWarningsText(counts, maxWarnings);
   if (format === 'human' || output !== undefined) {
     const open = judged.flatMap(({ finding, suppressed }) => (suppressed ? [] : [finding]));
@@ -114,7 +123,7 @@ async function show(io: Io, options: LintCommandOptions, checked: Checked, maxWa
     const report = (await formatter(format))({
       ...checked,
       // Programs annotate lines and compare fingerprints, so they get every place.
-      judged: sortFindings(checked.judged).filter(({ suppressed }) => options.suppressed || !suppressed),
+      judged: all.filter(({ suppressed }) => options.suppressed || !suppressed),
       excess,
       version: await packageVersion(io),
       repositoryPath: name => repositoryPath(io, name),
@@ -126,7 +135,8 @@ async function show(io: Io, options: LintCommandOptions, checked: Checked, maxWa
         return misused(io, `${output} cannot be written: ${why}`, 'name another file with --output');
     }
   }
-  if (excess !== undefined) io.err.write(`quorate: ${excess}\n`);
+  for (const text of [exemptWarningsText(counts, maxWarnings), excess])
+    if (text !== undefined) io.err.write(`quorate: ${text}\n`);
   return counts.errors > 0 || excess !== undefined ? exit.invalid : exit.done;
 }
 
@@ -142,9 +152,11 @@ async function writeReport(io: Io, path: string, report: string): Promise<string
 }
 
 async function formatter(
-  format: 'json' | 'sarif' | 'junit' | 'github' | 'gitlab',
+  format: Exclude<LintCommandOptions['format'], 'human'>,
 ): Promise<(report: LintReport) => string> {
   switch (format) {
+    case 'line':
+      return (await import('../../lint/formats/line.ts')).asLines;
     case 'json':
       return (await import('../../lint/formats/json.ts')).asJson;
     case 'sarif':

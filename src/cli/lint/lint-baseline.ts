@@ -41,7 +41,7 @@ export async function knownIn(
 ): Promise<readonly JudgedFinding[]> {
   const found = await opened(io, path, read);
   if (!found) {
-    const message = `there is not a baseline ${path} that can be read`;
+    const message = `there is no baseline ${path} that can be read`;
     const hint = 'create one with `quorate lint --write-baseline`';
     return [...judged, { finding: { code: 'file-not-found', severity: 'error', message, hint } }];
   }
@@ -53,12 +53,17 @@ export async function knownIn(
 
 /**
  * Writes the open findings to the baseline, and keeps its entries for other files. `left` are findings that a baseline
- * can't contain. Never overwrites a file that is not a baseline.
+ * can't contain. Never overwrites a file that is not a baseline. With `keepsRules`, newer rules stay exempt.
  */
-export async function saveBaseline(io: Io, path: string, { judged, read }: Checked) {
+export async function saveBaseline(io: Io, path: string, { judged, read }: Checked, { keepsRules = false } = {}) {
   const before = await opened(io, path, read);
   const others = before?.value?.entries.flatMap(({ known }) => (before.checked.has(known.path) ? [] : [known]));
-  const { text, count, left } = createBaseline(judged, relativeTo(io, path), others);
+  const { text, count, left } = createBaseline(
+    judged,
+    relativeTo(io, path),
+    others,
+    keepsRules ? before?.value?.rules : undefined,
+  );
   const isOther = before ? !before.value : await isThere(resolve(io.cwd, path));
   const why = isOther ? 'the file exists and is not a baseline' : await replaceFile(io, path, text);
   return { why, count, left };

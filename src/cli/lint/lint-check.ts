@@ -2,6 +2,7 @@ import { basename, resolve } from 'node:path';
 import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
 import { digest } from '../../core/digest.ts';
 import type { Source } from '../../core/source.ts';
+import { startOf } from '../../language/syntax/document.ts';
 import { Findings } from '../../language/syntax/findings.ts';
 import { applyConfig, type Config } from '../../lint/config.ts';
 import { matchesAny } from '../../lint/globs.ts';
@@ -10,12 +11,15 @@ import { isPlaybookFile } from '../../lint/is-playbook.ts';
 import { type LintOptions, lint } from '../../lint/lint.ts';
 import { isQuotable, withoutForeignLines } from '../../lint/other-files.ts';
 import { type JudgedFinding, type LintReport, sortFindings } from '../../lint/report.ts';
+import { isAnswered } from '../../lint/severity/noise.ts';
+import { withSeverity } from '../../lint/severity/severity.ts';
 import type { Io } from '../io.ts';
 import { missingFolders } from '../load/own-modules.ts';
 import { inventoryOptions, isShippedFile } from '../load/playbook.ts';
 import { NAMES, pathFrom } from './lint-config.ts';
 import { filesToLint } from './lint-files.ts';
 import { inventoryFrom } from './lint-inventory.ts';
+import { projectIn } from './lint-project.ts';
 import { lintReading, type ModuleFolders } from './lint-reading.ts';
 import { LintTree } from './lint-tree.ts';
 
@@ -24,8 +28,12 @@ export interface Settings {
   /** The folder of the configuration, absolute. */
   readonly folder: string;
   readonly modules: ModuleFolders;
-  /** Files that exceeded a limit, so that the others can be checked. */
-  readonly stopped?: readonly string[];
+  /** As in `LintOptions`. */
+  readonly strict?: boolean | undefined;
+  /** Files that exceeded a limit, with that limit. They are left out, so that the others can be checked. */
+  readonly stopped?: ReadonlyMap<string, string>;
+  /** Set if the time for all files has run out: the number of checks that fit into it, and that limit. */
+  readonly cutOff?: { readonly checks: number; readonly limit: string } | undefined;
   /** The text of the inventory, or why it can't be read. */
   readonly inventory?: Outcome<readonly Source[]>;
   /** The inventory from the command line. */
@@ -77,12 +85,28 @@ export async function checkAll(io: Io, paths: readonly string[], settings: Setti
   const tree = new LintTree(io.cwd, settings.named);
   const reading = { ...lintReading(io, tree, modules), ...watch };
   const inventory = settings.inventory && inventoryFrom(settings.inventory, reading);
-  found.report(...(inventory?.diagnostics ?? []));
+  found.report(...(inventory?.diagnostics ?? []).map(finding => withSeverity(finding, settings.strict, false)));
   const passedOver = new Set<string>();
   const plans = new Map<string, string>();
+  const project = projectIn(io, tree, path => {
+    watch.include?.();
+    return reading.readFile(path);
+  });
+  const stopped = new Map<string, string>();
+  let checks = 0;
   const linted = await lint(files, {
     ...reading,
     ...inventoryOptions(inventory),
+    project,
+    strict: settings.strict,
+    isFound: path => there.unnamed.has(path),
+    isStopped: path => {
+      checks += 1;
+      const { cutOff } = settings;
+      const limit = settings.stopped?.get(path) ?? (cutOff && checks > cutOff.checks ? cutOff.limit : undefined);
+      if (limit !== undefined) stopped.set(path, limit);
+      return limit !== undefined;
+    },
     isOutside: path => !texts.has(resolve(io.cwd, path)) && reading.isOutside(path),
     readFile: path => {
       const read = texts.get(resolve(io.cwd, path)) ?? reading.readFile(path);
@@ -95,15 +119,19 @@ export async function checkAll(io: Io, paths: readonly string[], settings: Setti
       ? { planned: (path: string, plan: string) => void plans.set(path, digest('sha256', plan).toString('hex')) }
       : {}),
     passOver: file => {
-      if (settings.stopped?.includes(file.path)) return true;
       if (!there.unnamed.has(file.path) || isPlaybookFile(file, reading.modules.keys())) return false;
       passedOver.add(file.path);
       return true;
     },
   });
   found.report(...linted);
-  const checked = files.filter(file => !passedOver.has(file));
-  if (checked.length === 0 && there.missing.length === 0) found.report(nothingIn(paths, passedOver.size));
+  for (const [name, limit] of stopped) {
+    const text = texts.get(resolve(io.cwd, name)) ?? reading.readFile(name) ?? '';
+    sources.set(name, { name, text });
+    found.report(limitFinding({ name, text }, limit, settings.strict));
+  }
+  const checked = files.filter(file => !passedOver.has(file) && !stopped.has(file));
+  if (checked.length + stopped.size + there.missing.length === 0) found.report(nothingIn(paths, passedOver.size));
   const read = new Set([...sources.keys()].filter(name => !isExcluded(name)).map(name => resolve(io.cwd, name)));
   const mayQuote = (file: string): boolean => isQuotable(file) || isNamed(file);
   const shown = onceEach(tree, withoutForeignLines(found.diagnostics, mayQuote));
@@ -115,11 +143,29 @@ export async function checkAll(io: Io, paths: readonly string[], settings: Setti
     ({ finding: { severity, span } }) => severity === 'error' || !span || !isExcluded(span.source.name),
   );
   const judged = withSeverities(io, settings, counted);
-  if (settings.baseline === undefined)
-    return { files: checked, passedOver: [...passedOver], judged: sortFindings(judged), read, plans };
-  const { knownIn } = await import('./lint-baseline.ts');
-  const all = await knownIn(io, settings.baseline, judged, read);
-  return { files: checked, passedOver: [...passedOver], judged: sortFindings(all), read, plans };
+  const { baseline } = settings;
+  const all =
+    baseline === undefined ? judged : await (await import('./lint-baseline.ts')).knownIn(io, baseline, judged, read);
+  // Only now, so that a comment or a baseline that accepts such a warning is not reported as unused.
+  const isNoise = (finding: Diagnostic): boolean => {
+    if (finding.severity === 'error' || config.rules.get(finding.code)?.severity) return false;
+    return finding.isMinor === true || (!inventory && isAnswered(finding, project));
+  };
+  const left = all.filter(({ finding, suppressed }) => suppressed || !isNoise(finding));
+  return { files: checked, passedOver: [...passedOver], judged: sortFindings(left), read, plans };
+}
+
+function limitFinding(source: Source, limit: string, strict: boolean | undefined): Diagnostic {
+  const finding: Diagnostic = {
+    code: 'lint-limit',
+    severity: 'error',
+    doubt: 'not-checked',
+    message: `lint was stopped at ${source.name}: ${limit}`,
+    span: startOf(source),
+    hint: 'the file was left out, so that the others could be checked',
+  };
+  // The file may be too much even for the parser.
+  return withSeverity(finding, strict, /^[ -]{1,9}(?:common_)?params:/m.test(source.text));
 }
 
 const isConfig = (path: string): boolean => NAMES.includes(basename(path));

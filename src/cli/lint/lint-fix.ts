@@ -102,7 +102,9 @@ async function rewriteBaseline(
   for (const one of now.judged) if (isKnown(one)) left.get(keyOf(one))?.pop();
   const judged = now.judged.filter(one => isKnown(one) || (!one.suppressed && left.get(keyOf(one))?.pop()));
   const { saveBaseline } = await import('./lint-baseline.ts');
-  return (await saveBaseline(io, path, { ...now, judged: judged.map(({ finding }) => ({ finding })) })).why;
+  return (
+    await saveBaseline(io, path, { ...now, judged: judged.map(({ finding }) => ({ finding })) }, { keepsRules: true })
+  ).why;
 }
 
 function fixOnce({ judged, files }: Checked) {

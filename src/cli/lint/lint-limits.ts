@@ -97,40 +97,55 @@ export function timeLimit(
   };
 }
 
-/** A limit that ended the process, and the file that it was checking. */
+/** A limit that ended the process. */
 interface Exceeded {
-  readonly path: string;
+  /** The file that it was checking; undefined before the first one. */
+  readonly path: string | undefined;
   readonly limit: string;
-  /** True if the limit is for all files together. */
-  readonly isOverall: boolean;
+  /** The number of checks that it had finished. */
+  readonly checks: number;
 }
 
-/** Files that may exceed a limit before lint gives up. */
-const MAX_STOPPED = 5;
-
-/** Checks the files in a separate process. If a file exceeds a limit, that is a finding, and the others are checked again. */
+/**
+ * Checks the files in a separate process. If a file exceeds a limit, that is a finding, and the others are checked again
+ * without it. Once the time for all files has run out, only those that were reached are checked again.
+ */
 async function checkApart(
   io: Io,
   { paths, settings }: Pick<LintWork, 'paths' | 'settings'>,
   limits: LintLimits,
 ): Promise<Checked> {
-  const exceeded: Exceeded[] = [];
-  for (;;) {
-    const stopped = exceeded.map(({ path }) => path);
-    const result = await runWorker(io, { paths, settings: { ...settings, stopped } }, limits);
-    if ('files' in result) return { ...result, judged: [...exceeded.map(limitFinding), ...result.judged] };
-    exceeded.push(result);
-    if (!result.isOverall && !stopped.includes(result.path) && exceeded.length < MAX_STOPPED) continue;
-    return { files: [], passedOver: [], judged: exceeded.map(limitFinding), read: new Set() };
+  const stopped = new Map<string, string>();
+  let cutOff: Settings['cutOff'];
+  let isLate = false;
+  const cancel = after(limits.allMs, () => {
+    isLate = true;
+  });
+  try {
+    for (;;) {
+      const work = { paths, settings: { ...settings, stopped, cutOff } };
+      const result = await runWorker(io, work, limits, cutOff === undefined);
+      if ('files' in result) return result;
+      const { path, limit, checks } = result;
+      if (path === undefined || stopped.has(path) || cutOff) return nothingChecked(limit);
+      stopped.set(path, limit);
+      if (isLate) cutOff = { checks, limit: overallLimit(limits) };
+    }
+  } finally {
+    cancel();
   }
 }
+
+const overallLimit = ({ allMs }: LintLimits): string => `all files take more than ${allMs / 60_000} minutes`;
 
 /** A thread could take this process down with it, a process can be ended. */
 async function runWorker(
   io: Io,
   { paths, settings }: Pick<LintWork, 'paths' | 'settings'>,
-  { fileMs, includedMs, allMs, megabytes }: LintLimits,
+  limits: LintLimits,
+  hasOverallLimit: boolean,
 ): Promise<Checked | Exceeded> {
+  const { fileMs, includedMs, allMs, megabytes } = limits;
   const { cwd, env, packageRoot } = io;
   const work: LintWork = { cwd, env: { ...env }, packageRoot, paths, settings, longestMs: 2 * allMs };
   const { fork } = process.getBuiltinModule('node:child_process');
@@ -141,14 +156,14 @@ async function runWorker(
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   });
   const { promise, resolve, reject } = Promise.withResolvers<Checked | Exceeded>();
-  let at = paths[0] ?? '';
-  const end = (limit: string, isOverall = false): void => resolve({ path: at, limit, isOverall });
+  let at: string | undefined;
+  let begun = 0;
+  const end = (limit: string): void => resolve({ path: at, limit, checks: begun - 1 });
   const queuedMs = () => queuedMsOf(child.pid);
   let allowedMs = START_FACTOR * fileMs;
   const endFile = () => end(`it takes more than ${allowedMs / 1000} s`);
-  const endAll = () => end(`all files take more than ${allMs / 60_000} minutes`, true);
   const limitFile = () => afterWorking(() => allowedMs, queuedMs, endFile);
-  const cancelOverall = after(allMs, endAll);
+  const cancelOverall = hasOverallLimit ? after(allMs, () => end(overallLimit(limits))) : undefined;
   // Before the first file, the program starts and reads the inventory.
   let cancelOfFile = limitFile();
   let checked: Checked | undefined;
@@ -161,6 +176,7 @@ async function runWorker(
     else if ('included' in answer) allowedMs += answer.included * includedMs;
     else {
       at = answer.at;
+      begun += 1;
       allowedMs = fileMs;
       cancelOfFile();
       cancelOfFile = limitFile();
@@ -178,7 +194,7 @@ async function runWorker(
   try {
     return await promise;
   } finally {
-    cancelOverall();
+    cancelOverall?.();
     cancelOfFile();
     child.kill('SIGKILL');
   }
@@ -211,8 +227,14 @@ function queuedMsOf(pid: number | undefined): number {
   }
 }
 
-function limitFinding({ path, limit }: Exceeded): Checked['judged'][number] {
-  const message = `lint was stopped at ${path}: ${limit}`;
-  const hint = 'the other files were checked without it';
-  return { finding: { code: 'lint-limit', severity: 'error', message, hint } };
+/** For a limit that no single file explains, such as one that the inventory exceeds. */
+function nothingChecked(limit: string): Checked {
+  const message = `lint was stopped, and no file was checked: ${limit}`;
+  const finding = {
+    code: 'lint-limit',
+    severity: 'error',
+    message,
+    hint: 'name fewer files, or a smaller inventory',
+  } as const;
+  return { files: [], passedOver: [], judged: [{ finding }], read: new Set() };
 }

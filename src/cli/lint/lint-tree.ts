@@ -20,6 +20,12 @@ export class LintTree {
     this.#roots = new Set(named.flatMap(path => this.#rootsOf(resolve(cwd, path))));
   }
 
+  /** The folders of the tree that are not inside another one. */
+  get roots(): readonly string[] {
+    const all = [...this.#roots];
+    return all.filter(root => !all.some(other => other !== root && isBelow(root, other)));
+  }
+
   /** Returns true if lint may read `path`, whether it exists or not. `besides` is an additional folder. */
   has(path: string, besides?: string): boolean {
     const real = this.#realFile(resolve(this.#cwd, path));

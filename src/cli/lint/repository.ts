@@ -41,16 +41,29 @@ function realPath(path: string): string {
  * The absolute paths of the files and folders below a folder that git ignores and does not track. There are none without git or a
  * repository, so that nothing is passed over by mistake.
  */
-export function ignoredByGit({ env }: Pick<Io, 'env'>, folder: string): ReadonlySet<string> {
-  if (repositoryOf(folder) === undefined) return new Set();
+export function ignoredByGit(io: Pick<Io, 'env'>, folder: string): ReadonlySet<string> {
+  const paths = git(io, folder, ['ls-files', '-z', '--others', '--ignored', '--exclude-standard', '--directory']);
+  return new Set(paths?.split('\0').map(path => resolve(folder, path)));
+}
+
+/** True if git would ignore a file of this name in the folder, or at the top of its repository. */
+export function isIgnoredByGit(io: Pick<Io, 'env'>, folder: string, name: string): boolean {
+  const top = repositoryOf(folder);
+  if (top === undefined) return false;
+  const paths = [resolve(folder, name), resolve(top, name)].filter(path => path.startsWith(`${top}/`));
+  return paths.length > 0 && git(io, top, ['check-ignore', '--no-index', '--', ...paths]) !== undefined;
+}
+
+/** Returns what git prints, or undefined if it fails or the folder is not in a repository. */
+function git({ env }: Pick<Io, 'env'>, folder: string, args: readonly string[]): string | undefined {
+  if (repositoryOf(folder) === undefined || args.some(arg => arg.includes('\0'))) return undefined;
   const { spawnSync } = process.getBuiltinModule('node:child_process');
-  const list = ['ls-files', '-z', '--others', '--ignored', '--exclude-standard', '--directory'];
   // A repository can name a program in core.fsmonitor. The variables that git sets for a hook only fit its own folder.
-  const { status, stdout } = spawnSync('git', ['-C', folder, '-c', 'core.fsmonitor=false', ...list], {
+  const { status, stdout } = spawnSync('git', ['-C', folder, '-c', 'core.fsmonitor=false', ...args], {
     env: { PATH: env.PATH },
     encoding: 'utf8',
     timeout: 10_000,
     maxBuffer: 2 ** 26,
   });
-  return new Set(status === 0 ? stdout.split('\0').map(path => resolve(folder, path)) : []);
+  return status === 0 ? stdout : undefined;
 }

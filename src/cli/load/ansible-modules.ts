@@ -24,7 +24,8 @@ export function withAnsibleModules(io: Io, findModule: FindModule): FindModule {
   return async (name, playbook, roles = []) => {
     const own = await findModule(name, playbook);
     if (own || !(await isOfAnsible(name, foldersAround(io, playbook, roles)))) return own;
-    return ansibleModule({ name, traits: await knownTraits(name) });
+    const traits = await knownTraits(name);
+    return traits && !canRun(traits) ? unsupportedAction(name) : ansibleModule({ name, traits });
   };
 }
 
@@ -101,16 +102,12 @@ async function namesInLibraries(
 async function runnableModule(name: string, bridge: Bridge): Promise<Module | ModuleProblem> {
   try {
     const traits = await bridge.describe(name);
-    if (!traits.action || Object.hasOwn(actions, traits.name)) {
+    if (canRun(traits)) {
       // While the hosts are connected. An error is reported when the module runs.
       if (!actions[traits.name]?.choose) bridge.pack(name).catch(() => {});
       return ansibleModule({ name, bridge, traits });
     }
-    return {
-      code: 'unknown-module',
-      why: `\`${name}\` works on the machine that runs Ansible, not only on the host, which quorate does not support`,
-      hint: nativeModules[name.replace(/^.*\./, '')] ?? 'run it with `command: ansible …` on this machine',
-    };
+    return unsupportedAction(name);
   } catch (error) {
     if (!(error instanceof BridgeError)) throw error;
     const collection = /^\w+\.\w+(?=\.)/.exec(name)?.[0];
@@ -119,6 +116,17 @@ async function runnableModule(name: string, bridge: Bridge): Promise<Module | Mo
       ? { code: 'unknown-module', why: `ansible-core ${bridge.version} finds no module \`${name}\``, hint: install }
       : { why: `Ansible's module \`${name}\` cannot be loaded: ${error.message}`, hint: `try: ansible-doc ${name}` };
   }
+}
+
+const canRun = ({ name, action }: ModuleTraits): boolean => !action || Object.hasOwn(actions, name);
+
+function unsupportedAction(name: string): ModuleProblem {
+  return {
+    code: 'unknown-module',
+    why: `\`${name}\` works on the machine that runs Ansible, not only on the host, which quorate does not support`,
+    hint: nativeModules[name.replace(/^.*\./, '')] ?? 'run it with `command: ansible …` on this machine',
+    isUnsupported: true,
+  };
 }
 
 function missingAnsible(name: string): ModuleProblem {

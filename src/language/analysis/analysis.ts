@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { Diagnostic } from '../../core/diagnostic.ts';
+import type { Absent, Diagnostic, Doubt } from '../../core/diagnostic.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import type { Module } from '../../core/module.ts';
 import type { Span } from '../../core/source.ts';
@@ -37,6 +37,13 @@ export function isSecretName(name: string): boolean {
   return SECRET_NAME.test(name);
 }
 
+interface Missing {
+  readonly absent: Absent;
+  readonly hint?: string | undefined;
+  /** True if Ansible needs it as soon as it reads the file that names it, whatever the conditions are. */
+  readonly isStatic?: boolean;
+}
+
 interface AnalysisOptions {
   /** Of the playbook. */
   readonly path: string;
@@ -70,6 +77,12 @@ export class Analysis extends Findings {
   lacksRoles = false;
   /** True once something is read only during the run: it may use facts. */
   readsLater = false;
+  /** True if a condition, a tag or an earlier `meta` may keep a run from reaching the place that is being analyzed. */
+  mayBeSkipped = false;
+  /** True if a run may not even read the file of this place, because a dynamic include that may be skipped leads there. */
+  mayStayUnread = false;
+  /** The names of the files and roles whose tasks are only known during the run. */
+  readonly unfollowed: Span[] = [];
   /** True while the default of a secret param is analyzed. */
   inSecret = false;
   #handled = notHandled;
@@ -98,6 +111,7 @@ export class Analysis extends Findings {
     }
     for (const { file, span } of customModules.unread) {
       this.warning('unread-module', span, `${file} was not run, so its parameters and result are not checked`, {
+        doubt: 'not-checked',
         hint: `if you trust it, name its folder: --modules ${shellCommand([posix.dirname(file)])}`,
       });
     }
@@ -124,7 +138,7 @@ export class Analysis extends Findings {
     this.lacksNames ||= diagnostics.some(hidesNames);
     const found = withoutKnownPlugins(diagnostics, this.files.knowsPlugin && this.#knowsPlugin);
     const inDoubt = this.lacksRoles
-      ? found.map(one => (one.plugin ? { ...one, severity: 'warning' as const } : one))
+      ? found.map((one): Diagnostic => (one.plugin ? { ...one, severity: 'warning', doubt: 'not-checked' } : one))
       : found;
     super.report(...inDoubt.map(one => asHandled(one, this.#handled)));
   }
@@ -138,6 +152,28 @@ export class Analysis extends Findings {
     }
     return false;
   };
+
+  /** The doubt about a fault that shows only if the task at this place runs. */
+  get doubtOfTask(): Doubt | undefined {
+    return this.mayBeSkipped ? 'unproven' : undefined;
+  }
+
+  /** Runs `inside`; what it finds out about reaching a place holds only there. */
+  inScope<T>(inside: () => T): T {
+    const { mayBeSkipped, mayStayUnread } = this;
+    const result = inside();
+    this.mayBeSkipped = mayBeSkipped;
+    this.mayStayUnread = mayStayUnread;
+    return result;
+  }
+
+  /** Runs `inside` for the steps that a dynamic include reads when it is reached. */
+  including<T>(inside: () => T): T {
+    return this.inScope(() => {
+      this.mayStayUnread ||= this.mayBeSkipped;
+      return inside();
+    });
+  }
 
   /** True where the playbook goes on after a failure. */
   get isFailureHandled(): boolean {
@@ -173,16 +209,18 @@ export class Analysis extends Findings {
       const message = `the playbook has more than ${MAX_STEPS} tasks, those of a file counted each time that it is entered, and a play or role as ${ENTRY_WEIGHT}`;
       this.error('include-loop', span, message, {
         hint: 'do files that it enters enter others several times? use a loop',
+        doubt: 'unsupported',
       });
     }
     return this.#steps <= MAX_STEPS;
   }
 
   /** Reports that none of the files exists. If one of them must not be read, any name may come from it. */
-  missing(span: Span, paths: readonly string[], message: string, hint?: string): void {
+  missing(span: Span, paths: readonly string[], message: string, { hint, absent, isStatic }: Missing): void {
     const outside = paths.find(this.#isOutside);
     if (outside === undefined) {
-      this.error('file-not-found', span, message, { hint });
+      const mayBeUnneeded = isStatic ? this.mayStayUnread : this.mayBeSkipped;
+      this.error('file-not-found', span, message, { hint, absent, doubt: mayBeUnneeded ? 'not-checked' : undefined });
       return;
     }
     this.lacksNames = true;
@@ -199,7 +237,13 @@ export class Analysis extends Findings {
       this.#lookups.add(place);
       if (plugin === 'file' && !tolerant) {
         const folders = [...lookupFolders(span.source.name), ...lookupFolders(this.#options.path)];
-        this.localFiles.push({ span, name: term, folders: [...new Set(folders)], isOptional });
+        this.localFiles.push({
+          span,
+          name: term,
+          folders: [...new Set(folders)],
+          isOptional,
+          mayBeSkipped: this.mayBeSkipped,
+        });
       }
       if (plugin !== 'env' || this.inSecret || !isSecretName(term) || /_(?:id|name|file|path)$/i.test(term)) continue;
       this.warning('unmasked-secret', span, `what ${term} holds would be shown wherever it turns up`, {

@@ -54,7 +54,7 @@ function analyzeMetaHandler(context: Context, step: MetaSyntax, id: string): Inc
   return { kind: 'include', mode: 'include', ...base, body: [], late: { name: literalTemplate('', span), read } };
 }
 
-/** Ansible refuses these too. */
+/** Ansible refuses roles as handlers too. */
 function reportNoTask(analysis: Analysis, step: StepSyntax): void {
   const action = step.map.entries.find(({ key }) =>
     /^(block|include_procedure|(include|import)_role)$/.test(withoutPrefix(key)),
@@ -65,6 +65,7 @@ function reportNoTask(analysis: Analysis, step: StepSyntax): void {
     'a handler must be a task, or include a file of tasks',
     {
       hint: 'make each task a handler, with a common topic in `listen`',
+      doubt: step.kind === 'block' ? 'unsupported' : undefined,
     },
   );
 }

@@ -5,7 +5,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import type { Module } from '../../core/module.ts';
 import { CURRENT_FACTS, type Task } from '../../core/plan.ts';
-import type { Source } from '../../core/source.ts';
+import type { Source, Span } from '../../core/source.ts';
 import { EVERY_NAME, type Machine, type Scope } from '../../core/template.ts';
 import type { Validators } from '../../core/validate.ts';
 import type { Value } from '../../core/value.ts';
@@ -36,6 +36,16 @@ export interface Playbook {
   readonly plays: readonly CheckedPlay[];
   /** Its tasks in the order in which they run. */
   sequences(): TaskSequences;
+}
+
+/** The outcome of an analysis, with what lint needs even if there are errors. */
+export interface Analyzed<T> extends Outcome<T> {
+  /** True if the playbook declares params. */
+  readonly isStrict?: boolean;
+  /** Its tasks in the order in which they run, as far as they could be read. */
+  readonly sequences?: () => TaskSequences;
+  /** As in `Analysis`. */
+  readonly unfollowed?: readonly Span[];
 }
 
 /** In every play, once for each host, or only where a play asks for it. */
@@ -83,15 +93,13 @@ export interface ReadOptions {
   readonly namesBeside?: (folder: string) => readonly string[];
   /** The values of `-e`, if the playbook is going to be run or planned: then file names that depend on params are known. */
   readonly inputs?: Inputs;
-  /** Checks the tasks of a playbook without errors in the order in which they run. By default, nothing does. */
-  readonly checkTasks?: (sequences: TaskSequences) => readonly Diagnostic[];
 }
 
 /**
  * Parses and analyzes a playbook with every file that it enters: keywords, modules and their parameters, names, types.
  * Never throws, unless `readFile` does. The value is undefined if there are errors.
  */
-export function analyzePlaybook(path: string, options: ReadOptions): Awaitable<Outcome<Playbook>> {
+export function analyzePlaybook(path: string, options: ReadOptions): Awaitable<Analyzed<Playbook>> {
   const { kindOf, following = [], limited = work => work() } = options;
   const files = options.files ?? new FileLoader(options);
   const file = limited(() => playbookIn(files, path));
@@ -114,6 +122,9 @@ function noPlaybook(path: string, kindOf: KindOf | undefined): Diagnostic {
   return { code: 'file-not-found', severity: 'error', message };
 }
 
+/** The name of a playbook in a collection: NAMESPACE.COLLECTION.PLAYBOOK. */
+const OF_COLLECTION = /^\w+\.\w+(?:\.(?!ya?ml$)\w+)+(?:\.ya?ml)?$/;
+
 type PlaybookFile = ParsedTree<readonly PlaybookItem[]>;
 
 function analyzeAll(
@@ -121,11 +132,12 @@ function analyzeAll(
   file: PlaybookFile,
   following: readonly PlaybookFile[],
   options: ReadOptions,
-): Outcome<Playbook> {
-  const { kindOf, inputs, checkTasks } = options;
+): Analyzed<Playbook> {
+  const { kindOf, inputs } = options;
   const { path, source } = file;
   const hostVars = namesOfHosts(path, options);
   analysis.lacksNames = hostVars.has(EVERY_NAME);
+  const isStrict = [file, ...following].some(one => declaresParams(analysis.files, one.tree ?? [], one.path));
   const plays = new PlaybookAnalyzer(analysis, {
     used: new Set(),
     registers: new Map(),
@@ -135,15 +147,13 @@ function analyzeAll(
     usedByHosts: namesUsedBy(options.inventory),
     inputs,
     playDefaults: options.playDefaults ?? {},
-    declaresParams: [file, ...following].some(one => declaresParams(analysis.files, one.tree ?? [], one.path)),
+    declaresParams: isStrict,
   }).analyze(file, following, options.gathering);
   if (kindOf) checkLocalFiles(analysis, kindOf);
-  const { diagnostics, order } = analysis;
-  if (hasErrors(diagnostics)) return { diagnostics };
-  return {
-    value: { source, plays, sequences: () => order.sequences },
-    diagnostics: [...diagnostics, ...(checkTasks?.(order.sequences) ?? [])],
-  };
+  const { diagnostics, order, unfollowed } = analysis;
+  const sequences = (): TaskSequences => order.sequences;
+  const analyzed = { diagnostics, isStrict, sequences, unfollowed };
+  return hasErrors(diagnostics) ? analyzed : { ...analyzed, value: { source, plays, sequences } };
 }
 
 /** Loads the custom modules that are used: the only thing that is asynchronous. `collect` visits all steps. */
@@ -212,8 +222,13 @@ function checkLocalFiles(analysis: Analysis, kindOf: KindOf): void {
   for (const file of analysis.localFiles) {
     const why = whyNoFile(file, kindOf);
     if (!why) continue;
-    const report = file.isOptional || mayBeMade(file, analysis.files) ? analysis.warning : analysis.error;
-    report.call(analysis, 'file-not-found', file.span, why.message, { hint: why.hint });
+    const mayBeMissing = file.isOptional || mayBeMade(file, analysis.files);
+    const report = mayBeMissing ? analysis.warning : analysis.error;
+    report.call(analysis, 'file-not-found', file.span, why.message, {
+      hint: why.hint,
+      doubt: mayBeMissing || file.mayBeSkipped ? 'not-checked' : undefined,
+      absent: { kind: 'file', name: file.name },
+    });
   }
 }
 
@@ -302,7 +317,10 @@ class PlaybookAnalyzer {
     if (!parsed) {
       const templates = [...(values.vars?.values() ?? []), ...(values.when ?? [])];
       analysis.report(...templates.flatMap(template => template.check(anyNames).diagnostics));
-      analysis.missing(file.span, [found], `there is no file ${found} that can be read`);
+      const message = `there is no file ${found} that can be read`;
+      if (OF_COLLECTION.test(file.value))
+        analysis.unsupported('file-not-found', file.span, message, 'name a playbook of a collection by its path');
+      else analysis.missing(file.span, [found], message, { absent: { kind: 'file', name: file.value } });
       return;
     }
     this.#playbook(parsed, [...path, found], {
@@ -318,6 +336,7 @@ class PlaybookAnalyzer {
     const { inputs } = this.#state;
     const analysis = this.#analysis;
     if (!template || !inputs) {
+      if (template) analysis.unfollowed.push(template.span);
       // What the other playbook registers may be used after it.
       analysis.lacksNames = true;
       return undefined;

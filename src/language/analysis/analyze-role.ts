@@ -86,6 +86,7 @@ export function analyzeRoles(
 export function analyzeRoleInclude(context: Context, include: RoleInclude, id: string): readonly Step[] {
   const { names } = context;
   const { mode, use, apply, isPublic, map } = include;
+  if (include.lateUse) context.analysis.unfollowed.push(include.lateUse.span);
   if (!use) return include.lateUse ? analyzeLateRole(context, include, include.lateUse, id) : [];
   const { name, vars = new Map(), when = [], tags: own, module_defaults } = include.values;
   if (mode === 'include' && mayStayMissing(context, use, when))
@@ -134,7 +135,14 @@ function mayStayMissing(context: Context, use: RoleUse, when: readonly TypedTemp
   if (findRole(analysis.files, use, roots)) return false;
   const known = roots.flatMap(root => analysis.files.namesIn?.(root) ?? []);
   const message = `there is no role ${use.name}`;
-  return canWait(context, when, { code: 'file-not-found', name: use.name, span: use.node.span, message, known });
+  return canWait(context, when, {
+    code: 'file-not-found',
+    name: use.name,
+    span: use.node.span,
+    message,
+    known,
+    absent: { kind: 'role', name: use.name },
+  });
 }
 
 /** A role whose name or files are only known when the step is reached. */
@@ -173,7 +181,7 @@ function enterRole(context: Context, entrance: RoleEntrance): readonly Include[]
   const { analysis, names, rolesOfPlay } = context;
   const { use, id, when, tags, isDynamic } = entrance;
   if (!analysis.countStep(use.node.span, ENTRY_WEIGHT)) return [];
-  const role = openRole(context, use);
+  const role = openRole(context, use, !isDynamic);
   if (!role) return [];
   const { dir } = role;
   const scope = scopeOf(context, role, entrance);
@@ -233,10 +241,11 @@ const checkedArguments = (context: Context, role: Role, entrance: RoleEntrance):
   );
 
 /** Finds a role, and reports what is wrong with its files. */
-function openRole({ analysis, roots, roleDirs, path }: Context, use: RoleUse): Role | undefined {
+function openRole({ analysis, roots, roleDirs, path }: Context, use: RoleUse, isStatic: boolean): Role | undefined {
   const { span } = use.node;
   const role = findRole(analysis.files, use, roots);
   if (!role) {
+    const absent = { kind: 'role', name: use.name } as const;
     const searched = roleFolders(use.name, roots);
     const hint = `it was looked for as ${searched.join(', ')}`;
     // Only lint can do without it.
@@ -244,16 +253,20 @@ function openRole({ analysis, roots, roleDirs, path }: Context, use: RoleUse): R
       const message = `the role ${use.name} is not installed, so its tasks are not checked`;
       analysis.warning('file-not-found', span, message, {
         hint: 'install what requirements.yml lists: ansible-galaxy install -r',
+        doubt: 'not-checked',
+        absent,
       });
       analysis.lacksNames = true;
       analysis.readsLater = true;
-    } else analysis.missing(span, searched, `there is no role ${use.name}`, hint);
+    } else analysis.missing(span, searched, `there is no role ${use.name}`, { hint, absent, isStatic });
     return undefined;
   }
   // A role can use other files of its own.
   if (roleDirs.includes(role.dir) && (!role.tasks || path.includes(role.tasks.path))) {
     const cycle = [...roleDirs.slice(roleDirs.indexOf(role.dir)), role.dir].join(' → ');
-    analysis.error('include-loop', span, `the role ${use.name} enters itself: ${cycle}`);
+    analysis.error('include-loop', span, `the role ${use.name} enters itself: ${cycle}`, {
+      doubt: !isStatic && analysis.mayBeSkipped ? 'unsupported' : undefined,
+    });
     return undefined;
   }
   for (const part of ['meta', 'defaults', 'vars', 'tasks'] as const satisfies readonly RolePart[]) {
@@ -261,7 +274,10 @@ function openRole({ analysis, roots, roleDirs, path }: Context, use: RoleUse): R
     analysis.report(...(file?.diagnostics ?? []));
     if (file || use.from[part] === undefined) continue;
     const paths = role.pathsOf(part);
-    analysis.missing(span, paths, `the role ${use.name} has no ${paths[0]} that can be read`);
+    analysis.missing(span, paths, `the role ${use.name} has no ${paths[0]} that can be read`, {
+      absent: { kind: 'file', name: paths[0] ?? '' },
+      isStatic,
+    });
   }
   return role;
 }

@@ -88,10 +88,14 @@ function analyzeBlock(context: Context, block: BlockSyntax, id: string): Block {
     const inside = { ...context, tags, inherited, moduleDefaults: moduleDefaultsIn(context, module_defaults) };
     const isRescued = inside.isRescued || isRescue(block.rescue);
     const body = analyzeSteps({ ...inside, isRescued }, block.body, `${id}.b`);
-    if (!node || isEmpty(node)) analysis.error('empty-playbook', node?.span ?? block.map.span, 'a block has no tasks');
+    if (!node || isEmpty(node))
+      analysis.unsupported('empty-playbook', node?.span ?? block.map.span, 'a block has no tasks');
     const restore = doubtResults(context, body);
     const rescue = analysis.order.aside(() =>
-      names.within('handed', rescueNames, () => analyzeSteps(inside, block.rescue, `${id}.r`)),
+      names.within('handed', rescueNames, () => {
+        analysis.mayBeSkipped = true;
+        return analyzeSteps(inside, block.rescue, `${id}.r`);
+      }),
     );
     const always = analyzeSteps(inside, block.always, `${id}.a`);
     if (!isRescue(block.rescue)) restore();
@@ -124,6 +128,7 @@ function analyzeMeta(context: Context, { map, values, action }: MetaSyntax, id: 
   names.within('task', vars, () => names.checkConditions(when));
   const base = { id, span: map.span, ...defined({ name }), when, vars, tags: tagsOf(context, tags) };
   const known = metaActions.find(one => action.kind === 'scalar' && action.value === one);
+  analysis.mayBeSkipped ||= known?.startsWith('end_') === true;
   switch (known) {
     case 'end_host':
       return { kind: 'end', of: 'host', ...base };
@@ -173,7 +178,12 @@ export function analyzeTasksInclude(context: Context, include: TasksInclude, id:
   const mayEnd = mode === 'include' && (isInRescue || when.length > 0 || names.conditions.length > 0);
   const isRecursive = mayEnd && name !== undefined && context.path.includes(tasksPath(context, name));
   const isLate = name === undefined || isRecursive || (mode === 'include' && mayStayMissing(context, name, include));
-  const file = isLate ? undefined : openTasksFile(context, name, include, false);
+  if (name === undefined && include.file && !choice) analysis.unfollowed.push(include.file.span);
+  const open = (known: string) => {
+    analysis.mayBeSkipped ||= when.length > 0;
+    return openTasksFile(context, known, include, false);
+  };
+  const file = isLate ? undefined : analysis.inScope(() => open(name));
   let late: LateSteps | undefined;
   const { own: ofInclude, inside: passedOn } = settingsOfInclude(context, include.values);
   const enter = (): readonly Step[] => {
@@ -265,6 +275,7 @@ function mayStayMissing(context: Context, name: string, { file, map, values }: T
   return canWait(context, values.when ?? [], {
     code: 'file-not-found',
     name: stem(name),
+    absent: { kind: 'file', name },
     span: file?.span ?? map.span,
     message,
     known,
@@ -325,13 +336,19 @@ function openTasksFile(
   warnOfNamesake(context, name, found, include);
   if (path.includes(found) && (!mayRecur || path.length > DEEPEST_INCLUDE)) {
     const cycle = [...path.slice(path.lastIndexOf(found)), found].join(' → ');
-    analysis.error('include-loop', span, `${found} includes itself: ${cycle}`);
+    analysis.error('include-loop', span, `${found} includes itself: ${cycle}`, {
+      doubt: mode === 'include' ? analysis.doubtOfTask : undefined,
+    });
     return undefined;
   }
   const parsed = stepsIn(analysis.files, found);
-  if (!parsed)
-    analysis.missing(span, [found], `there is no file ${found} that can be read`, formerProcedureHint(found));
-  else {
+  if (!parsed) {
+    analysis.missing(span, [found], `there is no file ${found} that can be read`, {
+      hint: formerProcedureHint(found),
+      absent: { kind: 'file', name },
+      isStatic: mode === 'import',
+    });
+  } else {
     analysis.report(...parsed.diagnostics);
     const { node } = parsed;
     if (node && isEmpty(node)) analysis.warning('empty-playbook', node.span, 'the file has no tasks');

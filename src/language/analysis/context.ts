@@ -7,6 +7,7 @@ import type { Node } from '../syntax/document.ts';
 import type { Vars } from '../syntax/parse-values.ts';
 import type { Looping } from '../syntax/tree.ts';
 import type { TypedTemplate } from '../templates/template.ts';
+import { isConvertible } from '../types/conversions.ts';
 import {
   anyList,
   anyMap,
@@ -93,7 +94,10 @@ export function checkTemplate<T extends TypedTemplate | undefined>(
   if (!template) return template;
   const type = names.check(template);
   if (wanted && !fits(type, wanted)) {
-    analysis.error('type-mismatch', template.span, `${what} must be ${describe(wanted)}; this is ${describe(type)}`);
+    analysis.error('type-mismatch', template.span, `${what} must be ${describe(wanted)}; this is ${describe(type)}`, {
+      // Ansible converts the value of a keyword, as from "8" to 8.
+      doubt: isConvertible(type, wanted) ? 'unsupported' : analysis.doubtOfTask,
+    });
   }
   return template;
 }
@@ -113,7 +117,9 @@ export function withLoop<T>(
   const type = names.supposing(when, () => names.check(loop));
   if (!fits(type, anyList)) {
     const hint = type.kind === 'map' ? 'for a map, use `| dict2items`' : undefined;
-    analysis.error('type-mismatch', loop.span, `\`loop\` must be a list; this is ${describe(type)}`, { hint });
+    const isSure = when.length === 0 && !loop.uses().some(({ name }) => names.isReplaceable(name));
+    const doubt = isSure ? analysis.doubtOfTask : 'unproven';
+    analysis.error('type-mismatch', loop.span, `\`loop\` must be a list; this is ${describe(type)}`, { hint, doubt });
   }
   const itemType = type.kind === 'list' ? type.items : anything;
   const { loop_var, index_var, label, pause, break_when, extended, extended_allitems } = loopControl?.values ?? {};

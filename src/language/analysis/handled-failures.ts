@@ -4,7 +4,7 @@ import type { Template } from '../../core/template.ts';
 import type { StepSyntax, TaskSyntax } from '../syntax/tree.ts';
 
 /** Errors of expressions: Ansible meets them when it needs the value. */
-const OF_EXPRESSIONS = [
+export const OF_EXPRESSIONS = [
   'undefined-name',
   'unknown-attribute',
   'type-mismatch',
@@ -56,5 +56,7 @@ export const notHandled: Handled = { codes: new Set(), hint: '' };
 
 /** The finding as it counts here. */
 export function asHandled(found: Diagnostic, { codes, hint }: Handled): Diagnostic {
-  return found.severity === 'error' && codes.has(found.code) ? { hint, ...found, severity: 'warning' } : found;
+  return found.severity === 'error' && codes.has(found.code)
+    ? { hint, ...found, severity: 'warning', doubt: undefined }
+    : found;
 }

@@ -148,8 +148,9 @@ export class Handlers {
       const ids = this.#idsFor(name);
       if (!ids) {
         if (this.#isOpen || this.#late.length > 0 || findings.lacksNames) return [];
+        const doubt = findings.needsHandlers ? findings.doubtOfTask : undefined;
         const report = findings.needsHandlers ? findings.error : findings.warning;
-        report.call(findings, 'unknown-handler', span, missing(name), { hint: this.#hintFor(name) });
+        report.call(findings, 'unknown-handler', span, missing(name), { hint: this.#hintFor(name), doubt });
         return [];
       }
       if (ids.every(id => this.#past.has(id))) {

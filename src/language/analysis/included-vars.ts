@@ -112,12 +112,10 @@ function varsInFolder(
   const paths = pathsOf(folder, foldersBeside(folders, 'vars'));
   const found = paths.find(path => (analysis.files.namesIn?.(path) ?? []).length > 0);
   if (found === undefined) {
-    analysis.missing(
-      span,
-      paths,
-      `there is no folder ${folder} with files`,
-      `it was looked for as ${paths.join(', ')}`,
-    );
+    analysis.missing(span, paths, `there is no folder ${folder} with files`, {
+      hint: `it was looked for as ${paths.join(', ')}`,
+      absent: { kind: 'file', name: folder },
+    });
     return undefined;
   }
   const files = filesInFolder(analysis.files, found, choice);
@@ -131,7 +129,7 @@ function varsIn(analysis: Analysis, file: string, folders: readonly string[], sp
   analysis.report(...diagnostics);
   if (!value) return hasErrors(diagnostics) ? undefined : new Map();
   warnOfWords(value, analysis);
-  return parseVars(analysis, value, 'a file of vars');
+  return parseVars(analysis, value, 'a file of vars', true);
 }
 
 /** Of several files, which it is and so what it has is not known. */

@@ -14,6 +14,8 @@ export interface NamedFile {
   readonly folders: readonly string[];
   /** True if its task may never run, or may fail. */
   readonly isOptional?: boolean;
+  /** As in `Analysis`. */
+  readonly mayBeSkipped?: boolean;
 }
 
 /**
@@ -68,11 +70,12 @@ export function mayBeMade(
   files: { sources?(): Iterable<Source> },
 ): boolean {
   const base = posix.basename(name);
-  const before = span.source.text.slice(0, span.start);
-  const earlier = before.replace(/\n *- (?:(?!\n *- )[\s\S])*$/, '');
-  if (earlier !== before && earlier.includes(base)) return true;
+  const { text } = span.source;
+  const first = text.indexOf(base);
+  // An item of a list begins between the first mention and this one.
+  if (first >= 0 && /\n *- /.test(text.slice(first, span.start))) return true;
   const isWritten = (line: string) => line.includes(base) && /\b(?:dest|path|creates)\b\s*[:=]|>/.test(line);
   return [...(files.sources?.() ?? [])].some(
-    ({ name: file, text }) => file !== span.source.name && text.split('\n').some(isWritten),
+    other => other.name !== span.source.name && other.text.includes(base) && other.text.split('\n').some(isWritten),
   );
 }

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { withDoubt } from '../../core/diagnostic.ts';
 import { whyUnreadable } from '../../core/limits/unreadable.ts';
 import type { Module } from '../../core/module.ts';
 import type { Span } from '../../core/source.ts';
@@ -75,10 +76,14 @@ export function analyzeRendered(analysis: Analysis, rendering: Rendering, names:
   }
   const templates = new Map<string, TypedTemplate>();
   for (const file of files) {
-    const template = compile(analysis, file);
-    if (!template) continue;
-    names.check(template);
-    templates.set(file, template);
+    const template = analysis.inScope(() => {
+      // Only one of the templates is rendered.
+      analysis.mayBeSkipped ||= files.length > 1;
+      const compiled = compile(analysis, file);
+      if (compiled) names.check(compiled);
+      return compiled;
+    });
+    if (template) templates.set(file, template);
   }
   const [only] = templates.values();
   return only && files.length === 1 ? only : chosenTemplate(name, templates);
@@ -127,6 +132,8 @@ export function canBeMissing(
   if (missing === undefined) return false;
   analysis.warning('file-not-found', span, `there is no file ${missing} that can be read`, {
     hint: 'the task fails if it needs it',
+    doubt: analysis.isFailureHandled ? undefined : 'not-checked',
+    absent: { kind: 'file', name: missing },
   });
   return true;
 }
@@ -145,11 +152,14 @@ export function findText(
     const source = { name: path, text, namedAt: span };
     const fault = whyUnreadable(source);
     if (!fault) return source;
-    analysis.report(fault);
+    analysis.report(withDoubt(fault, 'unsupported'));
     return undefined;
   }
   const hint = `it was looked for as ${paths.join(', ')}`;
-  analysis.missing(span, paths, `there is no ${what} ${file} that can be read`, hint);
+  analysis.missing(span, paths, `there is no ${what} ${file} that can be read`, {
+    hint,
+    absent: { kind: 'file', name: file },
+  });
   return undefined;
 }
 
@@ -171,6 +181,7 @@ function switchOf(analysis: Analysis, map: MapNode, key: string, usual: boolean)
   if (node.kind === 'scalar' && typeof node.value === 'string' && node.value.includes('{{')) {
     analysis.error('invalid-value', node.span, `\`${key}\` must be known before the run`, {
       hint: 'write true or false',
+      doubt: 'unsupported',
     });
   }
   return usual;

@@ -45,7 +45,13 @@ export function argumentsTask(context: Context, role: Role, entrance: RoleEntran
     if (type === undefined) {
       if (!isRequired(value)) continue;
       // Like any other name, it may come from an inventory.
-      const more = { related, hint: names.hint };
+      const isSure = names.undefinedNameIs === 'error' && !analysis.mayBeSkipped;
+      const more = {
+        related,
+        hint: names.hint,
+        doubt: isSure ? undefined : 'unproven',
+        absent: { kind: 'variable', name: key },
+      } as const;
       analysis[names.undefinedNameIs]('missing-parameter', headOf(node), `the role ${use.name} needs \`${key}\``, more);
       continue;
     }
@@ -57,7 +63,10 @@ export function argumentsTask(context: Context, role: Role, entrance: RoleEntran
     const isWord = declared.kind === 'string' && type.kind === 'boolean';
     if (!isRead && !isWord && !isConvertible(type, wanted)) {
       const message = `\`${key}\` of the role ${use.name} must be ${describe(wanted)}${isSecret ? '' : `; this is ${describe(type)}`}`;
-      analysis.error('type-mismatch', template?.span ?? node.span, message, { related });
+      analysis.error('type-mismatch', template?.span ?? node.span, message, {
+        related,
+        doubt: names.isReplaceable(key) && !template ? 'unproven' : analysis.doubtOfTask,
+      });
     }
   }
   const known = map.entries.map(({ key }) => key);
@@ -130,7 +139,10 @@ function checkOption(analysis: Analysis, node: Node, name: string): void {
   if (!map) return;
   for (const { key, keySpan } of map.entries.filter(one => !optionKeys.includes(one.key))) {
     const hint = didYouMean(key, optionKeys);
-    analysis.error('unknown-keyword', keySpan, `\`${key}\` is not a keyword of an argument of a role`, { hint });
+    analysis.error('unknown-keyword', keySpan, `\`${key}\` is not a keyword of an argument of a role`, {
+      hint,
+      doubt: hint === undefined ? 'unsupported' : undefined,
+    });
   }
   for (const keyword of ['type', 'elements']) {
     const type = entry(map, keyword)?.value;

@@ -1,5 +1,4 @@
 import { posix } from 'node:path';
-import { type Diagnostic, hasErrors } from '../../core/diagnostic.ts';
 import type { Span } from '../../core/source.ts';
 import { entry, type ListNode, type Node } from '../syntax/document.ts';
 import { FileLoader, type Files } from '../syntax/files.ts';
@@ -8,7 +7,7 @@ import { rootsBeside, rootsInside } from '../syntax/role.ts';
 import type { StepSyntax } from '../syntax/tree.ts';
 import type { Analysis } from './analysis.ts';
 import { analyzeHandlers } from './analyze-handlers.ts';
-import { type ReadOptions, startAnalysis } from './analyze-playbook.ts';
+import { type Analyzed, type ReadOptions, startAnalysis } from './analyze-playbook.ts';
 import { analyzeSteps } from './analyze-steps.ts';
 import { outermostContext } from './context.ts';
 import { Handlers, withImportedHandlers } from './handlers.ts';
@@ -56,7 +55,7 @@ export function analyzeStandaloneFile(
   path: string,
   kind: StandaloneKind,
   options: ReadOptions,
-): Awaitable<readonly Diagnostic[]> {
+): Awaitable<Analyzed<never>> {
   const { limited = work => work() } = options;
   const files = options.files ?? new FileLoader(options);
   const roots = rootsAround(path, files);
@@ -64,7 +63,7 @@ export function analyzeStandaloneFile(
   const steps = limited(() => (isOfSteps ? stepsIn(files, path) : undefined));
   const collect = (visitor: Visitor) =>
     new IncludeWalker(files, visitor).steps(steps?.tree ?? [], { path, playbook: path, roots, isStatic: false });
-  const analyze = (analysis: Analysis): readonly Diagnostic[] => {
+  const analyze = (analysis: Analysis): Analyzed<never> => {
     const registers = new Map<string, Span>();
     collect({ step: collectRegisters(registers) });
     const names = new Names(analysis, { outer: [], results: noResults, registers, used: new Set(), isOpen: true });
@@ -85,8 +84,7 @@ export function analyzeStandaloneFile(
     } else if (kind === 'vars')
       for (const template of treeOf(varsIn(files, path))?.values() ?? []) names.check(template);
     else treeOf(roleMetaIn(files, path));
-    const { diagnostics } = analysis;
-    return hasErrors(diagnostics) ? diagnostics : [...diagnostics, ...(options.checkTasks?.(order.sequences) ?? [])];
+    return { diagnostics: analysis.diagnostics, sequences: () => order.sequences, unfollowed: analysis.unfollowed };
   };
   return whenReady(startAnalysis(path, files, collect, options), analysis => limited(() => analyze(analysis)));
 }

@@ -22,6 +22,16 @@ const isOwnName = (name: string): boolean =>
 
 type Settings = Pick<TemplateOptions, 'whiteSpace' | 'markers'>;
 
+/** Settings of Jinja that Ansible accepts in that line, and quorate does not. */
+const OTHER_SETTINGS = [
+  'keep_trailing_newline',
+  'newline_sequence',
+  'line_statement_prefix',
+  'line_comment_prefix',
+  'trim_blocks',
+  'lstrip_blocks',
+];
+
 /** Ansible's own line of settings, which may come first in a template. */
 const header = /^#jinja2:[ \t]*([^\r\n]*)\r?\n/;
 
@@ -65,6 +75,7 @@ function settingsIn(
       diagnostics.push({
         code: 'expression-syntax',
         severity: 'error',
+        doubt: OTHER_SETTINGS.includes(key) ? 'unsupported' : undefined,
         message: `\`${pair.trim()}\` cannot be set in the first line of a template`,
         span: { source, start, end: start + pair.trim().length },
         hint: 'trim_blocks and lstrip_blocks can, to true or false, and markers such as variable_start_string',

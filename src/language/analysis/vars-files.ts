@@ -143,7 +143,10 @@ function missing(analysis: Analysis, item: Node, from: string, named: readonly N
   const paths = names.flatMap(name => pathsOf(from, name));
   if (names.length === 0) return;
   const hint = `it was looked for as ${paths.join(', ')}`;
-  analysis.missing(item.span, paths, `there is no file ${names.join(', nor ')} that can be read`, hint);
+  analysis.missing(item.span, paths, `there is no file ${names.join(', nor ')} that can be read`, {
+    hint,
+    absent: { kind: 'file', name: names[0] ?? '' },
+  });
 }
 
 /** In lint: a value that a param may have, for which there is no file. */

@@ -1,4 +1,5 @@
 import { connectionVarNames } from '../../core/ansible/connection-vars.ts';
+import { didYouMean } from '../hints/did-you-mean.ts';
 import type { Entry } from '../syntax/document.ts';
 import type { Findings } from '../syntax/findings.ts';
 
@@ -44,6 +45,8 @@ export function checkAnsibleName({ key, keySpan, value }: Entry, found: Findings
   const [, hint, harmless] = replacements.find(([pattern]) => pattern.test(key)) ?? [];
   const report = hint !== undefined && !harmless ? found.error.bind(found) : found.warning.bind(found);
   report('invalid-inventory', keySpan, `\`${key}\` has no meaning of its own here`, {
+    doubt: hint !== undefined && !harmless ? 'unsupported' : undefined,
+    isMinor: hint === undefined && didYouMean(key, [...Object.keys(connectionVarNames), ...MEANT]) === undefined,
     hint: hint ?? 'it is a var like any other; give one of your own a name that does not begin with ansible_',
   });
 }

@@ -24,7 +24,7 @@ export function connectionVarsOf(
     const entry = vars.get(name);
     if (!entry) continue;
     const wrong = (message: string, hint: string) =>
-      found.error('invalid-inventory', entry.value.span, message, { hint });
+      found.error('invalid-inventory', entry.value.span, message, { hint, doubt: 'unsupported' });
     const value = renderHostVar(name, host, hostVars, machine, wrong);
     // What a lookup finds is not known to lint.
     if (value === undefined || value instanceof Unknown) continue;

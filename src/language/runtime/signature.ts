@@ -68,7 +68,10 @@ export interface TestSpec extends Documented, Tolerance {
 }
 
 /** What is known of a function that can be called, before it is. */
-export type Callable = Pick<FunctionSpec, 'parameters' | 'returns'>;
+export type Callable = Pick<FunctionSpec, 'parameters' | 'returns'> & {
+  /** True for a macro that may use Jinja's `varargs` or `kwargs`, which quorate does not have. */
+  readonly mayTakeMore?: boolean;
+};
 
 /** `range(3)`. */
 export interface FunctionSpec extends Documented {

@@ -16,8 +16,10 @@ export interface Finding {
   readonly message: string;
   readonly hint?: string | undefined;
   readonly fix?: Fix | undefined;
-  /** The key that is unknown or missing. */
-  readonly key?: string;
+  /** The key that is unknown, or whose value is invalid. */
+  readonly key?: string | undefined;
+  /** For an invalid value, the keyword of the schema that it violates. */
+  readonly keyword?: string;
 }
 
 /** Shapes of the message: `what` is the whole ("etcdctl_member"), `part` what its keys are called ("parameter"). */
@@ -96,7 +98,13 @@ function finding(root: Node, schema: unknown, group: readonly SchemaError[], wor
       fix: spellingFix(span, key, keys),
     };
   }
-  return { kind: 'invalid', span: node.span, ...invalid(e, node, where, schemas) };
+  return {
+    kind: 'invalid',
+    span: node.span,
+    key: e.path.at(-1),
+    keyword: e.keyword,
+    ...invalid(e, node, where, schemas),
+  };
 }
 
 function about(schemas: readonly Schema[], key: string): string | undefined {

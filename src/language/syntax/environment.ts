@@ -12,7 +12,7 @@ export function parseEnvironment(parser: Parser, node: Node, what: string): Type
     if (map.kind === 'map') checkVariables(parser, map);
     return map.kind !== 'map' && !holdsExpression(map);
   });
-  for (const map of invalid) parser.invalid(map, what, 'a map of variables');
+  for (const map of invalid) parser.unusable(map, what, 'a map of variables', true);
   return invalid.length === 0 ? parseTemplate(parser, node) : undefined;
 }
 
@@ -20,9 +20,9 @@ function checkVariables(parser: Parser, map: MapNode): void {
   for (const { key, keySpan, value } of map.entries) {
     if (!VARIABLE_NAME.test(key)) {
       const hint = 'it has letters, digits and _ only, and begins with no digit: a shell can export no other';
-      parser.error('invalid-value', keySpan, `\`${key}\` cannot be the name of a variable`, { hint });
+      parser.unsupported('invalid-value', keySpan, `\`${key}\` cannot be the name of a variable`, hint);
     }
-    if (value.kind !== 'scalar') parser.invalid(value, `the variable \`${key}\``, 'a text');
+    if (value.kind !== 'scalar') parser.unusable(value, `the variable \`${key}\``, 'a text', true);
     else if (typeof value.value === 'boolean' || value.value === null) {
       const word = value.value === null ? 'None' : value.value ? 'True' : 'False';
       parser.warning('invalid-value', value.span, `the command sees the text ${word} in \`${key}\`, as with Ansible`, {

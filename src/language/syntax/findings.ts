@@ -1,5 +1,5 @@
 import type { Code } from '../../core/codes.ts';
-import type { Diagnostic, Fix } from '../../core/diagnostic.ts';
+import { type Absent, type Diagnostic, type Doubt, type Fix, weightOf } from '../../core/diagnostic.ts';
 import type { Source, Span } from '../../core/source.ts';
 import { describe, type Node } from './document.ts';
 
@@ -10,13 +10,16 @@ interface More {
   readonly hint?: string | undefined;
   readonly related?: Diagnostic['related'];
   readonly fix?: Fix | undefined;
+  readonly doubt?: Doubt | undefined;
+  readonly absent?: Absent | undefined;
+  readonly isMinor?: boolean | undefined;
 }
 
 /** For a path that is not read, because it lies outside of what is linted. */
 export function leftOutside(path: string): Diagnostic {
   const message = `${path} was left out: it, or what it links to, lies outside of what is linted`;
   const hint = 'where it may be read, name its folder on the command line too';
-  return { code: 'outside-file', severity: 'warning', message, hint };
+  return { code: 'outside-file', severity: 'warning', message, hint, doubt: 'not-checked' };
 }
 
 /** The findings so far. The same one at the same place counts once, for a text can be read several times. */
@@ -51,8 +54,7 @@ export class Findings {
       const key = `${d.code} ${d.span?.source.name}:${d.span?.start} ${d.message}`;
       const before = this.found.get(key);
       // What is an error for one task can be a warning for another.
-      if (!before || (before.severity === 'warning' && d.severity === 'error'))
-        this.found.set(key, ofReadableLength(d));
+      if (!before || weightOf(d) > weightOf(before)) this.found.set(key, ofReadableLength(d));
     }
   }
 
@@ -62,6 +64,17 @@ export class Findings {
 
   warning(code: Code, span: Span, message: string, more: More = {}): void {
     this.report(diagnostic('warning', code, span, message, more));
+  }
+
+  /** Reports what Ansible accepts and quorate cannot run. */
+  unsupported(code: Code, span: Span, message: string, hint?: string): void {
+    this.error(code, span, message, { hint, doubt: 'unsupported' });
+  }
+
+  /** Like `invalid`, for a value that Ansible accepts if `isValidInAnsible`. */
+  unusable(node: Node, what: string, wanted: string, isValidInAnsible: boolean): void {
+    const doubt = isValidInAnsible ? 'unsupported' : undefined;
+    this.error('invalid-value', node.span, `${what} must be ${wanted}, not ${describe(node)}`, { doubt });
   }
 
   /** `what` must be `wanted`, such as "a list of tasks", and is something else. */
@@ -100,5 +113,8 @@ function diagnostic(severity: Diagnostic['severity'], code: Code, span: Span, me
     ...(more.hint === undefined ? {} : { hint: more.hint }),
     ...(more.related === undefined ? {} : { related: more.related }),
     ...(more.fix === undefined ? {} : { fix: more.fix }),
+    doubt: more.doubt,
+    absent: more.absent,
+    isMinor: more.isMinor,
   };
 }

@@ -22,14 +22,20 @@ const IDENTIFIER = /^[A-Za-z_][A-Za-z0-9_]*$/;
 const reserved = new Set('and or not in is if else true false none True False None'.split(' '));
 
 /** Reports a name that cannot be used in expressions, or that always has another meaning. */
-export function checkIdentifier(findings: Findings, name: string, span: Span): boolean {
+export function checkIdentifier(findings: Findings, name: string, span: Span, isValidInAnsible = false): boolean {
   if (isMagicName(name)) {
-    findings.error('invalid-value', span, `\`${name}\` always has a meaning of its own; nothing else can be called so`);
+    // Ansible accepts a variable with a reserved name, at most with a warning.
+    findings.unsupported(
+      'invalid-value',
+      span,
+      `\`${name}\` always has a meaning of its own; nothing else can be called so`,
+    );
     return false;
   }
   if (IDENTIFIER.test(name) && !reserved.has(name)) return true;
   findings.error('invalid-value', span, `\`${name}\` cannot be a name in expressions`, {
     hint: reserved.has(name) ? 'it is a word of the expression language' : 'use letters, digits and _, no digit first',
+    doubt: isValidInAnsible ? 'unsupported' : undefined,
   });
   return false;
 }

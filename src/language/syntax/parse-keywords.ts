@@ -1,3 +1,4 @@
+import { surelyMeant } from '../hints/did-you-mean.ts';
 import { invalidTemplate, literalTemplate, type TypedTemplate } from '../templates/typed-template.ts';
 import { holdsExpression, type Located, type MapNode, type Node, textsIn } from './document.ts';
 import { parseEnvironment } from './environment.ts';
@@ -173,16 +174,20 @@ function parseStrategy(parser: Parser, node: Node, what: string): TypedTemplate 
   // Ansible's debugger for tasks, which goes through them like `linear`.
   if (name === 'debug') return literalTemplate('linear', node.span);
   if (['linear', 'free', 'host_pinned'].includes(name)) return literalTemplate(name, node.span);
-  parser.invalid(node, what, 'one of linear, free, host_pinned');
+  parser.unusable(node, what, 'one of linear, free, host_pinned', mayBePlugin(name, ['linear', 'free', 'host_pinned']));
   return undefined;
 }
+
+/** Ansible has plugins for strategies and connections, so only a misspelling of a known name is surely wrong. */
+const mayBePlugin = (name: string, known: readonly string[]): boolean =>
+  name !== '' && surelyMeant(name, known) === undefined;
 
 /** `smart` and `paramiko` are other words of Ansible for ssh. */
 function parseConnection(parser: Parser, node: Node, what: string): 'ssh' | 'local' | undefined {
   const name = node.kind === 'scalar' ? withoutPrefix(String(node.value)) : '';
   if (['ssh', 'smart', 'paramiko', 'paramiko_ssh'].includes(name)) return 'ssh';
   if (name === 'local') return 'local';
-  parser.invalid(node, what, 'one of ssh, local');
+  parser.unusable(node, what, 'one of ssh, local', mayBePlugin(name, ['ssh', 'local']));
   return undefined;
 }
 

@@ -80,7 +80,7 @@ function parseRoleEntries(parser: Parser, node: Node, what: string): readonly Ro
     const map: MapNode = item.kind === 'map' ? item : { kind: 'map', span: item.span, entries: [] };
     const params = map.entries
       .filter(({ key }) => !Object.hasOwn(roleEntryKeywords, key))
-      .filter(({ key, keySpan }) => checkIdentifier(parser, key, keySpan))
+      .filter(({ key, keySpan }) => checkIdentifier(parser, key, keySpan, true))
       .map(({ key, value }) => [key, parseTemplate(parser, value)] as const);
     return [{ node: item, use, ...parseKeywords(parser, map, roleEntryKeywords), params: new Map(params) }];
   });

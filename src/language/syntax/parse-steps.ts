@@ -247,7 +247,7 @@ function parseLoop(parser: Parser, map: MapNode, given: TypedTemplate | undefine
   const breaks = control && entry(control, 'break_when');
   if (breaks && isInclude) {
     const hint = 'give the file a condition: `when`';
-    parser.error('invalid-value', breaks.keySpan, '`break_when` works for tasks, not for includes', { hint });
+    parser.unsupported('invalid-value', breaks.keySpan, '`break_when` works for tasks, not for includes', hint);
   }
   return {
     ...(loop ? { loop } : {}),

@@ -137,7 +137,8 @@ export function parseTemplate(parser: Parser, node: Node): TypedTemplate {
   }
 }
 
-export function parseVars(parser: Parser, node: Node, what: string): Vars {
+/** `isFile`: Ansible checks the names in the keyword `vars`, but not those in a file of variables. */
+export function parseVars(parser: Parser, node: Node, what: string, isFile = false): Vars {
   const vars = new Map<string, TypedTemplate>();
   if (node.kind === 'list' && node.items.every(({ kind }) => kind === 'map')) {
     const message = `${what} is a list of maps, which new versions of Ansible refuse`;
@@ -145,7 +146,7 @@ export function parseVars(parser: Parser, node: Node, what: string): Vars {
     return new Map(node.items.flatMap(item => [...parseVars(parser, item, what)]));
   }
   for (const { key, keySpan, value } of parseMap(parser, node, what, 'a map of names and values')?.entries ?? []) {
-    if (checkIdentifier(parser, key, keySpan)) vars.set(key, parseTemplate(parser, value));
+    if (checkIdentifier(parser, key, keySpan, isFile)) vars.set(key, parseTemplate(parser, value));
   }
   return vars;
 }
@@ -159,7 +160,8 @@ export function parseConditions(parser: Parser, node: Node, what: string): reado
   if (node.kind === 'scalar' && typeof node.value === 'string') {
     return [compiled(parser, node, compileCondition(node.value, node.locate))];
   }
-  parser.invalid(node, what, 'an expression, a boolean, or a list of these');
+  // Ansible takes a number for its truth, and passes over an empty item.
+  parser.unusable(node, what, 'an expression, a boolean, or a list of these', node.kind === 'scalar');
   return [];
 }
 
@@ -169,7 +171,8 @@ export function parseLabel(parser: Parser, node: Node, what: string): TypedTempl
     return parseScalar(parser, node);
   }
   if (node.kind === 'scalar' && node.value !== null) return literalTemplate(String(node.value), node.span);
-  parser.invalid(node, what, 'a text');
+  // Ansible makes a string of a list or a map.
+  parser.unusable(node, what, 'a text', what === '`name`');
   return undefined;
 }
 
@@ -183,13 +186,15 @@ export function parseText(parser: Parser, node: Node, what: string): Located<str
 
 export function parseIdentifier(parser: Parser, node: Node, what: string): Located<string> | undefined {
   const name = parseText(parser, node, what);
-  return name && checkIdentifier(parser, name.value, name.span) ? name : undefined;
+  return name && checkIdentifier(parser, name.value, name.span, what !== '`register`' && holdsExpression(node))
+    ? name
+    : undefined;
 }
 
 export function parseBoolean(parser: Parser, node: Node, what: string): Located<boolean> | undefined {
   const value = parseBooleanWord(parser, node) ?? (node.kind === 'scalar' ? node.value : undefined);
   if (typeof value === 'boolean') return { value, span: node.span };
-  parser.invalid(node, what, 'true or false');
+  parser.unusable(node, what, 'true or false', holdsExpression(node) || /^[ynft01]$/i.test(String(value)));
   return undefined;
 }
 
@@ -250,7 +255,8 @@ export function parseNames(parser: Parser, node: Node, what: string): readonly s
 /** A text or a list of texts, each with its place. */
 export function parseTexts(parser: Parser, node: Node, what: string): readonly Located<string>[] {
   const texts = textsIn(node);
-  if (!texts) parser.invalid(node, what, 'a name or a list of names, without expressions');
+  if (!texts)
+    parser.unusable(node, what, 'a name or a list of names, without expressions', textsIn(node, true) !== undefined);
   return texts ?? [];
 }
 

@@ -16,7 +16,7 @@ interface Folders {
 const PLAYBOOKS = ['.', 'ansible', 'playbooks'];
 
 /** A name with a namespace and a collection, except those of ansible-core, which quorate knows all. */
-const OF_COLLECTION = /^(?!ansible\.builtin\.)\w+\.\w+\.\w+$/;
+const OF_COLLECTION = /^(?!ansible\.builtin\.)\w+(?:\.\w+){2,}$/;
 
 /** Lookups that have moved to collections, and that ansible-core still finds by their short names. */
 const MOVED_LOOKUPS: ReadonlySet<string> = new Set(
@@ -25,6 +25,13 @@ const MOVED_LOOKUPS: ReadonlySet<string> = new Set(
   nios nios_next_ip nios_next_network onepassword onepassword_raw openshift passwordstore rabbitmq redis shelvefile skydive`.split(
     /\s+/,
   ),
+);
+
+/** The same for filters. */
+const MOVED_FILTERS: ReadonlySet<string> = new Set(
+  `cidr_merge comp_type5 gcp_kms_decrypt gcp_kms_encrypt hash_salt hwaddr ip4_hex ipaddr ipmath ipsubnet ipv4 ipv6 ipwrap
+  json_query k8s_config_resource_name network_in_network network_in_usable next_nth_usable nthhost parse_cli
+  parse_cli_textfsm parse_xml previous_nth_usable random_mac reduce_on_network slaac type5_pw vlan_parser`.split(/\s+/),
 );
 
 /**
@@ -45,6 +52,7 @@ export function projectPlugins(
   const rolesIn = cached((folder: string) => namesIn(posix.join(folder, 'roles'), true));
   return ({ kind, name }, file) => {
     if (OF_COLLECTION.test(name) || (kind === 'lookup' && MOVED_LOOKUPS.has(name))) return true;
+    if (kind === 'filter' && MOVED_FILTERS.has(name)) return true;
     const has = (folder: string): boolean =>
       filesOf(folder).some(one => (kind === 'lookup' ? one.name === name : defines(one.text, kind, name)));
     if (configured(kind).some(has)) return true;

@@ -25,7 +25,7 @@ export function parseRoleUse(parser: Parser, node: Node, what: string): RoleUse 
   if (name && isRoleName(text)) {
     return { node: name, name: text, from: node.kind === 'map' ? parseFrom(parser, node) : {} };
   }
-  if (name) parser.invalid(name, what, 'the name of a role, without expressions');
+  if (name) parser.unusable(name, what, 'the name of a role, without expressions', text !== '');
   else parser.error('missing-parameter', node.span, `${what} needs the \`name\` of a role`);
   return undefined;
 }

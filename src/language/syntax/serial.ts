@@ -1,7 +1,7 @@
 import type { BatchSize } from '../../core/plan.ts';
 import type { Value } from '../../core/value.ts';
 import type { TypedTemplate } from '../templates/template.ts';
-import { holdsExpression, type Node } from './document.ts';
+import { holdsExpression, isEmpty, type Node } from './document.ts';
 import { type Parser, parseTemplate } from './parse-values.ts';
 
 export const serialWanted = 'a number of hosts from 1 on, a percentage such as "30%", or a list of these';
@@ -23,6 +23,12 @@ function sizeOf(value: Value): BatchSize | undefined {
 export function parseSerial(parser: Parser, node: Node, what: string): TypedTemplate | undefined {
   const items = node.kind === 'list' ? node.items : [node];
   const invalid = items.filter(item => !holdsExpression(item) && (item.kind !== 'scalar' || !sizeOf(item.value)));
-  for (const item of items.length === 0 ? [node] : invalid) parser.invalid(item, what, serialWanted);
+  for (const item of items.length === 0 ? [node] : invalid)
+    parser.unusable(item, what, serialWanted, meansAllHosts(item));
   return items.length === 0 || invalid.length > 0 ? undefined : parseTemplate(parser, node);
+}
+
+/** In Ansible, zero, a negative number and an empty value put all hosts into one batch. */
+function meansAllHosts(node: Node): boolean {
+  return isEmpty(node) || (node.kind === 'scalar' && /^(?:0|-\d+)$/.test(String(node.value)));
 }

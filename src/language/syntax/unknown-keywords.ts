@@ -8,6 +8,7 @@ import {
   blockKeywords,
   handlerKeywords,
   includeKeywords,
+  inheritedKeywords,
   type Keywords,
   playKeywords,
   taskKeywords,
@@ -51,8 +52,27 @@ export function reportUnknownKeyword(
   const instead = key.startsWith('with_') ? 'use `loop:` with a list, or an expression for one' : ownerOf(key, what);
   const fix = instead === undefined ? spellingFix(span, key, names) : undefined;
   const hint = instead ?? didYouMean(key, names);
-  findings.error('unknown-keyword', span, `\`${key}\` is not a keyword of ${what}`, { hint, fix });
+  const doubt = isKeywordInAnsible(key, what) ? 'unsupported' : undefined;
+  findings.error('unknown-keyword', span, `\`${key}\` is not a keyword of ${what}`, { hint, fix, doubt });
 }
+
+/** True for a keyword that Ansible accepts at this place, although quorate does not. */
+function isKeywordInAnsible(key: string, what: string): boolean {
+  if (what === '`import_tasks`' || what === '`import_role`') return ON_IMPORTS.includes(key);
+  if (what === '`import_playbook`' || what === 'meta/main.yml') return ON_EVERYTHING.includes(key);
+  return false;
+}
+
+const ON_IMPORTS = ['changed_when', 'failed_when', 'until', 'retries', 'delay', 'loop_control'];
+const ON_EVERYTHING = [
+  ...Object.keys(inheritedKeywords),
+  'name',
+  'vars',
+  'run_once',
+  'any_errors_fatal',
+  'throttle',
+  'timeout',
+];
 
 const owners: readonly (readonly [string, Keywords])[] = [
   ['a play', playKeywords],

@@ -16,6 +16,7 @@ export function vaultDiagnostic(span: Span): Diagnostic {
   return {
     code: 'encrypted-value',
     severity: 'warning',
+    doubt: 'not-checked',
     message: MESSAGE,
     span,
     hint: 'for a run, give the password: --vault-password-file FILE',

@@ -10,7 +10,7 @@ import {
   type YAMLMap,
   type Node as YamlNode,
 } from 'yaml';
-import { type Diagnostic, hasErrors, type Outcome } from '../../core/diagnostic.ts';
+import { type Diagnostic, type Doubt, hasErrors, type Outcome } from '../../core/diagnostic.ts';
 import { whyUnreadable } from '../../core/limits/unreadable.ts';
 import type { Source, Span } from '../../core/source.ts';
 import { carriageReturns } from '../hints/pasted-text.ts';
@@ -60,6 +60,7 @@ const UNSAFE_TAG = '!unsafe';
 /** Ansible's tag for values that Ansible Vault encrypted. */
 const VAULT_TAG = '!vault';
 
+const ANSIBLE_TAGS = /^!(?:!(?:binary|timestamp|set|omap|pairs|python\/(?:unicode|dict))|vault-encrypted)$/;
 const CORE_TAGS = /^tag:yaml\.org,2002:(?:str|int|float|bool|null|map|seq)$/;
 
 const styles: Readonly<Record<string, ScalarStyle>> = {
@@ -139,7 +140,12 @@ class Reading {
     const isVaulted = from.tag === VAULT_TAG && isScalar(from) && isEncrypted(String(from.value).trimStart());
     if (from.tag !== undefined && !isVaulted && from.tag !== UNSAFE_TAG && !CORE_TAGS.test(from.tag)) {
       const tag = from.tag.replace(/^tag:yaml\.org,2002:/, '!!');
-      this.fault(this.span(from), `the tag ${shortened(tag)} is not known`, 'write the value without a tag');
+      this.fault(
+        this.span(from),
+        `the tag ${shortened(tag)} is not known`,
+        'write the value without a tag',
+        ANSIBLE_TAGS.test(tag) ? 'unsupported' : undefined,
+      );
       return this.scalar(null, this.span(from));
     }
     if (isScalar(from)) return this.leaf(from);
@@ -252,9 +258,9 @@ class Reading {
     return { kind: 'scalar', span, value, locate: () => span };
   }
 
-  private fault(span: Span, message: string, hint?: string): void {
+  private fault(span: Span, message: string, hint?: string, doubt?: Doubt): void {
     const more = hint === undefined ? {} : { hint };
-    this.diagnostics.push({ code: 'yaml-syntax', severity: 'error', message, span, ...more });
+    this.diagnostics.push({ code: 'yaml-syntax', severity: 'error', message, span, doubt, ...more });
   }
 
   private span(from: unknown): Span {

@@ -1,4 +1,4 @@
-import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
+import type { Diagnostic, Doubt, Outcome } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Locate, Source } from '../../core/source.ts';
 import type { Scope } from '../../core/template.ts';
@@ -85,7 +85,13 @@ class Loader implements TemplateLoader {
   /** Throws `ExpressionSyntaxError`. */
   parse(text: string, locate: Locate, from = 0): ParsedTemplate {
     if (text.length > longestTemplate) {
-      throw new ExpressionSyntaxError(`the template is longer than ${longestTemplate} characters`, 0, 0);
+      throw new ExpressionSyntaxError(
+        `the template is longer than ${longestTemplate} characters`,
+        0,
+        0,
+        undefined,
+        'unsupported',
+      );
     }
     const { whiteSpace, markers = {} } = this.#options;
     const own = withStandardMarkers(text.slice(from), markers, (start, end) => locate(start + from, end + from));
@@ -93,16 +99,18 @@ class Loader implements TemplateLoader {
   }
 
   named(name: Node, mayBeMissing = false): ParsedTemplate | undefined {
-    const fail = (message: string, hint?: string) => new ExpressionSyntaxError(message, name.start, name.end, hint);
+    const fail = (doubt: Doubt, message: string, hint?: string) =>
+      new ExpressionSyntaxError(message, name.start, name.end, hint, doubt);
     const file = nameIn(name);
     if (file === undefined)
-      throw fail('which template it is must be written out', 'only `include` takes an expression');
+      throw fail('unsupported', 'which template it is must be written out', 'only `include` takes an expression');
     const known = this.#loaded.get(file);
-    if (known === 'in work') throw fail(`the template ${file} includes itself`, 'write a macro that calls itself');
+    if (known === 'in work')
+      throw fail('unsupported', `the template ${file} includes itself`, 'write a macro that calls itself');
     if (known) return known;
     const source = this.#options.find?.(file, mayBeMissing);
     if (!source && mayBeMissing) return undefined;
-    if (!source) throw fail(`there is no template ${file} that can be read`);
+    if (!source) throw fail('not-checked', `there is no template ${file} that can be read`);
     this.#loaded.set(file, 'in work');
     const parsed = this.#parseOther(source);
     if (parsed) this.#loaded.set(file, parsed);

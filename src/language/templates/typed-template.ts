@@ -51,9 +51,11 @@ export function invalidTemplate(span: Span): TypedTemplate {
 
 export const syntaxErrors = (error: unknown, locate: Locate): Outcome<never> => {
   if (!(error instanceof ExpressionSyntaxError)) throw error;
-  const { message, hint } = error;
+  const { message, hint, doubt } = error;
   const span = locate(error.start, error.end);
-  return { diagnostics: [{ code: 'expression-syntax', severity: 'error', message, span, ...(hint ? { hint } : {}) }] };
+  return {
+    diagnostics: [{ code: 'expression-syntax', severity: 'error', message, span, doubt, ...(hint ? { hint } : {}) }],
+  };
 };
 
 /** Runs a compiled expression; what is too large for the machine is a failure like any other. */

@@ -16,6 +16,7 @@ const closed = { additionalProperties: false };
 const finding = Type.Object(
   {
     code: Type.Enum(Object.keys(codes), { description: 'The codes are explained in docs/reference/errors.md.' }),
+    cause: Type.Optional(Type.String({ description: 'For `unsupported` and `not-checked`: the specific code.' })),
     severity: Type.Enum(['error', 'warning']),
     message: Type.String(),
     ...place,
@@ -63,6 +64,16 @@ export const lintSchema = Type.Object(
         warnings: count,
         ignored: count,
         baselined: count,
+        exempt: Type.Optional(
+          Type.Integer({
+            minimum: 0,
+            description:
+              'Warnings that do not count for `--max-warnings`, because the baseline is older than their rules.',
+          }),
+        ),
+        not_checked: Type.Optional(
+          Type.Integer({ minimum: 0, description: 'Warnings that something was not checked.' }),
+        ),
       },
       closed,
     ),

@@ -1,4 +1,5 @@
 import type { Span } from '../../core/source.ts';
+import { defined } from '../../language/analysis/defined.ts';
 import { fingerprint } from '../fingerprint.ts';
 import { countsOf, type JudgedFinding, type LintReport } from '../report.ts';
 import type { JsonPlace, LintOutput } from './json-schema.ts';
@@ -6,19 +7,21 @@ import { regionOf } from './region.ts';
 
 /** Formats findings as described in `schemas/lint.schema.json`. */
 export function asJson(report: LintReport): string {
+  const { notChecked, ...counts } = countsOf(report.judged);
   const output: LintOutput = {
     version: 1,
     quorate: report.version,
     findings: report.judged.map(findingOf),
-    summary: { files: [...report.files], passed_over: [...report.passedOver], ...countsOf(report.judged) },
+    summary: { files: [...report.files], passed_over: [...report.passedOver], ...counts, not_checked: notChecked },
   };
   return `${JSON.stringify(output, undefined, 2)}\n`;
 }
 
 function findingOf({ finding, suppressed }: JudgedFinding): LintOutput['findings'][number] {
-  const { code, severity, message, span, hint, related, fix } = finding;
+  const { code, cause, severity, message, span, hint, related, fix } = finding;
   return {
     code,
+    ...defined({ cause }),
     severity,
     message,
     ...(span ? placeOf(span) : {}),

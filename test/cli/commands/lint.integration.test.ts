@@ -166,7 +166,7 @@ describe('quorate.yml', () => {
     await write({ 'quorate.yml': 'rules: { unknown-module: off }\n', 'a.yml': BROKEN });
     const { exitCode, stderr } = await lint(['a.yml']);
     expect(stderr).toMatch(
-      /^error: `unknown-module` is always an error, because `run` refuses it too[^\n]*\n {2}quorate\.yml:1:10\n[\s\S]*\n1 error\n$/,
+      /^error: `unknown-module` cannot be set here, because `run` refuses its errors[^\n]*\n {2}quorate\.yml:1:10\n[\s\S]*\n1 error\n$/,
     );
     expect(exitCode).toBe(3);
     expect((await lint(['a.yml', '--format', 'github'])).stdout).toMatch(/^::error file=quorate\.yml,line=1,col=10/);

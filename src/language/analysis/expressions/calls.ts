@@ -94,6 +94,13 @@ export function callType(walk: Walk, node: CallNode, view: View): Type {
     walk.report.unknownWord(name, unknownFunction(name.text));
     return anything;
   }
+  if (macro?.mayTakeMore && args.positional.length + args.named.length > macro.parameters.length) {
+    const hint = 'give the macro a parameter for each argument, or pass a list';
+    walk.report.add('error', 'type-mismatch', name, 'a macro cannot take `varargs` or `kwargs`', hint, {
+      doubt: 'unsupported',
+    });
+    return anything;
+  }
   const argument = checkArguments(walk, name, spec.parameters, args, types);
   const isLookup = ['lookup', 'query', 'q'].includes(name.text);
   return (isLookup && lookupType(walk, node, view, types)) || spec.returns(argument);

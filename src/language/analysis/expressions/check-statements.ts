@@ -1,3 +1,4 @@
+import { withDoubt } from '../../../core/diagnostic.ts';
 import type { Locate } from '../../../core/source.ts';
 import { EVERY_NAME } from '../../../core/template.ts';
 import { changingMethods } from '../../runtime/methods/changes.ts';
@@ -43,7 +44,7 @@ export function checkStatements(template: ParsedTemplate, types: TypeScope): Che
       if (usual) checker.expression(usual, inner, new Set());
       inner.set(name.text, anything);
     }
-    checker.body(lines, inner, new Set());
+    checker.branch(lines, inner, new Set());
   }
   return checkedAs(stringType, checker.found);
 }
@@ -74,6 +75,16 @@ class StatementChecker {
 
   body(body: Body, scope: StatementScope, defined: ReadonlySet<string>): void {
     for (const statement of body) this.#statement(statement, scope, defined);
+  }
+
+  /** Checks statements that may never be reached, so that their errors are unproven. */
+  branch(body: Body, scope: StatementScope, defined: ReadonlySet<string>): void {
+    const from = this.found.length;
+    this.body(body, scope, defined);
+    for (const checked of this.found.splice(from)) {
+      const diagnostics = checked.diagnostics.map(finding => withDoubt(finding, 'unproven'));
+      this.found.push({ ...checked, diagnostics });
+    }
   }
 
   #statement(statement: Statement, scope: StatementScope, defined: ReadonlySet<string>): void {
@@ -153,12 +164,12 @@ class StatementChecker {
     for (const { condition, body } of branches) {
       this.expression(condition, scope, left);
       const inner = new StatementScope(scope, { isBranch: true });
-      this.body(body, inner, withDefined(left, condition, true));
+      this.branch(body, inner, withDefined(left, condition, true));
       branchScopes.push(inner);
       left = withDefined(left, condition, false);
     }
     const rest = new StatementScope(scope, { isBranch: true });
-    this.body(otherwise, rest, left);
+    this.branch(otherwise, rest, left);
     scope.join([...branchScopes, rest]);
   }
 
@@ -174,8 +185,8 @@ class StatementChecker {
     const kept = filter ? withDefined(defined, filter, true) : defined;
     if (filter) this.expression(filter, inner, defined);
     inner.set('loop', loopType(item));
-    this.body(body, inner, kept);
-    this.body(otherwise, new StatementScope(scope), defined);
+    this.branch(body, inner, kept);
+    this.branch(otherwise, new StatementScope(scope), defined);
   }
 
   #filtered(filtered: Node, body: Body, scope: StatementScope, defined: ReadonlySet<string>): Type {

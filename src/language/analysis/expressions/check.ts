@@ -22,7 +22,16 @@ import { compareType } from './compare.ts';
 import { memberType, nameType } from './properties.ts';
 import { Report } from './report.ts';
 import { arithmeticType } from './type-rules.ts';
-import { type Enclosing, nothingEnclosing, strict, tolerant, type View, type Walk, where } from './walk.ts';
+import {
+  type Enclosing,
+  literalText,
+  nothingEnclosing,
+  strict,
+  tolerant,
+  type View,
+  type Walk,
+  where,
+} from './walk.ts';
 
 /** A classic trap: any text that is not empty counts as true, `false` and `no` too (ansible/ansible #15636). */
 const stringCondition: readonly [string, string] = [
@@ -38,6 +47,12 @@ function asksIfEmpty(node: Node, kinds: readonly Type[]): boolean {
     node.kind === 'name' &&
     kinds.every(type => type.kind === 'string' && type.values?.length === 1 && type.values.every(isNoWord))
   );
+}
+
+/** `x | default('')` and `x is defined and x` are the usual ways to ask whether a string is set and not empty. */
+function isGuardedByDefined(node: Node, { defined }: View): boolean {
+  if (node.kind === 'name') return defined.has(node.name);
+  return node.kind === 'filter' && /^d(?:efault)?$/.test(node.name.text) && !literalText(node.args.positional[0]);
 }
 
 /**
@@ -95,7 +110,8 @@ class Checker implements Walk {
       default: {
         const kinds = alternatives(this.type(node, inside));
         if (kinds.length > 0 && kinds.every(({ kind }) => kind === 'string') && !asksIfEmpty(node, kinds)) {
-          this.report.add('warning', 'type-mismatch', node, ...stringCondition);
+          const isMinor = isGuardedByDefined(node, view);
+          this.report.add('warning', 'type-mismatch', node, ...stringCondition, { isMinor });
         }
       }
     }
@@ -103,6 +119,10 @@ class Checker implements Walk {
   }
 
   type(node: Node, view: View): Type {
+    return view.isConditional ? this.report.inBranch(() => this.#type(node, view)) : this.#type(node, view);
+  }
+
+  #type(node: Node, view: View): Type {
     const inside = strict(view);
     switch (node.kind) {
       case 'literal':

@@ -3,7 +3,7 @@ import type { CompareNode } from '../../syntax/expressions/syntax.ts';
 import { booleanType, describe, type Type } from '../../types/types.ts';
 import { isReplaceable } from './properties.ts';
 import { comparisonHint, comparisonIs } from './type-rules.ts';
-import type { View, Walk } from './walk.ts';
+import { literalText, type View, type Walk } from './walk.ts';
 
 /** Reports comparisons that fail, and those that always have the same outcome. */
 export function compareType(walk: Walk, node: CompareNode, view: View): Type {
@@ -21,8 +21,12 @@ export function compareType(walk: Walk, node: CompareNode, view: View): Type {
         : `${a} and ${b} have no order`;
       walk.report.mismatch(at, message, comparisonHint(left, right));
     } else if (is === 'never' && !isSwitch(left, right) && !operands.some(one => isReplaceable(walk, one))) {
+      // A test for an empty string guards against later values.
+      const isMinor = operands.some(one => literalText(one) === '') && left.kind === right.kind;
       const outcome = operator === '==' || operator === 'in' ? 'always false' : 'always true';
-      walk.report.add('warning', 'type-mismatch', at, `this is ${outcome}: ${a} against ${b}`, neverHint(left, right));
+      walk.report.add('warning', 'type-mismatch', at, `this is ${outcome}: ${a} against ${b}`, neverHint(left, right), {
+        isMinor,
+      });
     }
     left = right;
     start = operand.start;

@@ -56,7 +56,7 @@ export function itemFilterType(walk: Walk, node: FilterNode, spec: FilterSpec, o
     const tells = copes || isOutcomeTest(path ?? word ?? '');
     return listOf(tells ? withoutMaybeUndefined(items) : items);
   }
-  if (byName.has('attribute')) return listOf(copes ? anything : subject);
+  if (byName.has('attribute')) return listOf(copes || path === undefined ? anything : subject);
   if (!inner || !('returns' in inner)) return anyList;
   return listOf(inner.returns(subject, key => typeOfValue(defaultOf(inner.parameters, key))));
 }

@@ -41,13 +41,18 @@ function definedType({ types, report }: Walk, name: string, at: Place, view: Vie
     return known;
   }
   if (view.defined.has(name)) return anything;
-  if (view.tolerant) return nothing;
+  if (view.tolerant) return ofUndefined(types);
   const hint = knownReplacement(name) ?? didYouMean(name, types.names()) ?? types.hint;
   const usual = isBranch(types, view) ? 'warning' : (types.undefinedNameIs ?? 'error');
   const severity = types.isMisspelt?.(name) ? 'error' : usual;
-  report.add(severity, 'undefined-name', at, `\`${name}\` is not defined`, hint);
+  report.add(severity, 'undefined-name', at, `\`${name}\` is not defined`, hint, {
+    absent: { kind: 'variable', name },
+  });
   return anything;
 }
+
+/** Without `params`, the inventory or `-e` may define what the playbook leaves undefined, with any value. */
+const ofUndefined = ({ isStrict }: Walk['types']): Type => (isStrict === false ? anything : nothing);
 
 const isBranch = ({ isStrict }: Walk['types'], { isConditional }: View): boolean =>
   isStrict === false && isConditional === true;
@@ -117,7 +122,7 @@ function propertyOf(walk: Walk, node: AttributeNode | IndexNode, of: Type, name:
   if (OF_RESULTS.has(name) && isResult(of)) return anything;
   const path = pathOf(node);
   if (path !== undefined && view.defined.has(path)) return anything;
-  if (view.tolerant) return nothing;
+  if (view.tolerant) return ofUndefined(walk.types);
   const near = didYouMean(name, propertyNames(of)) ?? deeper(of, name);
   const method = methodsByName.has(name) ? `write .${name}() to call it` : undefined;
   const each = of.kind === 'list' ? `of each item: | map(attribute='${name}')` : undefined;
@@ -125,8 +130,15 @@ function propertyOf(walk: Walk, node: AttributeNode | IndexNode, of: Type, name:
   const isOptional = walk.types.isOptional || isBranch(walk.types, view);
   const isOptionalKey =
     isOptional && alternatives(of).every(({ kind }) => kind === 'map') && !isResult(of) && !(near ?? method);
+  // Results and facts can have more fields in Ansible than quorate knows, and so can Python's objects.
+  const mayExist = near === undefined && (isResult(of) || name.startsWith('_'));
+  const doubt = mayExist ? 'not-checked' : undefined;
+  const isMinor = near === undefined && isReplaceable(walk, node.of);
   const severity = isOptionalKey || isReplaceable(walk, node.of) ? 'warning' : 'error';
-  report.add(severity, 'unknown-attribute', at, `${describe(of)} has no \`${name}\``, near ?? method ?? each);
+  report.add(severity, 'unknown-attribute', at, `${describe(of)} has no \`${name}\``, near ?? method ?? each, {
+    doubt,
+    isMinor,
+  });
   return anything;
 }
 
@@ -172,6 +184,7 @@ function isTested(path: string | undefined, doubt: MaybeUndefined, defined: Read
 
 /** True if others can replace the value, so that a comparison with it can have any outcome. */
 export function isReplaceable(walk: Walk, node: Node): boolean {
-  if (isMember(node)) return isReplaceable(walk, node.of);
+  if (isMember(node) || (node.kind === 'filter' && /^d(?:efault)?$/.test(node.name.text)))
+    return isReplaceable(walk, node.of);
   return node.kind === 'name' && walk.types.isReplaceable?.(node.name) === true;
 }

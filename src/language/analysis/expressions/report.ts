@@ -1,5 +1,5 @@
 import type { Code } from '../../../core/codes.ts';
-import type { Diagnostic, MissingPlugin } from '../../../core/diagnostic.ts';
+import { type Diagnostic, type MissingPlugin, withDoubt } from '../../../core/diagnostic.ts';
 import type { Locate } from '../../../core/source.ts';
 import type { NameUse } from '../../../core/template.ts';
 import { spellingFix } from '../../hints/fixes.ts';
@@ -23,6 +23,7 @@ export interface UnknownWord {
   readonly known?: Iterable<string>;
   /** The plugin that may be meant. */
   readonly plugin?: MissingPlugin;
+  readonly doubt?: Diagnostic['doubt'];
 }
 
 /** Collects what a walk through an expression finds. */
@@ -36,9 +37,24 @@ export class Report implements Omit<Checked, 'type'> {
     this.#locate = locate;
   }
 
-  add(severity: Diagnostic['severity'], code: Code, at: Place, message: string, hint?: string): void {
+  add(
+    severity: Diagnostic['severity'],
+    code: Code,
+    at: Place,
+    message: string,
+    hint?: string,
+    more: Pick<Diagnostic, 'doubt' | 'absent' | 'isMinor'> = {},
+  ): void {
     const span = this.#locate(at.start, at.end);
-    this.diagnostics.push({ code, severity, message, span, ...(hint ? { hint } : {}) });
+    this.diagnostics.push({ code, severity, message, span, ...more, ...(hint ? { hint } : {}) });
+  }
+
+  /** Runs `inside` for a part that may never be evaluated, so that its errors are unproven. */
+  inBranch<T>(inside: () => T): T {
+    const from = this.diagnostics.length;
+    const result = inside();
+    for (const found of this.diagnostics.splice(from)) this.diagnostics.push(withDoubt(found, 'unproven'));
+    return result;
   }
 
   mismatch(at: Place, message: string, hint?: string): void {
@@ -54,7 +70,7 @@ export class Report implements Omit<Checked, 'type'> {
   }
 
   unknownWord(word: Word, unknown: UnknownWord, severity: Diagnostic['severity'] = 'error'): void {
-    const { code, message, hint, known = [], plugin } = unknown;
+    const { code, message, hint, known = [], plugin, doubt } = unknown;
     const span = this.#locate(word.start, word.end);
     const fix = spellingFix(span, word.text, known);
     this.diagnostics.push({
@@ -62,6 +78,7 @@ export class Report implements Omit<Checked, 'type'> {
       severity,
       message,
       span,
+      doubt,
       ...(hint ? { hint } : {}),
       ...(fix ? { fix } : {}),
       ...(plugin ? { plugin } : {}),

@@ -37,9 +37,24 @@ export function unknownFunction(name: string): UnknownWord {
   return { code: 'undefined-name', message: `there is no function \`${name}\``, hint };
 }
 
+/** The methods of Python's strings, lists, maps, sets, numbers and dates, whether quorate has them or not. */
+const PYTHON_METHODS: ReadonlySet<string> = new Set(
+  `add append astimezone bit_length capitalize casefold center clear copy count date decode difference discard encode
+  endswith expandtabs extend find format format_map fromkeys get hex index insert intersection is_integer isalnum isalpha
+  isascii isdecimal isdigit isidentifier islower isnumeric isoformat isoweekday isprintable isspace issubset issuperset
+  istitle isupper items join keys ljust lower lstrip maketrans partition pop popitem remove removeprefix removesuffix
+  replace reverse rfind rindex rjust rpartition rsplit rstrip setdefault sort split splitlines startswith strftime strip
+  swapcase time timestamp title total_seconds translate union update upper values weekday zfill`.split(/\s+/),
+);
+
 export function unknownMethod(name: string): UnknownWord {
   const hint = filterNamed(name) ? `it is a filter: write \`| ${name}\`` : didYouMean(name, methodsByName.keys());
-  return { code: 'unknown-attribute', message: `there is no method \`.${name}()\``, hint };
+  return {
+    code: 'unknown-attribute',
+    message: `there is no method \`.${name}()\``,
+    hint,
+    doubt: PYTHON_METHODS.has(name) ? 'unsupported' : undefined,
+  };
 }
 
 const resembling = (name: string, known: ReadonlyMap<string, unknown>): Pick<UnknownWord, 'hint' | 'known'> => ({

@@ -137,7 +137,7 @@ export const ansibleModuleNames: readonly string[] = [...modules, ...newer];
 export function isAnsibleModule(name: string): boolean {
   const [, family] = /^([a-z0-9]+)_/.exec(name) ?? [];
   return (
-    /^\w+\.\w+\.\w+$/.test(name) ||
+    /^\w+(?:\.\w+){2,}$/.test(name) ||
     modules.has(name) ||
     newer.has(name) ||
     (family !== undefined && families.has(family))

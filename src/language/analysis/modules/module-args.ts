@@ -7,7 +7,7 @@ import { paramsValidator } from '../../../core/validate.ts';
 import type { Json, Value } from '../../../core/value.ts';
 import { explain, nodeAt } from '../../schemas/schema-errors.ts';
 import { alternativesOf, at, below, isSchema, keysOf, type Schema } from '../../schemas/schema-walk.ts';
-import { describe, entry, type MapNode, type Node, type ScalarNode } from '../../syntax/document.ts';
+import { describe, entry, holdsExpression, type MapNode, type Node, type ScalarNode } from '../../syntax/document.ts';
 import { parseFreeForm, parsePairs } from '../../syntax/free-form.ts';
 import {
   compiled,
@@ -35,6 +35,7 @@ import type { NamedFile } from '../local-files.ts';
 import type { Names } from '../names/names.ts';
 import { analyzeRendered } from '../rendered-template.ts';
 import { withDefaults } from './module-defaults.ts';
+import { doubtOfCall, doubtOfParameter } from './parameter-doubts.ts';
 
 /** Marks a parameter with an expression that may use what is undefined: what it is then. */
 const UNDEFINED = 'x-quorate-undefined';
@@ -83,6 +84,10 @@ export function analyzeArgs(
   const computed = more || defaults ? undefined : computedArgs(analysis, module, node, names);
   if (computed) return { template: computed, parts: new Map() };
   const own = asMap(analysis, module, key, node);
+  if (more && holdsExpression(more)) {
+    analysis.unusable(more, '`args`', 'a map of parameters', true);
+    return { template: invalidTemplate(node.span), parts: new Map() };
+  }
   const added = more && parseMap(analysis, more, '`args`', 'a map of parameters');
   const [inTask, inArgs, byDefault] = [own, added, defaults].map(one => one && withParameterNames(module, one));
   const map = inTask && withDefaults(withDefaults(inTask, inArgs), byDefault);
@@ -95,7 +100,11 @@ export function analyzeArgs(
   const wording = { what: module.name, part: 'parameter', root: key };
   for (const f of explain(map, module.params, errors, args.holes, wording)) {
     const code = { unknown: 'unknown-parameter', missing: 'missing-parameter', invalid: 'invalid-value' } as const;
-    analysis.error(code[f.kind], f.span, f.message, { hint: f.hint, fix: f.fix });
+    analysis.error(code[f.kind], f.span, f.message, {
+      hint: f.hint,
+      fix: f.fix,
+      doubt: doubtOfParameter(analysis, module, f),
+    });
   }
   if (errors.every(e => args.holes.some(hole => hole.every((k, i) => e.path[i] === k)))) {
     ownFindings(analysis, module, key, map, json, args.holes);
@@ -104,6 +113,7 @@ export function analyzeArgs(
       holes: args.holes,
       folders,
       isOptional: names.isOptional || analysis.isFailureHandled,
+      mayBeSkipped: analysis.mayBeSkipped,
     });
   }
   const name = module.rendered && parts.get(module.rendered.from);
@@ -176,6 +186,7 @@ function asMap(analysis: Analysis, module: Module, key: Span, node: Node): MapNo
   }
   analysis.error('invalid-value', node.span, `${module.name} takes a map of parameters, not ${describe(node)}`, {
     hint: first === undefined ? undefined : 'write each as `name: value` on a line of its own',
+    doubt: holdsExpression(node) ? 'unsupported' : doubtOfCall(analysis, module),
   });
   return undefined;
 }
@@ -251,6 +262,7 @@ class Args {
 
   private hole(node: ScalarNode, template: TypedTemplate, schemas: readonly Schema[], path: readonly string[]): Built {
     this.holes.push([...path]);
+    const guessesBefore = this.names.guesses;
     const type = this.names.check(template);
     this.types.set(path.join('.'), type);
     const wanted = union(...schemas.map(fromSchema));
@@ -259,7 +271,10 @@ class Args {
         'type-mismatch',
         node.span,
         `\`${path.join('.')}\` of ${this.module.name} must be ${describeType(wanted)}; this is ${describeType(type)}`,
-        { hint: conversion(wanted.kind) },
+        {
+          hint: conversion(wanted.kind),
+          doubt: this.names.guesses > guessesBefore ? 'unproven' : doubtOfCall(this.analysis, this.module),
+        },
       );
     }
     return { template, json: '' };
@@ -315,7 +330,10 @@ function ownFindings(
         : f.at.length === 1
           ? (entry(map, String(first))?.keySpan ?? key)
           : nodeAt(map, f.at).span;
-    analysis[f.severity]('invalid-value', span, f.message, { hint: f.hint });
+    analysis[f.severity]('invalid-value', span, f.message, {
+      hint: f.hint,
+      doubt: f.severity === 'error' ? doubtOfCall(analysis, module) : undefined,
+    });
   }
 }
 

@@ -2,11 +2,12 @@ import { MANAGER_DEFAULTS, parameterName } from '../../../core/parameters/conver
 import { didYouMean } from '../../hints/did-you-mean.ts';
 import { spellingFix } from '../../hints/fixes.ts';
 import { at, keysOf } from '../../schemas/schema-walk.ts';
-import type { Entry, MapNode, Node } from '../../syntax/document.ts';
+import { type Entry, holdsExpression, type MapNode, type Node } from '../../syntax/document.ts';
 import { parseMap } from '../../syntax/parse-values.ts';
 import { withoutPrefix } from '../../syntax/prefix.ts';
 import type { Context } from '../context.ts';
 import { isAnsibleModule } from './ansible-modules.ts';
+import { isOfAnsible } from './parameter-doubts.ts';
 import { reportUnknownModule } from './unknown-module.ts';
 
 /** Default parameters of tasks, by the name of their module. */
@@ -20,15 +21,24 @@ export function moduleDefaultsIn({ analysis, moduleDefaults }: Context, node: No
   if (!node) return moduleDefaults;
   const defaults = new Map(moduleDefaults);
   const what = '`module_defaults`';
+  if (node.kind === 'list' || holdsExpression(node)) {
+    analysis.unusable(node, what, 'a map of modules and their parameters', true);
+    return defaults;
+  }
   for (const entry of parseMap(analysis, node, what, 'a map of modules and their parameters')?.entries ?? []) {
     const name = withoutPrefix(entry.key);
     const module = analysis.modules.get(name);
     if (name.startsWith('group/')) {
-      analysis.error('invalid-value', entry.keySpan, 'there are no groups of modules', { hint: 'name each module' });
+      analysis.unsupported('invalid-value', entry.keySpan, 'there are no groups of modules', 'name each module');
     } else if (!module && isMisspelt(name, analysis.modules.keys())) reportUnknownModule(analysis, entry);
+    if (holdsExpression(entry.value)) {
+      analysis.unusable(entry.value, `what ${what} gives ${name}`, 'a map of parameters', true);
+      continue;
+    }
     const map = parseMap(analysis, entry.value, `what ${what} gives ${name}`, 'a map of parameters');
     if (map) defaults.set(name, map);
-    if (!module || !map) continue;
+    // The parameters of Ansible's modules are checked with each task, as far as they are known.
+    if (!module || !map || isOfAnsible(module)) continue;
     const known = keysOf(at(module.params, []));
     for (const { key, keySpan } of map.entries) {
       if (known.length === 0 || known.includes(parameterName(module, key))) continue;

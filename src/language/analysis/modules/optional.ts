@@ -1,3 +1,4 @@
+import type { Absent } from '../../../core/diagnostic.ts';
 import { Failure } from '../../../core/failure.ts';
 import { control, type Module } from '../../../core/module.ts';
 import { Type } from '../../../core/schema.ts';
@@ -7,9 +8,12 @@ import type { TypedTemplate } from '../../templates/template.ts';
 import type { Context } from '../context.ts';
 
 /** Something that a step needs and that is not there. */
-export interface Absent {
+export interface Lacking {
   readonly code: 'file-not-found' | 'unknown-module';
   readonly name: string;
+  readonly absent: Absent;
+  /** True if Ansible has it, and quorate cannot use it. */
+  readonly isUnsupported?: true | undefined;
   readonly span: Span;
   readonly message: string;
   /** The names of its kind that there are. */
@@ -20,16 +24,20 @@ export interface Absent {
  * Warns and returns true if the step may never be reached, so that it can fail when it is. The name must not be nearly a known one. `when` are
  * the step's own conditions.
  */
-export function canWait({ analysis, names }: Context, when: readonly TypedTemplate[], absent: Absent): boolean {
-  const { code, name, span, message, known } = absent;
+export function canWait({ analysis, names }: Context, when: readonly TypedTemplate[], lacking: Lacking): boolean {
+  const { code, name, span, message, known, absent } = lacking;
   const isOptional = names.isOptional || (when.length > 0 && !names.isStrict);
   if (!isOptional || didYouMean(name, known) !== undefined) return false;
-  analysis.warning(code, span, message, { hint: 'the task fails if its conditions are true' });
+  analysis.warning(code, span, message, {
+    hint: 'the task fails if its conditions are true',
+    doubt: lacking.isUnsupported ? 'unsupported' : 'not-checked',
+    absent,
+  });
   return true;
 }
 
 /** Stands in for a module that is not there, and fails. */
-export function absentModule({ name, message }: Absent, hint: string | undefined): Module {
+export function absentModule({ name, message }: Lacking, hint: string | undefined): Module {
   const open = Type.Object({}, { additionalProperties: true });
   const module = control({
     name,

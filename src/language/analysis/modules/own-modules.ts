@@ -16,6 +16,8 @@ export interface ModuleProblem {
   readonly code?: 'untrusted-file' | 'unknown-module';
   readonly why: string;
   readonly hint: string;
+  /** True for a module of Ansible that quorate cannot run on any machine. */
+  readonly isUnsupported?: true;
 }
 
 /**

@@ -16,11 +16,17 @@ import { absentModule, canWait } from './optional.ts';
 export function reportUnknownModule(analysis: Analysis, { key, keySpan, value }: Entry): void {
   const name = withoutPrefix(key);
   const problem = analysis.problemOf(name);
-  if (problem?.code === 'unknown-module') analysis.error(problem.code, keySpan, problem.why, { hint: problem.hint });
+  if (problem?.code === 'unknown-module') {
+    const doubt = problem.isUnsupported && 'unsupported';
+    analysis.error(problem.code, keySpan, problem.why, { hint: problem.hint, doubt });
+  }
   if (problem) return;
   const similar = didYouMean(name, analysis.modules.keys());
-  const report = analysis.lacksRoles && similar === undefined ? analysis.warning : analysis.error;
+  const isLeftOut = analysis.lacksRoles && similar === undefined;
+  const report = isLeftOut ? analysis.warning : analysis.error;
   report.call(analysis, 'unknown-module', keySpan, `there is no module \`${name}\``, {
+    doubt: isLeftOut || analysis.mayStayUnread ? 'not-checked' : undefined,
+    absent: { kind: 'module', name },
     fix: !isAnsibleModule(name) ? respeltModule(analysis, key, keySpan, value) : undefined,
     hint: isAnsibleModule(name)
       ? `it is a module of Ansible that is not here: use \`command\`, or begin one of your own with \`quorate new module ${name.replace(/^.*\./, '')}\``
@@ -42,8 +48,16 @@ export function standInFor(
   const known = isAnsibleModule(name)
     ? []
     : [...analysis.modules.keys(), ...ansibleModuleNames.filter(one => one[0] === name[0])];
-  const absent = { code: 'unknown-module', name, span: keySpan, message, known } as const;
-  return canWait(context, when, absent) ? absentModule(absent, problem?.hint) : undefined;
+  const lacking = {
+    code: 'unknown-module',
+    name,
+    span: keySpan,
+    message,
+    known,
+    absent: { kind: 'module', name },
+    isUnsupported: problem?.isUnsupported,
+  } as const;
+  return canWait(context, when, lacking) ? absentModule(lacking, problem?.hint) : undefined;
 }
 
 /** Only where the module that would be meant takes what the task gives it. */

@@ -20,8 +20,9 @@ import { handledExpressions } from '../handled-failures.ts';
 import { ansibleNames } from './ansible-names.ts';
 import { warnHidden, warnOfHidden } from './hidden-names.ts';
 import { type Layer, type Named, type PlacedLayer, type Surroundings, typesOfMagicNames } from './layers.ts';
-import { factSet, MaybeUndefinedResults, type Registered } from './maybe-undefined-results.ts';
+import { factSet, isNo, MaybeUndefinedResults, type Registered } from './maybe-undefined-results.ts';
 import { PathConditions } from './path-conditions.ts';
+import { weighExpressionFinding } from './proof.ts';
 
 /** An empty default of a role says nothing about the values that replace it. */
 function replaceable(type: Type): Type {
@@ -52,6 +53,9 @@ interface Replaced {
 
 /** The most conditions that are remembered for a result that many includes set. Fewer conditions mean fewer warnings. */
 const MOST_CONDITIONS = 20;
+
+/** A name that has been given values of more types than this can have any. Merging types takes quadratic time. */
+const MOST_TYPES = 20;
 
 /** What a play begins with. */
 export interface NamesStart {
@@ -94,6 +98,10 @@ export class Names implements TypeScope {
   private types = new Map<Named, Type>();
   /** Counts the changes that last longer than the place where they are made. */
   private changes = 0;
+  /** Counts the uses of variables whose values may be others in a run. */
+  guesses = 0;
+  /** The variables whose types depend on such values. */
+  private readonly guessed = new Set<Named>();
   /** True for handlers: what notifies them knows what it did. */
   private trusting = false;
   /** True while nothing is reported, because an expression copes with what is undefined. */
@@ -125,6 +133,7 @@ export class Names implements TypeScope {
     for (const { names, level, loop } of this.layers) {
       const named = names.get(name);
       if (!named || this.underway.has(named) || (isExtraVar && !loop && level !== 'params')) continue;
+      if (this.mayBeReplaced(level)) this.guesses += 1;
       const type = this.inDoubt(name, isTolerant ? this.tolerated(named) : this.typeOf(named), names === this.results);
       // Other levels can add to it.
       if (type.kind === 'map' && this.analysis.machine?.mergesMaps) return anyMap;
@@ -141,6 +150,12 @@ export class Names implements TypeScope {
       this.start.registers.has(name) ||
       this.assumed.some(a => a.has(name));
     return conceivable ? anything : undefined;
+  }
+
+  /** True if the inventory, or a file that was not read, can give a variable of this level another value. */
+  private mayBeReplaced(level: Level): boolean {
+    if (level === 'role-defaults') return true;
+    return this.analysis.lacksNames && ['play', 'vars-files', 'role-vars', 'included-vars'].includes(level);
   }
 
   /** The vars of an include as its tasks see them: evaluated once in a playbook that declares params, otherwise at each use. */
@@ -185,6 +200,7 @@ export class Names implements TypeScope {
 
   /** Checks a template at this place, reports what is wrong, and gives its type. */
   check(template: TypedTemplate): Type {
+    const guessesBefore = this.guesses;
     const { type, diagnostics, uses, lookups } = template.check(this);
     for (const use of uses) {
       this.start.used.add(use.name);
@@ -199,6 +215,9 @@ export class Names implements TypeScope {
           use.span,
           `\`${use.name}\` is used before the task that registers it`,
           {
+            doubt: isSure ? this.analysis.doubtOfTask : 'unproven',
+            absent: { kind: 'variable', name: use.name },
+            isMinor: !isSure && this.underway.size > 0,
             related: [{ span: set, message: 'registered here' }],
             hint: `move the task up, or test it with \`${use.name} is defined\``,
           },
@@ -206,7 +225,14 @@ export class Names implements TypeScope {
       }
     }
     if (lookups.length > 0) this.analysis.noteLookups(lookups, this.isOptional || this.analysis.isFailureHandled);
-    this.analysis.report(...diagnostics);
+    const { mayBeSkipped } = this.analysis;
+    const place = {
+      mayBeSkipped,
+      usesGuesses: this.guesses > guessesBefore,
+      isOfVariable: this.underway.size > 0,
+      isStrict: this.isStrict,
+    };
+    this.analysis.report(...diagnostics.map(finding => weighExpressionFinding(finding, place)));
     return type;
   }
 
@@ -260,10 +286,12 @@ export class Names implements TypeScope {
   /** This is only done where a tag of it is asked for. */
   supposeTagged(): void {
     this.circumstances.supposeTagged();
+    this.analysis.mayBeSkipped = true;
     this.types = new Map();
   }
 
   private suppose(condition: TypedTemplate): void {
+    this.analysis.mayBeSkipped ||= !condition.literal || isNo(condition);
     for (const name of condition.definedWhenTrue) this.assumed.at(-1)?.set(name, anything);
     this.circumstances.suppose(condition, name => this.doubts.conditionsOf(name));
     this.types = new Map();
@@ -306,7 +334,7 @@ export class Names implements TypeScope {
     return this.restoringTypes(() => {
       this.assumed.push(new Map());
       this.circumstances.enter();
-      const result = inside();
+      const result = this.analysis.inScope(inside);
       this.assumed.pop();
       this.circumstances.leave();
       return result;
@@ -378,18 +406,19 @@ export class Names implements TypeScope {
       if (!replaced.has(name))
         replaced.set(name, { existed: before !== undefined, doubt: this.doubts.known.get(name) });
     }
-    this.results.set(name, before ? union(before, type) : type);
+    const merged = before ? union(before, type) : type;
+    this.results.set(name, alternatives(merged).length > MOST_TYPES ? anything : merged);
     this.doubts.set(name, how && { ...how, mayBeUnset: false, at: span });
     this.changed();
   }
 
   /** Analyzes an include. Where its conditions are false, the names of results in it keep those that they had. */
   maybeEntering<T>(when: readonly TypedTemplate[], inside: () => T): T {
-    if (when.length === 0) return inside();
+    if (when.length === 0) return this.analysis.including(inside);
     const entry = new Set(this.conditions.map(({ identity }) => identity));
     const replaced = new Map<string, Replaced>();
     this.replacedInIncludes.push(replaced);
-    const result = inside();
+    const result = this.analysis.including(inside);
     this.replacedInIncludes.pop();
     for (const [name, { existed, doubt }] of replaced) {
       const registered = this.doubts.known.get(name);
@@ -470,6 +499,8 @@ export class Names implements TypeScope {
 
   private typeOf(named: Named): Type {
     if (!('check' in named)) return named;
+    if (this.guessed.has(named)) this.guesses += 1;
+    const guessesBefore = this.guesses;
     const known = this.types.get(named);
     if (known && (this.tolerating || this.workedOut.has(named))) return known;
     if (!this.tolerating) this.workedOut.add(named);
@@ -477,6 +508,7 @@ export class Names implements TypeScope {
     const type = this.tolerating ? this.typeOnly(named) : this.check(named);
     this.underway.delete(named);
     this.types.set(named, type);
+    if (this.guesses > guessesBefore) this.guessed.add(named);
     return type;
   }
 

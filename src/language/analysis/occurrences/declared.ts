@@ -20,7 +20,9 @@ export function risksOf(module: Module, params: Params): readonly Risk[] {
 
 /** The commands that the task runs, each as a list of words. */
 export function commandsOf(module: Module, params: Params): readonly (readonly string[])[] {
-  return module.kind === 'act' ? emptyOnError(() => module.commands?.(params) ?? []) : [];
+  const commands = module.kind === 'act' ? emptyOnError(() => module.commands?.(params) ?? []) : [];
+  // Invalid parameters can yield anything.
+  return commands.filter(words => words.every(word => typeof word === 'string'));
 }
 
 /** Ignores errors of a module: other checks report invalid parameters and defects of custom modules. */

@@ -9,10 +9,11 @@ const always: ReadonlyMap<string, Callable> = new Map([
 ]);
 
 /** The macros that a template can call, by the names that it calls them by. */
-export function macroSignatures({ macros, imported }: ParsedTemplate): ReadonlyMap<string, Callable> {
+export function macroSignatures({ macros, imported, words }: ParsedTemplate): ReadonlyMap<string, Callable> {
+  const mayTakeMore = words.has('varargs') || words.has('kwargs');
   const own = [...macros].map(([name, { parameters }]): [string, Callable] => {
     const specs = parameters.map(({ name: word }) => ({ name: word.text, type: anything, optional: true as const }));
-    return [name, { parameters: specs, returns: () => stringType }];
+    return [name, { parameters: specs, returns: () => stringType, mayTakeMore }];
   });
   const others = [...imported].flatMap(([called, { template, name }]): [string, Callable][] => {
     const callable = macroSignatures(template).get(name);

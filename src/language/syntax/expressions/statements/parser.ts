@@ -203,7 +203,13 @@ class Reader {
         const { of, member, value } = head;
         if (this.#namespaces.has(of.text)) return { kind: 'set-member', of, member, value };
         const hint = `{% set ${of.text} = namespace(${member.text}=…) %} makes something of which a part can be set`;
-        throw new ExpressionSyntaxError(`a part of \`${of.text}\` cannot be set`, of.start, member.end, hint);
+        throw new ExpressionSyntaxError(
+          `a part of \`${of.text}\` cannot be set`,
+          of.start,
+          member.end,
+          hint,
+          'unsupported',
+        );
       }
       case 'block': {
         const { target, filtered } = head;

@@ -1,0 +1,108 @@
+import { type Dirent, readdirSync } from 'node:fs';
+import { basename, dirname, join, parse, resolve } from 'node:path';
+import type { Project } from '../../lint/severity/project.ts';
+import type { Io } from '../io.ts';
+import type { LintTree } from './lint-tree.ts';
+import { isIgnoredByGit } from './repository.ts';
+
+/** Limits for the search of a project. Beyond them, lint merely finds fewer signs. */
+const MOST_ENTRIES = 100_000;
+const MOST_CHARACTERS = 50_000_000;
+const MOST_QUESTIONS_TO_GIT = 100;
+
+const YAML = /\.ya?ml$/;
+const INVENTORY = /\.ini$|\/(?:group_vars|host_vars|inventory|inventories)\/|\/(?:hosts|inventory)[^/]*$/;
+const SCRIPT_OR_DOCUMENT =
+  /\.(?:md|rst|sh|tf|tpl|cfg|example|sample|dist)$|\/(?:Makefile|[Jj]ustfile|Vagrantfile|Dockerfile)$/;
+const PLUGIN = /(?:plugins|library|modules)\/.*\.py$/;
+const DEPENDENCIES = /\/(?:[^/]*(?:requirements|galaxy)[^/]*\.ya?ml|\.gitmodules|Ansiblefile)$/;
+const SAMPLE = /[._-](?:example|sample|dist|default|template|tmpl)\b|^(?:example|sample|default)[._-]/gi;
+
+/** A key at the start of a line, also in a comment; a key with an underscore anywhere; or `name=value`. */
+const DEFINITION = /^(?:# ?)?(\w{1,99}):|(?<![\w.])([a-z]\w{0,49}_\w{1,99})["']?:|(?<![\w.])(\w{1,99}) ?=(?!=)/gim;
+const REGISTRATION = /\b(?:register|loop_var|index_var): {1,9}["']?(\w+)/g;
+
+/** The project in the folders that lint may read. Nothing is read until a finding raises a question. */
+export function projectIn(io: Io, tree: LintTree, readFile: (path: string) => string | undefined): Project {
+  const paths = once(() => tree.roots.flatMap(root => [root, ...pathsBelow(root)]));
+  const byName = once(() => Map.groupBy(paths(), path => basename(path)));
+  let budget = MOST_CHARACTERS;
+  function* textsOf(...kinds: readonly RegExp[]): Generator<string> {
+    for (const path of paths()) {
+      const text = budget > 0 && kinds.some(kind => kind.test(path)) ? readFile(path) : undefined;
+      if (text === undefined) continue;
+      budget -= text.length;
+      yield text;
+    }
+  }
+  const samples = once(() => new Set([...byName().keys()].map(name => name.replaceAll(SAMPLE, ''))));
+  const words = once(() => matchesIn(textsOf(SCRIPT_OR_DOCUMENT, DEPENDENCIES), /(\w(?:[\w.-]{0,99}\w)?)/g));
+  const pluginFiles = once(() => new Set(paths().flatMap(path => (PLUGIN.test(path) ? parse(path).name : []))));
+  const pluginWords = once(() => matchesIn(textsOf(PLUGIN), /["'](\w+)["']|\bdef (\w+)/g));
+  const defined = once(() => matchesIn(textsOf(YAML, INVENTORY, SCRIPT_OR_DOCUMENT), DEFINITION));
+  const registered = once(() => matchesIn(textsOf(YAML), REGISTRATION));
+  const ignored = new Map<string, boolean>();
+  const isIgnored = (name: string, from: string): boolean => {
+    const folder = dirname(resolve(io.cwd, from));
+    const key = join(folder, name);
+    if (!ignored.has(key) && ignored.size < MOST_QUESTIONS_TO_GIT) ignored.set(key, isIgnoredByGit(io, folder, name));
+    return ignored.get(key) === true;
+  };
+  return {
+    hasPath: path => (byName().get(basename(path)) ?? []).some(whole => whole.endsWith(`/${path}`)),
+    expectsFile: (name, from) =>
+      (samples().has(basename(name)) && !byName().has(basename(name))) || isIgnored(name, from),
+    mentions: word => words().has(word),
+    hasDependencies: once(
+      () =>
+        paths().some(path => DEPENDENCIES.test(path)) ||
+        textsOf(/\/ansible\.cfg$/).some(text =>
+          /^(?:roles_path|collections_paths?|library) *=.*[=: ][~/$]/m.test(text),
+        ) ||
+        textsOf(YAML).some(text => /^[ -]{0,9}collections:/m.test(text)),
+    ),
+    implements: name => pluginFiles().has(name) || pluginWords().has(name),
+    defines: variable => defined().has(variable),
+    registers: variable => registered().has(variable),
+  };
+}
+
+/** Lists files and folders, without following links or entering hidden folders. */
+function pathsBelow(root: string): readonly string[] {
+  const paths: string[] = [];
+  const folders = [root];
+  for (const folder of folders) {
+    if (paths.length > MOST_ENTRIES) break;
+    for (const entry of entriesOf(folder)) {
+      const path = join(folder, entry.name);
+      paths.push(path);
+      if (entry.isDirectory() && !entry.name.startsWith('.') && entry.name !== 'node_modules') folders.push(path);
+    }
+  }
+  return paths;
+}
+
+function entriesOf(folder: string): readonly Dirent[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true });
+  } catch {
+    return [];
+  }
+}
+
+/** Collects what the groups of a pattern match. */
+function matchesIn(texts: Iterable<string>, pattern: RegExp): ReadonlySet<string> {
+  const found = new Set<string>();
+  for (const text of texts) {
+    for (const [, ...groups] of text.matchAll(pattern)) found.add(groups.join(''));
+  }
+  return found;
+}
+
+function once<T extends object | boolean>(compute: () => T): () => T {
+  let value: T | undefined;
+  return () => {
+    value ??= compute();
+    return value;
+  };
+}

@@ -1,0 +1,22 @@
+// Baselines of versions 1 and 2 do not list their rules. These are the rules of the last release that wrote each.
+
+const OF_VERSION_1 = `
+  file-not-found outside-file unreadable-file lint-limit yaml-syntax encrypted-value unquoted-expression
+  empty-playbook unknown-keyword unknown-module no-module invalid-module unread-module several-modules
+  unknown-parameter missing-parameter invalid-value boolean-string unknown-handler include-loop expression-syntax
+  undefined-name unknown-filter unknown-test unknown-attribute type-mismatch unset-register unsure-result
+  unmasked-secret hidden-name unused-name voter-added unwatched-promotion unverified-change parallel-change
+  removed-before-added ignored-failure blind-retry unguarded-stop late-snapshot learner-snapshot overlay-left
+  unchecked-delete secret-in-command readable-secret command-for-module unknown-input missing-input invalid-input
+  invalid-inventory untrusted-file invalid-config invalid-ignore unused-ignore obsolete-baseline
+`;
+
+const ADDED_IN_VERSION_2 = `
+  impossible-step refused-change missing-snapshot unprepared-start unsafe-overlay live-data unusable-copy
+  wrong-peer-url wrong-node unfinished-procedure
+`;
+
+export const rulesOfFormerBaselines: ReadonlyMap<unknown, readonly string[]> = new Map([
+  [1, OF_VERSION_1.trim().split(/\s+/)],
+  [2, `${OF_VERSION_1} ${ADDED_IN_VERSION_2}`.trim().split(/\s+/)],
+]);

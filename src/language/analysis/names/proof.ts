@@ -1,0 +1,31 @@
+import { type Diagnostic, withDoubt } from '../../../core/diagnostic.ts';
+
+/** What is known of the place at which an expression is checked. */
+interface Place {
+  readonly mayBeSkipped: boolean;
+  /** True if the expression uses a variable that may have another value in a run, such as the default of a role. */
+  readonly usesGuesses: boolean;
+  /** True for the value of a variable, which is evaluated only if and when a task needs it. */
+  readonly isOfVariable: boolean;
+  readonly isStrict: boolean;
+}
+
+/** Decides whether a finding about an expression is proven at this place, and whether it stops a run. */
+export function weighExpressionFinding(
+  finding: Diagnostic,
+  { mayBeSkipped, usesGuesses, isOfVariable, isStrict }: Place,
+): Diagnostic {
+  const { code, severity, plugin, hint } = finding;
+  if (severity === 'warning') {
+    if (code === 'unsure-result') return { ...finding, isMinor: isOfVariable };
+    const isLenient = code === 'undefined-name' || code === 'unknown-attribute';
+    return isLenient && !isStrict ? { ...finding, doubt: finding.doubt ?? 'unproven' } : finding;
+  }
+  if (plugin) return mayBeSkipped || finding.doubt ? { ...finding, doubt: 'not-checked' } : finding;
+  const isOfValues = code === 'type-mismatch' || code === 'unknown-attribute';
+  const isUnproven = mayBeSkipped || (isOfValues && usesGuesses);
+  const weighed = isUnproven ? withDoubt(finding, 'unproven') : finding;
+  // A likely misspelling still stops a run, which is better than failing halfway.
+  const mayRun = isOfValues && weighed.doubt === 'unproven' && !isStrict && !hint?.startsWith('did you mean');
+  return mayRun ? { ...weighed, severity: 'warning' } : weighed;
+}

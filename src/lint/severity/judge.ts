@@ -1,0 +1,24 @@
+import type { Diagnostic } from '../../core/diagnostic.ts';
+import type { Analyzed } from '../../language/analysis/analyze-playbook.ts';
+import { OF_EXPRESSIONS } from '../../language/analysis/handled-failures.ts';
+import { checkRules } from '../check-rules.ts';
+import type { LintOptions } from '../lint.ts';
+import { type Standing, withDoubts } from './doubts.ts';
+import { withSeverity } from './severity.ts';
+
+/** Decides the severity of what the analysis found, and adds the findings of the rules. */
+export function judge(analyzed: Analyzed<unknown>, standing: Standing, options: LintOptions): readonly Diagnostic[] {
+  const { diagnostics, isStrict = false, sequences, unfollowed = [] } = analyzed;
+  const { project, strict, inventory, limited = work => work() } = options;
+  return limited(() => {
+    const doubted = withDoubts(diagnostics, { standing, project, hasUnfollowed: unfollowed.length > 0 });
+    const ofRules = sequences ? checkRules(sequences(), inventory, !doubted.some(distortsTasks)) : [];
+    return [...doubted.map(finding => withSeverity(finding, strict, isStrict)), ...ofRules];
+  });
+}
+
+/** True for an error after which tasks or their parameters may be missing from the analysis. */
+function distortsTasks({ severity, doubt, code }: Diagnostic): boolean {
+  const isOfExpression = OF_EXPRESSIONS.some(one => one === code);
+  return severity === 'error' && doubt === undefined && !isOfExpression;
+}

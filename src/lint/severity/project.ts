@@ -1,0 +1,17 @@
+/** What lint can find out about the project around the files that it checks. Each answer is a sign, not a proof. */
+export interface Project {
+  /** True if the path of a file or folder ends with this one. */
+  hasPath(path: string): boolean;
+  /** True if the project has a sample of the file, or git ignores it: users or scripts make it. `from` names it. */
+  expectsFile(name: string, from: string): boolean;
+  /** True if a script, a document or a configuration has this word. */
+  mentions(word: string): boolean;
+  /** True if the project takes roles or collections from elsewhere: it has requirements, submodules or search paths. */
+  hasDependencies(): boolean;
+  /** True if a file may implement a module or a plugin of this name. */
+  implements(name: string): boolean;
+  /** True if an inventory, a file of variables, a command line or an example gives the variable a value. */
+  defines(variable: string): boolean;
+  /** True if a task or a loop sets the variable. */
+  registers(variable: string): boolean;
+}
