@@ -17,6 +17,8 @@ export interface Diagnostic {
   readonly doubt?: Doubt | undefined;
   /** The thing that was not found. Lint looks for signs that it exists where the playbook runs. */
   readonly absent?: Absent | undefined;
+  /** The module whose parameters the finding is about. */
+  readonly module?: string | undefined;
   /** True for a warning about something that is usually intended in a playbook without `params`. Lint leaves it out. */
   readonly isMinor?: boolean | undefined;
   /** In a report of lint, the specific code of a finding that is reported as `unsupported` or `not-checked`. */

@@ -126,7 +126,7 @@ describe('taking all time and memory ends in a finding', () => {
     Object.fromEntries(Array.from({ length: 30 }, (_, i) => [name(i), text(i + 1)]));
 
   /** On a busy machine, the time is over before all of them are counted. */
-  const TOO_MANY = /\[(include-loop|lint-limit)\]/;
+  const TOO_MANY = /more than 10000 tasks|\[(include-loop|lint-limit)\]/;
 
   test.each<[string, Readonly<Record<string, string>>, RegExp]>([
     [

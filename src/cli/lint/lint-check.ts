@@ -149,6 +149,8 @@ export async function checkAll(io: Io, paths: readonly string[], settings: Setti
   // Only now, so that a comment or a baseline that accepts such a warning is not reported as unused.
   const isNoise = (finding: Diagnostic): boolean => {
     if (finding.severity === 'error' || config.rules.get(finding.code)?.severity) return false;
+    // --fix corrects these too.
+    if (settings.withPlans && finding.fix) return false;
     return finding.isMinor === true || (!inventory && isAnswered(finding, project));
   };
   const left = all.filter(({ finding, suppressed }) => suppressed || !isNoise(finding));

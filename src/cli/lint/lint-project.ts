@@ -16,6 +16,7 @@ const SCRIPT_OR_DOCUMENT =
   /\.(?:md|rst|sh|tf|tpl|cfg|example|sample|dist)$|\/(?:Makefile|[Jj]ustfile|Vagrantfile|Dockerfile)$/;
 const PLUGIN = /(?:plugins|library|modules)\/.*\.py$/;
 const DEPENDENCIES = /\/(?:[^/]*(?:requirements|galaxy)[^/]*\.ya?ml|\.gitmodules|Ansiblefile)$/;
+const OF_ANSIBLE = /\/(?:ansible\.cfg|\.ansible-lint(?:\.ya?ml)?|molecule|(?:galaxy|requirements|meta\/main)\.ya?ml)$/;
 const SAMPLE = /[._-](?:example|sample|dist|default|template|tmpl)\b|^(?:example|sample|default)[._-]/gi;
 
 /** A key at the start of a line, also in a comment; a key with an underscore anywhere; or `name=value`. */
@@ -49,6 +50,8 @@ export function projectIn(io: Io, tree: LintTree, readFile: (path: string) => st
     return ignored.get(key) === true;
   };
   return {
+    isForAnsible: once(() => paths().some(path => OF_ANSIBLE.test(path))),
+    isRole: once(() => tree.roots.some(root => paths().includes(join(root, 'tasks/main.yml')))),
     hasPath: path => (byName().get(basename(path)) ?? []).some(whole => whole.endsWith(`/${path}`)),
     expectsFile: (name, from) =>
       (samples().has(basename(name)) && !byName().has(basename(name))) || isIgnored(name, from),
@@ -75,7 +78,7 @@ function pathsBelow(root: string): readonly string[] {
     if (paths.length > MOST_ENTRIES) break;
     for (const entry of entriesOf(folder)) {
       const path = join(folder, entry.name);
-      paths.push(path);
+      if (!entry.isFIFO() && !entry.isSocket()) paths.push(path);
       if (entry.isDirectory() && !entry.name.startsWith('.') && entry.name !== 'node_modules') folders.push(path);
     }
   }

@@ -33,7 +33,7 @@ export const meanings = {
   numbers: {
     subject: 'a number',
     quorate:
-      'has no `.0`, is decimal even as `0644` (except as a `mode`), and is a text as a key, or beyond 2^53 in `from_json` and `from_yaml`',
+      'has no `.0`, is decimal even as `0644` (except as a `mode`), and is a string as a key, or beyond 2^53 in `from_json` and `from_yaml`',
     ansible: 'keeps its point, is octal as `0644`, and stays a number',
     signs: [
       /(?<=[:=,[-] {0,9})\d{1,20}\.0{1,9}(?= {0,9}(?:$|[,\]}#]))|(?:\| ?(?:round|float)(?:\([^()\n]{0,40}\))?|[\w)] \/ [\w.]{1,80}) ?\}\}/m,

@@ -208,7 +208,7 @@ export class Analysis extends Findings {
     if (before <= MAX_STEPS && this.#steps > MAX_STEPS) {
       const message = `the playbook has more than ${MAX_STEPS} tasks, those of a file counted each time that it is entered, and a play or role as ${ENTRY_WEIGHT}`;
       this.error('include-loop', span, message, {
-        hint: 'do files that it enters enter others several times? use a loop',
+        hint: 'check whether included files include others several times; if so, use a loop',
         doubt: 'unsupported',
       });
     }
@@ -235,7 +235,14 @@ export class Analysis extends Findings {
       this.readsLater ||= plugin === 'template';
       if (term === undefined || this.#lookups.has(place)) continue;
       this.#lookups.add(place);
-      if (plugin === 'file' && !tolerant) {
+      if (/\{\{ *[a-z_]/i.test(term)) {
+        const message = 'Ansible evaluates the braces in this argument of a lookup, but quorate takes them as text';
+        const report = plugin === 'file' && !tolerant && !isOptional ? this.error : this.warning;
+        report.call(this, 'invalid-value', span, message, {
+          hint: "join the parts with ~: '/etc/' ~ name",
+          doubt: 'unsupported',
+        });
+      } else if (plugin === 'file' && !tolerant) {
         const folders = [...lookupFolders(span.source.name), ...lookupFolders(this.#options.path)];
         this.localFiles.push({
           span,

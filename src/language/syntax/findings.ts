@@ -12,6 +12,7 @@ interface More {
   readonly fix?: Fix | undefined;
   readonly doubt?: Doubt | undefined;
   readonly absent?: Absent | undefined;
+  readonly module?: string | undefined;
   readonly isMinor?: boolean | undefined;
 }
 
@@ -116,5 +117,6 @@ function diagnostic(severity: Diagnostic['severity'], code: Code, span: Span, me
     doubt: more.doubt,
     absent: more.absent,
     isMinor: more.isMinor,
+    module: more.module,
   };
 }

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { Located } from './document.ts';
+import { entry, type Located } from './document.ts';
 import type { Files } from './files.ts';
 import type { Vars } from './parse-values.ts';
 import { type ParsedTree, roleMetaIn, stepsIn, varsIn } from './parsed-files.ts';
@@ -119,12 +119,29 @@ export class Role {
 /** Finds a role: the first folder that has any of its files, or else one that has a folder of a role. */
 export function findRole(files: Files, use: RoleUse, roots: readonly string[]): Role | undefined {
   const isThere = (path: string) => files.get(path) !== undefined;
-  const folders = roleFolders(use.name, roots);
+  const folders = [...roleFolders(use.name, roots), ...inOwnCollection(files, use.name, roots)];
   const hasFiles = (one: string) =>
     [...roleParts.map(part => pathsOfPart(one, part, use.from[part])), specPaths(one)].flat().some(isThere);
   const hasParts = (one: string) => (files.namesIn?.(one) ?? []).some(name => PARTS.has(name));
   const dir = folders.find(hasFiles) ?? folders.find(hasParts);
   return dir === undefined ? undefined : new Role(files, use, dir, roots);
+}
+
+/** The source of a collection uses its own roles by their full names. Its galaxy.yml says which collection it is. */
+function inOwnCollection(files: Files, name: string, roots: readonly string[]): readonly string[] {
+  const [namespace, collection, role, more] = name.split('.');
+  if (role === undefined || more !== undefined) return [];
+  const isOfCollection = (root: string): boolean => {
+    const galaxy = files.get(posix.join(root, '../galaxy.yml'))?.node;
+    if (galaxy?.kind !== 'map') return false;
+    const [first, second] = ['namespace', 'name'].map(key => entry(galaxy, key)?.value);
+    return (
+      first?.kind === 'scalar' && first.value === namespace && second?.kind === 'scalar' && second.value === collection
+    );
+  };
+  return roots
+    .filter(root => posix.basename(root) === 'roles' && isOfCollection(root))
+    .map(root => posix.join(root, role));
 }
 
 /** Folders that a role can consist of. */

@@ -1,8 +1,7 @@
 // An error needs proof. The analysis knows which branches may not be taken; this file adds what only lint must allow
 // for, which is that the playbook may run in other surroundings than those that lint sees.
 import { posix } from 'node:path';
-import { type Absent, type Diagnostic, type Doubt, withDoubt } from '../../core/diagnostic.ts';
-import { foldersAbove } from '../../language/syntax/project-plugins.ts';
+import { type Diagnostic, type Doubt, withDoubt } from '../../core/diagnostic.ts';
 import type { Project } from './project.ts';
 
 /**
@@ -20,6 +19,8 @@ export interface Surroundings {
   readonly project: Project | undefined;
   /** True if tasks were not read because their names are computed. */
   readonly hasUnfollowed: boolean;
+  /** True if a missing file stays an error, so that its hint should say where it was looked for. */
+  readonly isStrict: boolean;
 }
 
 /** Marks the errors of a file that are no proof, because what is missing may exist where the playbook runs. */
@@ -33,13 +34,16 @@ export function withDoubts(findings: readonly Diagnostic[], surroundings: Surrou
 }
 
 /** Says that a missing file is probably no mistake. Warnings with this hint are shown as one. */
-export const EXPECTED_FILE = 'it is not part of the repository; it must exist where the playbook runs';
+export const EXPECTED_FILE = 'it is probably elsewhere, or made later; it must be found where the playbook runs';
 
 function withOwnDoubt(finding: Diagnostic, surroundings: Surroundings): Diagnostic {
   const { absent, span, severity } = finding;
-  if (absent?.kind === 'file' && isExpected(absent.name, span?.source.name ?? '', surroundings.project)) {
+  const { project, isStrict } = surroundings;
+  if (absent?.kind === 'file' && !isStrict && isExpected(absent.name, span?.source.name ?? '', project)) {
     return { ...withDoubt(finding, 'not-checked'), hint: EXPECTED_FILE };
   }
+  if (absent?.kind === 'role' && isOwnRole(finding, project))
+    return { ...withDoubt(finding, 'not-checked'), isMinor: true };
   if (severity === 'warning' || finding.doubt) return finding;
   const doubt = doubtOf(finding, surroundings);
   if (doubt) return withDoubt(finding, doubt);
@@ -64,6 +68,8 @@ export function isParseError({ code, severity, doubt }: Diagnostic): boolean {
 
 function doubtOf(finding: Diagnostic, { project, standing }: Surroundings): Doubt | undefined {
   const { code, absent, plugin, span } = finding;
+  // Ansible would run the project's module of that name, but quorate runs its own.
+  if (finding.module !== undefined && project?.hasPath(`library/${finding.module}.py`)) return 'unsupported';
   if (absent?.kind === 'variable') {
     const isSet = project?.defines(absent.name) || (code !== 'unset-register' && project?.registers(absent.name));
     return isSet ? 'unproven' : undefined;
@@ -76,30 +82,38 @@ function doubtOf(finding: Diagnostic, { project, standing }: Surroundings): Doub
   }
   if (!absent) return undefined;
   const isLayoutKnown = standing === 'playbook' || (standing === 'role' && absent.kind === 'file');
-  return !isLayoutKnown || mayBeElsewhere(absent, span?.source.name ?? '', project) ? 'not-checked' : undefined;
+  const mayBeInstalled = absent.kind === 'role' && mayBeInstalledRole(absent.name, span?.source.name ?? '', project);
+  return !isLayoutKnown || mayBeInstalled ? 'not-checked' : undefined;
 }
 
-/** True for a file that belongs to the machine that runs the playbook, or that users, scripts or dependencies add. */
+/** True for a file that belongs to the machine that runs the playbook, that users, scripts or dependencies add, or that the project has in another folder. */
 function isExpected(name: string, from: string, project: Project | undefined): boolean {
   if (/^[/~$]/.test(name)) return true;
   if (!project) return false;
-  const isOfDependency = /(?:^|\/)(?:collections|submodules|vendor|galaxy)\//.test(name) && project.hasDependencies();
-  return isOfDependency || project.expectsFile(name, from);
+  const isOfDependency =
+    /(?:^|\/)(?:roles|collections|submodules|vendor|galaxy)\//.test(name) && project.hasDependencies();
+  return isOfDependency || hasSignOf(name, from, project);
 }
 
-function mayBeElsewhere({ kind, name }: Absent, from: string, project: Project | undefined): boolean {
+function mayBeInstalledRole(name: string, from: string, project: Project | undefined): boolean {
   // The name of a role from Galaxy is NAMESPACE.ROLE.
-  if (kind === 'role' && /^\/|^[\w-]+\.[\w.-]+$/.test(name)) return true;
+  if (/^\/|^[\w-]+\.[\w.-]+$/.test(name)) return true;
   if (!project) return false;
-  const path = posix.normalize(name).replace(/^(?:\.\.\/)+|\/$/g, '');
-  if (project.hasPath(path) || project.mentions(posix.basename(path))) return true;
-  if (kind === 'file') return /(?:^|\/)roles\//.test(name) && project.hasDependencies();
-  return project.hasDependencies() || project.expectsFile(name, from) || isTestOfRole(from, project);
+  return hasSignOf(name, from, project) || project.hasDependencies();
 }
 
-/** A role's tests use it under the name of the folder into which it was cloned. */
-function isTestOfRole(playbook: string, project: Project): boolean {
-  return (
-    foldersAbove(playbook).some(folder => /^tests?$/.test(posix.basename(folder))) && project.hasPath('tasks/main.yml')
-  );
+function hasSignOf(name: string, from: string, project: Project): boolean {
+  const path = posix.normalize(name).replace(/^(?:\.\.\/)+|\/$/g, '');
+  // The first folder can be the name under which the repository is cloned.
+  const inClone = path.replace(/^[^/]+\/(?=.+\/)/, '');
+  return project.hasPath(inClone) || project.mentions(posix.basename(path)) || project.expectsFile(name, from);
+}
+
+/**
+ * The tests and examples of a role use it under the name of the folder into which it was cloned. Its files are checked
+ * by themselves. A role that a requirements file lists is another one.
+ */
+function isOwnRole({ message, span }: Diagnostic, project: Project | undefined): boolean {
+  const isOfTests = /(?:^|\/)(?:tests?|examples?)\//.test(span?.source.name ?? '');
+  return isOfTests && !message.includes('is not installed') && project?.isRole() === true;
 }

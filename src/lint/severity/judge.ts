@@ -4,6 +4,7 @@ import { OF_EXPRESSIONS } from '../../language/analysis/handled-failures.ts';
 import { checkRules } from '../check-rules.ts';
 import type { LintOptions } from '../lint.ts';
 import { type Standing, withDoubts } from './doubts.ts';
+import { isAdviceOnStyle } from './noise.ts';
 import { withSeverity } from './severity.ts';
 
 /** Decides the severity of what the analysis found, and adds the findings of the rules. */
@@ -11,9 +12,18 @@ export function judge(analyzed: Analyzed<unknown>, standing: Standing, options: 
   const { diagnostics, isStrict = false, sequences, unfollowed = [] } = analyzed;
   const { project, strict, inventory, limited = work => work() } = options;
   return limited(() => {
-    const doubted = withDoubts(diagnostics, { standing, project, hasUnfollowed: unfollowed.length > 0 });
+    const doubted = withDoubts(diagnostics, {
+      standing,
+      project,
+      hasUnfollowed: unfollowed.length > 0,
+      isStrict: strict ?? isStrict,
+    });
     const ofRules = sequences ? checkRules(sequences(), inventory, !doubted.some(distortsTasks)) : [];
-    return [...doubted.map(finding => withSeverity(finding, strict, isStrict)), ...ofRules];
+    const all = [...doubted.map(finding => withSeverity(finding, strict, isStrict)), ...ofRules];
+    if (strict ?? isStrict) return all;
+    return all.map(finding =>
+      isAdviceOnStyle(finding) && project?.isForAnsible() ? { ...finding, isMinor: true } : finding,
+    );
   });
 }
 

@@ -1,5 +1,9 @@
 /** What lint can find out about the project around the files that it checks. Each answer is a sign, not a proof. */
 export interface Project {
+  /** True if the project has files that only Ansible or ansible-lint read, such as ansible.cfg. */
+  isForAnsible(): boolean;
+  /** True if the project as a whole is one role. */
+  isRole(): boolean;
   /** True if the path of a file or folder ends with this one. */
   hasPath(path: string): boolean;
   /** True if the project has a sample of the file, or git ignores it: users or scripts make it. `from` names it. */

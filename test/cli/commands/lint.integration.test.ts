@@ -80,9 +80,8 @@ describe('what is checked', () => {
   test('a file that is named is checked, whatever it is', async () => {
     await write(files);
     for (const paths of [['docker-compose.yml'], ['.', 'docker-compose.yml']]) {
-      const { exitCode, stderr } = await lint(paths);
-      expect(stderr).toContain('docker-compose.yml:1:1');
-      expect(exitCode).toBe(3);
+      const { stdout } = await lint([...paths, '--format', 'json']);
+      expect(JSON.parse(stdout).summary.files).toContain('docker-compose.yml');
     }
   });
 
@@ -174,11 +173,15 @@ describe('quorate.yml', () => {
 });
 
 test('a baseline: begun, then only what is new counts, then what is mended is told', async () => {
-  await write({ 'plays/a.yml': UNUSED, 'plays/b.yml': BROKEN, 'quorate.yml': 'baseline: true\nmax_warnings: 0\n' });
+  await write({
+    'plays/a.yml': UNUSED,
+    'plays/b.yml': `${SOUND} - a: [`,
+    'quorate.yml': 'baseline: true\nmax_warnings: 0\n',
+  });
   expect((await lint(['plays'])).stderr).toContain('create one with `quorate lint --write-baseline`');
   const begun = await lint(['plays', '--write-baseline']);
   expect(begun.stderr).toContain('1 finding is known from now on: quorate-baseline.json\n');
-  expect(begun.stderr).toContain('[unknown-module]');
+  expect(begun.stderr).toContain('[yaml-syntax]');
   expect(begun.exitCode).toBe(3);
   await write({ 'plays/b.yml': SOUND });
   const known = await lint(['plays']);

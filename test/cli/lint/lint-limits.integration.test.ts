@@ -29,7 +29,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(folder, { recursive: true, force: true }));
 
-async function lintWith(work: string, limits: Partial<LintLimits>) {
+async function lintWith(work: string, limits: Partial<LintLimits>, paths = ['sound.yml', 'a.yml']) {
   const module = `import { defineModule, Type } from 'quorate';
 export default defineModule({
   kind: 'observe',
@@ -39,12 +39,11 @@ export default defineModule({
 });
 `;
   await writeFile(join(folder, 'modules/greedy.ts'), module);
-  const paths = ['sound.yml', 'a.yml'];
   const modules = { trusted: ['modules'], named: [] };
   const settings: Settings = { config: noConfig, folder, modules, named: paths, texts: new Map() };
   const { io, said } = ioIn(folder);
-  const { judged } = await check(io, paths, settings, { ...LIMITS, ...limits });
-  return { findings: judged.map(({ finding }) => `${finding.message} [${finding.code}]`), said };
+  const { judged, files } = await check(io, paths, settings, { ...LIMITS, ...limits });
+  return { findings: judged.map(({ finding }) => `${finding.message} [${finding.code}]`), files, said };
 }
 
 test.each<[string, string, Partial<LintLimits>, readonly unknown[]]>([
@@ -76,4 +75,13 @@ test.each<[string, string, Partial<LintLimits>, readonly unknown[]]>([
   ],
 ])('%s', { timeout: HANGS_MS }, async (_what, work, limits, findings) => {
   expect((await lintWith(work, limits)).findings).toEqual(findings);
+});
+
+test('however many files exceed a limit, the others are checked', { timeout: HANGS_MS }, async () => {
+  const greedy = ['a', 'b', 'c', 'd', 'e', 'f'].map(name => `${name}.yml`);
+  for (const name of greedy) await writeFile(join(folder, name), '- hosts: all\n  tasks:\n    - greedy: {}\n');
+  const work = 'const all = []; for (;;) all.push(new Array(30_000_000));';
+  const { findings, files } = await lintWith(work, {}, [...greedy, 'sound.yml']);
+  expect(findings).toEqual(greedy.map(name => expect.stringContaining(`stopped at ${name}`)));
+  expect(files).toEqual(['sound.yml']);
 });

@@ -22,16 +22,7 @@ import { compareType } from './compare.ts';
 import { memberType, nameType } from './properties.ts';
 import { Report } from './report.ts';
 import { arithmeticType } from './type-rules.ts';
-import {
-  type Enclosing,
-  literalText,
-  nothingEnclosing,
-  strict,
-  tolerant,
-  type View,
-  type Walk,
-  where,
-} from './walk.ts';
+import { type Enclosing, nothingEnclosing, strict, tolerant, type View, type Walk, where } from './walk.ts';
 
 /** A classic trap: any text that is not empty counts as true, `false` and `no` too (ansible/ansible #15636). */
 const stringCondition: readonly [string, string] = [
@@ -49,10 +40,11 @@ function asksIfEmpty(node: Node, kinds: readonly Type[]): boolean {
   );
 }
 
-/** `x | default('')` and `x is defined and x` are the usual ways to ask whether a string is set and not empty. */
-function isGuardedByDefined(node: Node, { defined }: View): boolean {
-  if (node.kind === 'name') return defined.has(node.name);
-  return node.kind === 'filter' && /^d(?:efault)?$/.test(node.name.text) && !literalText(node.args.positional[0]);
+/** True if nothing suggests that the string is a word such as `no`, so that the condition asks whether it is empty. */
+function isOpenString(node: Node, kinds: readonly Type[]): boolean {
+  const isWord = (text: string): boolean => /^(?:true|false|yes|no|on|off|0|1)$/i.test(text);
+  const hasWord = kinds.some(type => type.kind === 'string' && type.values?.some(isWord));
+  return node.kind !== 'literal' && node.kind !== 'call' && !hasWord;
 }
 
 /**
@@ -110,7 +102,7 @@ class Checker implements Walk {
       default: {
         const kinds = alternatives(this.type(node, inside));
         if (kinds.length > 0 && kinds.every(({ kind }) => kind === 'string') && !asksIfEmpty(node, kinds)) {
-          const isMinor = isGuardedByDefined(node, view);
+          const isMinor = isOpenString(node, kinds);
           this.report.add('warning', 'type-mismatch', node, ...stringCondition, { isMinor });
         }
       }

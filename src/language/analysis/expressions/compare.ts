@@ -21,8 +21,11 @@ export function compareType(walk: Walk, node: CompareNode, view: View): Type {
         : `${a} and ${b} have no order`;
       walk.report.mismatch(at, message, comparisonHint(left, right));
     } else if (is === 'never' && !isSwitch(left, right) && !operands.some(one => isReplaceable(walk, one))) {
-      // A test for an empty string guards against later values.
-      const isMinor = operands.some(one => literalText(one) === '') && left.kind === right.kind;
+      // Users set such a variable to other values, and a test for an empty string guards against later ones.
+      const isVariable =
+        operands.some(({ kind }) => kind === 'name') && ![left, right].some(({ kind }) => kind === 'map');
+      const isGuard = operands.some(one => literalText(one) === '') && left.kind === right.kind;
+      const isMinor = (isVariable || isGuard) && !neverHint(left, right)?.startsWith('did you mean');
       const outcome = operator === '==' || operator === 'in' ? 'always false' : 'always true';
       walk.report.add('warning', 'type-mismatch', at, `this is ${outcome}: ${a} against ${b}`, neverHint(left, right), {
         isMinor,

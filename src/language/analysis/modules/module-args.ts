@@ -103,6 +103,7 @@ export function analyzeArgs(
     analysis.error(code[f.kind], f.span, f.message, {
       hint: f.hint,
       fix: f.fix,
+      module: module.name,
       doubt: doubtOfParameter(analysis, module, f),
     });
   }

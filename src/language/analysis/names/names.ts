@@ -229,7 +229,6 @@ export class Names implements TypeScope {
     const place = {
       mayBeSkipped,
       usesGuesses: this.guesses > guessesBefore,
-      isOfVariable: this.underway.size > 0,
       isStrict: this.isStrict,
     };
     this.analysis.report(...diagnostics.map(finding => weighExpressionFinding(finding, place)));

@@ -5,19 +5,17 @@ interface Place {
   readonly mayBeSkipped: boolean;
   /** True if the expression uses a variable that may have another value in a run, such as the default of a role. */
   readonly usesGuesses: boolean;
-  /** True for the value of a variable, which is evaluated only if and when a task needs it. */
-  readonly isOfVariable: boolean;
   readonly isStrict: boolean;
 }
 
 /** Decides whether a finding about an expression is proven at this place, and whether it stops a run. */
 export function weighExpressionFinding(
   finding: Diagnostic,
-  { mayBeSkipped, usesGuesses, isOfVariable, isStrict }: Place,
+  { mayBeSkipped, usesGuesses, isStrict }: Place,
 ): Diagnostic {
   const { code, severity, plugin, hint } = finding;
   if (severity === 'warning') {
-    if (code === 'unsure-result') return { ...finding, isMinor: isOfVariable };
+    if (code === 'unsure-result') return { ...finding, isMinor: true };
     const isLenient = code === 'undefined-name' || code === 'unknown-attribute';
     return isLenient && !isStrict ? { ...finding, doubt: finding.doubt ?? 'unproven' } : finding;
   }

@@ -17,7 +17,9 @@ export function warnOfUnused(
 ): void {
   for (const span of unnotified) {
     const hint = 'remove it, or name it in a `notify`';
-    analysis.warning('unused-name', span, 'no task notifies this handler', { hint });
+    // Other playbooks can share a file of handlers, and tasks that were not read can notify any.
+    const isMinor = span.source !== source || analysis.readsLater || analysis.lacksRoles;
+    analysis.warning('unused-name', span, 'no task notifies this handler', { hint, isMinor });
   }
   // What was not read may use any of them.
   if (used.has(EVERY_NAME) || analysis.readsLater || analysis.lacksRoles) return;
