@@ -24,7 +24,7 @@ export function withoutForeignLines(
 }
 
 function withoutLine(
-  { code, severity, message, doubt }: Diagnostic,
+  { code, severity, message, doubt, isMinor }: Diagnostic,
   span: Span,
   mayQuote: (file: string) => boolean,
 ): Diagnostic {
@@ -32,11 +32,11 @@ function withoutLine(
   const hint = `to see the line, add ${shellCommand([name])} to the paths of this command`;
   if (!namedAt || !mayQuote(namedAt.source.name)) {
     const hidden = `${name} is not a file of a playbook, so its lines are not shown`;
-    return { code: 'unreadable-file', severity, doubt, message: hidden, hint };
+    return { code: 'unreadable-file', severity, doubt, isMinor, message: hidden, hint };
   }
   const what = isInBraces(span) ? message : 'the text of this finding could show the content of the file';
   const { line } = positionOf(span.source, span.start);
-  return { code, severity, doubt, message: `${name}, line ${line}: ${what}`, span: namedAt, hint };
+  return { code, severity, doubt, isMinor, message: `${name}, line ${line}: ${what}`, span: namedAt, hint };
 }
 
 /** A message can quote what its span covers. Only Jinja's own markers count: a task can declare any text to be one. */

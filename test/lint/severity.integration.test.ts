@@ -50,6 +50,8 @@ const unsupported: readonly [string, Files][] = [
   ['unknown-module', playbook('', 'community.general.shutdown:')],
   ['unknown-keyword', { ...playbook('', '{ import_tasks: a.yml, changed_when: false }'), 'a.yml': '- ping:' }],
   ['unknown-parameter', { ...playbook('', 'wait_for: { port: 80, send: a }'), 'library/wait_for.py': '' }],
+  ['expression-syntax', playbook('', 'debug: { msg: "{{ 1, 2 }}" }')],
+  ['expression-syntax', playbook('', '{ ping: , name: "Show {{ .Kind }}" }')],
   ['empty-playbook', playbook('', 'block: []')],
   ['file-not-found', { 'site.yml': '- import_playbook: acme.site.all' }],
 ];

@@ -41,6 +41,7 @@ export function projectIn(io: Io, tree: LintTree, readFile: (path: string) => st
   const pluginFiles = once(() => new Set(paths().flatMap(path => (PLUGIN.test(path) ? parse(path).name : []))));
   const pluginWords = once(() => matchesIn(textsOf(PLUGIN), /["'](\w+)["']|\bdef (\w+)/g));
   const defined = once(() => matchesIn(textsOf(YAML, INVENTORY, SCRIPT_OR_DOCUMENT), DEFINITION));
+  const ofHosts = once(() => matchesIn(textsOf(INVENTORY), /(?<!\w)(\w{1,99}):/g));
   const registered = once(() => matchesIn(textsOf(YAML), REGISTRATION));
   const ignored = new Map<string, boolean>();
   const isIgnored = (name: string, from: string): boolean => {
@@ -65,7 +66,7 @@ export function projectIn(io: Io, tree: LintTree, readFile: (path: string) => st
         textsOf(YAML).some(text => /^[ -]{0,9}collections:/m.test(text)),
     ),
     implements: name => pluginFiles().has(name) || pluginWords().has(name),
-    defines: variable => defined().has(variable),
+    defines: variable => defined().has(variable) || ofHosts().has(variable),
     registers: variable => registered().has(variable),
   };
 }

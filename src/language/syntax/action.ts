@@ -1,4 +1,4 @@
-import { type Entry, entry, type MapNode, type ScalarNode } from './document.ts';
+import { type Entry, entry, isEmpty, type MapNode, type ScalarNode } from './document.ts';
 import type { Findings } from './findings.ts';
 import { parsePairs } from './free-form.ts';
 
@@ -11,22 +11,24 @@ const LOCAL = 'local_action';
 export function withModuleKey(findings: Findings, map: MapNode): MapNode {
   const given = entry(map, 'action') ?? entry(map, LOCAL);
   if (!given) return map;
-  const call = given.value.kind === 'map' ? callInMap(given.value) : callInText(given);
-  if (!call) {
+  const call = given.value.kind === 'map' ? callInMap(given.value) : [callInText(given) ?? []].flat();
+  if (call.length === 0) {
     findings.invalid(given.value, `\`${given.key}\``, 'the name of a module, written out, and its parameters');
     return { ...map, entries: map.entries.filter(one => one !== given) };
   }
   const here: ScalarNode = { kind: 'scalar', span: given.keySpan, value: 'localhost', locate: () => given.keySpan };
   const delegation = given.key === LOCAL ? [{ key: 'delegate_to', keySpan: given.keySpan, value: here }] : [];
-  return { ...map, entries: [...map.entries.flatMap(one => (one === given ? [call] : [one])), ...delegation] };
+  return { ...map, entries: [...map.entries.flatMap(one => (one === given ? call : [one])), ...delegation] };
 }
 
-function callInMap(map: MapNode): Entry | undefined {
+function callInMap(map: MapNode): readonly Entry[] {
   const module = entry(map, 'module');
-  const name = module?.value.kind === 'scalar' ? nameOf(module.value.value) : undefined;
-  if (module === undefined || name === undefined) return undefined;
+  const call = module && callInText(module);
+  if (!call) return [];
   const parameters = { ...map, entries: map.entries.filter(one => one !== module) };
-  return { key: name, keySpan: module.value.span, value: parameters };
+  // Parameters can also follow the name, as in `module: command uptime`.
+  const hasOwn = !isEmpty(call.value);
+  return hasOwn ? [call, { key: 'args', keySpan: call.keySpan, value: parameters }] : [{ ...call, value: parameters }];
 }
 
 function callInText({ value: node }: Entry): Entry | undefined {

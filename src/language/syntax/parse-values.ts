@@ -1,4 +1,4 @@
-import type { Outcome } from '../../core/diagnostic.ts';
+import { type Outcome, withDoubt } from '../../core/diagnostic.ts';
 import type { Machine, Scope } from '../../core/template.ts';
 import { ExactNumber } from '../../core/value.ts';
 import { floatOf, keepsTypes } from '../runtime/numbers.ts';
@@ -21,7 +21,7 @@ import {
   type ScalarNode,
   textsIn,
 } from './document.ts';
-import type { Findings } from './findings.ts';
+import { Findings } from './findings.ts';
 import { checkIdentifier } from './identifiers.ts';
 import { vaultedValueDiagnostic } from './vault.ts';
 
@@ -53,6 +53,7 @@ export function parseBooleanWord(parser: Parser, node: Node): boolean | undefine
   const isBlock = node.span.source.text.startsWith('|', node.span.start);
   parser.warning('boolean-string', node.span, `\`${written}\` is a text in YAML 1.2, taken for ${meant} here`, {
     hint: `write ${meant}`,
+    isMinor: word === `${meant}`,
     fix: isBlock ? undefined : { span: node.span, replacement: `${meant}` },
   });
   return meant;
@@ -168,7 +169,12 @@ export function parseConditions(parser: Parser, node: Node, what: string): reado
 /** A text that may hold expressions. */
 export function parseLabel(parser: Parser, node: Node, what: string): TypedTemplate | undefined {
   if (node.kind === 'scalar' && typeof node.value === 'string') {
-    return parseScalar(parser, node);
+    if (what !== '`name`') return parseScalar(parser, node);
+    // Ansible shows a name that it cannot evaluate as it is written.
+    const found = Object.assign(new Findings(), { machine: parser.machine });
+    const name = parseScalar(found, node);
+    parser.report(...found.diagnostics.map(finding => withDoubt(finding, 'unsupported')));
+    return name;
   }
   if (node.kind === 'scalar' && node.value !== null) return literalTemplate(String(node.value), node.span);
   // Ansible makes a string of a list or a map.

@@ -43,6 +43,11 @@
           - numbers.stdout | regex_replace('0', 'o') | length == numbers.stdout | length
           - numbers.stdout | regex_findall('99999') | length == 2
 
+    - name: Parameters can follow the name of a module
+      local_action: { module: command pwd, chdir: /tmp }
+      register: folder
+    - assert: { that: folder.stdout == '/tmp' }
+
     - name: A fact can have a computed name
       assert:
         that:

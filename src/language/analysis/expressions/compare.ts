@@ -1,9 +1,9 @@
-import { didYouMean } from '../../hints/did-you-mean.ts';
-import type { CompareNode } from '../../syntax/expressions/syntax.ts';
+import { didYouMean, surelyMeant } from '../../hints/did-you-mean.ts';
+import type { CompareNode, Node } from '../../syntax/expressions/syntax.ts';
 import { booleanType, describe, type Type } from '../../types/types.ts';
 import { isReplaceable } from './properties.ts';
 import { comparisonHint, comparisonIs } from './type-rules.ts';
-import { literalText, type View, type Walk } from './walk.ts';
+import type { View, Walk } from './walk.ts';
 
 /** Reports comparisons that fail, and those that always have the same outcome. */
 export function compareType(walk: Walk, node: CompareNode, view: View): Type {
@@ -21,11 +21,7 @@ export function compareType(walk: Walk, node: CompareNode, view: View): Type {
         : `${a} and ${b} have no order`;
       walk.report.mismatch(at, message, comparisonHint(left, right));
     } else if (is === 'never' && !isSwitch(left, right) && !operands.some(one => isReplaceable(walk, one))) {
-      // Users set such a variable to other values, and a test for an empty string guards against later ones.
-      const isVariable =
-        operands.some(({ kind }) => kind === 'name') && ![left, right].some(({ kind }) => kind === 'map');
-      const isGuard = operands.some(one => literalText(one) === '') && left.kind === right.kind;
-      const isMinor = (isVariable || isGuard) && !neverHint(left, right)?.startsWith('did you mean');
+      const isMinor = mayBeIntended(operands, left, right);
       const outcome = operator === '==' || operator === 'in' ? 'always false' : 'always true';
       walk.report.add('warning', 'type-mismatch', at, `this is ${outcome}: ${a} against ${b}`, neverHint(left, right), {
         isMinor,
@@ -41,6 +37,15 @@ export function compareType(walk: Walk, node: CompareNode, view: View): Type {
 function isSwitch(left: Type, right: Type): boolean {
   const isOneText = (type: Type): boolean => type.kind === 'string' && type.values?.length === 1;
   return isOneText(left) && isOneText(right) && neverHint(left, right) === undefined;
+}
+
+/** Users give variables other values than lint sees, so only a clash of types in a result or a misspelt word is suspect. */
+function mayBeIntended(operands: readonly Node[], left: Type, right: Type): boolean {
+  if (left.kind === 'string' && right.kind === 'string') {
+    const words = (left.values ?? []).filter(value => !/\d/.test(value));
+    return words.every(word => surelyMeant(word, right.values ?? []) === undefined);
+  }
+  return operands.some(({ kind }) => kind === 'name') && left.kind !== 'map' && right.kind !== 'map';
 }
 
 function neverHint(left: Type, right: Type): string | undefined {

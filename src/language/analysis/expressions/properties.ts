@@ -133,7 +133,7 @@ function propertyOf(walk: Walk, node: AttributeNode | IndexNode, of: Type, name:
   // Results and facts can have more fields in Ansible than quorate knows, and so can Python's objects.
   const mayExist = near === undefined && (isResult(of) || name.startsWith('_'));
   const doubt = mayExist ? 'not-checked' : undefined;
-  const isMinor = near === undefined && isReplaceable(walk, node.of);
+  const isMinor = near === undefined && (isOptionalKey || isReplaceable(walk, node.of));
   const severity = isOptionalKey || isReplaceable(walk, node.of) ? 'warning' : 'error';
   report.add(severity, 'unknown-attribute', at, `${describe(of)} has no \`${name}\``, near ?? method ?? each, {
     doubt,

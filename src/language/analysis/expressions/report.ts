@@ -66,7 +66,11 @@ export class Report implements Omit<Checked, 'type'> {
     const how = conversionOf(actual, wanted);
     if (how === 'fits') return;
     const message = `${what} ${describe(wanted)}, not ${describe(actual)}`;
-    this.add(how === 'fails' ? 'error' : 'warning', 'type-mismatch', at, message, conversionHint(actual, wanted));
+    // Using the string form of a value is common, and none stands for a value that users fill in.
+    const isMinor = (how === 'converted' && wanted.kind === 'string' && !/ of /.test(what)) || actual.kind === 'null';
+    this.add(how === 'fails' ? 'error' : 'warning', 'type-mismatch', at, message, conversionHint(actual, wanted), {
+      isMinor,
+    });
   }
 
   unknownWord(word: Word, unknown: UnknownWord, severity: Diagnostic['severity'] = 'error'): void {

@@ -1,3 +1,4 @@
+import type { Doubt } from '../../../core/diagnostic.ts';
 import type { Arguments, ArithmeticOperator, CompareOperator, NamedArgument, Node, Word } from './syntax.ts';
 import { ExpressionSyntaxError } from './syntax-error.ts';
 import type { Token } from './tokens.ts';
@@ -87,9 +88,9 @@ class Parser {
     return true;
   }
 
-  #problem(message: string, hint?: string): ExpressionSyntaxError {
+  #problem(message: string, hint?: string, doubt?: Doubt): ExpressionSyntaxError {
     const { start, end } = this.#token;
-    return new ExpressionSyntaxError(message, start, end, hint);
+    return new ExpressionSyntaxError(message, start, end, hint, doubt);
   }
 
   #close(text: string, opened: Token): void {
@@ -102,7 +103,8 @@ class Parser {
     const { text, kind } = this.#token;
     const before = this.#tokens[this.#at - 1];
     if (text === '=') return this.#problem('`=` does not compare', 'write `==`');
-    if (text === ',') return this.#problem('there is more than one value', 'put a list in brackets: [a, b]');
+    if (text === ',')
+      return this.#problem('there is more than one value', 'put a list in brackets: [a, b]', 'unsupported');
     if (kind === 'name' && before?.kind === 'name' && text === 'defined') {
       return this.#problem('`defined` is a test', 'write `is defined`');
     }
