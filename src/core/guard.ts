@@ -1,123 +1,24 @@
 import type { ClusterAccess } from './cluster.ts';
+import type { membershipView, plannedChange, quorumStatus, Risk, RiskOf, refusal, verdict } from './events/risks.ts';
 import type { Probe } from './host.ts';
 import type { Change } from './module.ts';
+import type { Static } from './schema.ts';
 
-export type { ClusterAccess };
+export type { ClusterAccess, Risk };
 
-/**
- * A change of an etcd cluster's membership. `member` has the name, URL or ID, as far as known; it is empty if a command
- * does not say which member it means. `update` sets other peer URLs; the member is lost if they are wrong.
- */
-export interface MembershipRisk {
-  readonly kind: 'membership';
-  readonly change: 'add-learner' | 'add-voter' | 'promote' | 'remove' | 'update';
-  readonly member: { readonly name?: string; readonly id?: string; readonly peerUrl?: string };
-  /** Only for a learner that a simulation assumes to be added: nothing has started it yet. */
-  readonly started?: false;
-  /** Only for an update: a member answers at the new peer URL, so the change does not lose it. */
-  readonly answers?: true;
-  readonly access: ClusterAccess;
-}
-
-/**
- * etcd stops on hosts: for good, for a restart, or with the loss of its data. `restore`: the data of a stopped member
- * is moved aside and replaced by a snapshot, to start a new cluster.
- */
-export interface ServiceRisk {
-  readonly kind: 'service';
-  readonly effect: 'stop' | 'restart' | 'wipe' | 'restore';
-  readonly hosts: readonly string[];
-  /** Only for a command whose text does not determine the hosts: `hosts` has those it names, and all members count. */
-  readonly anyHost?: true;
-  /** Only for packages, which are installed on any host: it counts only where etcd runs. */
-  readonly ifRunning?: true;
-  /** Only for a restore: hosts that are unreachable but known not to run etcd any more. */
-  readonly lost?: readonly string[];
-  /** Only for a wipe: the data is replaced by data of the same member, so that it can be started again. */
-  readonly replaced?: true;
-  /** Only for a wipe on one host: the path that looks like the data of a member. It may be a mere copy. */
-  readonly path?: string;
-  /** Only for a restart: the process only stops answering for a while, as in a defragmentation. */
-  readonly keepsProcess?: true;
-  readonly roleOptions?: RoleOptions;
-  /** True if they stop at the same moment, as when BCM restarts the peers because an overlay gained a node. */
-  readonly together: boolean;
-  readonly access: ClusterAccess;
-}
-
-/** For hosts whose unit BCM writes anew before it starts etcd: the options of their role. */
-type RoleOptions = Readonly<Record<string, readonly string[]>>;
-
-/** A command whose effect is unknown: the membership is compared before and after it. */
-export interface OpaqueRisk {
-  readonly kind: 'opaque';
-  readonly command: string;
-}
-
-/** A configuration overlay as BCM stores it. */
-export interface OverlayState {
-  readonly name: string;
-  readonly priority: number;
-  readonly allHeadNodes: boolean;
-  readonly nodes: readonly string[];
-  readonly categories: readonly string[];
-  readonly roles: readonly {
-    readonly name: string;
-    readonly options: readonly string[];
-    readonly etcdCluster?: string;
-  }[];
-}
-
-/**
- * A change of BCM's configuration. It costs no member by itself, so only its `starts` are checked; its consequences are risks of
- * their own. It is recorded so that later tasks of a check mode run see the new configuration.
- */
-export interface ConfigurationRisk {
-  readonly kind: 'configuration';
-  readonly overlay: string;
-  /** Absent if the overlay is removed. */
-  readonly becomes?: OverlayState;
-  /** Nodes on which BCM then starts etcd; absent if there are none. */
-  readonly starts?: readonly string[];
-  readonly roleOptions?: RoleOptions;
-}
-
-/**
- * Leadership moves to another voter. No vote is gained or lost, so it is always safe. It is recorded so that later
- * tasks of a check mode run see the new leader.
- */
-export interface LeadershipRisk {
-  readonly kind: 'leadership';
-  /** The hex ID of the new leader. */
-  readonly to: string;
-}
-
-/**
- * A stopped etcd is started, which costs nothing unless it would found a new cluster. It is recorded so that later tasks of a
- * check mode run see the member healthy again.
- */
-export interface StartRisk {
-  readonly kind: 'start';
-  readonly hosts: readonly string[];
-  /** As for a `ServiceRisk`. */
-  readonly anyHost?: true;
-}
-
-/** Old values of keys are deleted. That costs no member, so it is always safe. It is recorded for the planned changes. */
-export interface CompactionRisk {
-  readonly kind: 'compaction';
-  /** The oldest one that remains. */
-  readonly revision: number;
-}
-
-export type Risk =
-  | MembershipRisk
-  | ServiceRisk
-  | OpaqueRisk
-  | ConfigurationRisk
-  | LeadershipRisk
-  | StartRisk
-  | CompactionRisk;
+// `events/risks.ts` defines and explains these.
+export type MembershipRisk = RiskOf<'membership'>;
+export type ServiceRisk = RiskOf<'service'>;
+export type OpaqueRisk = RiskOf<'opaque'>;
+export type ConfigurationRisk = RiskOf<'configuration'>;
+export type LeadershipRisk = RiskOf<'leadership'>;
+export type StartRisk = RiskOf<'start'>;
+export type QuorumStatus = Static<typeof quorumStatus>;
+export type Refusal = Static<typeof refusal>;
+export type Verdict = Static<typeof verdict>;
+export type VerdictKind = Verdict['kind'];
+export type MembershipView = Static<typeof membershipView>;
+export type PlannedChange = Static<typeof plannedChange>;
 
 /** A change that a run has begun, as its journal has it. */
 export interface OwnChange {
@@ -132,43 +33,6 @@ export interface OwnChange {
 
 /** For changes that affect no etcd member. */
 export const noRisks = (): readonly Risk[] => [];
-
-export type VerdictKind = 'safe' | 'fragile' | 'interrupts' | 'refused';
-
-/** The numbers behind a verdict, before and after the change. Unknown health counts as unhealthy. */
-export interface QuorumStatus {
-  readonly voters: number;
-  readonly healthy: number;
-  readonly learners: number;
-  readonly quorum: number;
-  /** The number of voters that may still fail: healthy − quorum. Negative: quorum is lost. */
-  readonly spareVoters: number;
-}
-
-/** One reason to refuse a change. */
-export interface Refusal {
-  /** The name by which `--allow` accepts this risk, and no other. */
-  readonly name: string;
-  readonly reason: string;
-  /** What to type or do instead. */
-  readonly next: string;
-}
-
-export interface Verdict {
-  readonly kind: VerdictKind;
-  readonly risk: Risk;
-  /** One sentence that explains the verdict. */
-  readonly reason: string;
-  /** Absent if the cluster could not be read (then `refused`) or the risk affects none. */
-  readonly before?: QuorumStatus;
-  readonly after?: QuorumStatus;
-  /** What to type or do next; always present if refused. */
-  readonly next?: string;
-  /** The name of the first refusal; always present if refused. */
-  readonly allowName?: string;
-  /** All risks for which it is refused, the gravest first. Each needs its own `--allow`. Read it with `refusalsOf`. */
-  readonly refusals?: readonly Refusal[];
-}
 
 /** The verdict on a change that is refused for these risks. */
 export function refusedVerdict(
@@ -254,32 +118,4 @@ export interface FoundingQuery {
 
 export function describeDrift(drift: readonly string[]): string {
   return `somebody else is changing this cluster: ${drift.join('; ')} since this run last looked`;
-}
-
-/** The membership as shown to people and kept in the journal. IDs are hex. */
-export interface MembershipView {
-  readonly clusterId: string;
-  readonly members: readonly {
-    readonly id: string;
-    /** Empty for a member that never started. */
-    readonly name: string;
-    readonly role: 'voter' | 'learner';
-    readonly health: 'healthy' | 'unhealthy' | 'unknown';
-    readonly leader: boolean;
-    readonly peerUrl: string;
-  }[];
-  readonly quorumStatus: QuorumStatus;
-  /** The highest one that a member reports. */
-  readonly revision?: number;
-}
-
-/** A planned change, with its verdict. */
-export interface PlannedChange {
-  readonly task: string;
-  /** The task's rendered name. */
-  readonly name: string;
-  /** Items of the includes around it, outermost first, and of its own loop. */
-  readonly within: readonly string[];
-  readonly host: string;
-  readonly verdict: Verdict;
 }

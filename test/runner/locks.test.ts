@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { Failure } from '../../src/core/failure.ts';
-import type { KnownMembership, MembershipView, OverlayState, Risk } from '../../src/core/guard.ts';
+import type { KnownMembership, MembershipView, Risk } from '../../src/core/guard.ts';
 import type { MembershipLock } from '../../src/core/lock.ts';
+import { type Overlay, summarizeOverlay } from '../../src/platforms/bcm/overlay.ts';
 import { run } from '../../src/runner/run.ts';
 import {
   acts,
@@ -216,7 +217,7 @@ describe('what was seen', () => {
   });
 
   test('of an overlay that would become something else than was shown stops the run', async () => {
-    const overlay: OverlayState = {
+    const overlay: Overlay = {
       name: 'kube-default-etcd',
       priority: 500,
       allHeadNodes: false,
@@ -225,7 +226,8 @@ describe('what was seen', () => {
       roles: [],
     };
     let nodes: readonly string[] = ['node001', 'node002'];
-    const becomes = () => ({ kind: 'configuration', overlay: overlay.name, becomes: { ...overlay, nodes } }) as const;
+    const becomes = () =>
+      ({ kind: 'configuration', overlay: overlay.name, summary: summarizeOverlay({ ...overlay, nodes }) }) as const;
     const same = await runSteps([guarded([], { risks: () => [promote, becomes()] })], yes);
     expect(same.outcome).toBe('done');
     const { outcome, events } = await runSteps([guarded([], { risks: () => [promote, becomes()] })], {

@@ -1,5 +1,5 @@
 import type { RunEvent } from '../../src/core/event.ts';
-import { events } from '../../src/runner/journal/schema.ts';
+import { events } from '../../src/core/events/events.ts';
 
 interface Schema {
   readonly [keyword: string]: unknown;

@@ -5,7 +5,7 @@
 import type { ClusterAccess, Risk } from '../../core/guard.ts';
 import type { Device, EffectiveRole } from '../../platforms/bcm/devices.ts';
 import { winningRole } from '../../platforms/bcm/devices.ts';
-import { type Overlay, sameName } from '../../platforms/bcm/overlay.ts';
+import { type Overlay, sameName, summarizeOverlay } from '../../platforms/bcm/overlay.ts';
 
 /** Overlays by name; `undefined` for one that does not exist. */
 export type KnownOverlays = ReadonlyMap<string, Overlay | undefined>;
@@ -118,7 +118,7 @@ export function effectRisks(effects: Effects, after: KnownOverlays, access: Clus
     ([overlay, becomes], index): Risk => ({
       kind: 'configuration',
       overlay,
-      ...(becomes === undefined ? {} : { becomes }),
+      ...(becomes === undefined ? {} : { becomes, summary: summarizeOverlay(becomes) }),
       // Only once, because all changes are in one commit.
       ...(index === after.size - 1 && start.length > 0 ? { starts: start, roleOptions } : {}),
     }),

@@ -99,5 +99,20 @@ function wantedRoles(wanted: readonly WantedRole[], now: readonly OverlayRole[])
 /** In check mode: the overlays after the changes that were assumed so far. */
 export function assumedOverlays(probe: Pick<Probe, 'assumed'>): Map<string, Overlay | undefined> {
   const risks = probe.assumed.filter(risk => risk.kind === 'configuration');
-  return new Map(risks.map(({ overlay, becomes }) => [overlay, becomes]));
+  return new Map(risks.map(({ overlay, becomes }) => [overlay, isOverlay(becomes) ? becomes : undefined]));
+}
+
+const isOverlay = (state: object | undefined): state is Overlay => state !== undefined && 'roles' in state;
+
+/** Describes an overlay in one line, whatever the order of its lists. */
+export function summarizeOverlay({ priority, allHeadNodes, nodes, categories, roles }: Overlay): string {
+  const list = (words: readonly string[]) => (words.length === 0 ? 'none' : [...words].sort().join(','));
+  const options = roles.flatMap(role => role.options.map(option => `${role.name} ${option}`));
+  return [
+    `nodes ${list(nodes)}`,
+    `categories ${list(categories)}`,
+    `head nodes ${allHeadNodes ? 'yes' : 'no'}`,
+    `priority ${priority}`,
+    `options ${list(options)}`,
+  ].join('; ');
 }

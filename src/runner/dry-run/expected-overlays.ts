@@ -1,5 +1,5 @@
 import { Failure } from '../../core/failure.ts';
-import type { OverlayState, Risk } from '../../core/guard.ts';
+import type { Risk } from '../../core/guard.ts';
 
 /** The state of BCM's overlays after each planned change, by execution. */
 export class ExpectedOverlays {
@@ -36,20 +36,6 @@ export class ExpectedOverlays {
 /** The final state of each overlay after these risks, as text. */
 export function overlaysIn(risks: readonly Risk[]): Map<string, string> {
   return new Map(
-    risks.flatMap(risk => (risk.kind === 'configuration' ? [[risk.overlay, stateText(risk.becomes)] as const] : [])),
+    risks.flatMap(risk => (risk.kind === 'configuration' ? [[risk.overlay, risk.summary ?? 'removed'] as const] : [])),
   );
-}
-
-function stateText(state: OverlayState | undefined): string {
-  if (!state) return 'removed';
-  const { priority, allHeadNodes, nodes, categories, roles } = state;
-  const list = (words: readonly string[]) => (words.length === 0 ? 'none' : [...words].sort().join(','));
-  const options = roles.flatMap(role => role.options.map(option => `${role.name} ${option}`));
-  return [
-    `nodes ${list(nodes)}`,
-    `categories ${list(categories)}`,
-    `head nodes ${allHeadNodes ? 'yes' : 'no'}`,
-    `priority ${priority}`,
-    `options ${list(options)}`,
-  ].join('; ');
 }

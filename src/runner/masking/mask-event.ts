@@ -1,5 +1,5 @@
 import type { RunEvent, Where } from '../../core/event.ts';
-import { events } from '../journal/schema.ts';
+import { events } from '../../core/events/events.ts';
 import type { Mask } from './mask.ts';
 
 /**

@@ -1,0 +1,181 @@
+// Everything that happens in a run. This is the one definition of the events: their types, the schema of journals, and the masking of
+// secrets all follow from it.
+import type { Form } from '../ansible/forms.ts';
+import type { Progress } from '../host.ts';
+import { Type } from '../schema.ts';
+import type { JobRecord } from '../transport.ts';
+import {
+  changes,
+  errorReport,
+  falseCondition,
+  hostTotals,
+  leftFile,
+  manualSteps,
+  manualTask,
+  phase,
+  runResult,
+  status,
+  watchedVoter,
+  where,
+} from './parts.ts';
+import { membershipView, plannedChange, verdict } from './risks.ts';
+import {
+  access,
+  anything,
+  byName,
+  type Fields,
+  integer,
+  list,
+  mark,
+  moment,
+  ms,
+  object,
+  objectFor,
+  optional,
+  own,
+  text,
+  texts,
+  words,
+} from './shapes.ts';
+
+const hosts = texts();
+const within = texts();
+const start = { run: own(), playbook: text(), inputs: byName(anything()), hosts };
+
+/** The fields of each event, besides `type`, `sequence` and `atMs`. */
+export const events = {
+  'run-started': { ...start, check: Type.Boolean() },
+  /** Another process resumes the run. The events before this one are from earlier processes. */
+  resumed: {
+    ...start,
+    begunAtMs: moment('The start of the run'),
+    done: integer('The number of completed tasks, on all hosts together.'),
+    underWay: list(where, 'Changes that were interrupted; their outcome is unknown.'),
+    failed: list(where, 'Tasks that failed and are run again.'),
+  },
+  /** The dry run before a run that changes a membership. Nothing is changed. */
+  'dry-run': { at: optional(text('The task that it has reached, with its items. The first event has none.')) },
+  membership: {
+    moment: words(
+      ['before', 'between', 'after'],
+      '`between`: before a change, if the membership differs from the last one reported.',
+    ),
+    view: membershipView,
+  },
+  /** The state of a cluster, whenever it differs from the last one read. A resume compares the present with it. */
+  seen: {
+    access,
+    /** Absent if the cluster could not be read. */
+    view: optional(membershipView),
+    isOwnDoing: mark('A command of the run has changed the members, although its text did not show that.'),
+  },
+  /** A resume has found differences that the run did not cause. The `--allow` that the run began with no longer counts. */
+  'cluster-changed': { differences: texts() },
+  /** After such differences the resume goes on: its checks hold again, or else `--allow cluster-changed` was given. */
+  rechecked: {
+    holds: Type.Boolean(),
+    revision: optional(integer('If a restore is still to come: the highest revision that was found.')),
+  },
+  'planned-changes': { steps: list(plannedChange) },
+  confirmed: { how: words(['--yes', 'typed', '--allow']), to: texts() },
+  'play-started': { play: own(), name: text(), hosts },
+  /** A task begins on hosts. The events about each host that follow carry the same `task`. */
+  'task-started': {
+    task: own(),
+    name: text(),
+    module: own(),
+    within,
+    hosts,
+    handler: mark('The task is a handler.'),
+    phase,
+  },
+  'include-entered': { step: own(), name: text(), within, hosts, phase },
+  progress: { where, progress: objectFor<Progress>({ text: text(), fraction: optional(Type.Number()) }) },
+  retry: {
+    where,
+    attempt: integer('The attempt that failed, counted from 1.'),
+    attempts: integer(),
+    waitMs: ms('The time until the next attempt'),
+    because: text(),
+  },
+  judged: { where, verdict },
+  /** The intent, which is written before every change. */
+  changing: {
+    where,
+    changes,
+    /** The equivalent commands, for a change to a cluster. */
+    commands: optional(manualSteps),
+    state: optional(
+      anything('The state before the change, if the module needs it to detect whether the change was made.'),
+    ),
+    starts: optional(texts('The hosts on which the change may start etcd.')),
+    mayStop: mark('The effect of the change is unknown, so it may stop the member on its host.'),
+    job: optional(
+      objectFor<JobRecord>(
+        { id: own(), directory: text() },
+        'Where a resume finds the outcome of a command that must run only once.',
+      ),
+    ),
+  },
+  /** The voters that a resume has to check before its next command on a host of etcd. It replaces the last such event. */
+  watching: {
+    voters: list(watchedVoter, 'The voters that commands of unknown effect have stopped, or may have stopped.'),
+  },
+  /** The change was made, or its answer was lost, and the task now waits for its effect. */
+  settling: { where, limitMs: ms('The maximum time to wait for the effect') },
+  ended: {
+    where,
+    status,
+    durationMs: ms('The duration'),
+    changes,
+    result: anything('The registered result; empty with `no_log`.'),
+    facts: optional(byName(anything(), 'The facts that the task set.')),
+    factsForm: optional(
+      anything<Form>(
+        'What JSON has lost of the facts: `number` for a text that is an exact number, or pairs of each key and its own form, or null.',
+      ),
+    ),
+    withheld: mark('Parts of the result or the facts are missing, because they are secret.'),
+    answer: optional(
+      words(
+        ['yes', 'no'],
+        'For a task that checks something. It is also `no` if `failed_when` excuses a failed check.',
+      ),
+    ),
+    text: optional(text('Text to show to the user, as from `debug`.')),
+    error: optional(errorReport),
+    /** In check mode: the equivalent commands, if the module knows them. */
+    byHand: optional(manualSteps),
+    notMade: mark('The `check_mode` of the task prevented the change.'),
+    condition: optional(falseCondition),
+    cutInJournal: mark('No task registers its long output, so the journal keeps only both ends of that.'),
+    halfWay: mark('The task failed after it had started to change something, so its effect is unknown.'),
+    notified: optional(texts('The handlers that the task notified.')),
+  },
+  /** An earlier process of the run has completed the task, so it is not run again. */
+  recalled: {
+    where,
+    status,
+    changes,
+    endedAtMs: moment('The end of the task'),
+    again: mark(
+      'The recorded result is secret or too old, so the state is read again, and the task ends a second time.',
+    ),
+  },
+  /** A task that must run only once was interrupted, and it is now known whether it was completed. */
+  decided: { where, decision: words(['done', 'again']), how: words(['typed', '--assume-done', '--repeat', 'record']) },
+  warning: { message: text() },
+  'run-ended': {
+    outcome: runResult,
+    durationMs: ms('The duration of this process'),
+    totals: byName(hostTotals),
+    error: optional(errorReport),
+    next: texts('The commands to type next.'),
+    details: optional(text('The command that shows all details. Absent in check mode, which has no journal.')),
+    remaining: optional(list(manualTask, 'The planned changes that remain, if the run stopped after its first task.')),
+    left: optional(list(leftFile, 'Files that the run left on disks: snapshots, and data that were moved aside.')),
+    waiting: optional(
+      list(object({ handler: text(), hosts }), 'Handlers that were notified and did not run. A resume runs them.'),
+    ),
+  },
+} satisfies Readonly<Record<string, Fields>>;

@@ -1,0 +1,109 @@
+// The values that several events contain.
+import { type Code, codes } from '../codes.ts';
+import type { Login } from '../inventory.ts';
+import type { ManualStep } from '../manual-steps.ts';
+import type { Change } from '../module.ts';
+import { Type } from '../schema.ts';
+import { anything, byName, integer, list, object, objectFor, optional, own, text, texts, words } from './shapes.ts';
+
+const login = objectFor<Omit<Login, 'isDirect'>>(
+  {
+    connection: optional(words(['ssh', 'local'])),
+    settingsOf: optional(text()),
+    address: optional(text()),
+    user: optional(text()),
+    port: optional(integer()),
+    identityFile: optional(text()),
+    sshArgs: optional(texts()),
+    sshCommonArgs: optional(texts()),
+    sshExtraArgs: optional(texts()),
+    checksHostKey: optional(Type.Boolean()),
+    connectTimeoutS: optional(integer()),
+    become: optional(object({ user: text(), flags: texts() })),
+  },
+  'The user and the connection, where they differ from the inventory.',
+);
+
+export const phase = optional(
+  text('The part of a shipped procedure that the step belongs to, such as `Add node002`. Absent in other playbooks.'),
+);
+
+export const where = object(
+  {
+    task: own('The position of the task in the playbook: `p0.t3`.'),
+    name: text('The rendered name, without those of the enclosing includes and their items.'),
+    module: own(),
+    host: text(),
+    on: text('The host that the task is delegated to, or the same host.'),
+    as: optional(login),
+    within: texts('The items of the enclosing includes, outermost first.'),
+    item: optional(
+      text('The label of the loop item. A task with a loop ends once for each item, and then once without one.'),
+    ),
+    phase,
+  },
+  'One execution of a task.',
+);
+
+export const changes = list(
+  objectFor<Change>({
+    what: text(),
+    before: optional(text()),
+    after: optional(text()),
+    texts: optional(
+      object({ before: text(), after: text() }, 'With `--diff`: the complete texts. Never in a journal.'),
+    ),
+  }),
+);
+
+export const status = words(
+  ['ok', 'changed', 'skipped', 'failed', 'ignored', 'rescued', 'unreachable', 'stopped', 'unknown'],
+  'How a task ended on a host. `stopped`: by the user. `unknown`, only in check mode: it was not run, or depends on a task that was not.',
+);
+
+export const runResult = words(['done', 'failed', 'unreachable', 'refused', 'locked', 'interrupted', 'defect']);
+
+export const errorReport = object({
+  code: Type.Unsafe<Code>(words(Object.keys(codes))),
+  message: text(),
+  hint: optional(text()),
+  place: optional(text('`FILE:LINE:COLUMN`.')),
+});
+
+export const falseCondition = object(
+  {
+    text: text("Its source: `role == 'leader'`."),
+    place: text('`FILE:LINE:COLUMN`.'),
+    values: byName(
+      anything(),
+      'The short values in it. They are separate from the source, so that secrets are masked.',
+    ),
+  },
+  'The false condition that skipped the task.',
+);
+
+export const manualSteps = list(objectFor<ManualStep>({ host: text(), command: text(), until: optional(text()) }));
+
+export const manualTask = object({ where, steps: manualSteps }, 'A task that remains to be done, as commands.');
+
+export const hostTotals = object({
+  ok: integer(),
+  changed: integer(),
+  skipped: integer(),
+  failed: integer(),
+  ignored: integer(),
+  unreachable: integer(),
+  stopped: integer(),
+  unknown: integer(),
+});
+
+export const leftFile = object({
+  host: text(),
+  path: text(),
+  bytes: optional(integer('Absent if the host did not report it.')),
+});
+
+export const watchedVoter = object({
+  id: own(),
+  on: text('Commands may still run on this host, because one of them may start the voter again.'),
+});

@@ -1,0 +1,162 @@
+// The risks that a change can have, and the guard's verdict on them.
+import { Type } from '../schema.ts';
+import {
+  access,
+  anything,
+  byName,
+  type Fields,
+  integer,
+  list,
+  mark,
+  object,
+  optional,
+  own,
+  type Shape,
+  text,
+  texts,
+  words,
+} from './shapes.ts';
+
+/** Like `mark`, for the fields that the published schema has always had as plain booleans. */
+const onlyIf = <Value extends boolean>(description: string) =>
+  optional(Type.Unsafe<Value>(Type.Boolean({ description })));
+
+const anyHost = mark(
+  'The text of a command does not determine the hosts: `hosts` has those that it names, and all members count.',
+);
+const roleOptions = optional(
+  byName(texts(), 'By host: the options with which the platform writes the settings anew before it starts etcd.'),
+);
+
+/** The fields of each kind of risk, besides `kind`. */
+const risks = {
+  /** A change of an etcd cluster's membership. */
+  membership: {
+    change: words(
+      ['add-learner', 'add-voter', 'promote', 'remove', 'update'],
+      '`update` sets other peer URLs; the member is lost if they are wrong.',
+    ),
+    member: object(
+      { name: optional(text()), id: optional(text()), peerUrl: optional(text()) },
+      'As far as it is known; empty if a command does not say which member it means.',
+    ),
+    started: onlyIf<false>('False for a learner that a simulation assumes to be added, and that nothing has started.'),
+    answers: onlyIf<true>('For an update: a member answers at the new peer URL, so the change does not lose it.'),
+    access,
+  },
+  /** etcd stops on hosts: for good, for a restart, or with the loss of its data. */
+  service: {
+    effect: words(
+      ['stop', 'restart', 'wipe', 'restore'],
+      '`restore` replaces the data of a stopped member by a snapshot, to start a new cluster.',
+    ),
+    hosts: texts(),
+    anyHost,
+    ifRunning: mark('For packages, which are installed on any host: the risk counts only where etcd runs.'),
+    lost: optional(texts('For a restore: hosts that are unreachable, but known not to run etcd any more.')),
+    replaced: onlyIf<true>('For a wipe: data of the same member replace the old ones, so it can be started again.'),
+    path: optional(
+      text('For a wipe on one host: the path that looks like the data of a member. It may be a mere copy.'),
+    ),
+    keepsProcess: mark('For a restart: the process only stops answering for a while, as in a defragmentation.'),
+    roleOptions,
+    together: Type.Boolean({ description: 'True if the members stop at the same moment.' }),
+    access,
+  },
+  /** A command whose effect is unknown. The membership is compared before and after it. */
+  opaque: { command: text() },
+  /**
+   * A change of the platform's configuration. It costs no member by itself, so only its `starts` are checked; its consequences are risks
+   * of their own. It is recorded so that later tasks in check mode see the new configuration.
+   */
+  configuration: {
+    overlay: text('The name of the part of the configuration that changes.'),
+    becomes: optional(
+      anything<object>('That part after the change, as only the platform understands it. Absent if it is removed.'),
+    ),
+    summary: optional(text('The same for people. Equal states have equal summaries.')),
+    starts: optional(texts('The nodes on which the platform then starts etcd; absent if there are none.')),
+    roleOptions,
+  },
+  /** Leadership moves to another voter, which is always safe. It is recorded so that later tasks in check mode see the new leader. */
+  leadership: { to: text('The ID of the new leader, in hex.') },
+  /**
+   * A stopped etcd is started, which costs nothing unless it would found a new cluster. It is recorded so that later tasks in check mode
+   * see the member healthy again.
+   */
+  start: { hosts: texts(), anyHost },
+  /** Old values of keys are deleted, which is always safe. It is recorded for the planned changes. */
+  compaction: { revision: integer('The oldest revision that remains.') },
+} satisfies Readonly<Record<string, Fields>>;
+
+export type RiskKind = keyof typeof risks;
+
+export type RiskOf<Kind extends RiskKind> = { readonly kind: Kind } & Shape<(typeof risks)[Kind]>;
+
+export type Risk = { [Kind in RiskKind]: RiskOf<Kind> }[RiskKind];
+
+/** In a journal, one object has the fields of all kinds. It stays open, because other programs may rely only on `kind`. */
+const risk = Type.Unsafe<Risk>({
+  type: 'object',
+  required: ['kind'],
+  properties: Object.assign({ kind: words(Object.keys(risks)) }, ...Object.values(risks)),
+});
+
+export const quorumStatus = object(
+  {
+    voters: integer(),
+    healthy: integer('A voter whose health is unknown counts as unhealthy.'),
+    learners: integer(),
+    quorum: integer(),
+    spareVoters: integer('Healthy voters minus the quorum. It is negative if the quorum is lost.'),
+  },
+  'The numbers of members.',
+);
+
+export const refusal = object(
+  {
+    name: own('The name by which `--allow` accepts this risk, and no other.'),
+    reason: text(),
+    next: text('What to type or do instead.'),
+  },
+  'One reason to refuse a change.',
+);
+
+export const verdict = object({
+  kind: words(['safe', 'fragile', 'interrupts', 'refused']),
+  risk,
+  reason: text('One sentence that explains the verdict.'),
+  /** Absent if the cluster could not be read, or if the risk affects none. */
+  before: optional(quorumStatus),
+  after: optional(quorumStatus),
+  next: optional(text('What to type or do next; always present if the change is refused.')),
+  allowName: optional(own('The name of the first refusal; always present if the change is refused.')),
+  /** Read it with `refusalsOf`. */
+  refusals: optional(
+    list(refusal, 'All risks for which the change is refused, the gravest first. Each needs its own `--allow`.'),
+  ),
+});
+
+export const plannedChange = object({
+  task: own(),
+  name: text("The task's rendered name."),
+  within: texts('The items of the includes around it, outermost first, and of its own loop.'),
+  host: text(),
+  verdict,
+});
+
+const member = object({
+  id: text('In hex.'),
+  name: text('Empty for a member that never started.'),
+  role: words(['voter', 'learner']),
+  health: words(['healthy', 'unhealthy', 'unknown']),
+  leader: Type.Boolean(),
+  peerUrl: text(),
+});
+
+export const membershipView = object({
+  clusterId: text('In hex.'),
+  members: list(member),
+  quorumStatus,
+  revision: optional(integer('The highest revision that a member reports.')),
+});

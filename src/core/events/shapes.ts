@@ -1,0 +1,60 @@
+// Builders for the schemas of events and risks. Each schema is also the only definition of its TypeScript type, which is read-only.
+import type { ClusterAccess } from '../cluster.ts';
+import { type Static, type TObject, type TSchema, Type } from '../schema.ts';
+import type { Json } from '../value.ts';
+
+export type Fields = Record<string, TSchema>;
+
+/** The type of an object with these fields. */
+export type Shape<F extends Fields> = Readonly<Static<TObject<F>>>;
+
+const about = (description: string | undefined): { description?: string } =>
+  description === undefined ? {} : { description };
+
+export const optional = Type.Optional;
+export const text = (description?: string) => Type.String(about(description));
+export const integer = (description?: string) => Type.Integer(about(description));
+export const ms = (description: string) => Type.Number({ description: `${description}, in milliseconds` });
+export const moment = (description: string) =>
+  Type.Number({ description: `${description}, in milliseconds since 1970` });
+
+/** A field that is either true or absent. */
+export const mark = (description: string) => optional(Type.Literal(true, { description }));
+
+/** One of quorate's own words. It is never masked, whereas any other string can contain a secret. */
+export const words = <const W extends readonly string[]>(all: W, description?: string) =>
+  Type.Unsafe<W[number]>(Type.Enum([...all], about(description)));
+
+/** A string that quorate has made, such as the ID of a task. Like `words`, it is never masked. */
+export const own = (description?: string) => Type.String({ 'x-quorate-own': true, ...about(description) });
+
+export const list = <Item extends TSchema>(item: Item, description?: string) =>
+  Type.Unsafe<readonly Static<Item>[]>(Type.Array(item, about(description)));
+
+export const texts = (description?: string) => list(text(), description);
+
+export const byName = <Value extends TSchema>(value: Value, description?: string) =>
+  Type.Unsafe<Readonly<Record<string, Static<Value>>>>(Type.Record(Type.String(), value, about(description)));
+
+/** A value whose form the schema leaves open. */
+export const anything = <T = Json>(description?: string) => Type.Unsafe<T>(Type.Unknown(about(description)));
+
+export const object = <F extends Fields>(fields: F, description?: string) =>
+  Type.Unsafe<Shape<F>>(Type.Object(fields, { additionalProperties: false, ...about(description) }));
+
+/** The schema of a type that is also used outside of events. It does not compile unless it has every field of that type. */
+export const objectFor = <T>(fields: Readonly<Record<keyof T, TSchema>>, description?: string) =>
+  Type.Unsafe<T>(object(fields, description));
+
+export const access = Type.Unsafe<ClusterAccess>(
+  Type.Object({
+    module: optional(text()),
+    group: optional(text()),
+    endpoints: optional(texts()),
+    cacert: optional(text()),
+    cert: optional(text()),
+    key: optional(text()),
+    etcdctl: optional(text()),
+    via: optional(texts()),
+  } satisfies Record<keyof ClusterAccess, TSchema>),
+);
