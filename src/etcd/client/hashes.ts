@@ -90,24 +90,24 @@ async function withCurrentStatus(client: Client, voters: readonly Voter[]): Prom
 
 const revisionOf = ({ status }: Voter): number => status?.revision ?? 0;
 
-/** Returns the voters that have applied the same entries as another one, but have a lower revision. */
-function lackingWrites(voters: readonly Voter[]): readonly Voter[] {
-  const isBehind = (voter: Voter, other: Voter): boolean =>
-    voter.status !== undefined &&
-    voter.status.raftAppliedIndex === other.status?.raftAppliedIndex &&
-    revisionOf(voter) < revisionOf(other);
-  return voters.filter(voter => voters.some(other => isBehind(voter, other)));
-}
+const indexOf = ({ status }: Voter): number => status?.raftAppliedIndex ?? 0;
 
-/** A member reads its revision and its index at different moments, so only numbers that stand still prove anything. */
+/**
+ * Returns the voters that have applied the entries of a write that another voter has, and still lack its revision. A member reads its revision
+ * and its index at different moments, and even reading the alarms moves the index. So each number comes from a later reading than the one
+ * that it is compared with.
+ */
 async function findLackingWrites(client: Client, voters: readonly Voter[]): Promise<readonly Voter[]> {
-  if (lackingWrites(voters).length === 0) return [];
+  const newest = Math.max(...voters.map(revisionOf));
+  if (voters.every(voter => !voter.status || revisionOf(voter) === newest)) return [];
+  const second = await withCurrentStatus(client, voters);
+  const ahead = second.filter(voter => revisionOf(voter) >= newest);
+  if (ahead.length === 0 || ahead.length === voters.length) return [];
+  const index = Math.max(...ahead.map(indexOf));
   await client.probe.clock.sleep(SETTLE_MS, client.probe.signal);
-  const current = await withCurrentStatus(client, voters);
-  const isUnchanged = (voter: Voter, at: number): boolean =>
-    current[at]?.status?.raftAppliedIndex === voter.status?.raftAppliedIndex &&
-    current[at]?.status?.revision === voter.status?.revision;
-  return lackingWrites(voters.filter(isUnchanged));
+  const third = await withCurrentStatus(client, voters);
+  const lacking = third.filter(voter => indexOf(voter) >= index && revisionOf(voter) < newest).map(({ id }) => id);
+  return voters.filter(({ id }) => lacking.includes(id));
 }
 
 /**

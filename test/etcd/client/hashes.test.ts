@@ -37,3 +37,7 @@ test('a voter that is only behind is compared at the revision that it has', asyn
 test('a write that is being applied is no difference', async () => {
   expect(await hashesWith([100, 49], [100, 50])).toEqual([49, 49, 49]);
 });
+
+test('it is also found while entries that write nothing move the index', async () => {
+  expect(await hashesWith([99, 40], [102, 40])).toEqual([50, 50, 40]);
+});
