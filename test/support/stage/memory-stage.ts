@@ -42,7 +42,7 @@ export function memoryStage(cluster: MemoryCluster): Stage {
   async function run(playbook: string, inputs: Inputs = {}, allow: readonly string[] = []): Promise<StageRun> {
     const job = JSON.stringify([playbook, inputs]);
     const { outcome, error, events } = await runOn(cluster, playbook, inputs, { allow, at, repeated: job === lastJob });
-    lastJob = job;
+    if (changesIn(events).length > 0) lastJob = job;
     if (outcome === 'killed') throw new Error(`${playbook} has not ended`);
     const said = [error?.message, error?.hint].filter(Boolean).join('\n');
     return { exitCode: exitCode(outcome), said, changes: changesIn(events) };
