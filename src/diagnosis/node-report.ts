@@ -74,6 +74,9 @@ export interface NodeReport extends NodeLog {
   readonly peerCertificate?: Certificate | null;
 }
 
+/** True if etcd runs there, or if systemd is waiting to start it again. */
+export const startsEtcd = ({ unit }: NodeReport): boolean => unit.hasProcess || unit.state === 'activating';
+
 /** Those that explain something; others may be long or secret. */
 const REPORTED_SETTINGS = [
   ...['name', 'data-dir', 'wal-dir', 'quota-backend-bytes', 'cert-file', 'key-file', 'trusted-ca-file'],

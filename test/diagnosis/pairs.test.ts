@@ -23,6 +23,14 @@ interface Trial {
 
 const faultsOn = (platform: PlatformName) => Object.entries(faults).filter(([, fault]) => strikesOn(fault, platform));
 
+/** The pairs from which no advice can bring a single member back. */
+function isHopelessAlone(platform: PlatformName, names: readonly string[]): boolean {
+  // Without shared storage, its snapshots are lost with its host.
+  if (platform !== 'bcm' && names.includes('off for good')) return true;
+  // The voter that is needed for a quorum cannot find the other one, whose URL cannot be corrected without a quorum.
+  return names.includes('with a wrong peer URL') && names.includes('with a voter that never started');
+}
+
 /** Every pair with 1, 3 and 5 voters. The seed decides their order, and which members they strike. */
 function trialsOn(platform: PlatformName): readonly Trial[] {
   const random = randomFrom(seed);
@@ -32,6 +40,14 @@ function trialsOn(platform: PlatformName): readonly Trial[] {
     // The same fault twice needs two members.
     pairs
       .filter(([first, second]) => voters > 1 || first !== second)
+      .filter(
+        pair =>
+          voters > 1 ||
+          !isHopelessAlone(
+            platform,
+            pair.map(([name]) => name),
+          ),
+      )
       .map((pair): Trial => {
         const members = shuffled(nodesUpTo(voters), random);
         const strikes = pair.map(([name, fault], i) => ({ name, fault, node: members[i % voters] ?? '' }));

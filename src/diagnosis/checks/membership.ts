@@ -1,6 +1,7 @@
 // Who is a member, and who should be.
 import { isStarted, learnersOf, votersOf } from '../../etcd/model/cluster.ts';
 import { effectOf, type Finding } from '../finding.ts';
+import { startsEtcd } from '../node-report.ts';
 import type { PlacedMember } from '../situation.ts';
 import {
   about,
@@ -20,7 +21,9 @@ export const checkMembership: Check = evidence => {
   if (!cluster.linearizable) return { findings: [], gaps: [WITHOUT_QUORUM], proof };
   const others = nodes.filter(({ name }) => !cluster.members.some(({ node }) => node === name));
   const possible = possibleHosts(evidence);
-  const leftOver = others.filter(node => (node.role || node.report?.unit.hasProcess) && !possible.includes(node));
+  const leftOver = others.filter(
+    node => (node.role || (node.report && startsEtcd(node.report))) && !possible.includes(node),
+  );
   return {
     findings: [
       ...leftOver.map(

@@ -5,6 +5,7 @@ import { reachableEndpoints } from '../../etcd/client/reachable-endpoints.ts';
 import { isStarted } from '../../etcd/model/cluster.ts';
 import type { PlatformNodes } from '../../platforms/platform.ts';
 import type { Examination } from '../examine.ts';
+import { startsEtcd } from '../node-report.ts';
 import type { NodeState, PlacedCluster } from '../situation.ts';
 import { readDataRevision } from './data-revision.ts';
 import { orNothing } from './or-nothing.ts';
@@ -88,7 +89,7 @@ export function involved(
   const isUnplaced = cluster?.members.some(member => isStarted(member) && member.node === undefined);
   const found = nodes.filter(({ name, report }) => {
     if (known.includes(name)) return true;
-    return report ? report.unit.hasProcess || (!cluster && report.data.owner) : isUnplaced;
+    return report ? startsEtcd(report) || (!cluster && report.data.owner) : isUnplaced;
   });
   return found.length > 0 || cluster ? found : nodes.filter(({ report }) => !report);
 }

@@ -125,6 +125,8 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   const authentication = quorate && hangingApiServers.length > 0 ? await readAuthentication(quorate.client) : undefined;
   const certificates = [...(await ownCertificates), ...servers.flatMap(({ certificate }) => certificate ?? [])];
   const names = states.map(node => node.name);
+  const reachable = await nodes.onEach(nodes.listed, async host => host.name);
+  const isReachable = (node: string): boolean => reachable.includes(node) || !nodes.listed.includes(node);
   const situation: Situation = {
     ...{
       cluster,
@@ -146,7 +148,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
     lastHosts: records.memory.hosts.map(host => host.name),
     cannotAsk: failure && whyCannotAsk(failure, certificates, askedMs),
     overlay: description?.overlay || overlayIn(site, names).overlay,
-    spares: sparesAmong(description?.free_nodes ?? nodes.free, {
+    spares: sparesAmong((description?.free_nodes ?? nodes.free).filter(isReachable), {
       members: [...names, ...strangers.flatMap(one => one.cluster.hosts)],
       inventory,
       site,

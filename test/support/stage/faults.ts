@@ -68,6 +68,10 @@ export const faults: Readonly<Record<string, Fault>> = {
     isEarly: true,
     strike: stage => announceStranger(stage, 'voter'),
     advice: /^quorate run remove-member /m,
+    repair: stage => ({
+      shownAs: ['voter-not-joined'],
+      apply: () => stage.startLearner(nodeNumber(stage.members.length + 1)),
+    }),
   },
   removed: {
     isEarly: true,

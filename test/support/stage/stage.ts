@@ -85,7 +85,7 @@ export interface Stage {
   retire(node: string): Promise<void>;
   /** Undoes `retire`. */
   enlist(node: string): Promise<void>;
-  /** Starts etcd on the node of a learner that was added. */
+  /** Starts etcd on the node of a member that was added and has no data yet. */
   startLearner(node: string): Promise<void>;
   /** Sets a flag of etcd on all members, and restarts them. */
   configure(flag: string, value: string): Promise<void>;

@@ -26,7 +26,7 @@ export function healAfter<On extends Stage>(stage: On, strikes: readonly Strike<
   );
 }
 
-/** Judges by plain etcdctl that all members are voters and serve, and that BCM runs exactly these. Returns their nodes. */
+/** Judges by plain etcdctl that all members are voters and serve, and that the platform runs exactly these. Returns their nodes. */
 export async function expectHealth(stage: Stage, story: string): Promise<readonly string[]> {
   const configured = await stage.configured();
   let asked = '';
@@ -41,8 +41,8 @@ export async function expectHealth(stage: Stage, story: string): Promise<readonl
     story,
   ).toEqual([]);
   await untilServing(stage, members);
-  // Elsewhere, `status` does not look at which units are enabled.
-  if (stage.platform === 'bcm') expect(configured, story).toEqual({ members, learners: [] });
+  // The folders of `local` never boot, so it does not matter which of them are enabled.
+  if (stage.platform !== 'local') expect(configured, story).toEqual({ members, learners: [] });
   expect((await stage.etcdctl(asked, ['put', 'healed', 'yes'])).stderr, story).toBe('');
   return members;
 }

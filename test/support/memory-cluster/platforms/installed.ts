@@ -106,7 +106,9 @@ export function administration(installMember: InstallMember): Administration {
   };
 }
 
-function initialClusterFor({ healthyVoters: [server] }: MemoryCluster, { etcdFlags: flags }: Machine): string {
+function initialClusterFor({ healthyVoters, nodes }: MemoryCluster, { etcdFlags: flags }: Machine): string {
+  // A voter that was added to a single member has cost the quorum.
+  const server = healthyVoters[0] ?? nodes.find(node => node.server)?.server;
   const ownUrl = flags.get('initial-advertise-peer-urls');
   const entries = server?.data.log.members.map(
     ({ id, name, peerUrls: [url] }) => `${url === ownUrl ? flags.get('name') : name || id}=${url}`,
