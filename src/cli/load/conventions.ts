@@ -1,6 +1,6 @@
 import { readConnectionVar, switchOf } from '../../core/ansible/connection-vars.ts';
 import type { Semantics } from '../../core/ansible/semantics.ts';
-import type { Carrier, ConnectionVars, Inventory } from '../../core/inventory.ts';
+import type { Carrier, ConnectionVars, Inventory, InventoryHost } from '../../core/inventory.ts';
 import { withHostDefaults } from '../../language/inventory/connection-defaults.ts';
 import { type HonouredSetting, type RunSettings, runSettings } from '../../modules/ansible/settings.ts';
 import type { Io } from '../io.ts';
@@ -38,13 +38,17 @@ export function withRunDefaults(io: Io, inventory: Inventory, via: Carrier | und
   });
 }
 
-/** The same for a command that has no play to carry `--become` and `--become-user`, so that the hosts get them. */
+/**
+ * The same for a command that has no play to carry `--become`. It then counts like `ansible_become` for all hosts that are reached by ssh and
+ * do not set that themselves.
+ */
 export function withLoginDefaults(io: Io, inventory: Inventory): Inventory {
-  const { become, become_user: user } = io.conventions?.settings ?? {};
-  const reached: ConnectionVars = {};
-  if (become !== undefined) Object.assign(reached, readConnectionVar('ansible_become', become));
-  if (user !== undefined) Object.assign(reached, readConnectionVar('ansible_become_user', user));
-  return withHostDefaults(withRunDefaults(io, inventory, undefined), { reached, vars: {} });
+  const completed = withRunDefaults(io, inventory, undefined);
+  const { become = 'no', become_user: user = 'root' } = io.conventions?.settings ?? {};
+  if (!switchOf(become) || user !== 'root') return completed;
+  const asRoot = (host: InventoryHost): InventoryHost =>
+    host.connection === 'local' || Object.hasOwn(host.vars, 'ansible_become') ? host : { ...host, becomesRoot: true };
+  return { ...completed, hosts: new Map([...completed.hosts].map(([name, host]) => [name, asRoot(host)])) };
 }
 
 /** The keywords that hold for a play that does not have them. */

@@ -99,6 +99,10 @@ function actionsOf(at: TaskOccurrence, nodes: Nodes, overlays: OverlayReader): r
     case 'systemd_check':
       if (!isEtcdUnit(params.unit ?? 'etcd') || textIfKnown(params.state) === undefined) return [];
       return [{ kind: params.state === 'active' ? 'await-active' : 'await-inactive', node: here() }];
+    case 'etcd_unit':
+      // Without a start it only writes settings, which leaves the members as they are.
+      if (params.started === false) return [];
+      break;
     case 'directory':
       return params.state === 'empty' && isDataDirectory(params.path) ? [{ kind: 'wipe', node: here() }] : [];
     case 'rsync_dir':
