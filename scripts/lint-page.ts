@@ -69,7 +69,7 @@ function lintCase(name: string, text: string): LintCase {
 export function lintPage(cases: readonly LintCase[], notice: string): string {
   const about = [
     '`quorate lint` finds what can be known before a run, without contacting any host. This page lists its codes: what each means, why it matters, a wrong',
-    'example and a right one. Errors are certain to fail or do harm, and end lint with 3; warnings need a look. [errors.md](errors.md) lists all codes, including',
+    'example and a right one. An error is certain to fail or do harm, and makes lint exit with 3; without such proof, the same finding is a warning. [errors.md](errors.md) lists all codes, including',
     'those of runs, and [linting.md](../lint/linting.md) describes how to run and configure lint. `quorate.yml` can change a severity that is adjustable.',
   ].join('\n');
   const byName = new Map(cases.map(one => [one.name, one]));

@@ -19,7 +19,7 @@ const OF_VARS = /(?:^|\/)(?:(?:group_vars|host_vars|vars|defaults)\/|meta\/argum
 const OF_TASKS = /(?:^|\/)(?:tasks|handlers)\//;
 
 /** Molecule's playbooks are for containers that molecule creates, with roles that molecule finds. */
-const OF_MOLECULE = /(?:^|\/)molecule\//;
+export const isOfMolecule = (path: string): boolean => /(?:^|\/)molecule\//.test(path);
 
 const plays = ['hosts', 'import_playbook'];
 const IMPORT = 'import_playbook:';
@@ -43,7 +43,7 @@ const steps = [
  */
 export function isPlaybookFile(file: FoundFile, modules: Iterable<string>): boolean {
   const { path, text, node } = file;
-  if (OF_MOLECULE.test(path)) return false;
+  if (isOfMolecule(path)) return false;
   if (isEncrypted(text)) return false;
   const names = new Set(modules);
   const content = text.replaceAll(/^(?:[ \t]*#|---).*$/gm, '').trimStart();
@@ -122,7 +122,9 @@ function isBrokenPlaybook(path: string, content: string, modules: ReadonlySet<st
   const hasSection = words.some(word => sections.includes(word));
   if (isList && (hasSection || words.some(word => plays.includes(word)))) return true;
   if (content === '' || OF_KUBERNETES.test(content)) return false;
-  if (OF_VARS.test(path) || OF_TASKS.test(path)) return true;
+  // Some projects render their files of variables with Jinja before they read them.
+  if (OF_VARS.test(path)) return !/^\{%/m.test(content);
+  if (OF_TASKS.test(path)) return true;
   const hasModule = words.some(word => isModule(word, modules));
   if (isList) return hasModule && !/(?:^|\/)templates\//.test(path);
   // A template of another program's configuration, which may have `hosts` too.

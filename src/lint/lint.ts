@@ -20,7 +20,7 @@ import { FileLoader, type Files, isTasksFile } from '../language/syntax/files.ts
 import { Findings, leftOutside } from '../language/syntax/findings.ts';
 import { parseTemplate } from '../language/syntax/parse-values.ts';
 import { withoutKnownPlugins } from '../language/syntax/project-plugins.ts';
-import { type FoundFile, isGalaxyRequirements, isInventory, isMapOfVars } from './is-playbook.ts';
+import { type FoundFile, isGalaxyRequirements, isInventory, isMapOfVars, isOfMolecule } from './is-playbook.ts';
 import { planText } from './plan-text.ts';
 import type { Standing } from './severity/doubts.ts';
 import { judge } from './severity/judge.ts';
@@ -105,7 +105,7 @@ export class Linter {
         const kind = this.#included.get(path);
         if (!kind) return playbookFindings(path, { ...options, files });
         return whenReady(analyzeStandaloneFile(path, kind, { ...options, files }), analyzed =>
-          judge(analyzed, standingOf(path, options), options),
+          judge(analyzed, path, standingOf(path, options), options),
         );
       });
     // The main file of a role comes first, because it knows under which conditions its other files are included.
@@ -180,20 +180,21 @@ export class Linter {
     path: string,
     options: LintOptions & { readonly files: Files },
   ): Awaitable<readonly Diagnostic[] | undefined> {
-    if (options.isOutside?.(path)) return judge({ diagnostics: [leftOutside(path)] }, 'part', options);
+    if (options.isFound?.(path) && isOfMolecule(path) && options.passOver?.({ path, text: '' })) return undefined;
+    if (options.isOutside?.(path)) return judge({ diagnostics: [leftOutside(path)] }, path, 'part', options);
     const { node, source, diagnostics = [] } = options.files.get(path) ?? {};
     if (source && options.passOver?.({ path, text: source.text, node })) return undefined;
     if (node && isGalaxyRequirements(path, node)) return diagnostics;
     const part = node && rolePartAt(path, node);
     if (!part && source && (isVarsFile(path) || (node && isMapOfVars(node)))) {
-      return judge({ diagnostics: [...diagnostics, ...varsFindings(source, options)] }, 'part', options);
+      return judge({ diagnostics: [...diagnostics, ...varsFindings(source, options)] }, path, 'part', options);
     }
     if (source && isEmptyRolePart(path, node, diagnostics)) return [];
     if (!part && source && (isIni(source) || (node && isInventory(node)))) {
       // A template can look like an inventory: if a playbook reads the file, only its findings count.
       this.#included.set(path, undefined);
       const found = [...(isIni(source) ? [] : diagnostics), ...inventoryFindings(source, options)];
-      return judge({ diagnostics: found }, options.isFound?.(path) ? 'guess' : 'part', options);
+      return judge({ diagnostics: found }, path, options.isFound?.(path) ? 'guess' : 'part', options);
     }
     if (node?.kind === 'list' && !part && !isTasksFile(node)) {
       return whenReady(playbookFindings(path, options), findings => {
@@ -225,7 +226,7 @@ function playbookFindings(path: string, options: LintOptions): Awaitable<readonl
       const plan = limited(() => planText(value.plays));
       planned(path, plan);
     }
-    return judge(withUnfollowed(analyzed, path, options), 'playbook', options);
+    return judge(withUnfollowed(analyzed, path, options), path, 'playbook', options);
   });
 }
 

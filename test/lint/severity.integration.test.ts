@@ -52,6 +52,7 @@ const unsupported: readonly [string, Files][] = [
   ['unknown-parameter', { ...playbook('', 'wait_for: { port: 80, send: a }'), 'library/wait_for.py': '' }],
   ['expression-syntax', playbook('', 'debug: { msg: "{{ 1, 2 }}" }')],
   ['expression-syntax', playbook('', '{ ping: , name: "Show {{ .Kind }}" }')],
+  ['undefined-name', playbook('', 'debug: { msg: "{{ lipsum() }}" }')],
   ['empty-playbook', playbook('', 'block: []')],
   ['file-not-found', { 'site.yml': '- import_playbook: acme.site.all' }],
 ];
@@ -145,6 +146,26 @@ test('a project for Ansible gets no advice on style, but --fix still applies it'
 test('the test of a role can use it under any name', async () => {
   const { lint } = await project({ 'tests/test.yml': play('roles: [clone]', 'ping:'), 'tasks/main.yml': '- ping:' });
   expect(await lint('.')).toEqual({ findings: [], exitCode: 0 });
+});
+
+test('what a sample lacks is reported only if the sample is named', async () => {
+  const { lint } = await project({ 'docs/sample.yml': play('roles: [acme.ntp]', 'ping:') });
+  expect((await lint('.')).findings).toEqual([]);
+  expect((await lint('docs/sample.yml')).findings).toEqual(['warning not-checked']);
+});
+
+test('a file of variables that is a template is not taken for broken YAML', async () => {
+  const { lint } = await project({
+    ...playbook('', 'ping:'),
+    'app/vars/main.yml': 'a: 1\n{% set b = {\n"c": 1 } %}\n',
+  });
+  expect((await lint('.')).findings).toEqual([]);
+});
+
+test('the result of an include in a loop has more than `results`', async () => {
+  const tasks = ['{ include_tasks: a.yml, loop: [1], register: done }', 'debug: { msg: "{{ done.msg }}" }'];
+  const { lint } = await project({ ...playbook('', ...tasks), 'a.yml': '- ping:' });
+  expect((await lint('site.yml')).findings).toEqual([]);
 });
 
 test('the source of a collection finds its own roles', async () => {

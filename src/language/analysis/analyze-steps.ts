@@ -6,7 +6,7 @@ import { includedTasksPaths } from '../syntax/files.ts';
 import { metaActions } from '../syntax/keywords.ts';
 import { type ParsedTree, stepsIn } from '../syntax/parsed-files.ts';
 import type { BlockSyntax, MetaSyntax, StepSyntax, TaskSyntax, TasksInclude } from '../syntax/tree.ts';
-import { anyList, anyMap, anything, recordOf } from '../types/types.ts';
+import { anyList, anyMap, anything, type Type } from '../types/types.ts';
 import { analyzeRoleInclude } from './analyze-role.ts';
 import { analyzeTask } from './analyze-task.ts';
 import { withApply } from './apply.ts';
@@ -305,13 +305,19 @@ function warnOfNamesake(
   });
 }
 
+const resultOfLoop: Type = {
+  kind: 'map',
+  properties: new Map([['results', { type: anyList, optional: false }]]),
+  rest: anything,
+};
+
 /** What an include registers: which file it entered. */
 export function registerOf(
   { names }: Context,
   register: Located<string> | undefined,
   loop: Loop | undefined,
 ): string | undefined {
-  if (register) names.set(register.value, loop ? recordOf({ results: anyList }) : anyMap, register.span);
+  if (register) names.set(register.value, loop ? resultOfLoop : anyMap, register.span);
   return register?.value;
 }
 

@@ -19,6 +19,8 @@ export interface Surroundings {
   readonly project: Project | undefined;
   /** True if tasks were not read because their names are computed. */
   readonly hasUnfollowed: boolean;
+  /** True if the file was found in a folder, and not named. */
+  readonly isFound: boolean;
   /** True if a missing file stays an error, so that its hint should say where it was looked for. */
   readonly isStrict: boolean;
 }
@@ -30,7 +32,14 @@ export function withDoubts(findings: readonly Diagnostic[], surroundings: Surrou
     const isPart = absent?.kind === 'role' || (absent?.kind === 'file' && /\.ya?ml$/.test(absent.name));
     return code === 'outside-file' || (isPart && doubt !== undefined);
   });
-  return lacksParts || surroundings.hasUnfollowed ? doubted.map(inViewOfMissingParts) : doubted;
+  const all = lacksParts || surroundings.hasUnfollowed ? doubted.map(inViewOfMissingParts) : doubted;
+  const isPlaceholder = (finding: Diagnostic): boolean =>
+    finding.code === 'invalid-inventory'
+      ? surroundings.standing === 'guess'
+      : finding.absent !== undefined && isSample(finding);
+  return all.map(finding =>
+    finding.doubt && isPlaceholder(finding) && surroundings.isFound ? { ...finding, isMinor: true } : finding,
+  );
 }
 
 /** Says that a missing file is probably no mistake. Warnings with this hint are shown as one. */
@@ -113,7 +122,12 @@ function hasSignOf(name: string, from: string, project: Project): boolean {
  * The tests and examples of a role use it under the name of the folder into which it was cloned. Its files are checked
  * by themselves. A role that a requirements file lists is another one.
  */
-function isOwnRole({ message, span }: Diagnostic, project: Project | undefined): boolean {
+function isOwnRole({ message, span, absent }: Diagnostic, project: Project | undefined): boolean {
   const isOfTests = /(?:^|\/)(?:tests?|examples?)\//.test(span?.source.name ?? '');
-  return isOfTests && !message.includes('is not installed') && project?.isRole() === true;
+  const isLikeClone = absent?.name.startsWith('ansible-') === true;
+  return (isOfTests || isLikeClone) && !message.includes('is not installed') && project?.isRole() === true;
 }
+
+/** Samples in a project's documents leave things for the reader to fill in. */
+const isSample = ({ span }: Diagnostic): boolean =>
+  /(?:^|\/)(?:docs?|examples?|samples?)\//.test(span?.source.name ?? '');

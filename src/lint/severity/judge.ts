@@ -8,12 +8,18 @@ import { isAdviceOnStyle } from './noise.ts';
 import { withSeverity } from './severity.ts';
 
 /** Decides the severity of what the analysis found, and adds the findings of the rules. */
-export function judge(analyzed: Analyzed<unknown>, standing: Standing, options: LintOptions): readonly Diagnostic[] {
+export function judge(
+  analyzed: Analyzed<unknown>,
+  path: string,
+  standing: Standing,
+  options: LintOptions,
+): readonly Diagnostic[] {
   const { diagnostics, isStrict = false, sequences, unfollowed = [] } = analyzed;
   const { project, strict, inventory, limited = work => work() } = options;
   return limited(() => {
     const doubted = withDoubts(diagnostics, {
       standing,
+      isFound: options.isFound?.(path) === true,
       project,
       hasUnfollowed: unfollowed.length > 0,
       isStrict: strict ?? isStrict,

@@ -34,7 +34,8 @@ export function unknownFunction(name: string): UnknownWord {
   const hint = filterNamed(name)
     ? `it is a filter: write \`value | ${name}\``
     : didYouMean(name, functionsByName.keys());
-  return { code: 'undefined-name', message: `there is no function \`${name}\``, hint };
+  const doubt = ['cycler', 'joiner', 'lipsum'].includes(name) ? 'unsupported' : undefined;
+  return { code: 'undefined-name', message: `there is no function \`${name}\``, hint, doubt };
 }
 
 /** The methods of Python's strings, lists, maps, sets, numbers and dates, whether quorate has them or not. */
