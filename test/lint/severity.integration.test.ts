@@ -151,7 +151,7 @@ test('the test of a role can use it under any name', async () => {
 test('what a sample lacks is reported only if the sample is named', async () => {
   const { lint } = await project({ 'docs/sample.yml': play('roles: [acme.ntp]', 'ping:') });
   expect((await lint('.')).findings).toEqual([]);
-  expect((await lint('docs/sample.yml')).findings).toEqual(['warning not-checked']);
+  expect((await lint('docs/sample.yml', '.')).findings).toEqual(['warning not-checked']);
 });
 
 test('a file of variables that is a template is not taken for broken YAML', async () => {
