@@ -44,8 +44,8 @@
     api_hosts, api_manifests]
   vars:
     record: "{{ backup_dir }}/{{ site.etcd_cluster }}.restored.json"
-    # Without a head node, the machine that runs quorate need not have `backup_dir`.
-    record_host: "{{ inventory_hostname if site.traits.has_head_node else nodes[0] }}"
+    # Without a head node there may be no shared storage, so each node gets the record.
+    record_hosts: "{{ [inventory_hostname] if site.traits.has_head_node else nodes }}"
   tasks:
     - import_tasks: steps/plan-restore.yml
 

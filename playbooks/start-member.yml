@@ -44,7 +44,7 @@
             stable_for: "{{ stable_for }}"
             timeout: "{{ start_timeout }}"
             data_dir: "{{ units.results[node.index(item)].data_dir | default(omit, true) }}"
-            via: "{{ groups.etcd | default(node, true) }}"
+            via: "{{ groups.etcd | default([]) | union(node) }}"
           loop: "{{ node }}"
           register: waited
         - name: Check that there is a quorum

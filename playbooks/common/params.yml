@@ -38,7 +38,7 @@ copies_dir:
   type: string
   default: /cm/shared/etcd-backups
 keep:
-  description: How many of the newest snapshots of each member, and of the data directories moved aside on each node, to keep; 0 keeps all
+  description: How many of the newest snapshots of each member, and of the data directories moved aside on each node, to keep; 0 keeps all. The last copy of any data is never deleted
   type: integer
   minimum: 0
   default: 0

@@ -4,8 +4,8 @@
     - import_tasks: read-site.yml
     # An interrupted run has already stopped the old members, and recorded their nodes.
     - name: Look for an earlier restore
-      etcd_restore_record: { path: "{{ record }}" }
-      delegate_to: "{{ record_host }}"
+      etcd_restore_record: { path: "{{ record }}", other_hosts: "{{ [] if site.traits.has_head_node else nodes + site.nodes }}" }
+      delegate_to: "{{ record_hosts[0] }}"
       register: earlier
     - name: Check that the nodes can form a cluster
       etcd_preconditions: { of: restore-cluster, nodes: "{{ nodes }}", former_nodes: "{{ lost + earlier.record.fenced }}", site: "{{ site }}" }
@@ -41,13 +41,12 @@
         api_servers: "{{ api.servers }}"
         old_nodes: "{{ (plan.answering + plan.silent + plan.member_nodes) | unique }}"
       register: restore
-    # A surviving node may hold writes that were acknowledged after the snapshot.
+    # A surviving node may hold writes that were acknowledged after the snapshot, and the snapshot may be of another cluster.
     - name: Check that no node holds newer data than the snapshot
       assert:
         that: restore.newer_node == '' or 'newer-data' in allowed_risks
         fail_msg: >-
-          {{ restore.newer_node }} holds newer data than the snapshot: {{ restore.newer_data }}; the snapshot ends at revision {{ file.revision }},
-          written {{ file.written_at }}. To discard the newer data: --allow newer-data. To restore the data of {{ restore.newer_node }} instead
+          {{ restore.conflict }}. To discard the data of {{ restore.newer_node }}: --allow newer-data. To restore the data of {{ restore.newer_node }} instead
         next: { playbook: snapshot-without-quorum, inputs: { node: "{{ restore.newer_node }}", nodes: "{{ nodes }}" } }
         again_with: --allow newer-data
     - when: restore.restores

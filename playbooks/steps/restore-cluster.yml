@@ -3,14 +3,16 @@
   block:
     - name: Create the directory for the record
       directory: { path: "{{ backup_dir }}" }
-      delegate_to: "{{ record_host }}"
+      delegate_to: "{{ item }}"
+      loop: "{{ record_hosts }}"
     - include_tasks: platforms/{{ site.steps }}/prepare-node.yml
       loop: "{{ nodes }}"
       loop_control: { loop_var: node }
     # Afterwards only this record says which old members must not come back. A later run recognizes the new cluster by it.
     - name: Record which cluster is restored
       copy: { dest: "{{ record }}", content: "{{ restore.record | to_json }}\n" }
-      delegate_to: "{{ record_host }}"
+      delegate_to: "{{ item }}"
+      loop: "{{ record_hosts }}"
     - name: Stop the API server on {{ item }}
       api_server: { state: stopped }
       delegate_to: "{{ item }}"

@@ -57,7 +57,7 @@
       block:
         - name: Look for a recent snapshot
           command:
-            argv: [find, "{{ backup_dir }}", -maxdepth, "1", -name, "{{ prefix | basename }}-2*", -mmin, "-{{ every | int * 60 }}"]
+            argv: [find, "{{ backup_dir }}", -maxdepth, "1", -name, "{{ prefix | basename }}-{{ '[0-9]' * 14 }}", -mmin, "-{{ every | int * 60 }}"]
           check_mode: false
           changed_when: false
           failed_when: false

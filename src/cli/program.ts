@@ -270,6 +270,7 @@ export function createProgram(argv: readonly string[], io: Io) {
       'with --format nagios: answer UNKNOWN after this time (default: 50)',
       positiveInteger,
     )
+    .addOption(snapshotsIn())
     .addOption(
       new Option(
         '--accept [host]',
@@ -285,6 +286,7 @@ export function createProgram(argv: readonly string[], io: Io) {
     .description('list snapshots, the newest first: cluster, revision, age, size, place and last check')
     .option('--etcd-cluster <name>', 'list only those of this etcd cluster')
     .option('--directory <folder>', 'look only there (default: where playbooks and the schedule have put them)')
+    .addOption(snapshotsIn())
     .option('--verify', 'read each file, and compare it with its checksum')
     .option('--json', 'print JSON')
     .action(async options => {
@@ -398,4 +400,12 @@ export function createProgram(argv: readonly string[], io: Io) {
     return code;
   }
   return { top, run };
+}
+
+function snapshotsIn(): Option {
+  const help = 'also look for snapshots in this folder; can be repeated';
+  return new Option('--snapshots-in <folder>', help).argParser((folder, earlier: string[] = []) => [
+    ...earlier,
+    folder,
+  ]);
 }

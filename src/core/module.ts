@@ -66,8 +66,8 @@ interface ModuleBase<P extends TObject, R extends TSchema> {
   readonly answer?: (result: Static<R>) => boolean;
   /** Files that remain on disks after a change, for the summary of the run. `on` is the host it worked on. */
   readonly leaves?: (result: Static<R>, on: string) => readonly LeftFile[];
-  /** Only for an action: what the user must know of a result although it is a success. */
-  readonly warning?: (result: Static<R>) => string | undefined;
+  /** What the user must know of the result of a change although it is a success. */
+  readonly warning?: (result: Static<R>, on: string) => string | undefined;
   /** The parameter values that are secret because the parameters say so. */
   readonly secretsIn?: (params: Static<P>) => readonly Json[];
   /** True if the result is complete even after a failure, as that of a command with an unexpected exit status. */

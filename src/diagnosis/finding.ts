@@ -98,6 +98,7 @@ export const KINDS = {
   'storage-not-shared': warning(),
   'snapshot-failed': warning(),
   'snapshot-missed': warning(),
+  'schedule-outdated': warning(),
   'disk-slow': warning(),
   'peers-slow': warning(),
   'backup-missing': warning(),

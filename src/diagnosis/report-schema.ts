@@ -50,6 +50,7 @@ const schedule = Type.Object({
   keep: Type.Integer(),
   directory: Type.String(),
   isActive: Type.Boolean(),
+  isOutdated: Type.Optional(Type.Boolean({ description: 'Its script is that of an earlier release.' })),
   last: Type.Optional(Type.Object({ path: Type.String(), takenMs: Type.Number() })),
   failure: Type.Optional(Type.Object({ atMs: Type.Number(), why: Type.String() })),
 });

@@ -13,6 +13,8 @@ export interface SnapshotSchedule {
   readonly directory: string;
   /** False if the timer is stopped. */
   readonly isActive: boolean;
+  /** Present if its script is that of an earlier release, which prunes by name alone. */
+  readonly isOutdated?: true;
   /** The newest complete one. */
   readonly last?: { readonly path: string; readonly takenMs: number };
   /** Present if the last attempt failed, or the user's command with the last snapshot. */
@@ -60,6 +62,7 @@ export function parseSchedule(output: string, etcdCluster: string): ScheduleFoun
     directory,
     isActive: text('ActiveState') === 'active',
     ...(takenMs === undefined ? {} : { last: { path: `${directory}/${text('last')}`, takenMs } }),
+    ...(fields.get('scriptFormat') === '' ? { isOutdated: true } : {}),
     ...(failure ? { failure } : {}),
   };
 }

@@ -14,3 +14,19 @@ export async function readBytes(
   if (stdout === '' && /failed to open/.test(stderr)) throw new Failure('command-failed', stderr.trim());
   return Buffer.from(stdout, 'base64');
 }
+
+/** Two pages of a database, so that both of its headers take one command. */
+const BLOCK_BYTES = 8192;
+
+/** Reads parts of one file on a host, in blocks. */
+export function readerOn(probe: Probe, path: string): (position: number, length: number) => Promise<Buffer> {
+  let last = { start: 0, bytes: Buffer.alloc(0) };
+  return async (position, length) => {
+    const isCached = position >= last.start && position + length <= last.start + last.bytes.length;
+    const block = isCached
+      ? last
+      : { start: position, bytes: await readBytes(probe, path, position, Math.max(length, BLOCK_BYTES)) };
+    last = block;
+    return block.bytes.subarray(position - block.start, position - block.start + length);
+  };
+}

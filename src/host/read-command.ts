@@ -59,17 +59,6 @@ export const FILE_BYTES =
   'dd if="$1" iflag=skip_bytes,count_bytes,nonblock skip="$2" count="$3" bs=65536 status=none | base64';
 
 /**
- * Runs `$2 snapshot status` for the database `$1`. A running etcd locks its database, so this works on a temporary
- * copy, and only up to one mebibyte.
- */
-export const COPY_STATUS = `[ "$(stat --format=%s -- "$1")" -le 1048576 ] || exit 3
-copy=$(mktemp -d) || exit 3
-cp -- "$1" "$copy/db" && "$2" snapshot status "$copy/db" --write-out=json
-status=$?
-rm -rf -- "$copy"
-exit $status`;
-
-/**
  * Prints, as lines of JSON in any order, what the endpoint `$1` tells of the members and the alarms, the status of the endpoints `$2`, and the
  * health of the endpoints `$3`: a learner would refuse that until the time is over. The other arguments are an etcdctl with its flags.
  */
@@ -162,7 +151,6 @@ const READING_SCRIPTS: ReadonlyMap<string, ArgumentCheck> = new Map<string, Argu
   [READ_SETTINGS, anyArguments],
   [SNAPSHOT_SCHEDULE, anyArguments],
   [SNAPSHOT_SUMS, anyArguments],
-  [COPY_STATUS, ([, tool]) => isProgram(/^etcd(ctl|utl)$/, tool)],
   [FILE_DETAILS, ([, checksum = '']) => /^((md5|sha\d+)sum)?$/.test(checksum)],
   [
     CLUSTER_LOOK,

@@ -1,5 +1,12 @@
+// `keep`: deletes older snapshots and data directories, but only those whose data a newer one is proven to continue.
+import { posix } from 'node:path';
 import type { Host } from '../core/host.ts';
-import { Type } from '../core/schema.ts';
+import { shellCommand } from '../core/manual-steps.ts';
+import { type Static, Type } from '../core/schema.ts';
+import { formatBytes } from '../core/units/bytes.ts';
+import { databaseIn, readCoverage, readDatabaseOn } from '../etcd/client/stored-database.ts';
+import { readKnownCluster } from '../etcd/client/survey/evidence.ts';
+import { diskUsage } from '../host/disk-usage.ts';
 import { readCommand } from '../host/read-command.ts';
 
 /** `20260401083000`, `20260401083000-2` for a second file of the same second, or `20260401T083000Z`. These sort by time. */
@@ -9,30 +16,108 @@ export const keepParam = (what: string) =>
   Type.Integer({
     default: 0,
     minimum: 0,
-    description: `How many of the newest ${what} to keep. Older ones are deleted after a new one is complete; 0 keeps all.`,
+    description: `How many of the newest ${what} to keep; 0 keeps all. An older one is deleted only if a newer one continues its data.`,
   });
 
-/**
- * Deletes entries of `directory` named `prefix` plus a timestamp, except the `keep` newest, which include `fresh`, the path just created.
- * Returns the deleted paths. Entries that cannot be deleted are left without an error.
- */
-export async function deleteOlder(
-  host: Host,
-  directory: string,
-  { keep, prefix, fresh }: { readonly keep: number; readonly prefix: string; readonly fresh: string },
-): Promise<readonly string[]> {
-  if (keep === 0) return [];
+const keptSchema = Type.Object({
+  path: Type.String(),
+  size: Type.Integer({ description: 'Bytes on the disk.' }),
+  why: Type.String(),
+});
+
+/** The fields of a module's result that say what `keep` did. */
+export const retentionFields = {
+  deleted: Type.Array(Type.String(), { description: 'The older ones that were deleted because of `keep`.' }),
+  kept: Type.Array(keptSchema, { description: 'Those that stay beyond `keep`, because they may be the last copy.' }),
+};
+
+export interface Retention {
+  readonly deleted: string[];
+  readonly kept: Static<typeof keptSchema>[];
+}
+
+export const NOTHING_DELETED: Retention = { deleted: [], kept: [] };
+
+export interface Series {
+  readonly keep: number;
+  /** The entry that was just created. The others lie beside it, and differ only in the time at the end of their names. */
+  readonly fresh: string;
+  readonly prefix: string;
+  readonly holds: 'snapshots' | 'directories';
+}
+
+/** Deletes the entries of a series that are of the same history as the fresh one, except the `keep` newest. */
+export async function applyRetention(host: Host, series: Series): Promise<Retention> {
+  const older = series.keep === 0 ? [] : await olderEntries(host, series);
+  if (older.length < series.keep || older.length === 0) return NOTHING_DELETED;
+  const doubts = await findDoubts(host, series, older);
+  const surplus = older.filter(path => !doubts.has(path)).slice(series.keep - 1);
+  const removal = surplus.length > 0 ? await host.run(['rm', '-rf', '--', ...surplus]) : undefined;
+  const isRemoved = removal?.code === 0;
+  const staying = new Map([...doubts, ...(isRemoved ? [] : surplus.map(path => [path, 'rm has failed'] as const))]);
+  const sizes = await diskUsage(host, [...staying.keys()]);
+  return {
+    deleted: isRemoved ? surplus : [],
+    kept: [...staying].map(([path, why]) => ({ path, size: sizes.get(path) ?? 0, why })),
+  };
+}
+
+/** The newest comes first. */
+async function olderEntries(host: Host, { fresh, prefix }: Series): Promise<readonly string[]> {
+  const directory = posix.dirname(fresh);
   const { stdout } = await host.read(readCommand(['ls', '-A', '-1', '--', directory]));
-  const paths = stdout
+  return stdout
     .split('\n')
     .filter(name => name.startsWith(prefix) && TIMESTAMP.test(name.slice(prefix.length)))
-    .map(name => `${directory}/${name}`);
-  const older = paths
-    .filter(path => path !== fresh)
+    .filter(name => name !== posix.basename(fresh))
+    .map(name => posix.join(directory, name))
     .sort()
-    .reverse()
-    .slice(keep - 1);
-  if (older.length === 0) return [];
-  const { code } = await host.run(['rm', '-rf', '--', ...older]);
-  return code === 0 ? older : [];
+    .reverse();
+}
+
+const DOUBTS = {
+  newer: 'its revision is higher',
+  'other-history': 'it is of another history',
+  unproven: 'it has no key in common with the newer ones',
+};
+
+/**
+ * Returns the entries that may hold the last copy of something, each with the reason. An entry is compared with the
+ * next newer one of the history, because the members may have been replaced one by one.
+ */
+async function findDoubts(host: Host, series: Series, older: readonly string[]): Promise<ReadonlyMap<string, string>> {
+  const read = (path: string) => readDatabaseOn(host, series.holds === 'snapshots' ? path : databaseIn(path));
+  const { identity } = await readKnownCluster(host, host.cluster.access);
+  const doubts = new Map<string, string>();
+  let successor = await read(series.fresh);
+  for (const path of older) {
+    if (series.holds === 'directories' && !(await hasDatabase(host, path))) continue;
+    const data = await read(path);
+    if ('why' in data || 'why' in successor) {
+      doubts.set(path, 'why' in data ? 'it cannot be read' : 'the newest one has no data to compare it with');
+      continue;
+    }
+    const coverage = await readCoverage(data.value, successor.value, { identityRevision: identity?.revision });
+    if ('why' in coverage) doubts.set(path, 'it cannot be read');
+    else if (coverage.value.kind === 'covered') successor = data;
+    else if (coverage.value.kind !== 'empty') doubts.set(path, DOUBTS[coverage.value.kind]);
+  }
+  return doubts;
+}
+
+async function hasDatabase(host: Host, directory: string): Promise<boolean> {
+  return (await host.read(readCommand(['test', '-e', databaseIn(directory)]))).code === 0;
+}
+
+/** Says what was deleted, and what was kept beyond `keep`; undefined if there is neither. */
+export function describeRetention({ deleted, kept }: Retention, host: string): string | undefined {
+  const deletion = deleted.length > 0 ? [`because of \`keep\`, deleted on ${host}: ${deleted.join(', ')}`] : [];
+  if (kept.length === 0) return deletion[0];
+  const removal = shellCommand(['ssh', host, shellCommand(['rm', '-r', '--', ...kept.map(({ path }) => path)])]);
+  return [
+    ...deletion,
+    `these stay on ${host} beyond \`keep\`, because each may be the last copy of its data:`,
+    ...kept.map(({ path, size, why }) => `${path} (${formatBytes(size)}): ${why}`),
+    `To delete them: ${removal}`,
+  ].join('\n');
 }

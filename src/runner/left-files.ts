@@ -1,14 +1,11 @@
 // Files that a run leaves on disks. The summary lists them, because somebody has to delete them one day.
 import type { LeftFile } from '../core/event.ts';
 import { Failure } from '../core/failure.ts';
-import { readCommand } from '../host/read-command.ts';
+import { diskUsage } from '../host/disk-usage.ts';
 import { probeOf } from './host.ts';
 import type { RunState } from './run-state.ts';
 import type { Execution } from './tasks/execution.ts';
 import type { ExecutionResult } from './tasks/result.ts';
-
-/** The sizes are only for information, so don't wait for them any longer. */
-const MEASURE_MS = 5_000;
 
 export function recordLeftFiles(
   { task, where, runState }: Execution,
@@ -54,13 +51,7 @@ async function sizesOn(
     progress: () => {},
   };
   try {
-    const command = readCommand(['du', '-s', '-k', '--', ...paths], { timeoutMs: MEASURE_MS });
-    const { stdout } = await probeOf(host, connectionOptions).read(command);
-    const lines = stdout.split('\n').flatMap(line => {
-      const [, size, path] = /^(\d+)\t(.+)$/.exec(line) ?? [];
-      return path === undefined ? [] : [[path, Number(size) * 1024] as const];
-    });
-    return new Map(lines);
+    return await diskUsage(probeOf(host, connectionOptions), paths);
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
     return undefined;

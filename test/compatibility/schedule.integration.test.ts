@@ -10,15 +10,19 @@ const scheduling = [...releases, ...laterReleases].filter(release =>
   existsSync(fixturePath(release, 'playbooks/schedule-snapshots.yml')),
 );
 
-test.each(scheduling)('the schedule of %s is found with its settings', async release => {
-  const systemd = "systemctl() { printf 'ActiveState=active\\nResult=success\\n'; }; journalctl() { :; }";
-  const script = `${systemd}\n${SNAPSHOT_SCHEDULE.replaceAll('/etc/systemd/system', '$UNITS')}`;
-  const env = { UNITS: fixturePath(release, 'stored') };
-  const { stdout } = await execa('sh', ['-c', script, 'sh', 'kube-default'], { env });
-  expect(parseSchedule(stdout, 'kube-default')).toMatchObject({
-    everyHours: 12,
-    keep: 28,
-    directory: '/cm/shared/backup/etcd',
-    isActive: true,
-  });
-});
+test.each(scheduling)(
+  'the schedule of %s is found with its settings, and its script is known to be outdated',
+  async release => {
+    const systemd = "systemctl() { printf 'ActiveState=active\\nResult=success\\n'; }; journalctl() { :; }";
+    const script = `${systemd}\n${SNAPSHOT_SCHEDULE.replace(/\/etc\/systemd\/system|\/usr\/local\/sbin/g, '$UNITS')}`;
+    const env = { UNITS: fixturePath(release, 'stored') };
+    const { stdout } = await execa('sh', ['-c', script, 'sh', 'kube-default'], { env });
+    expect(parseSchedule(stdout, 'kube-default')).toMatchObject({
+      everyHours: 12,
+      keep: 28,
+      directory: '/cm/shared/backup/etcd',
+      isActive: true,
+      isOutdated: true,
+    });
+  },
+);

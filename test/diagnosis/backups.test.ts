@@ -5,13 +5,13 @@ import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { chooseBackups, type Snapshot } from '../../src/diagnosis/backups/choose.ts';
 import { listSnapshotFiles, whyChecksumFails } from '../../src/diagnosis/backups/files.ts';
-import { readDatabase } from '../../src/etcd/model/database.ts';
+import { readDatabase } from '../../src/etcd/model/database/database.ts';
 import { randomFrom } from '../campaigns/random.ts';
 
 /** Of etcd 3.5.16. `etcdutl snapshot status` gives it the revision 302. */
 const WHOLE = gunzipSync(await readFile(new URL('snapshot.db.gz', import.meta.url)));
 const MEMBER_IDS = ['14feed9c9283fc95', '1d74e49e8f71efa1', '392d55e86fd84428'];
-const lineage = { memberIds: MEMBER_IDS.slice(1), names: ['kube-default', 'node001'] };
+const lineage = { memberIds: MEMBER_IDS.slice(1), addresses: ['node001'], names: ['kube-default', 'node001'] };
 
 let folder: string;
 beforeEach(async () => {
@@ -49,6 +49,33 @@ test.each([
   });
 });
 
+test('a snapshot counts whatever its name is, and other files do not', async () => {
+  const files = {
+    'nightly.db': WHOLE,
+    'nightly.db.part': WHOLE.subarray(0, 50_000),
+    'notes.tar': Buffer.alloc(50_000, 1),
+  };
+  expect(await backupsAmong(files)).toMatchObject({
+    all: [{ path: join(folder, 'nightly.db'), revision: 302 }],
+    newest: { revision: 302 },
+    unusable: undefined,
+  });
+});
+
+test('a snapshot of another cluster does not count, even under the name of this one', async () => {
+  await writeFile(join(folder, 'etcd-node001-20261225231100'), WHOLE);
+  const store = { folders: [folder], list: () => listSnapshotFiles([folder]), verify: whyChecksumFails };
+  const elsewhere = { memberIds: ['1'], addresses: ['192.0.2.1'], names: ['node001'] };
+  expect(await chooseBackups(store, elsewhere)).toMatchObject({ all: [], newest: undefined, former: undefined });
+});
+
+test('every stored change is found by its revision', async () => {
+  const database = await readDatabase(async (position, length) => WHOLE.subarray(position, position + length));
+  for (let revision = 2; revision <= 302; revision += 1)
+    expect(await database.changeUpTo(revision)).toMatchObject({ revision, key: expect.stringMatching(/^[ -~]+$/) });
+  expect(await database.changeUpTo(1)).toBeUndefined();
+});
+
 test('a broken file does not count if it is older, or of another cluster', async () => {
   const empty = Buffer.alloc(0);
   const files = {
@@ -62,7 +89,7 @@ test('a broken file does not count if it is older, or of another cluster', async
 test('the newest is that with the highest revision, of this cluster', async () => {
   const snapshot = (revision: number, takenMs: number, memberIds = MEMBER_IDS): Snapshot => ({
     ...{ path: `/b/etcd-node001-2026010100000${takenMs}`, sizeBytes: 1 },
-    ...{ revision, takenMs, writtenMs: takenMs, memberIds },
+    ...{ revision, takenMs, writtenMs: takenMs, memberIds, peerUrls: ['https://node001:2380'] },
   });
   const list = async () => [snapshot(9, 3), snapshot(1640, 2), snapshot(5000, 1, ['before a restore'])];
   const store = { folders: [], list, verify: async () => undefined };

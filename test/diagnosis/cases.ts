@@ -396,6 +396,12 @@ export const causeCases: readonly CauseCase[] = [
     command: 'systemctl start etcd-snapshot-kube-default',
   },
   {
+    title: 'The schedule has the script of an earlier release',
+    breaks: site => Object.assign(site, { schedule: 'outdated' }),
+    cause: 'schedule-outdated',
+    command: 'quorate run schedule-snapshots -e every=6 -e keep=28 -e backup_dir=/cm/shared/backup/etcd',
+  },
+  {
     title: 'CMDaemon does not answer',
     breaks: site => Object.assign(site, { cmdaemonDown: true }),
     cause: 'platform-down',
@@ -478,7 +484,7 @@ export const causeCases: readonly CauseCase[] = [
     breaks: site => Object.assign(site, { seenRevision: 1640, snapshotMs: NOW_MS }),
     cause: 'cluster-reset',
     command:
-      'quorate run restore-cluster -e nodes=node001,node002,node003 -e snapshot=/backup/etcd-node001-1 -e despite_quorum=true --allow quorum-lost --allow unseen',
+      'quorate run restore-cluster -e nodes=node001,node002,node003 -e snapshot=/backup/etcd-node001-1 -e despite_quorum=true --allow quorum-lost --allow unseen --allow newer-data',
   },
   {
     title: 'A second voter was added to a single one, and never started',

@@ -16,6 +16,7 @@ function printed(changed: Readonly<Record<string, string>> = {}): string {
     ExecMainExitTimestampMonotonic: '402000000',
     directory: '/cm/shared/backup/etcd',
     keep: '28',
+    scriptFormat: '2',
     last: TAKEN,
     said: 'it said that',
     ...changed,
@@ -36,6 +37,7 @@ const good = {
 
 test.each([
   ['a good one', printed(), good],
+  ['the script of an earlier release', printed({ scriptFormat: '' }), { ...good, isOutdated: true }],
   ['one a day', printed({ calendar: '*-*-* 00:00:00' }), { ...good, everyHours: 24 }],
   ['a stopped timer', printed({ ActiveState: 'inactive' }), { ...good, isActive: false }],
   ['a failure', printed({ Result: 'exit-code' }), { ...good, failure: { atMs: TAKEN_MS + 2000, why: 'it said that' } }],

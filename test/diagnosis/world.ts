@@ -107,7 +107,7 @@ export interface FakeSite {
   /** Where leadership was moved to. */
   leader?: string;
   /** How the snapshots fare that the head node takes by itself; absent where none are scheduled. */
-  schedule?: 'good' | 'failed' | 'overdue' | 'stopped' | 'lost';
+  schedule?: 'good' | 'failed' | 'overdue' | 'stopped' | 'lost' | 'outdated';
   /** When the newest snapshot was taken, and of which node. */
   snapshotMs?: number | undefined;
   snapshotOf?: string;
@@ -290,6 +290,7 @@ function scheduleOf(state: NonNullable<FakeSite['schedule']>): NonNullable<Situa
     directory: '/cm/shared/backup/etcd',
     isActive: state !== 'stopped',
     last: { path: '/cm/shared/backup/etcd/etcd-kube-default-1', takenMs },
+    ...(state === 'outdated' ? { isOutdated: true } : {}),
     ...(state === 'failed' ? { failure: { atMs: NOW_MS, why: 'no space left on device' } } : {}),
   };
 }

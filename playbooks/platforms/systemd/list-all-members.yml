@@ -11,3 +11,4 @@
   when: listed.voters > 1
   # `status` warns of settings that could not be changed.
   ignore_errors: true
+  ignore_unreachable: true

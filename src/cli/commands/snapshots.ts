@@ -21,6 +21,7 @@ import { loadSite, type Wanted, withProbe } from '../status/site.ts';
 
 export interface SnapshotsOptions extends Wanted {
   readonly directory?: string;
+  readonly snapshotsIn?: readonly string[];
   readonly verify?: true;
   readonly json?: true;
 }
@@ -44,8 +45,8 @@ export async function snapshotsCommand(given: Io, options: SnapshotsOptions): Pr
 
 async function list(io: Io, probe: Probe, options: SnapshotsOptions): Promise<number> {
   const runs = await recentRuns(stateDirectory(io), RUNS_READ);
-  const folders =
-    options.directory === undefined ? await usualFolders(probe, runs) : [resolve(io.cwd, options.directory)];
+  const searched = options.directory === undefined ? await usualFolders(probe, runs) : [options.directory];
+  const folders = [...new Set([...searched, ...(options.snapshotsIn ?? [])].map(folder => resolve(io.cwd, folder)))];
   const hosts = new Set([
     ...platformOf(probe.cluster).controlHosts(probe),
     ...probe.clusters.flatMap(({ group }) => probe.group(group)),

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path/posix';
 import { withFormerStatusFields } from '../../compatibility/status.ts';
 import { commandFor, STATUS } from '../../core/commands/next-command.ts';
 import { Cancelled, Failure, Unreachable } from '../../core/failure.ts';
@@ -35,6 +36,8 @@ export interface StatusOptions extends Wanted {
   readonly watch?: true;
   readonly details?: true;
   readonly accept?: true | string;
+  /** Further folders with snapshots. */
+  readonly snapshotsIn?: readonly string[];
   /** Seconds, for the format `nagios`. */
   readonly timeLimit?: number;
 }
@@ -116,7 +119,8 @@ async function look(
   const subject = { ...probe.caller, cluster, inventory: options.inventory, isHeadNode: cmsh !== undefined };
   const runs = recentRuns(stateDirectory(io));
   const memory = site.accepted ?? (await readMemory(io, subject));
-  const records = inBackground(runs.then(found => readRecords(io, subject, found, memory)));
+  const furtherFolders = (options.snapshotsIn ?? []).map(folder => resolve(io.cwd, folder));
+  const records = inBackground(runs.then(found => readRecords(io, { ...subject, furtherFolders }, found, memory)));
   const takesConnections = async (name: string): Promise<boolean> => {
     const host = inventory.hosts.get(name);
     return host === undefined || (await takesSshConnections(host, { environment: io.env }));

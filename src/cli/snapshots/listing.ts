@@ -1,7 +1,7 @@
 // What `quorate snapshots` says of each file.
 import type { StampedEvent } from '../../core/event.ts';
 import { isMap, type Json } from '../../core/value.ts';
-import { newestFirst, ownerInName } from '../../diagnosis/backups/choose.ts';
+import { isOfHosts, newestFirst, ownerInName } from '../../diagnosis/backups/choose.ts';
 import type { ClusterLineage } from '../../diagnosis/backups/lineage.ts';
 import type { PlacedSnapshot } from '../../diagnosis/backups/on-hosts.ts';
 
@@ -15,7 +15,7 @@ export interface Check {
 /** `--json` prints a list of these. */
 export interface ListedSnapshot {
   readonly path: string;
-  /** Null if neither its members nor its name tell. */
+  /** Null if it is of none of the known clusters. */
   readonly cluster: string | null;
   /** True if the cluster has none of its members any more, as after a restore. */
   readonly isOfFormerMembers: boolean;
@@ -38,9 +38,9 @@ export function listSnapshots(
   const listed = snapshots.toSorted(newestFirst).map((snapshot): ListedSnapshot => {
     const { path, revision, takenMs, sizeBytes, hosts, memberIds, damage = null } = snapshot;
     const byMembers = lineages.find(lineage => lineage.memberIds.some(id => memberIds.includes(id)));
-    const byName = lineages.find(({ names }) => names.includes(ownerInName(path)));
-    const isOfFormerMembers = !byMembers && damage === null && (byName?.memberIds.length ?? 0) > 0;
-    const cluster = (byMembers ?? byName)?.cluster ?? null;
+    const byHosts = lineages.find(lineage => isOfHosts(snapshot, lineage));
+    const isOfFormerMembers = !byMembers && damage === null && (byHosts?.memberIds.length ?? 0) > 0;
+    const cluster = (byMembers ?? byHosts)?.cluster ?? null;
     const lastCheck = lastCheckOf(snapshot, cluster, checks.get(path));
     return { path, cluster, isOfFormerMembers, revision, takenMs, sizeBytes, hosts, lastCheck, damage };
   });

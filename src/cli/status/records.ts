@@ -41,12 +41,14 @@ export function snapshotFolders(cluster: EtcdCluster, runs: readonly EarlierRun[
 
 export async function readRecords(
   io: Io,
-  subject: Subject & { readonly isHeadNode: boolean },
+  subject: Subject & { readonly isHeadNode: boolean; readonly furtherFolders?: readonly string[] },
   runs: readonly EarlierRun[],
   memory: Memory,
 ): Promise<Records> {
   const state = stateDirectory(io);
+  const { furtherFolders = [] } = subject;
   const folders = [
+    ...furtherFolders,
     ...(subject.isHeadNode ? [directoriesOf(subject.cluster).backup_dir] : []),
     ...foldersGiven(runs, 'backup_dir').filter(existsSync),
   ];
@@ -71,7 +73,12 @@ export async function readRecords(
     ],
     snapshots: (more, disks) =>
       disks
-        ? snapshotStore(io, snapshotFolders(subject.cluster, runs), undefined, disks)
+        ? snapshotStore(
+            io,
+            [...new Set([...furtherFolders, ...snapshotFolders(subject.cluster, runs)])],
+            undefined,
+            disks,
+          )
         : snapshotStore(
             io,
             [...new Set([...folders, ...more])],

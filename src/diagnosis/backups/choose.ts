@@ -1,10 +1,12 @@
 // Which snapshot is the newest that can be restored. "Newest" goes by revision: copying a file back makes it look young.
-import type { DatabaseSummary } from '../../etcd/model/database.ts';
+import type { DatabaseSummary } from '../../etcd/model/database/database.ts';
 
 export interface Snapshot extends DatabaseSummary {
   readonly path: string;
   readonly sizeBytes: number;
-  /** By the time in its name, which copying does not change. */
+  /** Of the members in it; empty if it cannot be read. */
+  readonly peerUrls: readonly string[];
+  /** By the time in its name, which copying does not change, or else by the date of the file. */
   readonly takenMs: number;
   readonly writtenMs: number;
   /** Why it is no snapshot, if that shows without reading all of it. Its revision is then 0. */
@@ -29,11 +31,11 @@ export interface SnapshotStore {
 }
 
 export interface Backups extends Pick<SnapshotStore, 'folders' | 'sharedStorage'> {
-  /** Those of this cluster or with its name, the newest first; not verified. */
+  /** Those of this cluster or of its hosts, the newest first; not verified. */
   readonly all: readonly Snapshot[];
   /** The newest of this cluster that is proven to be whole. */
   readonly newest?: Snapshot | undefined;
-  /** If there is none: the same among those with its name but other members, such as from before a restore. */
+  /** If there is none: the same among those of its hosts but with other members, such as from before a restore. */
   readonly former?: Snapshot | undefined;
   /** One that would be newer than `newest`. */
   readonly unusable?: { readonly path: string; readonly why: string } | undefined;
@@ -42,7 +44,9 @@ export interface Backups extends Pick<SnapshotStore, 'folders' | 'sharedStorage'
 /** How the snapshots of a cluster are told from those of others in the same folder. */
 export interface Lineage {
   readonly memberIds: readonly string[];
-  /** Of the cluster, its members and their nodes: the names of the files begin with them. */
+  /** The names and addresses of its hosts, as they may stand in peer URLs. */
+  readonly addresses: readonly string[];
+  /** Of the cluster, its members and their nodes. Only a file that cannot be read is known by its name. */
   readonly names: readonly string[];
   /** When it was restored, or accepted as it is: what was taken before is of another cluster, whatever its IDs. */
   readonly sinceMs?: number;
@@ -51,17 +55,22 @@ export interface Lineage {
 /** The cluster, member or node after which a snapshot is named; empty if it has another name than quorate gives. */
 export const ownerInName = (path: string): string => /\/etcd-([^/]+)-\d{14}[-\d]{0,4}$/.exec(path)?.[1] ?? '';
 
+export const hostsInUrls = (urls: readonly string[]): readonly string[] =>
+  urls.flatMap(url => URL.parse(url)?.hostname.replace(/^\[|\]$/g, '') ?? []);
+
+/** True if the snapshot was taken on the hosts of this cluster, perhaps before a restore. */
+export function isOfHosts({ path, peerUrls }: Snapshot, { addresses, names }: Lineage): boolean {
+  if (peerUrls.length === 0) return names.includes(ownerInName(path));
+  return hostsInUrls(peerUrls).some(host => addresses.includes(host));
+}
+
 export const newestFirst = (a: Snapshot, b: Snapshot): number => b.revision - a.revision || b.takenMs - a.takenMs;
 
-export async function chooseBackups(
-  store: SnapshotStore,
-  { memberIds, names, sinceMs = 0 }: Lineage,
-): Promise<Backups> {
+export async function chooseBackups(store: SnapshotStore, lineage: Lineage): Promise<Backups> {
+  const { memberIds, sinceMs = 0 } = lineage;
   const isOwn = (snapshot: Snapshot): boolean =>
     snapshot.takenMs >= sinceMs - 1000 && snapshot.memberIds.some(id => memberIds.includes(id));
-  const listed = (await store.list())
-    .filter(one => isOwn(one) || names.includes(ownerInName(one.path)))
-    .toSorted(newestFirst);
+  const listed = (await store.list()).filter(one => isOwn(one) || isOfHosts(one, lineage)).toSorted(newestFirst);
   const all = listed.filter(({ damage }) => damage === undefined);
   const { whole: newest, broken } = await firstWhole(all.filter(isOwn), store);
   const damaged = listed.find(({ damage, takenMs }) => damage !== undefined && takenMs >= (newest?.takenMs ?? 0));

@@ -1,36 +1,50 @@
-// What a file says about itself as a snapshot, wherever it lies.
+// What a file says about itself as a snapshot, wherever it lies and whoever took it.
 import { basename } from 'node:path/posix';
-import { readDatabase } from '../../etcd/model/database.ts';
+import { NoDatabase, type ReadAt } from '../../etcd/model/database/bolt.ts';
+import { readDatabase } from '../../etcd/model/database/database.ts';
 import type { Snapshot } from './choose.ts';
 
 export const CHECKSUM_BYTES = 32;
-const NAME = /^etcd-[\w.-]+-(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)(-\d+)?$/;
+
+/** The names that the playbooks and the schedule give. */
+const OWN_NAME = /^etcd-[\w.-]+-(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)(-\d+)?$/;
+
+/** Four pages, which even a database without keys has. */
+const SMALLEST_BYTES = 16_384;
 
 export type SnapshotFile = Pick<Snapshot, 'path' | 'sizeBytes' | 'writtenMs'>;
 
-export const isSnapshotName = (path: string): boolean => NAME.test(basename(path));
+const hasOwnName = (path: string): boolean => OWN_NAME.test(basename(path));
 
-/** Reads only a few pages. Throws what `readAt` throws. */
-export async function describeSnapshot(
-  file: SnapshotFile,
-  readAt: Parameters<typeof readDatabase>[0],
-): Promise<Snapshot> {
-  const damaged = (damage: string): Snapshot => ({ ...unread(file), damage });
-  if (file.sizeBytes === 0) return damaged('it is empty');
-  // A database is whole pages; etcd appends its SHA-256.
-  if (file.sizeBytes % 512 !== CHECKSUM_BYTES)
-    return damaged('it is cut off, or a copy of a database without a checksum');
+/** A snapshot that is still being written is hidden by quorate, and ends in `.part` with etcdctl. */
+export function mayBeSnapshot({ path, sizeBytes }: SnapshotFile): boolean {
+  return hasOwnName(path) || (sizeBytes >= SMALLEST_BYTES && !/^\.|\.part$/.test(basename(path)));
+}
+
+/** Reads only a few pages. Undefined for any other kind of file. Throws what `readAt` throws. */
+export async function describeSnapshot(file: SnapshotFile, readAt: ReadAt): Promise<Snapshot | undefined> {
+  if (file.sizeBytes === 0) return unreadable(file, 'it is empty');
+  // A database is whole pages, and etcd appends its SHA-256.
+  const isCutOff = file.sizeBytes % 512 !== CHECKSUM_BYTES;
+  const damage = isCutOff ? 'it is cut off, or a copy of a database without a checksum' : undefined;
   try {
-    return { ...unread(file), ...(await readDatabase(readAt)) };
+    const { revision, memberIds, members } = await readDatabase(readAt);
+    const peerUrls = members.flatMap(member => member.peerUrls);
+    const found = { ...file, takenMs: takenAt(file), memberIds, peerUrls };
+    return damage === undefined ? { ...found, revision } : { ...found, revision: 0, damage };
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    return damaged(`it can't be read (${error.message})`);
+    if (error instanceof NoDatabase && !hasOwnName(file.path)) return undefined;
+    return unreadable(file, damage ?? `it can't be read (${error.message})`);
   }
 }
 
-/** What its name and its entry in the folder tell. */
-export function unread(file: SnapshotFile): Snapshot {
-  const [, year, month, day, hour, minute, second] = NAME.exec(basename(file.path)) ?? [];
-  const stampMs = Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`);
-  return { ...file, takenMs: stampMs || file.writtenMs, revision: 0, memberIds: [] };
+export function unreadable(file: SnapshotFile, damage: string): Snapshot {
+  return { ...file, takenMs: takenAt(file), revision: 0, memberIds: [], peerUrls: [], damage };
+}
+
+/** A snapshot holds no time. The one in its name survives copying. */
+function takenAt({ path, writtenMs }: SnapshotFile): number {
+  const [, year, month, day, hour, minute, second] = OWN_NAME.exec(basename(path)) ?? [];
+  return Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`) || writtenMs;
 }

@@ -1,30 +1,29 @@
 // Snapshots in folders of this machine.
 import { createHash } from 'node:crypto';
-import { constants, type FileHandle, open, readdir } from 'node:fs/promises';
+import { constants, type FileHandle, open, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Snapshot } from './choose.ts';
-import { CHECKSUM_BYTES, describeSnapshot, isSnapshotName, unread } from './describe.ts';
+import { CHECKSUM_BYTES, describeSnapshot, mayBeSnapshot, unreadable } from './describe.ts';
 
-/** The files that the playbooks and the schedule have written, of whatever cluster. A folder that can't be read has none. */
+/** The snapshots of whatever cluster. A folder that can't be read has none. */
 export async function listSnapshotFiles(folders: readonly string[]): Promise<readonly Snapshot[]> {
-  const found: Snapshot[] = [];
+  const found: (Snapshot | undefined)[] = [];
   for (const folder of folders) {
     const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
-    const names = entries.filter(entry => entry.isFile() && isSnapshotName(entry.name)).map(({ name }) => name);
-    for (const name of names) found.push(await readSnapshotFile(join(folder, name)));
+    for (const entry of entries) if (entry.isFile()) found.push(await readSnapshotFile(join(folder, entry.name)));
   }
-  return found;
+  return found.filter(snapshot => snapshot !== undefined);
 }
 
-/** Reads only a few pages. Never throws: `damage` says what is wrong. */
-export async function readSnapshotFile(path: string): Promise<Snapshot> {
+/** Reads only a few pages. Undefined if the file is no snapshot, or was deleted meanwhile. */
+async function readSnapshotFile(path: string): Promise<Snapshot | undefined> {
+  const entry = await stat(path).catch(() => undefined);
+  const described = entry && { path, sizeBytes: entry.size, writtenMs: entry.mtimeMs };
+  if (!described || !mayBeSnapshot(described)) return undefined;
   try {
-    return await withFile(path, async file => {
-      const { size, mtimeMs } = await file.stat();
-      return await describeSnapshot({ path, sizeBytes: size, writtenMs: mtimeMs }, readerOf(file));
-    });
+    return await withFile(path, file => describeSnapshot(described, readerOf(file)));
   } catch (error) {
-    return { ...unread({ path, sizeBytes: 0, writtenMs: 0 }), damage: `it can't be read (${messageOf(error)})` };
+    return unreadable(described, `it can't be read (${messageOf(error)})`);
   }
 }
 

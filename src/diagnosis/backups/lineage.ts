@@ -4,13 +4,13 @@ import { otherHost } from '../../etcd/client/client.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import type { Cluster } from '../../etcd/model/cluster.ts';
-import { effectiveSettings } from '../../etcd/model/settings.ts';
+import { type EtcdSettings, effectiveSettings } from '../../etcd/model/settings.ts';
 import { orNothing } from '../evidence/or-nothing.ts';
-import type { Lineage } from './choose.ts';
+import { hostsInUrls, type Lineage } from './choose.ts';
 
 export interface ClusterLineage extends Lineage {
   readonly cluster: string;
-  /** Undefined if the cluster is down, which is when snapshots matter most. Only their names then tell whose they are. */
+  /** Undefined if the cluster is down, which is when snapshots matter most. Only the peer URLs in them then tell whose they are. */
   readonly live?: Cluster | undefined;
 }
 
@@ -19,11 +19,17 @@ export async function readLineage(probe: Probe, { name, group, access }: EtcdClu
   const live = (await orNothing(() => readCluster(probe, access)))?.cluster;
   const members = live?.members ?? [];
   const hosts = probe.group(group);
-  const memberNames = live ? members.map(member => member.name) : await namesInSettings(probe, hosts);
-  return { cluster: name, live, memberIds: members.map(({ id }) => id), names: [name, ...hosts, ...memberNames] };
+  const configured = live ? members : await settingsOn(probe, hosts);
+  return {
+    cluster: name,
+    live,
+    memberIds: members.map(({ id }) => id),
+    addresses: [...hosts, ...hostsInUrls(configured.flatMap(({ peerUrls }) => peerUrls))],
+    names: [name, ...hosts, ...configured.map(one => one.name)],
+  };
 }
 
-async function namesInSettings(probe: Probe, hosts: readonly string[]): Promise<readonly string[]> {
+async function settingsOn(probe: Probe, hosts: readonly string[]): Promise<readonly EtcdSettings[]> {
   const found = await Promise.all(hosts.map(host => orNothing(() => readSettings(otherHost(probe, host)))));
-  return found.flatMap(settings => (settings && effectiveSettings(settings)?.name) || []);
+  return found.flatMap(settings => (settings && effectiveSettings(settings)) ?? []);
 }

@@ -2,10 +2,10 @@
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { describeFailure, lastLine, otherHost } from '../../etcd/client/client.ts';
-import { readBytes } from '../../host/read-bytes.ts';
+import { readerOn } from '../../host/read-bytes.ts';
 import { readCommand, SNAPSHOT_SUMS } from '../../host/read-command.ts';
 import type { Snapshot, SnapshotDisks } from './choose.ts';
-import { describeSnapshot, isSnapshotName, type SnapshotFile } from './describe.ts';
+import { describeSnapshot, mayBeSnapshot, type SnapshotFile } from './describe.ts';
 
 export interface PlacedSnapshot extends Snapshot {
   /** Those of the hosts that see this file. */
@@ -21,7 +21,7 @@ export interface SnapshotsOnHosts {
 /** A shared file system whose server is gone blocks for ever. The messages are parsed. */
 const OPTIONS = { timeoutMs: 20_000, environment: { LC_ALL: 'C' } };
 
-/** The files that the playbooks and the schedule have written, of whatever cluster. Reads only a few pages of each. */
+/** The snapshots of whatever cluster. Reads only a few pages of each. */
 export async function snapshotsOn(
   probe: Probe,
   hosts: readonly string[],
@@ -43,7 +43,8 @@ export async function snapshotsOn(
       if (unasked.has(host)) continue;
       try {
         const snapshot = await describeSnapshot(file, readerOn(otherHost(probe, host), file.path));
-        snapshots.push({ ...snapshot, hosts: seen.map(one => one.host).filter(name => !unasked.has(name)) });
+        const holders = seen.map(one => one.host).filter(name => !unasked.has(name));
+        if (snapshot) snapshots.push({ ...snapshot, hosts: holders });
         break;
       } catch (error) {
         unasked.set(host, describeFailure(error));
@@ -79,7 +80,7 @@ export async function whyChecksumFailsOn(host: Probe, path: string): Promise<str
 
 /** A folder that does not exist has none. */
 async function filesIn(host: Probe, folders: readonly string[]): Promise<readonly SnapshotFile[]> {
-  const conditions = ['-maxdepth', '1', '-type', 'f', '-name', 'etcd-*'];
+  const conditions = ['-maxdepth', '1', '-type', 'f'];
   const starts = folders.map(folder => (folder.endsWith('/') ? folder : `${folder}/`));
   const argv = ['find', ...starts, ...conditions, '-printf', '%s %T@ %p\\0'];
   const { stdout, stderr } = await host.read(readCommand(argv, OPTIONS));
@@ -87,22 +88,7 @@ async function filesIn(host: Probe, folders: readonly string[]): Promise<readonl
   if (problem !== undefined) throw new Failure('command-failed', problem);
   return stdout.split('\0').flatMap(entry => {
     const [size, seconds, ...words] = entry.split(' ');
-    const path = words.join(' ');
-    return isSnapshotName(path) ? [{ path, sizeBytes: Number(size), writtenMs: Number(seconds) * 1000 }] : [];
+    const file = { path: words.join(' '), sizeBytes: Number(size), writtenMs: Number(seconds) * 1000 };
+    return mayBeSnapshot(file) ? [file] : [];
   });
-}
-
-/** Two pages, so that a page and its header, or both headers of the file, take one command. */
-const BLOCK_BYTES = 8192;
-
-function readerOn(host: Probe, path: string): (position: number, length: number) => Promise<Buffer> {
-  let [start, block] = [0, Buffer.alloc(0)];
-  return async (position, length) => {
-    if (position < start || position + length > start + block.length) {
-      // The offsets come from the file, which may be damaged.
-      if (position > 2 ** 40) return Buffer.alloc(0);
-      [start, block] = [position, await readBytes(host, path, position, Math.max(length, BLOCK_BYTES))];
-    }
-    return block.subarray(position - start, position - start + length);
-  };
 }

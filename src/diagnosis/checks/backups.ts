@@ -80,9 +80,20 @@ function aboutSchedule({ snapshotSchedule: schedule, nowMs }: Evidence): readonl
         command: shellCommand(['systemctl', 'enable', '--now', `${unit}.timer`]),
       },
     ];
-  if (!isLate(schedule, nowMs)) return [];
+  if (!isLate(schedule, nowMs)) return schedule.isOutdated ? [outdatedScript(schedule)] : [];
   const text = `a snapshot every ${everyHours} h is scheduled, and one is overdue. ${lastSnapshot(schedule)}`;
   return [{ kind: 'snapshot-missed', text, command }];
+}
+
+function outdatedScript({ everyHours, keep, directory }: SnapshotSchedule): Finding {
+  return {
+    kind: 'schedule-outdated',
+    text: "the schedule's script is that of an earlier release, which can delete the last snapshot that has the data, and those of other clusters",
+    command: {
+      playbook: 'schedule-snapshots',
+      inputs: { every: String(everyHours), keep: String(keep), backup_dir: directory },
+    },
+  };
 }
 
 const lastSnapshot = ({ last }: SnapshotSchedule): string =>

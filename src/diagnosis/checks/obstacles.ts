@@ -16,8 +16,11 @@ const LEAST_FREE_BYTES = 64 * 1024 * 1024;
 const LEAST_FREE_INODES = 4;
 
 /** Its last failure says nothing about the present: something was changed since, or what it complained of is over. */
-export function isRepairedSince({ failedMs, changedMs, signs, ports, settings, disk, unit }: NodeReport): boolean {
+export function isRepairedSince(report: NodeReport): boolean {
+  const { failedMs, changedMs, signs, ports, settings, disk, unit, data, lastWords = '' } = report;
   if (unit.hasProcess) return false;
+  // etcd says this only if it finds no log, so the data have been mounted or copied back since.
+  if (lastWords.includes('has already been bootstrapped') && data.owner) return true;
   const urls = ['listen-peer-urls', 'listen-client-urls'].flatMap(name => settings.get(name)?.split(',') ?? []);
   if (signs.has('address-in-use') && !urls.some(url => ports.has(portOf(url)))) return true;
   if (signs.has('no-space') && !isFull(disk)) return true;

@@ -1,5 +1,6 @@
 // A majority that has started without data forms a new cluster with the old IDs. A member that still has the old data can
 // neither lead nor follow it, and is overwritten if it tries.
+
 import { shellCommand } from '../../core/manual-steps.ts';
 import type { RecordedLoss } from '../../core/survey/cluster-memory.ts';
 import { CLOCK_LIMIT_MS } from '../../etcd/client/survey/member-data.ts';
@@ -9,6 +10,7 @@ import { findRefounding, type HostData, isOfRefounding, type Refounding } from '
 import { manualSteps, onNode } from '../commands.ts';
 import { effectOf, type Finding, type FindingKind } from '../finding.ts';
 import type { NodeState } from '../situation.ts';
+import { whyUnexamined } from './absent.ts';
 import type { Evidence } from './check.ts';
 
 const memberOn = (node: string, { cluster }: Evidence) => cluster.members.find(member => member.node === node);
@@ -71,11 +73,9 @@ const STARTS: ReadonlySet<FindingKind> = new Set<FindingKind>(['etcd-stopped', '
 /** Replaces the findings whose remedies would discard or overwrite the only copies of the old data. */
 export function withSurvivor(findings: readonly Finding[], evidence: Evidence): readonly Finding[] {
   const refounding = refoundingIn(evidence);
-  if (!refounding) return findings;
-  const survivors = intactSurvivors(refounding, evidence);
-  const isAboutOld = ({ kind, node }: Finding): boolean => LOOKS_LOST.has(kind) && (!node || survivors.includes(node));
-  const isTroubled = !evidence.cluster.linearizable || findings.some(isAboutOld) || isStillEmpty(refounding, evidence);
-  if (!refounding.isProven && !(isTroubled && survivors.length > 0)) return findings;
+  const survivors = refounding ? intactSurvivors(refounding, evidence) : [];
+  if (!refounding || !(refounding.isProven || isInTrouble(refounding, findings, evidence)))
+    return isLosingData(findings, evidence) ? untilAllAreRead(findings, evidence) : findings;
 
   const harmless = findings.filter(({ kind }) => !LOOKS_LOST.has(kind) && !STARTS.has(kind));
   const cause = `${refounding.founders.join(', ')} started with empty data directories and formed a new cluster`;
@@ -83,15 +83,49 @@ export function withSurvivor(findings: readonly Finding[], evidence: Evidence): 
   const hidden = founders.filter(({ report }) => report?.data.unmounted !== undefined);
   if (hidden.length > 0) return [behindMounts(cause, { founders, hidden }, evidence), ...harmless.filter(isNotAbsence)];
   const [newest] = survivors;
-  if (newest !== undefined)
-    return [
-      { kind: 'started-empty', node: newest, text: `${cause}; the old data are only on ${survivors.join(', ')}` },
-      ...harmless,
-    ];
-  const away = refounding.unreadable.filter(node => memberOn(node, evidence)?.health !== 'healthy');
-  if (away.length === 0) return findings.filter(({ kind }) => kind !== 'data-gone');
+  if (newest !== undefined) {
+    const text = `${cause}; the old data are only on ${survivors.join(', ')}`;
+    return [{ kind: 'started-empty', node: newest, text }, ...harmless];
+  }
+  if (awayNodes(evidence).length === 0) return findings.filter(({ kind }) => kind !== 'data-gone');
   const reset = findings.filter(({ kind }) => kind === 'cluster-reset');
-  return [...stopBeforeReturn(cause, { founders, away }, evidence), ...harmless, ...reset];
+  const stopped = founders.filter(({ report }) => !report?.unit.hasProcess).map(node => uselessData(node, evidence));
+  return [...stopBeforeReturn(cause, founders, evidence), ...harmless, ...stopped, ...reset];
+}
+
+/** True if old and new members visibly disagree, which an unusually slow installation would not explain. */
+function isInTrouble(refounding: Refounding, findings: readonly Finding[], evidence: Evidence): boolean {
+  const survivors = intactSurvivors(refounding, evidence);
+  const isAboutOld = ({ kind, node }: Finding): boolean => LOOKS_LOST.has(kind) && (!node || survivors.includes(node));
+  const disagree = !evidence.cluster.linearizable || findings.some(isAboutOld) || isStillEmpty(refounding, evidence);
+  return survivors.length > 0 && disagree;
+}
+
+/** True if the cluster serves under its old ID without its old data, while a member that may have them is away. */
+function isLosingData(findings: readonly Finding[], evidence: Evidence): boolean {
+  const { cluster, sightings = [] } = evidence;
+  const hasOldId = sightings.every(({ clusterId = cluster.id }) => clusterId === cluster.id);
+  const hasLostData = findings.some(({ kind }) => kind === 'cluster-reset');
+  return cluster.linearizable && hasOldId && hasLostData && awayNodes(evidence).length > 0;
+}
+
+/** All members that serve must stop before the one that is away returns, so quorate must first reach them all. */
+function untilAllAreRead(findings: readonly Finding[], evidence: Evidence): readonly Finding[] {
+  const serving = evidence.nodes.filter(({ name }) => memberOn(name, evidence)?.health === 'healthy');
+  const unread = serving.filter(({ report }) => !report);
+  if (unread.length > 0) return [...unread.map(whyUnexamined), ...findings.filter(isNotAbsence)];
+  return [...stopBeforeReturn('the cluster serves without its earlier data', serving, evidence), ...findings];
+}
+
+/** The nodes of members that are down and cannot be examined. */
+function awayNodes(evidence: Evidence): readonly string[] {
+  const away = evidence.nodes.filter(({ name, report }) => !report && memberOn(name, evidence)?.health !== 'healthy');
+  return away.map(({ name }) => name);
+}
+
+function uselessData({ name }: NodeState, evidence: Evidence): Finding {
+  const text = `the data on ${name} are those of the new cluster`;
+  return { kind: 'data-gone', node: name, memberId: memberOn(name, evidence)?.id, text, isImplied: true };
 }
 
 /** A node that is away must stay so until the new cluster has stopped. */
@@ -138,15 +172,10 @@ function behindMounts(
   };
 }
 
-function stopBeforeReturn(
-  cause: string,
-  { founders, away }: { readonly founders: readonly NodeState[]; readonly away: readonly string[] },
-  evidence: Evidence,
-): readonly Finding[] {
-  const command = stopCommand(founders, evidence);
+function stopBeforeReturn(cause: string, nodes: readonly NodeState[], evidence: Evidence): readonly Finding[] {
+  const command = stopCommand(nodes, evidence);
   if (command === undefined) return [];
-  const text = `${cause}; the old data may be only on ${away.join(', ')}, and would be overwritten when etcd starts there`;
-  return [
-    { kind: 'empty-members-run', text, command, hint: `Stop the new cluster before you bring ${away.join(', ')} back` },
-  ];
+  const away = awayNodes(evidence).join(', ');
+  const text = `${cause}; the old data may be only on ${away}, and would be overwritten when etcd starts there`;
+  return [{ kind: 'empty-members-run', text, command, hint: `Stop these members before you bring ${away} back` }];
 }

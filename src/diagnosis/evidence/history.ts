@@ -2,7 +2,7 @@
 import type { MembershipView } from '../../core/guard.ts';
 import type { LockHolder } from '../../core/lock.ts';
 import { sameUrl } from '../../etcd/model/cluster.ts';
-import { type Backups, chooseBackups, type SnapshotDisks, type SnapshotStore } from '../backups/choose.ts';
+import { type Backups, chooseBackups, hostsInUrls, type SnapshotDisks, type SnapshotStore } from '../backups/choose.ts';
 import type { NodeState, PlacedCluster, Sighting, StoppedForBackup, UnfinishedRun } from '../situation.ts';
 import type { ScheduleFound } from '../snapshot-schedule.ts';
 import type { Memory } from './memory.ts';
@@ -62,13 +62,20 @@ export async function readHistory(
   const sinceMs = Math.max(memory.acceptedMs, ...own.map(({ atMs }) => atMs));
   const remembered = memory.seen.clusterId !== '' && memory.seen.atMs >= sinceMs;
   const memberIds = [...members.map(({ id }) => id), ...(cluster ? [] : owners.map(({ memberId }) => memberId))];
+  const urls = members.flatMap(({ peerUrls }) => peerUrls);
+  const configuredUrls = nodes.flatMap(
+    ({ report }) => report?.settings.get('initial-advertise-peer-urls')?.split(',') ?? [],
+  );
   const lineage = {
     memberIds: [...memberIds, ...(remembered ? memory.memberIds : [])],
+    addresses: [
+      ...[...nodes, ...memory.hosts].flatMap(host => [host.name, host.address]),
+      ...hostsInUrls([...urls, ...configuredUrls]),
+    ],
     names: [name, ...members.map(member => member.name), ...nodes.map(node => node.name)],
     sinceMs,
   };
   const backups = snapshots && (await chooseBackups(snapshots, lineage));
-  const urls = members.flatMap(({ peerUrls }) => peerUrls);
   const ofRuns = views.filter(({ view }) =>
     view.members.some(({ peerUrl }) => urls.some(url => sameUrl(url, peerUrl))),
   );

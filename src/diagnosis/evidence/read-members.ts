@@ -90,13 +90,15 @@ export const placed = (cluster: Cluster, probe: Probe): PlacedCluster => ({
   members: cluster.members.map(member => ({ ...member, node: nodeOf(probe, member) })),
 });
 
-/** Whom the logs of the nodes name; without any, the members of the last look. */
+/** The members that the logs on the cluster's nodes name; without any, the members of the last look. */
 export function lastKnownMembers(
   nodes: readonly NodeState[],
   memory: Memory,
   probe: Probe,
 ): readonly { node: string | undefined }[] {
-  const peers = nodes.flatMap(({ report }) => [...(report?.peers ?? [])]);
+  const { clusterId } = memory.seen;
+  const ofCluster = nodes.filter(({ report }) => clusterId === '' || report?.data.owner?.clusterId === clusterId);
+  const peers = ofCluster.flatMap(({ report }) => [...(report?.peers ?? [])]);
   const named = peers.map(([id, url]) => hostOfMember(probe, id, [url]));
   return (named.length > 0 ? named : memory.hosts.map(({ name }) => probe.hostAt(name))).map(node => ({ node }));
 }

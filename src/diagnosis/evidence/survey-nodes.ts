@@ -10,6 +10,8 @@ export interface SurveyedNodes extends Pick<Situation, 'storedCluster' | 'undeci
   /** If no member lists the others, each node has the status that its own etcd reports. */
   readonly nodes: readonly NodeState[];
   readonly strangers: readonly Stranger[];
+  /** The nodes with a member or with data of another cluster, whether its etcd runs or not. */
+  readonly foreignNodes?: readonly string[];
 }
 
 /** Asks nothing if there is a quorum and every etcd that runs is a healthy member. */
@@ -38,7 +40,8 @@ export async function surveyNodes(
     cluster: other,
     nodes: running.filter(({ name }) => other.hosts.includes(name)),
   }));
-  if (cluster) return { nodes, strangers };
+  const foreignNodes = survey.clusters.filter(one => one !== chosenCluster(survey)).flatMap(({ hosts }) => hosts);
+  if (cluster) return { nodes, strangers, foreignNodes };
 
   const ownHosts = survey.hosts.filter(({ name }) => chosenCluster(survey)?.hosts.includes(name));
   const withStatus = (node: NodeState): NodeState => {
@@ -47,16 +50,15 @@ export async function surveyNodes(
     return status ? { ...node, status } : node;
   };
   const stored = storedClusterIn(survey);
-  return { nodes: nodes.map(withStatus), strangers, storedCluster: stored && placed(stored, probe) };
+  return { nodes: nodes.map(withStatus), strangers, foreignNodes, storedCluster: stored && placed(stored, probe) };
 }
 
 /** Leaves out the nodes of other clusters, unless a member of the user's cluster belongs there. */
 export function withoutStrangers(
-  { nodes, strangers }: SurveyedNodes,
+  { nodes, foreignNodes = [] }: SurveyedNodes,
   memberNodes: readonly string[],
 ): readonly NodeState[] {
-  const isStrange = ({ name }: NodeState): boolean => strangers.some(({ cluster }) => cluster.hosts.includes(name));
-  return nodes.filter(node => !isStrange(node) || memberNodes.includes(node.name));
+  return nodes.filter(({ name }) => !foreignNodes.includes(name) || memberNodes.includes(name));
 }
 
 /** The nodes that had a member at the last look and still have data. A cluster that was founded anew may not list them. */

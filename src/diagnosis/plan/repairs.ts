@@ -14,7 +14,7 @@ const allVoters = ({ cluster }: PlanState): readonly string[] => votersOf(cluste
 
 const start: Remedy = {
   cures: STOPPED,
-  propose(finding, state) {
+  propose(finding, state, { isPresumed }) {
     const cures = state.open.filter(one => isStop(one) && blockersOf(state, one.memberId).every(isStop));
     if (!cures.includes(finding) || majorityLost(state).length > 0) return undefined;
     // Started too early, members only wait. But a renewal of certificates waits for them in turn.
@@ -25,7 +25,12 @@ const start: Remedy = {
     const node = nodesOf(cures).toSorted();
     // BCM restarts the members that still run when the overlay gains a node.
     const runsOn = state.cluster.members.some(({ health }) => health === 'healthy');
-    const allow = runsOn && cures.some(({ kind }) => kind === 'overlay-emptied') ? ['voters-down'] : [];
+    const refillsOverlay = cures.some(({ kind }) => kind === 'overlay-emptied');
+    const restartsOnlyAbsent = refillsOverlay && !runsOn && state.open.some(one => effectOf(one) === 'away');
+    if (restartsOnlyAbsent && !state.givesUp) return undefined;
+    // The guard cannot read the cluster from members that are away, or that wait for a quorum.
+    const isUnseen = restartsOnlyAbsent || (refillsOverlay && runsOn && isPresumed);
+    const allow = [...(refillsOverlay && runsOn ? ['voters-down'] : []), ...(isUnseen ? ['unseen'] : [])];
     return {
       action: `start etcd on ${node.join(', ')}`,
       run: { playbook: 'start-member', inputs: { node }, allow },

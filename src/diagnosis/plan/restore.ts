@@ -5,7 +5,7 @@ import { revisionOf } from '../../etcd/model/cluster.ts';
 import { problemsOf } from '../../etcd/model/problems.ts';
 import { EMPTY_REVISION } from '../../etcd/model/survey/clusters.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import type { Snapshot } from '../backups/choose.ts';
+import { ownerInName, type Snapshot } from '../backups/choose.ts';
 import { type Evidence, type ExaminedNode, isExamined } from '../checks/check.ts';
 import { lossOf } from '../checks/identity.ts';
 import { refoundingIn, revisionOn } from '../checks/started-empty.ts';
@@ -16,10 +16,14 @@ import type { Proposal, Remedy } from './remedy.ts';
 import { blockersOf, type PlanState, withMembers, withoutAlarms, withVoters } from './state.ts';
 
 /** By the rule with which `restore-cluster` refuses to lose data. */
-function isNewer({ revision = -1, report }: ExaminedNode, snapshot: Snapshot | undefined): boolean {
-  if (revision >= 0) return revision > Math.max(snapshot?.revision ?? 0, EMPTY_REVISION);
-  return report.data.writtenMs > (snapshot?.writtenMs ?? 0);
+function isNewer({ revision, report }: ExaminedNode, snapshot: Snapshot | undefined): boolean {
+  // The revision is read only without a quorum.
+  if (revision === undefined) return report.data.writtenMs > (snapshot?.writtenMs ?? 0);
+  return revision < 0 || revision > Math.max(snapshot?.revision ?? 0, EMPTY_REVISION);
 }
+
+/** A restore asks before it replaces data that the snapshot does not continue, unless they are empty. */
+const allowanceFor = (revision: number): readonly string[] => (revision > EMPTY_REVISION ? ['newer-data'] : []);
 
 /** The nodes of the restored cluster, an odd number; and those that ran the old one and do not answer. */
 function nodesFor(state: PlanState, { nodes }: Evidence): { nodes: readonly string[]; lost: readonly string[] } {
@@ -122,7 +126,10 @@ const afterLossOfMajority: Remedy = {
     if (nodesFor(state, evidence).nodes.length === 0) return noSnapshot(finding, state, evidence);
     if (newest) return save(newest.name, state, evidence);
     if (!snapshot) return noSnapshot(finding, state, evidence);
-    return restore(snapshot, state, evidence, newer.length > 0 ? ['newer-data'] : []);
+    if (newer.length > 0) return restore(snapshot, state, evidence, ['newer-data']);
+    const isOfOtherMembers = snapshot !== evidence.backups?.newest;
+    const revision = Math.max(0, ...evidence.nodes.map(node => node.revision ?? 0));
+    return restore(snapshot, state, evidence, isOfOtherMembers ? allowanceFor(revision) : []);
   },
 };
 
@@ -134,7 +141,8 @@ function newestFirst(a: ExaminedNode, b: ExaminedNode): number {
 /** If the new cluster has outgrown the old data, both hold something of value. */
 function overNewCluster(snapshot: Snapshot, revision: number, ...context: [Finding, PlanState, Evidence]): Proposal {
   const [finding, state, evidence] = context;
-  if (revision <= snapshot.revision || !canRestore(evidence)) return restore(snapshot, state, evidence);
+  if (revision <= snapshot.revision || !canRestore(evidence))
+    return restore(snapshot, state, evidence, allowanceFor(revision));
   const command = formatCommand(restoreCommand(snapshot.path, state, evidence, ['newer-data']), evidence.site);
   return deadEnd(
     finding,
@@ -150,9 +158,12 @@ const afterEmptyStart: Remedy = {
     if (!refounding || node === undefined) return undefined;
     if (state.savedFrom !== undefined) return restore(undefined, state, evidence);
     // An older snapshot may lack writes, and one of another member may hold the data of the new cluster.
-    const snapshot = evidence.backups?.all.find(
-      ({ path, takenMs }) => path.includes(`/etcd-${node}-`) && takenMs > refounding.foundedMs,
+    const isNameShared = evidence.nodes.some(
+      ({ name, report }) => name !== node && report?.settings.get('name') === node,
     );
+    const isOfNode = ({ path, revision }: Snapshot): boolean =>
+      ownerInName(path) === node && (!isNameShared || revision === revisionOn(node, evidence));
+    const snapshot = evidence.backups?.all.find(one => isOfNode(one) && one.takenMs > refounding.foundedMs);
     if (!snapshot) return save(node, state, evidence);
     const newRevision = Math.max(...refounding.founders.map(founder => revisionOn(founder, evidence)));
     return overNewCluster(snapshot, newRevision, finding, state, evidence);

@@ -1,15 +1,13 @@
 import { Failure } from '../../core/failure.ts';
-import { valueIfRead } from '../model/answer.ts';
+import { type Answer, valueIfRead } from '../model/answer.ts';
 import type { Cluster, Member, MemberHash, MemberStatus, ObservedMember } from '../model/cluster.ts';
 import { displayName, votersOf } from '../model/cluster.ts';
 import type { Client } from './client.ts';
-import { readHash, readStatus } from './reads.ts';
+import { readCommittedRevision, readHash, readStatus } from './reads.ts';
 
 /** Compactions move on while hashes are taken; so often it is tried to get them all from the same one. */
 const ATTEMPTS = 5;
 const PAUSE_MS = 1000;
-/** Long enough for a write that is being applied to be counted in both the revision and the index. */
-const SETTLE_MS = 250;
 
 /**
  * The hash that the data of all voters have at one revision. Only this finds an acknowledged write that one of them lost:
@@ -90,24 +88,17 @@ async function withCurrentStatus(client: Client, voters: readonly Voter[]): Prom
 
 const revisionOf = ({ status }: Voter): number => status?.revision ?? 0;
 
-const indexOf = ({ status }: Voter): number => status?.raftAppliedIndex ?? 0;
-
-/**
- * Returns the voters that have applied the entries of a write that another voter has, and still lack its revision. A member reads its revision
- * and its index at different moments, and even reading the alarms moves the index. So each number comes from a later reading than the one
- * that it is compared with.
- */
-async function findLackingWrites(client: Client, voters: readonly Voter[]): Promise<readonly Voter[]> {
+/** A linearizable read waits until the member has applied every committed write. One that is still behind then has skipped some. */
+async function findLackingWrites(client: Client, voters: readonly Voter[]): Promise<Answer<readonly Voter[]>> {
   const newest = Math.max(...voters.map(revisionOf));
-  if (voters.every(voter => !voter.status || revisionOf(voter) === newest)) return [];
-  const second = await withCurrentStatus(client, voters);
-  const ahead = second.filter(voter => revisionOf(voter) >= newest);
-  if (ahead.length === 0 || ahead.length === voters.length) return [];
-  const index = Math.max(...ahead.map(indexOf));
-  await client.probe.clock.sleep(SETTLE_MS, client.probe.signal);
-  const third = await withCurrentStatus(client, voters);
-  const lacking = third.filter(voter => indexOf(voter) >= index && revisionOf(voter) < newest).map(({ id }) => id);
-  return voters.filter(({ id }) => lacking.includes(id));
+  const behind = voters.filter(voter => voter.status && revisionOf(voter) < newest);
+  const lacking: Voter[] = [];
+  for (const voter of behind) {
+    const revision = await readCommittedRevision(client, voter.clientUrls);
+    if ('why' in revision) return { why: `${displayName(voter)}: ${revision.why}` };
+    if (revision.value < newest) lacking.push(voter);
+  }
+  return { value: lacking };
 }
 
 /**
@@ -116,7 +107,8 @@ async function findLackingWrites(client: Client, voters: readonly Voter[]): Prom
  */
 async function compare(client: Client, voters: readonly Voter[]): Promise<Looked> {
   const lacking = await findLackingWrites(client, voters);
-  const revision = Math.min(...voters.filter(voter => !lacking.includes(voter)).map(revisionOf));
+  if ('why' in lacking) return lacking;
+  const revision = Math.min(...voters.filter(voter => !lacking.value.includes(voter)).map(revisionOf));
   const answers = await Promise.all(voters.map(voter => hashAt(Math.min(revision, revisionOf(voter)), client, voter)));
   const hashes: NamedHash[] = [];
   for (const [i, voter] of voters.entries()) {

@@ -171,6 +171,17 @@ export async function readHash(
   });
 }
 
+/** The revision of one member, once it has applied everything that the cluster has committed. */
+export async function readCommittedRevision(client: Client, endpoints: readonly string[]): Promise<Answer<number>> {
+  return attempt(async () => {
+    const out = await readEtcdctl(client, ['get', 'health'], { endpoints });
+    const answer = out.code === 0 ? parseEtcdJson(out.stdout) : undefined;
+    return answer === undefined
+      ? { why: lastLine(out.stderr) }
+      : { value: numberIn(mapIn(mapIn(answer).header).revision) };
+  });
+}
+
 /** Turns a failure to reach the host into an answer. */
 export async function attempt<T>(read: () => Promise<Answer<T>>): Promise<Answer<T>> {
   try {

@@ -1,9 +1,9 @@
-import { posix } from 'node:path';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { readDataRevision } from '../../diagnosis/evidence/data-revision.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
+import { databaseIn } from '../../etcd/client/stored-database.ts';
 import { PATH } from '../paths.ts';
 import { modifiedAt } from './written-at.ts';
 
@@ -30,11 +30,8 @@ export const etcdDataCheck = observe<typeof params, typeof returns>({
   foresees: true,
   readsData: true,
   summary: "Finds out how recent etcd's data on a host is, whether etcd runs there or not.",
-  description: [
-    'A running member is asked for its revision, which needs no quorum. Otherwise its database is read. A member that waits for a quorum answers no requests',
-    'and locks its database. A small database is then read from a copy, so that the empty database of a reinstalled member does not count as new data. For a',
-    'large one, only the modification time is known.',
-  ].join('\n'),
+  description:
+    'A running member is asked for its revision, which needs no quorum. Otherwise a few pages of its database are read, which also works while a member that waits for a quorum has locked it.',
   params,
   returns,
   examples: [
@@ -44,7 +41,7 @@ export const etcdDataCheck = observe<typeof params, typeof returns>({
     },
   ],
   async observe(probe, { data_dir, environment_module }) {
-    const path = posix.join(data_dir, 'member/snap/db');
+    const path = databaseIn(data_dir);
     const written_at = await modifiedAt(probe, path);
     const revision =
       written_at === '' ? 0 : await readDataRevision(probe, accessOf(probe, { environment_module }), data_dir);

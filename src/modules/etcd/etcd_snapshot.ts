@@ -16,11 +16,19 @@ import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { readStatus } from '../../etcd/client/reads.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
 import { saveSnapshot } from '../../etcd/client/snapshot/save.ts';
+import { databaseIn } from '../../etcd/client/stored-database.ts';
 import type { Cluster, ObservedMember } from '../../etcd/model/cluster.ts';
 import { displayName, fingerprint, votersOf } from '../../etcd/model/cluster.ts';
 import { bytesIn } from '../../host/transfer.ts';
 import { PATH } from '../paths.ts';
-import { deleteOlder, keepParam } from '../retention.ts';
+import {
+  applyRetention,
+  describeRetention,
+  keepParam,
+  NOTHING_DELETED,
+  type Retention,
+  retentionFields,
+} from '../retention.ts';
 
 const params = Type.Object(
   {
@@ -78,7 +86,10 @@ const returns = Type.Object({
     description:
       "The mount point at which nothing is mounted, so that the file is on the host's own disk; otherwise empty.",
   }),
-  deleted: Type.Array(Type.String(), { description: 'Older snapshots that were deleted because of `keep`.' }),
+  may_lack_writes: Type.Boolean({
+    description: 'True if it is a copy of the database of a stopped member, whose log may hold later writes.',
+  }),
+  ...retentionFields,
   taken_at_ms: Type.Integer({ description: 'The start time, in milliseconds since the epoch.' }),
 });
 
@@ -104,7 +115,7 @@ export const etcdSnapshot = act<typeof params, typeof returns>({
     },
   ],
   leaves: ({ host, path }) => [{ host, path }],
-  warning: ownDiskWarning,
+  warning: snapshotWarning,
   repeat: () => 'safe',
   risks: noRisks,
   lint: ({ without_quorum, member }) =>
@@ -148,33 +159,41 @@ async function reusable(probe: Probe, p: Static<typeof params>): Promise<Static<
   const { dir, base } = posix.parse(earlier.path);
   // The host that took it may be the one that has been removed since.
   const bytes = await bytesIn(otherHost(probe, earlier.host), dir, base).catch(describeFailure);
-  return bytes === earlier.size ? { ...earlier, membership: fingerprint(cluster.members), deleted: [] } : undefined;
+  return bytes === earlier.size
+    ? { ...earlier, membership: fingerprint(cluster.members), ...NOTHING_DELETED }
+    : undefined;
 }
 
 /** In check mode, for a snapshot that an earlier task would have taken. */
 const NOT_TAKEN_YET: Static<typeof returns> = {
   ...{ path: '', sha256: '', member: '', member_id: '', host: '', cluster_id: '', membership: '', unmounted: '' },
-  ...{ size: 0, revision: 0, taken_at_ms: 0, deleted: [] },
+  ...{ size: 0, revision: 0, taken_at_ms: 0, may_lack_writes: false, ...NOTHING_DELETED },
 };
 
 export { params as snapshotParams, returns as snapshotResult };
 
-export function ownDiskWarning({ host, path, unmounted }: Static<typeof returns>): string | undefined {
+export function snapshotWarning(result: Static<typeof returns>): string | undefined {
+  const warnings = [ownDiskWarning(result), lastWritesWarning(result), describeRetention(result, result.host)];
+  return warnings.filter(Boolean).join('\n') || undefined;
+}
+
+function lastWritesWarning({ may_lack_writes, member }: Static<typeof returns>): string | undefined {
+  if (!may_lack_writes) return undefined;
+  return `etcd on ${member} does not answer, so the snapshot is a copy of its database. If etcd was killed or the host lost power, the writes of its last 100 ms or so are only in its log, and the snapshot lacks them. Keep the data directory until you know that you do not need them`;
+}
+
+function ownDiskWarning({ host, path, unmounted }: Static<typeof returns>): string | undefined {
   if (!unmounted) return undefined;
   return `${unmounted} is not mounted on ${host}, so the snapshot ${path} is on that node's own disk and would be lost with it; copy it elsewhere before you mount ${unmounted}`;
 }
 
 export async function takeSnapshot(host: Host, p: Static<typeof params>): Promise<Static<typeof returns>> {
   const taken = p.without_quorum ? await takeAlone(host, p) : await take(host, p, []);
-  const deleted = await deleteOlder(otherHost(host, taken.host), p.directory.replace(/(?<!\/)\/+$/, ''), {
-    keep: p.keep,
-    prefix: `etcd-${taken.member}-`,
-    fresh: taken.path,
-  });
-  return { ...taken, deleted: [...deleted] };
+  const series = { keep: p.keep, prefix: `etcd-${taken.member}-`, fresh: taken.path, holds: 'snapshots' } as const;
+  return { ...taken, ...(await applyRetention(otherHost(host, taken.host), series)) };
 }
 
-type Taken = Omit<Static<typeof returns>, 'deleted'>;
+type Taken = Omit<Static<typeof returns>, keyof Retention>;
 
 /** Tries another voter if one fails, because it can be the one with the problem. `failed` are the IDs of those that did. */
 async function take(host: Host, p: Static<typeof params>, failed: readonly string[]): Promise<Taken> {
@@ -199,6 +218,7 @@ async function take(host: Host, p: Static<typeof params>, failed: readonly strin
       cluster_id: cluster.id,
       membership: fingerprint(cluster.members),
       taken_at_ms: takenAtMs,
+      may_lack_writes: false,
     };
   } catch (error) {
     if (!(error instanceof Failure) || error instanceof Cancelled || p.member !== undefined) throw error;
@@ -216,10 +236,7 @@ async function takeAlone(host: Host, { member = host.name, ...p }: Static<typeof
   const client = await openClient(on, accessOf(on, p));
   const status = await readStatus(client, client.endpoints);
   const takenAtMs = host.clock.now();
-  const from =
-    'value' in status
-      ? { endpoint: client.endpoints[0] ?? '' }
-      : { database: posix.join(p.data_dir, 'member/snap/db') };
+  const from = 'value' in status ? { endpoint: client.endpoints[0] ?? '' } : { database: databaseIn(p.data_dir) };
   const saved = await saveSnapshot(on, client, {
     from,
     bytes: 'value' in status ? status.value.dbSizeBytes : 0,
@@ -227,7 +244,8 @@ async function takeAlone(host: Host, { member = host.name, ...p }: Static<typeof
     name: `etcd-${member}-${stampOf(takenAtMs)}`,
   });
   const [member_id, cluster_id] = 'value' in status ? [status.value.memberId, status.value.clusterId] : ['', ''];
-  return { ...saved, member, member_id, host: on.name, cluster_id, membership: '', taken_at_ms: takenAtMs };
+  const source = { member, member_id, host: on.name, cluster_id, membership: '' };
+  return { ...saved, ...source, taken_at_ms: takenAtMs, may_lack_writes: 'database' in from };
 }
 
 const healthyVoters = (cluster: Cluster, except: readonly string[]): readonly ObservedMember[] =>

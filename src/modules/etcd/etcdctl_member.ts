@@ -5,10 +5,11 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
+import { hostOfMember } from '../../core/survey/placement.ts';
 import { accessOf, givenAccess } from '../../etcd/client/access.ts';
 import { ASSUMED_ID } from '../../etcd/client/assumed.ts';
 import { addLearner, removeMember } from '../../etcd/client/change.ts';
-import { memberName } from '../../etcd/client/find-member.ts';
+import { memberName, nodeOf } from '../../etcd/client/find-member.ts';
 import { etcdctlLine, etcdctlWord } from '../../etcd/client/manual-steps.ts';
 import { promote } from '../../etcd/client/promote.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
@@ -99,8 +100,7 @@ export const etcdctlMember = converge<typeof params, typeof returns, Action>({
   },
   async observe(probe, p) {
     const { cluster } = await readCluster(probe, accessOf(probe, p));
-    const wanted = p.name === undefined ? p : { ...p, name: nameMeant(probe, cluster, p.name, p.state) };
-    const seen = compareMembership(cluster, wanted);
+    const seen = compareMembership(cluster, { ...p, ...memberMeant(probe, cluster, p) });
     return probe.diff && seen.kind === 'differs' ? withMembers(seen, cluster) : seen;
   },
   risks(p, action) {
@@ -177,9 +177,17 @@ const waitByHand: Readonly<Record<Exclude<Action['do'], 'none'>, string | undefi
   remove: undefined,
 };
 
-/** Resolves a node's name to its member. A learner with the name of another host was set up by someone else, and may only be removed. */
-function nameMeant(probe: Probe, { members }: Cluster, given: string, state: Params['state']): string {
-  const name = memberName(probe, members, given);
+/**
+ * Resolves a node's name to its member. If the peer URL is on that node, it does not matter who else has the name. A learner
+ * with the name of another host was set up by someone else and may only be removed, unless that host's member has another name.
+ */
+function memberMeant(probe: Probe, { members }: Cluster, { name: given, peer_url, state }: Params) {
+  if (given === undefined) return {};
+  const isPlaced = peer_url !== undefined && hostOfMember(probe, '', [peer_url]) === given;
+  const placed = members.find(member => nodeOf(probe, member) === given);
+  const name = isPlaced ? placed?.name || given : memberName(probe, members, given);
   const isLearner = members.some(member => member.name === name && member.role === 'learner');
-  return state !== 'absent' && isLearner && probe.group('all').includes(name) ? given : name;
+  const isUnclaimed = members.some(member => nodeOf(probe, member) === name && member.name !== name);
+  const isBorrowed = state !== 'absent' && isLearner && probe.group('all').includes(name) && !isUnclaimed;
+  return { name: isBorrowed ? given : name, isPlaced };
 }

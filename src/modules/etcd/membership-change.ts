@@ -14,6 +14,8 @@ export const MIN_VERSION = '3.4.4';
 interface WantedMember {
   readonly name?: string;
   readonly peer_url?: string;
+  /** `peer_url` is on the host that the task names, so another member with that name is not meant. */
+  readonly isPlaced?: boolean;
   readonly state: 'learner' | 'voter' | 'absent';
 }
 
@@ -114,14 +116,15 @@ function toAdd({ name, peer_url: peerUrl }: WantedMember, cluster: Cluster): Dif
 }
 
 /** The member with the given name and peer URL. Throws Failure `wrong-cluster` if these belong to different members. */
-function selectMember(cluster: Cluster, { name, peer_url: url }: WantedMember): Member | undefined {
+function selectMember(cluster: Cluster, { name, peer_url: url, isPlaced }: WantedMember): Member | undefined {
   if (name === undefined && url === undefined)
     throw new Failure('task-failed', 'etcdctl_member needs name or peer_url', {
       hint: 'add one of them',
     });
   const byUrl = url === undefined ? undefined : cluster.members.find(m => hasPeerUrl(m, url));
   // If several members have the name, the URL decides.
-  const byName = byUrl?.name === name ? byUrl : findMember(cluster.members, name === undefined ? {} : { name });
+  const byName =
+    byUrl?.name === name || isPlaced ? byUrl : findMember(cluster.members, name === undefined ? {} : { name });
   if (byUrl && name !== undefined && isStarted(byUrl) && byUrl.name !== name)
     throw otherIdentity(`${url} belongs to the member ${byUrl.name} (${byUrl.id}), not to ${name}`);
   if (byName && url !== undefined && byName !== byUrl)

@@ -10,7 +10,7 @@ import { givenAccess } from '../../etcd/client/access.ts';
 import { accessParams, ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { MODE, OWNER, octal, PATH, pathRefusal, plainPath, timeName } from '../paths.ts';
-import { deleteOlder, keepParam } from '../retention.ts';
+import { applyRetention, describeRetention, keepParam, NOTHING_DELETED, retentionFields } from '../retention.ts';
 import { runChecked } from '../run-checked.ts';
 import { serviceNamed } from '../services.ts';
 
@@ -47,6 +47,7 @@ const params = Type.Object(
 const returns = Type.Object({
   path: Type.String(),
   moved_to: Type.String({ description: "Where the old contents are now; '' if nothing was moved." }),
+  ...retentionFields,
 });
 
 type Params = Static<typeof params>;
@@ -76,6 +77,7 @@ export const directory = converge<typeof params, typeof returns, DirectoryState>
   params,
   returns,
   leaves: ({ moved_to }, host) => (moved_to === '' ? [] : [{ host, path: moved_to }]),
+  warning: describeRetention,
   examples: [
     {
       title: "Empty etcd's data directory (6.1)",
@@ -100,7 +102,8 @@ export const directory = converge<typeof params, typeof returns, DirectoryState>
     const found = await readDirectory(probe, given.path);
     if ('why' in found) return { kind: 'unknown', why: found.why };
     const changes = changesFrom(found, given);
-    if (changes.length === 0) return { kind: 'same', state: found, result: { path: given.path, moved_to: '' } };
+    if (changes.length === 0)
+      return { kind: 'same', state: found, result: { path: given.path, moved_to: '', ...NOTHING_DELETED } };
     if (movesContents(found, given)) await refuseWhileActive(probe, given);
     return { kind: 'differs', state: found, changes };
   },
@@ -134,7 +137,8 @@ export const directory = converge<typeof params, typeof returns, DirectoryState>
         '+',
       ]);
     }
-    if (movedTo !== '') await deleteOlder(host, asideOf(given), { keep: given.keep, prefix: '', fresh: movedTo });
+    const series = { keep: given.keep, prefix: '', fresh: movedTo, holds: 'directories' } as const;
+    const retention = movedTo === '' ? NOTHING_DELETED : await applyRetention(host, series);
     if (given.owner !== undefined || given.group !== undefined) {
       await runChecked(host, [
         'chown',
@@ -144,7 +148,7 @@ export const directory = converge<typeof params, typeof returns, DirectoryState>
       ]);
     }
     if (given.mode !== undefined) await runChecked(host, ['chmod', given.mode, '--', path]);
-    return { moved_to: movedTo };
+    return { moved_to: movedTo, ...retention };
   },
   byHand(given, { host }, found) {
     const path = shellCommand([given.path]);

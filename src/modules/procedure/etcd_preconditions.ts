@@ -236,7 +236,9 @@ async function readBootIds(probe: Probe, asked: readonly string[]): Promise<Boot
 /** A cluster that is stopped has no hosts by which the inventory would know it. */
 function hostsToRead({ of, nodes: wanted }: Params, site: Site, answering: string[]): { readonly via?: string[] } {
   if (of === 'restore-cluster') return { via: answering.length > 0 ? answering : wanted };
-  if (of === 'start-cluster' || (of === 'start-member' && site.nodes.length === 0)) return { via: wanted };
+  if (of === 'start-cluster') return { via: wanted };
+  if (of === 'start-member' && wanted.some(node => !site.nodes.includes(node)))
+    return { via: [...new Set([...site.nodes, ...wanted])] };
   return {};
 }
 

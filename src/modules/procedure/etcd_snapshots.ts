@@ -1,7 +1,7 @@
 import { noRisks } from '../../core/guard.ts';
 import { act } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import { ownDiskWarning, snapshotParams, snapshotResult, takeSnapshot } from '../etcd/etcd_snapshot.ts';
+import { snapshotParams, snapshotResult, snapshotWarning, takeSnapshot } from '../etcd/etcd_snapshot.ts';
 import { readStatus } from '../etcd/etcd_status.ts';
 
 const { directory, keep } = snapshotParams.properties;
@@ -22,7 +22,7 @@ export const etcdSnapshots = act<typeof params, typeof returns>({
   returns,
   examples: [{ title: 'Keep a week of daily snapshots', yaml: '- etcd_snapshots:\n    keep: 7' }],
   leaves: ({ snapshots }) => snapshots.map(({ host, path }) => ({ host, path })),
-  warning: ({ snapshots }) => snapshots.flatMap(one => ownDiskWarning(one) ?? []).join('. ') || undefined,
+  warning: ({ snapshots }) => snapshots.flatMap(one => snapshotWarning(one) ?? []).join('\n') || undefined,
   repeat: () => 'safe',
   risks: noRisks,
   async apply(host, given) {

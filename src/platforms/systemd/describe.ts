@@ -2,12 +2,16 @@
 
 import { posix } from 'node:path';
 import type { EtcdCluster } from '../../core/cluster.ts';
-import { Failure, Unreachable } from '../../core/failure.ts';
+import { Cancelled, Failure, Unreachable } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import { valuesWithin } from '../../core/limits/within.ts';
 import { isStopped } from '../../core/platform/service.ts';
+import { reachableHosts } from '../../etcd/client/ask-hosts.ts';
 import { describeFailure, otherHost } from '../../etcd/client/client.ts';
 import { nodeOf } from '../../etcd/client/find-member.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
+import { readKnownCluster } from '../../etcd/client/survey/evidence.ts';
+import { readStoredCluster } from '../../etcd/client/survey/survey.ts';
 import type { Member } from '../../etcd/model/cluster.ts';
 import { type EtcdSettings, effectiveSettings, separateWalDir } from '../../etcd/model/settings.ts';
 import type { Layout, Overrides } from '../description.ts';
@@ -32,12 +36,13 @@ interface Node {
 }
 
 export async function describeUnits(probe: Probe, cluster: EtcdCluster, overrides: Overrides): Promise<Layout> {
-  const hosts = await surveyHosts(probe, probe.group(cluster.group));
+  const reading = readMembers(probe, cluster);
+  const hosts = await readHosts(probe, probe.group(cluster.group), reading);
   const answering = [...hosts.values()].filter(host => host !== undefined);
   if (hosts.size > 0 && answering.length === 0)
     throw new Unreachable([...hosts.keys()].join(', '), 'no host of etcd answers');
   refuseBcm(answering);
-  const members = await readMembers(probe, cluster);
+  const members = await reading;
   const template = templateAmong(answering);
   const isExternal =
     cluster.platform === 'external' || answering.length === 0 || isRunByOthers(answering.map(serviceOn));
@@ -49,9 +54,11 @@ export async function describeUnits(probe: Probe, cluster: EtcdCluster, override
     const own = member && host ? effectiveSettings(host.etcd) : undefined;
     return { name, host, member, settings: host?.member ?? derive?.(identity) ?? own };
   });
-  // Without a list of members, a host that does not answer may run one.
-  const runs = ({ host, member }: Node): boolean =>
-    host && !isExternal ? runsMember(host) || (!template && member !== undefined) : member !== undefined || !members;
+  const possible = members ? [] : await possibleMembers(probe, cluster, hosts);
+  const runs = ({ name, host, member }: Node): boolean =>
+    host && !isExternal
+      ? runsMember(host) || (!template && member !== undefined)
+      : member !== undefined || possible.includes(name);
   const running = nodes.filter(node => assumedToRun(probe, node) ?? runs(node)).map(({ name }) => name);
   return {
     ...layoutOf(nodes, template?.member ?? nodes.find(({ settings }) => settings)?.settings, overrides),
@@ -115,6 +122,42 @@ async function readMembers(probe: Probe, { access }: EtcdCluster): Promise<reado
     describeFailure(error);
     return undefined;
   }
+}
+
+type Hosts = ReadonlyMap<string, EtcdHost | undefined>;
+
+/** Long enough for a host that has come back meanwhile. */
+const GRACE_MS = 500;
+
+/** A spare host that is known to be silent delays nothing, and one that cannot be read counts as silent. */
+async function readHosts(
+  probe: Probe,
+  names: readonly string[],
+  reading: Promise<readonly Member[] | undefined>,
+): Promise<Hosts> {
+  const isSpare = async (name: string): Promise<boolean> =>
+    (await reading)?.every(member => nodeOf(probe, member) !== name) ?? false;
+  const read = async (name: string): Promise<EtcdHost | undefined> => {
+    const wasSilent = reachableHosts(probe, [name]).length === 0;
+    const survey = surveyHosts(probe, [name]).catch(async error => {
+      if (error instanceof Cancelled || !(error instanceof Failure) || !(await isSpare(name))) throw error;
+      return undefined;
+    });
+    if (!wasSilent) return (await survey)?.get(name);
+    const early = await valuesWithin(probe, GRACE_MS, new Map([[name, survey]]));
+    return ((await isSpare(name)) ? early.get(name) : await survey)?.get(name);
+  };
+  const [found] = await Promise.all([Promise.all(names.map(async name => [name, await read(name)] as const)), reading]);
+  return new Map(found);
+}
+
+/** Without a list of members, any host may run one, unless the databases and the last look at the cluster both say otherwise. */
+async function possibleMembers(probe: Probe, { access }: EtcdCluster, hosts: Hosts): Promise<readonly string[]> {
+  const known = await readKnownCluster(probe, access);
+  const isDecidable = known.hosts.length > 0 && [...hosts.values()].includes(undefined);
+  const stored = isDecidable ? await readStoredCluster(probe, access) : undefined;
+  if (!stored) return [...hosts.keys()];
+  return [...known.hosts.map(({ name }) => name), ...stored.members.flatMap(member => nodeOf(probe, member) ?? [])];
 }
 
 /** The settings that a host would get; undefined if they cannot be derived, which `etcd_unit` explains when it matters. */

@@ -1,4 +1,5 @@
 import type { ModuleCase, ScriptedHost } from '../../../src/sdk/testing/module-case.ts';
+import { unreadableDatabase } from '../../support/database-answers.ts';
 
 const SPOOL = '/var/lib/etcd';
 const stat = (path: string): string => `stat -L --format=%a %U %G %F -- ${path}`;
@@ -68,6 +69,8 @@ export const cases: readonly ModuleCase[] = [
       [`mkdir -p -m 0700 -- ${aside}`]: '',
       [move]: '',
       [list(`${SPOOL}.aside`)]: '20260301T000000Z\n20260401T083000Z\nmine\n',
+      ...unreadableDatabase(`${aside}/member/snap/db`),
+      [`test -e ${SPOOL}.aside/20260301T000000Z/member/snap/db`]: { code: 1 },
       [`rm -rf -- ${SPOOL}.aside/20260301T000000Z`]: '',
     }),
     expect: {

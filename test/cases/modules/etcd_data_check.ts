@@ -1,5 +1,5 @@
-import { COPY_STATUS } from '../../../src/host/read-command.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
+import { databaseAnswers, databaseAt, unreadableDatabase } from '../../support/database-answers.ts';
 import { answersOn, environment, type FakeCluster, NODE1, NODE2 } from '../../support/etcd-answers.ts';
 
 const DB = '/var/lib/etcd/member/snap/db';
@@ -11,10 +11,6 @@ const silent = Object.fromEntries(
     .filter(words => words.endsWith(PORT))
     .map(words => [words, { code: 124 }]),
 );
-const status = `/cm/etcdctl snapshot status ${DB} --write-out=json`;
-const locked = { [status]: { code: 124 }, [status.replace('etcdctl', 'etcdutl')]: { code: 127 } };
-const copied = (tool: string) => `sh -c ${COPY_STATUS} sh ${DB} /cm/${tool}`;
-const large = { [copied('etcdctl')]: { code: 3 }, [copied('etcdutl')]: { code: 3 } };
 const stopped = (answers: Readonly<Record<string, string | Answer>>) => ({
   node001: { answers: { ...written, ...environment('node001'), ...silent, ...answers } },
 });
@@ -48,21 +44,21 @@ export const cases: readonly ModuleCase[] = [
     expect: { result: { revision: 42 } },
   },
   {
-    name: 'one that is stopped',
+    name: 'one that is stopped, or waits for a quorum',
     params: {},
-    hosts: stopped({ ...large, [status]: '{"hash":1,"revision":17,"totalKey":3,"totalSize":20480000}' }),
+    hosts: stopped(databaseAnswers(DB, databaseAt(17))),
     expect: { result: { revision: 17, written_at: at } },
   },
   {
     name: 'one that BCM began anew on an empty disk, and that waits for a quorum',
     params: {},
-    hosts: stopped({ ...locked, [copied('etcdctl')]: '{"hash":1,"revision":0,"totalKey":0,"totalSize":20480}' }),
+    hosts: stopped(databaseAnswers(DB, databaseAt(1))),
     expect: { result: { revision: 0, written_at: at } },
   },
   {
-    name: 'one that was started without quorum, and keeps a large database to itself',
+    name: 'one whose database is damaged',
     params: {},
-    hosts: stopped({ ...locked, ...large }),
+    hosts: stopped(unreadableDatabase(DB)),
     expect: { result: { revision: -1, written_at: at } },
   },
   {

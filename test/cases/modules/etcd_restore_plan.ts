@@ -1,6 +1,7 @@
 import type { Json } from '../../../src/core/value.ts';
 import { SNAPSHOT_SUMS } from '../../../src/host/read-command.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
+import { databaseAnswers, databaseAt, unreadableDatabase } from '../../support/database-answers.ts';
 import { environment } from '../../support/etcd-answers.ts';
 import { list, SPOOL, tree } from '../../support/member-copy.ts';
 import { NO_RECORD } from '../../support/restore-record.ts';
@@ -10,6 +11,7 @@ type Fields = Readonly<Record<string, Json>>;
 type Answers = Readonly<Record<string, string | Answer>>;
 
 const SHA = 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';
+const DATABASE = `${SPOOL}/member/snap/db`;
 const BILLION = 1_000_000_000;
 const nowMs = Date.UTC(2026, 3, 1, 9);
 const nodes = ['node001', 'node002', 'node003'];
@@ -34,7 +36,11 @@ const version = (text: string): Answers => ({ '/cm/etcdctl version': `etcdctl ve
 
 /** A cluster of etcd 3.5.16 that has lost its majority; `last`: what node003 answers differently. */
 function planning(name: string, params: Fields, expect: ModuleCase['expect'], last: Answers = {}): ModuleCase {
+  const data = (params.data ?? dataAt(40, 0, 0)) as ReturnType<typeof dataAt>;
   const answersOf = (node: string): Answers => ({
+    ...databaseAnswers('/s.db', databaseAt(40)),
+    ...databaseAnswers(DATABASE, databaseAt((data.find(({ host }) => host === node)?.revision ?? 0) % BILLION)),
+    'test -f /s.db': '',
     ...environment(node),
     ...version('3.5.16'),
     [SETTINGS_COMMAND]: settingsPrinted({ flags: [`--data-dir=${SPOOL}`] }),
@@ -45,7 +51,7 @@ function planning(name: string, params: Fields, expect: ModuleCase['expect'], la
   });
   const usual = {
     ...{ nodes, old_nodes: nodes, snapshot, site, earlier: { record: NO_RECORD }, cluster: cluster(1) },
-    ...{ data: dataAt(40, 0, 0), overlay: { categories: [], all_head_nodes: false }, api_servers: apiServer(true) },
+    ...{ data, overlay: { categories: [], all_head_nodes: false }, api_servers: apiServer(true) },
   };
   const hosts = Object.fromEntries(nodes.map(node => [node, { answers: answersOf(node) }]));
   return { name, nowMs, params: { ...usual, ...params }, hosts, expect };
@@ -73,6 +79,18 @@ export const cases: readonly ModuleCase[] = [
     {
       result: { bump_revision: BILLION + 50, newer_node: 'node002', newer_data: `revision 90, written ${written_at}` },
     },
+  ),
+  planning(
+    'data that cannot be read may be newer',
+    { data: dataAt(40, 0, -1) },
+    { result: { newer_node: 'node003', newer_data: `written ${written_at}` } },
+    unreadableDatabase(DATABASE),
+  ),
+  planning(
+    'older data of another history',
+    { data: dataAt(40, 0, 20) },
+    { result: { newer_node: 'node003', newer_data: `revision 20, written ${written_at}` } },
+    databaseAnswers(DATABASE, databaseAt(20, 'after an empty start')),
   ),
   planning(
     'a cluster without any key has no newer data',
@@ -113,7 +131,7 @@ export const cases: readonly ModuleCase[] = [
   planning(
     'the same snapshot twice',
     { ...healthy, despite_quorum: true, earlier: earlier({}) },
-    { result: { restores: true, newer_node: 'node003' } },
+    { result: { restores: true, newer_node: 'node001' } },
   ),
   planning(
     'the same snapshot twice, without being told to',

@@ -1,5 +1,6 @@
 import { COPY_DATABASE, SAVE_SNAPSHOT } from '../../../src/etcd/client/snapshot/save.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
+import { databaseAnswers, databaseAt } from '../../support/database-answers.ts';
 import type { FakeCluster } from '../../support/etcd-answers.ts';
 import { answersOn, CLUSTER_ID, environment, etcdctl, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
 
@@ -127,6 +128,10 @@ export const cases: readonly ModuleCase[] = [
             'kube-default.restored.json',
             '',
           ].join('\n'),
+          ...databaseAnswers(`${directory}/etcd-node001-20220401000000`, databaseAt(10)),
+          ...databaseAnswers(`${directory}/etcd-node001-20220402000000-2`, databaseAt(20)),
+          ...databaseAnswers(`${directory}/etcd-node001-20220403000000`, databaseAt(30)),
+          ...databaseAnswers(`${directory}/etcd-node001-20220405123713`, databaseAt(40)),
           [`rm -rf -- ${directory}/etcd-node001-20220402000000-2 ${directory}/etcd-node001-20220401000000`]: '',
         },
       },

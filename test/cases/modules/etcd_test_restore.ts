@@ -8,7 +8,7 @@ const directory = '/backups';
 const NAME = 'etcd-node001-20220405123713';
 const PATH = `${directory}/${NAME}`;
 const SHA = 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';
-const FIND = `find ${directory}/ -maxdepth 1 -type f -name etcd-* -printf %s %T@ %p\\0`;
+const FIND = `find ${directory}/ -maxdepth 1 -type f -printf %s %T@ %p\\0`;
 const SUMS = `sh -c ${SNAPSHOT_SUMS} sh ${PATH}`;
 const RESTORE = [
   `sh -c ${TEST_RESTORE} sh /var/tmp 262185 /cm/local/apps/etcd/current/bin/etcd /cm/etcdctl /cm/etcdctl snapshot restore ${PATH}`,

@@ -7,14 +7,14 @@ import type { PlacedSnapshot } from '../../../src/diagnosis/backups/on-hosts.ts'
 const HOUR_MS = 3_600_000;
 const NOW_MS = Date.UTC(2026, 0, 2);
 const lineages = [
-  { cluster: 'blue', memberIds: ['a1'], names: ['blue', 'node001'] },
-  { cluster: 'green', memberIds: ['b2'], names: ['green', 'node002'] },
+  { cluster: 'blue', memberIds: ['a1'], addresses: ['10.0.0.1'], names: ['blue', 'node001'] },
+  { cluster: 'green', memberIds: ['b2'], addresses: ['10.0.0.2'], names: ['green', 'node002'] },
 ];
 
 function snapshot(owner: string, hoursAgo: number, more: Partial<PlacedSnapshot>): PlacedSnapshot {
   const takenMs = NOW_MS - hoursAgo * HOUR_MS;
   const path = `/backups/etcd-${owner}-${new Date(takenMs).toISOString().replace(/\D/g, '').slice(0, 14)}`;
-  const usual = { sizeBytes: 20_512, revision: 1, memberIds: ['a1'], hosts: ['headnode', 'node001'] };
+  const usual = { sizeBytes: 20_512, revision: 1, memberIds: ['a1'], peerUrls: [], hosts: ['headnode', 'node001'] };
   return { path, takenMs, writtenMs: takenMs + 1000, ...usual, ...more };
 }
 
@@ -23,7 +23,7 @@ test('snapshots are listed by cluster and revision, with those of former members
   const snapshots = [
     snapshot('green', 3, { revision: 9000, memberIds: ['b2'] }),
     snapshot('blue', 4, { revision: 600 }),
-    snapshot('blue', 30, { revision: 8000, memberIds: ['gone'] }),
+    snapshot('blue', 30, { revision: 8000, memberIds: ['gone'], peerUrls: ['https://10.0.0.1:2380'] }),
     snapshot('node001', 5, { revision: 0, memberIds: [], sizeBytes: 0, damage: 'it is empty' }),
     snapshot('other', 6, { memberIds: ['c3'] }),
     tested,

@@ -38,11 +38,20 @@ export interface KeyValue {
   readonly lease: string | undefined;
 }
 
+/** A put that a later change has replaced, or a deletion, which has no entry. */
+export interface PastChange {
+  readonly key: string;
+  readonly revision: number;
+  readonly entry?: KeyValue;
+}
+
 export interface Database {
   readonly revision: number;
   /** Earlier revisions cannot be read. */
   readonly compactedAt: number;
   readonly keys: ReadonlyMap<string, KeyValue>;
+  /** Kept until the history is compacted. */
+  readonly past: readonly PastChange[];
   /** The time to live in seconds, by ID. */
   readonly leases: ReadonlyMap<string, number>;
   readonly roles: readonly string[];
@@ -69,6 +78,7 @@ export const EMPTY_DATABASE: Database = {
   revision: 1,
   compactedAt: 0,
   keys: new Map(),
+  past: [],
   leases: new Map(),
   roles: [],
   fullIds: [],
@@ -87,20 +97,23 @@ export function withKey(database: Database, key: string, value: string, lease?: 
   const [createRevision, version] = [old?.createRevision ?? revision, (old?.version ?? 0) + 1];
   const entry: KeyValue = { value, revision, createRevision, version, lease };
   const historyBytes = database.historyBytes + (old?.value.length ?? 0);
-  return { ...database, revision, historyBytes, keys: new Map(database.keys).set(key, entry) };
+  const past = old ? [...database.past, { key, revision: old.revision, entry: old }] : database.past;
+  return { ...database, revision, historyBytes, past, keys: new Map(database.keys).set(key, entry) };
 }
 
 export function withoutKeys(database: Database, isDeleted: (key: string, entry: KeyValue) => boolean): Database {
   const keys = new Map(database.keys);
+  const past = [...database.past];
   let { historyBytes } = database;
   for (const [key, entry] of database.keys) {
     if (!isDeleted(key, entry)) continue;
     keys.delete(key);
+    past.push({ key, revision: entry.revision, entry }, { key, revision: database.revision + 1 });
     historyBytes += entry.value.length;
   }
   return keys.size === database.keys.size
     ? database
-    : { ...database, keys, historyBytes, revision: database.revision + 1 };
+    : { ...database, keys, past, historyBytes, revision: database.revision + 1 };
 }
 
 /** Applies to `database` the changes of keys that have turned `before` into `after`. */
@@ -121,7 +134,7 @@ export function withoutLease(database: Database, lease: string): Database {
 export function compacted(database: Database, revision: number): Database {
   checkRevision(database, revision);
   if (revision === database.compactedAt) throw new EtcdError(COMPACTED);
-  return { ...database, compactedAt: revision, historyBytes: 0 };
+  return { ...database, compactedAt: revision, historyBytes: 0, past: [] };
 }
 
 const COMPACTED = 'etcdserver: mvcc: required revision has been compacted';

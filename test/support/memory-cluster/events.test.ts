@@ -1,6 +1,6 @@
 // How the model behaves in the events that put the identity of the data in doubt.
 import { describe, expect, test } from 'vitest';
-import { readDatabase } from '../../../src/etcd/model/database.ts';
+import { readDatabase } from '../../../src/etcd/model/database/database.ts';
 import { leadingServer, saveSnapshot } from './by-hand.ts';
 import { type ClusterOptions, type MemoryCluster, memoryCluster } from './cluster.ts';
 import { bytesOf } from './commands/bytes.ts';

@@ -131,8 +131,10 @@ function storeOf(cluster: MemoryCluster): SnapshotStore {
       takenMs: file.modifiedAtMs,
       writtenMs: file.modifiedAtMs,
     };
-    if (file.kind !== 'snapshot') return { ...found, revision: 0, memberIds: [], damage: 'it is empty' };
-    return { ...found, revision: file.database.revision, memberIds: file.database.members?.map(({ id }) => id) ?? [] };
+    if (file.kind !== 'snapshot') return { ...found, revision: 0, memberIds: [], peerUrls: [], damage: 'it is empty' };
+    const { revision, members = [] } = file.database;
+    const peerUrls = members.flatMap(member => member.peerUrls);
+    return { ...found, revision, memberIds: members.map(({ id }) => id), peerUrls };
   });
   return { folders: [SNAPSHOTS], list: async () => snapshots, verify: async () => undefined };
 }

@@ -86,20 +86,15 @@ interface Contents {
   readonly size: number;
 }
 
-/** The revision and the number of keys in a snapshot; 0 where no tool tells. */
-export async function snapshotContents(...asked: Parameters<typeof databaseStatus>): Promise<Contents> {
-  return (await databaseStatus(...asked)) ?? { revision: 0, keys: 0, size: 0 };
-}
-
 /**
- * The same of any database; undefined where no tool tells. etcdctl does up to 3.5; from 3.6 on etcdutl does, and etcdctl prints its usage
- * with status 0.
+ * The revision and the number of keys in a snapshot; 0 where no tool tells. etcdctl does up to 3.5; from 3.6 on etcdutl does, and etcdctl
+ * prints its usage with status 0.
  */
-export async function databaseStatus(
+export async function snapshotContents(
   client: Client,
   path: string,
   run: (argv: readonly string[]) => Promise<Out>,
-): Promise<Contents | undefined> {
+): Promise<Contents> {
   for (const tool of [client.etcdctl, etcdutlBeside(client)]) {
     const out = await run([tool, 'snapshot', 'status', path, '--write-out=json']);
     const status = mapIn(parseEtcdJson(out.stdout));
@@ -108,7 +103,7 @@ export async function databaseStatus(
     // Up to 3.5, `totalKey` also counts etcd's own entries, so it is above 0 even if no key was ever written.
     return { revision, keys: revision === 0 ? 0 : numberIn(status.totalKey), size: numberIn(status.totalSize) };
   }
-  return undefined;
+  return { revision: 0, keys: 0, size: 0 };
 }
 
 export const etcdutlBeside = ({ etcdctl }: Pick<Client, 'etcdctl'>): string => etcdctl.replace(/etcdctl$/, 'etcdutl');

@@ -9,8 +9,9 @@ import { initialNames } from '../../model/survey/next-start.ts';
 import { findRefounding, type HostData, type Past, type Refounding } from '../../model/survey/refounding.ts';
 import { reachableHosts } from '../ask-hosts.ts';
 import { cacheKey, etcdctlHosts, otherHost } from '../client.ts';
+import { databaseIn, readDatabaseOn } from '../stored-database.ts';
 import { readKnownCluster } from './evidence.ts';
-import { readInstallation, readStoredDatabase, startSettings } from './member-data.ts';
+import { readInstallation, startSettings } from './member-data.ts';
 import { SURVEY_MS } from './survey.ts';
 
 /** What this machine's record says about the past of a cluster. */
@@ -47,7 +48,7 @@ export async function readRefounding(
 
 async function holdsNothing(host: Probe, installation: Answer<Installation> | undefined): Promise<boolean> {
   const dataDir = installation && valueIfRead(installation)?.dataDir;
-  const database = dataDir === undefined ? undefined : valueIfRead(await readStoredDatabase(host, dataDir));
+  const database = dataDir === undefined ? undefined : valueIfRead(await readDatabaseOn(host, databaseIn(dataDir)));
   return database !== undefined && database.revision <= EMPTY_REVISION;
 }
 

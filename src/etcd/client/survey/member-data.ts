@@ -1,9 +1,7 @@
 import { posix } from 'node:path';
 import type { DataPaths, Probe } from '../../../core/host.ts';
-import { readBytes } from '../../../host/read-bytes.ts';
 import { DEFAULT_DATA_DIRECTORY } from '../../../host/shell-analysis/data-directory.ts';
 import type { Answer } from '../../model/answer.ts';
-import { type Database, readDatabase } from '../../model/database.ts';
 import type { EtcdSettings, HostSettings } from '../../model/settings.ts';
 import type { Installation, MemberData } from '../../model/survey/host.ts';
 import { foundingIds } from '../../model/survey/next-start.ts';
@@ -76,17 +74,4 @@ export function parseMemberData(
 /** For the data on a host whose clock is wrong. */
 export function withoutTimes(data: MemberData | undefined): MemberData | undefined {
   return data && { ...data, createdMs: undefined, writtenMs: undefined };
-}
-
-/** Reads a few pages of a member's database. That also works while etcd has locked it, and for a database of any size. */
-export function readStoredDatabase(probe: Probe, dataDir: string): Promise<Answer<Database>> {
-  const path = posix.join(dataDir, 'member/snap/db');
-  return attempt(async () => {
-    try {
-      return { value: await readDatabase((position, length) => readBytes(probe, path, position, length)) };
-    } catch (error) {
-      if (error instanceof RangeError) return { why: `${path} cannot be read: ${error.message}` };
-      throw error;
-    }
-  });
 }

@@ -15,8 +15,9 @@ import { isServing, type SurveyedHost } from '../../model/survey/host.ts';
 import { type Attempt, type Attempts, askHost, reachableHosts } from '../ask-hosts.ts';
 import { cacheKey, etcdctlHosts, otherHost } from '../client.ts';
 import { listMembers } from '../reads.ts';
+import { databaseIn, readDatabaseOn } from '../stored-database.ts';
 import { readEarlierLook, readRestores } from './evidence.ts';
-import { readInstallation, readStoredDatabase } from './member-data.ts';
+import { readInstallation } from './member-data.ts';
 import { noteHost } from './placement.ts';
 
 /** The deadline for all hosts: about as long as ssh takes to give up. */
@@ -82,7 +83,7 @@ async function surveyHost(host: Probe, asking: Promise<Attempt>): Promise<Survey
   const readsDatabase = found?.data !== undefined && asked.kind !== 'answers';
   const [members, database] = await Promise.all([
     membersListedBy(asked),
-    readsDatabase ? readStoredDatabase(host, found.dataDir) : { why: 'it was not read' },
+    readsDatabase ? readDatabaseOn(host, databaseIn(found.dataDir)) : { why: 'it was not read' },
   ]);
   const surveyed = { name: host.name, installation, status: statusIn(asked), members, database };
   noteHost(host, surveyed);

@@ -1,7 +1,7 @@
 // What a survey finds on one host.
 import type { Answer } from '../answer.ts';
 import type { Member, MemberStatus } from '../cluster.ts';
-import type { Database } from '../database.ts';
+import type { Database } from '../database/database.ts';
 import { effectiveSettings, type HostSettings } from '../settings.ts';
 import type { DataOwner } from '../wal.ts';
 

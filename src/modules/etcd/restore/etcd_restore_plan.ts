@@ -8,10 +8,12 @@ import { readSettings } from '../../../etcd/client/read-settings.ts';
 import { checkSameSnapshot } from '../../../etcd/client/snapshot/check.ts';
 import { initialIds, initialMember } from '../../../etcd/model/initial-ids.ts';
 import { separateWalDir } from '../../../etcd/model/settings.ts';
+import { EMPTY_REVISION } from '../../../etcd/model/survey/clusters.ts';
 import { platformOf } from '../../../platforms/registry.ts';
 import { plainPath } from '../../paths.ts';
+import { findDataAtStake, NOTHING_AT_STAKE } from './data-at-stake.ts';
 import { BUMP_VERSIONS, findRestoreTool, type RestoreTool } from './restore-command.ts';
-import { type Params, params, type Result, returns } from './restore-plan-schema.ts';
+import { type Params, params, returns } from './restore-plan-schema.ts';
 import { RECORD_FORMAT, type RestoreRecord, refillOverlay } from './restore-record.ts';
 import { readTarget } from './restore-target.ts';
 
@@ -30,6 +32,8 @@ export const etcdRestorePlan = observe<typeof params, typeof returns>({
     'Fails if the cluster has a quorum, unless `despite_quorum` is set or an earlier restore from the same snapshot is to be completed. Fails if',
     'a node sees another snapshot, has no program to restore it, has another data directory, or keeps the role Etcd::Host when',
     'the overlays are emptied, and under BCM if static pods would need `cm-kubeadm-manage` and it is missing.',
+    '',
+    'The snapshot is compared with the data on each host in `data`, by their contents. `conflict` says what the restore would discard.',
     '',
     `The new cluster begins ${REVISION_MARGIN / 1e9} billion revisions above the highest one known, if all nodes have ${BUMP_VERSIONS}.`,
   ].join('\n'),
@@ -65,8 +69,12 @@ export const etcdRestorePlan = observe<typeof params, typeof returns>({
       ...{ members, token, record, refill: refillOverlay(record, nodes) },
       watchers: record.bumped ? '' : watcherRestarts(given),
     });
-    if (isOnlyToBeCompleted(given, probe.clock.now()))
-      return { ...resultWith(earlier.record), ...NO_NEWER_DATA, restores: false, bump_revision: 0, revision_note: '' };
+    if (isOnlyToBeCompleted(given, probe.clock.now())) {
+      const record = { ...earlier.record, fenced: stillFenced(given) };
+      const voters = record.finished ? presentVoters(given) : nodes;
+      const noRestore = { restores: false, bump_revision: 0, revision_note: '' };
+      return { ...resultWith(record), ...NOTHING_AT_STAKE, ...noRestore, voters };
+    }
     if (cluster.quorum_status.spare_voters >= 0 && !given.despite_quorum) throw hasQuorum(probe, given);
     refuseOtherRoles(given);
     await checkApiServers(probe, given);
@@ -92,7 +100,8 @@ export const etcdRestorePlan = observe<typeof params, typeof returns>({
       ? `etcd ${tooOld.version} cannot bump the revision, so watchers must be restarted`
       : `the revision is bumped to ${revision}`;
     const bump_revision = revision - snapshot.revision;
-    return { ...resultWith(record), ...newerData(given), restores: true, bump_revision, revision_note };
+    const atStake = await findDataAtStake(probe, given, oldData(given));
+    return { ...resultWith(record), ...atStake, restores: true, bump_revision, revision_note, voters: nodes };
   },
 });
 
@@ -100,6 +109,14 @@ function isRestoredCluster({ cluster, snapshot, earlier: { record } }: Params): 
   const hasQuorum = cluster.quorum_status.spare_voters >= 0;
   return hasQuorum && record.cluster_id === cluster.cluster_id && record.sha256 === snapshot.sha256;
 }
+
+/** A node that has joined the restored cluster since no longer has the old data. */
+function stillFenced({ earlier, cluster }: Params): string[] {
+  return earlier.record.fenced.filter(node => !cluster.members.some(member => member.node === node));
+}
+
+const presentVoters = ({ cluster }: Params): string[] =>
+  cluster.members.filter(({ role }) => role !== 'learner').flatMap(({ node }) => node || []);
 
 /** True after an interruption, if nothing was written since the restore, and if a fenced node is back with its old data. */
 function isOnlyToBeCompleted(given: Params, nowMs: number): boolean {
@@ -110,7 +127,7 @@ function isOnlyToBeCompleted(given: Params, nowMs: number): boolean {
   if (despite_quorum) return false;
   const restoredRevision = Math.max(record.revision, snapshot.revision, EMPTY_REVISION);
   const isUnwritten = data.every(({ host, revision }) => !nodes.includes(host) || revision <= restoredRevision);
-  return isUnwritten || data.some(({ host, written_at }) => record.fenced.includes(host) && written_at !== '');
+  return isUnwritten || data.some(({ host, written_at }) => stillFenced(given).includes(host) && written_at !== '');
 }
 
 function hasQuorum(probe: Probe, given: Params): Failure {
@@ -183,9 +200,6 @@ async function checkNode(node: Probe, { snapshot, site, environment_module }: Pa
   return await findRestoreTool(node, accessOf(node, { environment_module }));
 }
 
-/** A cluster in which no key was ever written is at this revision, while its database says 0. */
-const EMPTY_REVISION = 1;
-
 /** True if an earlier run began to restore the same snapshot. */
 const isSecondAttempt = ({ earlier: { record }, snapshot }: Params): boolean =>
   !record.finished && record.sha256 === snapshot.sha256;
@@ -202,21 +216,6 @@ function bumpedRevision(given: Params): number {
   return isSecondAttempt(given)
     ? Math.max(recorded, seen + REVISION_MARGIN)
     : Math.max(recorded, seen) + REVISION_MARGIN;
-}
-
-const NO_NEWER_DATA = { newer_node: '', newer_data: '' };
-
-function newerData(given: Params): Pick<Result, 'newer_node' | 'newer_data'> {
-  const { snapshot } = given;
-  const newest = oldData(given)
-    .filter(({ revision, written_at }) =>
-      revision < 0 ? written_at > snapshot.written_at : revision > Math.max(snapshot.revision, EMPTY_REVISION),
-    )
-    .toSorted((a, b) => a.revision - b.revision)
-    .at(-1);
-  if (!newest) return NO_NEWER_DATA;
-  const revision = newest.revision > 0 ? `revision ${newest.revision}, ` : '';
-  return { newer_node: newest.host, newer_data: `${revision}written ${newest.written_at}` };
 }
 
 /** If an interrupted run has emptied the overlay, only its record still has this. */

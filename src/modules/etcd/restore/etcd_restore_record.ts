@@ -1,13 +1,21 @@
 import { observe } from '../../../core/module.ts';
 import { Type } from '../../../core/schema.ts';
+import { reachableHosts } from '../../../etcd/client/ask-hosts.ts';
+import { attempt } from '../../../etcd/client/reads.ts';
+import { valueIfRead } from '../../../etcd/model/answer.ts';
 import { PATH } from '../../paths.ts';
-import { parseRecord, recordSchema, refillOverlay, refillSchema } from './restore-record.ts';
+import { parseRecord, type RestoreRecord, recordSchema, refillOverlay, refillSchema } from './restore-record.ts';
 
 const params = Type.Object(
   {
     path: Type.String({
       ...PATH,
       description: 'The record, such as `/cm/shared/backup/etcd/kube-default.restored.json`.',
+    }),
+    other_hosts: Type.Array(Type.String(), {
+      default: [],
+      description:
+        'Further hosts that may have the record. The latest counts, and a host that does not answer is skipped.',
     }),
     nodes: Type.Array(Type.String(), { default: [], description: 'The nodes that are to run etcd, for `refill`.' }),
   },
@@ -35,8 +43,23 @@ export const etcdRestoreRecord = observe<typeof params, typeof returns>({
       ].join('\n'),
     },
   ],
-  async observe(probe, { path, nodes }) {
-    const record = parseRecord(new TextDecoder().decode(await probe.readFile(path)), path);
+  async observe(probe, { path, nodes, other_hosts }) {
+    const others = reachableHosts(probe, [...new Set(other_hosts)]).filter(host => host !== probe.name);
+    const [own, ...copies] = await Promise.all([
+      probe.readFile(path),
+      ...others.map(async host =>
+        valueIfRead(await attempt(async () => ({ value: await probe.peer(host).readFile(path) }))),
+      ),
+    ]);
+    const parse = (bytes: Uint8Array | undefined): RestoreRecord => parseRecord(new TextDecoder().decode(bytes), path);
+    const record = copies.map(parse).reduce(laterOf, parse(own));
     return { record, refill: refillOverlay(record, nodes) };
   },
 });
+
+/** Of two copies of the same record, one may have missed the end of the restore. */
+function laterOf(a: RestoreRecord, b: RestoreRecord): RestoreRecord {
+  if (a.started_at !== b.started_at) return a.started_at > b.started_at ? a : b;
+  const isOutdated = a.cluster_id === '' || !a.finished;
+  return isOutdated && b.cluster_id !== '' ? b : a;
+}

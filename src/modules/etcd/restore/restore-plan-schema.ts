@@ -26,7 +26,7 @@ export const params = Type.Object(
     cluster: Type.Object(
       {
         cluster_id: Type.String(),
-        members: Type.Array(Type.Object({ node: Type.String() }, OPEN)),
+        members: Type.Array(Type.Object({ node: Type.String(), role: Type.Optional(Type.String()) }, OPEN)),
         quorum_status: Type.Object(
           { voters: Type.Integer(), healthy: Type.Integer(), spare_voters: Type.Integer() },
           OPEN,
@@ -81,8 +81,15 @@ export const returns = Type.Object({
   token: Type.String(),
   bump_revision: Type.Integer({ description: '0 if the etcd on a node cannot bump the revision.' }),
   revision_note: Type.String({ description: 'What happens to the revision, in a few words.' }),
-  newer_node: Type.String({ description: 'The node with the newest data, if they are newer than the snapshot.' }),
+  newer_node: Type.String({
+    description: 'A node whose data are newer than the snapshot, of another history, or unreadable.',
+  }),
   newer_data: Type.String({ description: 'How new they are, in words.' }),
+  conflict: Type.String({ description: 'How they differ from the snapshot, with both sides.' }),
+  voters: Type.Array(Type.String(), {
+    description:
+      'The nodes that must be voters at the end: `nodes`, or the present voters of a cluster that was restored before.',
+  }),
   record: recordSchema,
   refill: refillSchema,
   watchers: Type.String({

@@ -17,6 +17,7 @@ import { addFacts } from '../facts.ts';
 import { manualStepContext, recordedCommands, withTaskUser } from '../manual-steps.ts';
 import type { Done, ModuleOutcome } from '../result.ts';
 import { isRisky, predictCommand, turnIfRisky, unjudgedEffects, watchCommand } from '../unknown-effects.ts';
+import { warnOfResult } from './result-warning.ts';
 
 /** Runs an action whose effect is not visible as a state, unless the module can tell that it was already done. */
 export async function applyAct(module: ActModule, attempt: AttemptContext): Promise<ModuleOutcome> {
@@ -63,8 +64,7 @@ export async function applyAct(module: ActModule, attempt: AttemptContext): Prom
     if (module.isOfAnsible) showDiff(result, attempt);
     const changed = result.changed !== false;
     const facts = addFacts(module, result, attempt);
-    const warning = attempt.task.noLog ? undefined : module.warning?.(returnValue);
-    if (warning !== undefined) runState.emit({ type: 'warning', message: warning });
+    warnOfResult(module, returnValue, attempt);
     const files = (module.leaves?.(returnValue, where.on) ?? []).map(file => ({
       what: `${file.path} on ${file.host}`,
     }));

@@ -10,6 +10,7 @@ import { checkGuards, hostForChange, locateRisks, predictVerdicts, recordMembers
 import { manualStepContext, recordedCommands } from '../manual-steps.ts';
 import { type Done, type ModuleOutcome, unknownRegister } from '../result.ts';
 import { predictCommand, turnIfRisky, unjudgedEffects, watchCommand } from '../unknown-effects.ts';
+import { warnOfResult } from './result-warning.ts';
 
 const SETTLE_POLL_MS = 1000;
 
@@ -47,6 +48,7 @@ export async function applyConverge(module: ConvergeModule, attempt: AttemptCont
     await recordMembership(risks, attempt);
     const returned = { ...resultMap(result), ...resultMap(returnValue) };
     const changed = resultMap(returnValue).changed !== false;
+    warnOfResult(module, returned, attempt);
     return { kind: 'done', changed, changes: changed ? observation.changes : [], result: returned };
   } catch (error) {
     // Before the next change gets its turn.

@@ -17,7 +17,7 @@ export function pagesOf(database: Database): Buffer {
     return [Buffer.from(id), Buffer.from(JSON.stringify(stored))];
   });
   // The model's other fields, so that databases have equal bytes only if they are equal.
-  const rest: Entry = [Buffer.from('model'), Buffer.from(JSON.stringify(database))];
+  const rest: Entry = [Buffer.from('model'), Buffer.from(JSON.stringify({ ...database, past: undefined }))];
   const buckets = { key: revisionsOf(database), members, meta: [rest] };
   const leaves: Buffer[] = [];
   const roots: Entry[] = [];
@@ -34,17 +34,26 @@ export function pagesOf(database: Database): Buffer {
   return Buffer.concat([...start, leafPage(ROOT_PAGE, roots, 1), ...leaves]);
 }
 
-/** etcd's `mvccpb.KeyValue` by revision, as after a compaction. If the last change was a deletion or a bump, a tombstone has its revision. */
-function revisionsOf({ keys, revision: last }: Database): readonly Entry[] {
-  const sorted = [...keys].sort(([, a], [, b]) => a.revision - b.revision);
-  const entries = sorted.map(([key, { value, revision, createRevision, version }], at): Entry => {
-    const numbers = [numberField(2, createRevision), numberField(3, revision), numberField(4, version)];
-    const message = Buffer.concat([bytesField(1, Buffer.from(key)), ...numbers, bytesField(5, Buffer.from(value))]);
-    const sub = at - sorted.findIndex(([, other]) => other.revision === revision);
-    return [revisionKey(revision, sub), message];
-  });
-  if (last === (sorted.at(-1)?.[1].revision ?? 1)) return entries;
-  return [...entries, [Buffer.concat([revisionKey(last, 0), Buffer.from('t')]), bytesField(1, Buffer.from('deleted'))]];
+/** Longer values are cut, so that a full database stays small here. */
+const LONGEST_VALUE = 200;
+
+/** etcd's `mvccpb.KeyValue` by revision. If no stored change has the last revision, an empty entry has it, as after a bump. */
+function revisionsOf({ keys, past, revision: last }: Database): readonly Entry[] {
+  const live = [...keys].map(([key, entry]) => ({ key, revision: entry.revision, entry }));
+  const byRevision = Map.groupBy([...past, ...live], ({ revision }) => revision);
+  const entries = [...byRevision].flatMap(([revision, changes]) =>
+    changes
+      .toSorted((a, b) => a.key.localeCompare(b.key))
+      .map(({ key, entry }, sub): Entry => {
+        const name = bytesField(1, Buffer.from(key));
+        if (!entry) return [Buffer.concat([revisionKey(revision, sub), Buffer.from('t')]), name];
+        const numbers = [numberField(2, entry.createRevision), numberField(3, revision), numberField(4, entry.version)];
+        const value = bytesField(5, Buffer.from(entry.value.slice(0, LONGEST_VALUE)));
+        return [revisionKey(revision, sub), Buffer.concat([name, ...numbers, value])];
+      }),
+  );
+  if (last > 1 && !byRevision.has(last)) entries.push([revisionKey(last, 0), Buffer.alloc(0)]);
+  return entries.sort(([a], [b]) => a.compare(b));
 }
 
 function revisionKey(main: number, sub: number): Buffer {

@@ -77,10 +77,10 @@ const chown: Program = (words, { machine: { disk } }) => {
   return '';
 };
 
-/** Lists the snapshots in folders, with their sizes and times. */
-function findSnapshots(disk: Disk, folders: readonly string[]): string {
+/** Lists the files in folders, with their sizes and times. */
+function findFiles(disk: Disk, folders: readonly string[]): string {
   const paths = folders.flatMap(folder => (disk.find(folder) ? disk.names(folder).map(name => folder + name) : []));
-  const files = paths.filter(path => posix.basename(path).startsWith('etcd-') && disk.get(path).kind !== 'directory');
+  const files = paths.filter(path => disk.get(path).kind !== 'directory');
   return files.map(path => `${sizeOf(disk.get(path))} ${disk.get(path).modifiedAtMs / 1000} ${path}\0`).join('');
 }
 
@@ -91,12 +91,13 @@ const find: Program = (words, { machine: { disk }, cluster }) => {
     for (const name of disk.names(from)) disk.move(`${from}/${name}`, `${to}/${name}`);
     return '';
   }
-  const [, directory, prefix = '', minutes] = /^(\S+) -maxdepth 1 -name (\S+)\* -mmin -(\d+)$/.exec(text) ?? [];
+  const [, directory, prefix = '', minutes] =
+    /^(\S+) -maxdepth 1 -name (\S+?)(?:\*|(?:\[0-9\]){14}) -mmin -(\d+)$/.exec(text) ?? [];
   if (directory) {
     const paths = disk.names(directory).flatMap(name => (name.startsWith(prefix) ? [`${directory}/${name}`] : []));
     return lines(paths.filter(path => cluster.clock.now() - disk.get(path).modifiedAtMs < Number(minutes) * 60_000));
   }
-  if (text.includes('-name etcd-* -printf')) return findSnapshots(disk, words.slice(0, words.indexOf('-maxdepth')));
+  if (text.includes('-type f -printf')) return findFiles(disk, words.slice(0, words.indexOf('-maxdepth')));
   const [, folder = '', start] = /^(\S+) -maxdepth 1 -type f -name (\S+)\[0-9\]\*$/.exec(text) ?? [];
   if (start) return lines(disk.names(folder).flatMap(name => (name.startsWith(start) ? [`${folder}/${name}`] : [])));
   // No unit has drop-ins.

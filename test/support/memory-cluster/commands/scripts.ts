@@ -5,7 +5,6 @@ import { COPY_DATABASE, SAVE_SNAPSHOT } from '../../../../src/etcd/client/snapsh
 import {
   CERTIFICATES_IN,
   CLUSTER_LOOK,
-  COPY_STATUS,
   FILE_BYTES,
   FILE_DETAILS,
   MODULE_ENVIRONMENT,
@@ -138,7 +137,6 @@ const scripts: readonly (readonly [text: string, Program])[] = [
       bytesOf(machine.disk.get(path)).subarray(Number(position)).subarray(0, Number(length)).toString('base64'),
   ],
   [COPY_DATABASE, copyDatabase],
-  [COPY_STATUS, ([path = '', tool = ''], { run }) => run([tool, 'snapshot', 'status', path, '--write-out=json'])],
   [EXAMINE_NODE, examineNode],
   [READ_MEMBER_DATA, readMemberData],
   [READ_SETTINGS, readSettings],

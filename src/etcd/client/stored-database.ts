@@ -1,0 +1,30 @@
+// Databases on hosts, read page by page. That also works while etcd has locked one, and for a database of any size.
+import { posix } from 'node:path';
+import type { Probe } from '../../core/host.ts';
+import { readerOn } from '../../host/read-bytes.ts';
+import type { Answer } from '../model/answer.ts';
+import { type Coverage, coverageOf, type KnownKinship } from '../model/database/compare.ts';
+import { type Database, readDatabase } from '../model/database/database.ts';
+import { attempt } from './reads.ts';
+
+export const databaseIn = (dataDir: string): string => posix.join(dataDir, 'member/snap/db');
+
+/** `path` is a snapshot, or the database of a member. */
+export function readDatabaseOn(probe: Probe, path: string): Promise<Answer<Database>> {
+  return attemptToRead(path, () => readDatabase(readerOn(probe, path)));
+}
+
+export function readCoverage(data: Database, copy: Database, known?: KnownKinship): Promise<Answer<Coverage>> {
+  return attemptToRead('a database', () => coverageOf(data, copy, known));
+}
+
+function attemptToRead<T>(what: string, read: () => Promise<T>): Promise<Answer<T>> {
+  return attempt(async () => {
+    try {
+      return { value: await read() };
+    } catch (error) {
+      if (error instanceof RangeError) return { why: `${what} cannot be read: ${error.message}` };
+      throw error;
+    }
+  });
+}

@@ -1,0 +1,118 @@
+// Reads single pages of a bbolt file (format 2), which takes no lock and is quick for a file of any size.
+// Every offset comes from the file, so every read is bounded. A damaged or truncated file causes a `RangeError`.
+
+/** Returns fewer bytes than `length` where the file ends. */
+export type ReadAt = (position: number, length: number) => Promise<Buffer>;
+
+export interface Entry {
+  readonly key: Buffer;
+  readonly value: Buffer;
+}
+
+export interface Bucket {
+  /** All entries of a small bucket, whose tree has at most two levels. */
+  entries(): Promise<readonly Entry[]>;
+  /** The entry with the greatest key that is not above `limit`. */
+  lastUpTo(limit: Buffer): Promise<Entry | undefined>;
+}
+
+/** The file does not even begin like a database. */
+export class NoDatabase extends RangeError {}
+
+const MAGIC = 0xed0cdaed;
+const HEADER_BYTES = 16;
+const META_BYTES = 64;
+const ELEMENT_BYTES = 16;
+const BRANCH = 1;
+const LEAF = 2;
+/** etcd takes values of 1.5 MiB by default, and a page holds at least two. */
+const LARGEST_PAGE_BYTES = 64 * 1024 * 1024;
+const DEEPEST = 16;
+const MOST_LEAVES = 16;
+
+type ReadPage = (id: bigint) => Promise<Buffer>;
+
+/** Returns a function that opens the buckets of the file by their names. */
+export async function openBolt(readAt: ReadAt): Promise<(name: string) => Promise<Bucket>> {
+  const first = await readAt(HEADER_BYTES, META_BYTES);
+  if (first.length < META_BYTES || first.readUInt32LE(0) !== MAGIC) throw new NoDatabase('it has no header');
+  const pageBytes = first.readUInt32LE(8);
+  const second = await readWhole(readAt, pageBytes + HEADER_BYTES, META_BYTES);
+  const isSecondNewer = second.readUInt32LE(0) === MAGIC && second.readBigUInt64LE(48) > first.readBigUInt64LE(48);
+  const readPage = pageReader(readAt, pageBytes);
+  const root = await readPage((isSecondNewer ? second : first).readBigUInt64LE(16));
+  const buckets = await bucketAt(root, readPage).entries();
+  return async name => {
+    const value = buckets.find(({ key }) => key.toString() === name)?.value;
+    if (!value) throw new RangeError(`it has no bucket ${name}`);
+    // A small bucket lies inside its entry.
+    const id = value.readBigUInt64LE(0);
+    return bucketAt(id === 0n ? value.subarray(16) : await readPage(id), readPage);
+  };
+}
+
+async function readWhole(readAt: ReadAt, position: number, length: number): Promise<Buffer> {
+  if (length > LARGEST_PAGE_BYTES) throw new RangeError('a page is too large');
+  const buffer = position > 2 ** 40 ? Buffer.alloc(0) : await readAt(position, length);
+  if (buffer.length < length) throw new RangeError('a page is missing');
+  return buffer;
+}
+
+/** Each read may be a command on another host, so a page is read only once, and in one piece if it is small. */
+function pageReader(readAt: ReadAt, pageBytes: number): ReadPage {
+  const pages = new Map<bigint, Buffer>();
+  return async id => {
+    const position = Number(id) * pageBytes;
+    let page = pages.get(id) ?? (await readWhole(readAt, position, pageBytes));
+    const length = (page.readUInt32LE(12) + 1) * pageBytes;
+    if (page.length < length) page = await readWhole(readAt, position, length);
+    pages.set(id, page);
+    return page;
+  };
+}
+
+function bucketAt(root: Buffer, readPage: ReadPage): Bucket {
+  return {
+    async entries() {
+      if (isLeaf(root)) return leafEntries(root);
+      const found: Entry[] = [];
+      for (const { id } of childrenOf(root).slice(0, MOST_LEAVES)) found.push(...leafEntries(await readPage(id)));
+      return found;
+    },
+    async lastUpTo(limit) {
+      const isWithin = ({ key }: Pick<Entry, 'key'>): boolean => key.compare(limit) <= 0;
+      let page = root;
+      for (let depth = 0; !isLeaf(page); depth += 1) {
+        if (depth > DEEPEST) throw new RangeError('a page is damaged');
+        const child = childrenOf(page).findLast(isWithin);
+        if (!child) return undefined;
+        page = await readPage(child.id);
+      }
+      return leafEntries(page).findLast(isWithin);
+    },
+  };
+}
+
+const isLeaf = (page: Buffer): boolean => page.readUInt16LE(8) === LEAF;
+
+/** The offsets of the elements of a page, which must be of this kind. */
+function elementsOf(page: Buffer, kind: number): readonly number[] {
+  if (page.readUInt16LE(8) !== kind) throw new RangeError('a page is damaged');
+  return Array.from({ length: page.readUInt16LE(10) }, (_, i) => HEADER_BYTES + i * ELEMENT_BYTES);
+}
+
+/** The pages below a branch, each with its first key. */
+function childrenOf(page: Buffer): readonly { readonly key: Buffer; readonly id: bigint }[] {
+  return elementsOf(page, BRANCH).map(at => {
+    const start = at + page.readUInt32LE(at);
+    return { key: page.subarray(start, start + page.readUInt32LE(at + 4)), id: page.readBigUInt64LE(at + 8) };
+  });
+}
+
+function leafEntries(page: Buffer): readonly Entry[] {
+  return elementsOf(page, LEAF).map(at => {
+    const start = at + page.readUInt32LE(at + 4);
+    const end = start + page.readUInt32LE(at + 8);
+    return { key: page.subarray(start, end), value: page.subarray(end, end + page.readUInt32LE(at + 12)) };
+  });
+}

@@ -1,0 +1,70 @@
+// Whether one database holds everything that another does, judged by their contents alone.
+//
+// Within one history, a revision always stands for the same change. So if the later of two databases still has a
+// change from the time of the earlier one, the earlier one must have it too. The identity key is such a change,
+// and any other key serves a cluster that has none.
+import type { Database, StoredChange } from './database.ts';
+
+/** How the data in a database relate to a copy that is meant to replace them. */
+export type Coverage =
+  /** No client has written anything that is still stored. */
+  | { readonly kind: 'empty' }
+  /** The copy is of the same history, and at least as new. */
+  | { readonly kind: 'covered' }
+  /** The copy has the same members and is at least as new, but no change is left by which to compare the two. */
+  | { readonly kind: 'unproven' }
+  /** `revision` is that of the last write of a client. */
+  | { readonly kind: 'newer' | 'other-history'; readonly revision: number };
+
+export interface KnownKinship {
+  /** The revision at which the identity key of the cluster was written. */
+  readonly identityRevision?: number | undefined;
+  /** A recorded restore explains why the two have different members. */
+  readonly isRestored?: boolean;
+}
+
+/** Throws `RangeError` if a page of either database is damaged. */
+export async function coverageOf(data: Database, copy: Database, known: KnownKinship = {}): Promise<Coverage> {
+  const lastWrite = await lastWriteIn(data);
+  if (!lastWrite) return { kind: 'empty' };
+  const { revision } = lastWrite;
+  const agreements = await compareSamples(data, copy, known.identityRevision);
+  if (agreements.includes(false)) return { kind: 'other-history', revision };
+  if (revision > copy.revision) return { kind: 'newer', revision };
+  if (isSameChange(lastWrite, await lastWriteIn(copy))) return { kind: 'covered' };
+  // A staging copy begins like the original, but has other members.
+  const sharesMember = data.memberIds.some(id => copy.memberIds.includes(id));
+  if (!sharesMember && !known.isRestored) return { kind: 'other-history', revision };
+  return { kind: agreements.length > 0 ? 'covered' : 'unproven' };
+}
+
+/** The prefix of the lock and the identity key. */
+const OWN_KEYS = 'quorate/';
+
+/** Each run that takes the lock adds two changes. */
+const MOST_OWN_CHANGES = 1000;
+
+/** The last change that neither quorate nor a restore has made. */
+export async function lastWriteIn(database: Database): Promise<StoredChange | undefined> {
+  const isOwn = ({ key }: StoredChange): boolean => key === '' || key.startsWith(OWN_KEYS);
+  let change = await database.changeUpTo(database.revision);
+  for (let skipped = 0; change && isOwn(change) && skipped < MOST_OWN_CHANGES; skipped += 1)
+    change = await database.changeUpTo(Math.max(0, change.revision - 1));
+  return change;
+}
+
+/** For a few changes that the later database has from the time of the earlier one: whether that has them too. */
+async function compareSamples(a: Database, b: Database, identityRevision = 0): Promise<readonly boolean[]> {
+  const [earlier, later] = a.revision <= b.revision ? [a, b] : [b, a];
+  const end = earlier.revision;
+  const agreements: boolean[] = [];
+  for (const revision of new Set([end, Math.floor(end / 2), Math.min(identityRevision, end)])) {
+    const sample = await later.changeUpTo(revision);
+    if (sample?.key)
+      agreements.push(isSameChange(sample, await earlier.changeUpTo(sample.revision, sample.subRevision)));
+  }
+  return agreements;
+}
+
+const isSameChange = (a: StoredChange, b: StoredChange | undefined): boolean =>
+  a.revision === b?.revision && a.record.equals(b.record);

@@ -1,0 +1,61 @@
+// What a restore would discard: it compares the snapshot with the data on every host that answers.
+import type { Probe } from '../../../core/host.ts';
+import { otherHost } from '../../../etcd/client/client.ts';
+import { snapshotHolder } from '../../../etcd/client/snapshot/copy.ts';
+import { databaseIn, readCoverage, readDatabaseOn } from '../../../etcd/client/stored-database.ts';
+import { readKnownCluster } from '../../../etcd/client/survey/evidence.ts';
+import type { Answer } from '../../../etcd/model/answer.ts';
+import type { Database } from '../../../etcd/model/database/database.ts';
+import { EMPTY_REVISION } from '../../../etcd/model/survey/clusters.ts';
+import type { Params, Result } from './restore-plan-schema.ts';
+
+type HeldData = Params['data'][number];
+
+export type DataAtStake = Pick<Result, 'newer_node' | 'newer_data' | 'conflict'>;
+
+export const NOTHING_AT_STAKE: DataAtStake = { newer_node: '', newer_data: '', conflict: '' };
+
+/** Of all hosts whose data the snapshot does not cover, the one with the highest revision. */
+export async function findDataAtStake(probe: Probe, given: Params, held: readonly HeldData[]): Promise<DataAtStake> {
+  const { path } = given.snapshot;
+  const copy = await readDatabaseOn(await snapshotHolder(probe, path), path);
+  const withData = held.filter(({ written_at }) => written_at !== '').toSorted((a, b) => b.revision - a.revision);
+  const found = await Promise.all(withData.map(data => compareHost(otherHost(probe, data.host), data, copy, given)));
+  return found.find(one => one !== undefined) ?? NOTHING_AT_STAKE;
+}
+
+async function compareHost(
+  host: Probe,
+  held: HeldData,
+  copy: Answer<Database>,
+  given: Params,
+): Promise<DataAtStake | undefined> {
+  const { site, snapshot, earlier } = given;
+  const data = await readDatabaseOn(host, databaseIn(site.data_dirs?.[host.name] ?? site.data_dir));
+  const atStake = (relation: string, revision: number): DataAtStake => {
+    const newer_data = `${revision > 0 ? `revision ${revision}, ` : ''}written ${held.written_at}`;
+    const sides = `${newer_data}${membersIn(data)}. The snapshot ends at revision ${snapshot.revision}${membersIn(copy)}`;
+    return { newer_node: host.name, newer_data, conflict: `${host.name} holds ${relation}: ${sides}` };
+  };
+  const unreadable = (why: string) => atStake(`data that may be newer than the snapshot (${why})`, held.revision);
+  if ('why' in data) return unreadable(data.why);
+  if ('why' in copy) return unreadable(copy.why);
+
+  const { identity } = await readKnownCluster(host, host.cluster.access);
+  const isRestored = earlier.record.sha256 === snapshot.sha256 || earlier.record.fenced.includes(host.name);
+  const coverage = await readCoverage(data.value, copy.value, { identityRevision: identity?.revision, isRestored });
+  if ('why' in coverage) return unreadable(coverage.why);
+  const { value } = coverage;
+  if (value.kind === 'other-history') return atStake('data of another history than the snapshot', value.revision);
+  if (value.kind === 'newer') return atStake('newer data than the snapshot', value.revision);
+  // A running etcd writes its last changes to the database only after a moment.
+  const isAhead = held.revision > Math.max(data.value.revision, snapshot.revision, EMPTY_REVISION);
+  return isAhead ? atStake('newer data than the snapshot', held.revision) : undefined;
+}
+
+function membersIn(database: Answer<Database>): string {
+  const members = 'value' in database ? database.value.members : [];
+  return members.length === 0
+    ? ''
+    : `, with the members ${members.map(({ name, id }) => `${name} (${id})`.trim()).join(', ')}`;
+}

@@ -1,0 +1,57 @@
+// A person at the in-memory cluster who types whatever `status` advises, and brings back the hosts that it asks for.
+import type { StatusReport } from '../../src/diagnosis/report.ts';
+import type { MemoryCluster } from '../support/memory-cluster/cluster.ts';
+import { execute } from '../support/memory-cluster/connection.ts';
+import { bringBack, mountDisk } from '../support/memory-cluster/events.ts';
+import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
+import { statusOn } from '../support/memory-cluster/status.ts';
+
+export interface Step {
+  readonly typed: string;
+  readonly run?: MemoryRun;
+}
+
+const MOST_STEPS = 14;
+/** Longer than BCM takes to start or stop a member. */
+const SETTLE_S = 45;
+const ABSENCES = ['node-off', 'node-unreachable', 'node-slow', 'login-fails', 'host-unknown'];
+const WAITS = ['etcd-starting', 'no-leader', 'etcd-unsteady'];
+
+export const errorsIn = ({ causes }: StatusReport) => causes.filter(({ severity }) => severity === 'error');
+
+/** Returns the last report: one without errors, or one that leaves a decision to the person. */
+export async function followAdvice(cluster: MemoryCluster, afterStep: (step: Step) => void = () => {}) {
+  const typed: string[] = [];
+  for (;;) {
+    const report = await statusOn(cluster);
+    const step = typed.length < MOST_STEPS && errorsIn(report).length > 0 && (await takeStep(cluster, report));
+    if (!step) return { report, typed, isCircle: typed.length === MOST_STEPS };
+    typed.push(step.run ? `${step.typed} → ${step.run.outcome} ${step.run.error?.message ?? ''}`.trim() : step.typed);
+    afterStep(step);
+    await cluster.pass(SETTLE_S);
+  }
+}
+
+async function takeStep(cluster: MemoryCluster, { advice, causes: [cause] }: StatusReport): Promise<Step | undefined> {
+  if (advice.command !== null) {
+    const { run } = advice;
+    if (run) return { typed: advice.command, run: await runOn(cluster, run.playbook, run.inputs, run) };
+    for (const line of advice.command.split(' && ')) await typeInShell(cluster, line);
+    return { typed: advice.command };
+  }
+  if (cause && WAITS.includes(cause.kind)) return { typed: `wait: ${cause.text}` };
+  const absent = cluster.nodes.filter(({ name }) => cause?.text.includes(name));
+  if (!cause || !ABSENCES.includes(cause.kind) || absent.length === 0) return undefined;
+  bringBack(cluster, ...absent.map(({ name }) => name));
+  return { typed: `bring back: ${cause.text}` };
+}
+
+/** The model has no shell, so this takes the program and its plain words from the line. */
+async function typeInShell(cluster: MemoryCluster, line: string): Promise<void> {
+  const [, cmsh] = /^cmsh -c '(.*)'$/.exec(line) ?? [];
+  if (cmsh !== undefined) return await cluster.cmsh(cmsh);
+  const [, host = '', words = ''] = /^ssh (\w+) (.*)$/.exec(line) ?? [];
+  if (words.startsWith('mount ')) return mountDisk(cluster, host);
+  const { code, stderr } = await execute(cluster, cluster.machine(host), { argv: words.split(' ') });
+  if (code !== 0) throw new Error(`${line}: ${stderr}`);
+}
