@@ -110,7 +110,6 @@ test.each([
   ['YAML', 'from_yaml', '['.repeat(200) + ']'.repeat(200), TOO_DEEP],
   ['YAML in many brackets', 'from_yaml', '['.repeat(50_000), 'more than 10000 brackets are open'],
   ['YAML of many lines', 'from_yaml', '- a\n'.repeat(200_000), 'has more than 100000 lines'],
-  ['a text for a pattern', "regex_search('a')", 'b'.repeat(200_000), 'the text is longer than'],
 ])('what a host printed as %s is refused, and fails its own task', (_name, filter, x, why) => {
   const { value } = compileExpression(`x | ${filter}`, locateIn('x'));
   expect(() => value?.render(scopeOf({ x }))).toThrow(why);

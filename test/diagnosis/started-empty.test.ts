@@ -13,7 +13,7 @@ function startedEmpty(site: FakeSite, names = ['node001', 'node002'], old = 'nod
 
 const SAVE = 'quorate run snapshot-without-quorum -e node=node003 -e nodes=node001,node002,node003';
 const RESTORE =
-  'quorate run restore-cluster -e nodes=node001,node002,node003 -e snapshot=/backup/etcd-node003-1 -e despite_quorum=true --allow quorum-lost --allow unseen';
+  'quorate run restore-cluster -e nodes=node001,node002,node003 -e snapshot=/backup/etcd-node003-1 -e despite_quorum=true --allow quorum-lost --allow unseen --allow newer-data';
 
 test.each<[string, (site: FakeSite) => void, string | undefined]>([
   ['the old data are saved first', site => startedEmpty(site), SAVE],

@@ -20,6 +20,7 @@ export const exitCodes = Object.entries(EXIT_MEANINGS);
 export const environmentVariables = Object.entries({
   QUORATE_STATE_DIR:
     'the state directory, for journals and locks (default: `quorate` in XDG_STATE_HOME; for root with two head nodes, /cm/shared/quorate/state)',
+  QUORATE_IDENTITY: '`off` keeps runs from writing the key `quorate/identity`',
   QUORATE_SEMANTICS: '`ansible` or `quorate`: whose meaning a playbook has where the two differ',
   QUORATE_ANSIBLE_PYTHON: 'the Python that has ansible-core (default: that of the command `ansible`, then python3)',
   XDG_STATE_HOME: 'the folder of the state directory (default: ~/.local/state)',

@@ -5,7 +5,7 @@ import { revisionOf } from '../../etcd/model/cluster.ts';
 import { problemsOf } from '../../etcd/model/problems.ts';
 import { EMPTY_REVISION } from '../../etcd/model/survey/clusters.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { ownerInName, type Snapshot } from '../backups/choose.ts';
+import type { Snapshot } from '../backups/choose.ts';
 import { type Evidence, type ExaminedNode, isExamined } from '../checks/check.ts';
 import { lossOf } from '../checks/identity.ts';
 import { refoundingIn, revisionOn } from '../checks/started-empty.ts';
@@ -162,7 +162,7 @@ const afterEmptyStart: Remedy = {
       ({ name, report }) => name !== node && report?.settings.get('name') === node,
     );
     const isOfNode = ({ path, revision }: Snapshot): boolean =>
-      ownerInName(path) === node && (!isNameShared || revision === revisionOn(node, evidence));
+      path.includes(`/etcd-${node}-`) && (!isNameShared || revision === revisionOn(node, evidence));
     const snapshot = evidence.backups?.all.find(one => isOfNode(one) && one.takenMs > refounding.foundedMs);
     if (!snapshot) return save(node, state, evidence);
     const newRevision = Math.max(...refounding.founders.map(founder => revisionOn(founder, evidence)));

@@ -1,7 +1,11 @@
+import type { ClusterAccess } from '../../core/cluster.ts';
 import type { MembershipRisk, Refusal, ServiceRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
+import { reachableHosts } from '../client/ask-hosts.ts';
 import { type Client, etcdctlHosts } from '../client/client.ts';
-import { seesTooFew } from '../client/read-cluster.ts';
+import { readCluster, seesTooFew } from '../client/read-cluster.ts';
+import { attempt } from '../client/reads.ts';
+import { valueIfRead } from '../model/answer.ts';
 import { type Cluster, displayName, votersOf } from '../model/cluster.ts';
 import { downVoters, type Problem, problemsOf } from '../model/problems.ts';
 import type { MemberChange, RefusalReason } from '../model/quorum-impact.ts';
@@ -50,6 +54,12 @@ function tooFewSeen(cluster: Cluster): Refusal {
 /** Hosts that can't be asked may have a quorum among themselves, although no other host knows of one. */
 export async function quorumElsewhere(probe: Probe, { access, lost = [] }: ServiceRisk): Promise<readonly Refusal[]> {
   const { via = [], ...anyHost } = access;
+  const returned = reachableHosts(probe, lost);
+  // In a dry run, earlier steps would have stopped them.
+  if (probe.assumed.length === 0 && (await haveQuorum(probe, { ...anyHost, via: returned }))) {
+    const reason = `of the nodes that were named as lost, ${returned.join(', ')} serve clients with a quorum again`;
+    return [{ name: 'has-quorum', reason, next: 'to see the state of the cluster: quorate status' }];
+  }
   const hosts = [...new Set([...etcdctlHosts(probe, anyHost), ...via])];
   const silent = await unreachableAmong(
     probe,
@@ -60,6 +70,12 @@ export async function quorumElsewhere(probe: Probe, { access, lost = [] }: Servi
   const reason = `${names} cannot be reached: if they are only cut off, they may still have a quorum and serve clients`;
   const next = `restore the connection first; if they are off or their data is lost, confirm it: lost: [${names}]`;
   return [{ name: 'unseen', reason, next }];
+}
+
+async function haveQuorum(probe: Probe, access: ClusterAccess): Promise<boolean> {
+  if (access.via?.length === 0) return false;
+  const read = await attempt(async () => ({ value: await readCluster(probe, access) }));
+  return valueIfRead(read)?.cluster.linearizable === true;
 }
 
 /** What voters that are down bring with them. The refusal for those voters stands for it. */

@@ -91,7 +91,7 @@ export const waitForMember = observe<typeof params, typeof returns>({
         healthySinceMs = undefined;
         const runs = await etcdRuns(probe, p.name);
         if (runs) runsAtMs = nowMs;
-        const stopped = runs && member === undefined ? await nodesMissingForQuorum(probe, p.name) : [];
+        const stopped = runs && member === undefined ? await nodesMissingForQuorum(probe, p) : [];
         if (stopped.length > 0) return { healthy: false, role: 'unknown', stopped: [...stopped] };
         const arriving = p.data_dir && runs && (await arrival.follow(otherHost(probe, p.name), p.data_dir, dbSize));
         const isOver =
@@ -139,8 +139,9 @@ async function etcdRuns(probe: Probe, host: string): Promise<boolean> {
 }
 
 /** The nodes on which etcd is stopped, if they are too many for a quorum; otherwise none. */
-async function nodesMissingForQuorum(probe: Probe, name: string): Promise<readonly string[]> {
-  const hosts = probe.group('etcd');
+async function nodesMissingForQuorum(probe: Probe, { name, via = [] }: Params): Promise<readonly string[]> {
+  // The group lacks the nodes that this run has put back into the overlay.
+  const hosts = [...new Set([...probe.group('etcd'), ...via])];
   const run = await Promise.all(hosts.map(host => (host === name ? true : etcdRuns(probe, host))));
   const stopped = hosts.filter((_, i) => run[i] !== true);
   return hosts.length - stopped.length > hosts.length / 2 ? [] : stopped;

@@ -5,11 +5,11 @@ import type { RunState } from '../run-state.ts';
 import { refusedChanges } from './planned-changes.ts';
 
 const ANNOUNCEMENT =
-  'this run also writes the key quorate/identity, by which quorate recognizes the data of this cluster later; QUORATE_IDENTITY=off prevents that';
+  'this run also writes the key quorate/identity, to recognize these data later; QUORATE_IDENTITY=off prevents that';
 
 /**
  * Returns true, and says so, if the run will give its cluster an identity. Only a run that locks the cluster does. A restore
- * does not, because the write would count as data that are newer than its snapshot.
+ * does not, because it is about to replace the data.
  */
 export async function announceIdentity(changes: readonly PlannedChange[], runState: RunState): Promise<boolean> {
   const { access, hosts } = ownCluster(runState);

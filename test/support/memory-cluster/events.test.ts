@@ -98,11 +98,14 @@ test('an empty member with the state `existing` needs a peer, and a leader that 
   expect(servingClusters(cluster)).toMatchObject([{ nodes: THREE, missing: [] }]);
 });
 
-test('the first member of an extended cluster founds a second one if it starts empty and alone', async () => {
+test('a member that names only itself founds a second cluster if it starts empty and alone', async () => {
   const cluster = await clusterWithKey({ voters: 1 });
+  const onlyItself = cluster.machine('node001').etcdFlags.get('initial-cluster') ?? '';
   await runOn(cluster, 'extend-to-three', { nodes: THREE });
   cluster.machine('node001').setCut(true);
   emptyDisk(cluster, 'node001');
+  expect(startEtcd(cluster, 'node001')).toEqual(['fails']);
+  setFlags(cluster.machine('node001'), { 'initial-cluster': onlyItself, 'initial-cluster-state': 'new' });
   expect(startEtcd(cluster, 'node001')).toEqual(['serves']);
   const [alone, others] = servingClusters(cluster);
   expect(alone).toEqual({ clusterId: others?.clusterId, nodes: ['node001'], missing: [KEY] });
