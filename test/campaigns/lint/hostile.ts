@@ -70,7 +70,7 @@ export const hostile: Readonly<Record<string, Input>> = {
   'a slow pattern that names a file': only(named(`'${'a'.repeat(1000)}!' | regex_replace('a*a*a*a*b', '')`)),
   'a huge flow': only(`[${'a,'.repeat(HUGE / 20)}]`),
   'a huge list': only('- a\n'.repeat(49_000)),
-  'a huge map': only(Array.from({ length: 49_000 }, (_, i) => `a${i}: 1\n`).join('')),
+  'a huge map': only(`${Array.from({ length: 49_000 }, (_, i) => `a${i}: 1\n`).join('')}- a\n`),
   'a hundred thousand comments': only(`${'#\n'.repeat(99_000)}- a\n`),
   'a huge plain text': only(`- hosts: all\n  name: ${'x'.repeat(HUGE)}\n`),
   'a huge quoted text': only(`- hosts: all\n  name: "${'x '.repeat(HUGE / 2)}"\n`),
@@ -91,7 +91,7 @@ export const hostile: Readonly<Record<string, Input>> = {
   'thousands of handlers': only(
     `- hosts: all\n  handlers:\n${Array.from({ length: 2000 }, (_, i) => `    - name: h${i}\n      debug: { msg: hi }\n`).join('')}  tasks:\n${Array.from({ length: 1000 }, (_, i) => `    - command: "true"\n      notify: H${i}\n`).join('')}`,
   ),
-  'thousands of syntax errors': only('a: "\n'.repeat(5000)),
+  'thousands of syntax errors': only('a: b: c\n'.repeat(5000)),
   'thousands of tags that are not known': only('- !x y\n'.repeat(DEEP)),
   'a playbook that imports itself': only('- import_playbook: a.yml\n'),
   'playbooks that import each other': {

@@ -12,12 +12,15 @@ import { Watched } from './watched.ts';
 /** Another seed, another short campaign: what is found by chance alone is the task of the long ones. */
 const SEED = 7;
 
+/** Ansible accepts these tags, so lint reports them with a warning. */
+const ONLY_UNSUPPORTED = ['binary', 'a set and an ordered map'];
+
 const watched = new Watched();
 afterAll(() => watched.close());
 
 describe('what would take a careless reader down ends in an error', () => {
-  test.each(Object.entries(hostile))('%s', async (_name, input) => {
-    expect(await watched.judge({ ...input, isBroken: true })).toEqual([]);
+  test.each(Object.entries(hostile))('%s', async (name, input) => {
+    expect(await watched.judge({ ...input, isBroken: !ONLY_UNSUPPORTED.includes(name) })).toEqual([]);
   });
 });
 
