@@ -84,11 +84,16 @@ export async function readAllMetrics(
   { members }: PlacedCluster,
   nodes: readonly NodeState[],
 ): Promise<readonly Reading[]> {
-  const readings = members.map(async ({ id, node, status, clientUrls: [url] }) => {
-    if (!status || url === undefined) return undefined;
+  const readings = members.map(async ({ id, node, status, clientUrls }) => {
+    if (!status) return undefined;
     const own = nodes.find(({ name, report }) => name === node && report);
     const host = own ? otherHost(via, own.name) : via;
-    return await orNothing(async () => await readMetrics(await openClient(host, via.cluster.access), id, url));
+    return await orNothing(async () => {
+      const client = await openClient(host, via.cluster.access);
+      // Without a quorum, nobody may list the member's URLs. Its own host knows them.
+      const url = clientUrls[0] ?? (own && client.endpoints[0]);
+      return url === undefined ? undefined : await readMetrics(client, id, url);
+    });
   });
   return (await Promise.all(readings)).filter(reading => reading !== undefined);
 }

@@ -29,15 +29,14 @@ async function runText(lab: TestLab, playbook: string) {
 const isRunning = async (lab: TestLab, node: string) =>
   (await lab.exec(node, ['systemctl', 'is-active', 'etcd'])).stdout.trim().startsWith('activ');
 
-describeOnLab('the cluster that is meant', () => {
-  const lab = withLab('identity', '--platform', 'systemd', '--etcd', '3.5', '--nodes', '4', '--members', '3');
-  const systemctl = (verb: string, ...nodes: string[]) =>
-    Promise.all(nodes.map(node => shell(lab, node, `systemctl ${verb} etcd`)));
+describeOnLab("a cluster that runs with Debian's unit", () => {
+  const options = ['--platform', 'systemd', '--settings', 'file', '--etcd', '3.5', '--nodes', '4', '--members', '3'];
+  const lab = withLab('identity-debian', ...options);
 
   test("is not the etcd of Debian's package, and etcdctl need not lie beside etcd", async () => {
     await etcdctlAt(lab, 'node001', 'put', 'precious', 'kept');
     await shell(lab, 'node004', 'install -d -o etcd -g etcd /var/lib/etcd; systemctl start etcd');
-    await systemctl('stop', 'node002', 'node003');
+    for (const node of ['node002', 'node003']) await shell(lab, node, 'systemctl stop etcd');
     await shell(lab, 'node002', 'mv /usr/bin/etcdctl /usr/local/bin/');
     const status = await statusOf(lab);
     expect(status).toMatchObject({ exitCode: 4, impact: { service: 'down' }, quorumStatus: { voters: 3, healthy: 1 } });
@@ -45,10 +44,16 @@ describeOnLab('the cluster that is meant', () => {
     expect(status.checks.find(({ name }) => name === 'links').text).not.toContain('gave no metrics');
     await shell(lab, 'headnode', `${status.advice.command} --yes`);
     expect(await preciousOn(lab, 'node002')).toBe('kept');
-    await shell(lab, 'node004', 'systemctl stop etcd; rm -r /var/lib/etcd');
   });
+});
+
+describeOnLab('the cluster that is meant', () => {
+  const lab = withLab('identity', '--platform', 'systemd', '--etcd', '3.5', '--nodes', '4', '--members', '3');
+  const systemctl = (verb: string, ...nodes: string[]) =>
+    Promise.all(nodes.map(node => shell(lab, node, `systemctl ${verb} etcd`)));
 
   test('is not joined by an empty one when a handler restarts etcd on all hosts', async () => {
+    await etcdctlAt(lab, 'node001', 'put', 'precious', 'kept');
     const run = await runText(
       lab,
       `- hosts: etcd
