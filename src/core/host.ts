@@ -176,7 +176,7 @@ export interface Probe {
   hostAt(nameOrAddress: string): string | undefined;
   /** Asks the platform for the other addresses of its hosts, also of those that are off, so that `hostAt` knows them. */
   learnAddresses?(): Promise<void>;
-  /** Asks the platform where a member on `host` would keep its data. Undefined if it cannot tell. */
+  /** Returns the directories in which a member on `host` would keep its data, or undefined if they are unknown. */
   dataPathsOn?(host: string): Promise<DataPaths | undefined>;
   progress(progress: Progress): void;
   /** True if a text contains a value that is masked in the output. Absent: nothing is masked. */

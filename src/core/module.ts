@@ -66,7 +66,7 @@ interface ModuleBase<P extends TObject, R extends TSchema> {
   readonly answer?: (result: Static<R>) => boolean;
   /** Files that remain on disks after a change, for the summary of the run. `on` is the host it worked on. */
   readonly leaves?: (result: Static<R>, on: string) => readonly LeftFile[];
-  /** What the user must know of the result of a change although it is a success. */
+  /** Returns a warning to show after a successful change, or undefined if there is none. */
   readonly warning?: (result: Static<R>, on: string) => string | undefined;
   /** The parameter values that are secret because the parameters say so. */
   readonly secretsIn?: (params: Static<P>) => readonly Json[];

@@ -54,7 +54,7 @@ export interface SeenService {
   readonly hasProcess: boolean;
 }
 
-/** Parts of sentences that tell a person what to do. */
+/** The platform's own wording for hints, such as how to install another version of etcd. */
 export interface PlatformAdvice {
   /** How to install another version of etcd on these nodes. */
   install(nodes: readonly string[]): string;
@@ -72,7 +72,7 @@ export interface LoadedWithInventory {
   readonly roles?: ReadonlyMap<string, readonly EffectiveRole[]> | undefined;
 }
 
-/** What a platform knows of itself and of the nodes. */
+/** The state of the platform and of its nodes, as the platform reports it. */
 export interface PlatformNodes {
   /** Its own version, such as `11.0`. */
   readonly version?: string;

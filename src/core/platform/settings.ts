@@ -29,7 +29,7 @@ export interface EtcdSettings {
   readonly program: string | undefined;
   /** All that are set, by the name of the flag without its dashes. */
   readonly values: ReadonlyMap<string, Setting>;
-  /** Those on the command line, which etcd parses even if a configuration file replaces them. */
+  /** The settings on the command line. etcd parses them even if a configuration file replaces them. */
   readonly flags: ReadonlyMap<string, Setting>;
   /** The variables that a flag of the same name shadows. etcd refuses to start with any, even if it is empty. */
   readonly shadowed: readonly ShadowedVariable[];
@@ -40,7 +40,7 @@ export interface EtcdSettings {
   /** As advertised. */
   readonly peerUrls: readonly string[];
   readonly clientUrls: readonly string[];
-  /** What etcd presents to clients. */
+  /** The certificate that etcd presents to clients. */
   readonly serverCertificate: CertificateFiles;
   readonly peerCertificate: CertificateFiles;
   /** If these are set, etcd presents them when it is the client, and the two above may be valid only for servers. */

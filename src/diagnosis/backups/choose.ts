@@ -4,7 +4,7 @@ import type { DatabaseSummary } from '../../etcd/model/database/database.ts';
 export interface Snapshot extends DatabaseSummary {
   readonly path: string;
   readonly sizeBytes: number;
-  /** Of the members in it; empty if it cannot be read. */
+  /** The peer URLs of the members that the snapshot lists. It is empty if the file cannot be read. */
   readonly peerUrls: readonly string[];
   /** By the time in its name, which copying does not change, or else by the date of the file. */
   readonly takenMs: number;
@@ -31,7 +31,7 @@ export interface SnapshotStore {
 }
 
 export interface Backups extends Pick<SnapshotStore, 'folders' | 'sharedStorage'> {
-  /** Those of this cluster or of its hosts, the newest first; not verified. */
+  /** The snapshots of this cluster or of its hosts, the newest first. Their checksums are not verified. */
   readonly all: readonly Snapshot[];
   /** The newest of this cluster that is proven to be whole. */
   readonly newest?: Snapshot | undefined;

@@ -125,7 +125,7 @@ function likeliestMember(
   return processes.find(({ launch }) => resolve(launch).clientUrls.some(url => url.endsWith(':2379'))) ?? processes[0];
 }
 
-/** Neither a process nor systemd tells where a word comes from, so this looks it up in the files as they are now. */
+/** Finds the file that sets each argument and variable. Neither the process nor systemd reports that, so the present files are used. */
 function withFiles(launch: Launch, written: Launch | undefined): Launch {
   if (!written) return launch;
   const lineOf = ({ words }: Launch): string => words.map(({ value }) => value).join(' ');

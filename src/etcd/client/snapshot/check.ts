@@ -87,8 +87,8 @@ interface Contents {
 }
 
 /**
- * The revision and the number of keys in a snapshot; 0 where no tool tells. etcdctl does up to 3.5; from 3.6 on etcdutl does, and etcdctl
- * prints its usage with status 0.
+ * Returns the revision and the number of keys in a snapshot, or zeros if no tool on the host can read it. Up to etcd 3.5,
+ * etcdctl reads it. From 3.6 on only etcdutl does, and etcdctl prints its usage and exits with 0.
  */
 export async function snapshotContents(
   client: Client,

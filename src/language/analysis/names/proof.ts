@@ -1,6 +1,6 @@
 import { type Diagnostic, withDoubt } from '../../../core/diagnostic.ts';
 
-/** What is known of the place at which an expression is checked. */
+/** The context of an expression, which decides whether a finding in it is proven. */
 interface Place {
   readonly mayBeSkipped: boolean;
   /** True if the expression uses a variable that may have another value in a run, such as the default of a role. */
@@ -22,8 +22,8 @@ export function weighExpressionFinding(
   if (plugin) return mayBeSkipped || finding.doubt ? { ...finding, doubt: 'not-checked' } : finding;
   const isOfValues = code === 'type-mismatch' || code === 'unknown-attribute';
   const isUnproven = mayBeSkipped || (isOfValues && usesGuesses);
-  const weighed = isUnproven ? withDoubt(finding, 'unproven') : finding;
+  const qualified = isUnproven ? withDoubt(finding, 'unproven') : finding;
   // A likely misspelling still stops a run, which is better than failing halfway.
-  const mayRun = isOfValues && weighed.doubt === 'unproven' && !isStrict && !hint?.startsWith('did you mean');
-  return mayRun ? { ...weighed, severity: 'warning' } : weighed;
+  const mayRun = isOfValues && qualified.doubt === 'unproven' && !isStrict && !hint?.startsWith('did you mean');
+  return mayRun ? { ...qualified, severity: 'warning' } : qualified;
 }
