@@ -4,8 +4,8 @@
 //   npm run campaign:pairs -- --pairs 30 --seed 7 --minutes 15
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { strikesOn } from '../../src/stage/faults.ts';
 import { labNamed, succeeded } from '../support/lab.ts';
-import { strikesOn } from '../support/stage/faults.ts';
 import { labFaults } from '../support/stage/lab-faults.ts';
 import { labStage } from '../support/stage/lab-stage.ts';
 import { expectHealth, healAfter, strikeIfPossible } from '../support/stage/trials.ts';

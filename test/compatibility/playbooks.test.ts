@@ -2,10 +2,10 @@
 
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { healthyAtEnd, titleOf } from '../playbooks/scenario.ts';
 import { usualScenarios } from '../playbooks/scenarios.ts';
 import { clusterFor, staged } from '../playbooks/staged.ts';
-import { type MemoryCluster, memoryCluster } from '../support/memory-cluster/cluster.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { copyOfPlaybook, fixturePath, releases } from './releases.ts';
 

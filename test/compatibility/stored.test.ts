@@ -7,12 +7,12 @@ import { jsonFields } from '../../src/compatibility/former-names.ts';
 import { currentEvent } from '../../src/compatibility/journal.ts';
 import { withFormerStatusFields } from '../../src/compatibility/status.ts';
 import type { StampedEvent } from '../../src/core/event.ts';
+import { saveSnapshot } from '../../src/memory-cluster/by-hand.ts';
+import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
+import type { Moment } from '../../src/memory-cluster/process.ts';
 import { readMarker } from '../../src/modules/files/rsync_dir-marker.ts';
 import { scriptedHost } from '../../src/sdk/testing/scripted-host.ts';
 import { type FakeSite, healthySite, NOW_MS, situationOf } from '../diagnosis/world.ts';
-import { saveSnapshot } from '../support/memory-cluster/by-hand.ts';
-import { memoryCluster } from '../support/memory-cluster/cluster.ts';
-import type { Moment } from '../support/memory-cluster/process.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { copyOfPlaybook, fixture, laterReleases, missingFields, releases } from './releases.ts';
 

@@ -1,13 +1,12 @@
 import { expect, test } from 'vitest';
-import { leadingServer } from '../support/memory-cluster/by-hand.ts';
-import { memoryCluster } from '../support/memory-cluster/cluster.ts';
-import { runOn } from '../support/memory-cluster/runs.ts';
-import { faults } from '../support/stage/faults.ts';
-import { memoryStage } from '../support/stage/memory-stage.ts';
+import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
+import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
+import { faults } from '../../src/stage/faults.ts';
+import { runOn, stageOn } from '../support/memory-cluster/runs.ts';
 
 test('no playbook adds a member while the data of the voters differ', async () => {
   const cluster = await memoryCluster({ voters: 3 });
-  const strike = (fault: string, node: string) => faults[fault]?.strike(memoryStage(cluster), node);
+  const strike = (fault: string, node: string) => faults[fault]?.strike(stageOn(cluster), node);
   const { members } = leadingServer(cluster).data.log;
   const isRefused = async (playbook: string, inputs: Record<string, string>): Promise<void> => {
     const { error } = await runOn(cluster, playbook, inputs);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { readNodeReport } from '../../src/diagnosis/node-report.ts';
 import type { HostSettings } from '../../src/etcd/model/settings.ts';
-import { journalLine } from '../support/node-examined.ts';
+import { journalLine } from '../../src/memory-cluster/commands/examine.ts';
 
 const NO_SETTINGS: HostSettings = {
   unit: { load: 'loaded', state: 'failed', file: undefined },

@@ -3,13 +3,13 @@
 // pairs, and `npm run e2e:full` all of them. QUORATE_SEED lets them strike other members.
 import { describe, expect, test } from 'vitest';
 import type { PlatformName } from '../../src/core/cluster.ts';
+import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
+import { copiesIn } from '../../src/memory-cluster/whereabouts.ts';
+import { faults, strikesOn } from '../../src/stage/faults.ts';
+import { MANAGED, nodesUpTo, type Stage } from '../../src/stage/stage.ts';
 import { randomFrom, shuffled } from '../campaigns/random.ts';
 import { full } from '../support/full.ts';
-import { type MemoryCluster, memoryCluster } from '../support/memory-cluster/cluster.ts';
-import { copiesIn } from '../support/memory-cluster/whereabouts.ts';
-import { faults, strikesOn } from '../support/stage/faults.ts';
-import { memoryStage } from '../support/stage/memory-stage.ts';
-import { MANAGED, nodesUpTo, type Stage } from '../support/stage/stage.ts';
+import { stageOn } from '../support/memory-cluster/runs.ts';
 import { expectHealth, healAfter, healsAlone, type Strike, strikeIfPossible } from '../support/stage/trials.ts';
 
 const SAMPLE = 10;
@@ -61,7 +61,7 @@ function trialsOn(platform: PlatformName): readonly Trial[] {
 /** A cluster that has a snapshot, and later writes, and that `status` has seen. */
 async function knownCluster(platform: PlatformName, voters: number): Promise<[MemoryCluster, Stage]> {
   const cluster = await memoryCluster({ voters, platform });
-  const stage = memoryStage(cluster);
+  const stage = stageOn(cluster);
   cluster.write();
   await stage.run('snapshot');
   cluster.write();

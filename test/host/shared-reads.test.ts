@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { memoryCluster } from '../support/memory-cluster/cluster.ts';
+import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 
 const overlay = settings => `cmsh_overlay: { overlays: [{ name: kube-default-etcd${settings} }] }`;

@@ -1,8 +1,8 @@
 // The ways in which quorate could take another etcd for the user's cluster, or lose its data, each on the in-memory cluster.
 import { describe, expect, test } from 'vitest';
-import { leadingServer } from '../support/memory-cluster/by-hand.ts';
-import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../support/memory-cluster/cluster.ts';
-import { compacted, withoutKeys } from '../support/memory-cluster/database.ts';
+import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
+import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
+import { compacted, withoutKeys } from '../../src/memory-cluster/database.ts';
 import {
   bringBack,
   emptyDisk,
@@ -13,11 +13,11 @@ import {
   startStrayCluster,
   takeAway,
   unmountDisk,
-} from '../support/memory-cluster/events.ts';
-import { setFlags } from '../support/memory-cluster/platforms/installed.ts';
+} from '../../src/memory-cluster/events.ts';
+import { setFlags } from '../../src/memory-cluster/platforms/installed.ts';
+import { acceptOn, forgetCluster, statusOn } from '../../src/memory-cluster/status.ts';
+import { copiesIn, servingClusters } from '../../src/memory-cluster/whereabouts.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
-import { acceptOn, forgetCluster, statusOn } from '../support/memory-cluster/status.ts';
-import { copiesIn, servingClusters } from '../support/memory-cluster/whereabouts.ts';
 import { errorsIn, followAdvice } from './operator.ts';
 
 const THREE = ['node001', 'node002', 'node003'];

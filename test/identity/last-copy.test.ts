@@ -1,13 +1,13 @@
 // Retention and restores judge snapshots and data by their contents, so that the last copy of any data survives.
 import { describe, expect, test } from 'vitest';
+import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
+import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
+import { compacted, type Database, withKey } from '../../src/memory-cluster/database.ts';
+import { bringBack, emptyDisk, startEtcd, takeAway } from '../../src/memory-cluster/events.ts';
+import { forgetCluster, statusOn } from '../../src/memory-cluster/status.ts';
+import { copiesIn, destroyedWrites, servingClusters } from '../../src/memory-cluster/whereabouts.ts';
 import { databaseAt } from '../support/database-answers.ts';
-import { leadingServer } from '../support/memory-cluster/by-hand.ts';
-import { type MemoryCluster, memoryCluster } from '../support/memory-cluster/cluster.ts';
-import { compacted, type Database, withKey } from '../support/memory-cluster/database.ts';
-import { bringBack, emptyDisk, startEtcd, takeAway } from '../support/memory-cluster/events.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
-import { forgetCluster, statusOn } from '../support/memory-cluster/status.ts';
-import { copiesIn, destroyedWrites, servingClusters } from '../support/memory-cluster/whereabouts.ts';
 
 const THREE = ['node001', 'node002', 'node003'];
 const STOP_OLD = ['quorum-lost', 'unseen'];

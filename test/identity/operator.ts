@@ -1,10 +1,10 @@
 // A person at the in-memory cluster who types whatever `status` advises, and brings back the hosts that it asks for.
 import type { StatusReport } from '../../src/diagnosis/report.ts';
-import type { MemoryCluster } from '../support/memory-cluster/cluster.ts';
-import { execute } from '../support/memory-cluster/connection.ts';
-import { bringBack, mountDisk } from '../support/memory-cluster/events.ts';
+import type { MemoryCluster } from '../../src/memory-cluster/cluster.ts';
+import { execute } from '../../src/memory-cluster/connection.ts';
+import { bringBack, mountDisk } from '../../src/memory-cluster/events.ts';
+import { statusOn } from '../../src/memory-cluster/status.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
-import { statusOn } from '../support/memory-cluster/status.ts';
 
 export interface Step {
   readonly typed: string;

@@ -1,9 +1,7 @@
 // Random events put the identity of the data in doubt, and a person then types whatever quorate advises.
 // QUORATE_SEEDS=1-500 tries more seeds.
 import { describe, expect, test } from 'vitest';
-import { randomFrom, shuffled } from '../campaigns/random.ts';
-import { databaseAt } from '../support/database-answers.ts';
-import { type MemoryCluster, memoryCluster } from '../support/memory-cluster/cluster.ts';
+import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import {
   bringBack,
   emptyDisk,
@@ -15,10 +13,12 @@ import {
   startStrayCluster,
   takeAway,
   unmountDisk,
-} from '../support/memory-cluster/events.ts';
+} from '../../src/memory-cluster/events.ts';
+import { statusOn } from '../../src/memory-cluster/status.ts';
+import { copiesIn, destroyedWrites, servingClusters } from '../../src/memory-cluster/whereabouts.ts';
+import { randomFrom, shuffled } from '../campaigns/random.ts';
+import { databaseAt } from '../support/database-answers.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
-import { statusOn } from '../support/memory-cluster/status.ts';
-import { copiesIn, destroyedWrites, servingClusters } from '../support/memory-cluster/whereabouts.ts';
 import { errorsIn, followAdvice, type Step } from './operator.ts';
 
 const VOTERS = ['node001', 'node002', 'node003'];

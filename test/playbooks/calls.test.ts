@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
 import { planView } from '../../src/cli/output/plan.ts';
+import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
+import type { MemoryCluster } from '../../src/memory-cluster/cluster.ts';
+import type { AtMoment } from '../../src/memory-cluster/process.ts';
 import { site } from '../support/cli.ts';
-import { leadingServer } from '../support/memory-cluster/by-hand.ts';
-import type { MemoryCluster } from '../support/memory-cluster/cluster.ts';
-import type { AtMoment } from '../support/memory-cluster/process.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { clusterOf } from '../support/memory-cluster/states.ts';
 

@@ -1,5 +1,5 @@
 // What happens to the in-memory cluster between the interruption of a run and its resume.
-import { pick } from '../campaigns/random.ts';
+
 import {
   addLearner,
   addVoter,
@@ -7,10 +7,11 @@ import {
   leadingServer,
   peerUrlOf,
   removeNode,
-} from '../support/memory-cluster/by-hand.ts';
-import { type MemoryCluster, NODES } from '../support/memory-cluster/cluster.ts';
-import { bringBack, takeAway } from '../support/memory-cluster/events.ts';
-import type { Machine } from '../support/memory-cluster/machine.ts';
+} from '../../src/memory-cluster/by-hand.ts';
+import { type MemoryCluster, NODES } from '../../src/memory-cluster/cluster.ts';
+import { bringBack, takeAway } from '../../src/memory-cluster/events.ts';
+import type { Machine } from '../../src/memory-cluster/machine.ts';
+import { pick } from '../campaigns/random.ts';
 
 export interface Disturbance {
   readonly name: string;

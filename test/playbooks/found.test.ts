@@ -1,7 +1,7 @@
 // Cases that only rare seeds of resume.test.ts reach. What a seed does changes with the playbook, so they are written out.
 import { expect, test } from 'vitest';
-import { leadingServer } from '../support/memory-cluster/by-hand.ts';
-import type { AtMoment } from '../support/memory-cluster/process.ts';
+import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
+import type { AtMoment } from '../../src/memory-cluster/process.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { clusterOf } from '../support/memory-cluster/states.ts';
 

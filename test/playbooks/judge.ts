@@ -1,9 +1,10 @@
 // Judges the in-memory cluster by its own state, never by what quorate says of it.
+
+import { API_SERVER_UNIT, etcdServersOn } from '../../src/memory-cluster/api-server.ts';
+import type { MemoryCluster } from '../../src/memory-cluster/cluster.ts';
+import type { Disk } from '../../src/memory-cluster/disk.ts';
+import { idOf } from '../../src/memory-cluster/etcd.ts';
 import type { Assets } from '../support/losses.ts';
-import { API_SERVER_UNIT, etcdServersOn } from '../support/memory-cluster/api-server.ts';
-import type { MemoryCluster } from '../support/memory-cluster/cluster.ts';
-import type { Disk } from '../support/memory-cluster/disk.ts';
-import { idOf } from '../support/memory-cluster/etcd.ts';
 
 export function assetsOf({ acknowledged, healthyVoters, machines }: MemoryCluster): Assets {
   const stored = machines.flatMap(({ data }) => data?.database ?? []);

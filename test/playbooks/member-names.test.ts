@@ -1,6 +1,6 @@
 // A member's name is not its host's: every playbook does its work when BCM calls the members etcd-node001 and so on.
 import { expect, test } from 'vitest';
-import { memoryStage } from '../support/stage/memory-stage.ts';
+import { stageOn } from '../support/memory-cluster/runs.ts';
 import { healthyAtEnd, prepare, titleOf } from './scenario.ts';
 import { usualScenarios } from './scenarios.ts';
 import { clusterFor } from './staged.ts';
@@ -12,7 +12,7 @@ test.each(usualScenarios.map(scenario => [titleOf(scenario), scenario] as const)
   await cluster.cmsh(`${ROLE}; set membername etcd-$hostname; commit`);
   await cluster.pass(90);
   expect(cluster.healthyVoters[0]?.data.log.members.map(({ name }) => name)).toContain('etcd-node001');
-  const stage = memoryStage(cluster);
+  const stage = stageOn(cluster);
   const run = await stage.run(scenario.playbook, await prepare(stage, scenario), scenario.allow);
   expect(run).toMatchObject({ exitCode: 0, said: '' });
   await stage.settle();

@@ -2,11 +2,10 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { PLATFORM_NAMES } from '../../src/core/cluster.ts';
+import { type ClusterOptions, memoryCluster } from '../../src/memory-cluster/cluster.ts';
+import { statusOn } from '../../src/memory-cluster/status.ts';
 import { full } from '../support/full.ts';
-import { type ClusterOptions, memoryCluster } from '../support/memory-cluster/cluster.ts';
-import { runOn } from '../support/memory-cluster/runs.ts';
-import { statusOn } from '../support/memory-cluster/status.ts';
-import { memoryStage } from '../support/stage/memory-stage.ts';
+import { runOn, stageOn } from '../support/memory-cluster/runs.ts';
 import { play, titleOf } from './scenario.ts';
 import { allScenarios, PLAYBOOKS, usualScenarios } from './scenarios.ts';
 import { clusterFor, fitsInMemory, runsOn } from './staged.ts';
@@ -21,7 +20,7 @@ describe.each(PLATFORM_NAMES)('on %s', platform => {
     one => fitsInMemory(one) && runsOn(one, platform),
   ))
     test(titleOf(scenario), async () => {
-      await play(memoryStage(await clusterFor(scenario, { platform })), scenario);
+      await play(stageOn(await clusterFor(scenario, { platform })), scenario);
     });
 
   test('status finds nothing wrong with a healthy cluster', async () => {
@@ -42,7 +41,7 @@ describe.each(INSTALLATIONS)('on systemd with the settings in $settings', instal
     ? usualScenarios.filter(one => runsOn(one, 'systemd') && !readsLaunch(one.playbook))
     : chosen)
     test(titleOf(scenario), async () => {
-      await play(memoryStage(await clusterFor(scenario, { ...installation, platform: 'systemd' })), scenario);
+      await play(stageOn(await clusterFor(scenario, { ...installation, platform: 'systemd' })), scenario);
     });
 
   /** Their checks look for a setting in the process, which a configuration file does not show there. */

@@ -7,9 +7,9 @@ import {
   loseData,
   memberOn,
   stopForGood,
-} from '../support/memory-cluster/by-hand.ts';
-import { type MemoryCluster, memoryCluster } from '../support/memory-cluster/cluster.ts';
-import { updateMember } from '../support/memory-cluster/membership.ts';
+} from '../../src/memory-cluster/by-hand.ts';
+import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
+import { updateMember } from '../../src/memory-cluster/membership.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
 
 type Prepare = (cluster: MemoryCluster) => unknown;

@@ -15,8 +15,8 @@ import {
   serves,
   statusAt,
   until,
-} from '../support/stage/by-hand.ts';
-import { type Inputs, MACHINES, node, nodesUpTo, type Stage } from '../support/stage/stage.ts';
+} from '../../src/stage/by-hand.ts';
+import { type Inputs, MACHINES, node, nodesUpTo, type Stage } from '../../src/stage/stage.ts';
 import type { MemberCount, Scenario } from './scenario.ts';
 
 /** A scenario without its playbook and its size. By default, the voters stay as they are. */

@@ -1,6 +1,6 @@
 // Shared storage on which root of a node is nobody.
 import { expect, test } from 'vitest';
-import { memoryCluster } from '../support/memory-cluster/cluster.ts';
+import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 
 test('with root_squash, backup-member stops no member, however often it is run', async () => {

@@ -1,8 +1,8 @@
 // The scenarios on the in-memory cluster.
 import type { PlatformName } from '../../src/core/cluster.ts';
-import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../support/memory-cluster/cluster.ts';
-import { memoryStage } from '../support/stage/memory-stage.ts';
-import { type Inputs, MANAGED } from '../support/stage/stage.ts';
+import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
+import { type Inputs, MANAGED } from '../../src/stage/stage.ts';
+import { stageOn } from '../support/memory-cluster/runs.ts';
 import { prepare, type Scenario } from './scenario.ts';
 
 export const runsOn = ({ platforms = MANAGED }: Scenario, platform: PlatformName): boolean =>
@@ -25,7 +25,7 @@ export async function staged(
   platform: PlatformName = 'bcm',
 ): Promise<{ cluster: MemoryCluster; inputs: Inputs }> {
   const cluster = await clusterFor(scenario, { platform });
-  const inputs = await prepare(memoryStage(cluster), scenario);
+  const inputs = await prepare(stageOn(cluster), scenario);
   await cluster.pass(10);
   return { cluster, inputs };
 }

@@ -2,11 +2,11 @@
 import { expect } from 'vitest';
 import type { PlatformName } from '../../src/core/cluster.ts';
 import { LOCK_TTL_S } from '../../src/etcd/client/lock/key.ts';
+import type { MemoryCluster } from '../../src/memory-cluster/cluster.ts';
+import { EtcdError } from '../../src/memory-cluster/database.ts';
+import type { AtMoment, Moment } from '../../src/memory-cluster/process.ts';
 import { pick, randomFrom } from '../campaigns/random.ts';
 import { losses, votersOn } from '../support/losses.ts';
-import type { MemoryCluster } from '../support/memory-cluster/cluster.ts';
-import { EtcdError } from '../support/memory-cluster/database.ts';
-import type { AtMoment, Moment } from '../support/memory-cluster/process.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
 import { type Disturbance, disturbances } from './disturbances.ts';
 import { assetsOf, endStateOf } from './judge.ts';

@@ -1,9 +1,9 @@
 // Waits count the stability that is proven, and nothing else.
 import { expect, test } from 'vitest';
-import { leadingServer } from '../support/memory-cluster/by-hand.ts';
-import { type MemoryCluster, memoryCluster } from '../support/memory-cluster/cluster.ts';
-import { idOf } from '../support/memory-cluster/etcd.ts';
-import { ETCD_UNIT } from '../support/memory-cluster/machine.ts';
+import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
+import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
+import { idOf } from '../../src/memory-cluster/etcd.ts';
+import { ETCD_UNIT } from '../../src/memory-cluster/machine.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 
 const WAIT = 'etcd_health: { stable_for: 6, count_proven: true }';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { memoryCluster } from '../support/memory-cluster/cluster.ts';
+import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
 
 const STOP = '- hosts: node001\n  tasks:\n    - systemd_service: { name: etcd, state: stopped }\n';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { StampedEvent } from '../../src/core/event.ts';
-import { memoryCluster } from '../support/memory-cluster/cluster.ts';
+import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 
 const phasesOf = (events: readonly StampedEvent[]) =>

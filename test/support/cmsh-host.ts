@@ -1,10 +1,7 @@
 import type { Risk } from '../../src/core/guard.ts';
 import type { Host, Out, RunOptions } from '../../src/core/host.ts';
-import { NOT_CONNECTED, type Output, runBatch } from '../../src/lab/standin/cmsh/batch.ts';
-import { parseInvocation } from '../../src/lab/standin/cmsh/invocation.ts';
-import { openSession } from '../../src/lab/standin/cmsh/session.ts';
-import { parseCommands } from '../../src/lab/standin/cmsh/tokens.ts';
 import type { Store } from '../../src/lab/standin/store.ts';
+import { runCmsh } from '../../src/memory-cluster/commands/cmsh.ts';
 import type { ModuleCase } from '../../src/sdk/testing/module-case.ts';
 import { scriptedHost } from '../../src/sdk/testing/scripted-host.ts';
 
@@ -29,19 +26,4 @@ export function cmshHost(store: Store, assumed: readonly Risk[] = []): { host: H
     host: { ...host, read: command => execute(command.argv, command), run: (argv, o = {}) => execute(argv, o) },
     scripts,
   };
-}
-
-/** What the practice cluster's `cmsh` with these words and this script does to `store`, and answers. */
-export async function runCmsh(store: Store, words: readonly string[], script: string): Promise<Out> {
-  const invocation = parseInvocation(words);
-  if (typeof invocation === 'string') throw new Error(invocation);
-  const lines: { out: string[]; err: string[] } = { out: [], err: [] };
-  const output: Output = { out: line => void lines.out.push(line), err: line => void lines.err.push(line) };
-  const state = await store.load();
-  const connected = !state.faults.notConnected;
-  if (!connected) output.out(NOT_CONNECTED.text);
-  const session = openSession(store, state, { interactive: false, connected });
-  const code = await runBatch(session, parseCommands(script), invocation, output);
-  const text = (of: readonly string[]): string => of.map(line => `${line}\n`).join('');
-  return { code, stdout: text(lines.out), stderr: text(lines.err), durationMs: 1 };
 }

@@ -1,7 +1,7 @@
 // A database on a scripted host, which quorate reads page by page.
 import { FILE_BYTES } from '../../src/host/read-command.ts';
-import { PAGE_BYTES, pagesOf } from './memory-cluster/commands/bolt.ts';
-import { type Database, EMPTY_DATABASE, withKey } from './memory-cluster/database.ts';
+import { PAGE_BYTES, pagesOf } from '../../src/memory-cluster/commands/bolt.ts';
+import { type Database, EMPTY_DATABASE, withKey } from '../../src/memory-cluster/database.ts';
 
 const MEMBER = { id: 'a1', name: 'node001', peerUrls: ['https://10.141.0.1:2380'], clientUrls: [], isLearner: false };
 

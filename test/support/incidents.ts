@@ -1,8 +1,8 @@
 // Hard incidents, most of them from public reports, each with what `quorate status` must say, and what a person does by hand.
 import { expect } from 'vitest';
 import type { FindingKind } from '../../src/diagnosis/finding.ts';
+import { exceedQuota } from '../../src/stage/by-hand.ts';
 import { until } from './runs.ts';
-import { exceedQuota } from './stage/by-hand.ts';
 import type { Repair } from './stage/heal.ts';
 import { dropIn, removeDropIns } from './stage/lab-faults.ts';
 import type { LabStage } from './stage/lab-stage.ts';

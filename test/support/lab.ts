@@ -11,6 +11,7 @@ import { type LabPaths, labPaths } from '../../src/lab/paths.ts';
 import { LabProblem } from '../../src/lab/problem.ts';
 import { hostOf, mustReadRecord } from '../../src/lab/record.ts';
 import { labRequirements } from '../../src/lab/requirements.ts';
+import type { Finished } from '../../src/stage/stage.ts';
 import { full } from './full.ts';
 import { startLab } from './start-lab.ts';
 
@@ -18,11 +19,7 @@ export { full };
 
 export const projectRoot = fileURLToPath(new URL('../..', import.meta.url));
 
-export interface Finished {
-  readonly exitCode: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+export type { Finished };
 
 /** Runs `quorate` with these words, to its end. */
 export async function quorate(words: readonly string[], input?: string): Promise<Finished> {

@@ -1,13 +1,8 @@
 import { examinedPaths } from '../../src/diagnosis/node-report.ts';
 import { EXAMINE_NODE } from '../../src/host/scripts/examine-node.ts';
+import { journalLine } from '../../src/memory-cluster/commands/examine.ts';
 import { parseSettings } from '../../src/platforms/systemd/read-settings.ts';
 import { SETTINGS_COMMAND, settingsPrinted } from './settings-printed.ts';
-
-/** A line of `journalctl --output=short-precise` in UTC. */
-export function journalLine(atMs: number, text: string): string {
-  const [, day, month] = new Date(atMs).toUTCString().split(' ');
-  return `${month} ${day} ${new Date(atMs).toISOString().slice(11, 23)}000 node ${text}`;
-}
 
 /** What a node answers to its examination, by command, as far as it matters. PEM texts. */
 export function nodeExamined(o: {

@@ -9,7 +9,7 @@ import { parseNodeList } from '../../src/host/node-list.ts';
 import { mustReadRecord } from '../../src/lab/record.ts';
 import { etcdClusterOf } from '../../src/lab/site/traits.ts';
 import { cleanLines } from '../../src/platforms/bcm/output.ts';
-import { changesIn } from './changes.ts';
+import { changesIn } from '../../src/stage/changes.ts';
 import { etcdctlArgv, projectRoot, succeeded, type TestLab } from './lab.ts';
 
 type EventOf<T extends StampedEvent['type']> = Extract<StampedEvent, { type: T }>;

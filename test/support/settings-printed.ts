@@ -1,6 +1,6 @@
 import { READ_MEMBER_DATA } from '../../src/host/scripts/read-member-data.ts';
 import { READ_SETTINGS } from '../../src/host/scripts/read-settings.ts';
-import { bytesOf } from './memory-cluster/commands/bytes.ts';
+import { bytesOf } from '../../src/memory-cluster/commands/bytes.ts';
 
 export const UNIT_FILE = '/etc/systemd/system/etcd.service';
 

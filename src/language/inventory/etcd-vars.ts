@@ -9,7 +9,7 @@ import { renderHostVar } from './connection-vars.ts';
 type Report = (message: string, hint: string) => void;
 
 /** Works out, for the hosts of etcd, the variables that say how it is run and reached. Guards need them outside of any task. */
-export function withEtcdVars(inventory: Inventory, machine: Machine): Outcome<Inventory> {
+export function withEtcdVars(inventory: Inventory, machine: Machine | undefined): Outcome<Inventory> {
   const diagnostics: Diagnostic[] = [];
   const report: Report = (message, hint) => {
     diagnostics.push({ code: 'invalid-inventory', severity: 'error', message, hint });
@@ -31,7 +31,7 @@ export function withEtcdVars(inventory: Inventory, machine: Machine): Outcome<In
   return { value: { ...inventory, hosts }, diagnostics };
 }
 
-function resolveHost(host: InventoryHost, machine: Machine, report: Report): InventoryHost {
+function resolveHost(host: InventoryHost, machine: Machine | undefined, report: Report): InventoryHost {
   const hostVars = { values: host.vars, templates: host.templates ?? new Map() };
   // Other playbooks use some of these names too, with expressions that only they can work out.
   const ignore: Report = () => {};

@@ -4,10 +4,10 @@ import type { Connection } from '../../../src/core/transport.ts';
 import { etcdHostRole, type State } from '../../../src/lab/standin/state.ts';
 import { mergeVars } from '../../../src/language/inventory/merge-vars.ts';
 import { Findings } from '../../../src/language/syntax/findings.ts';
+import { runCmsh } from '../../../src/memory-cluster/commands/cmsh.ts';
+import { clusterState } from '../../../src/memory-cluster/platforms/bcm-state.ts';
+import { memoryStore } from '../../../src/memory-cluster/platforms/bcm-store.ts';
 import { inventoryForCluster } from '../../../src/platforms/clusters.ts';
-import { runCmsh } from '../../support/cmsh-host.ts';
-import { memoryStore } from '../../support/memory-store.ts';
-import { clusterState } from '../../support/standin.ts';
 
 /** node001 … node003 are `kube-default`; node005 is another etcd cluster's, by an overlay of its own. */
 function twoClusters(): State {

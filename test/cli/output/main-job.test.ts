@@ -5,8 +5,8 @@ import { planView } from '../../../src/cli/output/plan.ts';
 import { renderPlan } from '../../../src/cli/output/plan-text.ts';
 import { terminalView } from '../../../src/cli/output/terminal/terminal.ts';
 import type { StampedEvent } from '../../../src/core/event.ts';
+import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { HandClock } from '../../support/hand-clock.ts';
-import { memoryCluster } from '../../support/memory-cluster/cluster.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 import { FakeTerminal } from '../../support/screen.ts';
 

@@ -1,8 +1,8 @@
 import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { markdownReport } from '../../../src/cli/report/markdown.ts';
+import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { site } from '../../support/cli.ts';
-import { memoryCluster } from '../../support/memory-cluster/cluster.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 import { extendedWithKill, reportFrom, reportFullOf } from './runs.ts';
 

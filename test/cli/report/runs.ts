@@ -1,9 +1,9 @@
 // Runs on the in-memory cluster, as reports.
 import { type RunReport, reportOf } from '../../../src/cli/report/report.ts';
 import type { StampedEvent } from '../../../src/core/event.ts';
+import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import type { Moment } from '../../../src/memory-cluster/process.ts';
 import { type About, VERSION } from '../../../src/runner/journal/format.ts';
-import { memoryCluster } from '../../support/memory-cluster/cluster.ts';
-import type { Moment } from '../../support/memory-cluster/process.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 
 export function reportFrom(events: readonly StampedEvent[], more: Partial<About> = {}): RunReport {

@@ -2,10 +2,10 @@
 // the two must have answered alike and be in the same state.
 import { beforeAll, beforeEach, expect, test } from 'vitest';
 import { CERTIFICATE_DIR } from '../../../src/lab/standin/cmdaemon/etcd-unit.ts';
+import { type MemoryCluster, memoryCluster, NODES } from '../../../src/memory-cluster/cluster.ts';
+import type { Exit } from '../../../src/memory-cluster/commands/program.ts';
+import { execute } from '../../../src/memory-cluster/connection.ts';
 import { describeOnLab, succeeded, type TestLab, withLab } from '../../support/lab.ts';
-import { type MemoryCluster, memoryCluster, NODES } from '../../support/memory-cluster/cluster.ts';
-import type { Exit } from '../../support/memory-cluster/commands/program.ts';
-import { execute } from '../../support/memory-cluster/connection.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 import { addressOf, runPlaybook } from '../../support/runs.ts';
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { State } from '../../../src/lab/standin/state.ts';
-import { clusterState } from '../../support/standin.ts';
+import { clusterState } from '../../../src/memory-cluster/platforms/bcm-state.ts';
 
 const CMSH = fileURLToPath(new URL('../../../src/lab/standin/cmsh.ts', import.meta.url));
 const CMDAEMON = fileURLToPath(new URL('../../../src/lab/standin/cmdaemon.ts', import.meta.url));

@@ -4,10 +4,10 @@ import type { ConvergeModule } from '../../../src/core/module.ts';
 import { bootOf } from '../../../src/lab/standin/cmdaemon/provisioning.ts';
 import { applySetting } from '../../../src/lab/standin/cmdaemon/settings.ts';
 import type { State } from '../../../src/lab/standin/state.ts';
+import { clusterState } from '../../../src/memory-cluster/platforms/bcm-state.ts';
+import { memoryStore } from '../../../src/memory-cluster/platforms/bcm-store.ts';
 import { modules } from '../../../src/modules/index.ts';
 import { cmshHost } from '../../support/cmsh-host.ts';
-import { memoryStore } from '../../support/memory-store.ts';
-import { clusterState } from '../../support/standin.ts';
 
 const found = modules.find(module => module.name === 'cmsh_device');
 if (found?.kind !== 'converge') throw new Error('there is no cmsh_device');

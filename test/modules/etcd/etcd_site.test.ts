@@ -5,12 +5,13 @@ import { Unreachable } from '../../../src/core/failure.ts';
 import { desiredUnits } from '../../../src/lab/standin/cmdaemon/etcd-unit.ts';
 import { applySetting } from '../../../src/lab/standin/cmdaemon/settings.ts';
 import { etcdHostRole, type State } from '../../../src/lab/standin/state.ts';
+import { runCmsh } from '../../../src/memory-cluster/commands/cmsh.ts';
+import { clusterState } from '../../../src/memory-cluster/platforms/bcm-state.ts';
+import { memoryStore } from '../../../src/memory-cluster/platforms/bcm-store.ts';
 import { etcdSite } from '../../../src/modules/etcd/etcd_site.ts';
 import { learnAddresses } from '../../../src/platforms/describe.ts';
-import { cmshHost, runCmsh } from '../../support/cmsh-host.ts';
-import { memoryStore } from '../../support/memory-store.ts';
+import { cmshHost } from '../../support/cmsh-host.ts';
 import { settingsPrinted } from '../../support/settings-printed.ts';
-import { clusterState } from '../../support/standin.ts';
 
 const THREE = ['node001', 'node002', 'node003'];
 const given = {

@@ -3,12 +3,12 @@ import { describe, expect, it } from 'vitest';
 import { INPUT_FILE } from '../../../src/core/host.ts';
 import { readCommand } from '../../../src/host/read-command.ts';
 import { applySetting } from '../../../src/lab/standin/cmdaemon/settings.ts';
+import { clusterState } from '../../../src/memory-cluster/platforms/bcm-state.ts';
+import { memoryStore } from '../../../src/memory-cluster/platforms/bcm-store.ts';
 import { deviceQuestions, effectiveRolesQuestion, winningRole } from '../../../src/platforms/bcm/devices.ts';
 import { problemIn } from '../../../src/platforms/bcm/output.ts';
 import { invocation, scriptText } from '../../../src/platforms/bcm/script.ts';
 import { cmshHost } from '../../support/cmsh-host.ts';
-import { memoryStore } from '../../support/memory-store.ts';
-import { clusterState } from '../../support/standin.ts';
 
 const HEAD = { name: 'headnode', ip: '10.141.255.254', category: '', kind: 'head' };
 const node = (n: number) => ({ name: `node00${n}`, ip: `10.141.0.${n}`, category: 'default', kind: 'node' });

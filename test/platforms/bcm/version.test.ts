@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { INPUT_FILE } from '../../../src/core/host.ts';
 import { readCommand } from '../../../src/host/read-command.ts';
+import { clusterState } from '../../../src/memory-cluster/platforms/bcm-state.ts';
+import { memoryStore } from '../../../src/memory-cluster/platforms/bcm-store.ts';
 import { invocation, scriptText } from '../../../src/platforms/bcm/script.ts';
 import { versionInRelease, versionQuestion } from '../../../src/platforms/bcm/version.ts';
 import { cmshHost } from '../../support/cmsh-host.ts';
-import { memoryStore } from '../../support/memory-store.ts';
-import { clusterState } from '../../support/standin.ts';
 
 describe('the version of BCM', () => {
   it('is asked of cmsh', async () => {

@@ -1,10 +1,10 @@
 // A resume on a cluster that has changed behind the run's back. test/playbooks does the same at random, for all shipped playbooks.
 import { describe, expect, test } from 'vitest';
+import { addLearner, removeNode, saveSnapshot } from '../../../src/memory-cluster/by-hand.ts';
+import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { ClusterHistory } from '../../../src/runner/history/cluster-history.ts';
 import { recordedRunOf } from '../../../src/runner/journal/recorded-run.ts';
 import { compareData } from '../../../src/runner/resume/compare-data.ts';
-import { addLearner, removeNode, saveSnapshot } from '../../support/memory-cluster/by-hand.ts';
-import { memoryCluster } from '../../support/memory-cluster/cluster.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 
 const killAt = (type, name) => moment =>

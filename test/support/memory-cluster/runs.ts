@@ -10,14 +10,16 @@ import type { Plan } from '../../../src/core/plan.ts';
 import type { Json } from '../../../src/core/value.ts';
 import { analyzePlaybook } from '../../../src/language/analysis/analyze-playbook.ts';
 import { resolve } from '../../../src/language/plan/resolve.ts';
+import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { type AtMoment, RunProcess } from '../../../src/memory-cluster/process.ts';
+import { clusterMemoryOf } from '../../../src/memory-cluster/status.ts';
 import { createEventSink } from '../../../src/runner/event-sink.ts';
 import { recordedRunOf } from '../../../src/runner/journal/recorded-run.ts';
 import { run } from '../../../src/runner/run.ts';
 import type { Prompts, RunDeps } from '../../../src/runner/run-deps.ts';
-import type { MemoryCluster } from './cluster.ts';
+import { memoryStage } from '../../../src/stage/memory-stage.ts';
+import type { Stage } from '../../../src/stage/stage.ts';
 import { ioOf } from './io.ts';
-import { type AtMoment, RunProcess } from './process.ts';
-import { clusterMemoryOf } from './status.ts';
 
 export type Inputs = Readonly<Record<string, Json>>;
 
@@ -61,6 +63,8 @@ export async function runOn(
 ): Promise<MemoryRun> {
   return await runProcess(cluster, await begin(cluster, playbook, inputs, options), options);
 }
+
+export const stageOn = (cluster: MemoryCluster): Stage => memoryStage(cluster, runOn);
 
 /** For tests that call the engine themselves, in check mode. */
 export async function checkOn(

@@ -1,16 +1,6 @@
 // A person on call who does what `quorate status` says and nothing else, until it finds nothing more.
-import type { FindingKind } from '../../../src/diagnosis/finding.ts';
-import type { StatusReport } from '../../../src/diagnosis/report.ts';
-import type { Ended, Stage } from './stage.ts';
-
-/** What the person can do by hand, once, if a finding of one of these kinds has no command, or one that did not help. */
-export interface Repair {
-  readonly shownAs: readonly FindingKind[];
-  /** If it is given, the finding must name this node. */
-  readonly node?: string | undefined;
-  /** For a node that never comes back, the person follows the plan for that case. */
-  readonly apply: ((report: StatusReport) => Promise<unknown>) | 'never comes back';
-}
+import type { Repair } from '../../../src/stage/faults.ts';
+import type { Ended, Stage } from '../../../src/stage/stage.ts';
 
 export interface Healed {
   /** What was typed, and `by hand: KIND` for each repair. */

@@ -1,11 +1,11 @@
 // The faults of the catalogue that need real hosts: a shell, signals, clocks, routes, or etcd's own checks of certificates.
 import type { FindingKind } from '../../../src/diagnosis/finding.ts';
+import { announce, etcdctl, idOn, leaderNode, until, untilServing } from '../../../src/stage/by-hand.ts';
+import { type Fault, faults } from '../../../src/stage/faults.ts';
+import { MACHINES, node as nodeNumber } from '../../../src/stage/stage.ts';
 import { cmsh } from '../runs.ts';
-import { announce, etcdctl, idOn, leaderNode, until, untilServing } from './by-hand.ts';
-import { type Fault, faults } from './faults.ts';
 import type { Repair } from './heal.ts';
 import type { LabStage } from './lab-stage.ts';
-import { MACHINES, node as nodeNumber } from './stage.ts';
 
 const UNIT = '/etc/systemd/system/etcd.service';
 const DATA = '/var/lib/etcd';

@@ -3,9 +3,9 @@ import { clientUrlOf, tlsOptions } from '../../../src/lab/client.ts';
 import { hostOf, type LabRecord, mayRunEtcd, mustReadRecord } from '../../../src/lab/record.ts';
 import { etcdClusterOf } from '../../../src/lab/site/traits.ts';
 import { certificateOf } from '../../../src/lab/systemd/installation.ts';
+import type { Stage } from '../../../src/stage/stage.ts';
 import { etcdctlArgv, succeeded, type TestLab } from '../lab.ts';
 import { cmsh, isActive, overlays, replaceDisk, runTasks, startLearnerByHand, until } from '../runs.ts';
-import type { Stage } from './stage.ts';
 
 type Administration = Pick<Stage, 'configured' | 'stop' | 'retire' | 'enlist' | 'startLearner' | 'loseData'>;
 

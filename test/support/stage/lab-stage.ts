@@ -3,11 +3,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { FindingKind } from '../../../src/diagnosis/finding.ts';
 import type { StatusReport } from '../../../src/diagnosis/report.ts';
 import { mustReadRecord } from '../../../src/lab/record.ts';
+import { until, untilServing } from '../../../src/stage/by-hand.ts';
+import { type Ended, type Inputs, node as nodeNumber, type Stage } from '../../../src/stage/stage.ts';
 import { succeeded, type TestLab } from '../lab.ts';
 import { addressOf, quickly, runPlaybook } from '../runs.ts';
-import { until, untilServing } from './by-hand.ts';
 import { bcmOnLab, systemdOnLab } from './lab-platforms.ts';
-import { type Ended, type Inputs, node as nodeNumber, type Stage } from './stage.ts';
 
 export interface LabStage extends Stage {
   readonly lab: TestLab;

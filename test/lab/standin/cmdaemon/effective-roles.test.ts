@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { effectiveRoles } from '../../../../src/lab/standin/cmdaemon/effective-roles.ts';
 import { type CmObject, etcdHostRole, type Value } from '../../../../src/lab/standin/state.ts';
-import { clusterState } from '../../../support/standin.ts';
+import { clusterState } from '../../../../src/memory-cluster/platforms/bcm-state.ts';
 
 type Overlay = Record<string, Value>;
 

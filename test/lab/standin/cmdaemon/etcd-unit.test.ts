@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { compareUnits, desiredUnits, hasSameAuthority } from '../../../../src/lab/standin/cmdaemon/etcd-unit.ts';
 import { etcdHostRole, type State } from '../../../../src/lab/standin/state.ts';
-import { clusterState } from '../../../support/standin.ts';
+import { clusterState } from '../../../../src/memory-cluster/platforms/bcm-state.ts';
 
 function unitOf(state: State, node: string): string {
   return desiredUnits(state).get(node)?.text ?? '';

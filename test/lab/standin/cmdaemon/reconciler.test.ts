@@ -3,9 +3,9 @@ import { bootOf } from '../../../../src/lab/standin/cmdaemon/provisioning.ts';
 import { Reconciler } from '../../../../src/lab/standin/cmdaemon/reconciler.ts';
 import { applySetting } from '../../../../src/lab/standin/cmdaemon/settings.ts';
 import { etcdHostRole, type State } from '../../../../src/lab/standin/state.ts';
+import { clusterState } from '../../../../src/memory-cluster/platforms/bcm-state.ts';
+import { memoryStore } from '../../../../src/memory-cluster/platforms/bcm-store.ts';
 import { FakeApiServer, FakeNode, fakeAuthority } from '../../../support/fake-node.ts';
-import { memoryStore } from '../../../support/memory-store.ts';
-import { clusterState } from '../../../support/standin.ts';
 
 const NAMES = ['node001', 'node002', 'node003', 'node004', 'node005'];
 

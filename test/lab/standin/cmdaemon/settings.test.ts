@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { applySetting, formatSettings } from '../../../../src/lab/standin/cmdaemon/settings.ts';
 import { parseInvocation } from '../../../../src/lab/standin/cmsh/invocation.ts';
 import { formatEvent } from '../../../../src/lab/standin/events.ts';
-import { clusterState } from '../../../support/standin.ts';
+import { clusterState } from '../../../../src/memory-cluster/platforms/bcm-state.ts';
 
 it.each([
   'profile=lax',

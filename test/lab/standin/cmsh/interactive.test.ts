@@ -5,8 +5,8 @@ import { runInteractive } from '../../../../src/lab/standin/cmsh/interactive.ts'
 import { parseInvocation } from '../../../../src/lab/standin/cmsh/invocation.ts';
 import { openSession } from '../../../../src/lab/standin/cmsh/session.ts';
 import { logEvent } from '../../../../src/lab/standin/events.ts';
-import { memoryStore } from '../../../support/memory-store.ts';
-import { clusterState } from '../../../support/standin.ts';
+import { clusterState } from '../../../../src/memory-cluster/platforms/bcm-state.ts';
+import { memoryStore } from '../../../../src/memory-cluster/platforms/bcm-store.ts';
 
 test('an event is printed once, even if an earlier read of the state ends after a later one', async () => {
   const store = memoryStore(clusterState(['node001']));

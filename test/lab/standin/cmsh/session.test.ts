@@ -6,8 +6,8 @@ import { openSession, type Session } from '../../../../src/lab/standin/cmsh/sess
 import { parseCommands } from '../../../../src/lab/standin/cmsh/tokens.ts';
 import { logEvent } from '../../../../src/lab/standin/events.ts';
 import type { Profile, State } from '../../../../src/lab/standin/state.ts';
-import { memoryStore } from '../../../support/memory-store.ts';
-import { clusterState } from '../../../support/standin.ts';
+import { clusterState } from '../../../../src/memory-cluster/platforms/bcm-state.ts';
+import { memoryStore } from '../../../../src/memory-cluster/platforms/bcm-store.ts';
 
 interface Case {
   does: string;

@@ -1,9 +1,9 @@
 // A process of quorate on the in-memory cluster. Once it is killed, nothing that it waits for happens any more, and nothing that it
 // writes reaches the journal.
-import type { StampedEvent } from '../../../src/core/event.ts';
-import { Failure } from '../../../src/core/failure.ts';
-import type { Clock, Out } from '../../../src/core/host.ts';
-import type { Connection, Job } from '../../../src/core/transport.ts';
+import type { StampedEvent } from '../core/event.ts';
+import { Failure } from '../core/failure.ts';
+import type { Clock, Out } from '../core/host.ts';
+import type { Connection, Job } from '../core/transport.ts';
 import type { MemoryCluster } from './cluster.ts';
 import { connect } from './connection.ts';
 

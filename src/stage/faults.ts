@@ -1,9 +1,18 @@
 // The catalogue of what can go wrong with a member, on any stage. lab-faults.ts continues it with those that need real hosts.
-import type { PlatformName } from '../../../src/core/cluster.ts';
-import type { StatusReport } from '../../../src/diagnosis/report.ts';
+import type { PlatformName } from '../core/cluster.ts';
+import type { FindingKind } from '../diagnosis/finding.ts';
+import type { StatusReport } from '../diagnosis/report.ts';
 import { announce, etcdctl, exceedQuota, idOn, misplace, must, serves } from './by-hand.ts';
-import type { Repair } from './heal.ts';
 import { MACHINES, MANAGED, node as nodeNumber, type Stage } from './stage.ts';
+
+/** A person makes this repair once, if a finding of one of these kinds has no command, or one that did not help. */
+export interface Repair {
+  readonly shownAs: readonly FindingKind[];
+  /** If it is given, the finding must name this node. */
+  readonly node?: string | undefined;
+  /** For a node that never comes back, the person follows the plan for that case. */
+  readonly apply: ((report: StatusReport) => Promise<unknown>) | 'never comes back';
+}
 
 export interface Fault<On extends Stage = Stage> {
   /** Default `MANAGED`. */

@@ -1,12 +1,12 @@
 // BCM is the practice cluster's stand-in for CMDaemon, on machines in memory and with the delays of the vendor's article.
-import { CURRENT_ETCD } from '../../../../src/lab/image/files.ts';
-import type { ApiServer } from '../../../../src/lab/standin/cmdaemon/api-server.ts';
-import { environmentModules } from '../../../../src/lab/standin/cmdaemon/environment-module.ts';
-import { CERTIFICATE_DIR, UNIT_PATH } from '../../../../src/lab/standin/cmdaemon/etcd-unit.ts';
-import type { CertificateAuthority, ManagedNode, NodeFile } from '../../../../src/lab/standin/cmdaemon/managed-node.ts';
-import { Reconciler } from '../../../../src/lab/standin/cmdaemon/reconciler.ts';
-import { ETCD_CLUSTER } from '../../../../src/lab/standin/state.ts';
-import type { Store } from '../../../../src/lab/standin/store.ts';
+import { CURRENT_ETCD } from '../../lab/image/files.ts';
+import type { ApiServer } from '../../lab/standin/cmdaemon/api-server.ts';
+import { environmentModules } from '../../lab/standin/cmdaemon/environment-module.ts';
+import { CERTIFICATE_DIR, UNIT_PATH } from '../../lab/standin/cmdaemon/etcd-unit.ts';
+import type { CertificateAuthority, ManagedNode, NodeFile } from '../../lab/standin/cmdaemon/managed-node.ts';
+import { Reconciler } from '../../lab/standin/cmdaemon/reconciler.ts';
+import { ETCD_CLUSTER } from '../../lab/standin/state.ts';
+import type { Store } from '../../lab/standin/store.ts';
 import { API_SERVER_UNIT, etcdServersOn, installApiServer } from '../api-server.ts';
 import { AUTHORITY, certificateOfHost, MEMBER_KEY } from '../certificates.ts';
 import type { ClusterClock } from '../clock.ts';

@@ -1,5 +1,5 @@
 // The platform `local`, as `quorate demo` lays it out: the hosts are folders on one machine, so they share all files and never go away.
-import { LOCAL_UNIT } from '../../../../src/platforms/local/process-manager.ts';
+import { LOCAL_UNIT } from '../../platforms/local/process-manager.ts';
 import { administration, enableAndStart, inventoryFrom } from './installed.ts';
 import { type ClusterOptions, HEAD_NODE, type InstallMember, type MemoryPlatform, NODES } from './platform.ts';
 

@@ -1,7 +1,7 @@
 // The platform `bcm`. An administrator changes it through cmsh, as in section 6 of the vendor's article.
-import type { InventoryHost } from '../../../../src/core/inventory.ts';
-import { desiredUnits } from '../../../../src/lab/standin/cmdaemon/etcd-unit.ts';
-import { bcmClusters } from '../../../../src/platforms/bcm/cluster.ts';
+import type { InventoryHost } from '../../core/inventory.ts';
+import { desiredUnits } from '../../lab/standin/cmdaemon/etcd-unit.ts';
+import { bcmClusters } from '../../platforms/bcm/cluster.ts';
 import { startCmDaemon } from './cmdaemon.ts';
 import { HEAD_NODE, type MemoryPlatform, NODE_HOSTS } from './platform.ts';
 

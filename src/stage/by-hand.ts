@@ -1,6 +1,5 @@
 // What an administrator sees and does with etcdctl and a shell, on any stage.
-import type { Finished } from '../lab.ts';
-import { node, type Stage } from './stage.ts';
+import { type Finished, node, type Stage } from './stage.ts';
 
 /** etcd has refused what was asked of it. */
 export class Refused extends Error {}

@@ -1,5 +1,5 @@
-import type { State } from '../../src/lab/standin/state.ts';
-import type { Store } from '../../src/lab/standin/store.ts';
+import type { State } from '../../lab/standin/state.ts';
+import type { Store } from '../../lab/standin/store.ts';
 
 /** A store of the stand-in's state in memory: changes are seen at once, `watch` tells of each. */
 export function memoryStore(initial: State): Store & { readonly state: State } {

@@ -1,5 +1,5 @@
 // Programs that reach other hosts.
-import { PORT_OPEN } from '../../../../src/host/read-command.ts';
+import { PORT_OPEN } from '../../host/read-command.ts';
 import { bytesInUse } from '../database.ts';
 import { type Etcd, idOf, isLoopback, type Server } from '../etcd.ts';
 import type { Machine } from '../machine.ts';

@@ -1,11 +1,16 @@
 // The driver behind which the scenarios and the faults are written once, for the in-memory cluster and for the practice cluster.
-import type { PlatformName } from '../../../src/core/cluster.ts';
-import type { Json } from '../../../src/core/value.ts';
-import type { FindingKind } from '../../../src/diagnosis/finding.ts';
-import type { StatusReport } from '../../../src/diagnosis/report.ts';
-import type { Finished } from '../lab.ts';
+import type { PlatformName } from '../core/cluster.ts';
+import type { Json } from '../core/value.ts';
+import type { FindingKind } from '../diagnosis/finding.ts';
+import type { StatusReport } from '../diagnosis/report.ts';
 
 export type Inputs = Readonly<Record<string, Json>>;
+
+export interface Finished {
+  readonly exitCode: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
 
 /** How a run or a typed command has ended. */
 export interface Ended {

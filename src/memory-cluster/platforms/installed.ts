@@ -1,15 +1,12 @@
 // What the platforms without BCM have in common: an inventory file, and an administrator who edits the files of each member.
 import { parseDocument } from 'yaml';
-import { machineOf } from '../../../../src/cli/load/machine.ts';
-import type { Inventory } from '../../../../src/core/inventory.ts';
-import { validators } from '../../../../src/generated/validators.js';
-import { withEtcdVars } from '../../../../src/language/inventory/etcd-vars.ts';
-import { readInventory } from '../../../../src/language/inventory/inventory.ts';
-import { withLocalhost } from '../../../../src/language/inventory/localhost.ts';
-import { clustersWithoutBcm } from '../../../../src/platforms/clusters.ts';
-import { ClusterClock } from '../clock.ts';
+import type { Inventory } from '../../core/inventory.ts';
+import { validators } from '../../generated/validators.js';
+import { withEtcdVars } from '../../language/inventory/etcd-vars.ts';
+import { readInventory } from '../../language/inventory/inventory.ts';
+import { withLocalhost } from '../../language/inventory/localhost.ts';
+import { clustersWithoutBcm } from '../../platforms/clusters.ts';
 import type { MemoryCluster } from '../cluster.ts';
-import { ioOf } from '../io.ts';
 import type { Machine } from '../machine.ts';
 import type { InstallMember, MemoryPlatform } from './platform.ts';
 
@@ -20,9 +17,7 @@ export function inventoryFrom(text: string): Inventory {
   const known = inventories.get(text);
   if (known) return known;
   const written = readInventory({ name: 'hosts.ini', text }, validators.inventory);
-  const { value, diagnostics } = written.value
-    ? withEtcdVars(written.value, machineOf(ioOf(new ClusterClock(0))))
-    : written;
+  const { value, diagnostics } = written.value ? withEtcdVars(written.value, undefined) : written;
   const clusters = value && clustersWithoutBcm(value, false);
   if (!clusters) throw new Error(`the inventory has no cluster: ${diagnostics.map(({ message }) => message)}`);
   const inventory = withLocalhost({ ...value, clusters });

@@ -1,4 +1,4 @@
-import type { StampedEvent } from '../../src/core/event.ts';
+import type { StampedEvent } from '../core/event.ts';
 
 /**
  * The names of the tasks that changed something, or were about to when they failed. A command that reports no change is announced as one,

@@ -43,7 +43,7 @@ function revisionsOf({ keys, past, revision: last }: Database): readonly Entry[]
   const byRevision = Map.groupBy([...past, ...live], ({ revision }) => revision);
   const entries = [...byRevision].flatMap(([revision, changes]) =>
     changes
-      .toSorted((a, b) => a.key.localeCompare(b.key))
+      .toSorted((a, b) => Number(a.key > b.key) - Number(a.key < b.key))
       .map(({ key, entry }, sub): Entry => {
         const name = bytesField(1, Buffer.from(key));
         if (!entry) return [Buffer.concat([revisionKey(revision, sub), Buffer.from('t')]), name];

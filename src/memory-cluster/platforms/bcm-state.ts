@@ -1,4 +1,4 @@
-import { initialState, NO_STATE, type State } from '../../src/lab/standin/state.ts';
+import { initialState, NO_STATE, type State } from '../../lab/standin/state.ts';
 
 /** The stand-in's state of a cluster of five nodes, `members` of which carry the role Etcd::Host. */
 export function clusterState(members: readonly string[], changes: Partial<State> = {}): State {

@@ -8,7 +8,7 @@ import {
   OWN_UNIT,
   peerRole,
   type SystemdInstallation,
-} from '../../../../src/lab/systemd/installation.ts';
+} from '../../lab/systemd/installation.ts';
 import { API_SERVER_UNIT, installApiServer } from '../api-server.ts';
 import { AUTHORITY, AUTHORITY_KEY, certificateOfHost, MEMBER_KEY } from '../certificates.ts';
 import type { Machine } from '../machine.ts';

@@ -1,8 +1,8 @@
 // What tests rely on besides the rules of etcd, which test/e2e/bench/memory-cluster.test.ts checks against real members.
 import { expect, test } from 'vitest';
-import { ETCD_UNIT } from './machine.ts';
-import { runOn } from './runs.ts';
-import { clusterOf } from './states.ts';
+import { ETCD_UNIT } from '../../src/memory-cluster/machine.ts';
+import { runOn } from '../support/memory-cluster/runs.ts';
+import { clusterOf } from '../support/memory-cluster/states.ts';
 
 const playbookOf = (...tasks: readonly string[]): string => `- hosts: node004\n  tasks: [${tasks.join(', ')}]\n`;
 

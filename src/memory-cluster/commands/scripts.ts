@@ -1,7 +1,7 @@
 // The shell scripts that quorate sends. The model has no shell: it knows each script, and does what that is meant to do.
 
 import { posix } from 'node:path';
-import { COPY_DATABASE, SAVE_SNAPSHOT } from '../../../../src/etcd/client/snapshot/save.ts';
+import { COPY_DATABASE, SAVE_SNAPSHOT } from '../../etcd/client/snapshot/save.ts';
 import {
   CERTIFICATES_IN,
   CLUSTER_LOOK,
@@ -10,15 +10,15 @@ import {
   MODULE_ENVIRONMENT,
   PATTERN_MATCHES,
   SNAPSHOT_SUMS,
-} from '../../../../src/host/read-command.ts';
-import { EXAMINE_NODE } from '../../../../src/host/scripts/examine-node.ts';
-import { FIND_API_SERVER } from '../../../../src/host/scripts/find-api-server.ts';
-import { READ_MEMBER_DATA } from '../../../../src/host/scripts/read-member-data.ts';
-import { READ_SETTINGS } from '../../../../src/host/scripts/read-settings.ts';
-import { SNAPSHOT_SCHEDULE } from '../../../../src/host/scripts/snapshot-schedule.ts';
-import { TEST_RESTORE } from '../../../../src/host/scripts/test-restore.ts';
-import { MODULE_DIRECTORY } from '../../../../src/lab/standin/cmdaemon/environment-module.ts';
-import { PUT_IN_PLACE } from '../../../../src/modules/etcd/restore/restore-target.ts';
+} from '../../host/read-command.ts';
+import { EXAMINE_NODE } from '../../host/scripts/examine-node.ts';
+import { FIND_API_SERVER } from '../../host/scripts/find-api-server.ts';
+import { READ_MEMBER_DATA } from '../../host/scripts/read-member-data.ts';
+import { READ_SETTINGS } from '../../host/scripts/read-settings.ts';
+import { SNAPSHOT_SCHEDULE } from '../../host/scripts/snapshot-schedule.ts';
+import { TEST_RESTORE } from '../../host/scripts/test-restore.ts';
+import { MODULE_DIRECTORY } from '../../lab/standin/cmdaemon/environment-module.ts';
+import { PUT_IN_PLACE } from '../../modules/etcd/restore/restore-target.ts';
 import { API_SERVER_UNIT } from '../api-server.ts';
 import type { Entry } from '../disk.ts';
 import { bytesOf, checksumOf, sizeOf } from './bytes.ts';

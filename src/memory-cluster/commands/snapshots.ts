@@ -1,4 +1,5 @@
 // What etcdctl up to 3.5, and etcdutl since 3.5, do with files.
+import { compareVersions } from '../../language/runtime/version.ts';
 import { type Database, foundingLog } from '../database.ts';
 import type { Machine } from '../machine.ts';
 import { dataPaths, type Flags, initialClusterFrom, writeData } from '../settings.ts';
@@ -8,10 +9,8 @@ import { type Exit, failed, optionsOf, type Program, type Shell, unknown } from 
 export const RESTORE_OPTIONS =
   'name= initial-cluster= initial-cluster-token= initial-advertise-peer-urls= data-dir= wal-dir= skip-hash-check bump-revision= mark-compacted';
 
-const byNumbers = new Intl.Collator('en', { numeric: true });
-
 export function isAtLeast(version: string, least: string): boolean {
-  return byNumbers.compare(version, least) >= 0;
+  return compareVersions(version, least) >= 0;
 }
 
 export const hasEtcdutl = ({ installedVersion }: Machine): boolean => isAtLeast(installedVersion, '3.5');

@@ -1,7 +1,6 @@
 // The stage on the in-memory cluster.
-import { exitCode } from '../../../src/runner/exit-code.ts';
-import { changesIn } from '../changes.ts';
-import type { Finished } from '../lab.ts';
+
+import type { ErrorReport, RunResult, StampedEvent } from '../core/event.ts';
 import { API_SERVER_UNIT } from '../memory-cluster/api-server.ts';
 import { leadingServer, peerUrlOf } from '../memory-cluster/by-hand.ts';
 import type { MemoryCluster } from '../memory-cluster/cluster.ts';
@@ -9,15 +8,28 @@ import { execute } from '../memory-cluster/connection.ts';
 import { EtcdError, withKey } from '../memory-cluster/database.ts';
 import { bringBack, emptyDisk, expireCertificateSoon, takeAway } from '../memory-cluster/events.ts';
 import type { AtMoment } from '../memory-cluster/process.ts';
-import { runOn } from '../memory-cluster/runs.ts';
 import { statusOn } from '../memory-cluster/status.ts';
-import { type Ended, type Inputs, nodesUpTo, type Stage, type StageRun } from './stage.ts';
+import { exitCode } from '../runner/exit-code.ts';
+import { changesIn } from './changes.ts';
+import { type Ended, type Finished, type Inputs, nodesUpTo, type Stage, type StageRun } from './stage.ts';
 
 /** Longer than BCM takes to issue a certificate and start a member. */
 const SETTLE_S = 90;
 const MEGABYTE = 'x'.repeat(2 ** 20);
 
-export function memoryStage(cluster: MemoryCluster): Stage {
+/** Runs a shipped playbook on the cluster. The stage gets it as an argument, because only the CLI's layer can read playbooks. */
+export type RunOn = (
+  cluster: MemoryCluster,
+  playbook: string,
+  inputs: Inputs,
+  options: { readonly allow: readonly string[]; readonly at: AtMoment; readonly repeated: boolean },
+) => Promise<{
+  readonly outcome: RunResult | 'killed';
+  readonly error: ErrorReport | undefined;
+  readonly events: readonly StampedEvent[];
+}>;
+
+export function memoryStage(cluster: MemoryCluster, runOn: RunOn): Stage {
   const { platform } = cluster;
   let isWriting = false;
   let lastJob = '';

@@ -1,10 +1,10 @@
 // How the model behaves in the events that put the identity of the data in doubt.
 import { describe, expect, test } from 'vitest';
-import { readDatabase } from '../../../src/etcd/model/database/database.ts';
-import { leadingServer, saveSnapshot } from './by-hand.ts';
-import { type ClusterOptions, type MemoryCluster, memoryCluster } from './cluster.ts';
-import { bytesOf } from './commands/bytes.ts';
-import { connect, execute } from './connection.ts';
+import { readDatabase } from '../../src/etcd/model/database/database.ts';
+import { leadingServer, saveSnapshot } from '../../src/memory-cluster/by-hand.ts';
+import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
+import { bytesOf } from '../../src/memory-cluster/commands/bytes.ts';
+import { connect, execute } from '../../src/memory-cluster/connection.ts';
 import {
   bringBack,
   emptyDisk,
@@ -18,10 +18,10 @@ import {
   startStrayCluster,
   takeAway,
   unmountDisk,
-} from './events.ts';
-import { setFlags } from './platforms/installed.ts';
-import { runOn } from './runs.ts';
-import { copiesOfKey, destroyedWrites, servingClusters } from './whereabouts.ts';
+} from '../../src/memory-cluster/events.ts';
+import { setFlags } from '../../src/memory-cluster/platforms/installed.ts';
+import { copiesOfKey, destroyedWrites, servingClusters } from '../../src/memory-cluster/whereabouts.ts';
+import { runOn } from '../support/memory-cluster/runs.ts';
 
 const KEY = '/registry/0';
 const THREE = ['node001', 'node002', 'node003'];

@@ -1,18 +1,18 @@
 // Runs `quorate status` on the in-memory cluster, with the real evidence, checks and planner.
 
-import type { ClusterMemory } from '../../../src/core/survey/cluster-memory.ts';
-import type { Snapshot, SnapshotStore } from '../../../src/diagnosis/backups/choose.ts';
-import { acceptClusterOn } from '../../../src/diagnosis/evidence/accept.ts';
-import type { Records } from '../../../src/diagnosis/evidence/history.ts';
-import { acceptedAt, type Memory, memoryText, parseMemory, readOnly } from '../../../src/diagnosis/evidence/memory.ts';
-import { lookAt } from '../../../src/diagnosis/look.ts';
-import type { StatusReport } from '../../../src/diagnosis/report.ts';
-import { parseRecord } from '../../../src/modules/etcd/restore/restore-record.ts';
-import { clustersOf } from '../../../src/platforms/clusters.ts';
-import { learnAddresses } from '../../../src/platforms/describe.ts';
-import { platformOf } from '../../../src/platforms/registry.ts';
-import { Connections } from '../../../src/runner/connections.ts';
-import { probeOf } from '../../../src/runner/host.ts';
+import type { ClusterMemory } from '../core/survey/cluster-memory.ts';
+import type { Snapshot, SnapshotStore } from '../diagnosis/backups/choose.ts';
+import { acceptClusterOn } from '../diagnosis/evidence/accept.ts';
+import type { Records } from '../diagnosis/evidence/history.ts';
+import { acceptedAt, type Memory, memoryText, parseMemory, readOnly } from '../diagnosis/evidence/memory.ts';
+import { lookAt } from '../diagnosis/look.ts';
+import type { StatusReport } from '../diagnosis/report.ts';
+import { parseRecord } from '../modules/etcd/restore/restore-record.ts';
+import { clustersOf } from '../platforms/clusters.ts';
+import { learnAddresses } from '../platforms/describe.ts';
+import { platformOf } from '../platforms/registry.ts';
+import { Connections } from '../runner/connections.ts';
+import { probeOf } from '../runner/host.ts';
 import type { MemoryCluster } from './cluster.ts';
 import { sizeOf } from './commands/bytes.ts';
 import { RunProcess } from './process.ts';
@@ -45,16 +45,16 @@ export function forgetCluster(cluster: MemoryCluster): void {
 
 /** `quorate status --accept [HOST]` */
 export async function acceptOn(cluster: MemoryCluster, host?: string): Promise<StatusReport> {
-  const { probe, process } = probeOn(cluster);
+  const { probe, running } = probeOn(cluster);
   const accepting =
     host === undefined ? Promise.resolve(acceptedAt(cluster.clock.now())) : acceptClusterOn(probe, host);
-  await process.until(accepting);
+  await running.until(accepting);
   memories.set(cluster, await accepting);
   return await statusOn(cluster);
 }
 
 function probeOn(cluster: MemoryCluster) {
-  const process = new RunProcess(cluster);
+  const running = new RunProcess(cluster);
   const inventory = cluster.platform.inventory(cluster);
   const clusters = clustersOf(inventory);
   const connections = new Connections(
@@ -66,16 +66,16 @@ function probeOn(cluster: MemoryCluster) {
       memory: readOnly(async () => readMemory(cluster)),
     },
     'status',
-    ({ name }) => process.connect(name),
+    ({ name }) => running.connect(name),
   );
-  const options = { connections, task: 'status', signal: process.interrupts.stop, clock: process.clock };
+  const options = { connections, task: 'status', signal: running.interrupts.stop, clock: running.clock };
   const [from = ''] = [...(inventory.groups.get('etcd') ?? []), ...inventory.hosts.keys()];
   const probe = probeOf(from, { ...options, check: false, assumed: [], progress: () => undefined });
-  return { probe, process, inventory, clusters };
+  return { probe, running, inventory, clusters };
 }
 
 export async function statusOn(cluster: MemoryCluster, onQuorum?: () => void): Promise<StatusReport> {
-  const { probe, process, inventory, clusters } = probeOn(cluster);
+  const { probe, running, inventory, clusters } = probeOn(cluster);
   const surroundings = {
     inventory,
     onQuorum,
@@ -84,7 +84,7 @@ export async function statusOn(cluster: MemoryCluster, onQuorum?: () => void): P
     takesConnections: async (host: string) => cluster.machine(host).isReachable,
   };
   const looking = lookAt(probe, surroundings, { cluster: clusters[0] });
-  await process.until(looking);
+  await running.until(looking);
   const { report, memory } = await looking;
   memories.set(cluster, parseMemory(memoryText(memory)));
   return report;

@@ -1,24 +1,24 @@
 // A cluster in memory: headnode, on which quorate runs, and node001 to node005. Tests change it and judge it through this class;
 // quorate sees it only through the commands of its hosts (`connection.ts`).
-import type { PlatformName } from '../../../src/core/cluster.ts';
-import type { StampedEvent } from '../../../src/core/event.ts';
-import { runCmsh } from '../cmsh-host.ts';
-import { memoryStore } from '../memory-store.ts';
-import { clusterState } from '../standin.ts';
+import type { PlatformName } from '../core/cluster.ts';
+import type { StampedEvent } from '../core/event.ts';
 import { API_SERVER_UNIT, etcdServersOn } from './api-server.ts';
 import { BEGIN_MS, ClusterClock } from './clock.ts';
+import { runCmsh } from './commands/cmsh.ts';
 import { EtcdError, withKey } from './database.ts';
 import { Disk, type SharedStorage } from './disk.ts';
 import { Etcd, isLoopback, isVoter, type Server } from './etcd.ts';
 import { type HostSpec, Machine } from './machine.ts';
 import { bcmPlatform } from './platforms/bcm.ts';
+import { clusterState } from './platforms/bcm-state.ts';
+import { memoryStore } from './platforms/bcm-store.ts';
 import { localPlatform } from './platforms/local.ts';
 import { type ClusterOptions, type MemoryPlatform, NODES } from './platforms/platform.ts';
 import { systemdPlatform } from './platforms/systemd.ts';
 
 export { type ClusterOptions, NODES };
 
-const PLATFORMS = {
+export const PLATFORMS = {
   bcm: () => bcmPlatform,
   systemd: options => systemdPlatform('systemd', options),
   local: localPlatform,
@@ -97,7 +97,7 @@ export class MemoryCluster {
     const healthy = [...this.etcd.servers.values()].filter(
       server => server.leader && isVoter(server) && !server.host.isCut && !server.settings.listenUrls.every(isLoopback),
     );
-    return healthy.sort((a, b) => a.host.name.localeCompare(b.host.name));
+    return healthy.sort((a, b) => (a.host.name < b.host.name ? -1 : 1));
   }
 
   /** The machine with the API server of Kubernetes, if there is one. */

@@ -1,11 +1,16 @@
 // The scripts that read how etcd is started on a host, and why it does not run.
-import { journalLine } from '../../node-examined.ts';
 import { publicKeyOf } from '../certificates.ts';
 import type { Machine } from '../machine.ts';
 import { launchOf, readUnit } from '../units.ts';
 import { bytesOf } from './bytes.ts';
 import { lines, type Program } from './program.ts';
 import { showUnit } from './systemd.ts';
+
+/** A line of `journalctl --output=short-precise` in UTC. */
+export function journalLine(atMs: number, text: string): string {
+  const [, day, month] = new Date(atMs).toUTCString().split(' ');
+  return `${month} ${day} ${new Date(atMs).toISOString().slice(11, 23)}000 node ${text}`;
+}
 
 const section = (title: string, text = ''): string =>
   `== ${title}\n${lines(

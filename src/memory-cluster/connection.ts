@@ -1,11 +1,11 @@
 // How quorate reaches a host of the in-memory cluster.
 import { posix } from 'node:path';
-import { Failure, Unreachable } from '../../../src/core/failure.ts';
-import type { Connection, Job } from '../../../src/core/transport.ts';
-import { troubleOf } from '../../../src/host/transports/ssh-trouble.ts';
-import { runCmsh } from '../cmsh-host.ts';
+import { Failure, Unreachable } from '../core/failure.ts';
+import type { Connection, Job } from '../core/transport.ts';
+import { troubleOf } from '../host/transports/ssh-trouble.ts';
 import type { MemoryCluster } from './cluster.ts';
 import { bytesToSend, contentOf } from './commands/bytes.ts';
+import { runCmsh } from './commands/cmsh.ts';
 import { etcdctl } from './commands/etcdctl.ts';
 import { filePrograms } from './commands/files.ts';
 import { curl, getent, ssh, timeout } from './commands/network.ts';
@@ -79,7 +79,7 @@ export async function execute(
   await whileHanging(cluster, machine, wait);
   return await run(argv).catch((cause: unknown) => {
     if (cause instanceof Failure) throw cause;
-    const advice = 'teach it in test/support/memory-cluster/commands';
+    const advice = 'teach it in src/memory-cluster/commands';
     throw new Error(
       `the in-memory cluster cannot run this on ${machine.name} (${cause}); ${advice}: ${argv.join(' ')}`,
       { cause },

@@ -1,6 +1,6 @@
-import type { PlatformName } from '../../../../src/core/cluster.ts';
-import type { Inventory } from '../../../../src/core/inventory.ts';
-import type { SystemdInstallation } from '../../../../src/lab/systemd/installation.ts';
+import type { PlatformName } from '../../core/cluster.ts';
+import type { Inventory } from '../../core/inventory.ts';
+import type { SystemdInstallation } from '../../lab/systemd/installation.ts';
 import type { MemoryCluster } from '../cluster.ts';
 import type { HostSpec, Machine } from '../machine.ts';
 
