@@ -6,6 +6,8 @@ import { Type } from '../../core/schema.ts';
 import { certificateFault, expiresWithin, readCertificate } from '../../diagnosis/certificate.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import type { EtcdSettings } from '../../etcd/model/settings.ts';
+import { installArgv } from '../../host/install-file.ts';
+import { type FileAccess, readAccess, readText } from '../../host/read-file.ts';
 import {
   type Authority,
   authorityPlaces,
@@ -17,9 +19,7 @@ import {
   requestArgv,
   requestLike,
   signArgv,
-} from '../../platforms/systemd/authority.ts';
-import { installArgv } from '../../platforms/systemd/install-file.ts';
-import { type FileAccess, readAccess, readText } from '../../platforms/systemd/read-host.ts';
+} from '../../platforms/pki/authority.ts';
 import { hostOfUrl, rename, renamingOf, urlHosts } from '../../platforms/systemd/renaming.ts';
 import { findTemplate, type PlannedUnit, planUnit } from '../../platforms/systemd/survey.ts';
 import { settingsOf, userOf } from '../../platforms/systemd/unit-files.ts';

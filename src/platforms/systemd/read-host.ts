@@ -6,6 +6,7 @@ import { notPermitted } from '../../etcd/client/host-access.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { type EtcdSettings, effectiveSettings, type HostSettings } from '../../etcd/model/settings.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { readAccess, readText } from '../../host/read-file.ts';
 import { type HostIdentity, hasPeerAddress } from './renaming.ts';
 import type { UnitFile, UnitFiles } from './unit-files.ts';
 
@@ -64,20 +65,6 @@ async function readUnitFile(probe: Probe, kind: UnitFile['kind'], path: string):
   const [text, access] = await Promise.all([readText(probe, path), readAccess(probe, path)]);
   if (text !== undefined && access) return { kind, path, text, ...access };
   throw new Failure('unknown-state', `${path} on ${probe.name} disappeared while it was read`);
-}
-
-export async function readText(probe: Probe, path: string): Promise<string | undefined> {
-  const bytes = await probe.readFile(path);
-  return bytes && new TextDecoder().decode(bytes);
-}
-
-export type FileAccess = Pick<UnitFile, 'mode' | 'owner'>;
-
-/** Undefined if there is no such file. */
-export async function readAccess(probe: Probe, path: string): Promise<FileAccess | undefined> {
-  const out = await probe.read(readCommand(['stat', '-L', '--format=%a %U:%G', '--', path]));
-  const [mode, owner] = out.stdout.trim().split(' ');
-  return out.code === 0 && mode && owner ? { mode, owner } : undefined;
 }
 
 /** True for a file that belongs to a package of the distribution, which an update would overwrite. */

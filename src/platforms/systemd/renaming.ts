@@ -18,7 +18,7 @@ export interface HostIdentity {
 export type Renaming = ReadonlyMap<string, string>;
 
 /** The family of an address; 0 for a name. */
-export function ipFamily(host: string): 0 | 4 | 6 {
+function ipFamily(host: string): 0 | 4 | 6 {
   if (host.includes(':')) return 6;
   return /^[\d.]+$/.test(host) ? 4 : 0;
 }

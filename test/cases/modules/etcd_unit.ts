@@ -1,4 +1,4 @@
-import { installArgv } from '../../../src/platforms/systemd/install-file.ts';
+import { installArgv } from '../../../src/host/install-file.ts';
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { UNIT_FILE } from '../../support/settings-printed.ts';
 import { memberFlags, PROGRAM, systemdHost, unitText } from '../../support/systemd-host.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { signArgv } from '../../../src/platforms/systemd/authority.ts';
+import { signArgv } from '../../../src/platforms/pki/authority.ts';
 
 test('the key identifiers are asked for, because openssl 1 does not add them by itself', () => {
   const request = { subject: '/CN=kv1', names: ['kv1'], days: 365, keyOptions: [] };

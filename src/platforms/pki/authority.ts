@@ -4,8 +4,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { describeFailure, otherHost } from '../../etcd/client/client.ts';
 import { readCommand } from '../../host/read-command.ts';
-import type { FileAccess } from './read-host.ts';
-import { ipFamily } from './renaming.ts';
+import type { FileAccess } from '../../host/read-file.ts';
 
 const crypto = () => process.getBuiltinModule('node:crypto');
 
@@ -121,7 +120,7 @@ export function signArgv({ key, certificate }: Authority, { names, days }: Certi
     // Strict clients demand these, and openssl adds them by itself only from version 3 on.
     'subjectKeyIdentifier=hash',
     'authorityKeyIdentifier=keyid,issuer',
-    `subjectAltName=${names.map(name => `${ipFamily(name) ? 'IP' : 'DNS'}:${name}`).join(',')}`,
+    `subjectAltName=${names.map(name => `${/:|^[\d.]+$/.test(name) ? 'IP' : 'DNS'}:${name}`).join(',')}`,
   ];
   return ['sh', '-c', SIGN, 'sign', key, certificate, extensions.join('\n'), String(days)];
 }

@@ -1,4 +1,4 @@
-import type { FileAccess } from './read-host.ts';
+import type { FileAccess } from './read-file.ts';
 
 /**
  * Puts its input in place as `$1`, with the mode `$2` and the owner `$3`, in one rename. A file that was there stays as `$1.~N~`.
