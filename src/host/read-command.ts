@@ -1,5 +1,6 @@
 import type { ReadCommand, RunOptions } from '../core/host.ts';
 import { INPUT_FILE } from '../core/host.ts';
+import { CHANGED_SINCE_START } from './scripts/changed-since-start.ts';
 import { EXAMINE_NODE } from './scripts/examine-node.ts';
 import { FIND_API_SERVER } from './scripts/find-api-server.ts';
 import { GATHER_FACTS } from './scripts/gather-facts.ts';
@@ -8,6 +9,7 @@ import { READ_MEMBER_DATA } from './scripts/read-member-data.ts';
 import { READ_SETTINGS } from './scripts/read-settings.ts';
 import { PYTHON_PATH, RUN_ANSIBLE } from './scripts/run-ansible.ts';
 import { SNAPSHOT_SCHEDULE } from './scripts/snapshot-schedule.ts';
+import { staysPrivate, TRY_SETTINGS } from './scripts/try-settings.ts';
 import { readCommandLine } from './shell-analysis/read-command-line.ts';
 
 /**
@@ -23,7 +25,8 @@ const ruled: Readonly<Record<string, (argv: readonly string[], options: RunOptio
     options.input !== undefined &&
     readCommandLine(['cmsh'], { input: options.input }).looks,
   curl: argv => isPlainGet(argv.slice(1)),
-  etcd: argv => argv[1] === '--version' && argv.slice(2).every(word => /^--(?!version=)[\w-]+=/.test(word)),
+  etcd: ([, first = '', ...flags]) =>
+    ['--version', '--help'].includes(first) && flags.every(word => /^--(?!version=)[\w-]+=/.test(word)),
   // Besides what the general analysis knows: the public part of a private key.
   openssl: argv =>
     (argv.length === 7 && argv.slice(1, 6).join(' ') === 'pkey -passin pass: -pubout -in') ||
@@ -141,6 +144,7 @@ const isProgram = (name: RegExp, path = ''): boolean => name.test(path.slice(pat
 /** The scripts that only read, each with the check of those arguments that name a program to run. */
 const READING_SCRIPTS: ReadonlyMap<string, ArgumentCheck> = new Map<string, ArgumentCheck>([
   [CERTIFICATES_IN, anyArguments],
+  [CHANGED_SINCE_START, anyArguments],
   [EXAMINE_NODE, anyArguments],
   [FILE_BYTES, anyArguments],
   [FIND_API_SERVER, anyArguments],
@@ -151,6 +155,7 @@ const READING_SCRIPTS: ReadonlyMap<string, ArgumentCheck> = new Map<string, Argu
   [READ_SETTINGS, anyArguments],
   [SNAPSHOT_SCHEDULE, anyArguments],
   [SNAPSHOT_SUMS, anyArguments],
+  [TRY_SETTINGS, (args, { input }) => staysPrivate(args, input)],
   [FILE_DETAILS, ([, checksum = '']) => /^((md5|sha\d+)sum)?$/.test(checksum)],
   [
     CLUSTER_LOOK,

@@ -1,5 +1,6 @@
 import type { Probe } from '../core/host.ts';
 import { readCommand } from './read-command.ts';
+import { CHANGED_SINCE_START } from './scripts/changed-since-start.ts';
 
 export async function readText(probe: Probe, path: string): Promise<string | undefined> {
   const bytes = await probe.readFile(path);
@@ -18,4 +19,11 @@ export async function readAccess(probe: Probe, path: string): Promise<FileAccess
   const out = await probe.read(readCommand(['stat', '-L', '--format=%a %U:%G', '--', path]));
   const [mode, owner] = out.stdout.trim().split(' ');
   return out.code === 0 && mode && owner ? { mode, owner } : undefined;
+}
+
+/** True if one of the files was changed after the process had started, so that it may not have read their present contents. */
+export async function hasChangedSinceStart(probe: Probe, pid: number, paths: readonly string[]): Promise<boolean> {
+  const out = await probe.read(readCommand(['sh', '-c', CHANGED_SINCE_START, 'changed', String(pid), ...paths]));
+  // A process that has ended reads them at its next start.
+  return out.code === 0 && out.stdout !== '';
 }

@@ -6,6 +6,7 @@ import { troubleOf } from '../host/transports/ssh-trouble.ts';
 import type { MemoryCluster } from './cluster.ts';
 import { bytesToSend, contentOf } from './commands/bytes.ts';
 import { runCmsh } from './commands/cmsh.ts';
+import { etcd } from './commands/etcd.ts';
 import { etcdctl } from './commands/etcdctl.ts';
 import { filePrograms } from './commands/files.ts';
 import { curl, getent, ssh, timeout } from './commands/network.ts';
@@ -28,14 +29,13 @@ const cmsh: Program = (words, { cluster, input }) => {
 
 const programs: Readonly<Record<string, Program>> = {
   ...filePrograms,
-  ...{ bash: sh, cmsh, curl, etcdctl, etcdutl, getent, journalctl, openssl, sh, ssh, systemctl, timeout },
+  ...{ bash: sh, cmsh, curl, etcd, etcdctl, etcdutl, getent, journalctl, openssl, sh, ssh, systemctl, timeout },
   // What a user's own tasks run around a procedure.
   ...{ kubectl: ([verb]) => (verb === 'drain' ? '' : unknown('command')), wall: () => '' },
   date: (_, { cluster }) => `${Math.floor(cluster.clock.now() / 1000)}\n`,
-  etcd: (words, { machine }) =>
-    words[0] === '--version' ? `etcd Version: ${machine.installedVersion}\n` : unknown('option'),
   'etcd-snapshot-kube-default': scheduledSnapshot,
   true: () => '',
+  whoami: () => 'root\n',
   hostname: (_, { machine }) => `${machine.address}\n`,
   uname: (_, { machine }) => `${machine.hostname}\n`,
   id: (words, { machine }) => (machine.users.has(words.at(-1) ?? '') ? '100\n' : failed(1, 'id: no such user')),

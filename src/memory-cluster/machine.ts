@@ -4,6 +4,7 @@ import type { ClusterClock } from './clock.ts';
 import type { Data } from './database.ts';
 import type { Disk } from './disk.ts';
 import type { Etcd, EtcdHost, Server } from './etcd.ts';
+import { whyRejected } from './flags.ts';
 import {
   type DataPaths,
   dataPaths,
@@ -65,6 +66,8 @@ export class Machine implements EtcdHost {
   readonly users = new Set(['root']);
   /** The main process of each unit that runs, by its full name. */
   readonly pids = new Map<string, number>();
+  /** When each process was started, by its ID. */
+  readonly startTimesMs = new Map<number, number>();
   readonly enabledUnits = new Set<string>();
   /** Why etcd ended by itself; undefined after a start. */
   etcdFailure: string | undefined;
@@ -156,6 +159,7 @@ export class Machine implements EtcdHost {
     if (this.pids.has(unit)) return;
     this.#lastPid += 1;
     this.pids.set(unit, this.#lastPid);
+    this.startTimesMs.set(this.#lastPid, this.#clock.now());
     if (unit === this.etcdUnit) this.#startEtcd();
   }
 
@@ -249,6 +253,10 @@ export class Machine implements EtcdHost {
     );
     const missing = files.find(path => path && !this.disk.find(path));
     if (missing !== undefined) return `open ${missing}: no such file or directory`;
+    const rejected = whyRejected(flags, []);
+    if (rejected !== undefined) return `error verifying flags, ${rejected}`;
+    const [taken] = flags.get('listen-metrics-urls')?.match(/[\d.]+:23(79|80)\b/) ?? [];
+    if (taken !== undefined) return `listen tcp ${taken}: bind: address already in use`;
     const paths = dataPaths(flags);
     const directory = this.disk.find(paths.directory) ?? this.disk.find(posix.dirname(paths.directory));
     const owners = [directory, this.disk.find(`${paths.snap}/db`)].flatMap(entry => entry?.owner ?? []);

@@ -65,6 +65,7 @@ import { waitFor } from './hosts/wait_for.ts';
 import { waitForConnection } from './hosts/wait_for_connection.ts';
 import { apiServer } from './kubernetes/api_server.ts';
 import { apiServerStatus } from './kubernetes/api_server_status.ts';
+import { etcdRestartCheck } from './maintenance/etcd_restart_check.ts';
 import { etcdPostconditions } from './procedure/etcd_postconditions.ts';
 import { etcdPreconditions } from './procedure/etcd_preconditions.ts';
 import { etcdSnapshots } from './procedure/etcd_snapshots.ts';
@@ -97,6 +98,7 @@ export const modules: readonly Module[] = [
   etcdPeerUrl,
   etcdPostconditions,
   etcdPreconditions,
+  etcdRestartCheck,
   etcdRestore,
   etcdRestorePlan,
   etcdRestoreRecord,

@@ -127,6 +127,11 @@ const raiseQuota: Row = {
   },
 };
 
+const gapOfRestarts = (members: MemberCount): NonNullable<Row['gap']> =>
+  members === 1 ? 'all voters restart' : 'calm';
+
+const rollingRestart = (members: MemberCount): Row => ({ seconds: 50, again: 'changes', gap: gapOfRestarts(members) });
+
 const apiServer = (how: 'hangs' | 'stopped'): Row => ({
   seconds: 20,
   platforms: MACHINES,
@@ -317,6 +322,7 @@ const BY_SIZE: Readonly<Record<string, (members: MemberCount) => Row | undefined
   defragment: () => defragment,
   compact: () => compact,
   'raise-quota': () => raiseQuota,
+  'rolling-restart': rollingRestart,
   'restart-api-server': () => apiServer('hangs'),
   'start-api-servers': onlyThree(apiServer('stopped')),
   'update-api-servers': () => ({ seconds: 15, platforms: ['bcm'], end: 'nothing to do' }),
@@ -356,6 +362,13 @@ const VARIANTS: readonly Scenario[] = [
     prepare: doing(exceedQuota),
     withoutClient: true,
     after: expectSmallDatabases,
+  }),
+  scenarioFrom('rolling-restart', 3, {
+    ...rollingRestart(3),
+    variant: 'with reboots',
+    seconds: 120,
+    platforms: MACHINES,
+    inputs: { reboot: true },
   }),
   scenarioFrom('remove-member', 3, { ...removal(3, node(1)), variant: 'of the first node' }),
   scenarioFrom('remove-member', 2, removal(2, node(2))),

@@ -3,6 +3,8 @@ import { votersOf } from '../etcd.ts';
 import type { Machine } from '../machine.ts';
 import { failed, lines, optionsOf, type Program, unknown } from './program.ts';
 
+const REBOOT_MS = 10_000;
+
 type State = readonly [active: string, sub: string];
 
 function stateOf(machine: Machine, unit: string): State {
@@ -51,7 +53,7 @@ export function showUnit(machine: Machine, unit: string, names: string): string 
   return shown.replace('EnvironmentFiles=\n', '');
 }
 
-export const systemctl: Program = async (words, { machine, wait }) => {
+export const systemctl: Program = async (words, { cluster, machine, wait }) => {
   const { flags, operands } = optionsOf(words, 'property= no-block now');
   const [verb, name = ''] = operands;
   const unit = name.includes('.') ? name : `${name}.service`;
@@ -59,6 +61,11 @@ export const systemctl: Program = async (words, { machine, wait }) => {
   if (machine.login === 'unprivileged') return failed(1, `Failed to ${verb} ${unit}: Access denied`);
   if (verb === 'daemon-reload') {
     machine.reloadUnits();
+    return '';
+  }
+  if (verb === 'reboot') {
+    machine.powerOff();
+    cluster.clock.after(REBOOT_MS, () => machine.powerOn());
     return '';
   }
   if (!machine.unit(unit)) return failed(5, `Failed to ${verb} ${unit}: Unit ${unit} not found.`);

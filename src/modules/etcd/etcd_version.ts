@@ -1,8 +1,9 @@
 import { completeCommands } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
 import { onNode } from '../../core/manual-steps.ts';
 import { observe } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { type Static, Type } from '../../core/schema.ts';
 import { lastLine } from '../../etcd/client/client.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
@@ -45,37 +46,39 @@ export const etcdVersion = observe<typeof params, typeof returns>({
       yaml: ['- etcd_version:', '    running: 3.4.23', '  delegate_to: node002', '  register: found'].join('\n'),
     },
   ],
-  async observe(probe, { running }) {
-    const host = await readSettings(probe);
-    const platform = platformOf(probe.cluster);
-    const settings = host.nextStart;
-    const program = await platform.findEtcd(probe, host);
-    if (!settings || program === undefined)
-      throw new Failure('task-failed', `${probe.name} has no unit that starts etcd`, {
-        hint: `to see how it is set up: ${onNode(probe, platform.etcd.commands.settings)}`,
-      });
-    const out = await probe.read(readCommand([program, '--version']));
-    const installed = /^etcd Version: (\S+)/m.exec(out.stdout)?.[1];
-    if (installed === undefined)
-      throw new Failure(
-        'task-failed',
-        `${program} on ${probe.name} does not report its version: ${lastLine(out.stderr)}`,
-        {
-          hint: `check that the package is fully installed: ssh ${probe.name} ls -l ${program}`,
-        },
-      );
-    if (installed === running) return { installed, differs: false, problem: '', warnings: [] };
-    // Only a change of the minor version depends on the other members.
-    const members = isSameSeries(running, installed)
-      ? []
-      : (await readCluster(probe, probe.cluster.access)).cluster.members;
-    const others = members.flatMap(({ status }) => status?.version ?? []);
-    const entersV3Only = isSameSeries(running, '3.5') && isSameSeries(installed, '3.6');
-    const problem =
-      updateProblem(running, installed, others) ??
-      (await flagProblem(probe, program, settings)) ??
-      (entersV3Only ? await dataProblemFor36(probe, settings, members) : undefined);
-    const advice = completeCommands(problem ?? '', { ...probe.caller, cluster: probe.cluster });
-    return { installed, differs: true, problem: advice, warnings: [...knownFaults(installed, 'server')] };
-  },
+  observe: (probe, { running }) => checkInstalledVersion(probe, running),
 });
+
+export async function checkInstalledVersion(probe: Probe, running: string): Promise<Static<typeof returns>> {
+  const host = await readSettings(probe);
+  const platform = platformOf(probe.cluster);
+  const settings = host.nextStart;
+  const program = await platform.findEtcd(probe, host);
+  if (!settings || program === undefined)
+    throw new Failure('task-failed', `${probe.name} has no unit that starts etcd`, {
+      hint: `to see how it is set up: ${onNode(probe, platform.etcd.commands.settings)}`,
+    });
+  const out = await probe.read(readCommand([program, '--version']));
+  const installed = /^etcd Version: (\S+)/m.exec(out.stdout)?.[1];
+  if (installed === undefined)
+    throw new Failure(
+      'task-failed',
+      `${program} on ${probe.name} does not report its version: ${lastLine(out.stderr)}`,
+      {
+        hint: `check that the package is fully installed: ssh ${probe.name} ls -l ${program}`,
+      },
+    );
+  if (installed === running) return { installed, differs: false, problem: '', warnings: [] };
+  // Only a change of the minor version depends on the other members.
+  const members = isSameSeries(running, installed)
+    ? []
+    : (await readCluster(probe, probe.cluster.access)).cluster.members;
+  const others = members.flatMap(({ status }) => status?.version ?? []);
+  const entersV3Only = isSameSeries(running, '3.5') && isSameSeries(installed, '3.6');
+  const problem =
+    updateProblem(running, installed, others) ??
+    (await flagProblem(probe, program, settings)) ??
+    (entersV3Only ? await dataProblemFor36(probe, settings, members) : undefined);
+  const advice = completeCommands(problem ?? '', { ...probe.caller, cluster: probe.cluster });
+  return { installed, differs: true, problem: advice, warnings: [...knownFaults(installed, 'server')] };
+}

@@ -26,6 +26,12 @@ export const reboot = act({
       post_reboot_delay: seconds(0, 'Seconds to wait after the host is back.'),
       reboot_command: Type.String({ default: 'systemctl reboot', description: 'The command that restarts the host.' }),
       test_command: Type.String({ default: 'whoami', description: 'The host is back when this command succeeds.' }),
+      boot: Type.Optional(
+        Type.String({
+          description:
+            'The boot to end, as `etcd_restart_check` returns it. A host that has rebooted since is left alone, so a resume need not ask whether it has.',
+        }),
+      ),
       connect_timeout: seconds(5, 'Accepted for Ansible; the timeout of connections applies.'),
       msg: Type.String({ default: '', description: 'Accepted for Ansible, without effect.' }),
     },
@@ -42,7 +48,17 @@ export const reboot = act({
     },
   ],
   guarded: true,
-  repeat: () => 'never',
+  repeat: ({ boot }) => (boot === undefined ? 'never' : 'safe'),
+  async done(probe, { boot, reboot_timeout }) {
+    if (boot === undefined) return undefined;
+    let present = boot;
+    // An interrupted run may have begun the reboot.
+    await untilReachable(probe, { timeoutS: reboot_timeout, sleepS: SLEEP_S }, async () => {
+      present = await bootOf(probe);
+      return true;
+    });
+    return present === boot ? undefined : { rebooted: true, elapsed: 0 };
+  },
   risks: (_params, host) => commandRisks(readCommandLine(['systemctl', 'reboot']), 'reboot', host),
   byHand: (_params, { host }) => [{ host, command: 'systemctl reboot' }],
   async apply(host, { reboot_timeout, pre_reboot_delay, post_reboot_delay, reboot_command, test_command }) {
@@ -60,7 +76,7 @@ export const reboot = act({
 });
 
 /** Differs after each boot: the kernel's ID, and for a container the start of its first process. */
-async function bootOf(probe: Probe): Promise<string> {
+export async function bootOf(probe: Probe): Promise<string> {
   const { stdout } = await probe.read(readCommand(['cat', '/proc/sys/kernel/random/boot_id', '/proc/1/stat']));
   const [id = '', stat = ''] = stdout.split('\n');
   return `${id} ${stat.slice(stat.lastIndexOf(')')).split(' ')[20]}`;

@@ -266,7 +266,7 @@ function workResult(of: Procedure, given: Inputs, situation: Situation) {
 }
 
 function leaderLast({ of, nodes: wanted }: Params, { members, member_nodes }: ClusterStatus, site: Site): string[] {
-  const all = of === 'renew-certificate' ? site.nodes : member_nodes;
+  const all = of === 'renew-certificate' ? site.nodes : member_nodes.toSorted();
   const leader = members.find(member => member.leader)?.node;
   return (wanted.length > 0 ? wanted : all).toSorted((a, b) => Number(a === leader) - Number(b === leader));
 }

@@ -39,6 +39,12 @@ export const cases: readonly ModuleCase[] = [
     expect: { runs: ['node001: reboot now', 'node001: whoami'], result: { rebooted: true, elapsed: 0 } },
   },
   {
+    name: 'a host that has rebooted since the given boot',
+    params: { boot: 'a 1' },
+    hosts: { node001: { answers: { [BOOT]: boot('b', 1) } } },
+    expect: { runs: [], result: { rebooted: true, elapsed: 0 } },
+  },
+  {
     name: 'a host that does not restart',
     params: { reboot_timeout: 4 },
     hosts: { node001: { answers: { [BOOT]: boot('a', 1), 'systemctl reboot': '' } } },

@@ -74,8 +74,12 @@ export function* renewCertificate({ nodes }: Inputs, situation: Situation): Refu
     yield refusal(`${other} is not set up to run etcd, so it gets no certificate`, addition(other, situation));
 }
 
-export function* updateEtcd(_inputs: Inputs, situation: Situation): Refusals {
+/** For the procedures that restart the members on `nodes`, or else all. */
+export function* restartMembers({ nodes }: Inputs, situation: Situation): Refusals {
   yield* needsQuorum(situation);
+  const other = nodes.find(node => !memberOn(node, situation));
+  if (other !== undefined) yield refusal(`${other} is not a member; members are ${listOf(memberLabels(situation))}`);
+  if (nodes.length > 0) return;
   const unplaced = situation.members.find(member => nodeOfMember(member, situation) === undefined);
   if (unplaced) yield refusal(`the host of the member at ${unplaced.peerUrls[0]} is not in the inventory`, SEE_STATUS);
 }

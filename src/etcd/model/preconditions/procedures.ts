@@ -35,13 +35,14 @@ const procedures = {
   'restart-api-server': { rules: quorum, apiOnly: true },
   'restore-cluster': { rules: maintenance.restoreCluster, withoutQuorum: true },
   'restore-member': { rules: maintenance.restoreMember },
+  'rolling-restart': { rules: maintenance.restartMembers },
   'schedule-snapshots': { rules: () => [], withoutQuorum: true, withoutMembers: true },
   snapshot: { rules: quorum, apiOnly: true },
   'start-api-servers': { rules: quorum, apiOnly: true },
   'start-cluster': { rules: maintenance.startCluster, withoutQuorum: true },
   'start-member': { rules: maintenance.startMember, withoutQuorum: true },
   'update-api-servers': { rules: quorum },
-  'update-etcd': { rules: maintenance.updateEtcd },
+  'update-etcd': { rules: maintenance.restartMembers },
   'update-peer-url': { rules: maintenance.updatePeerUrl, apiOnly: true },
 } as const satisfies Readonly<Record<string, Preconditions>>;
 

@@ -1,0 +1,108 @@
+// Has the installed etcd judge settings before a member is restarted with them.
+import { closestMatch } from 'leven';
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { reachesOut, SCRATCH_IDENTITY, SETTINGS_FAIL, TRY_SETTINGS } from '../../host/scripts/try-settings.ts';
+import { configValue, isAboutTls, type Options } from '../model/options.ts';
+import { type EtcdSettings, variableOf } from '../model/settings.ts';
+import { lastLine } from './client.ts';
+
+const START_LIMIT_MS = 60_000;
+
+/** Throws Failure `invalid-value` unless `program` knows the names of all `options`, and starts if they are added to `settings`. */
+export async function checkOptions(
+  probe: Probe,
+  program: string,
+  settings: EtcdSettings,
+  options: Options,
+): Promise<void> {
+  await Promise.all(Object.keys(options).map(name => checkFlag(probe, program, settings, name, options[name] ?? null)));
+  const complaint = await startComplaint(probe, program, settings, options);
+  if (complaint === undefined) return;
+  const isOfTime = /time\.Duration/.test(complaint);
+  throw new Failure('invalid-value', `etcd on ${probe.name} would not start with these options: ${complaint}`, {
+    hint: isOfTime
+      ? 'a configuration file of etcd has this duration in nanoseconds, without a unit'
+      : helpHint(probe, program),
+  });
+}
+
+const helpHint = ({ name }: Probe, program: string): string =>
+  `to see the flags and their values, on ${name}: ${program} --help`;
+
+/** etcd ignores unknown variables and keys, so the name is tried as a flag. With `--version`, etcd only parses its flags. */
+async function checkFlag(
+  probe: Probe,
+  program: string,
+  { values }: EtcdSettings,
+  name: string,
+  value: Options[string],
+): Promise<void> {
+  // A misspelt setting can be removed.
+  if (value === null && values.has(name)) return;
+  const out = await probe.read(readCommand([program, '--version', `--${name}=${value ?? ''}`]));
+  if (out.stderr.includes('flag provided but not defined')) throw await unknownFlag(probe, program, name);
+  // A configuration file writes some values differently; the scratch etcd judges those.
+  if (out.code === 0 || value === null || values.has('config-file')) return;
+  const [complaint = `status ${out.code}`] = out.stderr.split('\n').filter(line => line.trim() !== '');
+  throw new Failure('invalid-value', `etcd on ${probe.name} does not accept --${name}=${value}: ${complaint}`, {
+    hint: (await readFlags(probe, program)).get(name) ?? helpHint(probe, program),
+  });
+}
+
+async function unknownFlag(probe: Probe, program: string, name: string): Promise<Failure> {
+  const names = [...(await readFlags(probe, program)).keys()];
+  const renamed = names.find(known => known === `experimental-${name}` || `experimental-${known}` === name);
+  const meant = renamed ?? closestMatch(name, names, { maxDistance: Math.ceil(name.length / 3) });
+  return new Failure('invalid-value', `etcd on ${probe.name} has no flag --${name}`, {
+    hint: meant === undefined ? helpHint(probe, program) : `did you mean ${meant}?`,
+  });
+}
+
+/** Returns the flags that etcd's help lists, each with its default and its description. */
+async function readFlags(probe: Probe, program: string): Promise<ReadonlyMap<string, string>> {
+  const { stdout, stderr } = await probe.read(readCommand([program, '--help']));
+  const entries = `${stdout}\n${stderr}`.matchAll(/^\s+--([\w-]+)(.*)\n\s*(.*)/gm);
+  return new Map(
+    [...entries].map(([, name = '', usual, about]) => [name, `etcd's help has --${name}${usual}: ${about}`]),
+  );
+}
+
+/** Starts a scratch etcd with a member's settings and `options`. Returns the message with which it ends; undefined if it starts. */
+export async function startComplaint(
+  probe: Probe,
+  program: string,
+  { values }: EtcdSettings,
+  options: Options = {},
+): Promise<string | undefined> {
+  const kept = [...values].filter(([name]) => !Object.hasOwn(options, name));
+  const given = Object.entries(options).flatMap(([name, value]) =>
+    value === null ? [] : [[name, { value: String(value), form: 'flag' }] as const],
+  );
+  const tried = [...kept, ...given].filter(([name]) => /^[\w-]+$/.test(name) && !reachesOut(name) && !isAboutTls(name));
+  const words = tried.map(
+    ([name, { value, form }]) => `${form === 'variable' ? variableOf(name) : `--${name}`}=${value}`,
+  );
+  const keys = Object.fromEntries(tried.map(([name, { value }]) => [name, configValue(name, value)]));
+  const hasFile = values.has('config-file');
+  const argv = ['sh', '-c', TRY_SETTINGS, 'try', program, ...(hasFile ? [] : words)];
+  const input = hasFile ? JSON.stringify({ ...keys, ...SCRATCH_IDENTITY }) : '';
+  const out = await probe.read(readCommand(argv, { input, timeoutMs: START_LIMIT_MS }));
+  if (out.code === 0) return undefined;
+  if (out.code === SETTINGS_FAIL) return complaintIn(out.stdout);
+  throw new Failure('task-failed', `the settings of etcd cannot be tried on ${probe.name}: ${lastLine(out.stderr)}`);
+}
+
+/** The forms in which etcd 3.4 and later versions log why they end. */
+const COMPLAINTS = [
+  /^panic: (.*)/m,
+  /^((?:invalid (?:boolean )?value|flag provided but not defined).*)/m,
+  /"error":"((?:[^"\\]|\\.)*)"/,
+  / [CE] \| [\w/]+: (?:error verifying flags, )?(.*?)(?:\. See 'etcd --help'\.)?$/m,
+];
+
+function complaintIn(log: string): string {
+  const found = COMPLAINTS.map(pattern => pattern.exec(log)?.[1]).find(text => text !== undefined);
+  return found?.replaceAll('\\"', '"') ?? lastLine(log);
+}

@@ -1,0 +1,43 @@
+// The flags of etcd that a user may change on a running cluster, and how they are written.
+
+/** Values by the name of the flag, without its dashes. Null removes a flag. */
+export type Options = Readonly<Record<string, string | number | boolean | null>>;
+
+const FIXED: readonly { readonly names: RegExp; readonly reason: string; readonly instead: string }[] = [
+  {
+    names: /^(name|data-dir|wal-dir)$/,
+    reason: 'says which member this is, or where its data are',
+    instead: 'replace the member by one that has the new value: quorate doc migrate-member',
+  },
+  {
+    names: /^(initial-cluster.*|discovery.*|force-new-cluster|proxy.*)$/,
+    reason: 'decides which cluster a member belongs to',
+    instead: 'to change the members: quorate doc add-member',
+  },
+  {
+    names: /^(initial-advertise-peer|advertise-client|listen-peer|listen-client)-urls$/,
+    reason: 'holds the address of one member',
+    instead: 'change it on each host by itself; for a peer URL, see: quorate doc update-peer-url',
+  },
+  {
+    names: /^(peer-)?((client-)?(cert|key)-file|trusted-ca-file|auto-tls)$/,
+    reason: 'decides how the members recognize each other',
+    instead: 'for new certificates, see: quorate doc renew-certificate, or quorate doc rotate-authority',
+  },
+  { names: /^config-file$/, reason: 'replaces all other settings', instead: 'set single flags instead' },
+  { names: /^(version|help)$/, reason: 'is not a setting', instead: 'leave it out' },
+];
+
+/** Explains why a flag cannot be changed for a whole cluster; undefined if it can. */
+export const whyFixed = (name: string): Omit<(typeof FIXED)[number], 'names'> | undefined =>
+  FIXED.find(({ names }) => names.test(name));
+
+/** True for the flags about TLS. A configuration file has them in sections, under other names. */
+export const isAboutTls = (name: string): boolean =>
+  /^(peer-.*|client-.*|(cert|key|trusted-ca)-file|auto-tls)$/.test(name);
+
+/** In a configuration file, etcd refuses a string where it expects a number, a boolean or a list. */
+export function configValue(name: string, text: string): string | number | boolean | readonly string[] {
+  if (['cipher-suites', 'log-outputs'].includes(name)) return text.split(',');
+  return name !== 'name' && /^(-?\d+|true|false)$/.test(text) ? JSON.parse(text) : text;
+}

@@ -1,0 +1,76 @@
+/** The exit status of `TRY_SETTINGS` if etcd does not start, as opposed to a host that lacks something. */
+export const SETTINGS_FAIL = 3;
+
+/** The scratch etcd has these settings in place of a member's identity. Its URLs are sockets in its own directory. */
+export const SCRATCH_IDENTITY = {
+  name: 'scratch',
+  'data-dir': 'data',
+  'listen-peer-urls': 'unix://peer:0',
+  'initial-advertise-peer-urls': 'unix://peer:0',
+  'initial-cluster': 'scratch=unix://peer:0',
+  'listen-client-urls': 'unix://client:0',
+  'advertise-client-urls': 'unix://client:0',
+} as const;
+
+const REACHES_OUT =
+  /^(name|version|help|config-file|force-new-cluster|initial-cluster.*|discovery.*|proxy.*|log-outputs?)$|-(urls|dir)$|log-rotation|tracing/;
+
+/** True for a setting with which a scratch etcd would open a port, contact a host, or write outside its directory. */
+export const reachesOut = (name: string): boolean => REACHES_OUT.test(name);
+
+/**
+ * Starts the etcd `$1` in a new private directory, waits until it answers, and ends it. The other arguments are its settings, as
+ * `ETCD_NAME=VALUE` or `--name=value`. If there is input, that is its configuration file instead. If etcd does not start, its log is
+ * printed.
+ *
+ * etcd answers on its socket for peers as soon as it has accepted all settings, so no election is awaited. It runs under another name, so
+ * that nobody takes it for the host's member.
+ */
+export const TRY_SETTINGS = `
+umask 077
+program=$(command -v "$1") || { echo "there is no program $1" >&2; exit 1; }
+shift
+scratch=$(mktemp -d -t quorate-try-settings.XXXXXX) || exit 1
+server=
+trap '[ -z "$server" ] || { kill -9 "$server"; wait "$server"; } 2> /dev/null; cd /; rm -rf -- "$scratch"' EXIT
+trap 'exit 143' HUP INT TERM
+cd "$scratch" && ln -s "$program" scratch-server && cat > config || exit 1
+command -v curl > /dev/null || { echo "there is no program curl" >&2; exit 1; }
+for name in $(env | grep -o '^ETCD_[A-Z0-9_]*'); do unset "$name"; done
+# etcd 3.4 starts on Arm only if told to.
+export ETCD_UNSUPPORTED_ARCH=arm64
+for word; do
+  shift
+  case $word in --*) set -- "$@" "$word" ;; *) export "$word" ;; esac
+done
+if [ -s config ]; then set -- --config-file=config; else set -- "$@" ${Object.entries(SCRATCH_IDENTITY)
+  .map(([name, value]) => `--${name}=${value}`)
+  .join(' ')}; fi
+./scratch-server "$@" > log 2>&1 &
+server=$!
+# A curl before 7.40 cannot use a socket, and ends with 2. Then etcd only has to last for three seconds.
+seconds=0
+while kill -0 "$server" 2> /dev/null; do
+  curl --disable --silent --fail --noproxy '*' --max-time 1 --unix-socket peer:0 http://localhost/version > /dev/null 2>&1
+  case $? in
+    0) exit 0 ;;
+    2) [ "$seconds" -lt 3 ] || exit 0; seconds=$((seconds + 1)); sleep 1 ;;
+    *) sleep 0.05 ;;
+  esac
+done
+head -c 65536 log
+exit ${SETTINGS_FAIL}
+`;
+
+/** Checks the arguments and the input of `TRY_SETTINGS`: with any others, it could change the host. */
+export function staysPrivate([program = '', ...words]: readonly string[], input = ''): boolean {
+  const names = words.map(word => /^(?:--|ETCD_)([\w-]+)=/.exec(word)?.[1]?.toLowerCase().replaceAll('_', '-'));
+  const identity = new Map<string, unknown>(Object.entries(SCRATCH_IDENTITY));
+  const config = new Map(Object.entries(input === '' ? SCRATCH_IDENTITY : JSON.parse(input)));
+  return (
+    /(^|\/)etcd$/.test(program) &&
+    names.every(name => name !== undefined && !reachesOut(name)) &&
+    [...identity].every(([name, value]) => config.get(name) === value) &&
+    [...config.keys()].every(name => identity.has(name) || !reachesOut(name))
+  );
+}

@@ -1,0 +1,83 @@
+import { commandFor } from '../../core/commands/next-command.ts';
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { onNode } from '../../core/manual-steps.ts';
+import { observe } from '../../core/module.ts';
+import { Type } from '../../core/schema.ts';
+import { readSettings } from '../../etcd/client/read-settings.ts';
+import { startComplaint } from '../../etcd/client/try-settings.ts';
+import { platformOf } from '../../platforms/registry.ts';
+import { checkInstalledVersion } from '../etcd/etcd_version.ts';
+import { bootOf } from '../hosts/reboot.ts';
+import { findRunnableEtcd } from './installed-etcd.ts';
+
+const params = Type.Object(
+  {
+    running: Type.String({
+      default: '',
+      description:
+        'The version that the member runs now, as `etcd_status` reports it. Without it, versions are not compared.',
+    }),
+    reboot: Type.Boolean({ default: false, description: 'Whether the whole host is to be rebooted.' }),
+  },
+  { additionalProperties: false },
+);
+
+const returns = Type.Object({
+  boot: Type.String({ description: 'With `reboot`: the present boot of the host, for the module `reboot`.' }),
+  is_this_machine: Type.Boolean({ description: 'With `reboot`: whether quorate itself runs on the host.' }),
+});
+
+export const etcdRestartCheck = observe<typeof params, typeof returns>({
+  name: 'etcd_restart_check',
+  foresees: true,
+  summary: 'Fails if an etcd member would not come back after a restart, or after a reboot of its host.',
+  description: [
+    'Runs on the host of the member. The installed etcd must be a version that the member may go to, as `etcd_version` decides, and a scratch',
+    "etcd must start with the member's settings, as in `etcd_options_check`. Both are left out if the unit starts etcd in a container.",
+    'Before a reboot, etcd must be set to start at boot, unless its platform starts it.',
+  ].join('\n'),
+  params,
+  returns,
+  examples: [
+    {
+      title: 'After an update of packages',
+      yaml: ['- etcd_restart_check:', '    running: 3.5.16', '  delegate_to: node002'].join('\n'),
+    },
+  ],
+  async observe(probe, { running, reboot }) {
+    await checkNextStart(probe, running);
+    if (!reboot) return { boot: '', is_this_machine: false };
+    await checkReboot(probe);
+    const [control = 'localhost'] = probe.platform.controlHosts(probe);
+    const here = probe.peer(probe.hostAt('localhost') ?? control, { becomes: false });
+    const [boot, ownBoot] = await Promise.all([bootOf(probe), bootOf(here)]);
+    return { boot, is_this_machine: boot === ownBoot };
+  },
+});
+
+async function checkNextStart(probe: Probe, running: string): Promise<void> {
+  const host = await readSettings(probe);
+  const program = await findRunnableEtcd(probe, host);
+  const settings = host.afterReload ?? host.nextStart;
+  if (program === undefined || !settings) return;
+  const problem = running === '' ? '' : (await checkInstalledVersion(probe, running)).problem;
+  if (problem !== '') throw new Failure('version-refused', `etcd on ${probe.name} must not be restarted: ${problem}`);
+  const complaint = await startComplaint(probe, program, settings);
+  if (complaint === undefined) return;
+  throw new Failure('task-failed', `etcd on ${probe.name} would not start again: ${complaint}`, {
+    hint: `correct its settings first. To see them: ${onNode(probe, platformOf(probe.cluster).etcd.commands.settings)}`,
+  });
+}
+
+async function checkReboot(probe: Probe): Promise<void> {
+  if (probe.setting('quorate_folder') !== undefined)
+    throw new Failure('task-failed', `${probe.name} is a folder on this machine, so it cannot be rebooted`, {
+      hint: 'restart only etcd: quorate run rolling-restart',
+    });
+  const { etcd, traits } = platformOf(probe.cluster);
+  if (traits.writes_settings || (await etcd.readProcess(probe)).isEnabled) return;
+  throw new Failure('task-failed', `etcd on ${probe.name} is not set to start at boot, so it would stay down`, {
+    hint: `to enable it: ${commandFor(probe, { playbook: 'start-member', inputs: { node: probe.name } })}`,
+  });
+}
