@@ -48,7 +48,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'runner',
     'lab',
   ],
-  stage: ['core', 'diagnosis', 'runner', 'lab', 'memory-cluster'],
+  stage: ['core', 'host', 'platforms', 'diagnosis', 'runner', 'lab', 'memory-cluster'],
   'cli/output': ['core'],
   cli: [
     ...['core', 'compatibility', 'generated', 'host', 'language', 'etcd', 'platforms', 'diagnosis'],

@@ -1,5 +1,7 @@
 import type { Clock } from '../core/host.ts';
+import type { Machine } from '../core/template.ts';
 import type { Conventions } from './load/conventions.ts';
+import type { Reading } from './load/playbook.ts';
 import type { Vault } from './load/vault.ts';
 
 /** A stream that a command writes to. */
@@ -9,6 +11,12 @@ export interface Terminal {
   readonly columns: number;
   /** `workflow-commands` marks lines that GitHub's runner should interpret; all others are made harmless. */
   write(text: string, what?: 'workflow-commands'): void;
+}
+
+/** Replaces the parts through which a playbook could start programs or write files on this machine. */
+export interface Sandbox {
+  machine(real: Machine): Machine;
+  reading(real: Reading): Reading;
 }
 
 /** Everything that a command can use of its process. Only cli.ts creates one. */
@@ -28,6 +36,8 @@ export interface Io {
   readonly vault?: Vault;
   /** Absent outside of runs. */
   readonly conventions?: Conventions;
+  /** Set while a playbook is tested, so that nothing of it runs on this machine. */
+  readonly sandbox?: Sandbox;
   /** What random values of expressions are made from; a resume gives that of its run. */
   seed?(): string;
   /** From this call on, Ctrl-C and SIGTERM don't end the process: the first fires `stop`, the second `abort`. */

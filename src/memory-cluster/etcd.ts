@@ -79,6 +79,11 @@ export class Etcd {
   /** By host. */
   readonly servers = new Map<string, Server>();
   readonly now: () => number;
+  /** If it is set, a process that starts reaches no peer until this function has called `finish`. */
+  delayStart: ((finish: () => void) => void) | undefined;
+  /** It is called whenever a process, the network or the members may have changed. */
+  onSettled: (() => void) | undefined;
+  readonly #loading = new WeakSet<Server>();
   #histories = 0;
 
   constructor(now: () => number) {
@@ -88,13 +93,13 @@ export class Etcd {
   start(host: EtcdHost, settings: Settings, found: Data | undefined): void {
     try {
       const data = found ?? { log: this.#firstLog(host, settings), database: EMPTY_DATABASE };
-      this.servers.set(host.name, {
-        host,
-        settings,
-        data,
-        isReady: false,
-        connectedAtMs: this.now(),
-        leader: undefined,
+      const server: Server = { host, settings, data, isReady: false, connectedAtMs: this.now(), leader: undefined };
+      this.servers.set(host.name, server);
+      if (this.delayStart) this.#loading.add(server);
+      this.delayStart?.(() => {
+        this.#loading.delete(server);
+        server.connectedAtMs = this.now();
+        this.settle();
       });
       host.save(data);
     } catch (error) {
@@ -116,12 +121,13 @@ export class Etcd {
 
   /** Draws the consequences after a process has started or ended, or the network has changed. */
   settle(): void {
-    const open = new Set(this.servers.values());
+    const open = new Set(this.#loaded());
     for (const server of open) {
       const group = this.peersOf(server);
       for (const peer of group) open.delete(peer);
       this.#settleGroup(group);
     }
+    this.onSettled?.();
   }
 
   /** Commits an entry through `server`. Throws if it has no leader, or if `change` does. */
@@ -178,10 +184,14 @@ export class Etcd {
     }
   }
 
+  #loaded(): readonly Server[] {
+    return [...this.servers.values()].filter(server => !this.#loading.has(server));
+  }
+
   /** The processes that exchange messages with one on `host`, with that one. A peer URL on localhost leads to no other host. */
   #reachedFrom(host: EtcdHost, settings: Settings): readonly Server[] {
     const isOpen = (one: EtcdHost, { peerUrls }: Settings): boolean => !one.isCut && !peerUrls.every(isLoopback);
-    return [...this.servers.values()].filter(
+    return this.#loaded().filter(
       other => other.host === host || (isOpen(host, settings) && isOpen(other.host, other.settings)),
     );
   }

@@ -13,6 +13,8 @@ export type Moment = { readonly event: StampedEvent } | { readonly host: string;
 /** Called at every moment of a process. It may change the cluster. `stop` is the first Ctrl-C. */
 export type AtMoment = (moment: Moment) => 'kill' | 'stop' | undefined;
 
+export type Connect = (cluster: MemoryCluster, host: string) => Promise<Connection>;
+
 export class RunProcess {
   readonly events: StampedEvent[] = [];
   readonly commands: string[] = [];
@@ -53,8 +55,8 @@ export class RunProcess {
     this.#reach({ event });
   }
 
-  async connect(host: string): Promise<Connection> {
-    const connection = await this.#whileAlive(() => connect(this.cluster, host));
+  async connect(host: string, open: Connect = connect): Promise<Connection> {
+    const connection = await this.#whileAlive(() => open(this.cluster, host));
     const execute = async (job: Job): Promise<Out> => {
       this.commands.push(`${host}: ${job.argv.join(' ')}`);
       const out = await connection.execute(job);
@@ -62,10 +64,10 @@ export class RunProcess {
       return out;
     };
     return {
+      ...connection,
       execute: job => this.#cancellable(job.signal, signal => execute({ ...job, signal })),
       readFile: (...file) => this.#whileAlive(() => connection.readFile(...file)),
       writeFile: (...file) => this.#whileAlive(() => connection.writeFile(...file)),
-      close: connection.close,
     };
   }
 

@@ -6,7 +6,7 @@ export class Refused extends Error {}
 
 const PATIENCE_S = 60;
 
-export async function until(stage: Stage, what: string, holds: () => Promise<boolean>): Promise<void> {
+export async function until(stage: Pick<Stage, 'pause'>, what: string, holds: () => Promise<boolean>): Promise<void> {
   for (let waitedS = 0; !(await holds()); waitedS += 0.5) {
     if (waitedS > PATIENCE_S) throw new Error(`waited in vain until ${what}`);
     await stage.pause(0.5);

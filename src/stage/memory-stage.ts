@@ -57,7 +57,7 @@ export function memoryStage(cluster: MemoryCluster, runOn: RunOn): Stage {
     if (changesIn(events).length > 0) lastJob = job;
     if (outcome === 'killed') throw new Error(`${playbook} has not ended`);
     const said = [error?.message, error?.hint].filter(Boolean).join('\n');
-    return { exitCode: exitCode(outcome), said, changes: changesIn(events) };
+    return { exitCode: exitCode(outcome), said, changes: changesIn(events), events };
   }
 
   async function type(command: string): Promise<Ended> {

@@ -1,5 +1,6 @@
 // The driver behind which the scenarios and the faults are written once, for the in-memory cluster and for the practice cluster.
 import type { PlatformName } from '../core/cluster.ts';
+import type { StampedEvent } from '../core/event.ts';
 import type { Json } from '../core/value.ts';
 import type { FindingKind } from '../diagnosis/finding.ts';
 import type { StatusReport } from '../diagnosis/report.ts';
@@ -22,6 +23,7 @@ export interface Ended {
 export interface StageRun extends Ended {
   /** The names of the tasks that changed something. */
   readonly changes: readonly string[];
+  readonly events: readonly StampedEvent[];
 }
 
 /** What became of the writes of the client. */

@@ -5,9 +5,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { strikesOn } from '../../src/stage/faults.ts';
+import { labStage } from '../../src/stage/lab/lab-stage.ts';
 import { labNamed, succeeded } from '../support/lab.ts';
 import { labFaults } from '../support/stage/lab-faults.ts';
-import { labStage } from '../support/stage/lab-stage.ts';
 import { expectHealth, healAfter, strikeIfPossible } from '../support/stage/trials.ts';
 import { remember, remembered } from './progress-file.ts';
 import { randomFrom, shuffled } from './random.ts';

@@ -1,9 +1,9 @@
 // Each fault of the catalogue strikes a practice cluster, and what `quorate status` says leads back to health, while a client writes.
 import { beforeAll, test } from 'vitest';
 import { strikesOn } from '../../src/stage/faults.ts';
+import { labStage } from '../../src/stage/lab/lab-stage.ts';
 import { describeOnLab, full, succeeded, withLab } from '../support/lab.ts';
 import { labFaults } from '../support/stage/lab-faults.ts';
-import { labStage } from '../support/stage/lab-stage.ts';
 import { healsAlone } from '../support/stage/trials.ts';
 
 /** In `.ci/run`. */

@@ -1,6 +1,7 @@
 // What is known to have cost clusters their quorum or their data, done to one here: each is refused, survived, or stopped
 // at with the cluster whole. Real etcd 3.4.23 would promote the dead learner, and its etcdctl does crash after promotions.
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { stopForGood } from '../../src/stage/lab/lab-platforms.ts';
 import { describeInFull, describeOnLab, succeeded, testInFull, withLab } from '../support/lab.ts';
 import {
   addByHand,
@@ -14,7 +15,6 @@ import {
   serve,
   startLearnerByHand,
 } from '../support/runs.ts';
-import { stopForGood } from '../support/stage/lab-platforms.ts';
 
 const VOTERS = ['node001', 'node002', 'node003'];
 const UNTOUCHED = { changes: [] };

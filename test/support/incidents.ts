@@ -2,10 +2,10 @@
 import { expect } from 'vitest';
 import type { FindingKind } from '../../src/diagnosis/finding.ts';
 import { exceedQuota } from '../../src/stage/by-hand.ts';
+import type { LabStage } from '../../src/stage/lab/lab-stage.ts';
 import { until } from './runs.ts';
 import type { Repair } from './stage/heal.ts';
 import { dropIn, removeDropIns } from './stage/lab-faults.ts';
-import type { LabStage } from './stage/lab-stage.ts';
 
 export interface Incident {
   readonly name: string;

@@ -1,16 +1,13 @@
 // The practice cluster for end-to-end tests. Tests drive it as a user does, through the program.
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, test } from 'vitest';
-import { runIn } from '../../src/lab/hosts.ts';
 import { withEtcd } from '../../src/lab/image/etcd.ts';
 import { ensureImage } from '../../src/lab/image/image.ts';
 import { thisMachine } from '../../src/lab/machine.ts';
-import { type LabPaths, labPaths } from '../../src/lab/paths.ts';
-import { LabProblem } from '../../src/lab/problem.ts';
-import { hostOf, mustReadRecord } from '../../src/lab/record.ts';
 import { labRequirements } from '../../src/lab/requirements.ts';
+import { etcdctlArgv, type LabDriver, labDriver, succeeded, withEtcdctl } from '../../src/stage/lab/driver.ts';
 import type { Finished } from '../../src/stage/stage.ts';
 import { full } from './full.ts';
 import { startLab } from './start-lab.ts';
@@ -19,7 +16,9 @@ export { full };
 
 export const projectRoot = fileURLToPath(new URL('../..', import.meta.url));
 
-export type { Finished };
+export { etcdctlArgv, type Finished, succeeded, withEtcdctl };
+
+export type TestLab = LabDriver;
 
 /** Runs `quorate` with these words, to its end. */
 export async function quorate(words: readonly string[], input?: string): Promise<Finished> {
@@ -34,21 +33,6 @@ export async function quorate(words: readonly string[], input?: string): Promise
   return { exitCode: result.exitCode ?? 128, stdout: result.stdout, stderr: result.stderr };
 }
 
-/** A lab of a test file. */
-export interface TestLab {
-  readonly name: string;
-  /** Where its things lie on this machine. */
-  readonly paths: LabPaths;
-  /** `quorate lab VERB --name NAME WORDS…` */
-  lab(verb: string, ...words: string[]): Promise<Finished>;
-  /** Runs a command on a host, as root: what `quorate lab exec` does, without starting a program for it. */
-  exec(host: string, argv: readonly string[], input?: string): Promise<Finished>;
-  /** The same, where it must succeed; answers its stdout. */
-  must(host: string, argv: readonly string[], input?: string): Promise<string>;
-  /** Runs etcdctl on a node as the article does, with the environment module; answers its stdout. */
-  etcdctl(host: string, words: string): Promise<string>;
-}
-
 const machine = thisMachine({
   packageRoot: projectRoot,
   environment: process.env,
@@ -56,51 +40,24 @@ const machine = thisMachine({
   say: () => undefined,
 });
 
-/** A script that has etcdctl, without what root's own profile prints or sets at some sites. */
-export const withEtcdctl = (script: string): string[] => [
-  'bash',
-  '-c',
-  `. /etc/profile && module load etcd && ${script}`,
-];
-export const etcdctlArgv = (words: string): string[] => withEtcdctl(`etcdctl ${words}`);
+/**
+ * The words of `quorate run` for a playbook, with the waits turned down: that etcd stays healthy need not be watched for 6 s after
+ * each step of a test.
+ */
+export function quickly([playbook = '', ...words]: readonly string[]): readonly string[] {
+  const file = `${projectRoot}/playbooks/${playbook}.yml`;
+  const waits = existsSync(file) && /common_params:[^\]]*\bstable_for\b/.test(readFileSync(file, 'utf8'));
+  return [playbook, ...words, ...(waits ? ['-e', 'stable_for=1'] : [])];
+}
 
 export function labNamed(name: string): TestLab {
-  const paths = labPaths(machine.stateDir, name);
-  const exec: TestLab['exec'] = async (hostName, argv, input) => {
-    try {
-      const record = await mustReadRecord(paths, name);
-      const options = { timeoutMs: 600_000, ...(input === undefined ? {} : { input }) };
-      return await runIn({ machine, paths, record }, hostOf(record, hostName), argv, options);
-    } catch (error) {
-      if (error instanceof LabProblem) return { exitCode: 4, stdout: '', stderr: error.message };
-      throw error;
-    }
-  };
-  const must: TestLab['must'] = async (host, argv, input) => {
-    const { exitCode, stdout, stderr } = await exec(host, argv, input);
-    if (exitCode !== 0) throw new Error(`${argv.join(' ')} on ${host} ended with ${exitCode}: ${stderr}${stdout}`);
-    return stdout;
-  };
-  return {
-    name,
-    paths,
-    exec,
-    must,
-    lab: (verb, ...words) => quorate(['lab', verb, '--name', name, ...words]),
-    etcdctl: (host, words) => must(host, etcdctlArgv(words)),
-  };
+  return { ...labDriver(machine, name, words => quorate(['lab', ...words])), runWords: quickly };
 }
 
 /** The folder with the programs of etcd 3.5, which are fetched unless a lab has needed them before. */
 export async function programsOfEtcd35(): Promise<string> {
   const { etcdPrograms } = await withEtcd(machine, 'tests', await ensureImage(machine, 'tests'), '3.5');
   return `${etcdPrograms}/bin`;
-}
-
-/** Fails where a command of `quorate` did; answers what it printed. */
-export function succeeded(finished: Finished): Finished {
-  if (finished.exitCode !== 0) throw new Error(`ended with ${finished.exitCode}: ${finished.stderr}${finished.stdout}`);
-  return finished;
 }
 
 const missing = await labRequirements({

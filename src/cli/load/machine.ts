@@ -14,6 +14,10 @@ const TIMEOUT_MS = 60_000;
 
 /** Gives expressions access to this machine: its environment, UTF-8 files of at most 1 MiB, commands, URLs and the time. */
 export function machineOf(io: Io): Machine {
+  return io.sandbox?.machine(realMachine(io)) ?? realMachine(io);
+}
+
+function realMachine(io: Io): Machine {
   const whole = (path: string) => resolve(io.cwd, path);
   let seed: string | undefined;
   const { semantics, settings } = io.conventions ?? {};

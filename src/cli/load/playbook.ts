@@ -32,17 +32,15 @@ import { untrustedNeighbours } from './untrusted-neighbours.ts';
 import { varsFolders } from './vars-folders.ts';
 import { readOpened } from './vault.ts';
 
+export type Reading = ReadOptions & Required<Pick<ReadOptions, 'kindOf' | 'varsFolders'>>;
+
 /**
  * Returns the options for reading a playbook on this machine; `folders` are additional folders with custom modules.
  * Paths are relative to the working directory, as in messages.
  */
-export function readOptions(
-  io: Io,
-  folders: readonly string[] = [],
-  files?: Map<string, string>,
-): ReadOptions & Required<Pick<ReadOptions, 'kindOf' | 'varsFolders'>> {
+export function readOptions(io: Io, folders: readonly string[] = [], files?: Map<string, string>): Reading {
   const findCustom = findModules(io, folders, files);
-  return {
+  const reading: Reading = {
     readFile: readOpened(io),
     kindOf: kindOfLocal(io),
     machine: machineOf(io),
@@ -58,6 +56,7 @@ export function readOptions(
     findModule: withRunnableModules(io, findCustom),
     findReplacement: unlessShipped(io, findCustom),
   };
+  return io.sandbox?.reading(reading) ?? reading;
 }
 
 /** True for the playbooks that come with quorate, and for the files that they include. */

@@ -71,7 +71,7 @@ interface ReadSettings {
   readonly diagnostics: readonly Diagnostic[];
 }
 
-function configuredSettings(io: Io): ReadSettings {
+export function configuredSettings(io: Io): ReadSettings {
   const config = ansibleConfig(io);
   const settings: Record<string, string> = {};
   const diagnostics = [...untrustedConfig(io), ...refusals(config), ...misplacedKeys(config)];

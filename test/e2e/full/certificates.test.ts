@@ -1,9 +1,9 @@
 // Certificates that expire within a month: seen by status, and renewed on all members, one after the other.
 
 import { expect, test } from 'vitest';
+import { withoutLatency } from '../../../src/stage/lab/lab-stage.ts';
 import { describeOnLab, succeeded, withLab } from '../../support/lab.ts';
 import { leaderOf, runPlaybook } from '../../support/runs.ts';
-import { withoutLatency } from '../../support/stage/lab-stage.ts';
 
 const CERTIFICATES = '/cm/local/apps/etcd/var/etc';
 const NODES = ['node001', 'node002', 'node003'];

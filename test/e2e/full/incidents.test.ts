@@ -1,9 +1,9 @@
 // `quorate status` names each incident, and its advice leads to health: judged by plain etcdctl, while a client writes.
 import { beforeAll, expect, test } from 'vitest';
+import { labStage } from '../../../src/stage/lab/lab-stage.ts';
 import { incidents, on } from '../../support/incidents.ts';
 import { describeOnLab, succeeded, withLab } from '../../support/lab.ts';
 import { heal } from '../../support/stage/heal.ts';
-import { labStage } from '../../support/stage/lab-stage.ts';
 import { expectHealth } from '../../support/stage/trials.ts';
 
 const SITES = {

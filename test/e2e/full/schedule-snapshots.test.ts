@@ -1,9 +1,9 @@
 // Snapshots that the head nodes take without quorate, on two of them.
 
 import { expect, test } from 'vitest';
+import { withoutLatency } from '../../../src/stage/lab/lab-stage.ts';
 import { describeOnLab, succeeded, withLab } from '../../support/lab.ts';
 import { runPlaybook } from '../../support/runs.ts';
-import { withoutLatency } from '../../support/stage/lab-stage.ts';
 
 const SCHEDULE = ['schedule-snapshots', '-e', 'keep=2'];
 const UNIT = 'etcd-snapshot-kube-default';

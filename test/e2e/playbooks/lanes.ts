@@ -1,9 +1,9 @@
 // Deals the planned runs out to files that run at the same time. Runs that need the same kind of practice cluster share one.
 import process from 'node:process';
 import { beforeAll, expect, test } from 'vitest';
+import { labStage } from '../../../src/stage/lab/lab-stage.ts';
 import { LONGEST_GAP_MS, play, type Scenario, titleOf } from '../../playbooks/scenario.ts';
 import { describeOnLab, full, succeeded, withLab } from '../../support/lab.ts';
-import { labStage } from '../../support/stage/lab-stage.ts';
 import { EVERY, FULL, type LabKind, ONCE, type PlannedRun } from './plans.ts';
 
 /** A practice cluster, and what runs on it one after the other. */

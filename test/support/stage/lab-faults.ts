@@ -2,10 +2,10 @@
 import type { FindingKind } from '../../../src/diagnosis/finding.ts';
 import { announce, etcdctl, idOn, leaderNode, until, untilServing } from '../../../src/stage/by-hand.ts';
 import { type Fault, faults } from '../../../src/stage/faults.ts';
+import type { LabStage } from '../../../src/stage/lab/lab-stage.ts';
 import { MACHINES, node as nodeNumber } from '../../../src/stage/stage.ts';
 import { cmsh } from '../runs.ts';
 import type { Repair } from './heal.ts';
-import type { LabStage } from './lab-stage.ts';
 
 const UNIT = '/etc/systemd/system/etcd.service';
 const DATA = '/var/lib/etcd';

@@ -1,16 +1,16 @@
 // The stage on a practice cluster.
-import { setTimeout as sleep } from 'node:timers/promises';
-import type { FindingKind } from '../../../src/diagnosis/finding.ts';
-import type { StatusReport } from '../../../src/diagnosis/report.ts';
-import { mustReadRecord } from '../../../src/lab/record.ts';
-import { until, untilServing } from '../../../src/stage/by-hand.ts';
-import { type Ended, type Inputs, node as nodeNumber, type Stage } from '../../../src/stage/stage.ts';
-import { succeeded, type TestLab } from '../lab.ts';
-import { addressOf, quickly, runPlaybook } from '../runs.ts';
+import type { FindingKind } from '../../diagnosis/finding.ts';
+import type { StatusReport } from '../../diagnosis/report.ts';
+import { mustReadRecord } from '../../lab/record.ts';
+import { until, untilServing } from '../by-hand.ts';
+import { type Ended, type Inputs, node as nodeNumber, type Stage } from '../stage.ts';
+import { addressOf } from './by-hand.ts';
+import { type LabDriver, succeeded } from './driver.ts';
 import { bcmOnLab, systemdOnLab } from './lab-platforms.ts';
+import { runPlaybook } from './runs.ts';
 
 export interface LabStage extends Stage {
-  readonly lab: TestLab;
+  readonly lab: LabDriver;
   /** Runs a script of bash that must succeed, and returns its output. */
   sh(host: string, script: string): Promise<string>;
   /** `quorate lab fault WORDS…` */
@@ -27,28 +27,28 @@ const LATENCY: readonly FindingKind[] = ['disk-slow', 'peers-slow'];
 export const withoutLatency = <T extends { kind: FindingKind }>(causes: readonly T[]): readonly T[] =>
   causes.filter(({ kind }) => !LATENCY.includes(kind));
 
-/** What stands after `quorate run`. */
+/** Returns the words that follow `quorate run`. */
 export function wordsOf(playbook: string, inputs: Inputs = {}, allow: readonly string[] = []): readonly string[] {
   const given = Object.entries(inputs).flatMap(([name, value]) => ['-e', `${name}=${value}`]);
   return [playbook, ...given, ...allow.flatMap(risk => ['--allow', risk])];
 }
 
-async function statusOf(lab: TestLab): Promise<StatusReport> {
+async function statusOf(lab: LabDriver): Promise<StatusReport> {
   const { stdout, stderr } = await lab.exec('headnode', ['quorate', 'status', '--json']);
   if (stdout === '') throw new Error(`status gives no report: ${stderr}`);
   return JSON.parse(stdout);
 }
 
 /** In a login shell, as it stands there. A run is told that its question is answered, and need not watch health for long. */
-async function type(lab: TestLab, command: string): Promise<Ended> {
+async function type(lab: LabDriver, command: string): Promise<Ended> {
   const run = /^quorate run (.*)$/.exec(command)?.[1];
-  const words = run === undefined ? command : `quorate run ${quickly(run.split(' ')).join(' ')}`;
+  const words = run === undefined ? command : `quorate run ${lab.runWords(run.split(' ')).join(' ')}`;
   const line = /^quorate (run|resume) /.test(command) ? `${words} --yes` : words;
   const { exitCode, stdout, stderr } = await lab.exec('headnode', ['bash', '--login', '-c', line]);
   return { exitCode, said: exitCode === 0 ? '' : `${stdout}${stderr}` };
 }
 
-export async function labStage(lab: TestLab): Promise<LabStage> {
+export async function labStage(lab: LabDriver): Promise<LabStage> {
   const record = await mustReadRecord(lab.paths, lab.name);
   const { certificate, setFlag, undisturbed, etcdctl, ...platform } = (record.systemd ? systemdOnLab : bcmOnLab)(
     lab,
@@ -87,7 +87,7 @@ export async function labStage(lab: TestLab): Promise<LabStage> {
       if (stdout === '') throw new Error(stderr);
       return JSON.parse(stdout);
     },
-    pause: seconds => sleep(seconds * 1000),
+    pause: lab.pause,
     settle: async () => {},
     takeAway: node => fault('power-off', node),
     bringBack: node => fault('power-on', node),

@@ -1,11 +1,13 @@
 // What an administrator of the practice cluster does differently on each platform.
-import { clientUrlOf, tlsOptions } from '../../../src/lab/client.ts';
-import { hostOf, type LabRecord, mayRunEtcd, mustReadRecord } from '../../../src/lab/record.ts';
-import { etcdClusterOf } from '../../../src/lab/site/traits.ts';
-import { certificateOf } from '../../../src/lab/systemd/installation.ts';
-import type { Stage } from '../../../src/stage/stage.ts';
-import { etcdctlArgv, succeeded, type TestLab } from '../lab.ts';
-import { cmsh, isActive, overlays, replaceDisk, runTasks, startLearnerByHand, until } from '../runs.ts';
+import { clientUrlOf, tlsOptions } from '../../lab/client.ts';
+import { hostOf, type LabRecord, mayRunEtcd, mustReadRecord } from '../../lab/record.ts';
+import { etcdClusterOf } from '../../lab/site/traits.ts';
+import { certificateOf } from '../../lab/systemd/installation.ts';
+import { until } from '../by-hand.ts';
+import type { Stage } from '../stage.ts';
+import { cmsh, isActive, overlays, replaceDisk, startLearnerByHand } from './by-hand.ts';
+import { etcdctlArgv, type LabDriver, succeeded } from './driver.ts';
+import { runTasks } from './runs.ts';
 
 type Administration = Pick<Stage, 'configured' | 'stop' | 'retire' | 'enlist' | 'startLearner' | 'loseData'>;
 
@@ -23,23 +25,23 @@ export interface LabPlatform extends Administration, Pick<Stage, 'platform' | 'b
 const BCM_CERTIFICATES = '/cm/local/apps/etcd/var/etc';
 
 /** etcd is stopped, and BCM gives up on it. */
-export async function stopForGood(lab: TestLab, nodes: readonly string[]): Promise<void> {
+export async function stopForGood(lab: LabDriver, nodes: readonly string[]): Promise<void> {
   await whileBcmGivesUp(lab, async () => {
     await Promise.all(nodes.map(node => lab.must(node, ['systemctl', 'stop', 'etcd'])));
-    await until('CMDaemon has given up', async () => {
+    await until(lab, 'CMDaemon has given up', async () => {
       const events = await cmsh(lab, 'events 20');
       return nodes.every(node => events.includes(`${node}: Service etcd died`));
     });
   });
 }
 
-async function whileBcmGivesUp(lab: TestLab, work: () => Promise<unknown>): Promise<void> {
+async function whileBcmGivesUp(lab: LabDriver, work: () => Promise<unknown>): Promise<void> {
   succeeded(await lab.lab('fault', 'cmdaemon', 'givesUp=true'));
   await work();
   succeeded(await lab.lab('fault', 'cmdaemon', 'givesUp=false'));
 }
 
-export function bcmOnLab(lab: TestLab, { site, members }: LabRecord): LabPlatform {
+export function bcmOnLab(lab: LabDriver, { site, members }: LabRecord): LabPlatform {
   const inOverlay = (commands: string): Promise<string> =>
     cmsh(lab, `configurationoverlay; use ${etcdClusterOf(site)}-etcd; ${commands}; commit`);
   return {
@@ -53,7 +55,7 @@ export function bcmOnLab(lab: TestLab, { site, members }: LabRecord): LabPlatfor
     stop: (...nodes) => stopForGood(lab, nodes),
     async retire(node) {
       await inOverlay(`removefrom nodes ${node}`);
-      await until(`${node} is stopped`, async () => !(await isActive(lab, node)));
+      await until(lab, `${node} is stopped`, async () => !(await isActive(lab, node)));
     },
     enlist: async node => void (await inOverlay(`append nodes ${node}`)),
     startLearner: node => startLearnerByHand(lab, node, members),
@@ -62,7 +64,7 @@ export function bcmOnLab(lab: TestLab, { site, members }: LabRecord): LabPlatfor
 }
 
 /** For the installation `environment`. */
-export function systemdOnLab(lab: TestLab, record: LabRecord): LabPlatform {
+export function systemdOnLab(lab: LabDriver, record: LabRecord): LabPlatform {
   const sh = async (node: string, script: string): Promise<void> => void (await lab.must(node, ['sh', '-ec', script]));
   const nodes = record.hosts.filter(host => mayRunEtcd(record, host)).map(({ name }) => name);
   const isEnabled = async (node: string): Promise<boolean> =>
@@ -102,7 +104,7 @@ export function systemdOnLab(lab: TestLab, record: LabRecord): LabPlatform {
         modules.map(module => `{ ${module}, delegate_to: ${node} }`),
       );
       if (exitCode !== 0) throw new Error(`the learner on ${node} was not started: ${said}`);
-      await until(`${node} runs`, () => isActive(lab, node));
+      await until(lab, `${node} runs`, () => isActive(lab, node));
     },
     loseData: node => sh(node, 'systemctl stop etcd; rm -rf /var/lib/etcd/member; systemctl start --no-block etcd'),
   };
