@@ -1,5 +1,5 @@
-# Raises the database quota of an etcd cluster (--quota-backend-bytes) when the data itself fills it, and clears the NOSPACE alarm. BCM
-# restarts all members at once for this, so etcd is unavailable for some seconds. If old history fills the database, run defragment instead.
+# Raises the database quota of an etcd cluster (--quota-backend-bytes) when the data itself fills it, and clears the NOSPACE alarm. The
+# members restart as in set-options. If old history fills the database, run defragment instead.
 #
 #   quorate run raise-quota
 - name: Raise the quota of an etcd cluster
@@ -8,7 +8,7 @@
   params:
     gib: { type: integer, minimum: 2, maximum: 8, default: 8, description: The new quota in GiB; etcd supports at most 8 }
     settle_timeout: { type: number, minimum: 1, default: 120, description: Timeout in seconds for the members to be healthy again }
-  common_params: [etcd_cluster, overlay, backup_dir]
+  common_params: [etcd_cluster, overlay, backup_dir, keep, stable_for]
   vars:
     quota: "{{ gib * 1024 * 1024 * 1024 }}"
     lowest_quota: "{{ before.members | map(attribute='quota') | min }}"
@@ -25,18 +25,14 @@
             that: lowest_quota <= quota
             fail_msg: "the quota is already at least {{ gib }} GiB: {{ before.summary }}"
 
-    - name: Raise the quota to {{ gib }} GiB
-      when: lowest_quota < quota
-      block:
-        - name: Take a snapshot
-          etcd_snapshot: { directory: "{{ backup_dir }}" }
-        - include_tasks: platforms/{{ site.steps }}/set-quota.yml
-        - name: Wait until all members have the new quota
-          etcd_space:
-          register: raised
-          until: check_mode or raised.members | selectattr('quota', '>=', quota) | list | length == before.members | length
-          retries: "{{ settle_timeout | int }}"
-          delay: 1
+    # Once all members have the quota, a platform may still have to keep it.
+    - import_tasks: steps/set-options.yml
+      when: lowest_quota < quota or site.other_role_nodes != []
+      vars:
+        options: { quota-backend-bytes: "{{ quota }}" }
+        # A platform that writes the settings also does so for a member that is down.
+        nodes: "{{ plan.leader_last | reject('in', plan.unhealthy_nodes if site.traits.writes_settings else []) | list }}"
+        may_restart_all: true
 
     - name: Verify
       block:
@@ -47,6 +43,10 @@
         - name: Measure the databases again
           etcd_space:
           register: after
+        - name: Check that all members have the new quota
+          assert:
+            that: check_mode or after.members | selectattr('quota', '<', quota) | list == []
+            fail_msg: "not all members report a quota of {{ gib }} GiB: {{ after.summary }}"
         - name: Show the space afterwards
           debug: { msg: "{{ after.summary }}; before: {{ before.summary }}" }
           when: after.summary != before.summary

@@ -65,6 +65,7 @@ import { waitFor } from './hosts/wait_for.ts';
 import { waitForConnection } from './hosts/wait_for_connection.ts';
 import { apiServer } from './kubernetes/api_server.ts';
 import { apiServerStatus } from './kubernetes/api_server_status.ts';
+import { etcdOptionsCheck } from './maintenance/etcd_options_check.ts';
 import { etcdRestartCheck } from './maintenance/etcd_restart_check.ts';
 import { etcdPostconditions } from './procedure/etcd_postconditions.ts';
 import { etcdPreconditions } from './procedure/etcd_preconditions.ts';
@@ -95,6 +96,7 @@ export const modules: readonly Module[] = [
   etcdHealth,
   etcdMoveLeader,
   etcdNodeCheck,
+  etcdOptionsCheck,
   etcdPeerUrl,
   etcdPostconditions,
   etcdPreconditions,

@@ -119,7 +119,7 @@ const compact: Row = {
 };
 
 const raiseQuota: Row = {
-  seconds: 40,
+  seconds: 100,
   inputs: { gib: 4 },
   gap: 'all voters restart',
   async after(stage) {
@@ -131,6 +131,15 @@ const gapOfRestarts = (members: MemberCount): NonNullable<Row['gap']> =>
   members === 1 ? 'all voters restart' : 'calm';
 
 const rollingRestart = (members: MemberCount): Row => ({ seconds: 50, again: 'changes', gap: gapOfRestarts(members) });
+
+const setOptions = (members: MemberCount): Row => ({
+  seconds: 100,
+  inputs: { options: { 'snapshot-count': 5000, 'max-wals': null } },
+  gap: gapOfRestarts(members),
+  async after(stage) {
+    for (const one of stage.members) expect(await stage.launchOf(one)).toMatch(/snapshot[-_]count=5000/i);
+  },
+});
 
 const apiServer = (how: 'hangs' | 'stopped'): Row => ({
   seconds: 20,
@@ -323,6 +332,7 @@ const BY_SIZE: Readonly<Record<string, (members: MemberCount) => Row | undefined
   compact: () => compact,
   'raise-quota': () => raiseQuota,
   'rolling-restart': rollingRestart,
+  'set-options': setOptions,
   'restart-api-server': () => apiServer('hangs'),
   'start-api-servers': onlyThree(apiServer('stopped')),
   'update-api-servers': () => ({ seconds: 15, platforms: ['bcm'], end: 'nothing to do' }),

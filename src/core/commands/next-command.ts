@@ -59,7 +59,7 @@ const COPYING_DATA = ['backup-member', 'restore-member', 'snapshot-without-quoru
 
 /** The inputs that override what a platform reports, each with the shipped playbooks that take it. All take `etcd_cluster`. */
 export const SITE_INPUTS: Readonly<Record<string, readonly string[]>> = {
-  overlay: [...CHANGING_MEMBERS, ...COPYING_DATA, 'raise-quota', 'start-member', 'verify'],
+  overlay: [...CHANGING_MEMBERS, ...COPYING_DATA, 'raise-quota', 'set-options', 'start-member', 'verify'],
   learners_overlay: [...CHANGING_MEMBERS, 'verify'],
   spool: [...CHANGING_MEMBERS, ...COPYING_DATA],
 };

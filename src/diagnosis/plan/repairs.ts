@@ -127,7 +127,7 @@ const makeRoom: Remedy = {
     return {
       ...common,
       action: 'raise the quota',
-      hint: 'All members are restarted for this: etcd may be down for some seconds',
+      hint: 'The members are restarted for this, one after the other if the platform can',
       run: { playbook: 'raise-quota' },
       change: { kind: 'restart', ids, together: true },
       restartsVoters: true,

@@ -42,7 +42,7 @@ async function spaceBySettings({ probe }: Client, member: ObservedMember): Promi
   return { value: { size, inUse, quota: Number(running.values.get('quota-backend-bytes')?.value) || DEFAULT_QUOTA } };
 }
 
-const DEFAULT_QUOTA = 2 * 1024 ** 3;
+export const DEFAULT_QUOTA = 2 * 1024 ** 3;
 const MIB = 1024 * 1024;
 
 /** False where a defragmentation would give back less than a tenth of the file, or next to nothing. */

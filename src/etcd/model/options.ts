@@ -1,4 +1,5 @@
 // The flags of etcd that a user may change on a running cluster, and how they are written.
+import { parseOptions } from './settings.ts';
 
 /** Values by the name of the flag, without its dashes. Null removes a flag. */
 export type Options = Readonly<Record<string, string | number | boolean | null>>;
@@ -40,4 +41,16 @@ export const isAboutTls = (name: string): boolean =>
 export function configValue(name: string, text: string): string | number | boolean | readonly string[] {
   if (['cipher-suites', 'log-outputs'].includes(name)) return text.split(',');
   return name !== 'name' && /^(-?\d+|true|false)$/.test(text) ? JSON.parse(text) : text;
+}
+
+/** Applies options to a list of flags, such as that of BCM's role. Flags that already have their value keep their form and place. */
+export function withFlags(words: readonly string[], options: Options): string[] {
+  const present = parseOptions(words);
+  const changed = Object.keys(options).filter(
+    name => (present.get(name) ?? null) !== (options[name]?.toString() ?? null),
+  );
+  // A value may be an entry of its own.
+  const flagOf = (at: number): string => words.slice(0, at + 1).findLast(word => /^\s*--?[a-z]/.test(word)) ?? '';
+  const kept = words.filter((_, at) => !changed.includes(/[a-z][\w-]*/.exec(flagOf(at))?.[0] ?? ''));
+  return [...kept, ...changed.filter(name => options[name] !== null).map(name => `--${name}=${options[name]}`)];
 }

@@ -104,7 +104,7 @@ function explanation(
   if (unchecked)
     return [
       `before ${unchecked.label} is known to be healthy again`,
-      'add `etcd_health` before this task; `quorate run update-etcd` restarts members one at a time',
+      'add `etcd_health` before this task; `quorate run rolling-restart` restarts members one at a time',
     ];
   if (reason === 'last-voter')
     return ['although it is the last voter', advice('add another member first', 'add-member', undefined)];

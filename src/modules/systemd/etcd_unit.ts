@@ -7,6 +7,8 @@ import { type Static, Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { isAssumedStopped } from '../../etcd/client/assumed.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
+import { checkOptions } from '../../etcd/client/try-settings.ts';
+import type { Options } from '../../etcd/model/options.ts';
 import type { EtcdSettings } from '../../etcd/model/settings.ts';
 import { installArgv } from '../../host/install-file.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -15,6 +17,8 @@ import { withOptions } from '../../platforms/systemd/derive.ts';
 import { isPackaged } from '../../platforms/systemd/read-host.ts';
 import { type PlannedUnit, planUnit } from '../../platforms/systemd/survey.ts';
 import { settingsOf, type UnitFile, type UnitFiles, userOf } from '../../platforms/systemd/unit-files.ts';
+import { findRunnableEtcd } from '../maintenance/installed-etcd.ts';
+import { optionsParam } from '../maintenance/options-param.ts';
 import { runChecked } from '../run-checked.ts';
 import { describeFile } from './describe-file.ts';
 import { type Step, userSteps } from './unit-user.ts';
@@ -30,14 +34,8 @@ const params = Type.Object(
       default: [],
       description: 'Instead of `joins`, for a restore: the members as `NAME=PEER_URL`.',
     }),
-    options: Type.Record(
-      Type.String({ pattern: '^[a-z][a-z0-9-]*$' }),
-      Type.Union([Type.String({ pattern: '^[\\w.:,/=@+-]+$' }), Type.Integer(), Type.Boolean()]),
-      {
-        default: {},
-        additionalProperties: false,
-        description: 'Flags of etcd to set, without their dashes. They count from its next start on.',
-      },
+    options: optionsParam(
+      'Flags of etcd to set, without their dashes; null removes one. They count from its next start on.',
     ),
     started: Type.Boolean({
       default: false,
@@ -74,6 +72,8 @@ export const etcdUnit = converge<typeof params, typeof returns, State>({
     '',
     'A setting is changed where it is written: as a flag, a variable or a key. A replaced file is kept as `FILE.~N~`. The user of the unit and the',
     'data directory are created. The program must be installed. Not for hosts on which BCM writes the unit.',
+    '',
+    'Before any file is written, a scratch etcd checks the names and values of `options`, as in `etcd_options_check`.',
   ].join('\n'),
   params,
   returns,
@@ -94,6 +94,7 @@ export const etcdUnit = converge<typeof params, typeof returns, State>({
     const unit = withOptions(planned.unit, await wantedOptions(probe, given, settingsOf(planned.unit)), probe.name);
     const settings = settingsOf(unit);
     await checkInstallation(planned, settings);
+    await checkChangedOptions(planned, given.options);
     const [user, writes, directories] = await Promise.all([
       userSteps(probe, userOf(unit)),
       fileWrites(planned, unit),
@@ -144,8 +145,8 @@ export const etcdUnit = converge<typeof params, typeof returns, State>({
   settleMs: () => 0,
 });
 
-async function wantedOptions(probe: Probe, given: Params, own: EtcdSettings): Promise<Record<string, string>> {
-  const options = Object.fromEntries(Object.entries(given.options).map(([name, value]) => [name, String(value)]));
+async function wantedOptions(probe: Probe, given: Params, own: EtcdSettings): Promise<Options> {
+  const { options } = given;
   const members = given.joins ? await membersWith(probe, own) : given.members;
   if (members.length === 0) return options;
   const written = own.values.get('initial-cluster')?.value.split(',') ?? [];
@@ -187,6 +188,17 @@ async function checkInstallation({ host: { probe, etcd }, origin }: PlannedUnit,
   throw new Failure('task-failed', `etcd is not installed on ${probe.name}: there is no ${program}`, {
     hint: `install etcd and etcdctl there${origin ? ` as on ${origin.host.probe.name}, in the same version` : ''}`,
   });
+}
+
+async function checkChangedOptions({ host, origin, unit }: PlannedUnit, options: Options): Promise<void> {
+  const before = settingsOf(unit);
+  const changed = Object.entries(options).filter(
+    ([name, value]) => before.values.get(name)?.value !== value?.toString(),
+  );
+  if (changed.length === 0) return;
+  // A new host will run the program that its template runs.
+  const program = await findRunnableEtcd(host.probe, { ...(origin?.host ?? host).etcd, nextStart: before });
+  if (program !== undefined) await checkOptions(host.probe, program, before, Object.fromEntries(changed));
 }
 
 async function directorySteps(

@@ -34,6 +34,9 @@ const NO_OVERRIDES = {
 /** BCM's default directory for certificates, from public notes and the article. */
 const CERTIFICATE_DIR = '/cm/local/apps/etcd/var/etc';
 
+/** `set-options` moves the members through an overlay with this suffix, which stands for the one that it was cloned from. */
+const TRIAL_SUFFIX = /-new-options$/;
+
 /** Reads how BCM runs a cluster. `probe` is the active head node. */
 export async function describeOverlays(probe: Probe, cluster: EtcdCluster, overrides: Overrides): Promise<Layout> {
   try {
@@ -198,7 +201,7 @@ class RoleReader {
 /** The overlay that starts the members. If there are no members (during a restore), the one that would start them. */
 async function findOverlay(cluster: string, members: readonly NodeRole[], reader: RoleReader): Promise<string> {
   const starting = members.flatMap(({ source, role }) =>
-    source?.from === 'overlay' && role && !role.joinsExisting ? [source.name] : [],
+    source?.from === 'overlay' && role && !role.joinsExisting ? [source.name.replace(TRIAL_SUFFIX, '')] : [],
   );
   const empty = async () =>
     (await reader.overlays()).flatMap(({ name, role }) =>

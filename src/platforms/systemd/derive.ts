@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import { Failure } from '../../core/failure.ts';
 import { isTrue } from '../../etcd/model/new-cluster.ts';
+import type { Options } from '../../etcd/model/options.ts';
 import type { EtcdSettings } from '../../etcd/model/settings.ts';
 import { type HostIdentity, hostOfUrl, memberName, type Renaming, rename, renamingOf } from './renaming.ts';
 import { settingsOf, type UnitFiles, withoutSetting, withSetting } from './unit-files.ts';
@@ -51,10 +52,10 @@ const isLoopback = (url: string): boolean => ['localhost', '127.0.0.1', '::1'].i
 const DISCOVERY = ['discovery', 'discovery-srv', 'discovery-endpoints', 'discovery-token'];
 
 /**
- * Sets flags by name; `initial-cluster` replaces the settings for discovery. Throws Failure `task-failed` for a flag that is written in a way
+ * Sets and removes flags by name; `initial-cluster` replaces the settings for discovery. Throws Failure `task-failed` for a flag that is written in a way
  * that cannot be edited.
  */
-export function withOptions(unit: UnitFiles, options: Readonly<Record<string, string>>, node: string): UnitFiles {
+export function withOptions(unit: UnitFiles, options: Options, node: string): UnitFiles {
   const refuse = (name: string, verb: string, byHand: string): never => {
     const place = settingsOf(unit).values.get(name)?.file ?? posix.basename(unit.files[0]?.path ?? 'the unit');
     throw new Failure('task-failed', `--${name} of etcd on ${node} cannot be ${verb} in ${place}`, {
@@ -62,9 +63,10 @@ export function withOptions(unit: UnitFiles, options: Readonly<Record<string, st
     });
   };
   let edited = unit;
-  for (const name of 'initial-cluster' in options ? DISCOVERY : [])
-    edited = withoutSetting(edited, name) ?? refuse(name, 'removed', 'remove it there yourself');
-  for (const [name, value] of Object.entries(options))
-    edited = withSetting(edited, name, value) ?? refuse(name, 'set', `set it there yourself, to ${value}`);
+  const discovery = 'initial-cluster' in options ? DISCOVERY.map(name => [name, null] as const) : [];
+  for (const [name, value] of [...discovery, ...Object.entries(options)]) {
+    if (value === null) edited = withoutSetting(edited, name) ?? refuse(name, 'removed', 'remove it there yourself');
+    else edited = withSetting(edited, name, String(value)) ?? refuse(name, 'set', `set it there yourself, to ${value}`);
+  }
   return edited;
 }

@@ -1,5 +1,6 @@
 // The files from which systemd starts an etcd, and how one setting is changed in them without touching the rest.
 import { type Document, parseDocument } from 'yaml';
+import { configValue } from '../../etcd/model/options.ts';
 import { type EtcdSettings, resolveSettings, type Setting, variableOf } from '../../etcd/model/settings.ts';
 import { launchOf, specifiersOf, type UnitHost, writtenService } from './unit-syntax.ts';
 
@@ -48,11 +49,14 @@ export function withSetting(unit: UnitFiles, name: string, value: string): UnitF
 export function withoutSetting(unit: UnitFiles, name: string): UnitFiles | undefined {
   const present = settingsOf(unit).values.get(name);
   if (!present) return unit;
-  const files = unit.files.map(file =>
-    file.path === present.file ? { ...file, text: removed(file, present, name) } : file,
-  );
-  const edited = { ...unit, files };
-  return settingsOf(edited).values.has(name) ? undefined : edited;
+  const edit = (change: (file: UnitFile) => string): UnitFiles => ({
+    ...unit,
+    files: unit.files.map(file => (file.path === present.file ? { ...file, text: change(file) } : file)),
+  });
+  // Without its line, an earlier assignment of the variable may count again.
+  const ownLine = new RegExp(String.raw`^(Environment=)?${variableOf(name)}=[^\s\\]*\n`, 'gm');
+  const attempts = [edit(({ text }) => text.replace(ownLine, '')), edit(file => removed(file, present, name))];
+  return attempts.find(edited => !settingsOf(edited).values.has(name));
 }
 
 function removed(file: UnitFile, setting: Setting, name: string): string {
@@ -92,10 +96,8 @@ function outsideComments(text: string, pattern: string, replace: (group: string)
   );
 }
 
-/** etcd refuses a string where it expects a number or a boolean. */
 function withKey(text: string, name: string, value: string): string {
-  const isTyped = name !== 'name' && /^(\d+|true|false)$/.test(value);
-  return editKeys(text, document => document.set(name, isTyped ? JSON.parse(value) : value));
+  return editKeys(text, document => document.set(name, configValue(name, value)));
 }
 
 function editKeys(text: string, edit: (document: Document) => void): string {

@@ -37,6 +37,7 @@ const procedures = {
   'restore-member': { rules: maintenance.restoreMember },
   'rolling-restart': { rules: maintenance.restartMembers },
   'schedule-snapshots': { rules: () => [], withoutQuorum: true, withoutMembers: true },
+  'set-options': { rules: maintenance.restartMembers },
   snapshot: { rules: quorum, apiOnly: true },
   'start-api-servers': { rules: quorum, apiOnly: true },
   'start-cluster': { rules: maintenance.startCluster, withoutQuorum: true },

@@ -1,0 +1,140 @@
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { observe } from '../../core/module.ts';
+import { type Static, Type } from '../../core/schema.ts';
+import { readSettings } from '../../etcd/client/read-settings.ts';
+import { DEFAULT_QUOTA, inMib } from '../../etcd/client/space.ts';
+import { checkOptions } from '../../etcd/client/try-settings.ts';
+import { isAboutTls, type Options, whyFixed, withFlags } from '../../etcd/model/options.ts';
+import type { EtcdSettings, HostSettings } from '../../etcd/model/settings.ts';
+import { hasChangedSinceStart } from '../../host/read-file.ts';
+import { platformOf } from '../../platforms/registry.ts';
+import { findRunnableEtcd } from './installed-etcd.ts';
+import { optionsParam } from './options-param.ts';
+
+const params = Type.Object(
+  {
+    options: optionsParam('Flags of etcd, without their dashes. Null removes one.'),
+    role_options: Type.Optional(
+      Type.Array(Type.String(), {
+        description:
+          'If the platform writes the settings: `options` of `etcd_site`. Only these can be removed; the platform sets the others.',
+      }),
+    ),
+    db_size: Type.Integer({
+      default: 0,
+      description: 'The size of the largest database in bytes; a smaller quota is refused.',
+    }),
+  },
+  { additionalProperties: false },
+);
+
+const flags = (description: string) => Type.Array(Type.String(), { description });
+
+const returns = Type.Object({
+  differs: Type.Boolean({ description: 'Whether the member must be changed or restarted to have the options.' }),
+  previous: Type.Record(Type.String(), Type.Union([Type.String(), Type.Null()]), {
+    description: 'The options that would undo the change.',
+  }),
+  present: flags('The flags that the member has afterwards, for `etcd_settings`.'),
+  absent: flags('The flags that it no longer has; empty with `role_options`.'),
+  role_options: flags('`role_options` after the change.'),
+  tried: Type.Boolean({
+    description: 'False if etcd cannot be run by itself on the host, as when it is in a container.',
+  }),
+});
+
+export const etcdOptionsCheck = observe<typeof params, typeof returns>({
+  name: 'etcd_options_check',
+  foresees: true,
+  summary: 'Checks that an etcd member would start with other options, and whether it has them already.',
+  description: [
+    'Runs on the host of the member. The installed etcd must know each name, and a scratch etcd must start with these options and the other',
+    'settings of the member. The scratch etcd listens only on sockets in a private directory, which is removed. It does not get the options about',
+    'TLS, URLs and log files: of those, only the name and the form of the value are checked.',
+    '',
+    'Flags that hold the identity, the address or the membership of a member are refused.',
+  ].join('\n'),
+  params,
+  returns,
+  examples: [
+    {
+      title: 'Would node002 accept a slower heartbeat?',
+      yaml: [
+        ...['- etcd_options_check:', '    options: { heartbeat-interval: 250, election-timeout: 2500 }'],
+        '  delegate_to: node002',
+      ].join('\n'),
+    },
+  ],
+  async observe(probe, given) {
+    const { options, role_options: role } = given;
+    const host = await readSettings(probe);
+    const settings = host.afterReload ?? host.nextStart;
+    if (!settings)
+      throw new Failure('task-failed', `${probe.name} is not set up to run etcd`, {
+        hint: 'to see why: quorate status',
+      });
+    refuseHarmful(probe, settings, given);
+    const program = await findRunnableEtcd(probe, host);
+    if (program !== undefined) await checkOptions(probe, program, settings, options);
+
+    const names = Object.keys(options);
+    const written = (name: string): string | null => settings.values.get(name)?.value ?? null;
+    // A platform that writes the settings may pass a removed flag by itself, even with the same value.
+    const removed = names
+      .filter(name => options[name] === null && role === undefined)
+      .map(name => [name, host.running?.values.get(name)?.value ?? written(name)] as const);
+    const [present, absent] = [withFlags([], options), withFlags([], Object.fromEntries(removed))];
+    const roleOptions = withFlags(role ?? [], options);
+    const changesRole = role !== undefined && roleOptions.join() !== role.join();
+    return {
+      differs: changesRole || absent.length > 0 || !(await hasOptions(probe, host, settings, options)),
+      previous: Object.fromEntries(names.map(name => [name, written(name)])),
+      present,
+      absent,
+      role_options: roleOptions,
+      tried: program !== undefined,
+    };
+  },
+});
+
+function refuseHarmful(probe: Probe, { values }: EtcdSettings, { options, db_size }: Static<typeof params>): void {
+  const file = values.get('config-file')?.value;
+  for (const name of Object.keys(options)) {
+    const fixed = whyFixed(name);
+    if (fixed)
+      throw new Failure('invalid-value', `--${name} cannot be set for a whole cluster, because it ${fixed.reason}`, {
+        hint: fixed.instead,
+      });
+    if (file !== undefined && isAboutTls(name))
+      throw new Failure('invalid-value', `--${name} has another name and place in ${file} on ${probe.name}`, {
+        hint: 'edit that file on each member, then: quorate run rolling-restart',
+      });
+  }
+  const given = options['quota-backend-bytes'];
+  const quota = Number(given) || DEFAULT_QUOTA;
+  if (given === undefined || quota < 0 || quota > db_size) return;
+  throw new Failure(
+    'invalid-value',
+    `a quota of ${quota} bytes is not above the largest database (${inMib(db_size)}), so etcd would stop accepting writes`,
+    { hint: 'give a larger one, or first free space: quorate run defragment' },
+  );
+}
+
+/** True if the member runs with the options that are to be set, and would also get them at its next start. */
+async function hasOptions(
+  probe: Probe,
+  { running }: HostSettings,
+  next: EtcdSettings,
+  options: Options,
+): Promise<boolean> {
+  const wanted = Object.entries(options).filter(([, value]) => value !== null);
+  const has = ({ values }: EtcdSettings): boolean =>
+    wanted.every(([name, value]) => values.get(name)?.value === String(value));
+  if (!running || !has(running) || !has(next)) return false;
+  // A process does not show what it has read from a configuration file.
+  const file = running.values.get('config-file')?.value;
+  if (file === undefined) return true;
+  const { pid } = await platformOf(probe.cluster).etcd.readProcess(probe);
+  return !(await hasChangedSinceStart(probe, pid, [file]));
+}
