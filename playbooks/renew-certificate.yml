@@ -1,5 +1,6 @@
 # Gets new certificates for the members whose certificate is wrong, has expired or expires soon, and restarts etcd with them. The old files
-# are kept next to the new ones as *.old. If no new certificate is issued, they are put back.
+# are kept next to the new ones as *.old. If no new certificate is issued, they are put back. Where the key of the authority is at hand, it also
+# renews the certificates of etcdctl and of the API servers.
 #
 # One member after the other, the leader last; each must be healthy before the next is stopped. Without quorum, all are renewed at the same
 # time, because none can join the others before these have valid certificates too.
@@ -44,6 +45,20 @@
         - name: Warn that writes may pause
           debug: { msg: "etcd 3.4 has no pre-vote, so a member that comes back can force elections: writes may pause for up to 10 s each time" }
           when: renews and plan.voters > 1 and plan.versions | select('version', '3.5', '<') | list != []
+
+    - name: Renew the certificates of clients
+      block:
+        # The members' certificates must be renewed even if the platform does not answer.
+        - name: Find the API servers
+          etcd_site:
+          register: site
+          failed_when: false
+        - name: Renew the certificates of etcdctl and of the API servers
+          etcd_client_certificates: { days: "{{ days }}", hosts: "{{ node }}", api_hosts: "{{ site.api_hosts | default([]) }}" }
+          register: clients
+        - name: Warn of certificates that cannot be renewed
+          debug: { msg: "{{ item }}, is not renewed, because its key or that of the authority is not at hand. Have a new one issued" }
+          loop: "{{ clients.left }}"
 
     - name: Take a snapshot
       etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }

@@ -1,12 +1,7 @@
 # Restarts etcd on `node`, so that it runs the installed version, `versions[0]`.
 - name: Update {{ node }}
   block:
-    - name: Move leadership away from {{ node }}
-      etcd_move_leader: { away_from: "{{ node }}" }
-      when: plan.members | length > 1
-    - include_tasks: platforms/{{ plan.steps }}/restart-etcd.yml
-    - name: Wait until {{ node }} is healthy
-      wait_for_member: { name: "{{ node }}", stable_for: "{{ stable_for }}", timeout: "{{ settle_timeout }}" }
+    - import_tasks: restart-member.yml
     - name: Read the version that {{ node }} runs
       etcd_status:
       register: now

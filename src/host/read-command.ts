@@ -4,6 +4,7 @@ import { CHANGED_SINCE_START } from './scripts/changed-since-start.ts';
 import { EXAMINE_NODE } from './scripts/examine-node.ts';
 import { FIND_API_SERVER } from './scripts/find-api-server.ts';
 import { GATHER_FACTS } from './scripts/gather-facts.ts';
+import { LIST_CERTIFICATES } from './scripts/list-certificates.ts';
 import { OLD_DATA } from './scripts/old-data.ts';
 import { READ_MEMBER_DATA } from './scripts/read-member-data.ts';
 import { READ_SETTINGS } from './scripts/read-settings.ts';
@@ -149,6 +150,7 @@ const READING_SCRIPTS: ReadonlyMap<string, ArgumentCheck> = new Map<string, Argu
   [FILE_BYTES, anyArguments],
   [FIND_API_SERVER, anyArguments],
   [GATHER_FACTS, anyArguments],
+  [LIST_CERTIFICATES, anyArguments],
   [OLD_DATA, anyArguments],
   [PATTERN_MATCHES, anyArguments],
   [READ_MEMBER_DATA, anyArguments],

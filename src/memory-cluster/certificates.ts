@@ -1,6 +1,6 @@
 // Real X.509 certificates for the in-memory cluster, because quorate parses and verifies them. All clusters share one
 // authority, and all members share one key.
-import { createPublicKey, generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
+import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
 import { BEGIN_MS } from './clock.ts';
 
 export const DAY_MS = 86_400_000;
@@ -39,7 +39,11 @@ const newKey = (): KeyObject => generateKeyPairSync('ec', { namedCurve: 'prime25
 const pemOf = (key: KeyObject): string => key.export({ type: 'pkcs8', format: 'pem' }).toString();
 const [authorityKey, memberKey] = [newKey(), newKey()];
 
-function certificateFor(key: KeyObject, { commonName, names, fromMs, toMs }: CertificateRequest): string {
+function certificateFor(
+  key: KeyObject,
+  { commonName, names, fromMs, toMs }: CertificateRequest,
+  signer = authorityKey,
+): string {
   const algorithm = sequence(oid('ecdsaWithSha256'));
   const extension = sequence(oid('alternativeNames'), element(0x04, sequence(...names.map(alternativeName))));
   const signed = sequence(
@@ -52,14 +56,22 @@ function certificateFor(key: KeyObject, { commonName, names, fromMs, toMs }: Cer
     createPublicKey(key).export({ type: 'spki', format: 'der' }),
     element(0xa3, sequence(extension)),
   );
-  const signature = element(0x03, Buffer.from([0]), sign('sha256', signed, authorityKey));
+  const signature = element(0x03, Buffer.from([0]), sign('sha256', signed, signer));
   const body = sequence(signed, algorithm, signature)
     .toString('base64')
     .replace(/.{1,64}/g, '$&\n');
   return `-----BEGIN CERTIFICATE-----\n${body}-----END CERTIFICATE-----\n`;
 }
 
-export const issueCertificate = (request: CertificateRequest): string => certificateFor(memberKey, request);
+/** `signer` is the private key of an authority, in PEM. */
+export const issueCertificate = (request: CertificateRequest, signer?: string): string =>
+  certificateFor(memberKey, request, signer === undefined ? authorityKey : createPrivateKey(signer));
+
+export const newPrivateKey = (): string => pemOf(newKey());
+
+/** Returns a certificate that its own key has signed. */
+export const issueAuthority = (privateKey: string, request: CertificateRequest): string =>
+  certificateFor(createPrivateKey(privateKey), request, createPrivateKey(privateKey));
 
 const LIFETIME = { fromMs: BEGIN_MS - 365 * DAY_MS, toMs: BEGIN_MS + 3650 * DAY_MS };
 
@@ -78,12 +90,8 @@ export function certificateOfHost({ name, address }: { name: string; address: st
   return certificate;
 }
 
-const PUBLIC_KEYS: ReadonlyMap<string, string> = new Map(
-  [authorityKey, memberKey].map(key => [
-    pemOf(key),
-    createPublicKey(key).export({ type: 'spki', format: 'pem' }).toString(),
-  ]),
-);
-
-/** Returns undefined if the text is not one of the private keys of this file. */
-export const publicKeyOf = (privateKey: string | undefined): string | undefined => PUBLIC_KEYS.get(privateKey ?? '');
+/** Returns undefined if the text is not a private key. */
+export function publicKeyOf(privateKey: string | undefined): string | undefined {
+  if (!privateKey?.startsWith('-----BEGIN PRIVATE KEY-----')) return undefined;
+  return createPublicKey(privateKey).export({ type: 'spki', format: 'pem' }).toString();
+}

@@ -1,5 +1,8 @@
 import type { Module } from '../core/module.ts';
 import { apiServerMembers } from './bcm/api_server_members.ts';
+import { etcdAuthority } from './certificates/etcd_authority.ts';
+import { etcdAuthorityPlan } from './certificates/etcd_authority_plan.ts';
+import { etcdClientCertificates } from './certificates/etcd_client_certificates.ts';
 import { cmshDevice } from './cmsh/cmsh_device.ts';
 import { cmshOverlay } from './cmsh/cmsh_overlay.ts';
 import { command } from './commands/command.ts';
@@ -87,7 +90,10 @@ export const modules: readonly Module[] = [
   copy,
   debug,
   directory,
+  etcdAuthority,
+  etcdAuthorityPlan,
   etcdCertificate,
+  etcdClientCertificates,
   etcdCompact,
   etcdDefragment,
   etcdDisarm,

@@ -9,7 +9,14 @@ export const MEMBERS = 3;
 export const BASE = 'base';
 
 /** A campaign cannot judge these: they leave no quorum, begin with no member, or change the programs or the API server of the lab. */
-const LEFT_OUT = ['snapshot-without-quorum', 'start-cluster', 'start-api-servers', 'update-etcd', 'test-restore'];
+const LEFT_OUT = [
+  'snapshot-without-quorum',
+  'start-cluster',
+  'start-api-servers',
+  'update-etcd',
+  'test-restore',
+  'rotate-authority',
+];
 
 export const campaignPlaybooks: readonly string[] = PLAYBOOKS.filter(playbook => !LEFT_OUT.includes(playbook));
 

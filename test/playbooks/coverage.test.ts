@@ -7,8 +7,8 @@ import { PLAYBOOKS } from './scenarios.ts';
 const except = (...some: readonly string[]): readonly string[] => PLAYBOOKS.filter(name => !some.includes(name));
 
 const PROMISED: Readonly<Record<string, readonly string[]>> = {
-  'bcm 3.4': except('start-cluster', 'start-api-servers'),
-  'bcm 3.5': except('update-etcd'),
+  'bcm 3.4': except('start-cluster', 'start-api-servers', 'rotate-authority'),
+  'bcm 3.5': except('update-etcd', 'rotate-authority'),
   'systemd 3.4': [
     ...[
       'preflight',

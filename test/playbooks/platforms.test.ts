@@ -46,6 +46,9 @@ describe.each(INSTALLATIONS)('on systemd with the settings in $settings', instal
 
   /** Their checks look for a setting in the process, which a configuration file does not show there. */
   function readsLaunch(playbook: string): boolean {
-    return installation.settings === 'file' && ['raise-quota', 'set-options', 'renew-certificate'].includes(playbook);
+    return (
+      installation.settings === 'file' &&
+      ['rotate-authority', 'raise-quota', 'set-options', 'renew-certificate'].includes(playbook)
+    );
   }
 });

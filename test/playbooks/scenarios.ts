@@ -333,6 +333,7 @@ const BY_SIZE: Readonly<Record<string, (members: MemberCount) => Row | undefined
   'raise-quota': () => raiseQuota,
   'rolling-restart': rollingRestart,
   'set-options': setOptions,
+  'rotate-authority': members => ({ seconds: 60, platforms: ['systemd'], gap: gapOfRestarts(members) }),
   'restart-api-server': () => apiServer('hangs'),
   'start-api-servers': onlyThree(apiServer('stopped')),
   'update-api-servers': () => ({ seconds: 15, platforms: ['bcm'], end: 'nothing to do' }),

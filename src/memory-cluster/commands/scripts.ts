@@ -14,6 +14,7 @@ import {
 import { CHANGED_SINCE_START } from '../../host/scripts/changed-since-start.ts';
 import { EXAMINE_NODE } from '../../host/scripts/examine-node.ts';
 import { FIND_API_SERVER } from '../../host/scripts/find-api-server.ts';
+import { LIST_CERTIFICATES } from '../../host/scripts/list-certificates.ts';
 import { READ_MEMBER_DATA } from '../../host/scripts/read-member-data.ts';
 import { READ_SETTINGS } from '../../host/scripts/read-settings.ts';
 import { SNAPSHOT_SCHEDULE } from '../../host/scripts/snapshot-schedule.ts';
@@ -21,12 +22,20 @@ import { TEST_RESTORE } from '../../host/scripts/test-restore.ts';
 import { TRY_SETTINGS } from '../../host/scripts/try-settings.ts';
 import { MODULE_DIRECTORY } from '../../lab/standin/cmdaemon/environment-module.ts';
 import { PUT_IN_PLACE } from '../../modules/etcd/restore/restore-target.ts';
+import { NEW_AUTHORITY } from '../../platforms/pki/rotation.ts';
 import { API_SERVER_UNIT } from '../api-server.ts';
 import type { Entry } from '../disk.ts';
 import { bytesOf, checksumOf, sizeOf } from './bytes.ts';
 import { changedSinceStart, trySettings } from './etcd.ts';
 import { examineNode, readMemberData, readSettings } from './examine.ts';
-import { installFile, putCertificateInPlace, requestCertificate, signCertificate } from './openssl.ts';
+import {
+  installFile,
+  listCertificates,
+  newAuthority,
+  putCertificateInPlace,
+  requestCertificate,
+  signCertificate,
+} from './openssl.ts';
 import { failed, type Program, succeedsIf, unknown } from './program.ts';
 import { showUnit } from './systemd.ts';
 
@@ -157,6 +166,8 @@ const scripts: readonly (readonly [text: string, Program])[] = [
       `rw-\n8 4096 0 0\n${sum && checksumOf(machine.disk.get(path), sum.replace('sum', ''))}\n\n\n`,
   ],
   [TEST_RESTORE, testRestore],
+  [LIST_CERTIFICATES, listCertificates],
+  [NEW_AUTHORITY, newAuthority],
   [TRY_SETTINGS, trySettings],
   [CHANGED_SINCE_START, changedSinceStart],
   [PUT_IN_PLACE, putRestoredInPlace],

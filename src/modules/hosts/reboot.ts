@@ -1,8 +1,8 @@
 import { AnswerLost, Failure, Unreachable } from '../../core/failure.ts';
-import type { Host, Probe } from '../../core/host.ts';
+import type { Host } from '../../core/host.ts';
 import { act } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import { readCommand } from '../../host/read-command.ts';
+import { bootOf } from '../../host/boot.ts';
 import { readCommandLine } from '../../host/shell-analysis/read-command-line.ts';
 import { commandRisks } from '../commands/command-risks.ts';
 import { splitWords } from '../commands/command-words.ts';
@@ -74,13 +74,6 @@ export const reboot = act({
     return { rebooted: true, elapsed: (host.clock.now() - startedMs) / 1000 };
   },
 });
-
-/** Differs after each boot: the kernel's ID, and for a container the start of its first process. */
-export async function bootOf(probe: Probe): Promise<string> {
-  const { stdout } = await probe.read(readCommand(['cat', '/proc/sys/kernel/random/boot_id', '/proc/1/stat']));
-  const [id = '', stat = ''] = stdout.split('\n');
-  return `${id} ${stat.slice(stat.lastIndexOf(')')).split(' ')[20]}`;
-}
 
 /** The host may go down before it can answer. */
 async function restart(host: Host, words: readonly string[]): Promise<void> {

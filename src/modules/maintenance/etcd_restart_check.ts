@@ -6,9 +6,9 @@ import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { startComplaint } from '../../etcd/client/try-settings.ts';
+import { bootOf } from '../../host/boot.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { checkInstalledVersion } from '../etcd/etcd_version.ts';
-import { bootOf } from '../hosts/reboot.ts';
 import { findRunnableEtcd } from './installed-etcd.ts';
 
 const params = Type.Object(

@@ -23,6 +23,8 @@ export interface CertificateRequest {
   readonly days: number;
   /** The options of `openssl req` that choose the kind of key. */
   readonly keyOptions: readonly string[];
+  /** The extended key usages; by default those of a member, which is a server and a client. */
+  readonly usages?: readonly string[] | undefined;
 }
 
 export function certificatesIn(pem: string): readonly X509Certificate[] {
@@ -112,16 +114,19 @@ printf '%s\\n' "$3" > "$work/extensions"
 openssl x509 -req -sha256 -CAkey "$1" -CA "$work/authority" -extfile "$work/extensions" -days "$4" -set_serial "0x$(openssl rand -hex 16)"`;
 
 /** Reads a request, and prints its certificate. A member is a client of its peers and of its own gateway. */
-export function signArgv({ key, certificate }: Authority, { names, days }: CertificateRequest): readonly string[] {
+export function signArgv(
+  { key, certificate }: Authority,
+  { names, days, usages = ['serverAuth', 'clientAuth'] }: CertificateRequest,
+): readonly string[] {
   const extensions = [
     'basicConstraints=CA:FALSE',
     'keyUsage=digitalSignature,keyEncipherment',
-    'extendedKeyUsage=serverAuth,clientAuth',
+    `extendedKeyUsage=${usages.join(',')}`,
     // Strict clients demand these, and openssl adds them by itself only from version 3 on.
     'subjectKeyIdentifier=hash',
     'authorityKeyIdentifier=keyid,issuer',
     `subjectAltName=${names.map(name => `${/:|^[\d.]+$/.test(name) ? 'IP' : 'DNS'}:${name}`).join(',')}`,
-  ];
+  ].filter(line => !line.endsWith('='));
   return ['sh', '-c', SIGN, 'sign', key, certificate, extensions.join('\n'), String(days)];
 }
 

@@ -41,7 +41,9 @@ const VERSIONS: readonly Etcd[] = ['3.4', '3.5'];
 
 function underBcm(playbook: string, members: 1 | 3 | 5, etcd: Etcd): readonly PlannedRun[] {
   const scenario = scenarioFor(playbook, members);
-  return scenario ? [{ kind: { members, etcd, bcm: BCM[`${members} ${etcd}`] }, scenario }] : [];
+  return scenario && runsOn(scenario, 'bcm')
+    ? [{ kind: { members, etcd, bcm: BCM[`${members} ${etcd}`] }, scenario }]
+    : [];
 }
 
 /**

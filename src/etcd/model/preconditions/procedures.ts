@@ -36,6 +36,7 @@ const procedures = {
   'restore-cluster': { rules: maintenance.restoreCluster, withoutQuorum: true },
   'restore-member': { rules: maintenance.restoreMember },
   'rolling-restart': { rules: maintenance.restartMembers },
+  'rotate-authority': { rules: maintenance.restartMembers },
   'schedule-snapshots': { rules: () => [], withoutQuorum: true, withoutMembers: true },
   'set-options': { rules: maintenance.restartMembers },
   snapshot: { rules: quorum, apiOnly: true },

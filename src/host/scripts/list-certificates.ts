@@ -1,0 +1,16 @@
+/**
+ * Prints the certificates in the given files, and in the files `*.pem` and `*.crt` of the given directories. Each file begins with
+ * `== PATH`, without links, and has `key PATH` if a file beside it is named like its key. No key is printed.
+ */
+export const LIST_CERTIFICATES = String.raw`
+show() {
+  grep -qs -e '-BEGIN CERTIFICATE-' -- "$1" || return 0
+  printf '== %s\n' "$(readlink -f -- "$1")"
+  stem=$(printf %s "$1" | sed 's/[.][a-z]*$//')
+  for key in "$stem-key.pem" "$stem.key"; do [ ! -f "$key" ] || printf 'key %s\n' "$(readlink -f -- "$key")"; done
+  sed -n '/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/p' -- "$1"
+}
+for path; do
+  if [ -d "$path" ]; then for file in "$path"/*.pem "$path"/*.crt; do show "$file"; done; else show "$path"; fi
+done
+`;

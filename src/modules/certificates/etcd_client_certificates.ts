@@ -1,0 +1,81 @@
+import { posix } from 'node:path';
+import { noRisks } from '../../core/guard.ts';
+import { converge } from '../../core/module.ts';
+import { Type } from '../../core/schema.ts';
+import { dayOf, expiresWithin, readCertificate } from '../../diagnosis/certificate.ts';
+import { otherHost } from '../../etcd/client/client.ts';
+import { type Authority, findAuthority } from '../../platforms/pki/authority.ts';
+import { type CertificateFile, findHolders, isIssuedBy } from '../../platforms/pki/holders.ts';
+import { isRenewable } from '../../platforms/pki/rotation.ts';
+import { reissue } from './reissue.ts';
+import { rotationParams } from './rotation-params.ts';
+
+const params = Type.Object(
+  {
+    days: Type.Integer({ default: 30, minimum: 0, description: 'Renew those that expire within this number of days.' }),
+    api_hosts: rotationParams.api_hosts,
+    hosts: Type.Array(Type.String(), { default: [], description: 'Only on these hosts; by default on all.' }),
+  },
+  { additionalProperties: false },
+);
+
+const returns = Type.Object({
+  left: Type.Array(Type.String(), {
+    description: 'The certificates that are due and cannot be renewed here, for people.',
+  }),
+});
+
+interface Renewal {
+  readonly host: string;
+  readonly file: CertificateFile & { readonly key: string };
+  readonly authority: Authority;
+}
+
+export const etcdClientCertificates = converge<typeof params, typeof returns, readonly Renewal[]>({
+  name: 'etcd_client_certificates',
+  summary: 'Renews the certificates with which etcdctl and the API servers log in to etcd.',
+  description: [
+    'Finds the certificates that these programs name, and those with `admin` or `client` in their name that lie beside the certificate of the authority.',
+    'A new one has the subject, names, uses and lifetime of the old one, which is kept as `FILE.~N~`. The key of the authority is looked for as',
+    '`etcd_issue_certificates` does; without it, the certificates are only listed in `left`. The clients use a new certificate at their next connection.',
+  ].join('\n'),
+  params,
+  returns,
+  examples: [{ title: 'Those that expire within 90 days', yaml: '- etcd_client_certificates:\n    days: 90' }],
+  guarded: false,
+  async observe(probe, { days, hosts, api_hosts }) {
+    const { holders } = await findHolders(probe, api_hosts);
+    const [path = ''] = holders.flatMap(({ memberTrust }) => memberTrust);
+    const trusted = holders
+      .flatMap(({ files }) => files.filter(({ user }) => user === 'etcd'))
+      .flatMap(file => file.certificates);
+    const nowMs = probe.clock.now();
+    const due = holders
+      .filter(({ probe: { name } }) => hosts.length === 0 || hosts.includes(name))
+      .flatMap(({ probe: { name }, files }) => files.filter(isOfClient).map(file => ({ host: name, file })))
+      .flatMap(({ host, file }) => {
+        const own = readCertificate(String(file.certificates[0]), '', '');
+        const isDue =
+          own &&
+          trusted.some(one => isIssuedBy(file, one)) &&
+          (own.validToMs < nowMs || expiresWithin(own, days, nowMs));
+        return isDue ? [{ host, file, what: `${file.path} on ${host}, valid until ${dayOf(own.validToMs)}` }] : [];
+      });
+    const authority = due.length > 0 ? await findAuthority(probe, path, trusted.join('')) : undefined;
+    const state = due.flatMap(({ file, ...rest }) =>
+      authority && isRenewable(file) ? [{ ...rest, file, authority }] : [],
+    );
+    const result = { left: due.filter(({ file }) => !authority || !isRenewable(file)).map(({ what }) => what) };
+    if (state.length === 0) return { kind: 'same', state, result };
+    return { kind: 'differs', state, changes: state.map(({ what }) => ({ what, after: 'renewed' })), foreseen: result };
+  },
+  risks: noRisks,
+  async apply(host, _given, renewals) {
+    for (const { host: name, file, authority } of renewals) await reissue(otherHost(host, name), file, authority);
+    return undefined;
+  },
+  settleMs: () => 0,
+});
+
+const isOfClient = ({ user, path }: CertificateFile): boolean =>
+  user === undefined ? /admin|client/.test(posix.basename(path)) : user !== 'etcd';

@@ -1,0 +1,158 @@
+// The state of a change of authority. It is read from the hosts' files alone, so that any later run can finish the change.
+import type { X509Certificate } from 'node:crypto';
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { hasChangedSinceStart } from '../../host/read-file.ts';
+import { platformOf } from '../registry.ts';
+import { authorityPlaces, certificatesIn, readPublicKey } from './authority.ts';
+import { type CertificateFile, findHolders, type Holder, includes, isIssuedBy, listCertificates } from './holders.ts';
+
+/** Beside the authority's key, until the change is complete: the new key, and the new certificate followed by the old one. */
+export const nextKeyOf = (key: string): string => `${key}.next`;
+export const recordOf = (key: string): string => `${key}.rotation`;
+
+export interface KeyPlace {
+  readonly probe: Probe;
+  readonly key: string;
+  /** True once the file has the key of the new authority. */
+  readonly isNext: boolean;
+}
+
+export interface Rotation {
+  readonly holders: readonly Holder[];
+  readonly unread: ReadonlyMap<string, string>;
+  readonly old: X509Certificate;
+  /** Undefined until the new authority is created. */
+  readonly next: X509Certificate | undefined;
+  /** The place at which the new authority is made and kept. */
+  readonly home: KeyPlace;
+  readonly keys: readonly KeyPlace[];
+}
+
+export interface Placed extends CertificateFile {
+  readonly probe: Probe;
+}
+
+const refusal = (message: string, hint: string): Failure => new Failure('task-failed', message, { hint });
+
+/** Throws Failure `task-failed` if quorate cannot change the authority of this cluster. */
+export async function readRotation(
+  probe: Probe,
+  members: readonly string[],
+  apiHosts: readonly string[],
+): Promise<Rotation> {
+  const { holders, unread } = await findHolders(probe, apiHosts);
+  const missing = [...members, ...apiHosts].find(host => unread.has(host));
+  if (missing !== undefined)
+    throw refusal(`${missing} cannot be read, and would be locked out: ${unread.get(missing)}`, 'bring it back first');
+  const ofMembers = holders.filter(holder => members.includes(holder.probe.name));
+  const [path] = ofMembers.flatMap(({ memberTrust }) => memberTrust);
+  if (path === undefined)
+    throw refusal('etcd trusts no certificate authority, so there is none to change', 'quorate status');
+  const used = ofMembers.flatMap(({ files }) => files.filter(({ user }) => user === 'etcd'));
+  const trusted = used.flatMap(({ certificates }) => certificates);
+
+  const { hosts, keys } = authorityPlaces(probe, path);
+  const isSearched = ({ probe: { name } }: Holder): boolean =>
+    probe.setting('etcd_ca_host') === undefined || hosts.includes(name);
+  const places = holders.filter(isSearched).flatMap(holder => keys.map(key => readPlace(holder.probe, key)));
+  const found = (await Promise.all(places)).filter(place => place !== undefined);
+  const begun = found.find(({ record }) => record.length === 2);
+  const [next, recorded] = begun?.record ?? [];
+  const old = recorded ?? trusted.find(one => found.some(place => place.fits(one)));
+  const own = found.filter(place => place.fits(old) || place.fits(next));
+  const home = begun ?? own[0];
+  if (!old || !home)
+    throw refusal(
+      `the key of the authority is not in ${keys.join(' or ')} on ${hosts.join(', ')}`,
+      "name it in the inventory with etcd_ca_host and etcd_ca_key, or have the authority's owner issue the certificates",
+    );
+  if (!old.verify(old.publicKey))
+    throw refusal(`the authority in ${path} was itself issued by ${old.issuer}`, 'have that issuer replace it');
+  const isOwn = (file: CertificateFile): boolean =>
+    [old, next].some(one => one && (isIssuedBy(file, one) || includes(file, one)));
+  const foreign = used.find(file => !isOwn(file));
+  if (foreign)
+    throw refusal(
+      `${foreign.path} belongs to another authority than ${path}`,
+      'quorate changes only an authority that serves both peers and clients',
+    );
+  const placeOf = (place: typeof home): KeyPlace => ({ probe: place.probe, key: place.key, isNext: place.fits(next) });
+  return { holders, unread, old, next, home: placeOf(home), keys: own.map(placeOf) };
+}
+
+async function readPlace(probe: Probe, key: string) {
+  const publicKey = (await readPublicKey(probe, key)).trim();
+  if (publicKey === '') return undefined;
+  const [record] = await listCertificates(probe, [recordOf(key)]);
+  const fits = (certificate: X509Certificate | undefined): boolean =>
+    certificate?.publicKey.export({ type: 'spki', format: 'pem' }).toString().trim() === publicKey;
+  return { probe, key, fits, record: record?.certificates ?? [] };
+}
+
+/** True if the new certificate of the authority has the old key, so that all other certificates stay valid. */
+export const isExtension = ({ old, next }: Rotation): boolean => next?.publicKey.equals(old.publicKey) === true;
+
+const placed = ({ holders }: Rotation): readonly Placed[] =>
+  holders.flatMap(({ probe, files }) => files.map(file => ({ ...file, probe })));
+
+export const trustingOld = (rotation: Rotation): readonly Placed[] =>
+  placed(rotation).filter(file => includes(file, rotation.old) && !isIssuedBy(file, rotation.old));
+
+export const lackingNext = (rotation: Rotation): readonly Placed[] =>
+  trustingOld(rotation).filter(file => !rotation.next || !includes(file, rotation.next));
+
+export const issuedByOld = (rotation: Rotation): readonly Placed[] =>
+  placed(rotation).filter(file => isIssuedBy(file, rotation.old));
+
+export const isRenewable = <File extends CertificateFile>(file: File): file is File & { readonly key: string } =>
+  file.key !== undefined && file.key !== file.path;
+
+export interface Restarts {
+  readonly members: readonly string[];
+  readonly apiServers: readonly string[];
+}
+
+/** Returns the processes that have not loaded what their files of authorities hold, now or once the `changing` files are written. */
+export async function restartsFor({ holders }: Rotation, changing: readonly Placed[]): Promise<Restarts> {
+  const where = async (read: (holder: Holder) => Promise<{ pid: number; paths: readonly string[] }>) => {
+    const found = holders.map(async holder => {
+      const { probe } = holder;
+      const { pid, paths } = await read(holder);
+      if (pid === 0 || paths.length === 0) return [];
+      const real = (await listCertificates(probe, paths)).map(({ path }) => path);
+      const changes = changing.some(file => file.probe === probe && real.includes(file.path));
+      return changes || (await hasChangedSinceStart(probe, pid, paths)) ? [probe.name] : [];
+    });
+    return (await Promise.all(found)).flat();
+  };
+  return {
+    members: await where(async ({ probe, memberTrust: paths }) => ({
+      pid: paths.length === 0 ? 0 : (await platformOf(probe.cluster).etcd.readProcess(probe)).pid,
+      paths,
+    })),
+    apiServers: await where(async ({ apiServer }) => ({
+      pid: apiServer?.pid ?? 0,
+      paths: [apiServer?.options.get('etcd-cafile') ?? []].flat(),
+    })),
+  };
+}
+
+/** Returns the text of a file of authorities without one certificate. Whatever else it holds is kept. */
+export const withoutCertificate = (text: string, unwanted: X509Certificate): string =>
+  text.replace(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----\r?\n?/g, block =>
+    certificatesIn(block)[0]?.fingerprint256 === unwanted.fingerprint256 ? '' : block,
+  );
+
+/** Prints a certificate for the new key `$1`, with the subject `$2` and for `$3` days. The other arguments choose the kind of key. */
+export const NEW_AUTHORITY = `set -e
+umask 077
+key=$1 subject=$2 days=$3
+shift 3
+work=$(mktemp -d)
+trap 'rm -rf -- "$work"' EXIT
+printf '%s\\n' '[req]' distinguished_name=name x509_extensions=authority '[name]' '[authority]' basicConstraints=critical,CA:TRUE \\
+  keyUsage=critical,digitalSignature,keyCertSign,cRLSign subjectKeyIdentifier=hash > "$work/config"
+rm -f -- "$key"
+openssl req -x509 -sha256 -nodes -utf8 -config "$work/config" "$@" -keyout "$key" -subj "$subject" -days "$days"
+sync "$key" 2>/dev/null || sync`;
