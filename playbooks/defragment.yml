@@ -12,9 +12,17 @@
       minimum: 1
       maximum: 100
       default: 80
+    min_gain:
+      description: Leave out members whose file would shrink by less than this percentage, unless a database is too full
+      type: integer
+      minimum: 0
+      maximum: 100
+      default: 0
   common_params: [etcd_cluster, backup_dir, keep, stable_for, settle_timeout]
   vars:
-    needs_defragmenting: "{{ before.nospace or before.fragmented or compacted is changed }}"
+    is_full: "{{ before.nospace or before.percent >= full_at }}"
+    worthwhile: "{{ before.members if is_full else before.members | selectattr('unused_percent', '>=', min_gain) | list }}"
+    needs_defragmenting: "{{ worthwhile != [] and (before.nospace or before.fragmented or compacted is changed) }}"
     more_room: delete data that is not needed, or raise the quota
   tasks:
     - name: Check the cluster
@@ -25,7 +33,7 @@
 
     # The compaction cannot be undone; the snapshot still has the history.
     - name: Compact the history
-      when: before.nospace or before.fragmented or before.percent >= full_at
+      when: is_full or (before.fragmented and worthwhile != [])
       block:
         - name: Take a snapshot
           etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
@@ -33,15 +41,24 @@
           etcd_compact: { history: "{{ 0 if before.nospace or before.percent >= 100 else 10 }}" }
           register: compacted
 
+    # In check mode, the module only tells whether it could begin.
+    - name: Check that {{ item.name }} has room for a second copy
+      etcd_defragment: { member: "{{ item.name }}", always: true }
+      loop: "{{ worthwhile }}"
+      loop_control: { label: "{{ item.name }}" }
+      check_mode: true
+      changed_when: false
+      when: needs_defragmenting
+
     - include_tasks: steps/defragment-member.yml
-      loop: "{{ before.members | map(attribute='name') | list }}"
+      loop: "{{ worthwhile | map(attribute='name') | list }}"
       loop_control: { loop_var: member }
       when: needs_defragmenting
 
     - name: Verify
       block:
         - name: Report that there is nothing to free
-          debug: { msg: "a defragmentation would free less than a tenth of any database, so there is nothing to do" }
+          debug: { msg: "a defragmentation would free less than {{ [min_gain, 10] | max }} % of any database, so there is nothing to do" }
           when: not needs_defragmenting
         - name: Measure the databases again
           etcd_space:

@@ -81,4 +81,4 @@
               both authorities are trusted. Any other client now needs the file {{ rotation.trust_file }} to connect, and a certificate that is
               signed with {{ rotation.key }}.next. Then, to drop the old authority
             next: { playbook: rotate-authority, inputs: { drop_old: true } }
-          when: not drop_old and not extend
+          when: not (drop_old or extend or check_mode)

@@ -11,3 +11,4 @@ export type { Change, Module, ModuleFinding, Observation, RunEffect } from './co
 export type { Json } from './core/value.ts';
 export { readCommand } from './host/read-command.ts';
 export { defineModule } from './sdk/custom/define.ts';
+export { type EtcdctlOptions, readEtcd, writeEtcd } from './sdk/custom/etcdctl.ts';

@@ -34,7 +34,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   'runner/journal': ['core', 'compatibility'],
   runner: ['core', 'host', 'runner/journal'],
   'runner/simulation': ['core', 'runner'],
-  sdk: ['core', 'compatibility', 'host', 'platforms'],
+  sdk: ['core', 'compatibility', 'host', 'etcd/client', 'platforms'],
   lab: ['core', 'host', 'platforms'],
   'memory-cluster': [
     'core',

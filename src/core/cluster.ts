@@ -84,3 +84,6 @@ export const isSameRoute = (a: ClusterAccess, b: ClusterAccess): boolean =>
 /** Completes an access that names no cluster, so that it leads to this one. */
 export const accessTo = (cluster: EtcdCluster, given: ClusterAccess): ClusterAccess =>
   namesCluster(given) ? given : { ...cluster.access, ...given };
+
+/** In the `hosts` of a play: the hosts that run a member when the play begins, unless the inventory has this name itself. */
+export const MEMBERS_GROUP = 'etcd_members';

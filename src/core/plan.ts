@@ -30,7 +30,9 @@ export interface Play {
    * If the playbook adds hosts to the inventory, or the play's keywords use `hostvars`: the play with the hosts that there are when it
    * begins. Undefined if there are none. Throws Failure.
    */
-  readonly begin?: (inventory: Inventory, hostvars: Value) => Play | undefined | Unknown;
+  readonly begin?: (inventory: Inventory, hostvars: Value, members?: readonly string[]) => Play | undefined | Unknown;
+  /** True if `begin` needs `members`: the hosts of the present members, the leader last. */
+  readonly needsMembers?: boolean;
   /** The first play of another playbook of the command line, which does not begin after a failure. */
   readonly beginsPlaybook?: true;
   /** Absent: quorate's. */

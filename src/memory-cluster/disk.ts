@@ -35,6 +35,8 @@ const plain = (path: string): string => path.replace(/\/+/g, '/').replace(/(.)\/
 export class Disk {
   /** True if shared storage is exported to this host with root_squash. */
   squashesRoot = false;
+  /** The free space that `df` reports. */
+  freeMb = 40_000;
   readonly #own = new Map<string, Entry>();
   readonly #shared: SharedStorage;
   readonly #mounts = new Map<string, Mount>();

@@ -18,7 +18,7 @@ export interface DocOptions {
 /**
  * Implements `quorate doc`, which lists everything; `doc KINDS` (`filters`) lists one kind; `doc NAME` prints the
  * reference of all entries with this name, or with `snippet` only the text to paste; `doc KIND NAME` prints only the
- * entry of this kind.
+ * entry of this kind. A word that is no name lists the entries that mention it.
  */
 export async function docCommand(io: Io, words: readonly string[], options: DocOptions): Promise<number> {
   const [first, second] = words;
@@ -38,7 +38,8 @@ export async function docCommand(io: Io, words: readonly string[], options: DocO
         ),
         options,
       );
-    return unknown(io, entries, first);
+    const found = entries.filter(entry => mentions(entry, first));
+    return found.length > 0 ? show(io, searchResults(found, first), options) : unknown(io, entries, first);
   }
   if (!kind) {
     const hint = didYouMean(first, Object.keys(kinds)) ?? `the kinds are ${Object.keys(kinds).join(', ')}`;
@@ -48,6 +49,17 @@ export async function docCommand(io: Io, words: readonly string[], options: DocO
   if (typeof named === 'number') return named;
   const ofKind = named.filter(entry => entry.kind === kind);
   return ofKind.length > 0 ? await printEntries(io, ofKind, options) : unknown(io, entries, second, kind);
+}
+
+/** True if a word in the name or the summary of the entry begins with `word`. */
+function mentions({ name, summary }: DocEntry, word: string): boolean {
+  const words = `${name} ${summary}`.toLowerCase().split(/[^a-z0-9]+/);
+  return word.length > 2 && words.some(one => one.startsWith(word.toLowerCase()));
+}
+
+function searchResults(found: readonly DocEntry[], word: string): string {
+  const lists = [...Map.groupBy(found, ({ kind }) => kind)].map(([kind, entries]) => listOf(entries, kind));
+  return [`No entry is called ${word}. These mention it:\n`, ...lists].join('\n');
 }
 
 const kindNames = Object.entries(kinds);

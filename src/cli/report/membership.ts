@@ -9,7 +9,10 @@ interface Host {
 
 type Member = MembershipView['members'][number];
 
-export type MemberState = 'leader' | 'voter' | 'learner' | 'not started' | 'down' | 'restarts' | 'stops' | 'absent';
+const OUTAGES = ['restarts', 'stops', 'is defragmented'] as const;
+type Outage = (typeof OUTAGES)[number];
+
+export type MemberState = 'leader' | 'voter' | 'learner' | 'not started' | 'down' | Outage | 'absent';
 
 /** The cluster at one moment. */
 export interface ClusterState {
@@ -33,7 +36,7 @@ interface Sample {
   readonly atMs: number;
   readonly view: MembershipView;
   /** The hosts on which etcd is expected to restart or stop. */
-  readonly outage?: { readonly hosts: readonly string[]; readonly state: 'restarts' | 'stops' };
+  readonly outage?: { readonly hosts: readonly string[]; readonly state: Outage };
   readonly isExpected?: true;
 }
 
@@ -91,7 +94,8 @@ function expectedDuring({ begunAtMs: atMs, verdicts }: ReportedChange, readings:
       view = { ...view, members: view.members.map(member => ({ ...member, leader: member.id === risk.to })) };
       samples.push({ atMs, view, isExpected: true });
     } else if (view && after && risk.kind === 'service' && risk.effect !== 'restore' && risk.hosts.length > 0) {
-      const outage = { hosts: risk.hosts, state: risk.effect === 'restart' ? 'restarts' : 'stops' } as const;
+      const effect = risk.effect === 'restart' ? 'restarts' : 'stops';
+      const outage = { hosts: risk.hosts, state: risk.keepsProcess ? 'is defragmented' : effect } as const;
       samples.push({ atMs, view: { ...view, quorumStatus: after }, outage, isExpected: true });
     }
   }
@@ -123,7 +127,7 @@ function describeDifferences(
     const past = earlier.map(({ members }) => members[i]);
     const to = now[i] ?? 'absent';
     if (past.at(-1) === to) return [];
-    const from = past.findLast(state => state !== 'restarts' && state !== 'stops') ?? 'absent';
+    const from = past.findLast(state => !OUTAGES.some(outage => outage === state)) ?? 'absent';
     return [`${name} ${transition(from, to)}`];
   });
   return clauses.join('; ');
@@ -146,6 +150,7 @@ function transition(from: MemberState, to: MemberState): string {
       return `is ${to}`;
     case 'restarts':
     case 'stops':
+    case 'is defragmented':
       return to;
     default:
       return unreachable(to);

@@ -91,10 +91,21 @@ function factsOf({ run, about }: Header, events: readonly StampedEvent[], hasEnd
     Started: first && dateAndTime(first.atMs),
     [hasEnded ? 'Ended' : 'Last record']:
       first && last && `${dateAndTime(last.atMs)}, after ${formatDuration(last.atMs - first.atMs)}`,
+    'Cluster ID': [...new Set(readings.map(({ view }) => view.clusterId))].join(', then '),
+    'Version of etcd': versionsOf(events),
     'Members before': before,
     [readings.at(-1)?.moment === 'after' && hasEnded ? 'Members after' : 'Members last seen']: after,
   };
   return Object.entries(texts).flatMap(([label, text]) => (text ? [{ label, text }] : []));
+}
+
+/** Returns the versions at the first and the last reading of the members, such as `3.4.23, then 3.5.16`. */
+function versionsOf(events: readonly StampedEvent[]): string {
+  const seen = events.flatMap(event => {
+    const versions = event.type === 'membership' ? event.view.versions : undefined;
+    return versions?.length ? [versions.join(' and ')] : [];
+  });
+  return [...new Set([...seen.slice(0, 1), ...seen.slice(-1)])].join(', then ');
 }
 
 /** A refused change is begun only if the user has allowed each of its risks. */
@@ -118,8 +129,11 @@ function decisionIn(event: StampedEvent): readonly Decision[] {
 
 function snapshotIn(event: StampedEvent): readonly Snapshot[] {
   if (event.type !== 'ended' || !event.where.module.startsWith('etcd_snapshot') || !isMap(event.result)) return [];
-  const { path, sha256, size, revision, host = event.where.on } = event.result;
-  if (typeof path !== 'string' || typeof sha256 !== 'string' || typeof host !== 'string') return [];
+  const { snapshots = [event.result] } = event.result;
   const use = event.status === 'changed' ? 'taken' : 'checked';
-  return [{ atMs: event.atMs, use, host, path, sha256, bytes: Number(size), revision: Number(revision) }];
+  return (Array.isArray(snapshots) ? snapshots : []).filter(isMap).flatMap((snapshot): readonly Snapshot[] => {
+    const { path, sha256, size, revision, host = event.where.on } = snapshot;
+    if (typeof path !== 'string' || typeof sha256 !== 'string' || typeof host !== 'string') return [];
+    return [{ atMs: event.atMs, use, host, path, sha256, bytes: Number(size), revision: Number(revision) }];
+  });
 }

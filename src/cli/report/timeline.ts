@@ -25,8 +25,9 @@ export function timelineOf(events: readonly StampedEvent[]): readonly TimelineEn
 
 /** Neighbours of the same title become one entry. */
 function addStep(entries: TimelineEntry[], event: Ended): void {
-  const { phase, name, within } = event.where;
-  const title = phase ?? titleWithItem(name, within);
+  const { phase, name, within, on } = event.where;
+  const task = titleWithItem(name, within);
+  const title = phase ?? (task.includes(on) ? task : `${task}, on ${on}`);
   const last = entries.at(-1);
   const same = last?.title === title && last.durationMs !== undefined ? entries.pop() : undefined;
   const atMs = same?.atMs ?? event.atMs - event.durationMs;

@@ -158,5 +158,6 @@ export const membershipView = object({
   clusterId: text('In hex.'),
   members: list(member),
   quorumStatus,
+  versions: optional(texts('The versions of etcd that the members report.')),
   revision: optional(integer('The highest revision that a member reports.')),
 });

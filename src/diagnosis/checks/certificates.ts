@@ -104,7 +104,7 @@ function expiring(node: ExaminedNode, evidence: Evidence): readonly Finding[] {
 function ofClient({ client, node, certificate }: ClientCertificate, nowMs: number): readonly Finding[] {
   const label = `the certificate with which ${client} on ${node} logs in to etcd (${certificate.file})`;
   const fault = certificateFault(certificate, [], nowMs);
-  const hint = `Have a new one issued, then restart ${client} if it runs`;
+  const hint = `Without the key of the authority, have a new one issued, then restart ${client} if it runs`;
   if (fault !== undefined) return [{ kind: 'client-certificate-wrong', text: `${label} ${fault}`, hint }];
   if (!expiresWithin(certificate, SOON_DAYS, nowMs)) return [];
   return [{ kind: 'client-certificate-expires', text: `${label} ${expiryText(certificate, nowMs)}`, hint }];

@@ -3,7 +3,8 @@ import type { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { openClient } from '../../etcd/client/client.ts';
 import { CERTIFICATES_IN, readCommand } from '../../host/read-command.ts';
-import { type ApiServer, askIfReady, etcdServersOf, readApiServer } from '../../platforms/kubernetes/api-server.ts';
+import { type ApiServer, askIfReady, readApiServer } from '../../platforms/kubernetes/api-server.ts';
+import { usesOtherCluster } from '../../platforms/pki/holders.ts';
 import { certificateFault, readCertificate } from '../certificate.ts';
 import type { ClientCertificate, NodeState } from '../situation.ts';
 import { orNothing } from './or-nothing.ts';
@@ -30,12 +31,6 @@ export async function examineApiServer(host: Probe): Promise<ApiServerState | un
     ]);
     return { host: host.name, hangs, certificate };
   });
-}
-
-function usesOtherCluster(server: ApiServer, host: Probe): boolean {
-  const others = host.clusters.slice(1).flatMap(({ group }) => host.group(group));
-  const used = etcdServersOf(server).map(url => host.hostAt(URL.parse(url)?.hostname ?? '') ?? host.name);
-  return used.some(name => others.includes(name));
 }
 
 async function isSilent(host: Probe, server: ApiServer): Promise<boolean> {

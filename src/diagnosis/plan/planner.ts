@@ -58,7 +58,7 @@ function cheapest(state: PlanState, evidence: Evidence): { finding: Finding; pro
 function proposalsFor(finding: Finding, state: PlanState, evidence: Evidence): readonly Proposal[] {
   const member = memberOf(state, finding);
   const isGivenUp = member !== undefined && state.givesUp && isLost(state, member);
-  const remedies = REMEDIES.filter(({ cures }) => cures.includes(finding.kind));
+  const remedies = REMEDIES.filter(one => one.cures.includes(finding.kind) && one.isAvailable?.(evidence) !== false);
   const isByHand = remedies.length === 0 || finding.command !== undefined || effectOf(finding) === 'away';
   if (isByHand && !isGivenUp) return [byHand(finding, state)];
   return remedies.flatMap(remedy => remedy.propose(finding, state, evidence) ?? []);

@@ -26,6 +26,8 @@ export interface Proposal {
 
 export interface Remedy {
   readonly cures: readonly FindingKind[];
+  /** If this is false, the findings are left to a person. Absent: true. */
+  isAvailable?(evidence: Evidence): boolean;
   /** Undefined if it does not fit. */
   propose(finding: Finding, state: PlanState, evidence: Evidence): Proposal | undefined;
 }

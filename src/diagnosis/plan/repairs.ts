@@ -1,6 +1,8 @@
 // Remedies that keep all members and their data.
 import { votersOf } from '../../etcd/model/cluster.ts';
+import { platformOf } from '../../platforms/registry.ts';
 import { isFullOfData, spaceOf } from '../checks/alarms.ts';
+import type { Evidence } from '../checks/check.ts';
 import { isLinkDown } from '../checks/links.ts';
 import { runCommand } from '../commands.ts';
 import { effectOf, type Finding, type FindingKind, nodesOf } from '../finding.ts';
@@ -68,6 +70,35 @@ const renewAll: Remedy = {
     change: { kind: 'restart', ids: allVoters(state), together: false },
     cures: state.open.filter(finding => finding.kind === kind),
   }),
+};
+
+/** A platform that issues the certificates itself also keeps the key of the authority. */
+function issuesCertificates({ site }: Evidence): boolean {
+  const { starts_members, writes_settings } = platformOf(site.cluster).traits;
+  return starts_members && !writes_settings;
+}
+
+const renewClients: Remedy = {
+  isAvailable: issuesCertificates,
+  cures: ['client-certificate-wrong', 'client-certificate-expires'],
+  propose({ kind, hint }, state) {
+    const cures = state.open.filter(finding => finding.kind === kind);
+    return { action: 'renew the certificates of the clients', hint, run: { playbook: 'renew-certificate' }, cures };
+  },
+};
+
+const renewAuthority: Remedy = {
+  isAvailable: issuesCertificates,
+  cures: ['authority-expires'],
+  propose({ kind }, state) {
+    return {
+      action: 'extend the certificate authority',
+      hint: 'It keeps its key, so all certificates stay valid. Without -e extend=true, a new authority replaces it',
+      run: { playbook: 'rotate-authority', inputs: { extend: true } },
+      change: { kind: 'restart', ids: allVoters(state), together: false },
+      cures: state.open.filter(finding => finding.kind === kind),
+    };
+  },
 };
 
 const updatePeerUrl: Remedy = {
@@ -166,6 +197,6 @@ const takeSnapshot: Remedy = {
 };
 
 export const REPAIRS: readonly Remedy[] = [
-  ...[start, renewWrong, renewAll, updatePeerUrl, moveLeader, restartApiServer],
+  ...[start, renewWrong, renewAll, renewClients, renewAuthority, updatePeerUrl, moveLeader, restartApiServer],
   ...[makeRoom, disarm, takeSnapshot],
 ];

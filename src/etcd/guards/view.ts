@@ -1,6 +1,7 @@
 import type { MembershipView } from '../../core/guard.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { observedQuorumStatus } from '../model/quorum-status.ts';
+import { versionsOf } from '../model/version.ts';
 
 /** A cluster as people and the journal see it. */
 export function viewOf(cluster: Cluster): MembershipView {
@@ -16,6 +17,7 @@ export function viewOf(cluster: Cluster): MembershipView {
       peerUrl: m.peerUrls[0] ?? '',
     })),
     quorumStatus: observedQuorumStatus(cluster),
+    versions: versionsOf(cluster),
     ...(revisions.length > 0 && { revision: Math.max(...revisions) }),
   };
 }

@@ -37,10 +37,12 @@ export const whyFixed = (name: string): Omit<(typeof FIXED)[number], 'names'> | 
 export const isAboutTls = (name: string): boolean =>
   /^(peer-.*|client-.*|(cert|key|trusted-ca)-file|auto-tls)$/.test(name);
 
-/** In a configuration file, etcd refuses a string where it expects a number, a boolean or a list. */
+/** In a configuration file, etcd refuses a string where it expects a number, a boolean or a list, and the reverse. */
 export function configValue(name: string, text: string): string | number | boolean | readonly string[] {
   if (['cipher-suites', 'log-outputs'].includes(name)) return text.split(',');
-  return name !== 'name' && /^(-?\d+|true|false)$/.test(text) ? JSON.parse(text) : text;
+  return !['name', 'auto-compaction-retention'].includes(name) && /^(-?\d+|true|false)$/.test(text)
+    ? JSON.parse(text)
+    : text;
 }
 
 /** Applies options to a list of flags, such as that of BCM's role. Flags that already have their value keep their form and place. */

@@ -25,6 +25,7 @@ import { didYouMean } from '../hints/did-you-mean.ts';
 import { type Selected, selectHosts } from '../inventory/host-patterns.ts';
 import { hostOrders } from '../syntax/parse-keywords.ts';
 import { batchSizes, serialWanted } from '../syntax/serial.ts';
+import { inOrderOf, needsMembers, withMembers } from './members.ts';
 import { startingAt } from './start-at.ts';
 import { emptyIncludes, type Selection, selectSteps, unknownTags } from './tags.ts';
 import { unsetRegisters } from './unset-registers.ts';
@@ -45,6 +46,8 @@ export interface ResolveOptions {
   readonly alwaysSkipped?: readonly string[] | undefined;
   /** Known when a play begins. */
   readonly hostvars?: Value;
+  /** Likewise: the hosts of the members, the leader last. */
+  readonly members?: readonly string[] | undefined;
 }
 
 /** Chooses hosts and tasks and works out the inputs: what is to be run, or everything that keeps it from being run. */
@@ -67,7 +70,7 @@ export function resolve(playbook: Playbook, given: ResolveOptions): Outcome<Plan
   );
   const hasNewHosts = changesInventory(allSteps);
   const all = playbook.plays.flatMap(play =>
-    hasNewHosts || dependsOnHosts(play)
+    hasNewHosts || dependsOnHosts(play) || needsMembers(play, inventory)
       ? resolveLatePlay(play, options, diagnostics)
       : resolvePlay(play, options, diagnostics),
   );
@@ -114,8 +117,11 @@ function dependsOnHosts({ hosts, serial, vars, fileVars }: CheckedPlay): boolean
 
 /** A play whose hosts are only known when it begins. Until then, it has those that the inventory already shows. */
 function resolveLatePlay(play: CheckedPlay, options: ResolveOptions, diagnostics: Diagnostic[]): readonly Play[] {
-  const begin = (inventory: Inventory, hostvars: Value): Play | undefined | Unknown => {
-    const now = { ...options, inventory, hostvars };
+  const isOfMembers = needsMembers(play, options.inventory);
+  const completed = (inventory: Inventory, members?: readonly string[]): Inventory =>
+    isOfMembers ? withMembers(inventory, members) : inventory;
+  const begin = (inventory: Inventory, hostvars: Value, members?: readonly string[]): Play | undefined | Unknown => {
+    const now = { ...options, inventory: completed(inventory, members), hostvars, members };
     const unknown = unknownIn(play.hosts.render(scopeOfPlay(play, now)));
     if (unknown) return unknown;
     const found: Diagnostic[] = [];
@@ -125,9 +131,11 @@ function resolveLatePlay(play: CheckedPlay, options: ResolveOptions, diagnostics
     return begun;
   };
   const found = dependsOnHosts(play) ? [...inputsOf(play, options.inputs, options.inventory).diagnostics] : [];
-  const known = dependsOnHosts(play) ? undefined : resolvePlay(play, options, found)[0];
+  const known = dependsOnHosts(play)
+    ? undefined
+    : resolvePlay(play, { ...options, inventory: completed(options.inventory) }, found)[0];
   diagnostics.push(...found.filter(({ code }) => code !== 'no-hosts' && code !== 'host-count'));
-  return [{ ...(known ?? playWithoutHosts(play, options)), begin }];
+  return [{ ...(known ?? playWithoutHosts(play, options)), begin, needsMembers: isOfMembers }];
 }
 
 function paramsOf(play: CheckedPlay, { inputs, inventory }: ResolveOptions): Play['params'] {
@@ -193,8 +201,12 @@ function resolvePlay(play: CheckedPlay, options: ResolveOptions, diagnostics: Di
     return all.filter(host => allowed.has(host));
   };
   const unordered = withinLimit(selected.hosts, semantics);
-  const hosts = inOrder(unordered, order);
-  const asInAnsible = inOrder(withinLimit(selectHosts(patterns, inventory, 'ansible').hosts, 'ansible'), order);
+  const hosts = inOrder(unordered, order, options.members);
+  const asInAnsible = inOrder(
+    withinLimit(selectHosts(patterns, inventory, 'ansible').hosts, 'ansible'),
+    order,
+    options.members,
+  );
   const serial = serialOf(render(play.serial), play.serial, diagnostics);
   const maxFailPercentage = render(play.maxFailPercentage);
   const strategy = render(play.strategy) ?? 'linear';
@@ -306,8 +318,14 @@ function hasTasks(steps: readonly Step[]): boolean {
   });
 }
 
-function inOrder(hosts: readonly string[], order: (typeof hostOrders)[number] = 'inventory'): readonly string[] {
+function inOrder(
+  hosts: readonly string[],
+  order: (typeof hostOrders)[number] = 'inventory',
+  members?: readonly string[],
+): readonly string[] {
   switch (order) {
+    case 'leader_last':
+      return inOrderOf(hosts, members);
     case 'inventory':
       return hosts;
     case 'reverse_inventory':

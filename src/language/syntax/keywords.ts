@@ -149,7 +149,11 @@ export const playKeywords = {
     shape: 'boolean',
     about: 'Fewer voters may fail at the end than at the beginning, and that is the goal. Elsewhere it is a failure.',
   },
-  order: { shape: 'order', about: 'The order of the hosts; by default that of the inventory.' },
+  order: {
+    shape: 'order',
+    about:
+      "The order of the hosts; by default that of the inventory. With `leader_last`, the host of etcd's leader comes last.",
+  },
   forks: { shape: 'count', about: 'The most hosts worked on at once.' },
   strategy: {
     shape: 'strategy',

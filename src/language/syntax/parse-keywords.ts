@@ -155,7 +155,7 @@ function parseTags(parser: Parser, node: Node, what: string): readonly string[] 
   );
 }
 
-export const hostOrders = ['inventory', 'reverse_inventory', 'sorted', 'reverse_sorted'] as const;
+export const hostOrders = ['inventory', 'reverse_inventory', 'sorted', 'reverse_sorted', 'leader_last'] as const;
 
 function parseOrder(parser: Parser, node: Node, what: string): TypedTemplate | undefined {
   if (holdsExpression(node)) return parseTemplate(parser, node);

@@ -5,8 +5,6 @@ import { bytesOf, checksumOf, sizeOf } from './bytes.ts';
 import { failed, lines, type Options, optionsOf, type Program, succeedsIf, unknown } from './program.ts';
 import { hasEtcdutl } from './snapshots.ts';
 
-const FREE_MB = 40_000;
-
 /** A program that does the same to each of its operands. */
 function forEachPath(known: string, action: (disk: Disk, path: string, flags: Options['flags']) => unknown): Program {
   return (words, { machine }) => {
@@ -141,7 +139,7 @@ export const filePrograms: Readonly<Record<string, Program>> = {
   test,
   touch: forEachPath('', (disk, path) => disk.writeText(path, '')),
   chown,
-  df: forEachPath('output= block-size=', (disk, path) => disk.get(path) && `Avail\n${FREE_MB}`),
+  df: forEachPath('output= block-size=', (disk, path) => disk.get(path) && `Avail\n${disk.freeMb}`),
   du: forEachPath('s k', (disk, path) => disk.find(path) && `20\t${path}`),
   install: forEachPath('d m= o=', (disk, path, flags) =>
     disk.makeDirectory(path, Number.parseInt(flags.get('m') ?? '755', 8), flags.get('o')),

@@ -230,7 +230,7 @@ async function expandWords(
 const SHELL = /^(\S*\/)?(ba|da|z|k)?sh$/;
 
 function risksOf(given: Params, host: string): readonly Risk[] {
-  return commandRisks(analyzeCommand(given), wordsOf(given).join(' '), host);
+  return commandRisks(analyzeCommand(given), shellCommand(wordsOf(given)), host);
 }
 
 /** Analyzes what the command does. */

@@ -1,16 +1,19 @@
 import { AnswerLost, Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
 import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { accessOf, givenAccess } from '../../etcd/client/access.ts';
-import { etcdctlArgv, lastLine, otherHost } from '../../etcd/client/client.ts';
+import { describeFailure, etcdctlArgv, lastLine, otherHost } from '../../etcd/client/client.ts';
 import { findMemberOrNode, MEMBER_PATTERN, nodeOf } from '../../etcd/client/find-member.ts';
 import { etcdctlWord, withModule } from '../../etcd/client/manual-steps.ts';
 import type { ClusterView } from '../../etcd/client/read-cluster.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
+import { readSettings } from '../../etcd/client/read-settings.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
 import type { Space } from '../../etcd/client/space.ts';
 import { inMib, isFragmented, readSpace } from '../../etcd/client/space.ts';
 import type { ObservedMember } from '../../etcd/model/cluster.ts';
+import { freeMegabytes } from '../../host/disk-usage.ts';
 import { WITHOUT_PROXY } from '../../host/read-command.ts';
 
 const params = Type.Object(
@@ -50,7 +53,7 @@ export const etcdDefragment = converge<typeof params, typeof returns, MemberData
     'guards treat it as a restart: every voter must be healthy, and leadership is moved away first. It also works during the NOSPACE alarm. Defragment one',
     'member after the other, with `wait_for_member` in between.',
     '',
-    'The disk needs space for a second copy of the data in use. The history of the keys counts as in use: run `etcd_compact` first.',
+    'The task fails first unless the disk has room for a second copy of the data in use, a tenth more, and 64 MB. The history of the keys counts as in use: run `etcd_compact` first.',
   ].join('\n'),
   params,
   returns,
@@ -64,6 +67,7 @@ export const etcdDefragment = converge<typeof params, typeof returns, MemberData
     const state = { host: nodeOf(probe, member) ?? member.name, urls: member.clientUrls, size };
     const result = { member: member.name, size, size_before: applied?.size ?? size };
     if (applied || !(p.always || isFragmented(space.value))) return { kind: 'same', state, result };
+    await checkRoom(probe, member, space.value);
     return { kind: 'differs', state, changes: [changeOf(p.member, space.value)], foreseen: result };
   },
   risks: (p, { host }) => [
@@ -99,6 +103,25 @@ export const etcdDefragment = converge<typeof params, typeof returns, MemberData
   },
   settleMs: () => 60_000,
 });
+
+/** The log goes on growing meanwhile, by files of this size. */
+const WAL_SEGMENT_BYTES = 64_000_000;
+
+/** etcd may end if its disk fills up during a defragmentation. A host that is unknown or does not say cannot be checked. */
+async function checkRoom(probe: Probe, member: ObservedMember, { inUse }: Space): Promise<void> {
+  const node = nodeOf(probe, member);
+  if (node === undefined) return;
+  const host = otherHost(probe, node);
+  const dataDir = (await readSettings(host).catch(error => void describeFailure(error)))?.running?.dataDir;
+  if (dataDir === undefined) return;
+  const [free, needed] = [(await freeMegabytes(host, dataDir)) * 2 ** 20, 1.1 * inUse + WAL_SEGMENT_BYTES];
+  if (free >= needed) return;
+  throw new Failure(
+    'task-failed',
+    `${dataDir} on ${node} has ${inMib(free)} free, and a defragmentation needs ${inMib(needed)} for a second copy of the data`,
+    { hint: `free space on that disk first: ssh ${node} df -h ${dataDir}` },
+  );
+}
 
 function memberNamed({ cluster, client }: ClusterView, name: string): ObservedMember {
   const member = findMemberOrNode(client.probe, cluster.members, name, 'member');

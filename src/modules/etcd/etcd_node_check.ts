@@ -10,6 +10,7 @@ import { certificateFault, readCertificate } from '../../diagnosis/certificate.t
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { ETCD_CLUSTER } from '../../etcd/client/schemas.ts';
 import { type CertificateFiles, separateWalDir } from '../../etcd/model/settings.ts';
+import { freeMegabytes } from '../../host/disk-usage.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { LOG_SIGNS, type LogSign } from '../../host/scripts/examine-node.ts';
 import { clusterNamed } from '../../platforms/clusters.ts';
@@ -108,18 +109,6 @@ export const etcdNodeCheck = observe<typeof params, typeof returns>({
     return { state: unit.state, free_mb, startable };
   },
 });
-
-/** Checks the parent directory if the directory does not exist yet. */
-async function freeMegabytes(probe: Probe, directory: string): Promise<number> {
-  const out = await probe.read(readCommand(['df', '--output=avail', '--block-size=1M', '--', directory]));
-  if (out.code !== 0 && directory !== '/') return await freeMegabytes(probe, posix.dirname(directory));
-  const free = Number(out.stdout.trim().split('\n').at(-1));
-  if (out.code === 0 && Number.isFinite(free)) return free;
-  throw new Failure(
-    'unknown-state',
-    `df on ${probe.name} does not report the free space for ${directory}: ${out.stderr.trim()}`,
-  );
-}
 
 /** BCM issues a new certificate if there is none when it starts etcd. */
 function moveAside(node: string, path: string): string {

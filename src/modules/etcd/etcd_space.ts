@@ -14,6 +14,7 @@ const memberSpace = Type.Object({
   name: Type.String(),
   size: Type.Integer({ description: 'The size of the file in bytes. It shrinks only when defragmented.' }),
   in_use: Type.Integer({ description: 'Bytes in use, including the history of the keys.' }),
+  unused_percent: Type.Integer({ description: 'The percentage of the file that a defragmentation would free.' }),
   quota: Type.Integer({ description: 'The size in bytes at which the member raises the NOSPACE alarm.' }),
 });
 
@@ -70,7 +71,13 @@ function resultOf(
   nospace: boolean,
 ): Static<typeof returns> {
   return {
-    members: spaces.map(({ name, size, inUse, quota }) => ({ name, size, in_use: inUse, quota })),
+    members: spaces.map(({ name, size, inUse, quota }) => ({
+      name,
+      size,
+      in_use: inUse,
+      unused_percent: Math.floor((100 * Math.max(0, size - inUse)) / Math.max(1, size)),
+      quota,
+    })),
     percent: Math.max(...spaces.map(({ size, quota }) => (quota < 0 ? 0 : Math.round((100 * size) / quota)))),
     fragmented: spaces.some(isFragmented),
     nospace,

@@ -5,6 +5,7 @@ import { Semaphore, valuesOf } from '../parallel.ts';
 import type { RunState } from '../run-state.ts';
 import { Batch, batchesOf } from './batch.ts';
 import { type HostContext, hostContexts, hostvarsOf, type StepContext } from './host-context.ts';
+import { readMemberHosts } from './member-hosts.ts';
 import { runHandlers } from './run-handlers.ts';
 import { runStep, runSteps } from './run-steps.ts';
 
@@ -12,7 +13,7 @@ import { runStep, runSteps } from './run-steps.ts';
 export async function runPlays(plan: Plan, runState: RunState): Promise<void> {
   for (const planned of plan.plays) {
     if (planned.beginsPlaybook && runState.failedHosts.size > 0) return;
-    const play = begunPlay(planned, runState);
+    const play = await begunPlay(planned, runState);
     if (!play) continue;
     // As in Ansible, hosts that have failed keep their places in the batches.
     const batches = batchesOf(play, play.hosts)
@@ -29,9 +30,10 @@ export async function runPlays(plan: Plan, runState: RunState): Promise<void> {
 }
 
 /** The play with the hosts that it has now. Undefined, with a warning, if check mode cannot know them. */
-function begunPlay(play: Play, runState: RunState): Play | undefined {
+async function begunPlay(play: Play, runState: RunState): Promise<Play | undefined> {
   if (!play.begin || runState.halted(false)) return play;
-  const begun = play.begin(runState.inventory, hostvarsOf({ play, runState }));
+  const members = play.needsMembers ? await readMemberHosts(play, runState) : undefined;
+  const begun = play.begin(runState.inventory, hostvarsOf({ play, runState }), members);
   if (!(begun instanceof Unknown)) return begun ?? { ...play, hosts: [] };
   runState.emit({
     type: 'warning',

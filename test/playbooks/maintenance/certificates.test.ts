@@ -4,6 +4,7 @@ import { API_SERVER_UNIT } from '../../../src/memory-cluster/api-server.ts';
 import { AUTHORITY, certificateOfHost, DAY_MS, MEMBER_KEY } from '../../../src/memory-cluster/certificates.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
+import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { certificatesIn } from '../../../src/platforms/pki/authority.ts';
 import { full } from '../../support/full.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
@@ -127,8 +128,11 @@ describe('renew-certificate', () => {
   const daysLeft = (cluster: MemoryCluster): number =>
     (Date.parse(read(cluster, 'control1', CLIENT)[0]?.validTo ?? '') - cluster.clock.now()) / DAY_MS;
 
-  test("renews an API server's certificate", async () => {
+  test("renews an API server's certificate, as status advises", async () => {
     const cluster = await site();
+    await runOn(cluster, 'snapshot');
+    const { advice } = await statusOn(cluster);
+    expect(JSON.stringify(advice)).toContain('quorate run renew-certificate');
     expect(said(await runOn(cluster, 'renew-certificate'))).toBe('');
     expect(daysLeft(cluster)).toBeGreaterThan(360);
   });

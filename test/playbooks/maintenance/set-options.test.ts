@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
 import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
 import { flagsOf } from '../../../src/memory-cluster/settings.ts';
@@ -118,4 +119,12 @@ describe('under BCM', () => {
     const run = await runOn(cluster, 'set-options', { options: { 'max-wals': 7 } });
     expect(said(run)).toContain('an earlier change is unfinished: node002 got the options --max-wals=9');
   });
+});
+
+test('a configuration file gets each value in the type that etcd expects', async () => {
+  const cluster = await three({ platform: 'systemd', settings: 'file' });
+  const options = { 'auto-compaction-retention': 1, 'max-wals': '9', 'cipher-suites': 'A,B' };
+  expect(said(await runOn(cluster, 'set-options', { options }))).toBe('');
+  const written = parse(cluster.machine('node001').disk.text('/etc/etcd/etcd.yml') ?? '');
+  expect(written).toMatchObject({ 'auto-compaction-retention': '1', 'max-wals': 9, 'cipher-suites': ['A', 'B'] });
 });

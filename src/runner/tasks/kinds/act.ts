@@ -2,6 +2,7 @@ import type { Where } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Risk } from '../../../core/guard.ts';
 import type { Host, Probe } from '../../../core/host.ts';
+import { shellCommand } from '../../../core/manual-steps.ts';
 import type { ActModule, Change } from '../../../core/module.ts';
 import { saysNoChange } from '../../../core/plan.ts';
 import type { InterruptedChange } from '../../../core/recorded-run.ts';
@@ -218,7 +219,8 @@ function describeAction(module: ActModule, risks: readonly Risk[], { params }: A
   ];
 }
 
-const joinWords = (argv: Json | undefined): string | undefined => (Array.isArray(argv) ? argv.join(' ') : undefined);
+const joinWords = (argv: Json | undefined): string | undefined =>
+  Array.isArray(argv) ? shellCommand(argv.map(String)) : undefined;
 
 function assumeSnapshot({ runState, where }: AttemptContext): void {
   const [takenAtMs, assumedAfter] = [runState.deps.clock.now(), runState.assumed.length];

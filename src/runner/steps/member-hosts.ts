@@ -1,0 +1,27 @@
+import { Failure } from '../../core/failure.ts';
+import type { Play } from '../../core/plan.ts';
+import { hostOfViewMember, readMembership } from '../membership.ts';
+import type { RunState } from '../run-state.ts';
+
+/**
+ * Reads the hosts of the present members, the leader last. In a resume, the hosts on which the play has begun keep their places, although
+ * leadership has moved since. Throws Failure if the members cannot be read, or if one has no host in the inventory.
+ */
+export async function readMemberHosts({ id, name }: Play, runState: RunState): Promise<readonly string[]> {
+  const hint = `to see why: ${runState.deps.suggestions.status}`;
+  const view = await readMembership(runState, runState.check ? runState.assumed : undefined);
+  if (!view)
+    throw new Failure('no-quorum', `the play ${name} needs the members of etcd, which cannot be read`, { hint });
+  const placed = view.members.map(member => {
+    const host = hostOfViewMember(runState.connections, member);
+    if (host !== undefined) return { host, leader: member.leader };
+    throw new Failure('no-hosts', `the host of the member at ${member.peerUrl} is not in the inventory`, { hint });
+  });
+  const leader = placed.filter(one => one.leader).map(({ host }) => host);
+  const others = placed.filter(one => !one.leader).map(({ host }) => host);
+  const begun = (runState.deps.recordedRun?.history ?? []).flatMap(event =>
+    event.type === 'play-started' && event.play === id ? event.hosts : [],
+  );
+  const present = [...others.toSorted(), ...leader];
+  return [...new Set([...begun.filter(host => present.includes(host)), ...present])];
+}
