@@ -4,7 +4,6 @@
     overlays: [{ name: "{{ site.overlay }}" }, { name: "{{ site.overlay }}-new-options", nodes_absent: ["{{ node }}"] }]
   register: left
 
-# quorate-ignore unsafe-overlay: it is removed only when it has no nodes
 - name: Remove the trial overlay
   cmsh_overlay:
     overlays: [{ name: "{{ site.overlay }}" }, { name: "{{ site.overlay }}-new-options", state: absent }]

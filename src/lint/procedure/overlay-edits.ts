@@ -82,7 +82,8 @@ export class OverlayReader {
 
   #purposeOf(name: string): OverlayEdit['purpose'] | undefined {
     const own = this.#entries.filter(entry => entry.name === name);
-    if (/learner/i.test(name)) return 'learners';
+    // The trial overlay of set-options is a clone too, although a single file of its steps does not show that.
+    if (/learner|-new-options$/i.test(name)) return 'learners';
     const isClone = own.some(({ clone_from: source }) => typeof source === 'string' && this.#mayRunEtcd(source));
     if (isClone) return 'learners';
     if (!/etcd$/i.test(name) && own.some(entry => optionsOf(entry).includes(JOIN_OPTION))) return 'learners';

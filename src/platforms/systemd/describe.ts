@@ -23,7 +23,7 @@ import { runsMember, surveyHosts, templateAmong } from './survey.ts';
 import { settingsOf } from './unit-files.ts';
 
 /** The group in which kubespray lists the hosts of the API servers. */
-const CONTROL_PLANE = 'kube_control_plane';
+export const CONTROL_PLANE = 'kube_control_plane';
 
 /** A host of the cluster's group, as far as it is known. */
 interface Node {

@@ -2,7 +2,7 @@ import { ETCD_GROUP } from '../../core/cluster.ts';
 import { type Procedure, procedureNames } from '../../etcd/model/preconditions/procedures.ts';
 import { BACKUP_DIRECTORY } from '../clusters.ts';
 import { NO_NODES, type Platform } from '../platform.ts';
-import { describeUnits, isRunByOthers } from './describe.ts';
+import { CONTROL_PLANE, describeUnits, isRunByOthers } from './describe.ts';
 import { systemdSteps } from './manual-steps.ts';
 import { etcdAsUnit } from './unit.ts';
 
@@ -23,7 +23,10 @@ export const systemd: Platform = {
     updates_api_servers: false,
   },
   describe: describeUnits,
-  readNodes: async probe => ({ ...NO_NODES, apiHosts: probe.group(ETCD_GROUP) }),
+  readNodes: async probe => ({
+    ...NO_NODES,
+    apiHosts: [...new Set([...probe.group(ETCD_GROUP), ...probe.group(CONTROL_PLANE)])],
+  }),
   controlHosts: probe => [probe.hostAt('localhost') ?? []].flat(),
   recognizeOther: services => (isRunByOthers(services) ? 'external' : undefined),
   mayHaveModules: true,

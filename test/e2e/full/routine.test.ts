@@ -97,13 +97,13 @@ describe.runIf(hasKubernetes() || process.env.CI === 'true')('with Kubernetes', 
         'extendedKeyUsage',
       ];
       expect(await lab.must('headnode', shown)).toMatch(
-        /O = system:masters, CN = api\n.*\n +TLS Web Client Authentication\n/,
+        /O = system:masters, CN = api\n.*\n +TLS Web Client Authentication$/,
       );
     });
 
     test('the API server uses a renewed certificate without a restart', async () => {
-      const expire = `cd ${PKI}; openssl x509 -in etcd-client.crt -CA ${ETCD}/ca.pem -CAkey ${ETCD}/ca-key.pem -days -1 -out expired
-mv expired etcd-client.crt`;
+      const expire = `cd ${PKI}; openssl req -new -key etcd-client.key -subj /CN=api |
+openssl x509 -req -CA ${ETCD}/ca.pem -CAkey ${ETCD}/ca-key.pem -days -1 -out etcd-client.crt`;
       await lab.must('headnode', ['sh', '-ec', expire]);
       await mustRun(lab, 'renew-certificate', ...QUICK);
       await mustRun(lab, 'rolling-restart', ...QUICK);

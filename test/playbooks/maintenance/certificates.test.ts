@@ -114,6 +114,13 @@ describe('rotate-authority', () => {
     expect(read(cluster, 'control1', CLIENT).join()).toBe(before);
   });
 
+  test('is what status advises for an authority that expires soon', async () => {
+    const cluster = await site();
+    await runOn(cluster, 'rotate-authority', { extend: true, days: 60 });
+    await runOn(cluster, 'renew-certificate');
+    expect((await statusOn(cluster)).advice.command).toBe('quorate run rotate-authority -e extend=true');
+  });
+
   test('refuses under BCM, and without the key', async () => {
     expect(said(await runOn(await memoryCluster({ voters: 3 }), 'rotate-authority'))).toContain(
       'BCM owns this authority',

@@ -1,0 +1,43 @@
+// In `npm run e2e:full`, each routine change is killed before and after every one of its changes, and resumed.
+import { describe, expect, test } from 'vitest';
+import type { PlatformName } from '../../../src/core/cluster.ts';
+import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import type { AtMoment } from '../../../src/memory-cluster/process.ts';
+import { full } from '../../support/full.ts';
+import { type Inputs, runOn } from '../../support/memory-cluster/runs.ts';
+import { said, watch } from './watch.ts';
+
+const RUNS: readonly (readonly [string, Inputs])[] = [
+  ['rolling-restart', {}],
+  ['rolling-restart', { reboot: true }],
+  ['set-options', { options: { 'max-wals': 9 } }],
+];
+
+describe.runIf(full).each<PlatformName>(['bcm', 'systemd'])('on %s', platform => {
+  test.each(RUNS)(
+    '%s %j restarts each member once, and keeps the quorum',
+    { timeout: 300_000 },
+    async (playbook, inputs) => {
+      for (let killAt = 1; ; killAt += 1) {
+        const cluster = await memoryCluster({ voters: 3, platform });
+        const watched = watch(cluster);
+        let left = killAt;
+        const at: AtMoment = moment => {
+          watched.at(moment);
+          const isChange = 'job' in moment ? moment.job.id.includes('.do-') : moment.event.type === 'changing';
+          if (!isChange) return undefined;
+          cluster.write();
+          left -= 1;
+          return left === 0 ? 'kill' : undefined;
+        };
+        const first = await runOn(cluster, playbook, inputs, { at });
+        const last = first.outcome === 'killed' ? await first.resume(watched) : first;
+        expect([said(last), watched.starts], `kill ${killAt}`).toEqual(['', ['node002', 'node003', 'node001']]);
+        expect(watched.fewestVoters).toBeGreaterThan(1);
+        for (const { data } of cluster.healthyVoters)
+          expect([...data.database.keys.keys()]).toEqual(expect.arrayContaining(cluster.acknowledged));
+        if (last === first) return;
+      }
+    },
+  );
+});
