@@ -9,7 +9,11 @@ const e2e = 'test/e2e/**';
 const fixtures = 'test/compatibility/*releases/**';
 
 /** They run a sample of their combinations as unit tests, and all of them in `npm run e2e:full`. */
-const inMemory = ['test/playbooks/{platforms,resume}.test.ts', 'test/diagnosis/pairs.test.ts'];
+const inMemory = [
+  'test/playbooks/maintenance/{certificates,kills}.test.ts',
+  'test/playbooks/{platforms,resume}.test.ts',
+  'test/diagnosis/pairs.test.ts',
+];
 const inCi = ['test/e2e/*.test.ts', 'test/e2e/playbooks/*.test.ts'];
 /** By the value of QUORATE_E2E. */
 const endToEndFiles: Readonly<Record<string, string[]>> = {

@@ -49,16 +49,8 @@ export const reboot = act({
   ],
   guarded: true,
   repeat: ({ boot }) => (boot === undefined ? 'never' : 'safe'),
-  async done(probe, { boot, reboot_timeout }) {
-    if (boot === undefined) return undefined;
-    let present = boot;
-    // An interrupted run may have begun the reboot.
-    await untilReachable(probe, { timeoutS: reboot_timeout, sleepS: SLEEP_S }, async () => {
-      present = await bootOf(probe);
-      return true;
-    });
-    return present === boot ? undefined : { rebooted: true, elapsed: 0 };
-  },
+  done: async (probe, { boot }) =>
+    boot === undefined || boot === (await bootOf(probe)) ? undefined : { rebooted: true, elapsed: 0 },
   risks: (_params, host) => commandRisks(readCommandLine(['systemctl', 'reboot']), 'reboot', host),
   byHand: (_params, { host }) => [{ host, command: 'systemctl reboot' }],
   async apply(host, { reboot_timeout, pre_reboot_delay, post_reboot_delay, reboot_command, test_command }) {

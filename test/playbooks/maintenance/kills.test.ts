@@ -31,6 +31,8 @@ describe.runIf(full).each<PlatformName>(['bcm', 'systemd'])('on %s', platform =>
           return left === 0 ? 'kill' : undefined;
         };
         const first = await runOn(cluster, playbook, inputs, { at });
+        // A resume refuses to begin while the node of an interrupted reboot does not answer.
+        if (cluster.nodes.some(({ isOn }) => !isOn)) await cluster.pass(15);
         const last = first.outcome === 'killed' ? await first.resume(watched) : first;
         expect([said(last), watched.starts], `kill ${killAt}`).toEqual(['', ['node002', 'node003', 'node001']]);
         expect(watched.fewestVoters).toBeGreaterThan(1);
