@@ -4,13 +4,15 @@ import { siteMissing } from '../test/support/site.ts';
 import { compareGuards } from './guards.ts';
 import { compareLint } from './lint.ts';
 import { measureLongRun } from './long-run.ts';
-import { compareProcedures } from './procedures.ts';
+import { compareProcedures, restores } from './procedures.ts';
 import { compareGateways, compareManyHosts, compareRuns } from './run.ts';
 import { compareStatus } from './status.ts';
 
 const parts = new Map<string, (scratch: string, alone: boolean) => Promise<void>>([
   ['procedures', () => compareProcedures([0, 200])],
   ['large', () => compareProcedures([2000])],
+  ['restores', () => compareProcedures([200], restores)],
+  ['large-restores', () => compareProcedures([2000], restores)],
   ['status', compareStatus],
   ['runs', compareRuns],
   ['lint', compareLint],

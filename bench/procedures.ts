@@ -9,6 +9,7 @@ const SNAPSHOT = '/cm/shared/bench.db';
 
 interface Procedure {
   readonly name: string;
+  readonly variant?: string;
   /** The checkpoint that it starts from. */
   readonly from: 'one' | 'three';
   /** Nodes that get a new, empty disk first. */
@@ -17,20 +18,26 @@ interface Procedure {
 }
 
 const extend: Procedure = { name: 'extend-to-three', from: 'one', wiped: [], options: ['-e', NODES] };
+const RESTORE = ['-e', NODES, '-e', `snapshot=${SNAPSHOT}`, '--allow', 'quorum-lost,newer-data'];
+export const restores: readonly Procedure[] = [
+  { name: 'restore-cluster', from: 'three', wiped: ['node002', 'node003'], options: RESTORE },
+  {
+    name: 'restore-cluster',
+    variant: 'despite a quorum',
+    from: 'three',
+    wiped: [],
+    options: [...RESTORE, '-e', 'despite_quorum=true'],
+  },
+];
 export const procedures: readonly Procedure[] = [
   extend,
   { name: 'snapshot', from: 'three', wiped: [], options: [] },
   { name: 'replace-failed-member', from: 'three', wiped: ['node003'], options: ['-e', 'node=node003'] },
-  {
-    name: 'restore-cluster',
-    from: 'three',
-    wiped: ['node002', 'node003'],
-    options: ['-e', NODES, '-e', `snapshot=${SNAPSHOT}`, '--allow', 'quorum-lost', '--allow', 'newer-data'],
-  },
+  ...restores,
 ];
 
 /** On an empty database only `extend-to-three` is measured. */
-export async function compareProcedures(sizes: readonly number[]): Promise<void> {
+export async function compareProcedures(sizes: readonly number[], chosen = procedures): Promise<void> {
   printHead(
     'procedure',
     'database',
@@ -43,7 +50,7 @@ export async function compareProcedures(sizes: readonly number[]): Promise<void>
   for (const megabytes of sizes) {
     await using practice = await Practice.up('bench-procedures', '--nodes', '3');
     await prepare(practice, megabytes);
-    for (const procedure of megabytes === 0 ? [extend] : procedures) {
+    for (const procedure of megabytes === 0 ? [extend] : chosen) {
       const floor = await play(practice, procedure, 'floor');
       printResult(procedure, megabytes, floor, await play(practice, procedure, 'quorate'));
     }
@@ -80,9 +87,9 @@ export async function play(
   );
 }
 
-function printResult({ name }: Procedure, megabytes: number, floor: Trial, run: Trial): void {
+function printResult({ name, variant = '' }: Procedure, megabytes: number, floor: Trial, run: Trial): void {
   printRow(
-    `\`${name}\``,
+    `\`${name}\` ${variant}`.trim(),
     megabytes === 0 ? 'empty' : `${megabytes} MB`,
     seconds(floor.totalMs),
     ratio(run.totalMs, floor.totalMs),

@@ -9,6 +9,9 @@
 # All API servers of Kubernetes are stopped meanwhile, because they remember revisions that the new cluster does not have. Where the
 # installed etcd can, the revision is bumped and marked compacted, so that all other watchers list their keys again.
 #
+# If the old cluster has a quorum, the new data are built while it still serves. If it has accepted writes by the time it is stopped, and
+# `--allow newer-data` is not given, it is started again.
+#
 # If the run is interrupted, run it again. While there is no quorum, it starts over with another token. Once the cluster restored from this
 # snapshot has a quorum, it completes the remaining steps. Otherwise it refuses to replace a cluster that has a quorum, unless `despite_quorum`
 # is set. To give up an interrupted restore before any data was replaced: quorate run start-cluster.
@@ -52,6 +55,9 @@
     - include_tasks: steps/restore-cluster.yml
       when: restore.restores
 
+    - include_tasks: steps/start-restored-cluster.yml
+      when: restore.starts
+
     # Not every platform keeps etcd from starting on the nodes that were off during the restore.
     - include_tasks: platforms/{{ site.steps }}/stop-cluster.yml
       vars: { old_nodes: "{{ restore.record.fenced | difference(plan.silent) }}" }
@@ -59,7 +65,7 @@
 
     # Check mode still sees the old cluster, so it cannot verify the new one.
     - include_tasks: steps/finish-restore.yml
-      when: not (restore.restores and check_mode)
+      when: not (restore.starts and check_mode)
 
     - name: Show what else to restart
       debug: { msg: "{{ restore.watchers }}" }

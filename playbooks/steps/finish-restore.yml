@@ -22,6 +22,7 @@
       ping:
       delegate_to: "{{ item }}"
       loop: "{{ restore.record.fenced }}"
+      loop_control: { parallel: true }
       ignore_unreachable: true
       register: fenced
     - vars: { answering: "{{ fenced.results | select('reachable') | map(attribute='item') | list }}" }

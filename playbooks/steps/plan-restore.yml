@@ -18,6 +18,7 @@
       etcd_data_check: { data_dir: "{{ site.data_dirs[item] }}" }
       delegate_to: "{{ item }}"
       loop: "{{ plan.answering }}"
+      loop_control: { parallel: true }
       register: held
     - name: Find the API servers
       api_server_status:
@@ -66,6 +67,7 @@
           etcd_node_check: { data_dir: "{{ site.data_dirs[item] }}", peer_url: "{{ site.peer_urls[item] }}", db_size: "{{ file.size }}" }
           delegate_to: "{{ item }}"
           loop: "{{ nodes }}"
+          loop_control: { parallel: true }
         - name: Show the contents of the snapshot
           debug:
             msg: >-

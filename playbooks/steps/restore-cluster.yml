@@ -1,5 +1,5 @@
-# Replaces the old cluster by a new one on `nodes`, as plan-restore.yml has planned it.
-- name: Stop the old cluster
+# Stops the old cluster, and gives `nodes` the data of a new one, as plan-restore.yml has planned it.
+- name: Prepare the nodes
   block:
     - name: Create the directory for the record
       directory: { path: "{{ backup_dir }}" }
@@ -8,6 +8,11 @@
     - include_tasks: platforms/{{ site.steps }}/prepare-node.yml
       loop: "{{ nodes }}"
       loop_control: { loop_var: node }
+    - import_tasks: build-restored-data.yml
+      when: restore.builds_ahead
+
+- name: Stop the old cluster
+  block:
     # Afterwards only this record says which old members must not come back. A later run recognizes the new cluster by it.
     - name: Record which cluster is restored
       copy: { dest: "{{ record }}", content: "{{ restore.record | to_json }}\n" }
@@ -17,12 +22,26 @@
       api_server: { state: stopped }
       delegate_to: "{{ item }}"
       loop: "{{ api.hosts }}"
+      loop_control: { parallel: true }
     - include_tasks: platforms/{{ site.steps }}/stop-cluster.yml
       vars: { old_nodes: "{{ (nodes + restore.record.fenced) | difference(plan.silent) }}" }
     - name: Wait until etcd has stopped on {{ item }}
       wait_for_etcd: { state: inactive, timeout: "{{ stop_timeout }}" }
       delegate_to: "{{ item }}"
       loop: "{{ (nodes + restore.record.fenced) | difference(plan.silent) }}"
+      loop_control: { parallel: true }
+    # The old cluster has accepted writes since the first comparison.
+    - name: Compare the data with the snapshot again
+      etcd_restore_compare:
+        hosts: "{{ plan.answering }}"
+        snapshot: "{{ file }}"
+        earlier: "{{ earlier }}"
+        record: "{{ restore.record }}"
+        site: "{{ site }}"
+      register: compared
+      when: plan.has_quorum and 'newer-data' not in allowed_risks and not check_mode
+    - include_tasks: give-up-restore.yml
+      when: compared is not skipped and compared.newer_node != ''
     - name: Report old members that may come back with old data
       debug:
         msg: >-
@@ -32,7 +51,9 @@
 
 - name: Restore the snapshot
   block:
-    - name: Restore the snapshot{{ '' if restore.record.bumped else '; ' ~ restore.revision_note }}
+    - import_tasks: build-restored-data.yml
+      when: not restore.builds_ahead
+    - name: "{{ ['Restore the snapshot', restore.order_note, '' if restore.record.bumped else restore.revision_note] | select | join('; ') }}"
       etcd_restore:
         snapshot: "{{ snapshot }}"
         sha256: "{{ file.sha256 }}"
@@ -47,26 +68,3 @@
         via: "{{ nodes }}"
       delegate_to: "{{ item }}"
       loop: "{{ nodes }}"
-
-- name: Start the new cluster
-  block:
-    - include_tasks: platforms/{{ site.steps }}/start-members.yml
-      vars: { refill: "{{ restore.refill }}", members: "{{ restore.members }}" }
-    - name: Report that {{ site.overlay }} now lists its nodes by name
-      debug: { msg: "{{ site.overlay }} no longer applies to categories or head nodes, because that would start old members that are left out" }
-      when: restore.record.bound_nodes != [] and restore.refill.categories is not defined
-    - name: Wait until etcd runs on {{ item }}
-      wait_for_etcd: { timeout: "{{ start_timeout }}" }
-      delegate_to: "{{ item }}"
-      loop: "{{ nodes }}"
-    # A snapshot holds the alarms of the old cluster. If this fails, the next task says why.
-    - name: Clear the NOSPACE alarm of the old cluster
-      etcd_disarm: { via: "{{ nodes }}" }
-      failed_when: false
-      when: not check_mode
-    - name: Wait until the new cluster has a quorum
-      etcd_health: { via: "{{ nodes }}", voters: "{{ nodes | length }}", stable_for: 0, timeout: "{{ start_timeout }}" }
-      when: not check_mode
-    - name: Take a first snapshot of the new cluster
-      etcd_snapshot: { directory: "{{ backup_dir }}", via: "{{ nodes }}" }
-      when: not check_mode

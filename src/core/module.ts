@@ -66,6 +66,8 @@ interface ModuleBase<P extends TObject, R extends TSchema> {
   readonly answer?: (result: Static<R>) => boolean;
   /** Files that remain on disks after a change, for the summary of the run. `on` is the host it worked on. */
   readonly leaves?: (result: Static<R>, on: string) => readonly LeftFile[];
+  /** For a step of a restore: the ID of the new cluster. The `--allow` of the run was given for the old one, and does not cover it. */
+  readonly restoredCluster?: (result: Static<R>) => string;
   /** Returns a warning to show after a successful change, or undefined if there is none. */
   readonly warning?: (result: Static<R>, on: string) => string | undefined;
   /** The parameter values that are secret because the parameters say so. */

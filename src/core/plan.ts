@@ -232,6 +232,8 @@ export interface Loop {
   readonly pause?: Template;
   /** End the loop after an item if they are true; they see its result. */
   readonly breakWhen?: readonly Template[];
+  /** The items run at the same time. */
+  readonly isParallel?: boolean;
   /** `ansible_loop` describes the position; `without-items`: it does not hold the whole list. */
   readonly extended?: 'all' | 'without-items';
 }

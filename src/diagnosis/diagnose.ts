@@ -88,7 +88,7 @@ export function diagnose(situation: Situation, site: SiteInputs, nowMs: number):
   };
 }
 
-function evidenceOf(situation: Situation, given: SiteInputs, nowMs: number): Evidence {
+export function evidenceOf(situation: Situation, given: SiteInputs, nowMs: number): Evidence {
   const site = withActualPlatform(given, situation);
   const nodes = withoutFoundersData(withoutHearsay(situation.nodes), situation.loss);
   const cluster = situation.cluster ?? presumedCluster(nodes, situation);

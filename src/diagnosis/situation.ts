@@ -5,7 +5,7 @@ import type { Cluster, MemberHash, MemberStatus, ObservedMember } from '../etcd/
 import type { FoundCluster } from '../etcd/model/survey/clusters.ts';
 import type { ClusterDescription } from '../platforms/description.ts';
 import type { EtcdRoleSource } from '../platforms/manual-steps.ts';
-import type { Backups } from './backups/choose.ts';
+import type { Backups, Snapshot } from './backups/choose.ts';
 import type { Certificate } from './certificate.ts';
 import type { NodeReport } from './node-report.ts';
 import type { ScheduleFound } from './snapshot-schedule.ts';
@@ -166,6 +166,10 @@ export interface Situation {
   readonly loss?: RecordedLoss | undefined;
   readonly identity?: IdentityReading | undefined;
   readonly backups?: Backups | undefined;
+  /** After the cluster was founded anew, by node: the snapshot that holds the old data of that node. */
+  readonly survivorSnapshots?: ReadonlyMap<string, Snapshot> | undefined;
+  /** Hosts without a member that do not answer, and may run an API server. A restore has to be told that they are off. */
+  readonly silentHosts?: readonly string[] | undefined;
   /** The snapshots that the head nodes take by themselves. Absent where none are scheduled. */
   readonly snapshotSchedule?: ScheduleFound;
   /** The overlay that has BCM run etcd, as far as there is one. */

@@ -2,11 +2,13 @@
 
 import type { ClusterMemory } from '../core/survey/cluster-memory.ts';
 import type { Snapshot, SnapshotStore } from '../diagnosis/backups/choose.ts';
+import { digestOfChange } from '../diagnosis/backups/describe.ts';
 import { acceptClusterOn } from '../diagnosis/evidence/accept.ts';
 import type { Records } from '../diagnosis/evidence/history.ts';
 import { acceptedAt, type Memory, memoryText, parseMemory, readOnly } from '../diagnosis/evidence/memory.ts';
 import { lookAt } from '../diagnosis/look.ts';
 import type { StatusReport } from '../diagnosis/report.ts';
+import { readDatabase } from '../etcd/model/database/database.ts';
 import { parseRecord } from '../modules/etcd/restore/restore-record.ts';
 import { clustersOf } from '../platforms/clusters.ts';
 import { learnAddresses } from '../platforms/describe.ts';
@@ -14,7 +16,7 @@ import { platformOf } from '../platforms/registry.ts';
 import { Connections } from '../runner/connections.ts';
 import { probeOf } from '../runner/host.ts';
 import type { MemoryCluster } from './cluster.ts';
-import { sizeOf } from './commands/bytes.ts';
+import { bytesOf, sizeOf } from './commands/bytes.ts';
 import { RunProcess } from './process.ts';
 
 export const SNAPSHOTS = '/cm/shared/backup/etcd';
@@ -122,8 +124,8 @@ function recordsOf(cluster: MemoryCluster): Records {
 
 function storeOf(cluster: MemoryCluster): SnapshotStore {
   const { disk } = cluster.machine('headnode');
-  const names = disk.find(SNAPSHOTS) ? disk.names(SNAPSHOTS).filter(name => /^etcd-.*\d$/.test(name)) : [];
-  const snapshots = names.map((name): Snapshot => {
+  const names = disk.find(SNAPSHOTS) ? disk.names(SNAPSHOTS).filter(name => /^etcd-.*\d$|\.db$/.test(name)) : [];
+  const snapshots = names.map(async (name): Promise<Snapshot> => {
     const file = disk.get(`${SNAPSHOTS}/${name}`);
     const found = {
       path: `${SNAPSHOTS}/${name}`,
@@ -134,7 +136,10 @@ function storeOf(cluster: MemoryCluster): SnapshotStore {
     if (file.kind !== 'snapshot') return { ...found, revision: 0, memberIds: [], peerUrls: [], damage: 'it is empty' };
     const { revision, members = [] } = file.database;
     const peerUrls = members.flatMap(member => member.peerUrls);
-    return { ...found, revision, memberIds: members.map(({ id }) => id), peerUrls };
+    const bytes = bytesOf(file);
+    const database = await readDatabase(async (position, length) => bytes.subarray(position, position + length));
+    const lastChange = await digestOfChange(database, database.revision);
+    return { ...found, revision, memberIds: members.map(({ id }) => id), peerUrls, lastChange };
   });
-  return { folders: [SNAPSHOTS], list: async () => snapshots, verify: async () => undefined };
+  return { folders: [SNAPSHOTS], list: () => Promise.all(snapshots), verify: async () => undefined };
 }

@@ -39,7 +39,10 @@ import { etcdStatus } from './etcd/etcd_status.ts';
 import { etcdUnitCheck } from './etcd/etcd_unit_check.ts';
 import { etcdVersion } from './etcd/etcd_version.ts';
 import { etcdctlMember } from './etcd/etcdctl_member.ts';
+import { etcdDiscardRestore } from './etcd/restore/etcd_discard_restore.ts';
+import { etcdPrepareRestore } from './etcd/restore/etcd_prepare_restore.ts';
 import { etcdRestore } from './etcd/restore/etcd_restore.ts';
+import { etcdRestoreCompare } from './etcd/restore/etcd_restore_compare.ts';
 import { etcdRestorePlan } from './etcd/restore/etcd_restore_plan.ts';
 import { etcdRestoreRecord } from './etcd/restore/etcd_restore_record.ts';
 import { etcdTestRestore } from './etcd/restore/etcd_test_restore.ts';
@@ -74,6 +77,7 @@ import { etcdPostconditions } from './procedure/etcd_postconditions.ts';
 import { etcdPreconditions } from './procedure/etcd_preconditions.ts';
 import { etcdSnapshots } from './procedure/etcd_snapshots.ts';
 import { etcdIssueCertificates } from './systemd/etcd_issue_certificates.ts';
+import { etcdStopUnits } from './systemd/etcd_stop_units.ts';
 import { etcdUnit } from './systemd/etcd_unit.ts';
 
 /** All built-in modules. A module must be listed here to be available. */
@@ -107,7 +111,10 @@ export const modules: readonly Module[] = [
   etcdPostconditions,
   etcdPreconditions,
   etcdRestartCheck,
+  etcdPrepareRestore,
+  etcdDiscardRestore,
   etcdRestore,
+  etcdRestoreCompare,
   etcdRestorePlan,
   etcdRestoreRecord,
   etcdTestRestore,
@@ -120,6 +127,7 @@ export const modules: readonly Module[] = [
   etcdStatus,
   etcdUnitCheck,
   etcdUnit,
+  etcdStopUnits,
   etcdIssueCertificates,
   etcdVersion,
   etcdctlMember,

@@ -77,6 +77,8 @@ export class RunState {
   readonly confirmations = new Confirmations();
   /** The risks that `--allow` accepts for the cluster as it is. */
   allowed: readonly string[];
+  /** The IDs of the clusters that the run has restored, or whose restore it completes. */
+  readonly restoredClusters = new Set<string>();
   readonly history: ClusterHistory;
   /** Only while a resume makes its checks again: the results of earlier processes, by execution. */
   readonly completed: ReadonlyMap<string, RecordedResult> | undefined;

@@ -105,7 +105,8 @@ function nextCommands({ kind, failure }: Fault, { deps, changed, unfinishedChang
   if (kind === 'interrupted') return hasStarted ? [run] : [];
   if (failure instanceof Refused && failure.next)
     return failure.next.map(next => (typeof next === 'string' ? next : formatCommand(next, caller)));
-  if (failure.againWith && !hasStarted) return [status, `${again} ${failure.againWith}`];
+  // A resume would fail in the same way, because it keeps the results that the check rests on.
+  if (failure.againWith) return [status, `${again} ${failure.againWith}`];
   if (failure.next && !hasStarted) return failure.next.map(next => moduleCommand(next, caller));
   const isSameCommand = !hasStarted || deps.recordedRun !== undefined;
   if (failure.code === 'not-confirmed' && !(deps.options.yes && isSameCommand)) return [`${run} --yes`];

@@ -3,7 +3,6 @@ import { statusReport } from '../../src/diagnosis/report.ts';
 import { type FakeSite, healthySite, NOW_MS, nodeIn, reportOn, situationOf } from './world.ts';
 
 const MINUTE_MS = 60_000;
-const DAY_MS = 24 * 60 * MINUTE_MS;
 
 /** These nodes started with empty data directories a minute ago, and `old` still has the old data. */
 function startedEmpty(site: FakeSite, names = ['node001', 'node002'], old = 'node003'): void {
@@ -21,11 +20,6 @@ test.each<[string, (site: FakeSite) => void, string | undefined]>([
     'then they are restored',
     site => Object.assign(site, { snapshotMs: NOW_MS, snapshotOf: 'node003' }) && startedEmpty(site),
     RESTORE,
-  ],
-  [
-    'a snapshot from before may lack writes',
-    site => Object.assign(site, { snapshotMs: NOW_MS - DAY_MS, snapshotOf: 'node003' }) && startedEmpty(site),
-    SAVE,
   ],
   [
     'a snapshot of another member holds the new data',

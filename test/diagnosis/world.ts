@@ -245,6 +245,11 @@ export function situationOf(site: FakeSite): Situation {
     authentication: quorate ? site.authentication : undefined,
     clientCertificates: [{ client: 'the API server', node: 'headnode', certificate: clientCertificateOf(site) }],
     isCompacted: site.isCompacted,
+    survivorSnapshots: new Map(
+      backupsOf(site)
+        .all.filter(({ takenMs }) => takenMs === NOW_MS)
+        .map(one => [site.snapshotOf ?? 'node001', one]),
+    ),
     ...(site.schedule === undefined ? {} : { snapshotSchedule: scheduleOf(site.schedule) }),
     ...(site.apiServerHangs ? { hangingApiServers: ['headnode'] } : {}),
   };

@@ -26,3 +26,6 @@ export function databaseAnswers(path: string, database: Database): Record<string
 
 /** A file that is no database. */
 export const unreadableDatabase = (path: string) => ({ [`sh -c ${FILE_BYTES} sh ${path} 16 8192`]: '' });
+
+/** The answer by which quorate sees whether a file has changed since it read all of it. */
+export const fileStateAnswer = (path: string) => ({ [`stat -L --format=%d %i %s %z -- ${path}`]: '1 1 20512 0\n' });

@@ -7,3 +7,6 @@
     - debug: { msg: "{{ item }}" }
       loop: [3, 5, 7]
       loop_control: { break_when: item > 4 }
+    - debug: { msg: "{{ item }}" }
+      loop: [a, b]
+      loop_control: { parallel: true }

@@ -1,11 +1,8 @@
-# `old_nodes` may run members of the old cluster. Its leader stops last, so that the others elect no new one meanwhile.
-- name: Stop and disable etcd on {{ item }}
-  systemd_service: { name: etcd, state: stopped, enabled: false }
-  delegate_to: "{{ item }}"
-  loop: "{{ running | reject('in', leaders) | list + running | select('in', leaders) | list }}"
-  vars:
-    running: "{{ old_nodes | intersect(site.configured_nodes) }}"
-    leaders: "{{ plan.members | selectattr('leader') | map(attribute='node') | list }}"
+# `old_nodes` may run members of the old cluster.
+- name: Stop and disable etcd
+  etcd_stop_units:
+    nodes: "{{ old_nodes | intersect(site.configured_nodes) }}"
+    last: "{{ plan.members | selectattr('leader') | map(attribute='node') | list }}"
   allow: [voters-down, unseen, quorum-lost, no-quorum, alarm, wrong-cluster]
 
 - name: Warn of old members that may come back

@@ -9,6 +9,8 @@ export interface Snapshot extends DatabaseSummary {
   /** By the time in its name, which copying does not change, or else by the date of the file. */
   readonly takenMs: number;
   readonly writtenMs: number;
+  /** A digest of its last change, by which the data that it was taken from can be recognized. */
+  readonly lastChange?: string | undefined;
   /** Why it is no snapshot, if that shows without reading all of it. Its revision is then 0. */
   readonly damage?: string;
 }

@@ -1,7 +1,8 @@
 // What a file says about itself as a snapshot, wherever it lies and whoever took it.
 import { basename } from 'node:path/posix';
+import { digest } from '../../core/digest.ts';
 import { NoDatabase, type ReadAt } from '../../etcd/model/database/bolt.ts';
-import { readDatabase } from '../../etcd/model/database/database.ts';
+import { type Database, readDatabase } from '../../etcd/model/database/database.ts';
 import type { Snapshot } from './choose.ts';
 
 export const CHECKSUM_BYTES = 32;
@@ -28,15 +29,23 @@ export async function describeSnapshot(file: SnapshotFile, readAt: ReadAt): Prom
   const isCutOff = file.sizeBytes % 512 !== CHECKSUM_BYTES;
   const damage = isCutOff ? 'it is cut off, or a copy of a database without a checksum' : undefined;
   try {
-    const { revision, memberIds, members } = await readDatabase(readAt);
+    const database = await readDatabase(readAt);
+    const { revision, memberIds, members } = database;
     const peerUrls = members.flatMap(member => member.peerUrls);
     const found = { ...file, takenMs: takenAt(file), memberIds, peerUrls };
-    return damage === undefined ? { ...found, revision } : { ...found, revision: 0, damage };
+    if (damage !== undefined) return { ...found, revision: 0, damage };
+    return { ...found, revision, lastChange: await digestOfChange(database, revision) };
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     if (error instanceof NoDatabase && !hasOwnName(file.path)) return undefined;
     return unreadable(file, damage ?? `it can't be read (${error.message})`);
   }
+}
+
+/** Within one history, a revision always stands for the same change. Undefined if the database no longer has that change. */
+export async function digestOfChange(database: Database, revision: number): Promise<string | undefined> {
+  const change = await database.changeUpTo(revision);
+  return change?.revision === revision ? digest('sha256', change.record).toString('hex') : undefined;
 }
 
 export function unreadable(file: SnapshotFile, damage: string): Snapshot {

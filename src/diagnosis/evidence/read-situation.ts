@@ -12,6 +12,7 @@ import { describeCluster } from '../../platforms/describe.ts';
 import type { ClusterDescription } from '../../platforms/description.ts';
 import type { LoadedWithInventory } from '../../platforms/platform.ts';
 import { platformOf } from '../../platforms/registry.ts';
+import { readSurvivorSnapshots } from '../backups/of-survivors.ts';
 import { disksOf } from '../backups/on-hosts.ts';
 import { nodesOf } from '../finding.ts';
 import type { PlacedCluster, Situation } from '../situation.ts';
@@ -127,6 +128,8 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   const names = states.map(node => node.name);
   const reachable = await nodes.onEach(nodes.listed, async host => host.name);
   const isReachable = (node: string): boolean => reachable.includes(node) || !nodes.listed.includes(node);
+  // It may have taken too long to describe the cluster, just because a host is off.
+  const neededHosts = description ? [...description.nodes, ...description.api_hosts] : site.apiHosts;
   const situation: Situation = {
     ...{
       cluster,
@@ -145,6 +148,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
     },
     ...{ authentication, ...locks, lock, unfinishedRun, stoppedForBackup: records.stoppedForBackup },
     ...history,
+    silentHosts: neededHosts.filter(host => !names.includes(host) && !isReachable(host)),
     lastHosts: records.memory.hosts.map(host => host.name),
     cannotAsk: failure && whyCannotAsk(failure, certificates, askedMs),
     overlay: description?.overlay || overlayIn(site, names).overlay,
@@ -157,7 +161,8 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
     metrics: new Map(readings.map(reading => [reading.memberId, overWindow(reading, records.memory.samples)])),
     clientCertificates: certificates.filter(one => !isOfMember(one, states)),
   };
-  return { situation, readings, bcmVersion: site.version, failure };
+  const survivorSnapshots = await readSurvivorSnapshots(probe, situation);
+  return { situation: { ...situation, survivorSnapshots }, readings, bcmVersion: site.version, failure };
 }
 
 /** Spares the platform a question in the usual case. */

@@ -26,17 +26,21 @@ function isNewer({ revision, report }: ExaminedNode, snapshot: Snapshot | undefi
 const allowanceFor = (revision: number): readonly string[] => (revision > EMPTY_REVISION ? ['newer-data'] : []);
 
 /** The nodes of the restored cluster, an odd number; and those that ran the old one and do not answer. */
-function nodesFor(state: PlanState, { nodes }: Evidence): { nodes: readonly string[]; lost: readonly string[] } {
+function nodesFor(
+  state: PlanState,
+  { nodes, silentHosts = [] }: Evidence,
+): { nodes: readonly string[]; lost: readonly string[] } {
   const isBack = ({ name, report }: NodeState): boolean => {
     const member = state.cluster.members.find(({ node }) => node === name);
     if (!member) return report !== undefined;
     return !blockersOf(state, member.id).some(({ kind }) => kind.startsWith('node-') || kind === 'storage-fault');
   };
+  const away = nodes.filter(node => !isExamined(node) && !isBack(node));
   const usable = nodes.filter(isBack).map(({ name }) => name);
   const filled = usable.length % 2 === 1 ? usable : [...usable, ...state.spares.slice(0, 1)];
   return {
     nodes: filled.length % 2 === 1 ? filled : filled.slice(0, -1),
-    lost: nodes.filter(node => !isExamined(node) && !isBack(node)).map(({ name }) => name),
+    lost: [...new Set([...away.map(({ name }) => name), ...silentHosts])],
   };
 }
 
@@ -157,13 +161,7 @@ const afterEmptyStart: Remedy = {
     const { node } = finding;
     if (!refounding || node === undefined) return undefined;
     if (state.savedFrom !== undefined) return restore(undefined, state, evidence);
-    // An older snapshot may lack writes, and one of another member may hold the data of the new cluster.
-    const isNameShared = evidence.nodes.some(
-      ({ name, report }) => name !== node && report?.settings.get('name') === node,
-    );
-    const isOfNode = ({ path, revision }: Snapshot): boolean =>
-      path.includes(`/etcd-${node}-`) && (!isNameShared || revision === revisionOn(node, evidence));
-    const snapshot = evidence.backups?.all.find(one => isOfNode(one) && one.takenMs > refounding.foundedMs);
+    const snapshot = evidence.survivorSnapshots?.get(node);
     if (!snapshot) return save(node, state, evidence);
     const newRevision = Math.max(...refounding.founders.map(founder => revisionOn(founder, evidence)));
     return overNewCluster(snapshot, newRevision, finding, state, evidence);

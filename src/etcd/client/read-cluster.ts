@@ -50,6 +50,11 @@ const SHARED_MS = 1000;
 /** The last looks that a short one can confirm. */
 const lastLooks = new WeakMap<ClusterCache, Map<string, ClusterView>>();
 
+/** For a caller that has seen a member stop: a short look would wait for it in vain. */
+export function forgetLastLooks({ clusterCache }: Probe): void {
+  lastLooks.delete(clusterCache);
+}
+
 /** The cluster as it is now. If it is as before, a short look is enough. */
 async function readNow(probe: Probe, access: ClusterAccess): Promise<ClusterView> {
   const looks = lastLooks.get(probe.clusterCache) ?? new Map<string, ClusterView>();

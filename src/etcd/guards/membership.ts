@@ -28,7 +28,7 @@ import { locate } from './locate.ts';
 import { memberChangeOf } from './member-change.ts';
 import { dataRefusals } from './only-copy.ts';
 import { clustersFoundedSince, rivalClusters, stopsOnlyEmptyStrays, strangerRefusals } from './other-clusters.ts';
-import { findRefusals, quorumElsewhere } from './refusals.ts';
+import { findRefusals, quorumElsewhere, restoredClusterRefusal } from './refusals.ts';
 import { startRefusals } from './start.ts';
 import { hasVerifiedSnapshot } from './verified-snapshot.ts';
 import { viewOf } from './view.ts';
@@ -126,7 +126,9 @@ async function verdictOn(risk: ClusterRisk, context: GuardContext, { cluster, cl
   const change = { cluster, step, assessment };
   const { kind, reason, before, after } = assessment;
   const verdict = { kind, risk, reason: explainReason(reason, change), before, after };
-  return withRefusals(verdict, [...ofHosts.flat(), ...(await findRefusals(risk, change, { probe, client }))]);
+  const ofMembers = await findRefusals(risk, change, { probe, client });
+  const isNew = ofMembers.length > 0 && context.restoredClusters?.has(cluster.id) === true;
+  return withRefusals(verdict, [...ofHosts.flat(), ...ofMembers, ...(isNew ? [restoredClusterRefusal(cluster)] : [])]);
 }
 
 async function verdictWithoutCluster(risk: ClusterRisk, probe: Probe, error: Failure): Promise<Verdict> {

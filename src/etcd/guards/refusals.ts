@@ -42,6 +42,15 @@ function quorumRefusal(name: RefusalReason, change: AssessedChange): Refusal {
   return { name, reason: explainReason(name, change), next: adviseInstead(name, change) };
 }
 
+/** A restore is run with `--allow` for the stop of the old cluster. This keeps that from covering a harm to the new one. */
+export function restoredClusterRefusal({ id }: Cluster): Refusal {
+  return {
+    name: 'restored-cluster',
+    reason: `${id} is the restored cluster, which an --allow for the old one does not cover`,
+    next: 'only to accept this risk for the new cluster too: --allow restored-cluster',
+  };
+}
+
 /** A read went through a quorum, so some of the voters that seem to be down are not: nobody can tell which may be touched. */
 function tooFewSeen(cluster: Cluster): Refusal {
   return {

@@ -122,7 +122,8 @@ export function withLoop<T>(
     analysis.error('type-mismatch', loop.span, `\`loop\` must be a list; this is ${describe(type)}`, { hint, doubt });
   }
   const itemType = type.kind === 'list' ? type.items : anything;
-  const { loop_var, index_var, label, pause, break_when, extended, extended_allitems } = loopControl?.values ?? {};
+  const { loop_var, index_var, label, pause, break_when, parallel, extended, extended_allitems } =
+    loopControl?.values ?? {};
   const variable = loop_var?.value ?? 'item';
   const indexVariable = index_var?.value;
   const variables = new Map<string, Type>([
@@ -139,6 +140,7 @@ export function withLoop<T>(
       label: checkTemplate(context, label),
       pause: checkTemplate(context, pause, numberType, '`pause`'),
       breakWhen: break_when,
+      isParallel: parallel?.value,
       extended: extended?.value ? (extended_allitems?.value === false ? withoutItems : withItems) : undefined,
     });
     return inside(checked, itemType);

@@ -423,6 +423,11 @@ export const loopControlKeywords = {
     about:
       'Conditions that are evaluated after each item. If they are true, the loop ends; they see the result of the item.',
   },
+  parallel: {
+    shape: 'boolean',
+    about:
+      'The items of a task run at the same time, up to `forks` of them. Changes that a guard checks are still made one after the other. Ansible does not have this.',
+  },
   extended: {
     shape: 'boolean',
     about:

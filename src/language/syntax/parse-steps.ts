@@ -232,6 +232,19 @@ function subdirOf({ entries }: MapNode): string {
 }
 
 /** The list of `loop`, or of a loop such as `with_items`, and its `loop_control`. */
+function checkParallel(parser: Parser, control: MapNode, isInclude: boolean): void {
+  const parallel = entry(control, 'parallel');
+  if (!parallel) return;
+  const ordering = ['pause', 'break_when'].find(key => entry(control, key));
+  if (isInclude) {
+    const hint = 'give each task of the file the loop';
+    parser.unsupported('invalid-value', parallel.keySpan, '`parallel` works for tasks, not for includes', hint);
+  } else if (ordering !== undefined) {
+    const message = `\`${ordering}\` needs items that run one after the other`;
+    parser.unsupported('invalid-value', parallel.keySpan, message, `remove \`parallel\` or \`${ordering}\``);
+  }
+}
+
 function parseLoop(parser: Parser, map: MapNode, given: TypedTemplate | undefined, isInclude = true): Looping {
   let loop = given;
   for (const { key, value } of map.entries) {
@@ -249,6 +262,7 @@ function parseLoop(parser: Parser, map: MapNode, given: TypedTemplate | undefine
     const hint = 'give the file a condition: `when`';
     parser.unsupported('invalid-value', breaks.keySpan, '`break_when` works for tasks, not for includes', hint);
   }
+  if (control) checkParallel(parser, control, isInclude);
   return {
     ...(loop ? { loop } : {}),
     ...(control ? { loopControl: parseKeywords(parser, control, loopControlKeywords) } : {}),

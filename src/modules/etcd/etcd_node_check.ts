@@ -17,6 +17,7 @@ import { clusterNamed } from '../../platforms/clusters.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { PATH } from '../paths.ts';
 import { serviceNamed } from '../services.ts';
+import { megabytesFor } from './disk-room.ts';
 
 const params = Type.Object(
   {
@@ -52,9 +53,6 @@ const returns = Type.Object({
 
 type Params = Static<typeof params>;
 
-/** etcd writes its log in files of 64 MB, and always allocates the next one. */
-const LOGS_MB = 128;
-
 export const etcdNodeCheck = observe<typeof params, typeof returns>({
   name: 'etcd_node_check',
   foresees: true,
@@ -76,7 +74,7 @@ export const etcdNodeCheck = observe<typeof params, typeof returns>({
   answer: () => true,
   async observe(probe, given) {
     const free_mb = await freeMegabytes(probe, given.data_dir);
-    const needed = Math.ceil((2 * given.db_size) / 2 ** 20) + LOGS_MB;
+    const needed = megabytesFor(2 * given.db_size);
     if (free_mb < needed)
       throw new Failure(
         'task-failed',

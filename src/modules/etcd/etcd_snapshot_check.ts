@@ -6,7 +6,7 @@ import { compareTexts } from '../../core/value.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { describeFailure, openClient, otherHost } from '../../etcd/client/client.ts';
 import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
-import { checkSnapshot, snapshotContents } from '../../etcd/client/snapshot/check.ts';
+import { checkSnapshot, readOnce, snapshotContents } from '../../etcd/client/snapshot/check.ts';
 import { snapshotHolder, snapshotHosts } from '../../etcd/client/snapshot/copy.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { platformOf } from '../../platforms/registry.ts';
@@ -94,7 +94,7 @@ export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
       });
     const { size, sha256, hasChecksum } = await checkSnapshot(probe, path, without_checksum);
     const client = await openClient(probe, accessOf(probe, { environment_module }));
-    const { size: needed, ...contents } = await snapshotContents(client, path, argv => probe.read(readCommand(argv)));
+    const { size: needed, ...contents } = await snapshotContents(client, path, argv => readOnce(probe, path, argv));
     if (!hasChecksum && (needed === 0 || needed > size))
       throw new Failure('task-failed', `${path} is truncated, damaged, or not an etcd database`, {
         hint: "use another member's copy, or a snapshot",

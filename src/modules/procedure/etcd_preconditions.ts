@@ -21,6 +21,7 @@ import { describeCluster } from '../../platforms/describe.ts';
 import { clusterDescription, repeatedInputs } from '../../platforms/description.ts';
 import { platformOf, whyUnsupported } from '../../platforms/registry.ts';
 import { type ClusterStatus, NO_MEMBERS, readStatus, statusProperties } from '../etcd/etcd_status.ts';
+import { hostsWithData } from '../etcd/restore/hosts-with-data.ts';
 import { recordSchema } from '../etcd/restore/restore-record.ts';
 import { failureOf, findings, findingsOf, nodeList, type Site, siteSchema, situationOf } from './situation.ts';
 
@@ -127,7 +128,8 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
     const unsupported = whyUnsupported(given.of, site.platform);
     if (unsupported !== undefined) throw new Failure('condition-not-met', unsupported);
     const { steps, advice } = platformOf(site);
-    const asked = nodesToAsk(probe, given, site);
+    const stopped = given.of === 'restore-cluster' && site.nodes.length === 0 ? await hostsWithData(probe) : [];
+    const asked = nodesToAsk(probe, { ...given, former_nodes: [...given.former_nodes, ...stopped] }, site);
     // Without a cluster, only the nodes that answer can tell what is left of it.
     const early = given.of === 'restore-cluster' ? await readBootIds(probe, asked) : undefined;
     const without_quorum = beginsWithoutQuorum(given.of) ? 'tell' : 'fail';

@@ -46,7 +46,7 @@ export async function describeUnits(probe: Probe, cluster: EtcdCluster, override
   const template = templateAmong(answering);
   const isExternal =
     cluster.platform === 'external' || answering.length === 0 || isRunByOthers(answering.map(serviceOn));
-  if (isExternal && !members && !answering.some(({ member }) => member)) throw noEtcd(cluster, [...hosts.keys()]);
+  if (isExternal && !members && !answering.some(({ member }) => member)) throw noEtcd(cluster, hosts);
   const derive = template && !isExternal ? await deriver(template) : undefined;
   const nodes = [...hosts].map(([name, host]): Node => {
     const identity = host?.identity ?? inventoryIdentity(otherHost(probe, name));
@@ -108,8 +108,17 @@ function refuseBcm(hosts: readonly EtcdHost[]): void {
   });
 }
 
-function noEtcd({ group }: EtcdCluster, hosts: readonly string[]): Failure {
-  return new Failure('task-failed', `no host of the group ${group} runs etcd: ${hosts.join(', ')}`, {
+function noEtcd({ group }: EtcdCluster, hosts: Hosts): Failure {
+  const silent = [...hosts.keys()].filter(name => hosts.get(name) === undefined);
+  if (silent.length > 0)
+    return new Failure(
+      'task-failed',
+      `no host that answers has the settings of a member; no answer from ${silent.join(', ')}`,
+      {
+        hint: 'switch one of these on. If all are lost, install the unit, the settings and the certificates of a member on a new host, without starting etcd there',
+      },
+    );
+  return new Failure('task-failed', `no host of the group ${group} runs etcd: ${[...hosts.keys()].join(', ')}`, {
     hint: 'list the hosts of the members there; for an etcd elsewhere, set etcdctl_endpoints in the inventory',
   });
 }

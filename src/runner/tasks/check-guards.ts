@@ -126,7 +126,8 @@ async function assessRisks(risks: readonly Risk[], attempt: AttemptContext): Pro
       assumed: [...connectionOptions.assumed, ...assessed],
     });
     const hasSkippedChanges = (host: string): boolean => runState.assumedAt.some(({ on }) => on === host);
-    const context = { probe, evidence: runState.evidence, nowMs: clock.now(), hasSkippedChanges };
+    const { evidence, restoredClusters } = runState;
+    const context = { probe, evidence, nowMs: clock.now(), hasSkippedChanges, restoredClusters };
     const verdict = affectsCluster(risk)
       ? await judgeAndRecord(risk, context, runState)
       : (await guard.judge(risk, context)).verdict;

@@ -1,6 +1,7 @@
 import type { Loop } from '../../core/plan.ts';
 import { isMap, Unknown } from '../../core/value.ts';
-import { type Fault, isCatchable } from '../fault.ts';
+import { type Fault, isCatchable, worstOf } from '../fault.ts';
+import { Semaphore, valuesOf } from '../parallel.ts';
 import { type Iteration, iterationsOf } from '../steps/loop.ts';
 import { stepName } from '../steps/step-name.ts';
 import { allHold, firstFailing, numberIfKnown, withRegister } from '../values.ts';
@@ -18,8 +19,8 @@ import { type ExecutionResult, loopResult, loopStatus, withItem } from './result
 import { runTaskOnHost } from './run-task-on-host.ts';
 
 /**
- * Runs a task for all items of its loop, one after the other. Never throws. Only the items are restored from an earlier
- * process, because the result of the loop follows from theirs.
+ * Runs a task for all items of its loop. Never throws. Only the items are restored from an earlier process,
+ * because the result of the loop follows from theirs.
  */
 export async function runLoopItems(execution: Execution, loop: Loop): Promise<ExecutionResult> {
   const { names, runState, where } = execution;
@@ -41,48 +42,85 @@ export async function runLoopItems(execution: Execution, loop: Loop): Promise<Ex
   return result;
 }
 
-/** A failed item does not stop the others, as in Ansible; a fault that does not depend on the item does. */
+/** The results of the items that were started, in their order, and the reason why the others were not. */
+interface ItemResults {
+  readonly results: readonly ExecutionResult[];
+  readonly halted: Fault | undefined;
+}
+
 async function runIterations(
   execution: Execution,
   iterations: readonly Iteration[],
   pauseMs: number,
 ): Promise<ExecutionResult> {
-  const { cleaning, runState, where } = execution;
-  const { clock } = runState.deps;
-  const live = isLive(execution);
-  const results: ExecutionResult[] = [];
-  let firstFault: Fault | undefined;
-  let halted: Fault | undefined;
-  for (const [index, iteration] of iterations.entries()) {
-    if (index > 0 && pauseMs > 0 && runState.resumeState.isLive(where.host))
-      await clock.sleep(pauseMs, runState.waitSignal(cleaning)).catch(() => {});
-    halted = runState.halted(cleaning);
-    if (halted) break;
-    const result = await runTaskOnHost(itemExecution(execution, iteration, index), live);
-    results.push({
-      ...result,
-      register: withItem(result.register, iteration.item ?? null, execution.task.loop?.variable),
-    });
-    if (breaksAfter(execution, iteration, result)) break;
-    if (!result.fault || result.status === 'ignored') continue;
-    firstFault ??= result.fault;
-    if (!isCatchable(result.fault)) {
-      firstFault = result.fault;
-      break;
-    }
-  }
-  const fault = halted ?? firstFault;
+  const { results, halted } = runsInParallel(execution)
+    ? await runAtOnce(execution, iterations)
+    : await runInOrder(execution, iterations, pauseMs);
+  const faults = results.flatMap(({ fault, status }) => (fault && status !== 'ignored' ? [fault] : []));
+  const fault = halted ?? worstOf(faults.filter(one => !isCatchable(one))) ?? faults[0];
+  const haltedStatus = halted?.kind === 'interrupted' ? 'stopped' : 'failed';
   return {
-    status: halted
-      ? halted.kind === 'interrupted'
-        ? 'stopped'
-        : 'failed'
-      : loopStatus(results.map(result => result.status)),
+    status: halted ? haltedStatus : loopStatus(results.map(result => result.status)),
     changes: results.flatMap(result => result.changes),
     register: loopResult(results.map(result => result.register)),
     itemNames: iterations.filter((_, i) => results[i] && results[i].status !== 'skipped').map(({ names }) => names),
     ...(fault === undefined ? {} : { fault }),
   };
+}
+
+/** Check mode predicts changes in order, because the verdict on each depends on those before it. */
+function runsInParallel({ task, runState }: Execution): boolean {
+  return task.loop?.isParallel === true && (!runState.check || task.module.kind === 'observe');
+}
+
+/** A failed item does not stop the others, as in Ansible; a fault that does not depend on the item does. */
+const endsLoop = ({ fault, status }: ExecutionResult): boolean =>
+  fault !== undefined && status !== 'ignored' && !isCatchable(fault);
+
+async function runInOrder(
+  execution: Execution,
+  iterations: readonly Iteration[],
+  pauseMs: number,
+): Promise<ItemResults> {
+  const { cleaning, runState, where } = execution;
+  const live = isLive(execution);
+  const results: ExecutionResult[] = [];
+  for (const [index, iteration] of iterations.entries()) {
+    if (index > 0 && pauseMs > 0 && runState.resumeState.isLive(where.host))
+      await runState.deps.clock.sleep(pauseMs, runState.waitSignal(cleaning)).catch(() => {});
+    const halted = runState.halted(cleaning);
+    if (halted) return { results, halted };
+    const result = await runTaskOnHost(itemExecution(execution, iteration, index), live);
+    results.push(withItemOf(execution, iteration, result));
+    if (breaksAfter(execution, iteration, result) || endsLoop(result)) break;
+  }
+  return { results, halted: undefined };
+}
+
+async function runAtOnce(execution: Execution, iterations: readonly Iteration[]): Promise<ItemResults> {
+  const { cleaning, runState, forks } = execution;
+  const live = isLive(execution);
+  const turns = new Semaphore(forks);
+  let halted: Fault | undefined;
+  let isEnded = false;
+  const runs = iterations.map(async (iteration, index): Promise<readonly ExecutionResult[]> => {
+    const turn = await turns.acquire();
+    try {
+      if (!isEnded) halted ??= runState.halted(cleaning);
+      if (isEnded || halted) return [];
+      const result = await runTaskOnHost(itemExecution(execution, iteration, index), live);
+      isEnded ||= endsLoop(result);
+      return [withItemOf(execution, iteration, result)];
+    } finally {
+      turn.release();
+    }
+  });
+  const results = valuesOf(await Promise.allSettled(runs)).flat();
+  return { results, halted };
+}
+
+function withItemOf({ task }: Execution, { item = null }: Iteration, result: ExecutionResult): ExecutionResult {
+  return { ...result, register: withItem(result.register, item, task.loop?.variable) };
 }
 
 /** Whether `break_when` ends the loop. An unknown condition does not. */

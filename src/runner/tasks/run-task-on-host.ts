@@ -28,6 +28,7 @@ export async function runTaskOnHost(execution: Execution, live = isLive(executio
   const restored = restoreResult(execution, live);
   if (restored) {
     recordLeftFiles(execution, restored);
+    recordRestoredCluster(execution, restored);
     return restored;
   }
   const startMs = execution.runState.deps.clock.now();
@@ -53,8 +54,15 @@ export async function runTaskOnHost(execution: Execution, live = isLive(executio
   } catch (error) {
     result = { ...failedResult(execution, error), on };
   }
+  recordRestoredCluster(execution, result);
   reportEnd(execution, result, startMs);
   return result;
+}
+
+function recordRestoredCluster({ task, runState }: Execution, { status, register }: ExecutionResult): void {
+  const isComplete = status === 'ok' || status === 'changed';
+  const id = isComplete ? task.module.restoredCluster?.(register) : undefined;
+  if (id !== undefined) runState.restoredClusters.add(id);
 }
 
 /** Adds `ansible_delegated_vars`: the variables of the host that does the task for `host`. */

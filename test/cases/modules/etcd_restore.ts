@@ -1,80 +1,34 @@
-import { SNAPSHOT_SUMS } from '../../../src/host/read-command.ts';
-import { PUT_IN_PLACE } from '../../../src/modules/etcd/restore/restore-target.ts';
-import type { Answer, ModuleCase, ScriptedHost } from '../../../src/sdk/testing/module-case.ts';
-import { environment } from '../../support/etcd-answers.ts';
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
+import {
+  absent,
+  active,
+  CLUSTER,
+  clean,
+  FRESH,
+  list,
+  log,
+  MARKER,
+  MEMBER,
+  make,
+  markerText,
+  members,
+  on,
+  params,
+  place,
+  preparedTree,
+  restore,
+  SEGMENT,
+  SHA,
+  SPOOL,
+  snapshot,
+  sums,
+  toMember,
+  tree,
+  WAL_DIR,
+  wal,
+} from '../../support/restore-answers.ts';
 import { SETTINGS_COMMAND, settingsPrinted } from '../../support/settings-printed.ts';
 
-const SPOOL = '/var/lib/etcd';
-const FRESH = `${SPOOL}/.quorate-restore`;
-const WAL_DIR = '/var/lib/etcd-wal';
-const SEGMENT = '0000000000000000-0000000000000000.wal';
-const snapshot = '/cm/shared/backup/etcd/etcd-node001-20260401083000';
-const SHA = 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';
-const members = [
-  'node001=https://10.141.0.1:2380',
-  'node002=https://10.141.0.2:2380',
-  'node003=https://10.141.0.3:2380',
-];
-// As etcdctl 3.4.23 gave them for this token.
-const MEMBER = 'b1c031907e1e9f7b';
-const CLUSTER = '695248fe16fca988';
-const params = { snapshot, name: 'node001', members, token: 'kube-default-restored-1' };
-
-/** A log of this member and cluster, up to an entry. */
-function log(memberId: string, clusterId: string, lastIndex: number): Uint8Array {
-  const varint = (n: bigint): number[] => (n < 128n ? [Number(n)] : [Number(n & 127n) | 128, ...varint(n >> 7n)]);
-  const record = (type: number, data: readonly number[]): number[] => {
-    const body = [8, type, 16, 0, 26, data.length, ...data];
-    return [body.length, 0, 0, 0, 0, 0, 0, 0, ...body];
-  };
-  return Uint8Array.from([
-    ...record(1, [8, ...varint(BigInt(`0x${memberId}`)), 16, ...varint(BigInt(`0x${clusterId}`))]),
-    ...record(2, [8, 0, 16, 1, 24, lastIndex]),
-    ...record(3, [8, 1, 16, 0, 24, lastIndex]),
-    ...new Array<number>(16).fill(0),
-  ]);
-}
-
-const list = (at: string): string => `ls -A -1 -R -p -- ${at}/`;
-const tree = (at: string): string =>
-  `${at}/:\nmember/\n\n${at}/member:\nsnap/\nwal/\n\n${at}/member/snap:\ndb\n\n${at}/member/wal:\n${SEGMENT}\n`;
-const wal = (at: string): string => `${at}/member/wal/${SEGMENT}`;
-const absent = { code: 2, stderr: "ls: cannot access '/x': No such file or directory" };
-const active = 'systemctl show --property=ActiveState -- etcd';
-const sums = `sh -c ${SNAPSHOT_SUMS} sh ${snapshot}`;
-const make = `mkdir -p -m 0700 -- ${SPOOL}`;
-const clean = `rm -rf -- ${FRESH}`;
-const restore = (tool: string): string =>
-  `${tool} snapshot restore ${snapshot} --name=node001 --initial-cluster=${members.join(',')} --initial-cluster-token=kube-default-restored-1 --initial-advertise-peer-urls=https://10.141.0.1:2380 --data-dir=${FRESH}`;
-const place = (walDir = ''): string => `sh -c ${PUT_IN_PLACE} sh ${SPOOL} .quorate-restore 20260401T083000Z ${walDir}`;
-
-const quiet: Record<string, string | Answer> = {
-  ...environment('node001'),
-  [active]: 'ActiveState=inactive\n',
-  [`stat --format=%i -- ${SPOOL}/member/snap/db`]: '1\n',
-  'cat /proc/locks': '1: FLOCK  ADVISORY  WRITE 111 00:54:4711 0 EOF\n',
-  [sums]: `20512 ${SHA} ${SHA}\n`,
-  [make]: '',
-  [clean]: '',
-  [restore('/cm/etcdctl')]: '',
-  [list(FRESH)]: tree(FRESH),
-  [place()]: '',
-  [SETTINGS_COMMAND]: settingsPrinted({}),
-};
-
-function on(answers: Record<string, string | Answer>, files: ScriptedHost['files'] = {}): Partial<ModuleCase> {
-  return {
-    nowMs: Date.UTC(2026, 3, 1, 8, 30),
-    hosts: {
-      node001: {
-        answers: { ...quiet, ...answers },
-        files: { [wal(SPOOL)]: log(MEMBER, CLUSTER, 3), [wal(FRESH)]: log(MEMBER, CLUSTER, 3), ...files },
-      },
-    },
-  };
-}
-
-const toMember = `member ${MEMBER} of the new cluster ${CLUSTER}, from ${snapshot}`;
 const risk = {
   kind: 'service' as const,
   effect: 'restore' as const,
@@ -110,6 +64,18 @@ export const cases: readonly ModuleCase[] = [
     params: { ...params, dest: `${SPOOL}/` },
     ...on({ [list(SPOOL)]: tree(SPOOL) }),
     expect: { changes: 'same', result: { cluster_id: CLUSTER, member_id: MEMBER } },
+  },
+  {
+    name: 'prepared data are only put in place',
+    params,
+    ...on({ [list(SPOOL)]: { stdout: preparedTree, later: [{ stdout: tree(SPOOL) }] } }, { [MARKER]: markerText() }),
+    expect: { changes: intoEmpty, risks: [risk], runs: [`node001: ${place()}`] },
+  },
+  {
+    name: 'data that were prepared with other parameters are built again',
+    params,
+    ...on({ [list(SPOOL)]: { stdout: preparedTree, later: [{ stdout: tree(SPOOL) }] } }, { [MARKER]: markerText(5) }),
+    expect: { changes: intoEmpty, runs: runs('/cm/etcdctl') },
   },
   {
     name: 'from 3.6 on etcdutl does it; what an interrupted run left behind is made anew',
@@ -259,7 +225,7 @@ export const cases: readonly ModuleCase[] = [
     }),
     expect: {
       changes: [{ what: SPOOL, before: 'empty', after: toMember }],
-      runs: runs('/cm/etcdctl').slice(0, 3),
+      runs: [...runs('/cm/etcdctl').slice(0, 3), `node001: ${clean}`],
       failure: { code: 'command-failed', message: /could not be restored on node001: Error: expected sha256/ },
     },
   },

@@ -1,7 +1,7 @@
 import type { Json } from '../../../src/core/value.ts';
 import { SNAPSHOT_SUMS } from '../../../src/host/read-command.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import { databaseAnswers, databaseAt, unreadableDatabase } from '../../support/database-answers.ts';
+import { databaseAnswers, databaseAt, fileStateAnswer, unreadableDatabase } from '../../support/database-answers.ts';
 import { environment } from '../../support/etcd-answers.ts';
 import { list, SPOOL, tree } from '../../support/member-copy.ts';
 import { NO_RECORD } from '../../support/restore-record.ts';
@@ -12,6 +12,7 @@ type Answers = Readonly<Record<string, string | Answer>>;
 
 const SHA = 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';
 const DATABASE = `${SPOOL}/member/snap/db`;
+const ROOM = `df --output=avail --block-size=1M -- ${SPOOL}`;
 const BILLION = 1_000_000_000;
 const nowMs = Date.UTC(2026, 3, 1, 9);
 const nodes = ['node001', 'node002', 'node003'];
@@ -41,6 +42,8 @@ function planning(name: string, params: Fields, expect: ModuleCase['expect'], la
     ...databaseAnswers('/s.db', databaseAt(40)),
     ...databaseAnswers(DATABASE, databaseAt((data.find(({ host }) => host === node)?.revision ?? 0) % BILLION)),
     'test -f /s.db': '',
+    ...fileStateAnswer('/s.db'),
+    [ROOM]: 'Avail\n40000\n',
     ...environment(node),
     ...version('3.5.16'),
     [SETTINGS_COMMAND]: settingsPrinted({ flags: [`--data-dir=${SPOOL}`] }),
@@ -62,6 +65,27 @@ const healthy = { cluster: cluster(3), data: dataAt(50, 50, 50) };
 
 export const cases: readonly ModuleCase[] = [
   planning('a lost majority', {}, { result: { restores: true, bump_revision: BILLION, newer_node: '', watchers: '' } }),
+  planning(
+    'without a quorum, nothing is gained by building first',
+    {},
+    { result: { builds_ahead: false, order_note: '' } },
+  ),
+  planning(
+    'with a quorum, the data are built first',
+    { ...healthy, despite_quorum: true },
+    { result: { builds_ahead: true } },
+  ),
+  planning(
+    'a disk without room for both members',
+    { ...healthy, despite_quorum: true },
+    {
+      result: {
+        builds_ahead: false,
+        order_note: 'etcd stops before the new data are built, because node003 has 200 of 256 MB free',
+      },
+    },
+    { [ROOM]: 'Avail\n200\n' },
+  ),
   planning(
     'one node that cannot bump the revision keeps all from it',
     {},

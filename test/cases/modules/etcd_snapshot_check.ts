@@ -1,5 +1,6 @@
 import { SNAPSHOT_SUMS } from '../../../src/host/read-command.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
+import { fileStateAnswer } from '../../support/database-answers.ts';
 import { environment } from '../../support/etcd-answers.ts';
 
 const directory = '/cm/shared/backup/etcd';
@@ -13,7 +14,7 @@ const listed = ['etcd-node003-20260401083002', '.etcd-x.partial', 'kube-default.
 
 const on = (answers: Record<string, string | Answer>): Partial<ModuleCase> => ({
   nowMs: Date.UTC(2026, 3, 1, 9),
-  hosts: { node001: { answers: { ...environment('node001'), ...answers } } },
+  hosts: { node001: { answers: { ...environment('node001'), ...fileStateAnswer(path), ...answers } } },
 });
 
 export const cases: readonly ModuleCase[] = [

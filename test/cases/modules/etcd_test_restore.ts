@@ -1,6 +1,7 @@
 import { SNAPSHOT_SUMS } from '../../../src/host/read-command.ts';
 import { SNAPSHOT_FAILS, TEST_RESTORE } from '../../../src/host/scripts/test-restore.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
+import { fileStateAnswer } from '../../support/database-answers.ts';
 import { answersOn, type FakeCluster, NODE1, NODE2 } from '../../support/etcd-answers.ts';
 
 const cluster: FakeCluster = { members: [NODE1, NODE2] };
@@ -18,7 +19,7 @@ const RESTORE = [
 
 /** node001 leads. Both see the same files. */
 function site(more: Readonly<Record<string, string | Answer>>): Pick<ModuleCase, 'hosts' | 'groups'> {
-  const common = { [`test -f ${PATH}`]: '', [SUMS]: `20512 ${SHA} ${SHA}\n`, ...more };
+  const common = { ...fileStateAnswer(PATH), [`test -f ${PATH}`]: '', [SUMS]: `20512 ${SHA} ${SHA}\n`, ...more };
   const on = (node: string) => ({ answers: { ...answersOn(node, cluster), ...common } });
   return {
     groups: { etcd: ['node001', 'node002'] },

@@ -3,7 +3,6 @@
 import { Failure } from '../../../core/failure.ts';
 import type { Out, Probe } from '../../../core/host.ts';
 import { readCommand, SNAPSHOT_SUMS } from '../../../host/read-command.ts';
-import { sharedRead } from '../../../host/shared-reads.ts';
 import type { Client } from '../client.ts';
 import { mapIn, numberIn, parseEtcdJson } from '../json.ts';
 import { snapshotHolder } from './copy.ts';
@@ -26,8 +25,15 @@ export function parseSnapshotSums(path: string, sums: string, hint: string): Sna
   return { size, sha256: sum };
 }
 
-/** A dry run reads a large file once on each host. */
-const SHARED_MS = 10 * 60_000;
+/**
+ * Runs a command that reads the whole of a large file, once for each host and state of that file. No write leaves the time of
+ * the last change as it was.
+ */
+export async function readOnce(probe: Probe, path: string, argv: readonly string[]): Promise<Out> {
+  const state = await probe.read(readCommand(['stat', '-L', '--format=%d %i %s %z', '--', path]));
+  if (state.code !== 0) return state;
+  return await probe.memo(JSON.stringify([state.stdout, argv]), () => probe.read(readCommand(argv)));
+}
 
 /** A file to be restored: a snapshot, or a bare copy of `member/snap/db`. */
 export interface CheckedSnapshot extends SnapshotSums {
@@ -40,9 +46,7 @@ export interface CheckedSnapshot extends SnapshotSums {
  */
 export async function checkSnapshot(probe: Probe, path: string, withoutChecksum: boolean): Promise<CheckedSnapshot> {
   const read = async (argv: readonly string[]): Promise<string> => {
-    const out = await sharedRead(probe, JSON.stringify([probe.name, argv]), SHARED_MS, () =>
-      probe.read(readCommand(argv)),
-    );
+    const out = await readOnce(probe, path, argv);
     if (out.code === 0) return out.stdout;
     const why = out.stderr.trim().split('\n')[0] || `status ${out.code}`;
     throw new Failure('task-failed', `the snapshot ${path} cannot be read on ${probe.name}: ${why}`, {

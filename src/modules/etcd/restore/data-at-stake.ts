@@ -7,16 +7,18 @@ import { readKnownCluster } from '../../../etcd/client/survey/evidence.ts';
 import type { Answer } from '../../../etcd/model/answer.ts';
 import type { Database } from '../../../etcd/model/database/database.ts';
 import { EMPTY_REVISION } from '../../../etcd/model/survey/clusters.ts';
-import type { Params, Result } from './restore-plan-schema.ts';
+import { dataDirOf, type Params, type Result } from './restore-plan-schema.ts';
 
 type HeldData = Params['data'][number];
+
+type Compared = Pick<Params, 'site' | 'snapshot' | 'earlier'>;
 
 export type DataAtStake = Pick<Result, 'newer_node' | 'newer_data' | 'conflict'>;
 
 export const NOTHING_AT_STAKE: DataAtStake = { newer_node: '', newer_data: '', conflict: '' };
 
 /** Of all hosts whose data the snapshot does not cover, the one with the highest revision. */
-export async function findDataAtStake(probe: Probe, given: Params, held: readonly HeldData[]): Promise<DataAtStake> {
+export async function findDataAtStake(probe: Probe, given: Compared, held: readonly HeldData[]): Promise<DataAtStake> {
   const { path } = given.snapshot;
   const copy = await readDatabaseOn(await snapshotHolder(probe, path), path);
   const withData = held.filter(({ written_at }) => written_at !== '').toSorted((a, b) => b.revision - a.revision);
@@ -28,10 +30,10 @@ async function compareHost(
   host: Probe,
   held: HeldData,
   copy: Answer<Database>,
-  given: Params,
+  given: Compared,
 ): Promise<DataAtStake | undefined> {
   const { site, snapshot, earlier } = given;
-  const data = await readDatabaseOn(host, databaseIn(site.data_dirs?.[host.name] ?? site.data_dir));
+  const data = await readDatabaseOn(host, databaseIn(dataDirOf(site, host.name)));
   const atStake = (relation: string, revision: number): DataAtStake => {
     const newer_data = `${revision > 0 ? `revision ${revision}, ` : ''}written ${held.written_at}`;
     const sides = `${newer_data}${membersIn(data)}. The snapshot ends at revision ${snapshot.revision}${membersIn(copy)}`;

@@ -12,8 +12,9 @@ import { EMPTY_REVISION } from '../../../etcd/model/survey/clusters.ts';
 import { platformOf } from '../../../platforms/registry.ts';
 import { plainPath } from '../../paths.ts';
 import { findDataAtStake, NOTHING_AT_STAKE } from './data-at-stake.ts';
+import { orderOfWork, STOP_FIRST } from './order-of-work.ts';
 import { BUMP_VERSIONS, findRestoreTool, type RestoreTool } from './restore-command.ts';
-import { type Params, params, returns } from './restore-plan-schema.ts';
+import { dataDirOf, type Params, params, returns } from './restore-plan-schema.ts';
 import { RECORD_FORMAT, type RestoreRecord, refillOverlay } from './restore-record.ts';
 import { readTarget } from './restore-target.ts';
 
@@ -39,6 +40,7 @@ export const etcdRestorePlan = observe<typeof params, typeof returns>({
   ].join('\n'),
   params,
   returns,
+  restoredCluster: ({ record }) => record.cluster_id,
   examples: [
     {
       title: 'With the results of earlier tasks',
@@ -72,8 +74,8 @@ export const etcdRestorePlan = observe<typeof params, typeof returns>({
     if (isOnlyToBeCompleted(given, probe.clock.now())) {
       const record = { ...earlier.record, fenced: stillFenced(given) };
       const voters = record.finished ? presentVoters(given) : nodes;
-      const noRestore = { restores: false, bump_revision: 0, revision_note: '' };
-      return { ...resultWith(record), ...NOTHING_AT_STAKE, ...noRestore, voters };
+      const noRestore = { restores: false, starts: isPartlyStarted(given), bump_revision: 0, revision_note: '' };
+      return { ...resultWith(record), ...NOTHING_AT_STAKE, ...STOP_FIRST, ...noRestore, voters };
     }
     if (cluster.quorum_status.spare_voters >= 0 && !given.despite_quorum) throw hasQuorum(probe, given);
     refuseOtherRoles(given);
@@ -100,8 +102,20 @@ export const etcdRestorePlan = observe<typeof params, typeof returns>({
       ? `etcd ${tooOld.version} cannot bump the revision, so watchers must be restarted`
       : `the revision is bumped to ${revision}`;
     const bump_revision = revision - snapshot.revision;
-    const atStake = await findDataAtStake(probe, given, oldData(given));
-    return { ...resultWith(record), ...atStake, restores: true, bump_revision, revision_note, voters: nodes };
+    const [atStake, order] = await Promise.all([
+      findDataAtStake(probe, given, oldData(given)),
+      orderOfWork(probe, given),
+    ]);
+    return {
+      ...resultWith(record),
+      ...atStake,
+      ...order,
+      restores: true,
+      starts: true,
+      bump_revision,
+      revision_note,
+      voters: nodes,
+    };
   },
 });
 
@@ -113,6 +127,11 @@ function isRestoredCluster({ cluster, snapshot, earlier: { record } }: Params): 
 /** A node that has joined the restored cluster since no longer has the old data. */
 function stillFenced({ earlier, cluster }: Params): string[] {
   return earlier.record.fenced.filter(node => !cluster.members.some(member => member.node === node));
+}
+
+function isPartlyStarted({ nodes, earlier: { record }, cluster: { quorum_status } }: Params): boolean {
+  const isOfNodes = record.nodes.toSorted().join() === nodes.toSorted().join();
+  return !record.finished && isOfNodes && quorum_status.healthy < quorum_status.voters;
 }
 
 const presentVoters = ({ cluster }: Params): string[] =>
@@ -178,7 +197,7 @@ async function checkApiServers(probe: Probe, given: Params): Promise<void> {
 
 /** Finds what would keep the restore, or the start after it, from working on this node. */
 async function checkNode(node: Probe, { snapshot, site, environment_module }: Params): Promise<RestoreTool> {
-  const dataDir = plainPath(site.data_dirs?.[node.name] ?? site.data_dir);
+  const dataDir = plainPath(dataDirOf(site, node.name));
   const { unit, nextStart } = await readSettings(node);
   // BCM writes the unit anew for a node that gets the role, also in place of a mask, but not its drop-ins.
   const file = nextStart?.values.get('data-dir')?.file ?? '';

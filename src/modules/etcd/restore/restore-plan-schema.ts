@@ -15,6 +15,7 @@ export const params = Type.Object(
       {
         path: Type.String(),
         sha256: Type.String(),
+        size: Type.Optional(Type.Integer()),
         has_checksum: Type.Boolean(),
         revision: Type.Integer(),
         written_at: Type.String(),
@@ -26,7 +27,12 @@ export const params = Type.Object(
     cluster: Type.Object(
       {
         cluster_id: Type.String(),
-        members: Type.Array(Type.Object({ node: Type.String(), role: Type.Optional(Type.String()) }, OPEN)),
+        members: Type.Array(
+          Type.Object(
+            { node: Type.String(), role: Type.Optional(Type.String()), db_size: Type.Optional(Type.Integer()) },
+            OPEN,
+          ),
+        ),
         quorum_status: Type.Object(
           { voters: Type.Integer(), healthy: Type.Integer(), spare_voters: Type.Integer() },
           OPEN,
@@ -77,10 +83,21 @@ export const returns = Type.Object({
   restores: Type.Boolean({
     description: 'False if the cluster is already the one restored from this snapshot: at most the last steps remain.',
   }),
+  starts: Type.Boolean({
+    description:
+      'True if members are to be started: after the restore, or because an interrupted one has started only some.',
+  }),
   members: Type.Array(Type.String(), { description: 'For `etcd_restore`, like `token` and `bump_revision`.' }),
   token: Type.String(),
   bump_revision: Type.Integer({ description: '0 if the etcd on a node cannot bump the revision.' }),
   revision_note: Type.String({ description: 'What happens to the revision, in a few words.' }),
+  builds_ahead: Type.Boolean({
+    description:
+      'True if the old cluster has a quorum, and every node has room to build the new data while it still serves.',
+  }),
+  order_note: Type.String({
+    description: 'If a disk has no room for that: which one, in a few words. Otherwise empty.',
+  }),
   newer_node: Type.String({
     description: 'A node whose data are newer than the snapshot, of another history, or unreadable.',
   }),
@@ -99,3 +116,5 @@ export const returns = Type.Object({
 
 export type Params = Static<typeof params>;
 export type Result = Static<typeof returns>;
+
+export const dataDirOf = (site: Params['site'], node: string): string => site.data_dirs?.[node] ?? site.data_dir;

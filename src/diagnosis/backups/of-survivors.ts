@@ -1,0 +1,52 @@
+// A cluster that was founded anew has the IDs of the old one, so only their contents tell the snapshots of the two apart.
+import type { Probe } from '../../core/host.ts';
+import { otherHost } from '../../etcd/client/client.ts';
+import { databaseIn, readDatabaseOn } from '../../etcd/client/stored-database.ts';
+import { isExamined } from '../checks/check.ts';
+import { refoundingIn } from '../checks/started-empty.ts';
+import { evidenceOf } from '../diagnose.ts';
+import { orNothing } from '../evidence/or-nothing.ts';
+import type { Situation } from '../situation.ts';
+import type { Snapshot } from './choose.ts';
+import { digestOfChange } from './describe.ts';
+
+/** Finds, for each member that has outlived such a founding, the newest snapshot that holds its data. */
+export async function readSurvivorSnapshots(
+  probe: Probe,
+  situation: Situation,
+): Promise<ReadonlyMap<string, Snapshot>> {
+  const found = new Map<string, Snapshot>();
+  const refounding = refoundingIn(evidenceOf(situation, { cluster: probe.cluster }, probe.clock.now()));
+  if (!refounding) return found;
+  for (const { name, report } of situation.nodes.filter(isExamined)) {
+    if (!refounding.survivors.includes(name)) continue;
+    const path = databaseIn(report.data.directory);
+    const snapshot = await orNothing(() =>
+      findCopyOf(otherHost(probe, name), path, situation.backups?.all ?? [], refounding.foundedMs),
+    );
+    if (snapshot) found.set(name, snapshot);
+  }
+  return found;
+}
+
+/** A survivor that still runs may have applied writes of the new cluster since, which its snapshot need not have. */
+async function findCopyOf(
+  host: Probe,
+  path: string,
+  snapshots: readonly Snapshot[],
+  foundedMs: number,
+): Promise<Snapshot | undefined> {
+  const data = await readDatabaseOn(host, path);
+  if ('why' in data) return undefined;
+  for (const snapshot of snapshots) {
+    const { revision, takenMs, lastChange } = snapshot;
+    const isRecent = revision === data.value.revision || takenMs > foundedMs;
+    if (!isRecent || lastChange === undefined) continue;
+    const own = await digestOfChange(data.value, revision).catch(error => {
+      if (error instanceof RangeError) return undefined;
+      throw error;
+    });
+    if (own === lastChange) return snapshot;
+  }
+  return undefined;
+}

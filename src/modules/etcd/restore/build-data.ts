@@ -1,0 +1,101 @@
+// Builds the data of a new member in a temporary directory inside its data directory. An etcd that runs there ignores it.
+import { Failure } from '../../../core/failure.ts';
+import type { Host, Probe } from '../../../core/host.ts';
+import { accessOf } from '../../../etcd/client/access.ts';
+import { checkSameSnapshot } from '../../../etcd/client/snapshot/check.ts';
+import { fetchSnapshot } from '../../../etcd/client/snapshot/copy.ts';
+import { bytesIn, watchTransfer } from '../../../host/transfer.ts';
+import { type Listing, list } from '../../files/rsync_dir-compare.ts';
+import { runChecked } from '../../run-checked.ts';
+import { identityIn, type NewMember, newIdentity } from './new-member.ts';
+import { BUMP_VERSIONS, findRestoreTool, restoreWords } from './restore-command.ts';
+import { TEMPORARY } from './restore-target.ts';
+
+/** The snapshot as a host sees it, and the program that restores it there. */
+export interface RestoreSource {
+  readonly tool: string;
+  readonly hasChecksum: boolean;
+  readonly sha256: string;
+  /** In bytes. */
+  readonly size: number;
+}
+
+/** Throws Failure `task-failed` if the snapshot is not the expected one, or the host cannot restore it as it is asked to. */
+export async function checkSource(probe: Probe, given: NewMember): Promise<RestoreSource> {
+  const { snapshot, sha256, without_checksum: withoutChecksum } = given;
+  const checked = await checkSameSnapshot(probe, snapshot, { sha256, withoutChecksum });
+  const tool = await findRestoreTool(probe, accessOf(probe, given));
+  if (given.bump_revision > 0 && !tool.canBump)
+    throw new Failure('task-failed', `etcd ${tool.version} on ${probe.name} cannot bump the revision`, {
+      hint: `only ${BUMP_VERSIONS} can; leave out bump_revision for all members, and restart the watchers afterwards`,
+    });
+  return { ...checked, tool: tool.path };
+}
+
+/** Replaces whatever an earlier attempt has built. If it fails, it frees the space again, which a running member may need. */
+export async function buildData(
+  host: Host,
+  given: NewMember,
+  { tool, hasChecksum, size }: RestoreSource,
+): Promise<void> {
+  await fetchSnapshot(host, given.snapshot, size);
+  const { dest, ids, peerUrls } = newIdentity(given);
+  const fresh = `${dest}/${TEMPORARY}`;
+  await runChecked(host, ['mkdir', '-p', '-m', '0700', '--', dest]);
+  // etcdctl refuses a directory that exists.
+  await discardData(host, dest);
+  const words = restoreWords(given, { peerUrls, dataDir: fresh, hasChecksum });
+  const transfer = {
+    what: `restoring the snapshot on ${host.name}`,
+    // etcd cuts off the checksum.
+    total: size - (size % 512),
+    measure: () => bytesIn(host, `${fresh}/member/snap`, 'db'),
+  };
+  const restored = await watchTransfer(host, transfer, stop => host.run([tool, ...words], { stop }));
+  if (restored.code !== 0) {
+    await discardData(host, dest);
+    const why = restored.stderr.trim().split('\n').at(-1) || `status ${restored.code}`;
+    throw new Failure('command-failed', `the snapshot could not be restored on ${host.name}: ${why}`, {
+      hint: `check the disk space: ssh ${host.name} df -h ${dest}; the old data was not changed`,
+    });
+  }
+  const made = await identityIn(host, fresh, await list(host, fresh), undefined);
+  if (made?.clusterId !== ids.cluster || made.memberId !== ids.member) {
+    const what = made ? `it is ${made.memberId} of ${made.clusterId}` : 'its log cannot be read';
+    throw new Failure('task-failed', `the restored data on ${host.name} has an unexpected identity: ${what}`, {
+      hint: 'the old data was not changed; check the version of etcdctl: quorate status',
+    });
+  }
+}
+
+export const discardCommand = (dest: string): readonly string[] => ['rm', '-rf', '--', `${dest}/${TEMPORARY}`];
+
+export async function discardData(host: Host, dest: string): Promise<void> {
+  await runChecked(host, discardCommand(dest));
+}
+
+/** This file is written last, so it proves that the data are complete. It says what they were built from. */
+const MARKER = `${TEMPORARY}/prepared`;
+
+function markerText(given: NewMember, { sha256 }: RestoreSource): string {
+  const { ids } = newIdentity(given);
+  return `member ${ids.member} of the cluster ${ids.cluster}, from ${sha256}, bumped by ${given.bump_revision}\n`;
+}
+
+export async function markPrepared(host: Host, given: NewMember, source: RestoreSource): Promise<void> {
+  const text = new TextEncoder().encode(markerText(given, source));
+  await host.writeFile(`${newIdentity(given).dest}/${MARKER}`, text, 0o600);
+}
+
+/** True if exactly these data were built, and no part of them has been moved since. `data` lists the data directory. */
+export async function isPrepared(
+  probe: Probe,
+  given: NewMember,
+  source: RestoreSource,
+  data: Listing,
+): Promise<boolean> {
+  const parts = [MARKER, `${TEMPORARY}/member/snap/db`, `${TEMPORARY}/member/wal/`];
+  if (!parts.every(part => data.entries.includes(part))) return false;
+  const marker = await probe.readFile(`${newIdentity(given).dest}/${MARKER}`);
+  return new TextDecoder().decode(marker) === markerText(given, source);
+}

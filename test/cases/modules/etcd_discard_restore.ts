@@ -1,0 +1,14 @@
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
+import { clean, FRESH, on } from '../../support/restore-answers.ts';
+
+const exists = `test -e ${FRESH}`;
+
+export const cases: readonly ModuleCase[] = [
+  {
+    name: 'only the built data are removed',
+    params: {},
+    ...on({ [exists]: { code: 0, later: [{ code: 1 }] } }),
+    expect: { changes: [{ what: FRESH, after: 'absent' }], risks: [], runs: [`node001: ${clean}`] },
+  },
+  { name: 'there are none', params: {}, ...on({ [exists]: { code: 1 } }), expect: { changes: 'same' } },
+];

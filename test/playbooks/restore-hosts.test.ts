@@ -1,0 +1,139 @@
+// Restores that involve other hosts than those of the members, and the limits of their `--allow`.
+import { describe, expect, test } from 'vitest';
+import { saveSnapshot } from '../../src/memory-cluster/by-hand.ts';
+import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
+import { bringBack, emptyDisk, foundEmptyMajority, takeAway } from '../../src/memory-cluster/events.ts';
+import { statusOn } from '../../src/memory-cluster/status.ts';
+import { servingClusters } from '../../src/memory-cluster/whereabouts.ts';
+import { followAdvice } from '../identity/operator.ts';
+import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
+
+const THREE = ['node001', 'node002', 'node003'];
+const RESTORING = { allow: ['quorum-lost', 'unseen'] };
+
+const endOf = ({ outcome, error }: MemoryRun): string => (error ? `${error.message}; ${error.hint}` : outcome);
+
+describe.each(['bcm', 'systemd'] as const)('on %s', platform => {
+  async function withSnapshot() {
+    const cluster = await memoryCluster({ voters: 3, platform, version: '3.5.16' });
+    cluster.write();
+    const snapshot = saveSnapshot(cluster);
+    const holder = cluster.nodes.find(({ disk }) => disk.find(snapshot)) ?? expect.unreachable();
+    const { disk } = cluster.machines[0];
+    disk.makeDirectory(cluster.platform.backupDirectory, 0o700);
+    disk.write(snapshot, holder.disk.get(snapshot));
+    return { cluster, snapshot };
+  }
+
+  test('a restore onto a spare host alone, while one old member still answers', async () => {
+    const { cluster, snapshot } = await withSnapshot();
+    takeAway(cluster, 'node002', 'node003');
+    await cluster.pass(10);
+    const inputs = { nodes: ['node004'], lost: ['node002', 'node003'], snapshot };
+    expect(endOf(await runOn(cluster, 'restore-cluster', inputs, RESTORING))).toBe('done');
+    expect(servingClusters(cluster)).toMatchObject([{ nodes: ['node004'], missing: [] }]);
+  });
+
+  test('a restore onto a spare host alone, while all old members are stopped and disabled', async () => {
+    const { cluster, snapshot } = await withSnapshot();
+    for (const node of THREE) await cluster.platform.retire(cluster, cluster.machine(node));
+    await cluster.pass(90);
+    expect(endOf(await runOn(cluster, 'restore-cluster', { nodes: ['node004'], snapshot }, RESTORING))).toBe('done');
+    expect(servingClusters(cluster)).toMatchObject([{ nodes: ['node004'], missing: [] }]);
+  });
+
+  test('a restore onto a spare host alone, while all old hosts are off', async () => {
+    const { cluster, snapshot } = await withSnapshot();
+    takeAway(cluster, ...THREE);
+    await cluster.pass(10);
+    const run = await runOn(cluster, 'restore-cluster', { nodes: ['node004'], lost: THREE, snapshot }, RESTORING);
+    // Only BCM can set up a member if no host has the settings of one.
+    expect(endOf(run)).toMatch(platform === 'bcm' ? /^done$/ : /^no host that answers has the settings of a member/);
+    expect(run.events.some(({ type }) => type === 'changing')).toBe(platform === 'bcm');
+  });
+
+  test('the data of members that are stopped and disabled are compared too', async () => {
+    const { cluster, snapshot } = await withSnapshot();
+    cluster.write();
+    await statusOn(cluster);
+    for (const node of THREE) await cluster.platform.retire(cluster, cluster.machine(node));
+    await cluster.pass(90);
+    const run = await runOn(cluster, 'restore-cluster', { nodes: ['node004'], snapshot }, RESTORING);
+    expect(endOf(run)).toMatch(/^node00\d holds newer data than the snapshot/);
+  });
+
+  test("after an empty start, status knows the survivor's snapshot by its contents", async () => {
+    const { cluster } = await withSnapshot();
+    const store = (name: string, node: string): string => {
+      const { disk, server } = cluster.machine(node);
+      const path = `${cluster.platform.backupDirectory}/${name}`;
+      disk.makeDirectory(cluster.platform.backupDirectory, 0o700);
+      disk.write(path, { kind: 'snapshot', database: server?.data.database ?? expect.unreachable() });
+      return path;
+    };
+    const advised = async () => (await statusOn(cluster)).advice.run;
+    for (let i = 0; i < 3; i += 1) cluster.write();
+    await statusOn(cluster);
+    await cluster.pass(600);
+    await foundEmptyMajority(cluster, 'node003', 'serves-old-data');
+    cluster.write();
+    bringBack(cluster, 'node003');
+    await cluster.pass(60);
+
+    store('etcd-node003-20990101000000', 'node001');
+    expect(await advised()).toMatchObject({ playbook: 'snapshot-without-quorum', inputs: { node: 'node003' } });
+    const snapshot = store('rescued.db', 'node003');
+    expect(await advised()).toMatchObject({ playbook: 'restore-cluster', inputs: { snapshot } });
+  });
+
+  test('the advice of status also works if a host that was replaced earlier is still off', async () => {
+    const cluster = await memoryCluster({ voters: 3, platform, version: '3.5.16' });
+    cluster.write();
+    takeAway(cluster, 'node003');
+    await cluster.pass(60);
+    const replaced = await runOn(cluster, 'replace-failed-member', { node: 'node003', replacement: 'node004' });
+    expect(endOf(replaced)).toBe('done');
+    for (const node of ['node002', 'node004']) await cluster.platform.stop(cluster, cluster.machine(node));
+    for (const node of ['node002', 'node004'])
+      cluster.machine(node).disk.remove(`${cluster.machine(node).dataPaths.directory}/member`);
+    await cluster.pass(90);
+    const { typed } = await followAdvice(cluster);
+    expect(typed.filter(step => !step.endsWith('→ done'))).toEqual([]);
+    expect(typed.join('\n')).toContain('restore-cluster');
+    expect(servingClusters(cluster)).toMatchObject([{ missing: [] }]);
+  });
+
+  test('the --allow for the old cluster does not cover a stop of the new one in the same run', async () => {
+    const { cluster, snapshot } = await withSnapshot();
+    const playbook = `
+- hosts: headnode
+  tasks:
+    - include_procedure: restore-cluster
+      inputs: { nodes: [${THREE}], snapshot: ${snapshot}, despite_quorum: true }
+    - etcd_stop_units: { nodes: [${THREE}] }
+      allow: [quorum-lost]
+      when: not check_mode
+`;
+    const run = await runOn(cluster, playbook, {}, RESTORING);
+    expect(run.outcome).toBe('refused');
+    expect(endOf(run)).toMatch(/is the restored cluster, which an --allow for the old one does not cover/);
+    expect(servingClusters(cluster)).toMatchObject([{ nodes: THREE }]);
+  });
+});
+
+test('the advice names a replaced host that is off and is listed for an API server', async () => {
+  const cluster = await memoryCluster({ voters: 3, platform: 'systemd', version: '3.5.16', apiServer: true });
+  const { inventory } = cluster.platform;
+  Object.assign(cluster.platform, {
+    inventory() {
+      const { groups, ...rest } = inventory(cluster);
+      return { ...rest, groups: new Map(groups).set('kube_control_plane', ['control1', 'node005']) };
+    },
+  });
+  cluster.write();
+  takeAway(cluster, 'node005');
+  for (const node of ['node002', 'node003']) emptyDisk(cluster, node);
+  await cluster.pass(90);
+  const { typed } = await followAdvice(cluster);
+  expect(typed.find(step => step.includes('restore-cluster'))).toMatch(/-e lost=node005 .*→ done$/);
+});
