@@ -1,4 +1,4 @@
-# Ends the scheduled snapshots of an etcd cluster on a head node. The snapshots stay.
+# Ends the scheduled snapshots of an etcd cluster on `host`. The snapshots stay.
 - name: End the schedule
   block:
     - name: Look for the timer
@@ -14,6 +14,7 @@
         - "{{ units }}/{{ unit }}.service"
         - "{{ script }}"
         - "{{ script }}.command"
+        - "{{ script }}.env"
         - "{{ prefix }}.nodes"
         - "{{ prefix }}.failed"
       register: removed

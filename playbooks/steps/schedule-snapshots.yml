@@ -1,6 +1,6 @@
-# Has a head node take snapshots of an etcd cluster, and takes the first.
+# Has `host`, a head node or the host of a member, take snapshots of an etcd cluster, and takes the first.
 - vars:
-    arguments: "{{ [plan.etcd_cluster, backup_dir, keep | string] + (groups.etcd | map('extract', hostvars, 'address') | list) }}"
+    arguments: "{{ [plan.etcd_cluster, backup_dir, keep | string] + (groups.etcd | map('extract', hostvars, 'address') | list if plan.has_head_node else []) }}"
   block:
     - name: Install the schedule
       block:
@@ -11,10 +11,13 @@
         - name: Check that the command can be run
           assert:
             that: program.stat.exists and program.stat.isreg and program.stat.executable
-            fail_msg: "{{ command }} is not an executable file on {{ inventory_hostname }}. Put it on every head node, and allow it to run: chmod +x {{ command | quote }}"
+            fail_msg: "{{ command }} is not an executable file on {{ host }}. Put it on every {{ 'head node' if plan.has_head_node else 'host of a member' }}, and allow it to run: chmod +x {{ command | quote }}"
           when: command is match('/')
         - name: Write the script that takes a snapshot
           copy: { src: etcd-snapshot, dest: "{{ script }}", mode: "0755" }
+        - name: Write down how etcdctl reaches the member
+          etcdctl_environment: { dest: "{{ script }}.env" }
+          when: not plan.has_head_node
         - name: Set the command
           copy: { dest: "{{ script }}.command", content: "{{ command }}\n", mode: "0644" }
           register: command_set
@@ -53,7 +56,7 @@
           systemd_service: { name: "{{ unit }}.timer", daemon_reload: true, enabled: true, state: started }
 
     - name: Take the first snapshot
-      when: inventory_hostname in groups.headnode
+      when: not plan.has_head_node or host in groups.headnode
       block:
         - name: Look for a recent snapshot
           command:

@@ -46,6 +46,8 @@ const member = Type.Object({
 
 const schedule = Type.Object({
   unit: text('The systemd service that takes a snapshot.'),
+  host: Type.Optional(text('Without a head node: the host of a member whose schedule this is.')),
+  missingOn: Type.Optional(Type.Array(Type.String(), { description: 'The hosts of members that lack the schedule.' })),
   everyHours: Type.Integer(),
   keep: Type.Integer(),
   directory: Type.String(),

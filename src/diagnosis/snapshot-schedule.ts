@@ -3,10 +3,14 @@ import type { Probe } from '../core/host.ts';
 import { readCommand } from '../host/read-command.ts';
 import { SNAPSHOT_SCHEDULE } from '../host/scripts/snapshot-schedule.ts';
 
-/** The snapshots that the head nodes take by themselves (`quorate run schedule-snapshots`). */
+/** The snapshots that the head nodes or the hosts of the members take by themselves (`quorate run schedule-snapshots`). */
 export interface SnapshotSchedule {
   /** The systemd service that takes one. */
   readonly unit: string;
+  /** The host of a member on which this was found; absent for a head node. */
+  readonly host?: string | undefined;
+  /** The hosts of members that do not have the schedule. */
+  readonly missingOn?: string[] | undefined;
   readonly everyHours: number;
   /** How many are kept. */
   readonly keep: number;
@@ -36,6 +40,19 @@ export async function readSchedule(head: Probe, etcdCluster: string): Promise<Sc
     if (error instanceof Cancelled || !(error instanceof Failure)) throw error;
     return undefined;
   }
+}
+
+/**
+ * Combines what was found on the hosts of the members, by host. It describes a host on which something is wrong, if there is
+ * one, and has the newest snapshot of them all.
+ */
+export function combineSchedules(found: ReadonlyMap<string, ScheduleFound>): ScheduleFound {
+  const all = [...found].flatMap(([host, one]) => (typeof one === 'object' ? [{ ...one, host }] : []));
+  const shown = all.find(({ failure }) => failure) ?? all.find(({ isActive }) => !isActive) ?? all[0];
+  if (!shown) return undefined;
+  const missingOn = [...found.keys()].filter(name => !all.some(({ host }) => host === name));
+  const [last] = all.flatMap(one => one.last ?? []).toSorted((a, b) => b.takenMs - a.takenMs);
+  return last ? { ...shown, missingOn, last } : { ...shown, missingOn };
 }
 
 export function parseSchedule(output: string, etcdCluster: string): ScheduleFound {

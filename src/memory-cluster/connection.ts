@@ -34,6 +34,7 @@ const programs: Readonly<Record<string, Program>> = {
   ...{ kubectl: ([verb]) => (verb === 'drain' ? '' : unknown('command')), wall: () => '' },
   date: (_, { cluster }) => `${Math.floor(cluster.clock.now() / 1000)}\n`,
   'etcd-snapshot-kube-default': scheduledSnapshot,
+  'etcd-snapshot-etcd': scheduledSnapshot,
   true: () => '',
   whoami: () => 'root\n',
   hostname: (_, { machine }) => `${machine.address}\n`,

@@ -46,6 +46,7 @@ import { etcdRestoreCompare } from './etcd/restore/etcd_restore_compare.ts';
 import { etcdRestorePlan } from './etcd/restore/etcd_restore_plan.ts';
 import { etcdRestoreRecord } from './etcd/restore/etcd_restore_record.ts';
 import { etcdTestRestore } from './etcd/restore/etcd_test_restore.ts';
+import { etcdctlEnvironment } from './etcd/snapshots/etcdctl_environment.ts';
 import { waitForEtcd } from './etcd/wait_for_etcd.ts';
 import { waitForLearner } from './etcd/wait_for_learner.ts';
 import { waitForMember } from './etcd/wait_for_member.ts';
@@ -113,6 +114,7 @@ export const modules: readonly Module[] = [
   etcdRestartCheck,
   etcdPrepareRestore,
   etcdDiscardRestore,
+  etcdctlEnvironment,
   etcdRestore,
   etcdRestoreCompare,
   etcdRestorePlan,

@@ -75,7 +75,7 @@ export async function readRecords(
       disks
         ? snapshotStore(
             io,
-            [...new Set([...furtherFolders, ...snapshotFolders(subject.cluster, runs)])],
+            [...new Set([...furtherFolders, ...snapshotFolders(subject.cluster, runs), ...more])],
             undefined,
             disks,
           )

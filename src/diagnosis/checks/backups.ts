@@ -50,7 +50,7 @@ function notShared({ backups, nodes }: Evidence): readonly Finding[] {
   ];
 }
 
-function aboutSchedule({ snapshotSchedule: schedule, nowMs }: Evidence): readonly Finding[] {
+function aboutSchedule({ snapshotSchedule: schedule, nowMs, nodes }: Evidence): readonly Finding[] {
   if (schedule === undefined) return [];
   if (schedule === 'lost')
     return [
@@ -62,14 +62,16 @@ function aboutSchedule({ snapshotSchedule: schedule, nowMs }: Evidence): readonl
       },
     ];
   const { failure, isActive, unit, everyHours } = schedule;
-  const command = shellCommand(['systemctl', 'start', unit]);
+  const keeper = nodes.find(({ name }) => name === schedule.host);
+  const onKeeper = (...words: string[]): string => (keeper ? onNode(keeper, shellCommand(words)) : shellCommand(words));
+  const command = onKeeper('systemctl', 'start', unit);
   if (failure)
     return [
       {
         kind: 'snapshot-failed',
         text: `the scheduled snapshot of ${timeOf(failure.atMs)} failed: ${failure.why}. ${lastSnapshot(schedule)}`,
         command,
-        hint: `This takes one now. If it fails again, see why: journalctl -u ${unit}`,
+        hint: `This takes one now. If it fails again, see why: ${onKeeper('journalctl', '-u', unit)}`,
       },
     ];
   if (!isActive)
@@ -77,7 +79,16 @@ function aboutSchedule({ snapshotSchedule: schedule, nowMs }: Evidence): readonl
       {
         kind: 'snapshot-missed',
         text: `the schedule for snapshots is stopped. ${lastSnapshot(schedule)}`,
-        command: shellCommand(['systemctl', 'enable', '--now', `${unit}.timer`]),
+        command: onKeeper('systemctl', 'enable', '--now', `${unit}.timer`),
+      },
+    ];
+  if (schedule.missingOn?.length)
+    return [
+      {
+        kind: 'snapshot-missed',
+        text: `snapshots are scheduled, but not on ${schedule.missingOn.join(', ')}`,
+        command: scheduleAgain(schedule),
+        hint: 'If the schedule runs a program with each snapshot, add -e command=PROGRAM',
       },
     ];
   if (!isLate(schedule, nowMs)) return schedule.isOutdated ? [outdatedScript(schedule)] : [];
@@ -85,16 +96,18 @@ function aboutSchedule({ snapshotSchedule: schedule, nowMs }: Evidence): readonl
   return [{ kind: 'snapshot-missed', text, command }];
 }
 
-function outdatedScript({ everyHours, keep, directory }: SnapshotSchedule): Finding {
+function outdatedScript(schedule: SnapshotSchedule): Finding {
   return {
     kind: 'schedule-outdated',
     text: "the schedule's script is that of an earlier release, which can delete the last snapshot that has the data, and those of other clusters",
-    command: {
-      playbook: 'schedule-snapshots',
-      inputs: { every: String(everyHours), keep: String(keep), backup_dir: directory },
-    },
+    command: scheduleAgain(schedule),
   };
 }
 
 const lastSnapshot = ({ last }: SnapshotSchedule): string =>
   last ? `The last one is of ${timeOf(last.takenMs)}` : 'None has been taken yet';
+
+const scheduleAgain = ({ everyHours, keep, directory }: SnapshotSchedule) => ({
+  playbook: 'schedule-snapshots',
+  inputs: { every: String(everyHours), keep: String(keep), backup_dir: directory },
+});

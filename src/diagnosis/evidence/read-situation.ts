@@ -16,7 +16,7 @@ import { readSurvivorSnapshots } from '../backups/of-survivors.ts';
 import { disksOf } from '../backups/on-hosts.ts';
 import { nodesOf } from '../finding.ts';
 import type { PlacedCluster, Situation } from '../situation.ts';
-import { readSchedule } from '../snapshot-schedule.ts';
+import { combineSchedules, readSchedule } from '../snapshot-schedule.ts';
 import { etcdctlCertificate, examineApiServer, isOfMember, whyCannotAsk } from './clients.ts';
 import { type Records, readHistory } from './history.ts';
 import { overWindow, type Reading, readAllMetrics } from './metrics.ts';
@@ -111,7 +111,12 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
 
   // What needs the nodes.
   const lock = locks?.lock ?? records.runningRun;
-  const [snapshotSchedule] = await schedules;
+  const keepers = states.filter(node => node.report && ownNodes.includes(node.name)).map(node => node.name);
+  const readOnMember = async (host: Probe) => [host.name, await readSchedule(host, name)] as const;
+  const keptByMembers = !platform.traits.has_head_node && platform.procedures.includes('schedule-snapshots');
+  const snapshotSchedule = keptByMembers
+    ? combineSchedules(new Map(await nodes.onEach(keepers, readOnMember)))
+    : (await schedules)[0];
   const examined = nodes.states(site).flatMap(node => (node.report ? [node.name] : []));
   const disks = platform.traits.has_head_node
     ? undefined

@@ -79,6 +79,7 @@ const returns = Type.Object({
   silent: nodes('For `restore-cluster`: those that do not.'),
   etcd_cluster: Type.String({ description: 'The name of the cluster.' }),
   platform: Type.String({ description: 'What starts and stops the members, such as `bcm`.' }),
+  has_head_node: Type.Boolean({ description: 'True if a head node controls the cluster.' }),
   steps: clusterDescription.properties.steps,
   install_hint: Type.String({ description: 'How to install another version of etcd on the nodes of the members.' }),
   address_hints: Type.Record(Type.String(), Type.String(), {
@@ -127,7 +128,7 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
       (platformOf(probe.cluster).traits.has_head_node ? siteFromInventory(probe) : await describeCluster(probe));
     const unsupported = whyUnsupported(given.of, site.platform);
     if (unsupported !== undefined) throw new Failure('condition-not-met', unsupported);
-    const { steps, advice } = platformOf(site);
+    const { steps, advice, traits } = platformOf(site);
     const stopped = given.of === 'restore-cluster' && site.nodes.length === 0 ? await hostsWithData(probe) : [];
     const asked = nodesToAsk(probe, { ...given, former_nodes: [...given.former_nodes, ...stopped] }, site);
     // Without a cluster, only the nodes that answer can tell what is left of it.
@@ -161,6 +162,7 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
       etcd_cluster: probe.cluster.name,
       platform: site.platform,
       steps,
+      has_head_node: traits.has_head_node,
       install_hint: advice.install(status.member_nodes.toSorted()),
       address_hints: Object.fromEntries(
         [...site.nodes, ...given.nodes].map(node => [node, advice.correctAddress(node)]),

@@ -6,8 +6,8 @@ import { CONTROL_PLANE, describeUnits, isRunByOthers } from './describe.ts';
 import { systemdSteps } from './manual-steps.ts';
 import { etcdAsUnit } from './unit.ts';
 
-/** These need a head node that provisions nodes, keeps a schedule, or manages Kubernetes. */
-const UNAVAILABLE: readonly Procedure[] = ['replace-online-member', 'schedule-snapshots', 'update-api-servers'];
+/** These need a head node that provisions nodes or manages Kubernetes. */
+const UNAVAILABLE: readonly Procedure[] = ['replace-online-member', 'update-api-servers'];
 
 /** The unit `etcd` runs each member, with nothing above systemd. */
 export const systemd: Platform = {

@@ -1,0 +1,55 @@
+import { Failure } from '../../../core/failure.ts';
+import { shellCommand } from '../../../core/manual-steps.ts';
+import { converge } from '../../../core/module.ts';
+import { Type } from '../../../core/schema.ts';
+import { accessOf } from '../../../etcd/client/access.ts';
+import { type Client, openClient } from '../../../etcd/client/client.ts';
+import { PATH } from '../../paths.ts';
+
+const params = Type.Object(
+  { dest: Type.String({ ...PATH, description: 'The file to write.' }) },
+  { additionalProperties: false },
+);
+
+const returns = Type.Object({});
+
+export const etcdctlEnvironment = converge<typeof params, typeof returns, string>({
+  name: 'etcdctl_environment',
+  summary: "Writes a shell file with the variables by which etcdctl reaches the host's own member.",
+  description:
+    'This is for scripts that run without quorate. The file exports `ETCDCTL_ENDPOINTS`, the certificates and the login, and sets `etcdctl` to the program. Only its owner can read it.',
+  params,
+  returns,
+  examples: [{ title: 'For a script', yaml: '- etcdctl_environment:\n    dest: /root/etcdctl.env' }],
+  guarded: false,
+  ofHost: true,
+  async observe(probe, { dest }) {
+    const client = await openClient(probe, accessOf(probe));
+    if (client.endpoints.length === 0) throw new Failure('task-failed', `${probe.name} has no etcd`);
+    const state = textFor(client);
+    if (new TextDecoder().decode(await probe.readFile(dest)) === state) return { kind: 'same', state, result: {} };
+    return { kind: 'differs', state, changes: [{ what: dest, after: `etcdctl reaches ${client.endpoints[0]}` }] };
+  },
+  risks: () => [],
+  async apply(host, { dest }, text) {
+    await host.writeFile(dest, new TextEncoder().encode(text), 0o600);
+    return undefined;
+  },
+  settleMs: () => 0,
+});
+
+/** etcdctl takes a snapshot only from a single endpoint. */
+function textFor({ etcdctl, endpoints: [endpoint], tls, login }: Client): string {
+  const variables = {
+    ETCDCTL_API: '3',
+    ETCDCTL_ENDPOINTS: endpoint,
+    ETCDCTL_CACERT: tls.cacert,
+    ETCDCTL_CERT: tls.cert,
+    ETCDCTL_KEY: tls.key,
+    ...login,
+  };
+  const exports = Object.entries(variables).flatMap(([name, value]) =>
+    value === undefined ? [] : [`export ${name}=${shellCommand([value])}\n`],
+  );
+  return `etcdctl=${shellCommand([etcdctl])}\n${exports.join('')}`;
+}

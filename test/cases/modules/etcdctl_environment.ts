@@ -1,0 +1,13 @@
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
+import { environment } from '../../support/etcd-answers.ts';
+
+export const cases: readonly ModuleCase[] = [
+  {
+    name: 'a host on which etcdctl cannot be used',
+    params: { dest: '/root/etcdctl.env' },
+    hosts: {
+      node001: { answers: Object.fromEntries(Object.keys(environment('node001')).map(line => [line, { code: 1 }])) },
+    },
+    expect: { failure: { code: 'task-failed', message: /environment module .* cannot be used/ } },
+  },
+];
