@@ -1,6 +1,8 @@
 // Random events put the identity of the data in doubt, and a person then types whatever quorate advises.
 // QUORATE_SEEDS=1-500 tries more seeds.
+
 import { describe, expect, test } from 'vitest';
+import { saveSnapshot } from '../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import {
   bringBack,
@@ -29,7 +31,7 @@ interface Trial {
   readonly nodes: readonly [string, string, string];
   /** The keys that the user's cluster has acknowledged. */
   readonly precious: string[];
-  typeRun(playbook: string, inputs?: Record<string, string | number>, allow?: string[]): Promise<Step['run']>;
+  typeRun(playbook: string, inputs?: Record<string, string | number | boolean>, allow?: string[]): Promise<Step['run']>;
 }
 
 /** The data of a majority are lost or hidden while the third member is away. */
@@ -55,6 +57,14 @@ async function restoreBesideOldMembers({ cluster, nodes: [kept, ...lost], precio
   bringBack(cluster, ...lost);
 }
 
+/** The same snapshot is restored again after a further write, which only `--allow newer-data` may discard. */
+async function restoreTwice({ cluster, precious, typeRun }: Trial) {
+  const inputs = { nodes: VOTERS.join(), snapshot: saveSnapshot(cluster), despite_quorum: true };
+  await typeRun('restore-cluster', inputs, ['quorum-lost', 'unseen']);
+  if (cluster.write()) precious.push(...cluster.acknowledged.slice(-1));
+  expect((await typeRun('restore-cluster', inputs, ['quorum-lost', 'unseen']))?.outcome).not.toBe('done');
+}
+
 /** Events that leave all data where they are. Any of them can come before one of `BLOWS`. */
 const CONFUSIONS: Record<string, { notOnBcm?: true; happen(trial: Trial): unknown }> = {
   'a package starts an etcd': { notOnBcm: true, happen: ({ cluster }) => startDebianEtcd(cluster, 'node005') },
@@ -75,6 +85,7 @@ const BLOWS: Record<string, (trial: Trial) => unknown> = {
   'two empty members are started with start-member': loseMajority(emptyDisk, 'by start-member'),
   'two members start without their mounts': loseMajority(unmountDisk, 'by itself'),
   'old members return after a restore': restoreBesideOldMembers,
+  'a restore is repeated': restoreTwice,
 };
 
 const FOREIGN = databaseAt(500, 'another cluster');

@@ -319,7 +319,7 @@ const BY_SIZE: Readonly<Record<string, (members: MemberCount) => Row | undefined
     prepare: async stage => ({ snapshot: await saveSnapshot(stage) }),
     end: 'nothing to do',
   }),
-  'schedule-snapshots': () => ({ seconds: 15, platforms: ['bcm'] }),
+  'schedule-snapshots': () => ({ seconds: 15, platforms: ['bcm', 'systemd'] }),
   'move-leader': moveLeader,
   'start-member': startMember,
   'update-peer-url': members => ({
