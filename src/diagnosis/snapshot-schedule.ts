@@ -8,9 +8,9 @@ export interface SnapshotSchedule {
   /** The systemd service that takes one. */
   readonly unit: string;
   /** The host of a member on which this was found; absent for a head node. */
-  readonly host?: string | undefined;
+  readonly host?: string;
   /** The hosts of members that do not have the schedule. */
-  readonly missingOn?: string[] | undefined;
+  readonly missingOn?: string[];
   readonly everyHours: number;
   /** How many are kept. */
   readonly keep: number;
