@@ -78,6 +78,8 @@ describe('quorate doc', () => {
     [['add-member', '--snippet'], /^quorate run add-member -e node=NODE$/],
     [['preflight', '--snippet'], /^quorate run preflight$/],
     [['mine.yml', '--snippet'], /^# secret, asked for at the terminal: token\nquorate run mine\.yml -e node=NODE$/],
+    [['rolling'], /No entry is called rolling.*rolling-restart/s],
+    [['restarts'], /api_server .*Starts, stops or restarts/s],
   ])('%j', async (words, says) => {
     const { exitCode, stdout, stderr } = await doc(...words);
     expect(stdout).toMatch(says);
