@@ -255,7 +255,7 @@ export class Machine implements EtcdHost {
     if (missing !== undefined) return `open ${missing}: no such file or directory`;
     const rejected = whyRejected(flags, []);
     if (rejected !== undefined) return `error verifying flags, ${rejected}`;
-    const [taken] = flags.get('listen-metrics-urls')?.match(/[\d.]+:23(79|80)\b/) ?? [];
+    const [taken] = flags.get('listen-metrics-urls')?.match(/[\d.]{7,15}:23(79|80)\b/) ?? [];
     if (taken !== undefined) return `listen tcp ${taken}: bind: address already in use`;
     const paths = dataPaths(flags);
     const directory = this.disk.find(paths.directory) ?? this.disk.find(posix.dirname(paths.directory));

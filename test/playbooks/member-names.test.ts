@@ -3,11 +3,13 @@ import { expect, test } from 'vitest';
 import { stageOn } from '../support/memory-cluster/runs.ts';
 import { healthyAtEnd, prepare, titleOf } from './scenario.ts';
 import { usualScenarios } from './scenarios.ts';
-import { clusterFor } from './staged.ts';
+import { clusterFor, runsOn } from './staged.ts';
 
 const ROLE = 'configurationoverlay; use kube-default-etcd; roles; use etcd::host';
 
-test.each(usualScenarios.map(scenario => [titleOf(scenario), scenario] as const))('%s', async (_, scenario) => {
+const underBcm = usualScenarios.filter(scenario => runsOn(scenario, 'bcm'));
+
+test.each(underBcm.map(scenario => [titleOf(scenario), scenario] as const))('%s', async (_, scenario) => {
   const cluster = await clusterFor(scenario);
   await cluster.cmsh(`${ROLE}; set membername etcd-$hostname; commit`);
   await cluster.pass(90);

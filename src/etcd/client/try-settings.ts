@@ -63,7 +63,7 @@ async function unknownFlag(probe: Probe, program: string, name: string): Promise
 /** Returns the flags that etcd's help lists, each with its default and its description. */
 async function readFlags(probe: Probe, program: string): Promise<ReadonlyMap<string, string>> {
   const { stdout, stderr } = await probe.read(readCommand([program, '--help']));
-  const entries = `${stdout}\n${stderr}`.matchAll(/^\s+--([\w-]+)(.*)\n\s*(.*)/gm);
+  const entries = `${stdout}\n${stderr}`.matchAll(/^[ \t]{1,8}--([\w-]+)((?: .*)?)\n[ \t]{0,16}(.*)/gm);
   return new Map(
     [...entries].map(([, name = '', usual, about]) => [name, `etcd's help has --${name}${usual}: ${about}`]),
   );
