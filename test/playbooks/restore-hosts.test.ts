@@ -2,7 +2,14 @@
 import { describe, expect, test } from 'vitest';
 import { saveSnapshot } from '../../src/memory-cluster/by-hand.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { bringBack, emptyDisk, foundEmptyMajority, takeAway } from '../../src/memory-cluster/events.ts';
+import {
+  bringBack,
+  emptyDisk,
+  foundEmptyMajority,
+  startDebianEtcd,
+  startStrayCluster,
+  takeAway,
+} from '../../src/memory-cluster/events.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';
 import { servingClusters } from '../../src/memory-cluster/whereabouts.ts';
 import { followAdvice } from '../identity/operator.ts';
@@ -136,4 +143,16 @@ test('the advice names a replaced host that is off and is listed for an API serv
   await cluster.pass(90);
   const { typed } = await followAdvice(cluster);
   expect(typed.find(step => step.includes('restore-cluster'))).toMatch(/-e lost=node005 .*→ done$/);
+});
+
+test('a stray etcd does not stop a restore between two nodes', async () => {
+  const cluster = await memoryCluster({ voters: 3, platform: 'systemd', version: '3.5.16' });
+  cluster.write();
+  startStrayCluster(cluster, 'node004');
+  startDebianEtcd(cluster, 'node005');
+  await cluster.pass(10);
+  const inputs = { nodes: THREE, snapshot: saveSnapshot(cluster), despite_quorum: true };
+  const { events } = await runOn(cluster, 'restore-cluster', inputs, RESTORING);
+  expect(events.filter(event => event.type === 'ended' && event.status === 'failed')).toEqual([]);
+  expect(servingClusters(cluster)).toContainEqual(expect.objectContaining({ nodes: THREE, missing: [] }));
 });

@@ -110,8 +110,11 @@ async function readChosen(
   survey: Survey,
   attempts: Attempts,
 ): Promise<ClusterView> {
-  if (survey.choice.kind === 'undecided')
-    throw undecidedFailure(survey.choice.candidates, { ...probe.caller, cluster: probe.cluster });
+  if (survey.choice.kind === 'undecided') {
+    const { candidates } = survey.choice;
+    if (await isHalfRestored(probe, access, candidates)) throw besideStrangers(undefined, []);
+    throw undecidedFailure(candidates, { ...probe.caller, cluster: probe.cluster });
+  }
   const hosts = chosenCluster(survey)?.hosts ?? [];
   const strangers = runningStrangers(survey);
   const ends = await settleWithin(0, attempts, hosts, probe);
@@ -124,6 +127,17 @@ async function readChosen(
     others.length > 0 ? noneAnswers(probe, others, whereToAsk(probe, access)) : undefined,
     strangers,
   );
+}
+
+/** While a restore replaces the data, some hosts have the old cluster and some the new one. Whichever is meant, it has no quorum. */
+async function isHalfRestored(
+  probe: Probe,
+  access: ClusterAccess,
+  clusters: readonly FoundCluster[],
+): Promise<boolean> {
+  const { restore } = await readKnownCluster(probe, access);
+  const isStopped = clusters.every(({ servingHosts }) => servingHosts.length === 0);
+  return isStopped && clusters.some(({ id }) => id === restore?.clusterId);
 }
 
 function besideStrangers(failure: Failure | undefined, strangers: readonly FoundCluster[]): Failure {
