@@ -10,15 +10,17 @@ const check = process.argv.includes('--check');
 
 // The other generated files depend on the list of rules, so what makes them is imported after it is written.
 if (!check) await write('src/lint/rules.ts', rulesModule(await readRuleExports()));
-const { compiledConfigValidator, compiledValidators, configValidatorTypes, validatorTypes } = await import(
+const { compiledValidator, compiledValidators, separateValidators, typesOfValidator, validatorTypes } = await import(
   './validators.ts'
 );
 const { committedFiles, readWritten } = await import('./generated-files.ts');
 
 await write('src/generated/validators.js', await compiledValidators(modules));
 await write('src/generated/validators.d.ts', validatorTypes);
-await write('src/generated/config-validator.js', await compiledConfigValidator());
-await write('src/generated/config-validator.d.ts', configValidatorTypes);
+for (const validator of separateValidators) {
+  await write(`src/generated/${validator.file}.js`, await compiledValidator(validator));
+  await write(`src/generated/${validator.file}.d.ts`, typesOfValidator(validator.name));
+}
 
 const committed = committedFiles(modules, await readWritten());
 const stale: string[] = [];

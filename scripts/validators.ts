@@ -6,6 +6,7 @@ import { build } from 'esbuild';
 import type { Module } from '../src/core/module.ts';
 import { inventorySchema } from '../src/language/inventory/inventory-schema.ts';
 import { configSchema } from '../src/lint/config-schema.ts';
+import { testFileSchema } from '../src/playbook-tests/schema.ts';
 import { checker, plainSchema, schemaCompiler } from '../src/sdk/custom/params.ts';
 
 /** With every schema added under the name it is exported by: a module's own, and `inventory`. */
@@ -16,17 +17,22 @@ export function schemasOf(modules: readonly Module[]): Ajv2020 {
   return ajv;
 }
 
-export const configValidatorTypes = `import type { Validate } from '../core/validate.ts';
-export declare const validateConfig: Validate;
-`;
+/** Validators that have a file of their own, because few commands need them. */
+export const separateValidators = [
+  { file: 'config-validator', name: 'validateConfig', schema: configSchema },
+  { file: 'test-validator', name: 'validateTests', schema: testFileSchema },
+];
 
-/** The same for the configuration of lint, by itself: it is loaded only where there is one. */
-export async function compiledConfigValidator(): Promise<string> {
+export async function compiledValidator({ name, schema }: (typeof separateValidators)[number]): Promise<string> {
   const ajv = schemaCompiler();
-  ajv.addSchema({ ...plainSchema(configSchema), $id: 'config' });
-  const code = standalone.default(ajv, { config: 'config' });
-  return bundled(`${code}\n${checkerSource}\nexport const validateConfig = checker(config);\n`, 'validateConfig');
+  ajv.addSchema({ ...plainSchema(schema), $id: 'root' });
+  const code = standalone.default(ajv, { root: 'root' });
+  return bundled(`${code}\n${checkerSource}\nexport const ${name} = checker(root);\n`, name);
 }
+
+export const typesOfValidator = (name: string): string => `import type { Validate } from '../core/validate.ts';
+export declare const ${name}: Validate;
+`;
 
 export const validatorTypes = `import type { Validators } from '../core/validate.ts';
 export declare const validators: Validators;

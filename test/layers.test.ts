@@ -49,10 +49,11 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'lab',
   ],
   stage: ['core', 'host', 'platforms', 'diagnosis', 'runner', 'lab', 'memory-cluster'],
+  'playbook-tests': ['core', 'generated', 'host', 'language', 'etcd', 'platforms', 'lab', 'memory-cluster', 'stage'],
   'cli/output': ['core'],
   cli: [
     ...['core', 'compatibility', 'generated', 'host', 'language', 'etcd', 'platforms', 'diagnosis'],
-    ...['modules', 'lint', 'runner', 'sdk', 'lab', 'memory-cluster', 'stage', 'cli'],
+    ...['modules', 'lint', 'runner', 'sdk', 'lab', 'memory-cluster', 'stage', 'playbook-tests', 'cli'],
   ],
   'api.ts': ['core', 'host', 'sdk'],
   'testing.ts': ['sdk'],
@@ -258,6 +259,8 @@ const ofPlatforms: Readonly<Record<string, readonly string[]>> = {
   // The practice cluster, the in-memory cluster and the demo build one.
   'memory-cluster/': PLATFORM_NAMES,
   'stage/': PLATFORM_NAMES,
+  'playbook-tests/cases.ts': ['bcm'],
+  'cli/test/on-lab.ts': PLATFORM_NAMES,
   'lab/': PLATFORM_NAMES,
   'cli/commands/lab.ts': PLATFORM_NAMES,
   'cli/commands/demo.ts': PLATFORM_NAMES,

@@ -209,7 +209,7 @@ export function createProgram(argv: readonly string[], io: Io) {
   const make = top.command('new').description('create a playbook, a role or a custom module from a template');
   make
     .command('playbook')
-    .description('create a playbook that runs as it is')
+    .description('create a small playbook for etcd, and its test')
     .argument('<name>')
     .option('--folder <folder>', 'folder to write it to', '.')
     .action(async (name, options) => {
@@ -235,13 +235,21 @@ export function createProgram(argv: readonly string[], io: Io) {
       code = await newModule(io, name, options.folder);
     });
 
-  top
-    .command('test')
-    .description('run the tests of custom modules')
-    .argument('[path...]', 'test files, or folders with tests', ['modules'])
-    .action(async paths => {
+  withOptions(top.command('test'), { modules, vaultPasswordFile: playbookOptions.vaultPasswordFile })
+    .description('run the tests of playbooks on an in-memory cluster, and those of custom modules')
+    .argument('[path...]', 'test files, or folders with tests (default: all *.test.yml below this folder, and modules)')
+    .option('--name <name>', 'run only the test with this name')
+    .option('--trial <trial>', 'run only these trials: systemd, systemd/3, or systemd/3/kill-4 as a failure prints it')
+    .option('--lab', 'run each test on a practice cluster, with the real programs; needs root')
+    .addOption(
+      new Option('--format <format>', 'format of the results')
+        .choices(['human', 'junit'] as const)
+        .default('human' as const),
+    )
+    .option('--output <file>', 'with --format junit: write the results to this file, and show them as text too')
+    .action(async (paths, options) => {
       const { testCommand } = await import('./commands/test.ts');
-      code = await testCommand(io, paths);
+      code = await testCommand(io, paths, options);
     });
 
   withOptions(top.command('schema'), { modules })

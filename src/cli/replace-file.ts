@@ -1,7 +1,17 @@
 import { realpathSync } from 'node:fs';
-import { chmod, chown, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { chmod, chown, mkdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { Io } from './io.ts';
+
+/** Creates the folder of the file, too. Returns the reason if it could not be written. */
+export async function writeReport(io: Io, path: string, report: string): Promise<string | undefined> {
+  try {
+    await mkdir(dirname(resolve(io.cwd, path)), { recursive: true });
+  } catch {
+    return `the folder ${dirname(path)} cannot be created`;
+  }
+  return replaceFile(io, path, report);
+}
 
 /**
  * Replaces a file atomically, and keeps its mode and, if permitted, its owner. A symbolic link stays a link. Anything

@@ -121,6 +121,7 @@ export const codes = {
     'A notice: with `semantics: ansible`, the playbook could do something else. It changes no exit code.',
   // Configuring lint
   'invalid-config': 'The lint configuration `quorate.yml` or a baseline is not valid.',
+  'invalid-test': 'A file of tests, `NAME.test.yml`, is not valid.',
   'invalid-ignore':
     'A `# quorate-ignore` comment has no reason, names a code that does not exist, or stands at a file that cannot be parsed.',
   'unused-ignore': 'A `# quorate-ignore` comment matches no finding.',

@@ -16,7 +16,8 @@ function writingHost({ record }: Lab): HostRecord {
 
 const unit = 'quorate-writer.service';
 const directory = '/var/lib/quorate-writer';
-const log = `${directory}/acknowledged`;
+/** The file on the head node that lists the acknowledged writes. */
+export const WRITER_LOG = `${directory}/acknowledged`;
 const reportFile = `${directory}/report.json`;
 const program = ['/opt/quorate-node', '/opt/quorate/dist/writer.js'];
 
@@ -33,7 +34,7 @@ export async function startWriter(lab: Lab): Promise<string> {
     ...[...program, 'run', ...(await writerArguments(lab))],
   ]);
   const deadlineMs = lab.machine.nowMs() + 10_000;
-  while ((await runIn(lab, head, ['test', '-s', log])).exitCode !== 0) {
+  while ((await runIn(lab, head, ['test', '-s', WRITER_LOG])).exitCode !== 0) {
     if (lab.machine.nowMs() > deadlineMs || !(await isWriting(lab))) {
       throw new LabProblem(
         'failed',
@@ -52,7 +53,7 @@ export async function stopWriter(lab: Lab): Promise<WriteReport | undefined> {
   await mustIn(lab, head, ['sh', '-c', `systemctl stop ${unit} 2>/dev/null || true`]);
   const text = await runIn(lab, head, ['cat', reportFile]);
   if (text.exitCode === 0 && text.stdout.trim() !== '') return JSON.parse(text.stdout);
-  if ((await runIn(lab, head, ['test', '-s', log])).exitCode === 0) return undefined;
+  if ((await runIn(lab, head, ['test', '-s', WRITER_LOG])).exitCode === 0) return undefined;
   throw new LabProblem(
     'usage',
     'no client was started that writes',
@@ -99,5 +100,5 @@ async function writerArguments(lab: Lab): Promise<string[]> {
   const endpoints = nodes.map(host => clientUrlOf(lab.record, host));
   const etcdctl = `${etcdBinDirectory(lab.record.etcdVersion)}/etcdctl`;
   const cluster = ['--endpoints', endpoints.join(','), ...tlsOptions(lab.record, writingHost(lab))];
-  return [...cluster, '--log', log, '--prefix', prefix.trim(), '--etcdctl', etcdctl];
+  return [...cluster, '--log', WRITER_LOG, '--prefix', prefix.trim(), '--etcdctl', etcdctl];
 }

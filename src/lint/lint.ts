@@ -43,6 +43,8 @@ export interface LintOptions extends ReadOptions {
   readonly include?: () => void;
   /** Within `limited`: true if there is time for another file. By default, each file has a time limit of its own. */
   readonly hasTime?: () => boolean;
+  /** Returns the findings about a file of tests, and undefined for any other file. */
+  readonly checkTests?: (source: Source) => Promise<readonly Diagnostic[]> | undefined;
   /** Called with each valid playbook and its `planText`. */
   readonly planned?: (path: string, plan: string) => void;
 }
@@ -183,6 +185,8 @@ export class Linter {
     if (options.isFound?.(path) && isOfMolecule(path) && options.passOver?.({ path, text: '' })) return undefined;
     if (options.isOutside?.(path)) return judge({ diagnostics: [leftOutside(path)] }, path, 'part', options);
     const { node, source, diagnostics = [] } = options.files.get(path) ?? {};
+    const ofTests = source && options.checkTests?.(source);
+    if (ofTests) return ofTests;
     if (source && options.passOver?.({ path, text: source.text, node })) return undefined;
     if (node && isGalaxyRequirements(path, node)) return diagnostics;
     const part = node && rolePartAt(path, node);

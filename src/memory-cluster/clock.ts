@@ -6,11 +6,16 @@ export const BEGIN_MS = Date.UTC(2030, 0, 1);
 /** Time passes only while a run or a test sleeps. In between the cluster stands still, whatever it has scheduled. */
 export class ClusterClock implements Clock {
   readonly #clock: VirtualClock;
+  readonly #realWork = new Set<Promise<unknown>>();
   #sleepers = 0;
   #resume = (): void => {};
 
   constructor(nowMs: number) {
     this.#clock = new VirtualClock(nowMs, async () => {
+      while (this.#realWork.size > 0) {
+        await Promise.allSettled(this.#realWork);
+        await new Promise(setImmediate);
+      }
       if (this.#sleepers > 0) return;
       await new Promise<void>(resolve => {
         this.#resume = resolve;
@@ -32,6 +37,12 @@ export class ClusterClock implements Clock {
     } finally {
       this.#sleepers -= 1;
     }
+  }
+
+  /** Lets no time pass during real work, such as reading a file of this machine. */
+  standStill<T>(work: Promise<T>): Promise<T> {
+    this.#realWork.add(work);
+    return work.finally(() => this.#realWork.delete(work));
   }
 
   /** For the cluster's own work, which does not make time pass. */

@@ -120,7 +120,7 @@ export const faults: Readonly<Record<string, Fault>> = {
   'with a full disk': {
     platforms: MACHINES,
     strike: (stage, node) => stage.setFull(node, true),
-    advice: /node002.*full|full.*node002/,
+    advice: /node002.{0,300}full|full.{0,300}node002/,
     repair: (stage, node) => ({ node, shownAs: ['disk-full'], apply: () => stage.setFull(node, false) }),
   },
   'cut off': {

@@ -87,11 +87,13 @@ export function memoryStage(cluster: MemoryCluster, runOn: RunOn): Stage {
     noise: [],
     backupDirectory: platform.backupDirectory,
     dataDirectory: node => platform.dataDirectory(cluster.machine(node)),
+    unitFolder: node => cluster.machine(node).unitFolders[0] ?? '',
     peerUrl: node => peerUrlOf(cluster, node),
     run,
     status: () => statusOn(cluster),
     type,
     exec,
+    writeFile: async (host, path, text) => cluster.machine(host).disk.writeText(path, text),
     etcdctl,
     configured: async () => platform.configured(cluster),
     async launchOf(node) {

@@ -50,6 +50,8 @@ export interface Stage {
   readonly noise: readonly FindingKind[];
   readonly backupDirectory: string;
   dataDirectory(node: string): string;
+  /** The folder from which systemd reads the units of the node. */
+  unitFolder(node: string): string;
   peerUrl(node: string): string;
 
   // quorate.
@@ -63,6 +65,8 @@ export interface Stage {
   // Other eyes and hands than quorate's.
 
   exec(host: string, argv: readonly string[]): Promise<Finished>;
+  /** Creates the directory of the file, too. */
+  writeFile(host: string, path: string, text: string): Promise<void>;
   /** Asks the member on `node`. */
   etcdctl(node: string, words: readonly string[]): Promise<Finished>;
   configured(): Promise<Configured>;

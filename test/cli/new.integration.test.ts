@@ -1,4 +1,4 @@
-// What `quorate new` writes is used at once, as it is: linted, run in check mode, and not written over.
+// What `quorate new` writes is used at once, as it is: linted, tested or run in check mode, and not written over.
 import { chmod, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -14,27 +14,25 @@ afterEach(() => here.remove());
 const text = (file: string) => readFile(join(here.folder, file), 'utf8');
 
 describe('quorate new playbook', () => {
-  test('writes one that lints clean and runs in check mode, and says how', async () => {
+  test('writes one that lints clean and passes its test, and says how', async () => {
     const made = await here.quorate('new', 'playbook', 'check-disks');
-    expect(made).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^check-disks\.yml\nhosts\.yml\n/) });
+    expect(made.stdout).toMatch(/^check-disks\.yml\ncheck-disks\.test\.yml\nhosts\.yml\n/);
     const commands = [...made.stdout.matchAll(/^quorate (.*?) {2,}/gm)].map(([, words = '']) => words.split(' '));
-    expect(commands.map(([command]) => command)).toEqual(['lint', 'run', 'run']);
-    const [lint = [], check = []] = commands;
-    expect((await here.quorate(...lint)).stdout).toBe('1 file checked: 0 errors, 0 warnings');
-    expect((await here.quorate('lint', '.')).stdout).toBe('2 files checked: 0 errors, 0 warnings');
-    expect(await here.quorate(...check)).toMatchObject({
-      exitCode: 0,
-      stdout: expect.stringMatching(/\/tmp\/check-disks is new on localhost[\s\S]*1 change would be made/),
-    });
-    await here.write('check-disks.yml', (await text('check-disks.yml')).replace('made.changed', 'made.chnged'));
-    expect(await here.quorate(...lint)).toMatchObject({ exitCode: 3, stderr: expect.stringContaining('`changed`') });
+    expect(commands.map(([command]) => command)).toEqual(['lint', 'test', 'run']);
+    const [lint = [], tests = []] = commands;
+    expect((await here.quorate(...lint)).stdout).toBe('2 files checked: 0 errors, 0 warnings');
+    expect((await here.quorate('lint', '.')).stdout).toBe('3 files checked: 0 errors, 0 warnings');
+    expect((await here.quorate('run', 'check-disks.yml', '-i', 'hosts.yml', '--syntax-check')).exitCode).toBe(0);
+    expect((await here.quorate(...tests)).stdout).toContain('3 tests: 3 passed, 0 failed');
+    await here.write('check-disks.yml', (await text('check-disks.yml')).replace('away_from:', 'to:'));
+    expect((await here.quorate(...tests)).exitCode).toBe(4);
   });
 
   test('in a folder beside an inventory that is there, which it leaves as it is', async () => {
     await here.write('ops/hosts.yml', 'all:\n  hosts:\n    a: {}\n');
     const made = await here.quorate('new', 'playbook', 'check-disks.yml', '--folder', 'ops');
     expect(made.stdout).toMatch(
-      /^ops\/check-disks\.yml\n\n[\s\S]*run ops\/check-disks\.yml -i ops\/hosts\.yml --check/,
+      /^ops\/check-disks\.yml\nops\/check-disks\.test\.yml\n\n[\s\S]*run ops\/check-disks\.yml -i ops\/hosts\.yml --check/,
     );
     expect(await text('ops/hosts.yml')).toMatch(/a: \{\}/);
   });
@@ -43,7 +41,7 @@ describe('quorate new playbook', () => {
     await here.write('bin/cmsh', '#!/bin/sh\nexit 1\n');
     await chmod(join(here.folder, 'bin/cmsh'), 0o755);
     const made = await here.quorate('new', 'playbook', 'check-disks');
-    expect(made.stdout).toMatch(/^check-disks\.yml\n\n[\s\S]*run check-disks\.yml --check/);
+    expect(made.stdout).toMatch(/^check-disks\.yml\ncheck-disks\.test\.yml\n\n[\s\S]*run check-disks\.yml --check/);
   });
 
   test.each([

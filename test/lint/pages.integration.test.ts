@@ -112,7 +112,8 @@ describe.each(['docs/lint/linting.md', 'docs/lint/ci.md'])('%s', async page => {
     await writeFile(join(folder, said), text);
   }
 
-  test.each(blocks.filter(({ kind }) => kind !== 'file').map(block => [block.kind, block] as const))(
+  // test/playbook-tests/program.integration.test.ts runs the job.
+  test.each(blocks.filter(({ kind }) => !['file', 'job'].includes(kind)).map(block => [block.kind, block] as const))(
     '%s',
     async (kind, { said, text }) => {
       if (isRunner(kind)) {

@@ -4,16 +4,13 @@ import { API_SERVER_UNIT, etcdServersOn } from '../../src/memory-cluster/api-ser
 import type { MemoryCluster } from '../../src/memory-cluster/cluster.ts';
 import type { Disk } from '../../src/memory-cluster/disk.ts';
 import { idOf } from '../../src/memory-cluster/etcd.ts';
+import { keptWrites } from '../../src/memory-cluster/writes.ts';
 import type { Assets } from '../support/losses.ts';
 
-export function assetsOf({ acknowledged, healthyVoters, machines }: MemoryCluster): Assets {
-  const stored = machines.flatMap(({ data }) => data?.database ?? []);
-  const isHeld = (key: string): boolean =>
-    healthyVoters.length > 0
-      ? healthyVoters.every(({ data }) => data.database.keys.has(key))
-      : stored.some(({ keys }) => keys.has(key));
+export function assetsOf(cluster: MemoryCluster): Assets {
+  const { healthyVoters } = cluster;
   return {
-    keys: acknowledged.filter(isHeld),
+    keys: keptWrites(cluster),
     voters: new Map(healthyVoters.map(server => [idOf(server), server.host.name])),
     clusters: new Set(healthyVoters.map(({ data }) => data.log.clusterId)).size,
   };

@@ -1,5 +1,4 @@
-import { mkdir } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { type Diagnostic, hasErrors } from '../../core/diagnostic.ts';
 import { withEscapes } from '../../core/visible.ts';
 import { BASELINE, noConfig } from '../../lint/config.ts';
@@ -130,6 +129,7 @@ async function show(io: Io, options: LintCommandOptions, checked: Checked, maxWa
     });
     if (output === undefined) io.out.write(report, format === 'github' ? 'workflow-commands' : undefined);
     else {
+      const { writeReport } = await import('../replace-file.ts');
       const why = await writeReport(io, output, report);
       if (why !== undefined)
         return misused(io, `${output} cannot be written: ${why}`, 'name another file with --output');
@@ -138,17 +138,6 @@ async function show(io: Io, options: LintCommandOptions, checked: Checked, maxWa
   for (const text of [exemptWarningsText(counts, maxWarnings), excess])
     if (text !== undefined) io.err.write(`quorate: ${text}\n`);
   return counts.errors > 0 || excess !== undefined ? exit.invalid : exit.done;
-}
-
-/** Creates the folder of the file, too. Returns the reason if it could not be written. */
-async function writeReport(io: Io, path: string, report: string): Promise<string | undefined> {
-  try {
-    await mkdir(dirname(resolve(io.cwd, path)), { recursive: true });
-  } catch {
-    return `the folder ${dirname(path)} cannot be created`;
-  }
-  const { replaceFile } = await import('../replace-file.ts');
-  return replaceFile(io, path, report);
 }
 
 async function formatter(

@@ -1,15 +1,16 @@
-import { access } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
+import { shellCommand } from '../../core/manual-steps.ts';
 import type { Io } from '../io.ts';
 import { findCmsh } from '../load/hosts.ts';
+import { kindOfLocal } from '../load/local-file.ts';
 import { shippedNames } from '../load/playbook.ts';
 import { refuse, schemaLine, writeNew } from '../reference/new-files.ts';
 
 const INVENTORY = 'hosts.yml';
 
 /**
- * Implements `quorate new playbook`: creates a playbook that lints and runs as it is. Without cmsh and an inventory, it
- * also creates an inventory with this machine. Never overwrites a file.
+ * Implements `quorate new playbook`: creates a small playbook for etcd, and a test that it passes. Without cmsh and an
+ * inventory, it also creates an inventory to fill in. Never overwrites a file.
  */
 export async function newPlaybook(io: Io, given: string, folder: string): Promise<number> {
   const name = given.replace(/\.ya?ml$/, '');
@@ -30,51 +31,76 @@ export async function newPlaybook(io: Io, given: string, folder: string): Promis
   const path = join(folder, `${name}.yml`);
   const inventory = join(folder, INVENTORY);
   const isHeadNode = (await findCmsh(io)) !== undefined;
-  const hasInventory = await access(resolve(io.cwd, inventory)).then(
-    () => true,
-    () => false,
-  );
-  const typed = `${path}${isHeadNode ? '' : ` -i ${inventory}`}`;
-  const files = new Map([[path, playbookText(schemaLine(io, path, 'playbook'), name, typed)]]);
-  if (!isHeadNode && !hasInventory) files.set(inventory, inventoryText(schemaLine(io, inventory, 'inventory')));
+  const test = join(folder, `${name}.test.yml`);
+  const typed = shellCommand(isHeadNode ? [path] : [path, '-i', inventory]);
+  const files = new Map([
+    [path, schemaLine(io, path, 'playbook') + playbookText(name, typed)],
+    [test, schemaLine(io, test, 'test') + testText(name)],
+  ]);
+  if (!isHeadNode && kindOfLocal(io)(inventory) === undefined)
+    files.set(inventory, schemaLine(io, inventory, 'inventory') + INVENTORY_TEXT);
   const next = [
-    ['quorate lint', path, 'what can be known before a run'],
-    ['quorate run', `${typed} --check`, 'what it would change; changes nothing'],
-    ['quorate run', typed, 'runs it'],
-  ].map(([command, words, about]) => `${command} ${words}`.padEnd(28 + typed.length) + about);
-  return await writeNew(io, files, `${next.join('\n')}\n`, [join(folder, `${name}.yaml`)]);
+    [shellCommand(['quorate', 'lint', path, test]), 'finds mistakes without running anything'],
+    [shellCommand(['quorate', 'test', test]), 'runs it on an in-memory cluster'],
+    [`quorate run ${typed} --check`, 'shows what it would change on your cluster'],
+  ] as const;
+  const width = Math.max(...next.map(([command]) => command.length)) + 4;
+  const lines = next.map(([command, about]) => `${command.padEnd(width)}${about}\n`);
+  return await writeNew(io, files, lines.join(''), [join(folder, `${name}.yaml`)]);
 }
 
-const playbookText = (
-  line: string,
-  name: string,
-  typed: string,
-): string => `${line}# ${name}: what it is for, in one sentence.
+const playbookText = (name: string, typed: string): string => `# Restarts etcd on one member, if the cluster is healthy.
 #
-#   quorate run ${typed} -e folder=/var/tmp/${name}
-- name: ${name}
-  hosts: all
+#   quorate run ${typed} -e node=node002
+- name: ${JSON.stringify(name)}
+  hosts: headnode
   params:
-    folder:
-      description: The folder to create
-      type: string
-      pattern: ^/
-      default: /tmp/${name}
+    node: { type: node, default: node001, description: The node of the member to restart }
   tasks:
-    - name: There is {{ folder }}
-      file:
-        path: "{{ folder }}"
-        state: directory
-        mode: "0755"
-      register: made
+    - name: Check that all voters are healthy
+      etcd_health: { timeout: 10 }
 
-    - name: Say whether it was there
-      debug:
-        msg: "{{ folder }} {{ 'is new' if made.changed else 'was there' }} on {{ inventory_hostname }}"
+    - name: Move leadership away from {{ node }}
+      etcd_move_leader: { away_from: "{{ node }}" }
+
+    - name: Restart etcd
+      systemd_service: { name: etcd, state: restarted }
+      delegate_to: "{{ node }}"
+
+    - name: Wait until all voters are healthy again
+      etcd_health:
 `;
 
-const inventoryText = (line: string): string => `${line}all:
+const testText = (
+  name: string,
+): string => `# Each test also checks that the quorum is kept, and that no acknowledged write is lost.
+- name: restarts the leader after it has handed over
+  given: { platform: [bcm, systemd], members: 3 }
+  run:
+    playbook: ${name}.yml
+    inputs: { node: node001 }
+  expect:
+    changes: [Move leadership away from node001, Restart etcd on node001]
+    healthy: [node001, node002, node003]
+  repeat: [kill, voter-failure]
+
+- name: changes nothing while another node is off
+  given:
+    faults:
+      - node-off: node003
+  run:
+    playbook: ${name}.yml
+    inputs: { node: node001 }
+  expect:
+    outcome: failed
+    task: Check that all voters are healthy
+    changes: []
+`;
+
+const INVENTORY_TEXT = `# Replace these by the hosts of your etcd. Tests do not use this file.
+etcd:
   hosts:
-    localhost:
-      connection: local
+    node001:
+    node002:
+    node003:
 `;

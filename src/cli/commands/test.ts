@@ -1,62 +1,114 @@
-import { readdir, stat } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
-import process from 'node:process';
-import { execa } from 'execa';
-import { visibleLine } from '../../core/visible.ts';
-import { modulesTestedAt, whyNotLoaded } from '../check-modules.ts';
+import { PLATFORM_NAMES } from '../../core/cluster.ts';
+import { type Diagnostic, hasErrors } from '../../core/diagnostic.ts';
+import { Cancelled } from '../../core/failure.ts';
+import { visibleLine, visibleText } from '../../core/visible.ts';
+import { LabProblem } from '../../lab/problem.ts';
+import { PLATFORMS } from '../../memory-cluster/cluster.ts';
+import { casesOf, type TestCase } from '../../playbook-tests/cases.ts';
 import { exit, type Io } from '../io.ts';
-import { whyDistrusted } from '../trust.ts';
+import { withVault } from '../load/vault.ts';
+import { printDiagnostics } from '../print-diagnostics.ts';
+import { writeReport } from '../replace-file.ts';
+import { type FoundTests, findTests, Misuse } from '../test/find-tests.ts';
+import { readTestFile } from '../test/read-tests.ts';
+import { resultsAsJunit, resultText, summaryText, type TestResult } from '../test/results.ts';
+import { type CaseOptions, isSelected, runCase } from '../test/run-case.ts';
 
-/**
- * Implements `quorate test`: runs the tests of custom modules with Node's test runner, with `quorate` resolved to this
- * installation. It also fails if a run would not load one of the modules.
- */
-export async function testCommand(io: Io, paths: readonly string[]): Promise<number> {
-  const files: string[] = [];
-  const moduleFiles = new Set<string>();
-  for (const path of paths) {
-    const found = await testsAt(io, path);
-    if (found === undefined || found.length === 0) {
-      const why = found ? `there is no test in ${path}` : `there is no file or folder ${path}`;
-      io.err.write(`quorate: ${why}\n  → a test is a file NAME.test.ts; quorate new module NAME writes one\n`);
-      return exit.usage;
-    }
-    const isFolder = !found.includes(path);
-    const tested = await modulesTestedAt(io, path, isFolder);
-    // Whoever names a test trusts the module that it imports.
-    const distrusted = [...found, ...(isFolder ? tested : [])]
-      .map(file => (file === path ? undefined : whyDistrusted(resolve(io.cwd, file))))
-      .find(Boolean);
-    if (distrusted !== undefined) {
-      io.err.write(`quorate: the tests in ${path} are not run, because ${distrusted} [untrusted-file]\n`);
-      io.err.write('  → if you trust them, name the files\n');
-      return exit.usage;
-    }
-    files.push(...found);
-    for (const file of tested) moduleFiles.add(file);
-  }
-  const preload = join(io.packageRoot, 'dist/resolve-api.js');
-  const { exitCode } = await execa(process.execPath, [`--import=${preload}`, '--test', ...files], {
-    cwd: io.cwd,
-    stdio: 'inherit',
-    reject: false,
-  });
-  let isLoadable = true;
-  for (const file of moduleFiles) {
-    const problem = await whyNotLoaded(io, file);
-    if (!problem) continue;
-    io.err.write(`quorate: ${visibleLine(problem.why)} [invalid-module]\n  → ${problem.hint}\n`);
-    isLoadable = false;
-  }
-  return exitCode === 0 && isLoadable ? exit.done : exit.failed;
+export interface TestCommandOptions extends CaseOptions {
+  readonly name?: string | undefined;
+  readonly format: 'human' | 'junit';
+  readonly output?: string | undefined;
 }
 
-async function testsAt(io: Io, path: string): Promise<readonly string[] | undefined> {
-  const there = await stat(resolve(io.cwd, path)).catch(() => undefined);
-  if (!there?.isDirectory()) return there && [path];
-  const entries = await readdir(resolve(io.cwd, path));
-  return entries
-    .filter(entry => /\.test\.[mc]?[jt]s$/.test(entry))
-    .map(entry => join(path, entry))
-    .sort();
+interface FileCase {
+  readonly file: string;
+  readonly testCase: TestCase;
+}
+
+/** Implements `quorate test`, for the tests of playbooks and those of custom modules. */
+export async function testCommand(io: Io, paths: readonly string[], options: TestCommandOptions): Promise<number> {
+  try {
+    if (options.output !== undefined && options.format === 'human')
+      throw new Misuse('--output needs a format for programs', 'add --format junit');
+    const found = await findTests(io, paths);
+    const cases = await selectedCases(io, found, options);
+    return cases ? await runAll(io, found, cases, options) : exit.invalid;
+  } catch (error) {
+    if (error instanceof Cancelled) {
+      io.err.write('quorate: the tests were stopped before their end\n');
+      return exit.interrupted;
+    }
+    if (!(error instanceof Misuse || error instanceof LabProblem)) throw error;
+    const hint = error.hint === undefined ? '' : `  → ${error.hint}\n`;
+    io.err.write(`quorate: ${visibleText(error.message)}\n${hint}`);
+    return exit.usage;
+  }
+}
+
+/** Prints the findings, and returns undefined, if a file is invalid. */
+async function selectedCases(
+  io: Io,
+  { ofPlaybooks }: FoundTests,
+  options: TestCommandOptions,
+): Promise<readonly FileCase[] | undefined> {
+  const platforms = PLATFORM_NAMES.filter(name => Object.hasOwn(PLATFORMS, name));
+  const findings: Diagnostic[] = [];
+  const all: FileCase[] = [];
+  for (const source of ofPlaybooks) {
+    const { value: tests = [], diagnostics } = await readTestFile(io, source);
+    findings.push(...diagnostics);
+    const cases = tests.flatMap(test => casesOf(test, source.name, platforms));
+    all.push(...cases.map(testCase => ({ file: source.name, testCase })));
+  }
+  await printDiagnostics(io, findings);
+  if (hasErrors(findings)) return undefined;
+  const { name, trial } = options;
+  const named = all.filter(({ testCase }) => name === undefined || testCase.test.name === name);
+  if (name !== undefined && named.length === 0) throw new Misuse(`there is no test with the name “${name}”`);
+  const cases = named.filter(({ testCase }) => isSelected(testCase, options));
+  if (trial !== undefined && cases.length === 0)
+    throw new Misuse(`no test has the trial ${trial}`, 'write it as bcm, bcm/3 or bcm/3/kill-1');
+  if (options.lab && cases.length === 0) throw new Misuse('--lab runs tests of playbooks, and there is none');
+  return cases;
+}
+
+async function runAll(
+  outer: Io,
+  found: FoundTests,
+  cases: readonly FileCase[],
+  options: TestCommandOptions,
+): Promise<number> {
+  const { vaultPasswordFile, format, output } = options;
+  // Only a password file that the user names is read, because it can be a program.
+  const io = vaultPasswordFile ? await withVault(outer, { vaultPasswordFile }) : outer;
+  const { stop } = io.catchInterrupts();
+  const out = format === 'human' || output !== undefined ? io.out : io.err;
+  const results: TestResult[] = [];
+  for (const { file, testCase } of cases) {
+    if (file !== results.at(-1)?.file) out.write(`${visibleLine(file)}\n`);
+    const result = await runCase(io, file, testCase, options, stop);
+    results.push(result);
+    out.write(resultText(result));
+  }
+  if (results.length > 0) out.write(summaryText(results));
+  if (options.lab && cases.some(({ testCase }) => testCase.test.repeat))
+    io.err.write('note: `repeat` counts only in memory, so each test ran once\n');
+  const isSelective = (options.name ?? options.trial ?? options.lab) !== undefined;
+  if (found.ofModules.length > 0 && !isSelective) {
+    const { runModuleTests } = await import('../test/module-tests.ts');
+    results.push(await runModuleTests(io, found, out, stop));
+    if (stop.aborted) throw new Cancelled('the tests were interrupted');
+  }
+  if (format === 'junit') await writeJunit(io, results, output);
+  if (results.some(({ failures }) => failures.length > 0)) return exit.failed;
+  // A lab lacks much by its nature. In memory, a skipped test is one that its author expects to run.
+  const skipped = results.filter(result => result.skipped !== undefined).length;
+  if (skipped === 0 || (options.lab && skipped < results.length)) return exit.done;
+  throw new Misuse(skipped === results.length ? 'no test could be run' : 'not all tests could be run');
+}
+
+async function writeJunit(io: Io, results: readonly TestResult[], output: string | undefined): Promise<void> {
+  if (output === undefined) return io.out.write(resultsAsJunit(results));
+  const why = await writeReport(io, output, resultsAsJunit(results));
+  if (why !== undefined) throw new Misuse(`${output} cannot be written: ${why}`, 'name another file with --output');
 }

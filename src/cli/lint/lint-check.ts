@@ -13,6 +13,7 @@ import { isQuotable, withoutForeignLines } from '../../lint/other-files.ts';
 import { type JudgedFinding, type LintReport, sortFindings } from '../../lint/report.ts';
 import { isAnswered } from '../../lint/severity/noise.ts';
 import { withSeverity } from '../../lint/severity/severity.ts';
+import { hasTestName, looksLikeTests } from '../../playbook-tests/is-test-file.ts';
 import type { Io } from '../io.ts';
 import { missingFolders } from '../load/own-modules.ts';
 import { inventoryOptions, isShippedFile } from '../load/playbook.ts';
@@ -118,6 +119,10 @@ export async function checkAll(io: Io, paths: readonly string[], settings: Setti
     ...(settings.withPlans
       ? { planned: (path: string, plan: string) => void plans.set(path, digest('sha256', plan).toString('hex')) }
       : {}),
+    checkTests: source => {
+      if (!hasTestName(source.name) || !looksLikeTests(source.text)) return undefined;
+      return import('../test/read-tests.ts').then(({ lintTestFile }) => lintTestFile(io, source, reading));
+    },
     passOver: file => {
       if (!there.unnamed.has(file.path) || isPlaybookFile(file, reading.modules.keys())) return false;
       passedOver.add(file.path);

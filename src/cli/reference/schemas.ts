@@ -7,6 +7,7 @@ import { argumentSpecsSchema } from '../../language/schemas/argument-specs-schem
 import { isSchema, type Schema } from '../../language/schemas/schema-walk.ts';
 import { configSchema } from '../../lint/config-schema.ts';
 import { lintSchema } from '../../lint/formats/json-schema.ts';
+import { testFileSchema } from '../../playbook-tests/schema.ts';
 import { journalSchema } from '../../runner/journal/schema.ts';
 import { plainSchema } from '../../sdk/custom/params.ts';
 import { playbookSchema, tasksSchema, type Vocabulary } from './editor-schema.ts';
@@ -29,6 +30,7 @@ export const schemas = {
   tasks: { about: "a file of tasks, or of a role's handlers", version: 1, make: tasksSchema },
   inventory: { about: 'an inventory', version: 1, make: groupsInGroups },
   'argument-specs': { about: "a role's meta/argument_specs.yml", version: 1, make: () => argumentSpecsSchema },
+  test: { about: 'tests of playbooks, NAME.test.yml', version: 1, make: () => plainSchema(testFileSchema) },
   config: { about: 'quorate.yml', version: 1, make: () => plainSchema(configSchema) },
   lint: { about: 'what lint gives with --format json', version: 1, make: () => plainSchema(lintSchema) },
   journal: {

@@ -1,4 +1,5 @@
 // The stage on a practice cluster.
+import type { PlatformName } from '../../core/cluster.ts';
 import type { FindingKind } from '../../diagnosis/finding.ts';
 import type { StatusReport } from '../../diagnosis/report.ts';
 import { mustReadRecord } from '../../lab/record.ts';
@@ -16,6 +17,8 @@ export interface LabStage extends Stage {
   /** `quorate lab fault WORDS…` */
   fault(...words: readonly string[]): Promise<void>;
 }
+
+export const LAB_PLATFORMS: readonly PlatformName[] = ['bcm', 'systemd'];
 
 const DATA = '/var/lib/etcd';
 const GOOD_VALUE = 'AAAABBBBCCCC';
@@ -68,11 +71,16 @@ export async function labStage(lab: LabDriver): Promise<LabStage> {
     // The others tell of the last minutes, or only ask for a first snapshot.
     noise: [...LATENCY, 'etcd-unsteady', 'leader-unstable', 'backup-missing'],
     dataDirectory: () => DATA,
+    unitFolder: () => '/etc/systemd/system',
     peerUrl: node => `https://${addressOf(node)}:${record.etcdPorts.peer}`,
-    run: (...given) => runPlaybook(lab, wordsOf(...given)),
+    run: (playbook, inputs = {}, allow = []) =>
+      runPlaybook(lab, [...wordsOf(playbook, {}, allow), '-e', JSON.stringify(inputs)]),
     status: () => statusOf(lab),
     type: command => type(lab, command),
     exec: lab.exec,
+    async writeFile(host, path, text) {
+      await lab.must(host, ['sh', '-c', 'mkdir -p "$(dirname "$1")" && cat > "$1"', 'sh', path], text);
+    },
     etcdctl: (node, words) => lab.exec(node, etcdctl(node, words.join(' '))),
     launchOf: node => sh(node, 'cd /proc/$(systemctl show -p MainPID etcd | cut -d= -f2) && cat cmdline environ; true'),
     async compareData(advice) {

@@ -1,0 +1,112 @@
+// Finds the tests of playbooks and of custom modules in the paths of `quorate test`.
+import { readdir, stat } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { shellCommand } from '../../core/manual-steps.ts';
+import type { Source } from '../../core/source.ts';
+import { visibleLine } from '../../core/visible.ts';
+import { hasTestName, looksLikeTests } from '../../playbook-tests/is-test-file.ts';
+import { modulesTestedAt } from '../check-modules.ts';
+import type { Io } from '../io.ts';
+import { filesToLint } from '../lint/lint-files.ts';
+import { shippedNames } from '../load/playbook.ts';
+import { readText } from '../text-file.ts';
+import { whyDistrusted } from '../trust.ts';
+
+export interface FoundTests {
+  readonly ofPlaybooks: Source[];
+  readonly ofModules: string[];
+  /** The custom modules that a run must be able to load. */
+  readonly modules: Set<string>;
+}
+
+/** The command line cannot be followed. */
+export class Misuse extends Error {
+  readonly hint: string | undefined;
+
+  constructor(message: string, hint?: string) {
+    super(message);
+    this.hint = hint;
+  }
+}
+
+const HOW_TO_BEGIN =
+  'a test is a file NAME.test.yml or NAME.test.ts; quorate new playbook NAME and quorate new module NAME write one';
+
+/** Without paths, it searches the working directory and `modules`. Throws `Misuse`. */
+export async function findTests(io: Io, paths: readonly string[]): Promise<FoundTests> {
+  const found: FoundTests = { ofPlaybooks: [], ofModules: [], modules: new Set() };
+  if (paths.length === 0) {
+    const count = (await addPlaybookTests(io, '.', found)) + (await addModuleTests(io, 'modules', found));
+    if (count === 0) throw new Misuse('there is no test in this folder or below it', HOW_TO_BEGIN);
+  }
+  for (const path of new Set(paths)) {
+    const there = await stat(resolve(io.cwd, path)).catch(() => undefined);
+    if (!there) {
+      const isShipped = (await shippedNames(io)).includes(path);
+      if (isShipped) throw new Misuse(`${path} is a playbook, not a test; a test names it in \`run.playbook\``);
+      throw new Misuse(`there is no file or folder ${path}`, HOW_TO_BEGIN);
+    }
+    if (!there.isDirectory()) await addFile(io, path, found);
+    else if ((await addPlaybookTests(io, path, found)) + (await addModuleTests(io, path, found)) === 0)
+      throw new Misuse(`there is no test in ${path}`, HOW_TO_BEGIN);
+  }
+  const unique = new Map(found.ofPlaybooks.map(source => [resolve(io.cwd, source.name), source]));
+  return { ...found, ofPlaybooks: [...unique.values()] };
+}
+
+async function addFile(io: Io, path: string, found: FoundTests): Promise<void> {
+  if (/\.[mc]?[jt]s$/.test(path)) {
+    found.ofModules.push(path);
+    // Whoever names a test trusts the module that it imports.
+    for (const file of await modulesTestedAt(io, path, false)) found.modules.add(file);
+    return;
+  }
+  const text = readText(io)(path);
+  if (text === undefined) throw new Misuse(`${path} cannot be read as text`);
+  if (/^[- ] (?:hosts|[\w.]*import_playbook):|^- \{.*\bhosts:/m.test(text) && !looksLikeTests(text)) {
+    const ofTest = path.replace(/(?:\.ya?ml)?$/, '.test.yml');
+    const hasTest = !hasTestName(path) && readText(io)(ofTest) !== undefined;
+    const advice = hasTest ? `type: quorate test ${shellCommand([ofTest])}` : 'a test names it in `run.playbook`';
+    throw new Misuse(`${path} is a playbook, not a test; ${advice}`);
+  }
+  if (!hasTestName(path))
+    throw new Misuse(`${path} is not a test, because its name does not end in .test.yml or .test.ts`);
+  found.ofPlaybooks.push({ name: path, text });
+}
+
+/** Returns the number of files. */
+async function addPlaybookTests(io: Io, folder: string, found: FoundTests): Promise<number> {
+  const { files } = await filesToLint(io, [folder], path => !hasTestName(path));
+  const before = found.ofPlaybooks.length;
+  for (const name of files) {
+    const text = readText(io)(name);
+    if (text === undefined) throw new Misuse(`${name} cannot be read as text`);
+    if (!looksLikeTests(text)) {
+      io.err.write(`note: ${visibleLine(name)} is left out, because it is not a list of tests with \`run\`\n`);
+      continue;
+    }
+    mustBeTrusted(io, folder, [name]);
+    found.ofPlaybooks.push({ name, text });
+  }
+  return found.ofPlaybooks.length - before;
+}
+
+async function addModuleTests(io: Io, folder: string, found: FoundTests): Promise<number> {
+  const entries = await readdir(resolve(io.cwd, folder)).catch(() => []);
+  const tests = entries.filter(entry => /\.test\.[mc]?[jt]s$/.test(entry)).map(entry => join(folder, entry));
+  if (tests.length === 0) return 0;
+  const modules = await modulesTestedAt(io, folder, true);
+  mustBeTrusted(io, folder, [...tests, ...modules]);
+  found.ofModules.push(...tests.sort());
+  for (const file of modules) found.modules.add(file);
+  return tests.length;
+}
+
+function mustBeTrusted(io: Io, folder: string, files: readonly string[]): void {
+  const why = files.map(file => whyDistrusted(resolve(io.cwd, file))).find(Boolean);
+  if (why === undefined) return;
+  throw new Misuse(
+    `the tests in ${folder} are not run, because ${why} [untrusted-file]`,
+    'if you trust them, name the files',
+  );
+}

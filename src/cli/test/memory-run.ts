@@ -1,0 +1,110 @@
+// Runs a plan on the in-memory cluster as `quorate run` and `quorate resume` do, with the real engine, modules and guard.
+import type { ErrorReport, RunResult, StampedEvent } from '../../core/event.ts';
+import type { Inventory, InventoryHost } from '../../core/inventory.ts';
+import type { Plan } from '../../core/plan.ts';
+import type { Connection } from '../../core/transport.ts';
+import type { MemoryCluster } from '../../memory-cluster/cluster.ts';
+import { type AtMoment, RunProcess } from '../../memory-cluster/process.ts';
+import { clusterMemoryOf } from '../../memory-cluster/status.ts';
+import { createEventSink } from '../../runner/event-sink.ts';
+import { recordedRunOf } from '../../runner/journal/recorded-run.ts';
+import { run } from '../../runner/run.ts';
+import type { Prompts, RunDeps } from '../../runner/run-deps.ts';
+import type { Io } from '../io.ts';
+import { runDeps } from '../load/run-deps.ts';
+
+export interface ProcessOptions {
+  readonly allow?: readonly string[];
+  readonly check?: boolean;
+  readonly repeated?: boolean | undefined;
+  /** Without them there is no terminal, and `--yes` is given. */
+  readonly prompts?: Prompts;
+  readonly at?: AtMoment;
+  /** For a resume: the events of the earlier processes, instead of those that they wrote. */
+  readonly journal?: readonly StampedEvent[];
+}
+
+/** The end of one process of a run. */
+export interface MemoryRun {
+  readonly outcome: RunResult | 'killed';
+  readonly error: ErrorReport | undefined;
+  /** The events that this process has written to the journal. */
+  readonly events: readonly StampedEvent[];
+  /** Each as `host: command`. */
+  readonly commands: readonly string[];
+  resume(options?: ProcessOptions): Promise<MemoryRun>;
+}
+
+export interface PlannedRun {
+  readonly io: Io;
+  readonly plan: Plan;
+  readonly inventory: Inventory;
+  /** Returns the inventory as it is now, for `meta: refresh_inventory`. */
+  readInventory(): Inventory;
+  /** By default, a host has only the programs of the model. */
+  readonly connect?: (host: InventoryHost) => Promise<Connection>;
+}
+
+/** All processes of a run share this. */
+export interface BegunRun extends PlannedRun {
+  readonly id: string;
+  readonly allow: readonly string[];
+  readonly journal: readonly StampedEvent[];
+}
+
+export async function beginRun(
+  cluster: MemoryCluster,
+  planned: PlannedRun,
+  allow: readonly string[] = [],
+): Promise<BegunRun> {
+  // Two runs never begin in the same millisecond, so this tells them apart.
+  await cluster.pass(1);
+  return { ...planned, id: `r${cluster.clock.now().toString(36)}`, allow, journal: [] };
+}
+
+export async function runProcess(cluster: MemoryCluster, begun: BegunRun, options: ProcessOptions): Promise<MemoryRun> {
+  const running = new RunProcess(cluster, options.at);
+  await running.until(run(begun.plan, depsOf(running, begun, options)));
+  const { events, commands } = running;
+  const end = events.findLast(event => event.type === 'run-ended');
+  const journal = [...begun.journal, ...events];
+  if (!options.check) cluster.journals.set(begun.id, journal);
+  return {
+    outcome: end?.outcome ?? 'killed',
+    error: end?.error,
+    events,
+    commands,
+    resume: (again = {}) => runProcess(cluster, { ...begun, journal: again.journal ?? journal }, again),
+  };
+}
+
+export function depsOf(running: RunProcess, begun: BegunRun, given: ProcessOptions): RunDeps {
+  const { id, plan, inventory, allow, journal, connect } = begun;
+  const { cluster, clock, interrupts } = running;
+  const isResumed = journal.length > 0;
+  const real = runDeps(
+    { ...begun.io, clock },
+    {
+      ...{ id, plan, inventory, interrupts, prompts: given.prompts ?? {} },
+      eventSink: createEventSink(clock, running, [], journal.length),
+      options: {
+        forks: 10,
+        check: given.check === true,
+        yes: given.prompts === undefined,
+        allow: isResumed ? (given.allow ?? []) : allow,
+      },
+      suggestions: { again: 'quorate run', status: 'quorate status', details: `quorate runs show ${id}` },
+      resume: `quorate resume ${id}`,
+      repeated: given.repeated === true,
+    },
+  );
+  const deps: RunDeps = {
+    ...real,
+    connect: host => running.connect(host.name, connect && (() => connect(host))),
+    readInventory: async () => begun.readInventory(),
+    localFile: (...file) => cluster.clock.standStill(real.localFile(...file)),
+    ownTrouble: async () => undefined,
+    memory: clusterMemoryOf(cluster),
+  };
+  return isResumed ? { ...deps, recordedRun: recordedRunOf(journal, undefined, allow) } : deps;
+}

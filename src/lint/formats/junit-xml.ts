@@ -1,0 +1,62 @@
+// JUnit XML as Jenkins and GitLab read it, for lint and for tests.
+import { uniqueNames } from './identity.ts';
+
+export interface JunitCase {
+  readonly suite: string;
+  readonly name: string;
+  readonly outcome: 'failure' | 'skipped' | 'passed';
+  /** XML. */
+  readonly content: string;
+  readonly seconds?: number;
+}
+
+export function junitDocument(name: string, suites: ReadonlyMap<string, readonly JunitCase[]>): string {
+  const body = [...suites].map(([suite, cases]) => suiteText(suite, cases)).join('');
+  const counted = countsText([...suites.values()].flat());
+  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites name=${quoted(name)} ${counted}>\n${body}</testsuites>\n`;
+}
+
+export const failureElement = (type: string, message: string, description: string): string =>
+  `<failure type=${quoted(type)} message=${quoted(message)}>${escaped(description)}</failure>`;
+
+export const skippedElement = (reason: string): string =>
+  `<skipped message=${quoted(reason)}>${escaped(reason)}</skipped>`;
+
+const countOf = (cases: readonly JunitCase[], outcome: JunitCase['outcome']): number =>
+  cases.filter(one => one.outcome === outcome).length;
+
+const countsText = (cases: readonly JunitCase[]): string =>
+  `tests="${cases.length}" failures="${countOf(cases, 'failure')}" errors="0"`;
+
+function suiteText(suite: string, cases: readonly JunitCase[]): string {
+  const unique = uniqueNames();
+  const texts = cases.map(({ name, content, seconds }) => {
+    const time = seconds === undefined ? '' : ` time="${seconds.toFixed(3)}"`;
+    const open = `    <testcase name=${quoted(unique(name))} classname=${quoted(suite)}${time}`;
+    return content === '' ? `${open}/>\n` : `${open}>\n      ${content}\n    </testcase>\n`;
+  });
+  const counted = `${countsText(cases)} skipped="${countOf(cases, 'skipped')}"`;
+  return `  <testsuite name=${quoted(suite)} ${counted}>\n${texts.join('')}  </testsuite>\n`;
+}
+
+/** Characters that XML 1.0 does not allow, not even escaped: most control characters, and halves of surrogate pairs. */
+const NOT_IN_XML = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]|\p{Surrogate}/gu;
+
+export function escaped(text: string): string {
+  const plain = text
+    .replaceAll(NOT_IN_XML, '\ufffd')
+    .replaceAll('&', '&amp;')
+    .replaceAll('<', '&lt;')
+    .replaceAll('>', '&gt;');
+  // A parser gets the original character, but a person reading the file sees that it is there.
+  return plain.replaceAll(
+    /[\r\u007f-\u009f]|\p{Default_Ignorable_Code_Point}|\p{Cf}|[\u2028\u2029]/gu,
+    found => `&#${found.codePointAt(0)};`,
+  );
+}
+
+/** In attributes, XML parsers turn unescaped newlines and tabs into spaces. */
+function quoted(text: string): string {
+  const whole = escaped(text).replaceAll('"', '&quot;');
+  return `"${whole.replaceAll('\t', '&#9;').replaceAll('\n', '&#10;').replaceAll('\r', '&#13;')}"`;
+}

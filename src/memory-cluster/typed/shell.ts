@@ -1,0 +1,161 @@
+// Runs commands that the author of a playbook has written. The model's programs know only the ways in which quorate calls
+// them, so this adds the usual ones, and lets nothing through whose answer would be made up.
+import { posix } from 'node:path';
+import { Failure } from '../../core/failure.ts';
+import type { Job } from '../../core/transport.ts';
+import { MODULE_ENVIRONMENT } from '../../host/read-command.ts';
+import type { MemoryCluster } from '../cluster.ts';
+import { type Exit, failed } from '../commands/program.ts';
+import { execute } from '../connection.ts';
+import type { Machine } from '../machine.ts';
+import { typedEtcdctl } from './etcdctl.ts';
+import { parseLine } from './parse-line.ts';
+
+export interface Terminal {
+  readonly cluster: MemoryCluster;
+  readonly machine: Machine;
+  readonly job: Job;
+  /** It is asked first for every command, and for each part of a command line. */
+  answer(argv: readonly string[], terminal: Terminal): Promise<Exit | undefined>;
+}
+
+export class UnknownCommand extends Error {
+  readonly host: string;
+  readonly argv: readonly string[];
+
+  constructor(host: string, argv: readonly string[]) {
+    super(`${host} does not know ${argv.join(' ')}`);
+    this.host = host;
+    this.argv = argv;
+  }
+}
+
+/** Returns undefined if it does not know these words. */
+type TypedProgram = (words: readonly string[], terminal: Terminal) => Promise<Exit | undefined> | Exit | undefined;
+
+/** The model rejects the options of these programs that it does not know. */
+const STRICT = new Set(
+  'cat chmod chown cmsh curl etcd etcdutl getent ls mkdir mv rm rsync sha1sum sha256sum stat test timeout touch true whoami'.split(
+    ' ',
+  ),
+);
+
+const printed = (text: string): Exit => ({ code: 0, stdout: `${text}\n`, stderr: '' });
+
+/** Returns the text of `sh -c TEXT`. */
+export function scriptIn([program = '', ...words]: readonly string[]): string | undefined {
+  const isShell = /^(?:ba|da)?sh$/.test(posix.basename(program));
+  return isShell && words.length === 2 && /^-l?c$/.test(words[0] ?? '') ? words[1] : undefined;
+}
+
+/** Throws `UnknownCommand` if neither the terminal nor the model has an answer. */
+export async function runTyped(terminal: Terminal, argv: readonly string[]): Promise<Exit> {
+  const [path = '', ...words] = argv;
+  const name = posix.basename(path);
+  const script = scriptIn(argv);
+  let exit = await terminal.answer(argv, terminal);
+  if (script !== undefined) exit ??= await runLine(terminal, script);
+  else if (Object.hasOwn(programs, name)) exit ??= await programs[name]?.(words, terminal);
+  else if (STRICT.has(name)) exit ??= await inModel(terminal, argv);
+  if (!exit) throw new UnknownCommand(terminal.machine.name, argv);
+  return exit;
+}
+
+async function inModel({ cluster, machine, job }: Terminal, argv: readonly string[]): Promise<Exit | undefined> {
+  try {
+    return await execute(cluster, machine, { ...job, argv });
+  } catch (error) {
+    if (error instanceof Failure) throw error;
+    return undefined;
+  }
+}
+
+const withVariables = (terminal: Terminal, assignments: readonly string[]): Terminal => {
+  const added = assignments.map(text => [text.slice(0, text.indexOf('=')), text.slice(text.indexOf('=') + 1)]);
+  const environment = { ...terminal.job.environment, ...Object.fromEntries(added) };
+  return { ...terminal, job: { ...terminal.job, environment } };
+};
+
+const isAssignment = (word: string): boolean => /^\w+=/.test(word);
+
+async function runLine(outer: Terminal, line: string): Promise<Exit | undefined> {
+  const commands = parseLine(line);
+  if (!commands) return undefined;
+  let [terminal, stopsAtErrors, total] = [outer, false, failed(0)];
+  for (const { words, after } of commands) {
+    if (after === ';' && stopsAtErrors && total.code !== 0) break;
+    if ((after === '&&' && total.code !== 0) || (after === '||' && total.code === 0)) continue;
+    const [first, ...rest] = words;
+    let exit = failed(0);
+    if (first === 'set') stopsAtErrors ||= /^-\w*e/.test(rest[0] ?? '');
+    else if (first === 'export') terminal = withVariables(terminal, rest.filter(isAssignment));
+    else if (first === 'module' && rest[0] === 'load') {
+      const loaded = await inModel(terminal, ['bash', '-c', MODULE_ENVIRONMENT, 'module', moduleName(rest[1])]);
+      terminal = withVariables(terminal, loaded?.stdout.split('\0').filter(isAssignment) ?? []);
+      exit = { ...(loaded ?? failed(1)), stdout: '' };
+    } else exit = await withAssignments(words, terminal);
+    total = { code: exit.code, stdout: total.stdout + exit.stdout, stderr: total.stderr + exit.stderr };
+  }
+  return total;
+}
+
+const moduleName = (name = ''): string => (name === 'etcd' ? 'etcd/kube-default' : name);
+
+async function withAssignments(words: readonly string[], terminal: Terminal): Promise<Exit> {
+  const start = words.findIndex(word => !isAssignment(word));
+  if (start < 0) return failed(0);
+  return await runTyped(withVariables(terminal, words.slice(0, start)), words.slice(start));
+}
+
+const ssh: TypedProgram = (words, terminal) => {
+  const start = words.findIndex((word, i) => !word.startsWith('-') && words[i - 1] !== '-o');
+  const host = words[start]?.replace(/^root@/, '') ?? '';
+  const machine = terminal.cluster.findMachine(host);
+  if (!machine || start === words.length - 1) return undefined;
+  if (!machine.isReachable) return failed(255, `ssh: connect to host ${host} port 22: No route to host`);
+  const remote = { ...terminal, machine, job: { ...terminal.job, environment: {} } };
+  return runTyped(remote, ['sh', '-c', words.slice(start + 1).join(' ')]);
+};
+
+const systemctl: TypedProgram = async (words, terminal) => {
+  const [verb, unit = ''] = words.filter(word => !word.startsWith('-'));
+  if (verb === 'show' && !words.some(word => word.startsWith('--property='))) return undefined;
+  // The model acts on one unit only.
+  if (words.filter(word => !word.startsWith('-')).length > 2) return undefined;
+  if (verb !== 'is-active') return await inModel(terminal, ['systemctl', ...words]);
+  const shown = await inModel(terminal, ['systemctl', 'show', '--property=ActiveState', unit]);
+  const state = shown?.stdout.trim().replace('ActiveState=', '') ?? '';
+  return { ...printed(state), code: state === 'active' ? 0 : 3 };
+};
+
+const cp: TypedProgram = (words, { machine: { disk } }) => {
+  const [from, to, more] = words.filter(word => !/^-(?:-|[aprR]+)$/.test(word));
+  if (from === undefined || to === undefined || more !== undefined || from.startsWith('-')) return undefined;
+  if (!disk.find(from)) return failed(1, `cp: cannot stat '${from}': No such file or directory`);
+  disk.copy(from, disk.find(to)?.kind === 'directory' ? posix.join(to, posix.basename(from)) : to);
+  return failed(0);
+};
+
+const sleep: TypedProgram = async ([seconds, more], { cluster, job }) => {
+  if (!(Number(seconds) >= 0) || more !== undefined) return undefined;
+  await cluster.clock.sleep(Number(seconds) * 1000, job.signal);
+  return failed(0);
+};
+
+const programs: Readonly<Record<string, TypedProgram>> = {
+  ...{ cp, sleep, ssh, systemctl },
+  // A custom module can use helpers that send quorate's own scripts, which have a name and arguments.
+  sh: (words, terminal) => (words.length > 2 && words[0] === '-c' ? inModel(terminal, ['sh', ...words]) : undefined),
+  echo: words => (words[0]?.startsWith('-') ? undefined : printed(words.join(' '))),
+  env: (words, terminal) => (words.every(isAssignment) ? undefined : withAssignments(words, terminal)),
+  etcdctl: (words, terminal) =>
+    typedEtcdctl(words, terminal.job.environment ?? {}, async given => {
+      const exit = await inModel(terminal, ['etcdctl', ...given]);
+      if (!exit) throw new UnknownCommand(terminal.machine.name, ['etcdctl', ...words]);
+      return exit;
+    }),
+  false: () => failed(1),
+  hostname: (words, { machine }) => (words.length === 0 ? printed(machine.hostname) : undefined),
+  reboot: (words, terminal) => (words.length === 0 ? inModel(terminal, ['systemctl', 'reboot']) : undefined),
+  sudo: (words, terminal) => (words[0]?.startsWith('-') ? undefined : withAssignments(words, terminal)),
+};

@@ -1,0 +1,135 @@
+// Compares a run, and the cluster after it, with `expect`.
+import type { StampedEvent } from '../core/event.ts';
+import { refusalsOf } from '../core/guard.ts';
+import { membersAt, serves } from '../stage/by-hand.ts';
+import { changedTasks } from '../stage/changes.ts';
+import type { Stage, StageRun } from '../stage/stage.ts';
+import type { Problem } from './problem.ts';
+import type { Expectations } from './schema.ts';
+import { matches } from './wildcards.ts';
+
+const OUTCOMES: Readonly<Record<number, string>> = {
+  0: 'done',
+  2: 'invalid',
+  3: 'invalid',
+  4: 'failed',
+  5: 'unreachable',
+  6: 'refused',
+  7: 'locked',
+  130: 'interrupted',
+};
+
+export const outcomeOf = ({ exitCode }: StageRun): string => OUTCOMES[exitCode] ?? 'defect';
+
+const listed = (names: readonly string[]): string => names.join(', ') || 'none';
+
+function expectedOutcome({ outcome, risk, task, message }: Expectations): string {
+  if (outcome !== undefined) return outcome;
+  if (risk !== undefined) return 'refused';
+  return (task ?? message) === undefined ? 'done' : 'failed';
+}
+
+/** Returns the refused changes, whether the dry run or the real one has met them. */
+function refusedChanges(events: readonly StampedEvent[]): readonly { name: string; risks: readonly string[] }[] {
+  const judged = events.flatMap(event => {
+    if (event.type === 'planned-changes') return event.steps.map(({ name, verdict }) => ({ name, verdict }));
+    return event.type === 'judged' ? [{ name: event.where.name, verdict: event.verdict }] : [];
+  });
+  return judged
+    .filter(({ verdict }) => verdict.kind === 'refused')
+    .map(({ name, verdict }) => ({ name, risks: refusalsOf(verdict).map(refusal => refusal.name) }));
+}
+
+function stoppedAt(run: StageRun): string | undefined {
+  const ended = run.events.findLast(event => event.type === 'ended' && /failed|unreachable/.test(event.status));
+  if (ended?.type === 'ended') return ended.where.name;
+  if (outcomeOf(run) === 'refused') return refusedChanges(run.events)[0]?.name;
+  return undefined;
+}
+
+/** A refusal outside of a verdict names its risk only in its advice. */
+function risksOf({ events, said }: StageRun): readonly string[] {
+  const advised = [...said.matchAll(/--allow ([a-z,-]+)/g)].flatMap(([, names = '']) => names.split(','));
+  return [...new Set([...refusedChanges(events).flatMap(({ risks }) => risks), ...advised])];
+}
+
+/** Describes how a run has ended, as the rest of a sentence that begins with "the run". */
+export function describeEnd(run: StageRun): string {
+  const outcome = outcomeOf(run);
+  if (outcome === 'done') return 'was done';
+  const task = stoppedAt(run);
+  const phrases: Readonly<Record<string, string>> = {
+    failed: 'failed',
+    refused: `was refused (${listed(risksOf(run))})`,
+    invalid: 'did not start, because the playbook or its inputs are invalid',
+  };
+  const place = run.events.findLast(event => event.type === 'run-ended')?.error?.place;
+  const at = [task && ` at “${task}”`, place && ` (${place})`].filter(Boolean).join('');
+  return `${phrases[outcome] ?? `ended as ${outcome}`}${at}:\n${run.said.trim()}`;
+}
+
+export function checkEnd(expect: Expectations, run: StageRun): readonly Problem[] {
+  const { risk, task, message } = expect;
+  const outcome = expectedOutcome(expect);
+  const unmet = [
+    [outcomeOf(run) === outcome, `the outcome ${outcome}`],
+    [risk === undefined || risksOf(run).includes(risk), `the risk ${risk}`],
+    [task === undefined || matches(task, stoppedAt(run) ?? ''), `a stop at “${task}”`],
+    [message === undefined || matches(`*${message}*`, run.said), `an error with “${message}”`],
+  ].find(([holds]) => !holds);
+  return unmet ? [{ message: `the test expects ${unmet[1]}, but the run ${describeEnd(run)}` }] : [];
+}
+
+const changeLines = ({ events }: StageRun): string =>
+  changedTasks(events)
+    .map(({ name, on }) => `${name} on ${on}`)
+    .join('\n');
+
+export function checkChanges({ changes: expected }: Expectations, run: StageRun): readonly Problem[] {
+  if (expected === undefined) return [];
+  const made = changedTasks(run.events);
+  const hint = made.length === 0 ? 'the run changed nothing' : `the changes were:\n${changeLines(run)}`;
+  if (expected.length === 0 && made.length > 0) return [{ message: 'the test expects no change', hint }];
+  let next = 0;
+  for (const [i, pattern] of expected.entries()) {
+    const found = made.findIndex(
+      ({ name, on }, at) => at >= next && (matches(pattern, name) || matches(pattern, `${name} on ${on}`)),
+    );
+    const after = i === 0 ? '' : ` after “${expected[i - 1]}”`;
+    if (found < 0) return [{ message: `the test expects the change “${pattern}”${after}`, hint }];
+    next = found + 1;
+  }
+  return [];
+}
+
+export function checkSecondRun(first: StageRun, second: StageRun): readonly Problem[] {
+  if (second.exitCode !== first.exitCode) return [{ message: `the second run ${describeEnd(second)}` }];
+  if (second.changes.length === 0) return [];
+  return [{ message: `the playbook is not idempotent; the second run changed:\n${changeLines(second)}` }];
+}
+
+/** Asks the members with plain etcdctl, and never relies on what quorate reports. */
+export async function checkMembers(
+  expect: Expectations,
+  stage: Stage,
+  nodes: readonly string[],
+): Promise<readonly Problem[]> {
+  if (!expect.voters && !expect.learners && !expect.healthy) return [];
+  const answers = await Promise.all(nodes.map(node => serves(stage, node)));
+  const healthy = nodes.filter((_, i) => answers[i]);
+  const [asked] = healthy;
+  if (asked === undefined && (expect.voters || expect.learners))
+    return [{ message: 'no member serves after the run, so the members cannot be listed' }];
+  const members = asked === undefined ? [] : await membersAt(stage, asked);
+  const found = {
+    voters: members.filter(({ isLearner }) => !isLearner).map(({ node }) => node),
+    learners: members.filter(({ isLearner }) => isLearner).map(({ node }) => node),
+    healthy,
+  };
+  return (['voters', 'learners', 'healthy'] as const).flatMap(key => {
+    const [expected, actual] = [expect[key]?.toSorted(), found[key].toSorted()];
+    if (!expected || expected.join() === actual.join()) return [];
+    const what = key === 'healthy' ? 'healthy voters' : key;
+    return [{ message: `the test expects the ${what} ${listed(expected)}, but they are ${listed(actual)}` }];
+  });
+}

@@ -1,0 +1,70 @@
+// The repetitions of a test. An undisturbed trial numbers the moments of the run, and each repetition strikes at one of them.
+import { executionKey } from '../../core/event.ts';
+import type { Moment } from '../../memory-cluster/process.ts';
+import type { PlaybookTest } from '../schema.ts';
+
+/** A moment of the undisturbed trial. */
+export interface SeenMoment {
+  readonly moment: Moment;
+  /** The task that was running. */
+  readonly step: string;
+  /** The nodes of the healthy voters. */
+  readonly voters: readonly string[];
+}
+
+export interface Repetition {
+  /** Its name for `--trial`. */
+  readonly name: string;
+  readonly description: string;
+  /** The number of the moment at which it strikes. */
+  readonly at: number;
+  /** The voter that fails then. Without one, the run is killed and resumed. */
+  readonly failingVoter?: string;
+}
+
+export function repetitionsOf({ repeat = [] }: PlaybookTest, seen: readonly SeenMoment[]): readonly Repetition[] {
+  return [...(repeat.includes('kill') ? kills(seen) : []), ...(repeat.includes('voter-failure') ? failures(seen) : [])];
+}
+
+/** The run is killed after each task, and in a change both before and after each of its commands. */
+function kills(seen: readonly SeenMoment[]): readonly Repetition[] {
+  const points = seen.flatMap(({ moment, step }, at) => {
+    if ('job' in moment) return moment.job.id.includes('.do-') ? [{ at, when: `in the middle of ${step}` }] : [];
+    if (moment.event.type === 'changing') return [{ at, when: `at the start of ${step}` }];
+    const task = endedTask(moment);
+    return task === undefined ? [] : [{ at, when: `after ${task}` }];
+  });
+  return points.map(({ at, when }, i) => ({
+    name: `kill-${i + 1}`,
+    description: `the run is killed ${when}, and resumed`,
+    at,
+  }));
+}
+
+/** A voter fails before the first task and after each one. No guard could notice a failure between its verdict and the change. */
+function failures(seen: readonly SeenMoment[]): readonly Repetition[] {
+  const first = seen.findIndex(({ moment }) => 'event' in moment && moment.event.type === 'task-started');
+  const changing = new Set<string>();
+  const points = seen.flatMap(({ moment, step, voters }, at) => {
+    if (!('event' in moment)) return [];
+    const { event } = moment;
+    if (at === first) return [{ at, voters, when: `before ${step}` }];
+    if (event.type === 'changing') changing.add(executionKey(event.where));
+    if (event.type === 'ended') changing.delete(executionKey(event.where));
+    const task = endedTask(moment);
+    return task === undefined || changing.size > 0 ? [] : [{ at, voters, when: `after ${task}` }];
+  });
+  return points.flatMap(({ at, voters, when }, i) =>
+    voters.map(node => ({
+      name: `${node}-fails-${i + 1}`,
+      description: `${node} fails ${when}`,
+      at,
+      failingVoter: node,
+    })),
+  );
+}
+
+function endedTask(moment: Moment): string | undefined {
+  if (!('event' in moment) || moment.event.type !== 'ended' || moment.event.status === 'skipped') return undefined;
+  return `“${moment.event.where.name}” on ${moment.event.where.on}`;
+}

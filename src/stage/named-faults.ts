@@ -1,0 +1,140 @@
+// The faults and other states that a test file can ask for by name. Most of them come from the catalogue.
+import { PLATFORM_NAMES, type PlatformName } from '../core/cluster.ts';
+import { announce, etcdctl, idOn, must, removeByHand, saveSnapshot, serves, statusAt } from './by-hand.ts';
+import { faults } from './faults.ts';
+import { MACHINES, MANAGED, node as nodeNumber, type Stage } from './stage.ts';
+
+export interface NamedFault {
+  readonly about: string;
+  /** The kind of host that a test names with it. It is absent if the fault strikes the whole cluster. */
+  readonly target?: 'member' | 'spare host' | 'host' | undefined;
+  readonly platforms: readonly PlatformName[];
+  readonly needsApiServer?: true;
+  strike(stage: Stage, node: string): Promise<unknown>;
+}
+
+const FIRST = nodeNumber(1);
+
+function fromCatalogue(key: string, target: NamedFault['target'], about: string): NamedFault {
+  const fault = faults[key];
+  if (!fault) throw new Error(`the catalogue has no fault "${key}"`);
+  return { about, target, platforms: fault.platforms ?? MANAGED, strike: fault.strike };
+}
+
+/** If the other members serve, they turn the empty one away. That takes a moment on real hosts. */
+async function emptyDisk(stage: Stage, node: string): Promise<void> {
+  await stage.loseData(node);
+  const others = await Promise.all(stage.members.filter(one => one !== node).map(one => serves(stage, one)));
+  for (let waitedS = 0; others.includes(true) && waitedS < 60; waitedS += 0.5) {
+    const { stdout } = await stage.exec(node, ['journalctl', '--unit=etcd', '--no-pager']);
+    if (stdout.includes('has already been bootstrapped')) return;
+    await stage.pause(0.5);
+  }
+}
+
+async function fragment(stage: Stage): Promise<void> {
+  await stage.fillHistory();
+  await etcdctl(stage, FIRST, 'del', 'filling');
+  await etcdctl(stage, FIRST, 'compact', `${(await statusAt(stage, FIRST)).header.revision}`, '--physical');
+}
+
+async function backUp(stage: Stage, node: string): Promise<void> {
+  const { exitCode, said } = await stage.run('backup-member', { node });
+  if (exitCode !== 0) throw new Error(`backup-member has failed: ${said}`);
+}
+
+async function makeLeader(stage: Stage, node: string): Promise<void> {
+  const id = await idOn(stage, node);
+  // Only the leader accepts the request.
+  for (const asked of stage.members) if ((await stage.etcdctl(asked, ['move-leader', id])).exitCode === 0) return;
+  throw new Error('no member has handed the leadership over');
+}
+
+export const namedFaults: Readonly<Record<string, NamedFault>> = {
+  'node-off': fromCatalogue('off', 'host', 'The host is switched off.'),
+  'cut-off': fromCatalogue('cut off', 'host', 'The host has no network.'),
+  stopped: fromCatalogue('stopped', 'member', 'Its etcd is stopped, and nothing starts it again.'),
+  retired: fromCatalogue('retired', 'member', 'The platform no longer runs its etcd, but it is still a member.'),
+  removed: {
+    about: 'It was removed from the cluster, and still has its old data.',
+    target: 'member',
+    platforms: MANAGED,
+    strike: removeByHand,
+  },
+  'empty-disk': {
+    about: 'Its data are gone, and its etcd fails to start.',
+    target: 'member',
+    platforms: MANAGED,
+    strike: emptyDisk,
+  },
+  'deleted-data': {
+    about: 'Its data are deleted, and its etcd is left as it is.',
+    target: 'member',
+    platforms: MANAGED,
+    strike: (stage, node) => must(stage, node, 'rm', '-rf', `${stage.dataDirectory(node)}/member`),
+  },
+  'full-disk': fromCatalogue('with a full disk', 'member', 'Its disk is full, which ends its etcd.'),
+  'damaged-database': fromCatalogue('with a damaged database', 'member', 'Its database is unreadable.'),
+  'damaged-log': fromCatalogue('with a damaged log', 'member', 'Its write-ahead log is unreadable.'),
+  'corrupt-value': fromCatalogue('with a spoilt value', 'member', 'One value differs from that of the others.'),
+  'wrong-peer-url': fromCatalogue('with a wrong peer URL', 'member', 'etcd lists it at a peer URL that leads nowhere.'),
+  'bad-certificate': {
+    about: 'Its certificate has to be renewed.',
+    target: 'member',
+    platforms: MACHINES,
+    strike: (stage, node) => stage.spoilCertificate(node),
+  },
+  leader: { about: 'It is the leader.', target: 'member', platforms: PLATFORM_NAMES, strike: makeLeader },
+  'backed-up': {
+    about: '`backup-member` has stopped it and copied its data.',
+    target: 'member',
+    platforms: MANAGED,
+    strike: backUp,
+  },
+  learner: {
+    about: 'It was added as a learner, and runs.',
+    target: 'spare host',
+    platforms: MANAGED,
+    async strike(stage, node) {
+      await announce(stage, node, 'learner');
+      await stage.startLearner(node);
+    },
+  },
+  'unstarted-learner': {
+    about: 'It was added as a learner, and never started.',
+    target: 'spare host',
+    platforms: MANAGED,
+    strike: (stage, node) => announce(stage, node, 'learner'),
+  },
+  'nospace-alarm': fromCatalogue('over its quota', undefined, 'The databases exceed the quota, so NOSPACE is raised.'),
+  fragmented: { about: 'The databases have 20 MB of free pages.', platforms: PLATFORM_NAMES, strike: fragment },
+  'old-revisions': {
+    about: 'A key has old values, which a compaction deletes.',
+    platforms: PLATFORM_NAMES,
+    async strike(stage) {
+      for (const value of ['1', '2', '3']) await etcdctl(stage, FIRST, 'put', 'key', value);
+    },
+  },
+  snapshot: {
+    about: 'A snapshot is saved at this point, as `{{ given.snapshot }}`.',
+    platforms: PLATFORM_NAMES,
+    strike: saveSnapshot,
+  },
+  'newer-etcd-installed': {
+    about: 'The hosts have a later etcd than the 3.4 that runs.',
+    platforms: MANAGED,
+    strike: stage => stage.installLaterEtcd(),
+  },
+  'api-server-hangs': {
+    about: 'The API server of Kubernetes no longer answers.',
+    platforms: MACHINES,
+    needsApiServer: true,
+    strike: stage => stage.breakApiServer('hangs'),
+  },
+  'api-server-stopped': {
+    about: 'The API server of Kubernetes is stopped.',
+    platforms: MACHINES,
+    needsApiServer: true,
+    strike: stage => stage.breakApiServer('stopped'),
+  },
+};

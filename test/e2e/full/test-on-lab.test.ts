@@ -1,0 +1,27 @@
+// `quorate test` comes to the same verdicts in memory and with real programs.
+
+import { execa } from 'execa';
+import { expect, test } from 'vitest';
+import { mistakes } from '../../playbook-tests/mistakes.ts';
+import { project, testFile } from '../../playbook-tests/project.ts';
+import { builtProgram } from '../../support/built-program.ts';
+import { describeOnLab } from '../../support/lab.ts';
+
+const CHOSEN = ['a restart in every run, instead of a handler', 'the leader is stopped without a handover'];
+
+describeOnLab('quorate test --lab', () => {
+  test.each(mistakes.filter(({ name }) => CHOSEN.includes(name)))(
+    '$name',
+    async ({ playbook, edit, failure, ...mistake }) => {
+      // In a lab, any member can be the first leader.
+      const keys = mistake.test.replace('platform: systemd', 'platform: systemd, faults: [leader: node001]');
+      const here = await project({ 'site.yml': playbook, 'site.test.yml': testFile(keys) });
+      const onLab = () =>
+        execa(process.execPath, [builtProgram, 'test', '--lab'], { cwd: here.folder, reject: false, all: true });
+      const right = await onLab();
+      expect(right.exitCode, right.all).toBe(0);
+      await here.write('site.yml', playbook.replace(...edit));
+      expect((await onLab()).all).toMatch(failure);
+    },
+  );
+});
