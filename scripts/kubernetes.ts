@@ -1,27 +1,20 @@
-// A real API server and kubectl for the tests. Debian has no kube-apiserver, so they come from conda-forge.
+// The real programs of Kubernetes for the tests. Debian has neither kubeadm nor an API server, so they come from conda-forge.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Machine, must } from '../src/lab/machine.ts';
+import { ensurePrograms, hasMicromamba, NO_MICROMAMBA, programsDirectory } from '../src/lab/kubeadm/programs.ts';
+import type { Machine } from '../src/lab/machine.ts';
 import type { Missing } from '../src/lab/requirements.ts';
 
-const PREFIX = '/var/cache/quorate/kubernetes';
-const PACKAGES = ['kubernetes-server=1.34', 'kubernetes-client=1.34'];
+const DIRECTORY = programsDirectory('/var/cache/quorate');
 
-export const kubernetesPrograms: readonly string[] = ['kube-apiserver', 'kubectl'].map(name =>
-  join(PREFIX, 'bin', name),
-);
+export const kubernetesPrograms: readonly string[] = ['kube-apiserver', 'kubectl'].map(name => join(DIRECTORY, name));
 
-export const hasKubernetes = (): boolean => kubernetesPrograms.every(path => existsSync(path));
+export const hasKubernetes = (): boolean => existsSync(DIRECTORY);
 
 /** Returns what is still missing. */
 export async function installKubernetes(machine: Machine): Promise<readonly Missing[]> {
-  if (hasKubernetes()) return [];
-  if ((await machine.run(['sh', '-c', 'command -v micromamba'])).exitCode !== 0)
-    return [
-      { what: 'kube-apiserver', remedy: 'put micromamba on the PATH, and this script installs it from conda-forge' },
-    ];
-  machine.say(`installing ${PACKAGES.join(' ')} from conda-forge`);
-  const channel = ['--override-channels', '--channel', 'conda-forge'];
-  await must(machine, ['micromamba', 'create', '--yes', '--prefix', PREFIX, ...channel, ...PACKAGES]);
+  if (!hasKubernetes() && !(await hasMicromamba(machine)))
+    return [{ what: 'micromamba', remedy: NO_MICROMAMBA.remedy }];
+  await ensurePrograms(machine);
   return [];
 }

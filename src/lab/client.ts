@@ -1,5 +1,7 @@
 // How the lab's own clients reach its etcd.
+
 import { etcdConfigDirectory } from './image/files.ts';
+import { ETCD_CLIENT } from './kubeadm/layout.ts';
 import { type HostName, isHeadNode } from './names.ts';
 import type { LabRecord } from './record.ts';
 import { etcdAddressOf, etcdClusterOf } from './site/traits.ts';
@@ -11,7 +13,8 @@ export function clientUrlOf({ systemd, etcdPorts, site }: LabRecord, { ip }: Hos
 }
 
 /** The options of etcdctl, and of the writer, for a client on `host`. */
-export function tlsOptions({ systemd, site }: LabRecord, host: HostName): readonly string[] {
+export function tlsOptions({ systemd, kubeadm, site }: LabRecord, host: HostName): readonly string[] {
+  if (kubeadm) return Object.entries(ETCD_CLIENT).map(([option, path]) => `--${option}=${path}`);
   if (systemd) {
     const { cert, key } = certificateOf(isHeadNode(host) ? 'admin' : 'member', host.name);
     return systemd.tls ? [`--cacert=${AUTHORITY.cert}`, `--cert=${cert}`, `--key=${key}`] : [];

@@ -4,7 +4,7 @@ import { type Lab, mustIn, powerOff, powerOn, replaceDisk, runIn } from './hosts
 import { setCable } from './network.ts';
 import { LabProblem } from './problem.ts';
 import { waitForSsh } from './readiness.ts';
-import { type HostRecord, hostOf, nameOption, nodeOf, writeRecord } from './record.ts';
+import { type HostRecord, hasBcm, hostOf, nameOption, nodeOf, writeRecord } from './record.ts';
 import { skewClock } from './skew.ts';
 import type { Profile } from './standin/state.ts';
 
@@ -85,6 +85,7 @@ export async function inflict(lab: Lab, fault: Fault, hostName: string): Promise
 }
 
 function signalEtcd(lab: Lab, host: HostRecord, signal: 'KILL' | 'STOP' | 'CONT'): Promise<string> {
+  if (lab.record.kubeadm) return mustIn(lab, host, ['pkill', `--signal=${signal}`, '--exact', 'etcd']);
   return mustIn(lab, host, ['systemctl', 'kill', `--signal=${signal}`, '--kill-who=main', 'etcd.service']);
 }
 
@@ -101,7 +102,7 @@ export async function setStandInFault(lab: Lab, assignment: string): Promise<str
 }
 
 async function setSwitch(lab: Lab, assignment: string): Promise<void> {
-  if (lab.record.systemd) throw new LabProblem('usage', `lab "${lab.record.name}" has no BCM`);
+  if (!hasBcm(lab.record)) throw new LabProblem('usage', `lab "${lab.record.name}" has no BCM`);
   const head = headOf(lab.record);
   const argv = ['/opt/quorate-node', '/opt/quorate/dist/cmdaemon.js', '--set', assignment];
   const { exitCode, stdout, stderr } = await runIn(lab, head, argv);

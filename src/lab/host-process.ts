@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { readFile, readlink } from 'node:fs/promises';
 import { etcdBinDirectory } from './image/files.ts';
 import type { Image } from './image/image.ts';
+import { CONTAINERD_ROOT, IMAGES_IN_HOST, type KubeadmInstallation, PROGRAMS_IN_HOST } from './kubeadm/layout.ts';
 import type { Machine } from './machine.ts';
 import { hostNamespace, isHeadNode, machineName } from './names.ts';
 import { namespaceDirectory } from './network.ts';
@@ -36,6 +37,8 @@ export interface BootPlan {
   readonly nodeBinary: string;
   /** Where an API server runs there as a static pod: a real one, if its program is given. */
   readonly controlPlane?: { readonly program: string | undefined };
+  /** Set if the host can run a real kubelet. */
+  readonly kubernetes?: KubeadmInstallation | undefined;
 }
 
 /** What boots the host as a container: its own processes, mounts and host name, in the network namespace made for it. */
@@ -63,10 +66,17 @@ export function nspawnArgv(plan: BootPlan): string[] {
     '--console=pipe',
     ...[...plan.common].map(([there, here]) => `--bind=${escaped(here)}:${there}`),
     ...(programs === undefined ? [] : [`--bind-ro=${escaped(`${programs}/bin`)}:${escaped(bin)}`]),
-    ...(isHeadNode({ name: host }) || plan.controlPlane ? software : []),
+    ...(isHeadNode({ name: host }) || plan.controlPlane || plan.kubernetes ? software : []),
+    ...(plan.kubernetes ? kubernetesBinds(plan.kubernetes, paths) : []),
     ...(plan.controlPlane?.program ? [`--bind-ro=${escaped(plan.controlPlane.program)}:${API_SERVER_PROGRAM}`] : []),
   ];
 }
+
+const kubernetesBinds = ({ programs, images }: KubeadmInstallation, { containerd }: HostPaths): string[] => [
+  `--bind-ro=${escaped(programs)}:${PROGRAMS_IN_HOST}`,
+  `--bind-ro=${escaped(images)}:${IMAGES_IN_HOST}`,
+  `--bind=${escaped(containerd)}:${CONTAINERD_ROOT}`,
+];
 
 // A colon parts the two sides of --bind.
 const escaped = (path: string): string => path.replace(/[\\:]/g, '\\$&');

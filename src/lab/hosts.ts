@@ -25,7 +25,8 @@ export interface Lab {
 /** Puts what BCM would provision onto a host's disk; the host is off. */
 export async function provisionHost(lab: Lab, host: HostRecord): Promise<void> {
   const paths = hostPaths(lab.paths, host.name);
-  for (const directory of [paths.upper, paths.work, paths.root]) await mkdir(directory, { recursive: true });
+  for (const directory of [paths.upper, paths.work, paths.root, paths.containerd])
+    await mkdir(directory, { recursive: true });
   const { hosts, name } = lab.record;
   const identities = await readIdentities(
     lab.paths,
@@ -33,6 +34,7 @@ export async function provisionHost(lab: Lab, host: HostRecord): Promise<void> {
   );
   await provision(paths.upper, hostFiles({ ...lab.record, lab: name, host, hosts, identities }));
   if (lab.record.systemd) await hideImageUnits(lab.machine, lab.record.systemd, paths.upper);
+  if (lab.record.kubeadm) await hideImageUnits(lab.machine, { settings: 'flags' }, paths.upper);
   if (lacksEtcd(lab.record, host)) await hideFromImage(lab, join(paths.upper, etcdHome));
 }
 
@@ -61,6 +63,7 @@ export async function powerOn(lab: Lab, hosts: readonly HostRecord[]): Promise<v
       common: commonDirectories(paths, host.name, headNodes(record.hosts).length),
       packageRoot: machine.packageRoot,
       ...(record.controlPlane.includes(host.name) ? { controlPlane: { program: record.apiServerProgram } } : {}),
+      kubernetes: record.kubeadm,
       nodeBinary: machine.nodeBinary,
     });
   }
@@ -95,7 +98,8 @@ export async function powerOff(lab: Lab, hosts: readonly HostRecord[]): Promise<
 /** Gives a host that is off a new disk: empty, but for what BCM provisions. */
 export async function replaceDisk(lab: Lab, host: HostRecord): Promise<void> {
   const paths = hostPaths(lab.paths, host.name);
-  for (const directory of [paths.upper, paths.work]) await rm(directory, { recursive: true, force: true });
+  for (const directory of [paths.upper, paths.work, paths.containerd])
+    await rm(directory, { recursive: true, force: true });
   await provisionHost(lab, host);
 }
 

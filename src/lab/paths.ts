@@ -38,6 +38,8 @@ export interface HostPaths {
   readonly work: string;
   readonly root: string;
   readonly console: string;
+  /** The state of containerd, which cannot mount its own overlays on the host's overlay. */
+  readonly containerd: string;
 }
 
 export function hostPaths(lab: LabPaths, host: string): HostPaths {
@@ -48,5 +50,6 @@ export function hostPaths(lab: LabPaths, host: string): HostPaths {
     work: join(directory, 'work'),
     root: join(directory, 'root'),
     console: join(directory, 'console.log'),
+    containerd: join(directory, 'containerd'),
   };
 }

@@ -5,6 +5,8 @@ import { headNodes } from './head-nodes.ts';
 import { API_SERVER_PROGRAM } from './host-process.ts';
 import { type Identities, machineId } from './identity.ts';
 import { bashrc, CURRENT_ETCD, etcdConfigDirectory } from './image/files.ts';
+import { kubeadmHeadFiles, kubeadmNodeFiles } from './kubeadm/host-files.ts';
+import { CONTROL_PLANE_NAME, type KubeadmInstallation } from './kubeadm/layout.ts';
 import { type HostName, isHeadNode } from './names.ts';
 import { loginSettings, olderPrograms, proxySettings } from './site/files.ts';
 import { etcdAddressOf, etcdClusterOf, lacksEtcd, type Site } from './site/traits.ts';
@@ -26,6 +28,7 @@ export interface HostPlan {
   readonly hosts: readonly HostName[];
   readonly members: readonly string[];
   readonly systemd?: SystemdInstallation;
+  readonly kubeadm?: KubeadmInstallation | undefined;
   readonly site: Site;
   readonly identities: Identities;
   readonly etcdVersion: string;
@@ -37,13 +40,13 @@ export interface HostPlan {
 
 /** What provisioning puts on a host's disk: its identity, and the software of its platform. */
 export function hostFiles(plan: HostPlan): HostFile[] {
-  const { host, hosts, identities, lab } = plan;
+  const { host, identities, lab } = plan;
   const key = identities.hostKeys.get(host.name);
   if (key === undefined) throw new Error(`${host.name} has no key`);
   return [
     { path: '/etc/hostname', text: `${host.name}\n` },
     { path: '/etc/machine-id', text: `${machineId(lab, host.name)}\n`, mode: 0o444 },
-    { path: '/etc/hosts', text: hostsFile(hosts) },
+    { path: '/etc/hosts', text: hostsFile(plan) },
     ...(lacksEtcd(plan, host) ? [] : [{ path: CURRENT_ETCD, linkTo: plan.etcdVersion }]),
     ...olderPrograms(plan.site),
     // Dozens of etcd share the machine's few cores; each would keep a thread a core busy looking for work.
@@ -55,7 +58,18 @@ export function hostFiles(plan: HostPlan): HostFile[] {
     { path: '/root/.ssh', directory: 0o700 },
     { path: '/root/.ssh/authorized_keys', text: `${identities.root.publicKey}\n`, mode: 0o600 },
     ...(isHeadNode(host) ? operatorFiles(plan) : []),
-    ...(plan.systemd ? systemdHostFiles(host, hosts) : bcmFiles(plan)),
+    ...platformFiles(plan),
+  ];
+}
+
+function platformFiles(plan: HostPlan): HostFile[] {
+  const { host, hosts } = plan;
+  if (plan.systemd) return systemdHostFiles(host, hosts);
+  if (!plan.kubeadm) return bcmFiles(plan);
+  if (isHeadNode(host)) return kubeadmHeadFiles(hosts);
+  return [
+    ...kubeadmNodeFiles(),
+    { path: '/usr/local/bin/quorate', text: wrapper('/opt/quorate/dist/quorate.js'), mode: 0o755 },
   ];
 }
 
@@ -101,12 +115,15 @@ export async function provision(upper: string, files: readonly HostFile[]): Prom
 const isMaster = (host: HostName, hosts: readonly HostName[]): boolean =>
   isHeadNode(host) && headNodes(hosts).length === 1;
 
-function hostsFile(hosts: readonly HostName[]): string {
+function hostsFile({ hosts, kubeadm }: HostPlan): string {
   const lines = hosts.map(host => {
     const aliases = isMaster(host, hosts) ? ' master.cm.cluster master' : '';
     return `${host.ip} ${host.name}.cm.cluster ${host.name}${aliases}`;
   });
-  return ['127.0.0.1 localhost', ...lines, ''].join('\n');
+  const endpoints = kubeadm
+    ? hosts.filter(host => !isHeadNode(host)).map(({ ip }) => `${ip} ${CONTROL_PLANE_NAME}`)
+    : [];
+  return ['127.0.0.1 localhost', ...lines, ...endpoints, ''].join('\n');
 }
 
 function knownHosts(hosts: readonly HostName[], identities: Identities): string {

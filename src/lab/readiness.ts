@@ -3,7 +3,7 @@ import { headOf } from './head-nodes.ts';
 import { type Lab, runIn } from './hosts.ts';
 import { etcdBinDirectory } from './image/files.ts';
 import { LabProblem } from './problem.ts';
-import { type HostRecord, nameOption } from './record.ts';
+import { type HostRecord, hasBcm, nameOption } from './record.ts';
 import { STATE_FILE } from './standin/state.ts';
 
 const pollMs = 100;
@@ -31,10 +31,14 @@ export async function waitForEtcd(lab: Lab, hosts: readonly HostRecord[], timeou
     timeoutMs,
     'serve etcd',
     host => servesEtcd(lab, host),
-    ({ name }) => [
-      `quorate lab exec${nameOption(lab.record.name)} ${lab.record.systemd ? `${name} -- journalctl --no-pager -u etcd` : 'headnode -- journalctl --no-pager -u cmd'}`,
-    ],
+    ({ name }) => [`quorate lab exec${nameOption(lab.record.name)} ${logCommand(lab, name)}`],
   );
+}
+
+/** Returns the host and the command that show why etcd does not start on a node. */
+function logCommand({ record }: Lab, node: string): string {
+  if (hasBcm(record)) return 'headnode -- journalctl --no-pager -u cmd';
+  return `${node} -- journalctl --no-pager -u ${record.kubeadm ? 'kubelet' : 'etcd'}`;
 }
 
 /** Waits until the stand-in of CMDaemon has done all that a new lab begins with; the API server comes last. */
@@ -53,7 +57,8 @@ export async function waitForBcm(lab: Lab, timeoutMs: number): Promise<void> {
 /** Whether the etcd of this host answers a linearizable read. */
 export function servesEtcd(lab: Lab, host: HostRecord): Promise<boolean> {
   const { record } = lab;
-  return succeeds(lab, host, [
+  // The nodes of kubeadm have no etcdctl.
+  return succeeds(lab, record.kubeadm ? headOf(record) : host, [
     ...[`${etcdBinDirectory(record.etcdVersion)}/etcdctl`, `--endpoints=${clientUrlOf(record, host)}`],
     ...[...tlsOptions(record, host), '--dial-timeout=1s', '--command-timeout=2s', 'get', 'quorate-lab'],
   ]);

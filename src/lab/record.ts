@@ -1,5 +1,6 @@
 import { readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import type { ProcessIdentity } from './host-process.ts';
+import type { KubeadmInstallation } from './kubeadm/layout.ts';
 import { type HostName, isHeadNode } from './names.ts';
 import { type LabPaths, labsDirectory } from './paths.ts';
 import { LabProblem } from './problem.ts';
@@ -26,8 +27,10 @@ export interface LabRecord {
   readonly hosts: HostRecord[];
   /** The nodes that are etcd members at first. */
   readonly members: readonly string[];
-  /** Set if the lab has no BCM. */
+  /** Set if units of systemd run etcd, without BCM. */
   readonly systemd?: SystemdInstallation;
+  /** Set if etcd is part of a control plane that kubeadm has built. */
+  readonly kubeadm?: KubeadmInstallation | undefined;
   readonly site: Site;
   readonly profile: Profile;
   /** Factor on the delays that the vendor's article shows. */
@@ -83,6 +86,8 @@ export function hostOf(record: LabRecord, host: string): HostRecord {
 /** Nodes may, and a head node that was a member at first. */
 export const mayRunEtcd = ({ members }: LabRecord, host: HostName): boolean =>
   !isHeadNode(host) || members.includes(host.name);
+
+export const hasBcm = ({ systemd, kubeadm }: Pick<LabRecord, 'systemd' | 'kubeadm'>): boolean => !systemd && !kubeadm;
 
 export function nodeOf(record: LabRecord, host: string): HostRecord {
   const found = hostOf(record, host);

@@ -55,6 +55,7 @@ async function hostStatus(lab: Lab, host: HostRecord): Promise<HostStatus> {
 }
 
 async function etcdState(lab: Lab, host: HostRecord): Promise<string> {
+  if (lab.record.kubeadm) return await podState(lab, host);
   const unit = await runIn(lab, host, [
     '/usr/bin/systemctl',
     'show',
@@ -67,6 +68,12 @@ async function etcdState(lab: Lab, host: HostRecord): Promise<string> {
   return (
     unit.stdout.split('\n').find(line => /^(active|inactive|failed|activating|deactivating)$/.test(line)) ?? 'unknown'
   );
+}
+
+async function podState(lab: Lab, host: HostRecord): Promise<string> {
+  const succeeds = async (...argv: string[]): Promise<boolean> => (await runIn(lab, host, argv)).exitCode === 0;
+  if (await succeeds('pgrep', '--exact', 'etcd')) return (await servesEtcd(lab, host)) ? 'serving' : 'active';
+  return (await succeeds('test', '-e', '/etc/kubernetes/kubelet.conf')) ? 'inactive' : 'none';
 }
 
 /** For people: a line on the lab, one a host. */

@@ -5,6 +5,8 @@ import { type Lab, powerOn, provisionHost } from './hosts.ts';
 import { makeIdentities } from './identity.ts';
 import { type EtcdChoice, withEtcd } from './image/etcd.ts';
 import { ensureImage } from './image/image.ts';
+import { installControlPlane } from './kubeadm/install.ts';
+import { ensureInstallation } from './kubeadm/programs.ts';
 import { withFileLock } from './lock.ts';
 import type { Machine } from './machine.ts';
 import { type HostName, headNode, secondHeadNode } from './names.ts';
@@ -12,7 +14,7 @@ import { makeSwitch } from './network.ts';
 import { hostPaths, labPaths } from './paths.ts';
 import { LabProblem } from './problem.ts';
 import { waitForBcm, waitForEtcd, waitForSsh } from './readiness.ts';
-import { type LabRecord, nameOption, readRecord, writeRecord } from './record.ts';
+import { hasBcm, type LabRecord, nameOption, readRecord, writeRecord } from './record.ts';
 import { type ReleaseName, releases } from './releases.ts';
 import { firstMembers, type Site } from './site/traits.ts';
 import { initialState, type Profile, STATE_FILE } from './standin/state.ts';
@@ -30,11 +32,13 @@ export interface UpOptions {
   /** Factor on the delays that the vendor's article shows; 1 is as it was. */
   readonly scale: number;
   /** Another etcd than that of the machine's own Debian. */
-  readonly etcd?: EtcdChoice;
+  readonly etcd?: EtcdChoice | undefined;
   readonly bcm: ReleaseName;
   readonly site: Site;
   /** Instead of BCM. */
   readonly systemd?: SystemdInstallation;
+  /** Set for a control plane of kubeadm instead of BCM. */
+  readonly isKubeadm?: boolean;
   /** Keep the hosts if the lab does not come up. */
   readonly keepFailed?: true;
   /** A real kube-apiserver, instead of the stand-in. */
@@ -125,6 +129,7 @@ async function make(machine: Machine, options: UpOptions): Promise<void> {
   const phase = phases(machine);
   const own = await ensureImage(machine, options.name);
   const image = options.etcd === undefined ? own : await withEtcd(machine, options.name, own, options.etcd);
+  const kubeadm = options.isKubeadm ? await ensureInstallation(machine, options.name, image) : undefined;
   await phase('image');
   const problem = watchersProblem(await readWatchers(), options.nodes.length + options.heads);
   if (problem !== undefined) throw problem;
@@ -141,6 +146,7 @@ async function make(machine: Machine, options: UpOptions): Promise<void> {
     members,
     site: options.site,
     ...(options.systemd && { systemd: options.systemd }),
+    kubeadm,
     profile: options.profile,
     scale: options.scale,
     etcdVersion: image.etcdVersion,
@@ -162,7 +168,7 @@ async function make(machine: Machine, options: UpOptions): Promise<void> {
     record.hosts.map(host => host.name),
   );
   for (const host of record.hosts) await provisionHost(lab, host);
-  if (!record.systemd) await writeStandinState(lab, heads, nodes);
+  if (hasBcm(record)) await writeStandinState(lab, heads, nodes);
   await phase('disks');
   await makeSwitch(machine, options.name);
   await powerOn(lab, record.hosts);
@@ -171,13 +177,14 @@ async function make(machine: Machine, options: UpOptions): Promise<void> {
   await phase('ssh');
   await writeRecord(paths, { ...record, phase: 'made' });
   if (record.systemd) await installMembers(lab, record.systemd);
+  if (record.kubeadm) await installControlPlane(lab);
   await waitForEtcd(
     lab,
     record.hosts.filter(host => members.includes(host.name)),
     60_000,
   );
   await phase('etcd');
-  if (!record.systemd) {
+  if (hasBcm(record)) {
     await waitForBcm(lab, 60_000);
     await phase('BCM');
   }

@@ -106,7 +106,7 @@ export function labProgram(io: Io, stop: AbortSignal) {
     )
     .addOption(new Option('--realtime', "use the delays of CMDaemon in the vendor's article").conflicts('scale'))
     .option('--scale <x>', "multiply the delays in the vendor's article by this factor", positiveNumber, quickScale)
-    .addOption(new Option('--etcd <version>', `version of etcd ${ETCD_CHOICES}`).default('3.4'))
+    .addOption(new Option('--etcd <version>', `version of etcd ${ETCD_CHOICES}; 3.5 with kubeadm`).default('3.4'))
     .addOption(
       new Option('--bcm <release>', 'release of BCM; from 10 on, the API servers of Kubernetes are static pods')
         .choices(['9', '10', '11'] as const)
@@ -116,7 +116,7 @@ export function labProgram(io: Io, stop: AbortSignal) {
     .option('--kube-apiserver <path>', 'with --bcm 10 or 11: a real kube-apiserver to run, instead of a stand-in')
     .addOption(
       new Option('--platform <platform>', 'what starts etcd')
-        .choices(['bcm', 'systemd'] as const)
+        .choices(['bcm', 'systemd', 'kubeadm'] as const)
         .default('bcm' as const),
     )
     .addOption(
@@ -128,7 +128,9 @@ export function labProgram(io: Io, stop: AbortSignal) {
     .option('--no-tls', 'with --platform systemd: etcd uses no certificates')
     .option('--keep-failed', 'keep the hosts if the lab does not come up')
     .option('--install', 'install the Debian packages that are missing')
-    .action(async ({ etcd, headNodes, kubeApiserver, ...options }, command) => {
+    .action(async ({ headNodes, kubeApiserver, ...options }, command) => {
+      const isKubeadm = options.platform === 'kubeadm';
+      const etcd = isKubeadm && command.getOptionValueSource('etcd') === 'default' ? '3.5' : options.etcd;
       refuseOptionsOfOtherPlatform(options.platform, command);
       const missing = await requirements();
       const left = options.install ? await installMissing(machine, missing) : missing;
@@ -136,6 +138,7 @@ export function labProgram(io: Io, stop: AbortSignal) {
       const scale = options.realtime ? 1 : options.scale;
       await up(machine, {
         ...options,
+        isKubeadm,
         nodes: options.nodes ?? nodeNames(5),
         heads: headNodes === '2' ? 2 : 1,
         members: Number(options.members),
@@ -144,7 +147,7 @@ export function labProgram(io: Io, stop: AbortSignal) {
           systemd: { settings: options.settings ?? 'environment', tls: options.tls },
         }),
         site: options.site === undefined ? [] : readSite(options.site, releases[options.bcm]),
-        ...(etcd === '3.4' ? {} : { etcd: otherEtcd(io, etcd) }),
+        etcd: etcd === '3.4' ? undefined : otherEtcd(io, etcd),
         ...(kubeApiserver === undefined ? {} : { apiServerProgram: await programAt(kubeApiserver, options.bcm) }),
       });
     });
@@ -268,19 +271,20 @@ const PLATFORM_OPTIONS = {
   systemd: ['--settings', '--no-tls'],
 };
 
-function refuseOptionsOfOtherPlatform(platform: keyof typeof PLATFORM_OPTIONS, command: CommandUnknownOpts): void {
-  const other = platform === 'bcm' ? 'systemd' : 'bcm';
+function refuseOptionsOfOtherPlatform(platform: string, command: CommandUnknownOpts): void {
   const given = command.options.filter(option => command.getOptionValueSource(option.attributeName()) === 'cli');
-  const wrong = given.find(({ long = '' }) => PLATFORM_OPTIONS[other].includes(long));
-  if (wrong) throw new LabProblem('usage', `${wrong.long} needs --platform ${other}`);
+  for (const [other, own] of Object.entries(PLATFORM_OPTIONS)) {
+    const wrong = given.find(({ long = '' }) => other !== platform && own.includes(long));
+    if (wrong) throw new LabProblem('usage', `${wrong.long} needs --platform ${other}`);
+  }
 }
 
-/** The absolute path of a kube-apiserver that the lab can run. */
 const ETCD_CHOICES = '(choices: "3.4", "3.5", or a folder with etcd, etcdctl and etcdutl)';
 
 const otherEtcd = ({ cwd }: Io, given: string): EtcdChoice =>
   given === '3.5' ? given : { folder: resolve(cwd, given) };
 
+/** Returns the absolute path of a kube-apiserver that the lab can run. */
 async function programAt(path: string, release: ReleaseName): Promise<string> {
   if (!releases[release].staticPods) throw new LabProblem('usage', '--kube-apiserver needs --bcm 10 or 11');
   const found = await realpath(path).catch(() => undefined);

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { type Lab, leaderOf, mustIn } from '../hosts.ts';
 import { must } from '../machine.ts';
 import { isHeadNode } from '../names.ts';
+import { LabProblem } from '../problem.ts';
 import { nodeOf } from '../record.ts';
 import { type EtcdChoice, withEtcd } from './etcd.ts';
 import { CURRENT_ETCD, etcdBinDirectory } from './files.ts';
@@ -13,6 +14,8 @@ import { ensureImage } from './image.ts';
  */
 export async function installEtcd(lab: Lab, choice: EtcdChoice | '3.4', names: readonly string[]): Promise<string> {
   const { machine, record } = lab;
+  if (record.kubeadm)
+    throw new LabProblem('usage', `lab "${record.name}" runs etcd from a container image, which kubeadm updates`);
   const own = await ensureImage(machine, record.name);
   const image = choice === '3.4' ? own : await withEtcd(machine, record.name, own, choice);
   const version = image.etcdVersion;

@@ -1,6 +1,6 @@
 // The ways in which real BCM sites differ from the one of the vendor's article. A lab has any set of them.
 import { digest } from '../../core/digest.ts';
-import { type HostName, headNode } from '../names.ts';
+import { type HostName, headNode, isHeadNode } from '../names.ts';
 import { LabProblem } from '../problem.ts';
 
 export const traits = {
@@ -63,10 +63,16 @@ export function firstMembers(site: Site, nodes: readonly HostName[], count: numb
   return hosts.slice(0, count).map(({ name }) => name);
 }
 
-/** Whether the software image of a host lacks the package cm-etcd. */
+/** Whether the software image of a host lacks etcd's programs: the package cm-etcd, or under kubeadm any etcd at all. */
 export function lacksEtcd(
-  lab: { readonly site: Site; readonly hosts: readonly HostName[]; readonly members: readonly string[] },
+  lab: {
+    readonly site: Site;
+    readonly hosts: readonly HostName[];
+    readonly members: readonly string[];
+    readonly kubeadm?: object | undefined;
+  },
   { name }: HostName,
 ): boolean {
+  if (lab.kubeadm) return !isHeadNode({ name });
   return lab.site.includes('bare-node') && lab.hosts.at(-1)?.name === name && !lab.members.includes(name);
 }

@@ -25,7 +25,7 @@ export function systemdHostFiles(host: HostName, hosts: readonly HostName[]): Ho
 /** Hides the image's mask of the unit on the disk of a host that is off, and Debian's unit unless the installation uses it. */
 export async function hideImageUnits(
   machine: Machine,
-  { settings }: SystemdInstallation,
+  { settings }: Pick<SystemdInstallation, 'settings'>,
   upper: string,
 ): Promise<void> {
   const packaged = ['/usr/lib/systemd/system/etcd.service', '/etc/init.d/etcd'];

@@ -1,0 +1,109 @@
+// The files that the packages of containerd, the kubelet and kubeadm would install, adapted to hosts that are containers themselves.
+import { CURRENT_ETCD } from '../image/files.ts';
+import { type HostName, isHeadNode } from '../names.ts';
+import type { HostFile } from '../provision.ts';
+import { IMAGES_IN_HOST, PAUSE_IMAGE, PROGRAMS_IN_HOST, REGISTRY } from './layout.ts';
+
+const UNITS = '/etc/systemd/system';
+const RUNC = '/usr/local/bin/runc-without-cgroups';
+
+const linked = (names: readonly string[]): HostFile[] =>
+  names.map(name => ({ path: `/usr/local/bin/${name}`, linkTo: `${PROGRAMS_IN_HOST}/${name}` }));
+
+const enabled = (name: string, text: string): HostFile[] => [
+  { path: `${UNITS}/${name}`, text: `${text}\n[Install]\nWantedBy=multi-user.target\n` },
+  { path: `${UNITS}/multi-user.target.wants/${name}`, linkTo: `${UNITS}/${name}` },
+];
+
+/** The head node is the administrator's machine: it has kubectl, etcdctl and an inventory. */
+export function kubeadmHeadFiles(hosts: readonly HostName[]): HostFile[] {
+  const nodes = hosts.filter(host => !isHeadNode(host)).map(({ name, ip }) => `${name} ansible_host=${ip}\n`);
+  return [
+    ...linked(['kubectl']),
+    { path: '/usr/bin/etcdctl', linkTo: `${CURRENT_ETCD}/bin/etcdctl` },
+    { path: '/etc/ansible/ansible.cfg', text: '[defaults]\ninventory = /etc/ansible/hosts\n' },
+    { path: '/etc/ansible/hosts', text: `[kube_control_plane]\n${nodes.join('')}` },
+  ];
+}
+
+/** Like a real node, it has neither etcd nor etcdctl. */
+export function kubeadmNodeFiles(): HostFile[] {
+  return [
+    ...linked(['kubeadm', 'kubectl']),
+    { path: '/etc/sysctl.d/kubernetes.conf', text: 'net.ipv4.ip_forward = 1\n' },
+    ...kubeletFiles(
+      '$KUBELET_KUBEADM_ARGS --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf --kubeconfig=/etc/kubernetes/kubelet.conf',
+    ),
+  ];
+}
+
+/** Returns the files of a real kubelet that is started with `options`, and of its container runtime. */
+export function kubeletFiles(options: string): HostFile[] {
+  return [
+    ...linked(['kubelet', 'containerd', 'containerd-shim-runc-v2', 'ctr', 'runc']),
+    // The control groups of a host are read-only, so runc is told to go on without them.
+    { path: RUNC, text: '#!/bin/sh\nexec /usr/local/bin/runc --rootless=true "$@"\n', mode: 0o755 },
+    { path: '/etc/containerd/config.toml', text: CONTAINERD_CONFIG },
+    ...enabled('containerd.service', CONTAINERD_UNIT),
+    { path: '/etc/kubelet-sysctl/1', text: '1\n' },
+    { path: '/etc/kubelet-sysctl/10', text: '10\n' },
+    ...enabled('kubelet.service', kubeletUnit(options)),
+  ];
+}
+
+const CONTAINERD_CONFIG = `version = 2
+[plugins."io.containerd.grpc.v1.cri"]
+sandbox_image = "${REGISTRY}/${PAUSE_IMAGE}"
+disable_cgroup = true
+disable_apparmor = true
+restrict_oom_score_adj = true
+[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]
+runtime_type = "io.containerd.runc.v2"
+[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc.options]
+BinaryName = "${RUNC}"
+NoNewKeyring = true
+`;
+
+const IMPORTED = '/var/lib/containerd/imported';
+
+const CONTAINERD_UNIT = `[Service]
+Type=notify
+ExecStart=/usr/local/bin/containerd
+ExecStartPost=/bin/sh -ec 'test ! -e ${IMPORTED} || exit 0; ls ${IMAGES_IN_HOST}/*.tar | xargs -n 1 ctr -n k8s.io images import; touch ${IMPORTED}'
+TimeoutStartSec=600
+Delegate=yes
+KillMode=process
+Restart=always
+`;
+
+/** The kubelet wants to change kernel settings of the whole machine. It is shown plain files instead, and /proc/sys stays read-only. */
+const kubeletUnit = (options: string): string => `[Unit]
+After=containerd.service
+StartLimitIntervalSec=0
+
+[Service]
+EnvironmentFile=-/var/lib/kubelet/kubeadm-flags.env
+BindReadOnlyPaths=/etc/kubelet-sysctl/1:/proc/sys/kernel/panic_on_oops /etc/kubelet-sysctl/1:/proc/sys/vm/overcommit_memory /etc/kubelet-sysctl/10:/proc/sys/kernel/panic
+ExecStartPre=+/bin/ln -sf /dev/null /dev/kmsg
+ExecStart=/usr/local/bin/kubelet --config=/var/lib/kubelet/config.yaml ${options}
+Restart=always
+RestartSec=10
+`;
+
+/** The settings with which a kubelet runs on a host that has no control groups of its own. */
+export const KUBELET_CONFIGURATION = {
+  apiVersion: 'kubelet.config.k8s.io/v1beta1',
+  kind: 'KubeletConfiguration',
+  cgroupDriver: 'cgroupfs',
+  cgroupsPerQOS: false,
+  // kubeadm drops an empty list.
+  enforceNodeAllocatable: ['none'],
+  failSwapOn: false,
+  makeIPTablesUtilChains: false,
+  localStorageCapacityIsolation: false,
+  imageGCHighThresholdPercent: 100,
+  evictionHard: { 'nodefs.available': '0%' },
+  oomScoreAdj: 0,
+  resolvConf: '',
+  featureGates: { KubeletInUserNamespace: true },
+} as const;
