@@ -9,7 +9,7 @@
     node: { type: node, description: The node to add as a member }
     even: { type: boolean, default: false, description: Allow an even number of voters }
   common_params: [overlay, learners_overlay, etcd_cluster, spool, config_dir, api_manifests, backup_dir, keep,
-    stable_for, start_timeout, stall_timeout, settle_timeout]
+    stable_for, start_timeout, stall_timeout, settle_timeout, join_config]
   tasks:
     - name: Check the cluster
       block:

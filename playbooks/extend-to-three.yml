@@ -8,7 +8,7 @@
   params:
     nodes: { type: nodes, minItems: 1, description: "All nodes of the extended cluster, including the current members" }
   common_params: [overlay, learners_overlay, etcd_cluster, spool, config_dir, api_manifests, backup_dir, keep,
-    stable_for, start_timeout, stall_timeout, settle_timeout]
+    stable_for, start_timeout, stall_timeout, settle_timeout, join_config]
   tasks:
     - name: Check the cluster
       block:

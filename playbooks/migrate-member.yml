@@ -10,7 +10,7 @@
     from: { type: node, description: The node of the current member }
     to: { type: node, description: The node that takes its place }
   common_params: [overlay, learners_overlay, etcd_cluster, spool, config_dir, api_manifests, backup_dir, keep,
-    stable_for, start_timeout, stall_timeout, stop_timeout, settle_timeout]
+    stable_for, start_timeout, stall_timeout, stop_timeout, settle_timeout, join_config]
   tasks:
     - name: Check the cluster
       block:

@@ -40,6 +40,10 @@
           etcd_disarm:
         - name: Wait until all voters are healthy
           etcd_health: { stable_for: 2, timeout: "{{ settle_timeout }}" }
+        # The platform may keep its configuration in etcd, which takes no writes under the alarm.
+        - include_tasks: platforms/{{ site.steps }}/store-options.yml
+          vars: { options: { quota-backend-bytes: "{{ quota }}" } }
+          when: site.traits.stores_options
         - name: Measure the databases again
           etcd_space:
           register: after

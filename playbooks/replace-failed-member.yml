@@ -16,7 +16,7 @@
       type: boolean
       default: false
   common_params: [overlay, learners_overlay, etcd_cluster, spool, config_dir, api_manifests, backup_dir, keep,
-    stable_for, start_timeout, stall_timeout, stop_timeout, settle_timeout]
+    stable_for, start_timeout, stall_timeout, stop_timeout, settle_timeout, join_config]
   tasks:
     # A removal cannot be undone, so everything that the replacement needs is checked before it.
     - name: Check the cluster

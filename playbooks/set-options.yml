@@ -28,6 +28,9 @@
         nodes: "{{ plan.leader_last }}"
         may_restart_all: "{{ 'restart-all' in allowed_risks }}"
 
+    - include_tasks: platforms/{{ site.steps }}/store-options.yml
+      when: site.traits.stores_options
+
     - name: Verify
       block:
         - name: Wait until all voters are healthy

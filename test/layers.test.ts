@@ -250,6 +250,7 @@ const ofPlatforms: Readonly<Record<string, readonly string[]>> = {
   'modules/bcm/': ['bcm'],
   'modules/cmsh/': ['bcm'],
   'modules/systemd/': ['systemd'],
+  'modules/kubeadm/': ['kubeadm'],
   // BCM's inventory, the doctor for BCM, and the cluster that tests of custom modules have.
   'cli/load/bcm-inventory.ts': ['bcm'],
   'cli/load/hosts.ts': ['bcm'],
@@ -317,7 +318,11 @@ describe('platforms', () => {
       const unused = traits.writes_settings
         ? ['check-new-nodes.yml', 'list-all-members.yml']
         : ['check-member.yml', 'check-options.yml', 'finish-options.yml', 'read-before-restore.yml'];
-      const present = new Set([...(await readdir(join(folder, 'platforms', steps))), ...unused]);
+      const present = new Set([
+        ...(await readdir(join(folder, 'platforms', steps))),
+        ...unused,
+        ...(traits.stores_options ? [] : ['store-options.yml']),
+      ]);
       expect([...included.difference(present)], steps).toEqual([]);
     }
     expect(included.size).toBeGreaterThan(10);

@@ -65,3 +65,8 @@ settle_timeout:
   type: number
   minimum: 1
   default: 60
+join_config:
+  description: Under kubeadm, the absolute path of a file on this machine with the site's own JoinConfiguration for new nodes
+  type: string
+  pattern: "^(/.*)?$"
+  default: ""

@@ -61,7 +61,7 @@
               clients. If they are off, or their data is lost, confirm it: -e lost={{ silent | join(',') }}
             again_with: -e lost={{ (lost + silent) | unique | join(',') }}
         - include_tasks: platforms/{{ site.steps }}/check-new-nodes.yml
-          vars: { new_nodes: "{{ nodes }}" }
+          vars: { new_nodes: "{{ nodes }}", new_members: "{{ restore.members }}" }
           when: not site.traits.writes_settings
         - name: Check the installation, disk and certificate of {{ item }}
           etcd_node_check: { data_dir: "{{ site.data_dirs[item] }}", peer_url: "{{ site.peer_urls[item] }}", db_size: "{{ file.size }}" }

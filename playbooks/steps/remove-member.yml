@@ -6,7 +6,7 @@
       etcd_status:
       register: seen
     - include_tasks: check-dependent-api-servers.yml
-      when: not site.traits.updates_api_servers and site.api_hosts != [] and node in seen.healthy_voter_nodes
+      when: not site.traits.updates_api_servers and not site.traits.local_api_servers and site.api_hosts != [] and node in seen.healthy_voter_nodes
 
     - name: Find out whether {{ node }} answers
       ping:

@@ -20,9 +20,23 @@
         next: { playbook: update-api-servers }
       when: told.unreachable != []
 
+# An API server that uses only its own member was stopped with that member, and can serve again once the member has a vote.
+- name: Start the API servers of the voters
+  when: site.traits.local_api_servers
+  block:
+    - name: Read the voters
+      etcd_status:
+      register: serving
+    - name: Find the API servers that are not ready
+      api_server_status: { hosts: "{{ serving.healthy_voter_nodes }}" }
+      register: own
+    - include_tasks: start-api-servers.yml
+      vars: { api: { hosts: "{{ own.not_ready }}" }, serving_nodes: "{{ serving.healthy_voter_nodes }}", start_timeout: 120 }
+      when: not check_mode and own.not_ready != []
+
 # Elsewhere, their options belong to whatever has installed Kubernetes.
 - name: Check the API servers
-  when: not site.traits.updates_api_servers and site.api_hosts != []
+  when: not site.traits.updates_api_servers and not site.traits.local_api_servers and site.api_hosts != []
   vars: { urls: "{{ site.client_urls | dict2items | selectattr('key', 'in', listed.voter_nodes) | list | items2dict }}" }
   block:
     - name: Read the voters

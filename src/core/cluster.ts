@@ -1,5 +1,5 @@
 /** What starts and stops the members of a cluster. `external`: something that quorate cannot ask to. */
-export const PLATFORM_NAMES = ['bcm', 'systemd', 'local', 'external'] as const;
+export const PLATFORM_NAMES = ['bcm', 'systemd', 'kubeadm', 'local', 'external'] as const;
 export type PlatformName = (typeof PLATFORM_NAMES)[number];
 
 /** The inventory variables that say how the etcd of a host is run and reached, on other platforms than BCM. */
@@ -69,6 +69,9 @@ export interface ClusterHosts {
 
 /** The group of all hosts that run etcd. For a command about one of several clusters, it has only the hosts of that one. */
 export const ETCD_GROUP = 'etcd';
+
+/** The group in which kubespray and others list the hosts of the API servers. */
+export const CONTROL_PLANE_GROUP = 'kube_control_plane';
 
 /** With the name of a cluster: the group of its hosts, where a site has several. */
 export const CLUSTER_GROUP_PREFIX = 'etcd_';

@@ -70,10 +70,15 @@ export function readLog(sections: ReadonlyMap<string, string>, clockMs: number):
   };
 }
 
+/** A line in the log of a pod. The examination adds lines with the stream `kubelet` for starts and failures. */
+const POD_LINE = /^(\d{4}-\S+) (stdout|stderr|kubelet) [FP] (.*)$/;
+
 /** `Dec 25 23:03:05.123456 node003 etcd[12]: TEXT`, in UTC and without the year: systemd 219 has no other form with fractions. */
 function parseLines(section: string, clockMs: number): readonly LogLine[] {
   const year = new Date(clockMs).getUTCFullYear();
-  return section.split('\n').flatMap(line => {
+  return section.split('\n').flatMap((line): LogLine[] => {
+    const [, written, stream, message = ''] = POD_LINE.exec(line) ?? [];
+    if (written !== undefined) return [{ atMs: Date.parse(written), bySystemd: stream === 'kubelet', text: message }];
     const [, day, time, program, text] = /^(\w{3} \d\d) ([\d:.]+) \S+ ([^\s:]+): (.*)$/.exec(line) ?? [];
     if (program === undefined || text === undefined) return [];
     const [thisYear = 0, lastYear = 0] = [year, year - 1].map(one => Date.parse(`${day} ${one} ${time} UTC`));

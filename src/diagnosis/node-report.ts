@@ -20,6 +20,8 @@ export interface NodeReport extends NodeLog {
     readonly file?: string;
     /** Files that change what `file` says of the data directory. */
     readonly dropIns: readonly string[];
+    /** Copies of the manifest that the kubelet may run in its place. */
+    readonly copies?: readonly string[];
     /** Units that it needs and that failed. */
     readonly failedNeeds: readonly string[];
     /** systemd's word: `active`, `activating`, `inactive`, `failed` … */
@@ -130,6 +132,7 @@ export function readNodeReport(output: string, host: HostSettings): NodeReport |
       masked: unit.get('LoadState') === 'masked',
       ...(file ? { file } : {}),
       dropIns: valuesOf(sections.get('unit'), 'drop-in'),
+      copies: valuesOf(sections.get('unit'), 'copy'),
       failedNeeds: valuesOf(sections.get('unit'), 'failed-need'),
       state: unit.get('ActiveState') ?? 'unknown',
       hasProcess: Number(unit.get('MainPID')) > 0 || host.running !== undefined,
@@ -231,6 +234,6 @@ function exitOf(unit: ReadonlyMap<string, string>): string | undefined {
     case '3':
       return `signal ${status}`;
     default:
-      return undefined;
+      return unit.get('ended');
   }
 }

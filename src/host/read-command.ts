@@ -10,6 +10,14 @@ import { READ_MEMBER_DATA } from './scripts/read-member-data.ts';
 import { READ_SETTINGS } from './scripts/read-settings.ts';
 import { PYTHON_PATH, RUN_ANSIBLE } from './scripts/run-ansible.ts';
 import { SNAPSHOT_SCHEDULE } from './scripts/snapshot-schedule.ts';
+import {
+  EXAMINE_POD,
+  FIND_IMAGE_PROGRAM,
+  FIND_PLATFORM,
+  READ_POD_DATA,
+  READ_POD_LOG,
+  READ_STATIC_POD,
+} from './scripts/static-pod.ts';
 import { staysPrivate, TRY_SETTINGS } from './scripts/try-settings.ts';
 import { readCommandLine } from './shell-analysis/read-command-line.ts';
 
@@ -28,6 +36,7 @@ const ruled: Readonly<Record<string, (argv: readonly string[], options: RunOptio
   curl: argv => isPlainGet(argv.slice(1)),
   etcd: ([, first = '', ...flags]) =>
     ['--version', '--help'].includes(first) && flags.every(word => /^--(?!version=)[\w-]+=/.test(word)),
+  kubeadm: argv => argv.slice(1).join(' ') === 'version --output=short' || readCommandLine(argv).looks,
   // Besides what the general analysis knows: the public part of a private key.
   openssl: argv =>
     (argv.length === 7 && argv.slice(1, 6).join(' ') === 'pkey -passin pass: -pubout -in') ||
@@ -147,6 +156,12 @@ const READING_SCRIPTS: ReadonlyMap<string, ArgumentCheck> = new Map<string, Argu
   [CERTIFICATES_IN, anyArguments],
   [CHANGED_SINCE_START, anyArguments],
   [EXAMINE_NODE, anyArguments],
+  [EXAMINE_POD, anyArguments],
+  [FIND_IMAGE_PROGRAM, anyArguments],
+  [FIND_PLATFORM, anyArguments],
+  [READ_POD_DATA, anyArguments],
+  [READ_POD_LOG, anyArguments],
+  [READ_STATIC_POD, anyArguments],
   [FILE_BYTES, anyArguments],
   [FIND_API_SERVER, anyArguments],
   [GATHER_FACTS, anyArguments],

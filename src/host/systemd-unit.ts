@@ -3,6 +3,7 @@ import type { Probe } from '../core/host.ts';
 import { shellCommand } from '../core/manual-steps.ts';
 import type { LogRange, Service, ServiceProcess } from '../core/platform/service.ts';
 import { readCommand } from './read-command.ts';
+import { processStartMs } from './sections.ts';
 
 /** A unit of systemd as a service. */
 export function systemdUnit(unit: string): Service {
@@ -53,11 +54,6 @@ async function readJournal(probe: Probe, unit: string, range: LogRange): Promise
   return out.code === 0 ? out.stdout : undefined;
 }
 
-/** The unit of times in /proc/PID/stat, on every architecture that etcd runs on. */
-const TICK_MS = 10;
-/** The place of `starttime` among the fields after the name of the program. */
-const START_FIELD = 19;
-
 /**
  * For how long a systemd unit has been active with its present main process, by the host's own monotonic clocks. 0 if it is not active, or
  * if the host does not tell. Throws as `probe.read` does.
@@ -76,7 +72,7 @@ async function unitAgeMs(probe: Probe, unit: string): Promise<number> {
   const activeAtUs = /^ActiveEnterTimestampMonotonic=(\d+)$/m.exec(shown)?.[1];
   if (!/^ActiveState=active$/m.test(shown) || pid === undefined || activeAtUs === undefined) return 0;
   const [uptime = '', stat = ''] = (await read('cat', '/proc/uptime', `/proc/${pid}/stat`)).split('\n');
-  const startedAtMs = Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[START_FIELD]) * TICK_MS;
+  const startedAtMs = processStartMs(stat);
   // systemd's clock stands still while a machine is suspended, and the start of the process comes before it is ready.
   const ageMs = Number.parseFloat(uptime) * 1000 - Math.max(Number(activeAtUs) / 1000, startedAtMs);
   return ageMs > 0 ? ageMs : 0;

@@ -43,6 +43,12 @@ export async function connectHost(
   await must(machine, ['ip', '-n', namespace, '-batch', '-'], { lab, input: atHost });
 }
 
+/** kubeadm insists on this setting. It belongs to the host's own network namespace, but the host sees it read-only. */
+export async function enableForwarding(machine: Machine, lab: string, host: HostName): Promise<void> {
+  const script = 'echo 1 > /proc/sys/net/ipv4/ip_forward';
+  await must(machine, ['ip', 'netns', 'exec', hostNamespace(lab, host.name), 'sh', '-c', script], { lab });
+}
+
 /** Takes the interface and the cable away: a host that is off does not even refuse connections. */
 export async function disconnectHost(machine: Machine, lab: string, host: HostName): Promise<void> {
   await machine.run(['ip', '-n', bridgeNamespace(lab), 'link', 'del', cableOf(host)], { lab });

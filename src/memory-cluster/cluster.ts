@@ -18,12 +18,12 @@ import { systemdPlatform } from './platforms/systemd.ts';
 
 export { type ClusterOptions, NODES };
 
-export const PLATFORMS = {
+export const PLATFORMS: Partial<Record<PlatformName, (options: ClusterOptions) => MemoryPlatform>> = {
   bcm: () => bcmPlatform,
   systemd: options => systemdPlatform('systemd', options),
   local: localPlatform,
   external: options => systemdPlatform('external', options),
-} satisfies Partial<Record<PlatformName, (options: ClusterOptions) => MemoryPlatform>>;
+};
 
 /** A healthy cluster that has run for a while. */
 export async function memoryCluster(options: ClusterOptions): Promise<MemoryCluster> {
@@ -51,7 +51,9 @@ export class MemoryCluster {
 
   constructor(options: ClusterOptions) {
     const { voters, platform = 'bcm', version = '3.4.23' } = options;
-    this.platform = PLATFORMS[platform](options);
+    const create = PLATFORMS[platform];
+    if (!create) throw new Error(`the in-memory cluster has no platform ${platform}`);
+    this.platform = create(options);
     const shared: SharedStorage = { prefix: this.platform.sharedPrefix, entries: new Map() };
     const machine = (host: Omit<HostSpec, 'version'>): Machine =>
       new Machine({ ...host, version }, new Disk(shared, this.etcd.now), this.etcd, this.clock);

@@ -70,6 +70,10 @@ import { systemdCheck } from './hosts/systemd_check.ts';
 import { systemdService } from './hosts/systemd_service.ts';
 import { waitFor } from './hosts/wait_for.ts';
 import { waitForConnection } from './hosts/wait_for_connection.ts';
+import { etcdPod } from './kubeadm/etcd_pod.ts';
+import { kubeadmEtcdOptions } from './kubeadm/kubeadm_etcd_options.ts';
+import { kubeadmJoin } from './kubeadm/kubeadm_join.ts';
+import { kubeadmPreflight } from './kubeadm/kubeadm_preflight.ts';
 import { apiServer } from './kubernetes/api_server.ts';
 import { apiServerStatus } from './kubernetes/api_server_status.ts';
 import { etcdOptionsCheck } from './maintenance/etcd_options_check.ts';
@@ -109,6 +113,7 @@ export const modules: readonly Module[] = [
   etcdNodeCheck,
   etcdOptionsCheck,
   etcdPeerUrl,
+  etcdPod,
   etcdPostconditions,
   etcdPreconditions,
   etcdRestartCheck,
@@ -139,6 +144,9 @@ export const modules: readonly Module[] = [
   gatherFacts,
   groupBy,
   includeVars,
+  kubeadmEtcdOptions,
+  kubeadmJoin,
+  kubeadmPreflight,
   pause,
   ping,
   raw,

@@ -1,7 +1,14 @@
 // Which etcd clusters a site has, and which of them a command is about.
 
 import { posix } from 'node:path';
-import { CLUSTER_GROUP_PREFIX, type Clusters, ETCD_GROUP, type EtcdCluster, PLATFORM_NAMES } from '../core/cluster.ts';
+import {
+  CLUSTER_GROUP_PREFIX,
+  type Clusters,
+  CONTROL_PLANE_GROUP,
+  ETCD_GROUP,
+  type EtcdCluster,
+  PLATFORM_NAMES,
+} from '../core/cluster.ts';
 import type { Probe } from '../core/host.ts';
 import type { Inventory } from '../core/inventory.ts';
 import { bcmCluster, USUAL_NAME } from './bcm/cluster.ts';
@@ -58,13 +65,19 @@ function clustersInGroups({ groups }: Site): readonly EtcdCluster[] {
 
 /**
  * The clusters in the groups of an inventory file, unless BCM runs them. The platform is that in `etcd_platform`; otherwise `local` for
- * hosts that are folders, BCM if there is a head node, and else systemd.
+ * hosts that are folders, BCM if there is a head node, kubeadm if the inventory lists only a control plane, and else systemd, until the
+ * hosts show otherwise.
  */
-export function clustersWithoutBcm(inventory: Inventory, isOnHeadNode: boolean): readonly EtcdCluster[] | undefined {
+export function clustersWithoutBcm(
+  inventory: Inventory,
+  isOnHeadNode: boolean,
+  isControlPlane = false,
+): readonly EtcdCluster[] | undefined {
   const { hosts, groups } = inventory;
   const variable = (name: string) => hosts.values().find(({ etcdVars }) => etcdVars?.[name])?.etcdVars?.[name];
   const hasHeadNode = isOnHeadNode || groups.has('headnode') || hosts.has('headnode');
-  const usual = hasHeadNode ? 'bcm' : 'systemd';
+  const withoutBcm = isControlPlane ? 'kubeadm' : 'systemd';
+  const usual = hasHeadNode ? 'bcm' : withoutBcm;
   const named = variable('etcd_platform') ?? (variable('quorate_folder') ? 'local' : usual);
   const platform = PLATFORM_NAMES.find(name => name === named);
   const listed = clustersInGroups(inventory).filter(({ group }) => groups.get(group)?.length);
@@ -80,6 +93,16 @@ export function clustersWithoutBcm(inventory: Inventory, isOnHeadNode: boolean):
     isDefault: isDefault || listed.length === 1,
     ...(platform === 'systemd' && !variable('etcd_platform') && { isPlatformAssumed: true }),
   }));
+}
+
+/** If an inventory lists a control plane and no hosts of etcd, returns it with the control plane as the group `etcd`. */
+export function withStackedEtcd(inventory: Inventory, isOnHeadNode: boolean): Inventory | undefined {
+  const { hosts, groups } = inventory;
+  const controlPlane = groups.get(CONTROL_PLANE_GROUP) ?? [];
+  const listsEtcd = clustersInGroups(inventory).some(({ group }) => groups.get(group)?.length);
+  if (listsEtcd || controlPlane.length === 0 || isOnHeadNode || groups.has('headnode') || hosts.has('headnode'))
+    return undefined;
+  return { ...inventory, groups: new Map([...groups, [ETCD_GROUP, controlPlane]]) };
 }
 
 const assumedCluster = (name: string, group: string): EtcdCluster => ({ ...bcmCluster(name, group), isAssumed: true });

@@ -15,6 +15,10 @@ export const traits = Type.Object(
     fences_absent_nodes: flag('A node that is off can be kept from starting etcd when it is back.'),
     restarts_learners: flag('A new member is restarted once more before it is promoted.'),
     updates_api_servers: flag('The API servers of Kubernetes can be told who the members are.'),
+    stores_options: flag("It has a configuration of its own, from which it may write the members' options anew."),
+    local_api_servers: flag(
+      'Each API server uses only the member on its own node, and is started and stopped with it.',
+    ),
   },
   { description: 'What the platform can do.' },
 );

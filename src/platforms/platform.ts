@@ -17,6 +17,8 @@ export interface Platform extends MemberPlatform {
   readonly steps: string;
   /** The shipped playbooks that it has. */
   readonly procedures: readonly Procedure[];
+  /** For a playbook that it lacks: the advice on what to do instead. */
+  readonly instead?: Readonly<Partial<Record<Procedure, string>>>;
   /** The facts by which shared steps decide. */
   readonly traits: Traits;
 

@@ -1,14 +1,16 @@
 // The platforms by name. No code outside this folder asks which one it has.
+
 import { type EtcdCluster, PLATFORM_NAMES, type PlatformName } from '../core/cluster.ts';
 import type { Procedure } from '../etcd/model/preconditions/procedures.ts';
 import { BCM_DIRECTORIES } from './bcm/cluster.ts';
 import { bcm } from './bcm/platform.ts';
 import { external } from './external/platform.ts';
+import { kubeadm } from './kubeadm/platform.ts';
 import { local } from './local/platform.ts';
 import type { Platform } from './platform.ts';
 import { systemd } from './systemd/platform.ts';
 
-const platforms: Readonly<Record<PlatformName, Platform>> = { bcm, systemd, local, external };
+const platforms: Readonly<Record<PlatformName, Platform>> = { bcm, systemd, kubeadm, local, external };
 
 /** The platform of a site about which nothing else is known. */
 export const USUAL_PLATFORM: PlatformName = 'bcm';
@@ -22,6 +24,8 @@ export function platformOf(cluster: { readonly platform?: string } | undefined):
 /** Explains why a shipped playbook cannot be run on a platform; undefined if it can. */
 export function whyUnsupported(procedure: Procedure, platform: string): string | undefined {
   if (platformOf({ platform }).procedures.includes(procedure)) return undefined;
+  const instead = platformOf({ platform }).instead?.[procedure];
+  if (instead !== undefined) return `${procedure} cannot be run on the platform ${platform}: ${instead}`;
   const others = PLATFORM_NAMES.filter(name => platforms[name].procedures.includes(procedure));
   return `${procedure} cannot be run on the platform ${platform}, only on ${others.join(', ')}`;
 }

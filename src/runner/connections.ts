@@ -8,8 +8,9 @@ import type { RunDeps } from './run-deps.ts';
 /** The hosts of a run: one connection for each host and user, opened at first use, and cached facts about each host. */
 export class Connections {
   readonly inventory: Inventory;
-  readonly clusters: Clusters;
-  readonly platform: RunDeps['platform'];
+  /** The hosts may correct the platform that the inventory suggests, before the first task. */
+  clusters: Clusters;
+  platform: RunDeps['platform'];
   readonly learnAddresses: RunDeps['learnAddresses'];
   readonly caller: RunDeps['caller'];
   readonly readDataPaths: RunDeps['readDataPaths'];

@@ -61,6 +61,8 @@ export interface RunDeps {
   readonly clusters: Clusters;
   /** The platform of the first cluster. */
   readonly platform: MemberPlatform;
+  /** Set if the hosts have to be asked for the platform. It returns what replaces `clusters` and `platform`. */
+  readonly detectPlatform?: ((probe: Probe) => Promise<Pick<RunDeps, 'clusters' | 'platform'>>) | undefined;
   /** As `Probe.learnAddresses`. */
   readonly learnAddresses?: (probe: Probe) => Promise<void>;
   /** As `Probe.dataPathsOn`. */

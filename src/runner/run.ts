@@ -10,6 +10,7 @@ import { type Fault, faultOf } from './fault.ts';
 import { judgeResult, predictLoss } from './fault-tolerance.ts';
 import { loginOfRun } from './login.ts';
 import { secretsOfPlan } from './masking/role-secrets.ts';
+import { probeForRun } from './membership.ts';
 import { refuseRivalClusters } from './other-clusters.ts';
 import { findDifferences } from './resume/recheck.ts';
 import { resumedEvent, settleInterruptedChanges } from './resume/resume.ts';
@@ -28,6 +29,7 @@ export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
   let pass = runState;
   let fault: Fault | undefined;
   try {
+    Object.assign(runState.connections, await deps.detectPlatform?.(probeForRun('localhost', runState)));
     await settleInterruptedChanges(runState);
     const wasSeen = runState.history.clusters.length > 0;
     const before = await showMembership(plan, runState, 'before');

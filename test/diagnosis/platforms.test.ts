@@ -24,7 +24,7 @@ function adviceOn(platform: PlatformName): readonly string[] {
     });
 }
 
-test.each(['systemd', 'local', 'external'] as const)('on %s, no advice is about BCM', platform => {
+test.each(['systemd', 'kubeadm', 'local', 'external'] as const)('on %s, no advice is about BCM', platform => {
   expect(adviceOn(platform).filter(step => /BCM|cmsh|overlay|CMDaemon/.test(step))).toEqual([]);
 });
 

@@ -8,7 +8,8 @@ import { mergeVars } from '../../language/inventory/merge-vars.ts';
 import { varsBeside } from '../../language/inventory/vars-beside.ts';
 import { Findings } from '../../language/syntax/findings.ts';
 import type { EffectiveRole } from '../../platforms/bcm/devices.ts';
-import { clustersWithoutBcm } from '../../platforms/clusters.ts';
+import { clustersWithoutBcm, withStackedEtcd } from '../../platforms/clusters.ts';
+import { isControlPlaneNode, thisControlPlaneNode } from '../control-plane-node.ts';
 import type { Io } from '../io.ts';
 import { whyDistrusted } from '../trust.ts';
 import { ansibleConfig } from './ansible-config.ts';
@@ -68,6 +69,11 @@ export async function loadInventory(io: Io, file: string | undefined, playbook?:
   if (playbook !== undefined && runsOnlyHere(playbook, folders.readFile)) {
     return outcome(mergeVars(emptyInventory, given, found, machineOf(io)), found.diagnostics);
   }
+  if (isControlPlaneNode()) {
+    const here = mergeVars(thisControlPlaneNode(), given, found, machineOf(io));
+    const located = here && (await withPlatform(io, here));
+    return outcome(located?.value, [...found.diagnostics, ...(located?.diagnostics ?? [])]);
+  }
   return fault('invalid-inventory', 'there is no inventory, and this is not a head node, because it has no cmsh', {
     hint: 'name one with -i FILE, or run quorate on the head node',
   });
@@ -76,8 +82,10 @@ export async function loadInventory(io: Io, file: string | undefined, playbook?:
 /** Without BCM, procedures run on this machine. No host is contacted. */
 async function withPlatform(io: Io, inventory: Inventory): Promise<Outcome<Inventory>> {
   const { withEtcdVars } = await import('../../language/inventory/etcd-vars.ts');
-  const { value, diagnostics } = withEtcdVars(inventory, machineOf(io));
-  const clusters = value && clustersWithoutBcm(value, (await findCmsh(io)) !== undefined);
+  const isOnHeadNode = (await findCmsh(io)) !== undefined;
+  const stacked = withStackedEtcd(inventory, isOnHeadNode);
+  const { value, diagnostics } = withEtcdVars(stacked ?? inventory, machineOf(io));
+  const clusters = value && clustersWithoutBcm(value, isOnHeadNode, stacked !== undefined);
   return outcome(clusters ? withLocalhost({ ...value, clusters }) : value, diagnostics);
 }
 

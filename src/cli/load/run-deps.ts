@@ -2,7 +2,7 @@ import { runClusterDefaults } from '../../compatibility/cluster-defaults.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import type { Module } from '../../core/module.ts';
-import { hostsOf, type Plan } from '../../core/plan.ts';
+import { hostsOf, type Plan, tasksOfPlay } from '../../core/plan.ts';
 import type { PlaybookOptions } from '../../core/run-options.ts';
 import { paramsValidator } from '../../core/validate.ts';
 import { isMap, type Json } from '../../core/value.ts';
@@ -15,7 +15,9 @@ import { EarlierJobs } from '../../host/transports/earlier-jobs.ts';
 import { withLocalhost } from '../../language/inventory/localhost.ts';
 import { clustersOf, inventoryForCluster } from '../../platforms/clusters.ts';
 import { learnAddresses, readDataPaths } from '../../platforms/describe.ts';
+import { detectPlatform } from '../../platforms/detect.ts';
 import { platformOf } from '../../platforms/registry.ts';
+import { needsConfirmation } from '../../runner/dry-run/dry-run.ts';
 import type { EventSink } from '../../runner/event-sink.ts';
 import type { RunDeps } from '../../runner/run-deps.ts';
 import { jsonOf } from '../../runner/values.ts';
@@ -69,6 +71,7 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
     ownTrouble: async () => await fullDisk(stateDirectory(io), io.clock),
     clusters,
     platform: platformOf(clusters[0]),
+    detectPlatform: clusters[0].isPlatformAssumed && isAboutEtcd(plan) ? detectPlatform : undefined,
     learnAddresses,
     readDataPaths,
     memory: clusterMemory(io, { cluster: clusters[0], inventory: shared.options.inventory }),
@@ -103,6 +106,14 @@ export function inventoryReader(
       ...(error?.hint === undefined ? {} : { hint: error.hint }),
     });
   };
+}
+
+/** Other playbooks must not contact the hosts of etcd merely because the inventory lists them. */
+function isAboutEtcd(plan: Plan): boolean {
+  const modules = plan.plays.flatMap(play => [...tasksOfPlay(play)].map(({ module }) => module));
+  return (
+    needsConfirmation(plan) || modules.some(({ name }) => /etcd|^api_server|^wait_for_(member|learner)$/.test(name))
+  );
 }
 
 /** All shipped playbooks have the cluster's name as an input. */

@@ -13,6 +13,7 @@ import { hostsOfApiServer, inventoryOfLastKnown } from '../../diagnosis/evidence
 import { acceptedAt, readOnly } from '../../diagnosis/evidence/memory.ts';
 import { clustersOf, inventoryForCluster } from '../../platforms/clusters.ts';
 import { learnAddresses } from '../../platforms/describe.ts';
+import { detectPlatform } from '../../platforms/detect.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { Connections } from '../../runner/connections.ts';
 import { probeOf } from '../../runner/host.ts';
@@ -92,8 +93,10 @@ export async function withProbe<T>(
   );
   const [from = ''] = [...(site.inventory.groups.get('etcd') ?? []), ...site.inventory.hosts.keys()];
   const options = { connections, task: 'status', signal, clock: io.clock, check: false, assumed: [] };
+  const newProbe = (): Probe => probeOf(from, { ...options, progress: () => undefined });
   try {
-    return await work(probeOf(from, { ...options, progress: () => undefined }), connections);
+    Object.assign(connections, await detectPlatform(newProbe()));
+    return await work(newProbe(), connections);
   } finally {
     await connections.close();
   }

@@ -41,6 +41,9 @@ const risks = {
       'As far as it is known; empty if a command does not say which member it means.',
     ),
     started: onlyIf<false>('False for a learner that a simulation assumes to be added, and that nothing has started.'),
+    startsLearner: mark(
+      'For an addition: the same change starts the learner, and promotes it only when it is in sync.',
+    ),
     answers: onlyIf<true>('For an update: a member answers at the new peer URL, so the change does not lose it.'),
     access,
   },

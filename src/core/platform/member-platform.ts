@@ -15,6 +15,8 @@ export interface MemberPlatform {
   readMemberData(host: Probe, paths: DataPaths): Promise<string>;
   /** Returns the path of the etcdctl that belongs to the etcd `program`, which is undefined if the host has none. */
   findEtcdctl(host: Probe, program: string | undefined): Promise<string>;
+  /** Returns the path of etcdutl, on a platform that does not keep it beside etcdctl. */
+  findEtcdutl?(host: Probe): Promise<string | undefined>;
   /** False if its hosts cannot have an environment module for etcd, so that none is looked for. */
   readonly mayHaveModules: boolean;
   /** Says where a person changes a setting that is written in `file`. */

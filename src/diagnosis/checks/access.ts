@@ -1,5 +1,7 @@
 // Whether quorate and Kubernetes can work with the cluster.
+
 import { shellCommand } from '../../core/manual-steps.ts';
+import { platformOf } from '../../platforms/registry.ts';
 import type { Finding } from '../finding.ts';
 import type { Check, Evidence } from './check.ts';
 import { WITHOUT_QUORUM } from './check.ts';
@@ -45,13 +47,19 @@ function lockBroken({ remove, expiresS }: NonNullable<Evidence['brokenLock']>): 
 
 export const checkApiServers: Check = ({
   cluster,
-  hangingApiServers: hosts = [],
+  site,
+  hangingApiServers = [],
   authentication,
   clientCertificates,
   nowMs,
 }) => {
   const proof = 'none that runs is waiting for etcd';
   if (!cluster.linearizable) return { findings: [], gaps: [WITHOUT_QUORUM], proof };
+  // An API server that uses only its own member is ready again as soon as that member is.
+  const isLocal = platformOf(site.cluster).traits.local_api_servers;
+  const isServed = (host: string): boolean =>
+    cluster.members.some(({ node, health, role }) => node === host && health === 'healthy' && role === 'voter');
+  const hosts = hangingApiServers.filter(host => !isLocal || isServed(host));
   // An alarm or an expired certificate explains it, and a restart would change nothing.
   const isExpired = clientCertificates?.some(one => hosts.includes(one.node) && one.certificate.validToMs < nowMs);
   if (hosts.length === 0 || cluster.alarms.length > 0 || isExpired) return { findings: [], proof };

@@ -67,6 +67,12 @@ export function obstaclesOn(node: ExaminedNode, steps: ManualSteps): readonly Fi
       text: `etcd on ${name} is started with an option that it does not accept: ${lastWords}`,
       ...steps.correctOptions(node),
     });
+  for (const copy of unit.copies ?? [])
+    found.push({
+      kind: 'option-wrong',
+      text: `the kubelet on ${name} may run etcd from ${copy}, because it takes every file in that folder for a manifest`,
+      command: onNode(node, shellCommand(['mv', copy, '/root/'])),
+    });
   for (const need of unit.failedNeeds)
     found.push({
       kind: 'need-failed',

@@ -1,4 +1,5 @@
 import { votersOf } from '../../etcd/model/cluster.ts';
+import { platformOf } from '../../platforms/registry.ts';
 import { etcdCommands, manualSteps, onNode, runCommand } from '../commands.ts';
 import { effectOf, type Finding } from '../finding.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
@@ -40,7 +41,9 @@ export function threats(member: PlacedMember, node: NodeState | undefined, evide
       text: `etcd on ${name} runs, but failed ${recentFailures} times in the last ten minutes`,
       hint: `Find out why: ${onNode(node, etcdCommands(evidence.site).log)}`,
     });
-  if (report.foundsAlone !== undefined && votersOf(evidence.cluster.members).length > 1)
+  // kubeadm writes such settings at every upgrade, so a warning would never end there. The guard refuses the start instead.
+  const isUsual = platformOf(evidence.site.cluster).traits.local_api_servers;
+  if (report.foundsAlone !== undefined && !isUsual && votersOf(evidence.cluster.members).length > 1)
     found.push({
       kind: 'founds-alone',
       text: `if etcd on ${name} ever starts without its data, it founds a cluster of its own, because its --initial-cluster names no other member`,

@@ -106,7 +106,7 @@ export function assumedData(probe: Pick<Probe, 'assumed'> & HostLocator, host: s
 /** The members after one change of them. One that is added has an ID that begins with `ASSUMED_ID`. */
 export function membershipAfter(
   members: readonly ObservedMember[],
-  { change, member, started }: MembershipRisk,
+  { change, member, started, startsLearner }: MembershipRisk,
   { id, leaderId }: Pick<Cluster, 'id' | 'leaderId'>,
 ): readonly ObservedMember[] {
   const target = targetOf(members, { change, member });
@@ -131,7 +131,7 @@ export function membershipAfter(
           ? { status: { ...alike, memberId, role, clusterId: id } }
           : {}),
       };
-      return [...members, added];
+      return [...members, startsLearner ? startedLearner(added) : added];
     }
     case 'promote':
       return members.map(m =>

@@ -2,6 +2,7 @@ import type { ClusterAccess } from '../../core/cluster.ts';
 import type { MembershipRisk, Refusal, ServiceRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { reachableHosts } from '../client/ask-hosts.ts';
+import { ASSUMED_ID } from '../client/assumed.ts';
 import { type Client, etcdctlHosts } from '../client/client.ts';
 import { readCluster, seesTooFew } from '../client/read-cluster.ts';
 import { attempt } from '../client/reads.ts';
@@ -112,6 +113,8 @@ function needsHealth(step: MemberChange, { members }: Cluster): boolean {
 
 async function lagRefusals({ cluster, step, assessment }: AssessedChange, client: Client): Promise<readonly Refusal[]> {
   if (step.kind !== 'promote' || assessment.refusals.includes('learner-down')) return [];
+  // The same change adds, starts and awaits this learner, so there is nothing to ask yet.
+  if (step.id.startsWith(ASSUMED_ID)) return [];
   const why = await outOfSync(step.id, { cluster, client });
   if (why === undefined) return [];
   const reason = `a learner is promoted only while it is alive and in sync: ${why}`;

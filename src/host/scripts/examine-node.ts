@@ -1,4 +1,4 @@
-import { MEMBER_DATA } from './read-member-data.ts';
+import { FIRST_START_IN_JOURNAL, memberData } from './read-member-data.ts';
 
 /**
  * Patterns of telling lines in etcd's log (plain text of 3.4, JSON since 3.5). Both grep and JavaScript must accept
@@ -39,13 +39,21 @@ export const COMPARED_PROPERTIES = [
   ...['LimitAS', 'LimitDATA', 'LimitFSIZE', 'LimitNOFILE', 'ProtectSystem', 'PrivateNetwork'],
 ];
 
+/** The parts of the examination that depend on what runs etcd. */
+interface PlatformParts {
+  /** Prints the section `unit`, sets `load`, `state`, `pid`, `changed` and `variables`, and defines the function `journal`. */
+  readonly service: string;
+  /** As for `memberData`. */
+  readonly firstStart: string;
+}
+
 /**
  * Prints, on the host where it runs, everything that may explain why etcd does not run: unit, data directory, disk, certificates, clock,
  * and the telling lines of the log. `examinedPaths` gives its arguments. It changes nothing, uses private keys only to derive their public
  * keys, prints some tens of kilobytes at most, and needs nothing newer than RHEL 7 (systemd 219). `src/diagnosis/node-report.ts` parses the
  * output: sections that begin with `== NAME`.
  */
-export const EXAMINE_NODE = String.raw`
+export const examineScript = ({ service, firstStart }: PlatformParts): string => String.raw`
 LC_ALL=C TZ=UTC; export LC_ALL TZ
 data=$1 wal=$2 file=$3 program=$4
 shift 4
@@ -55,34 +63,7 @@ section clock; date +%s.%N; echo "$uptime"
 section addresses; hostname -I 2>/dev/null
 # TCP ports that listen (state 0A), in hexadecimal.
 section ports; cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '$4 == "0A" { port = substr($2, length($2) - 3); if (!seen[port]++ && n++ < 500) print port }'
-unit=$(systemctl show etcd --property=LoadState,ActiveState,SubState,Result,ExecMainCode,ExecMainStatus,MainPID,DropInPaths,EnvironmentFiles,Requires,BindsTo,Requisite \
-  --property=ActiveEnterTimestampMonotonic,ActiveExitTimestampMonotonic,InactiveEnterTimestampMonotonic,InactiveExitTimestampMonotonic \
-  --property=${COMPARED_PROPERTIES.join(',')})
-load= state= changed= pid= needed= variables=
-# Not from a here-document, for which bash needs room on the disk.
-set -f; IFS='
-'
-for line in $unit; do
-  value=${'$'}{line#*=}
-  case $line in
-    *=) ;;
-    LoadState=*) load=$value ;;
-    ActiveState=*) state=$value ;;
-    DropInPaths=*) changed=$value ;;
-    MainPID=*) pid=$value ;;
-    Requires=* | BindsTo=* | Requisite=*) needed="$needed $value" ;;
-    EnvironmentFile*) variables="$variables ${'$'}{value%% *}" ;;
-  esac
-done
-set +f; unset IFS
-section unit; printf '%s\n' "$unit" | grep -v -E '^(DropInPaths|EnvironmentFile|Requires|BindsTo|Requisite)'
-echo "file=$file"
-[ -n "$changed" ] && grep -lE 'data-dir|DATA_DIR|config-file' -- $changed | sed 's/^/drop-in=/'
-if [ "$state" != active ]; then
-  [ -n "$needed" ] && systemctl show --property=Id,ActiveState -- $needed | awk -F= '
-    $1 == "Id" { id = $2 } $1 == "ActiveState" { state = $2 } $0 == "" { if (state == "failed") print "failed-need=" id; state = "" }
-    END { if (state == "failed") print "failed-need=" id }'
-fi
+${service}
 
 # Values of variables may be secret.
 section drop-ins
@@ -101,7 +82,7 @@ section mounts; awk '$2 !~ /^\/(proc|sys|dev|run|var\/lib)\// && n++ < 200 { pri
 section data
 echo "directory=$data"
 [ -d "$data" ] && echo there=yes && { [ -w "$data" ] || echo writable=no; }
-${MEMBER_DATA}
+${memberData(firstStart)}
 # Its files can be deleted while it runs: it keeps using them until its next start.
 ls -l "/proc/$pid/fd" 2>/dev/null | grep -q '/member/snap/db (deleted)$' && echo deleted=yes
 on=$data
@@ -109,7 +90,6 @@ while [ ! -e "$on" ]; do on=$(dirname -- "$on"); done
 { df -Pk -- "$on"; df -Pi -- "$on"; } | awk 'NR == 2 { print "size-kib=" $2; print "free-kib=" $4 } NR == 4 && $2 > 0 { print "free-inodes=" $4 }'
 
 # Data of a member in another directory: that of the unit's file without its drop-ins, that of an earlier start, and etcd's usual one.
-journal() { timeout 1 journalctl --unit=etcd --no-pager --output=short-precise "$@" 2>/dev/null; }
 lines=$(journal --lines=1500)
 section elsewhere
 [ -n "$begun" ] && [ "$load$state" = loadedactive ] || {
@@ -138,9 +118,41 @@ for kind in server peer; do
 done
 
 section log
-printf '%s\n' "$lines" | grep -iE 'systemd\[1\]|${LOG_SIGNS.map(({ pattern }) => pattern).join('|')}' | cut -c 1-400 | tail -n 60
+printf '%s\n' "$lines" | grep -iE 'systemd\[1\]| kubelet F |${LOG_SIGNS.map(({ pattern }) => pattern).join('|')}' | cut -c 1-400 | tail -n 60
 # 3.4 tells the journal how grave a line is, and not its text.
 section errors; journal --lines=10 --priority=err | cut -c 1-400
 section elections; printf '%s\n' "$lines" | grep -E 'became leader at term|received MsgTimeoutNow' | cut -c 1-250 | tail -n 30
 section end
 `;
+
+const UNIT = String.raw`unit=$(systemctl show etcd --property=LoadState,ActiveState,SubState,Result,ExecMainCode,ExecMainStatus,MainPID,DropInPaths,EnvironmentFiles,Requires,BindsTo,Requisite \
+  --property=ActiveEnterTimestampMonotonic,ActiveExitTimestampMonotonic,InactiveEnterTimestampMonotonic,InactiveExitTimestampMonotonic \
+  --property=${COMPARED_PROPERTIES.join(',')})
+load= state= changed= pid= needed= variables=
+# Not from a here-document, for which bash needs room on the disk.
+set -f; IFS='
+'
+for line in $unit; do
+  value=${'$'}{line#*=}
+  case $line in
+    *=) ;;
+    LoadState=*) load=$value ;;
+    ActiveState=*) state=$value ;;
+    DropInPaths=*) changed=$value ;;
+    MainPID=*) pid=$value ;;
+    Requires=* | BindsTo=* | Requisite=*) needed="$needed $value" ;;
+    EnvironmentFile*) variables="$variables ${'$'}{value%% *}" ;;
+  esac
+done
+set +f; unset IFS
+section unit; printf '%s\n' "$unit" | grep -v -E '^(DropInPaths|EnvironmentFile|Requires|BindsTo|Requisite)'
+echo "file=$file"
+[ -n "$changed" ] && grep -lE 'data-dir|DATA_DIR|config-file' -- $changed | sed 's/^/drop-in=/'
+if [ "$state" != active ]; then
+  [ -n "$needed" ] && systemctl show --property=Id,ActiveState -- $needed | awk -F= '
+    $1 == "Id" { id = $2 } $1 == "ActiveState" { state = $2 } $0 == "" { if (state == "failed") print "failed-need=" id; state = "" }
+    END { if (state == "failed") print "failed-need=" id }'
+fi
+journal() { timeout 1 journalctl --unit=etcd --no-pager --output=short-precise "$@" 2>/dev/null; }`;
+
+export const EXAMINE_NODE = examineScript({ service: UNIT, firstStart: FIRST_START_IN_JOURNAL });

@@ -1,9 +1,10 @@
 /**
  * Prints `NAME=VALUE` lines about the member whose data directory is `$data` and whose write-ahead log is in `$wal`.
  * `etcd/client/survey/member-data.ts` parses them. It also defines the function `beginning`, which prints the first bytes
- * of the newest log file in a directory: they contain the IDs of the member and its cluster.
+ * of the newest log file in a directory: they contain the IDs of the member and its cluster. The command `firstStart` prints
+ * what etcd logged around the time `$created`.
  */
-export const MEMBER_DATA = String.raw`
+export const memberData = (firstStart: string): string => String.raw`
 beginning() {
   for last in "$1"/*.wal; do :; done
   [ -e "$last" ] && od -An -v -tx1 -N 512 -- "$last" | tr -d ' \n'
@@ -19,7 +20,7 @@ case $created in
   '' | - | 0) ;;
   # After a month, this is settled, or the journal no longer says.
   *) [ "$(date +%s)" -lt "$((created + 30 * 86400))" ] &&
-    journalctl --unit=etcd --no-pager --since="@$((created - 5))" --until="@$((created + 60))" 2>/dev/null |
+    ${firstStart} |
     grep -qE '[^e]starting (local )?member' && echo empty-start=yes ;;
 esac
 [ -f "$data/member/snap/db" ] && echo "written=$(date -r "$data/member/snap/db" +%s.%N)"
@@ -29,11 +30,16 @@ done
 `;
 
 /** Prints the same for the data directory `$1` and the log directory `$2`, with the host's clock and addresses. */
-export const READ_MEMBER_DATA = `
+export const memberDataScript = (firstStart: string): string => `
 LC_ALL=C; export LC_ALL
 data=$1 wal=$2
 echo "clock=$(date +%s)"
 echo "addresses=$(hostname -I 2>/dev/null)"
-${MEMBER_DATA}
+${memberData(firstStart)}
 echo end=yes
 `;
+
+export const FIRST_START_IN_JOURNAL =
+  'journalctl --unit=etcd --no-pager --since="@$((created - 5))" --until="@$((created + 60))" 2>/dev/null';
+
+export const READ_MEMBER_DATA = memberDataScript(FIRST_START_IN_JOURNAL);

@@ -5,7 +5,7 @@ import { etcdctl, kubeadm } from './programs/etcd.ts';
 import { copyTo, dd, mount, move, overwrite, permissions, remove, rsync, sed, tar } from './programs/files.ts';
 import { firewall, iptables } from './programs/firewall.ts';
 import { ALWAYS_LOOKS, HARMLESS, reader } from './programs/looks.ts';
-import { containers, fuser, ipmitool, kill, power, service, systemctl } from './programs/services.ts';
+import { containers, ctr, fuser, ipmitool, kill, power, service, systemctl } from './programs/services.ts';
 import { isHarmlessVariable } from './shell-words.ts';
 
 /** Programs that can cost a cluster something, by who knows what they do. All others are in `programs/looks.ts`, or not known. */
@@ -19,6 +19,7 @@ const JUDGES: readonly (readonly [programs: string, judge: Judge])[] = [
   ['reboot poweroff halt shutdown init telinit kexec', power],
   ['ipmitool', ipmitool],
   ['docker podman nerdctl crictl', containers],
+  ['ctr', ctr],
   ['rm rmdir unlink shred truncate umount wipefs mkfs mkfs.ext4 mkfs.xfs', remove],
   ['mv', move],
   ['cp install ln scp pdcp', copyTo],

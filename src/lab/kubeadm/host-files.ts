@@ -30,7 +30,6 @@ export function kubeadmHeadFiles(hosts: readonly HostName[]): HostFile[] {
 export function kubeadmNodeFiles(): HostFile[] {
   return [
     ...linked(['kubeadm', 'kubectl']),
-    { path: '/etc/sysctl.d/kubernetes.conf', text: 'net.ipv4.ip_forward = 1\n' },
     ...kubeletFiles(
       '$KUBELET_KUBEADM_ARGS --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf --kubeconfig=/etc/kubernetes/kubelet.conf',
     ),

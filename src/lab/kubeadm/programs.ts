@@ -94,7 +94,8 @@ shift 4
 mkdir -p "$directory/work/root/usr/local/bin" "$directory/work/root/tmp"
 cd "$directory/work"
 cp --dereference "$@" root/usr/local/bin/
-for library in $(ldd "$@" 2>/dev/null | grep -oE '[[:space:]]/lib[^ :]*' | sort -u); do
+# ldd calls some programs static although they need the loader, so the libraries of sleep are always included.
+for library in $(ldd /usr/bin/sleep "$@" 2>/dev/null | grep -oE '[[:space:]]/lib[^ :]*' | sort -u); do
   cp --dereference --parents "$library" root
 done
 tar --directory root --create --file layer.tar .

@@ -18,6 +18,7 @@ import { LIST_CERTIFICATES } from '../../host/scripts/list-certificates.ts';
 import { READ_MEMBER_DATA } from '../../host/scripts/read-member-data.ts';
 import { READ_SETTINGS } from '../../host/scripts/read-settings.ts';
 import { SNAPSHOT_SCHEDULE } from '../../host/scripts/snapshot-schedule.ts';
+import { FIND_PLATFORM } from '../../host/scripts/static-pod.ts';
 import { TEST_RESTORE } from '../../host/scripts/test-restore.ts';
 import { TRY_SETTINGS } from '../../host/scripts/try-settings.ts';
 import { MODULE_DIRECTORY } from '../../lab/standin/cmdaemon/environment-module.ts';
@@ -152,6 +153,7 @@ const scripts: readonly (readonly [text: string, Program])[] = [
   [EXAMINE_NODE, examineNode],
   [READ_MEMBER_DATA, readMemberData],
   [READ_SETTINGS, readSettings],
+  [FIND_PLATFORM, (_, { machine }) => (machine.pids.has('etcd') ? 'unit\n' : '')],
   [CERTIFICATES_IN, ([path = ''], { machine }) => machine.disk.text(path) ?? ''],
   [SNAPSHOT_SCHEDULE, () => ''],
   [

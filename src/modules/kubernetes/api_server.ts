@@ -1,15 +1,10 @@
-import { Failure } from '../../core/failure.ts';
-import type { Host } from '../../core/host.ts';
 import { type Change, converge } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
-import { AGAIN, poll } from '../../host/retry.ts';
-import {
-  type ApiServer,
-  commandsToSwitch,
-  etcdServersOf,
-  readApiServer,
-} from '../../platforms/kubernetes/api-server.ts';
-import { runChecked } from '../run-checked.ts';
+import { MANIFEST } from '../../host/scripts/find-api-server.ts';
+import { type ApiServer, etcdServersOf, readApiServer } from '../../platforms/kubernetes/api-server.ts';
+import { startMarkIn } from '../../platforms/kubernetes/static-pod.ts';
+import { platformOf } from '../../platforms/registry.ts';
+import { startApiServer, stopApiServer } from './switch-api-server.ts';
 
 const params = Type.Object(
   {
@@ -18,7 +13,8 @@ const params = Type.Object(
     }),
     etcd_servers: Type.Array(Type.String({ pattern: '^https?://[A-Za-z0-9.:\\[\\]-]+$' }), {
       default: [],
-      description: 'The client URLs of etcd that a stopped static pod gets before it starts. BCM 9 sets them itself.',
+      description:
+        'The client URLs of etcd that a stopped static pod gets before it starts. BCM 9 sets them itself. Under kubeadm it keeps its own member.',
     }),
     timeout: Type.Number({ default: 120, minimum: 1, description: 'Timeout in seconds for it to stop, and to start.' }),
   },
@@ -37,8 +33,6 @@ type Params = Static<typeof params>;
 interface State {
   readonly pid: number;
 }
-
-const POLL_MS = 500;
 
 export const apiServer = converge<typeof params, typeof returns, State>({
   name: 'api_server',
@@ -68,18 +62,18 @@ export const apiServer = converge<typeof params, typeof returns, State>({
       return { kind: 'unknown', why: `${probe.name} has neither a unit kube-apiserver nor a static pod of that name` };
     const changes = changesOf(server, given, applied);
     const state = { pid: server.pid ?? 0 };
-    if (changes.length > 0) return { kind: 'differs', state, changes };
+    if (changes.length > 0) {
+      const isLocal = platformOf(probe.cluster).traits.local_api_servers;
+      return { kind: 'differs', state, changes: [...changes, ...manifestChanges(server, given, isLocal)] };
+    }
     const { runsAs: runs_as } = server;
     const result = { running: server.pid !== undefined, runs_as, etcd_servers: [...etcdServersOf(server)] };
     return { kind: 'same', state, result };
   },
   risks: () => [],
   async apply(host, given) {
-    if (given.state !== 'started') await stop(host, given);
-    if (given.state === 'stopped') return undefined;
-    const server = await readApiServer(host);
-    for (const command of server ? commandsToSwitch(server, 'started', given.etcd_servers.join(',')) : [])
-      await runChecked(host, command);
+    if (given.state !== 'started') await stopApiServer(host, given.timeout);
+    if (given.state !== 'stopped') await startApiServer(host, given.etcd_servers);
     return undefined;
   },
   remembersState: given => given.state === 'restarted',
@@ -99,16 +93,11 @@ function changesOf(server: ApiServer, { state }: Params, applied: State | undefi
     : [{ what: 'API server of Kubernetes', before: pid === undefined ? 'stopped' : 'started', after: state }];
 }
 
-/** Waits until it has ended: its manifest must not come back before. */
-async function stop(host: Host, { timeout }: Params): Promise<void> {
-  const deadlineMs = host.clock.now() + timeout * 1000;
-  await poll(host, POLL_MS, async () => {
-    const server = await readApiServer(host);
-    if (server === undefined) return undefined;
-    for (const command of commandsToSwitch(server, 'stopped')) await runChecked(host, command);
-    if (server.pid === undefined) return undefined;
-    if (host.clock.now() > deadlineMs)
-      throw new Failure('timed-out', `the API server on ${host.name} still runs after ${timeout} s`);
-    return AGAIN;
-  });
+/** Returns the edits that a start makes in the manifest of a static pod. */
+function manifestChanges(server: ApiServer, { state, etcd_servers }: Params, isLocal: boolean): readonly Change[] {
+  const isPutBack = state === 'restarted' || (state === 'started' && !server.isEnabled);
+  if (server.runsAs !== 'static pod' || !isPutBack) return [];
+  if (isLocal) return [startMarkIn(MANIFEST)];
+  const [before, after] = [etcdServersOf(server).join(','), etcd_servers.join(',')];
+  return after === '' || after === before ? [] : [{ what: `${MANIFEST}: --etcd-servers`, before, after }];
 }

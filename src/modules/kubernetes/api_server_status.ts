@@ -101,11 +101,14 @@ export const apiServerStatus = observe<typeof params, typeof returns>({
     const servers = await Promise.all(
       [...found.keys()].map(async host => await untilReady(probe.peer(host), deadlineMs, readiness)),
     );
+    const mustListAll = !platformOf(probe.cluster).traits.local_api_servers;
     return {
       servers,
       hosts: servers.map(({ host }) => host),
       not_ready: servers.filter(({ ready }) => !ready).map(({ host }) => host),
-      outdated: servers.filter(({ etcd_servers }) => !listsAll(etcd_servers, members)).map(({ host }) => host),
+      outdated: servers
+        .filter(({ etcd_servers }) => mustListAll && !listsAll(etcd_servers, members))
+        .map(({ host }) => host),
       unreachable: [...unreachable],
     };
   },

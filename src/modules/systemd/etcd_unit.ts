@@ -4,9 +4,7 @@ import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
-import { accessOf } from '../../etcd/client/access.ts';
 import { isAssumedStopped } from '../../etcd/client/assumed.ts';
-import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { checkOptions } from '../../etcd/client/try-settings.ts';
 import type { Options } from '../../etcd/model/options.ts';
 import type { EtcdSettings } from '../../etcd/model/settings.ts';
@@ -17,23 +15,16 @@ import { withOptions } from '../../platforms/systemd/derive.ts';
 import { isPackaged } from '../../platforms/systemd/read-host.ts';
 import { type PlannedUnit, planUnit } from '../../platforms/systemd/survey.ts';
 import { settingsOf, type UnitFile, type UnitFiles, userOf } from '../../platforms/systemd/unit-files.ts';
+import { describeFile } from '../describe-file.ts';
+import { joiningFlags, joinParams } from '../etcd/joining-flags.ts';
 import { findRunnableEtcd } from '../maintenance/installed-etcd.ts';
 import { optionsParam } from '../maintenance/options-param.ts';
 import { runChecked } from '../run-checked.ts';
-import { describeFile } from './describe-file.ts';
 import { type Step, userSteps } from './unit-user.ts';
 
 const params = Type.Object(
   {
-    joins: Type.Boolean({
-      default: false,
-      description:
-        'Set `--initial-cluster` to the present members and this host, so that etcd joins them. Settings for discovery are removed.',
-    }),
-    members: Type.Array(Type.String({ pattern: '^[\\w.:-]+=https?://[\\w.:\\[\\]-]+$' }), {
-      default: [],
-      description: 'Instead of `joins`, for a restore: the members as `NAME=PEER_URL`.',
-    }),
+    ...joinParams,
     options: optionsParam(
       'Flags of etcd to set, without their dashes; null removes one. They count from its next start on.',
     ),
@@ -147,36 +138,7 @@ export const etcdUnit = converge<typeof params, typeof returns, State>({
 
 async function wantedOptions(probe: Probe, given: Params, own: EtcdSettings): Promise<Options> {
   const { options } = given;
-  const members = given.joins ? await membersWith(probe, own) : given.members;
-  if (members.length === 0) return options;
-  const written = own.values.get('initial-cluster')?.value.split(',') ?? [];
-  const isSame = written.toSorted().join() === members.toSorted().join();
-  return {
-    ...options,
-    'initial-cluster': (isSame ? written : members).join(','),
-    'initial-cluster-state': 'existing',
-    ...(own.values.has('force-new-cluster') && { 'force-new-cluster': 'false' }),
-  };
-}
-
-async function membersWith(probe: Probe, own: EtcdSettings): Promise<readonly string[]> {
-  const { cluster } = await readCluster(probe, accessOf(probe));
-  const others = cluster.members.filter(({ peerUrls }) => !peerUrls.some(url => own.peerUrls.includes(url)));
-  if (others.some(({ name }) => name === own.name))
-    throw new Failure('task-failed', `another member has the name ${own.name}, which etcd on ${probe.name} would get`, {
-      hint: `change --name on ${probe.name}, or its variable etcd_member_name in the inventory`,
-    });
-  // Any client of etcd can choose a member's name and URL, and they are written into files here.
-  const odd = others.flatMap(({ peerUrls }) => peerUrls).find(url => !/^https?:\/\/[\w.:[\]-]+$/.test(url));
-  if (odd !== undefined)
-    throw new Failure('task-failed', `a member has the peer URL ${odd}, which is not a plain address`, {
-      hint: 'to see the members: quorate status',
-    });
-  const safeName = ({ name, id }: (typeof others)[number]): string => (/^[\w.-]+$/.test(name) ? name : id);
-  return [
-    ...others.flatMap(member => member.peerUrls.map(url => `${safeName(member)}=${url}`)),
-    ...own.peerUrls.map(url => `${own.name}=${url}`),
-  ];
+  return { ...options, ...(await joiningFlags(probe, given, own)) };
 }
 
 async function checkInstallation({ host: { probe, etcd }, origin }: PlannedUnit, { program }: EtcdSettings) {

@@ -22,6 +22,8 @@ export const bcm: Platform = {
     fences_absent_nodes: true,
     restarts_learners: true,
     updates_api_servers: true,
+    stores_options: false,
+    local_api_servers: false,
   },
   describe: describeOverlays,
   addresses: devicesByAddress,

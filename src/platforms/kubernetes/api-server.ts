@@ -98,11 +98,17 @@ export function endpointsIn(stored: string): readonly string[] | undefined {
   );
 }
 
-/** `asClient`: with the certificate with which it asks kubelets, which is that of an administrator. */
-function get(probe: Probe, { options }: ApiServer, path: string, o: { limitS: number; asClient?: true }): Promise<Out> {
+/** Returns the URL at which an API server itself is reached, without a load balancer. */
+export function urlOf({ options }: ApiServer): string {
   const address = options.get('advertise-address') ?? '127.0.0.1';
   const host = address.includes(':') ? `[${address}]` : address;
-  const url = `https://${host}:${options.get('secure-port') ?? '6443'}${path}`;
+  return `https://${host}:${options.get('secure-port') ?? '6443'}`;
+}
+
+/** `asClient`: with the certificate with which it asks kubelets, which is that of an administrator. */
+function get(probe: Probe, server: ApiServer, path: string, o: { limitS: number; asClient?: true }): Promise<Out> {
+  const { options } = server;
+  const url = `${urlOf(server)}${path}`;
   const [certificate, key] = [options.get('kubelet-client-certificate'), options.get('kubelet-client-key')];
   return probe.read(
     readCommand([

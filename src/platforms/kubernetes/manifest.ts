@@ -1,6 +1,9 @@
 // The manifest of an API server that runs as a static pod. Sites edit it by hand, and kubeadm forgets that when it writes the file anew.
 import { parseDocument } from 'yaml';
 
+/** The way in which kubeadm formats YAML, so that an edit changes no other line. */
+export const MANIFEST_STYLE = { indentSeq: false, lineWidth: 0 } as const;
+
 /** The manifest with another list of etcd servers, and otherwise the same text. */
 export const withEtcdServers = (manifest: string, urls: readonly string[]): string =>
   manifest.replace(/--etcd-servers=[^\s"']*/g, () => `--etcd-servers=${urls.join(',')}`);
@@ -47,10 +50,10 @@ function optionsAmong(words: readonly string[]): readonly Setting[] {
   });
 }
 
-const fieldOf = (value: unknown, name: string): unknown =>
+export const fieldOf = (value: unknown, name: string): unknown =>
   typeof value === 'object' && value !== null ? Reflect.get(value, name) : undefined;
 
-function listAt(value: unknown, name: string): readonly unknown[] {
+export function listAt(value: unknown, name: string): readonly unknown[] {
   const list = fieldOf(value, name);
   return Array.isArray(list) ? list : [];
 }

@@ -1,7 +1,7 @@
 // An etcd that the unit `etcd` runs, with nobody above systemd. Everything is read from the hosts themselves.
 
 import { posix } from 'node:path';
-import type { EtcdCluster } from '../../core/cluster.ts';
+import { CONTROL_PLANE_GROUP, type EtcdCluster } from '../../core/cluster.ts';
 import { Cancelled, Failure, Unreachable } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { valuesWithin } from '../../core/limits/within.ts';
@@ -18,12 +18,9 @@ import type { Layout, Overrides } from '../description.ts';
 import { repeatedInputs } from '../description.ts';
 import type { SeenService } from '../platform.ts';
 import { deriveUnit } from './derive.ts';
-import { type EtcdHost, inventoryIdentity, readUnitFiles } from './read-host.ts';
-import { runsMember, surveyHosts, templateAmong } from './survey.ts';
+import { type EtcdHost, inventoryIdentity, readHost, readUnitFiles } from './read-host.ts';
+import { type ReadHost, runsMember, surveyHosts, templateAmong } from './survey.ts';
 import { settingsOf } from './unit-files.ts';
-
-/** The group in which kubespray lists the hosts of the API servers. */
-export const CONTROL_PLANE = 'kube_control_plane';
 
 /** A host of the cluster's group, as far as it is known. */
 interface Node {
@@ -35,9 +32,25 @@ interface Node {
   readonly member: Member | undefined;
 }
 
-export async function describeUnits(probe: Probe, cluster: EtcdCluster, overrides: Overrides): Promise<Layout> {
+/** The differences between the platforms whose hosts each have their own settings. */
+interface HostReader {
+  readonly readHost: ReadHost;
+  /** Returns a function that derives the settings of a new member from those of `template`. */
+  deriver(template: EtcdHost): Promise<(identity: EtcdHost['identity']) => EtcdSettings | undefined>;
+  noEtcd(cluster: EtcdCluster, hosts: Hosts): Failure;
+}
+
+export const describeUnits = (probe: Probe, cluster: EtcdCluster, overrides: Overrides): Promise<Layout> =>
+  describeHosts(probe, cluster, overrides, { readHost, deriver, noEtcd });
+
+export async function describeHosts(
+  probe: Probe,
+  cluster: EtcdCluster,
+  overrides: Overrides,
+  reader: HostReader,
+): Promise<Layout> {
   const reading = readMembers(probe, cluster);
-  const hosts = await readHosts(probe, probe.group(cluster.group), reading);
+  const hosts = await readHosts(probe, probe.group(cluster.group), reading, reader.readHost);
   const answering = [...hosts.values()].filter(host => host !== undefined);
   if (hosts.size > 0 && answering.length === 0)
     throw new Unreachable([...hosts.keys()].join(', '), 'no host of etcd answers');
@@ -46,8 +59,8 @@ export async function describeUnits(probe: Probe, cluster: EtcdCluster, override
   const template = templateAmong(answering);
   const isExternal =
     cluster.platform === 'external' || answering.length === 0 || isRunByOthers(answering.map(serviceOn));
-  if (isExternal && !members && !answering.some(({ member }) => member)) throw noEtcd(cluster, hosts);
-  const derive = template && !isExternal ? await deriver(template) : undefined;
+  if (isExternal && !members && !answering.some(({ member }) => member)) throw reader.noEtcd(cluster, hosts);
+  const derive = template && !isExternal ? await reader.deriver(template) : undefined;
   const nodes = [...hosts].map(([name, host]): Node => {
     const identity = host?.identity ?? inventoryIdentity(otherHost(probe, name));
     const member = members?.find(one => nodeOf(probe, one) === name);
@@ -65,7 +78,7 @@ export async function describeUnits(probe: Probe, cluster: EtcdCluster, override
     etcd_cluster: cluster.name,
     platform: isExternal ? 'external' : cluster.platform,
     ...repeatedInputs(cluster),
-    api_hosts: (overrides.api_hosts?.length ? overrides.api_hosts : probe.group(CONTROL_PLANE)).filter(
+    api_hosts: (overrides.api_hosts?.length ? overrides.api_hosts : probe.group(CONTROL_PLANE_GROUP)).filter(
       name => name !== 'none',
     ),
     nodes: running,
@@ -133,7 +146,7 @@ async function readMembers(probe: Probe, { access }: EtcdCluster): Promise<reado
   }
 }
 
-type Hosts = ReadonlyMap<string, EtcdHost | undefined>;
+export type Hosts = ReadonlyMap<string, EtcdHost | undefined>;
 
 /** Long enough for a host that has come back meanwhile. */
 const GRACE_MS = 500;
@@ -143,12 +156,13 @@ async function readHosts(
   probe: Probe,
   names: readonly string[],
   reading: Promise<readonly Member[] | undefined>,
+  readOne: ReadHost,
 ): Promise<Hosts> {
   const isSpare = async (name: string): Promise<boolean> =>
     (await reading)?.every(member => nodeOf(probe, member) !== name) ?? false;
   const read = async (name: string): Promise<EtcdHost | undefined> => {
     const wasSilent = reachableHosts(probe, [name]).length === 0;
-    const survey = surveyHosts(probe, [name]).catch(async error => {
+    const survey = surveyHosts(probe, [name], readOne).catch(async error => {
       if (error instanceof Cancelled || !(error instanceof Failure) || !(await isSpare(name))) throw error;
       return undefined;
     });

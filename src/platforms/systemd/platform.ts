@@ -1,8 +1,8 @@
-import { ETCD_GROUP } from '../../core/cluster.ts';
+import { CONTROL_PLANE_GROUP, ETCD_GROUP } from '../../core/cluster.ts';
 import { type Procedure, procedureNames } from '../../etcd/model/preconditions/procedures.ts';
 import { BACKUP_DIRECTORY } from '../clusters.ts';
 import { NO_NODES, type Platform } from '../platform.ts';
-import { CONTROL_PLANE, describeUnits, isRunByOthers } from './describe.ts';
+import { describeUnits, isRunByOthers } from './describe.ts';
 import { systemdSteps } from './manual-steps.ts';
 import { etcdAsUnit } from './unit.ts';
 
@@ -21,11 +21,13 @@ export const systemd: Platform = {
     fences_absent_nodes: false,
     restarts_learners: false,
     updates_api_servers: false,
+    stores_options: false,
+    local_api_servers: false,
   },
   describe: describeUnits,
   readNodes: async probe => ({
     ...NO_NODES,
-    apiHosts: [...new Set([...probe.group(ETCD_GROUP), ...probe.group(CONTROL_PLANE)])],
+    apiHosts: [...new Set([...probe.group(ETCD_GROUP), ...probe.group(CONTROL_PLANE_GROUP)])],
   }),
   controlHosts: probe => [probe.hostAt('localhost') ?? []].flat(),
   recognizeOther: services => (isRunByOthers(services) ? 'external' : undefined),

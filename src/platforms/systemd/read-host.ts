@@ -34,14 +34,22 @@ export function inventoryIdentity(probe: Probe): HostIdentity {
   };
 }
 
+type StartsAtBoot = (probe: Probe, settings: Promise<HostSettings>) => Promise<boolean>;
+
+async function isUnitEnabled(probe: Probe): Promise<boolean> {
+  const out = await probe.read(readCommand(['systemctl', 'show', '--property=UnitFileState', '--', 'etcd']));
+  return out.stdout.trim() === 'UnitFileState=enabled';
+}
+
 /** Throws Failure `task-failed` if the user may not read etcd's settings, and what `read` throws. */
-export async function readHost(probe: Probe): Promise<EtcdHost> {
+export async function readHost(probe: Probe, startsAtBoot: StartsAtBoot = isUnitEnabled): Promise<EtcdHost> {
   const read = async (...argv: string[]): Promise<string> => (await probe.read(readCommand(argv))).stdout.trim();
-  const [etcd, hostname, addresses, state] = await Promise.all([
-    readSettings(probe),
+  const reading = readSettings(probe);
+  const [etcd, hostname, addresses, isEnabled] = await Promise.all([
+    reading,
     probe.memo('host name', () => read('uname', '-n')),
     probe.memo('addresses', () => read('hostname', '-I')),
-    read('systemctl', 'show', '--property=UnitFileState', '--', 'etcd'),
+    startsAtBoot(probe, reading),
   ]);
   if (etcd.unreadable.length > 0 && probe.setting('etcdctl_endpoints') === undefined)
     throw notPermitted(probe.name, etcd.unreadable);
@@ -51,7 +59,7 @@ export async function readHost(probe: Probe): Promise<EtcdHost> {
     identity: { ...inventoryIdentity(probe), hostname, machineId: etcd.machineId, addresses: addresses.split(/\s+/) },
     etcd,
     member: settings && hasPeerAddress(settings) ? settings : undefined,
-    isEnabled: state === 'UnitFileState=enabled',
+    isEnabled,
   };
 }
 

@@ -9,6 +9,7 @@ import {
 } from '../../etcd/model/settings.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { READ_SETTINGS } from '../../host/scripts/read-settings.ts';
+import { parseSections, type Section } from '../../host/sections.ts';
 import { assignments, launchOf, loadedService, orderDropIns, specifiersOf, writtenService } from './unit-syntax.ts';
 
 const TIMEOUT_MS = 10_000;
@@ -23,20 +24,12 @@ export async function readUnitSettings(probe: Probe, unit = 'etcd', isStartedByU
   });
 }
 
-interface Section {
-  readonly kind: string;
-  readonly name: string;
-  readonly text: string;
-}
-
 /**
  * Interprets the output of `READ_SETTINGS`; undefined if it is cut off. `isStartedByUnit` is false if something else than the unit is known
  * to start the member.
  */
 export function parseSettings(output: string, unit = 'etcd', isStartedByUnit = true): HostSettings | undefined {
-  const sections = [...output.matchAll(/^== (\S+) ?(.*)\n((?:\|[^\n]*\n)*)/gm)].map(
-    ([, kind = '', name = '', lines = '']): Section => ({ kind, name, text: lines.replace(/^\|/gm, '').trimEnd() }),
-  );
+  const sections = parseSections(output);
   /** The texts of all sections of a kind, by name. */
   const texts = (wanted: string): ReadonlyMap<string, string> =>
     new Map(sections.filter(({ kind }) => kind === wanted).map(({ name, text }) => [name, text]));

@@ -7,14 +7,17 @@ import { type EtcdHost, readHost, readUnitFiles } from './read-host.ts';
 import type { Renaming } from './renaming.ts';
 import type { UnitFiles } from './unit-files.ts';
 
+export type ReadHost = (probe: Probe) => Promise<EtcdHost>;
+
 /** By name; undefined for a host that does not answer. */
 export async function surveyHosts(
   probe: Probe,
   names: readonly string[],
+  readOne: ReadHost = readHost,
 ): Promise<ReadonlyMap<string, EtcdHost | undefined>> {
   const read = async (name: string): Promise<EtcdHost | undefined> => {
     try {
-      return await readHost(otherHost(probe, name));
+      return await readOne(otherHost(probe, name));
     } catch (error) {
       if (error instanceof Unreachable) return undefined;
       throw error;
@@ -36,12 +39,12 @@ export function templateAmong(hosts: Iterable<EtcdHost | undefined>): EtcdHost |
 }
 
 /** Another member of the cluster than the probe's. It does not wait for hosts that are off once a running one has answered. */
-export async function findTemplate(probe: Probe): Promise<EtcdHost | undefined> {
+export async function findTemplate(probe: Probe, readOne: ReadHost = readHost): Promise<EtcdHost | undefined> {
   const others = probe.group(probe.cluster.group).filter(name => name !== probe.name);
   const found: (EtcdHost | undefined)[] = [];
   const isSilent = (name: string): number => Number(probe.clusterCache.unresponsive.has(name));
   for (const name of others.toSorted((a, b) => isSilent(a) - isSilent(b))) {
-    found.push(...(await surveyHosts(probe, [name])).values());
+    found.push(...(await surveyHosts(probe, [name], readOne)).values());
     if (templateAmong(found)?.etcd.unit.state === 'active') break;
   }
   return templateAmong(found);

@@ -26,7 +26,7 @@ export function manualStepContext({
   const etcdHosts = [...hosts.filter(isHealthy), ...hosts.filter(host => !isHealthy(host))];
   return {
     host: where.on,
-    cluster: runState.deps.clusters[0],
+    cluster: runState.connections.clusters[0],
     etcdHosts: etcdHosts.length === 0 ? [where.on] : etcdHosts,
     unknown: [],
   };

@@ -62,7 +62,10 @@ export const cases: readonly ModuleCase[] = [
       },
     },
     expect: {
-      changes: [{ what, before: 'stopped', after: 'started' }],
+      changes: [
+        { what, before: 'stopped', after: 'started' },
+        { what: `${MANIFEST}: --etcd-servers`, before: OLD, after: NEW },
+      ],
       runs: [
         `node001: sed --in-place s|--etcd-servers=[^"' ]*|--etcd-servers=${NEW}| ${STOPPED_MANIFEST}`,
         `node001: mv -- ${STOPPED_MANIFEST} ${MANIFEST}`,

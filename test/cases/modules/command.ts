@@ -335,7 +335,7 @@ export const cases: readonly ModuleCase[] = [
     ['bash', '-lc', 'module load etcd && etcdctl member remove bd786940e5446229; /opt/x'],
     [
       { kind: 'membership', change: 'remove', member: { id: 'bd786940e5446229' }, access },
-      opaque('bash -lc module load etcd && etcdctl member remove bd786940e5446229; /opt/x'),
+      opaque("bash -lc 'module load etcd && etcdctl member remove bd786940e5446229; /opt/x'"),
     ],
   ),
 ];

@@ -99,8 +99,8 @@ export async function snapshotContents(
   path: string,
   run: (argv: readonly string[]) => Promise<Out>,
 ): Promise<Contents> {
-  for (const tool of [client.etcdctl, etcdutlBeside(client)]) {
-    const out = await run([tool, 'snapshot', 'status', path, '--write-out=json']);
+  for (const findTool of [async () => client.etcdctl, () => findEtcdutl(client)]) {
+    const out = await run([await findTool(), 'snapshot', 'status', path, '--write-out=json']);
     const status = mapIn(parseEtcdJson(out.stdout));
     if (out.code !== 0 || status.totalSize === undefined) continue;
     const revision = numberIn(status.revision);
@@ -110,4 +110,9 @@ export async function snapshotContents(
   return { revision: 0, keys: 0, size: 0 };
 }
 
-export const etcdutlBeside = ({ etcdctl }: Pick<Client, 'etcdctl'>): string => etcdctl.replace(/etcdctl$/, 'etcdutl');
+/** Unless the platform or the inventory knows better, etcdutl lies beside etcdctl. */
+export async function findEtcdutl({ etcdctl, probe }: Pick<Client, 'etcdctl' | 'probe'>): Promise<string> {
+  const ofPlatform =
+    probe.setting('etcdctl_path') === undefined ? await probe.platform.findEtcdutl?.(probe) : undefined;
+  return ofPlatform ?? etcdctl.replace(/etcdctl$/, 'etcdutl');
+}

@@ -42,8 +42,13 @@ export const etcdctl: Judge = ({ args, folder }) => {
 };
 
 export const kubeadm: Judge = ({ args }) => {
-  const [verb] = args.filter(word => !word.startsWith('-'));
+  const [verb, step, ...others] = args.filter(word => !word.startsWith('-'));
   if (verb === 'reset') return wipes;
+  if (args.includes('--dry-run')) return undefined;
+  // These write etcd's manifest anew, upon which the kubelet restarts it.
+  const isUpgrade = verb === 'upgrade' && (step === 'apply' || step === 'node');
+  if (isUpgrade && !args.includes('--etcd-upgrade=false')) return restarts;
+  if (verb === 'init' && step === 'phase' && others[0] === 'etcd') return restarts;
   return verb === 'version' && args.length === 1 ? 'looks' : undefined;
 };
 

@@ -137,6 +137,13 @@ export const containers: Judge = ({ args }) => {
   return /^(ps|images|version|info|inspect|logs|top|stats)$/.test(verb) ? 'looks' : undefined;
 };
 
+/** containerd's own client, if the name of the task or the container says that it runs etcd. */
+export const ctr: Judge = ({ args }) => {
+  const at = args.findIndex(word => /^(t|tasks?|c|containers?)$/.test(word));
+  if (at < 0 || !/^(kill|pause|delete|del|remove|rm)$/.test(args[at + 1] ?? '')) return undefined;
+  return args.slice(at + 2).some(word => word.includes('etcd')) ? stops : undefined;
+};
+
 /** `fuser -k 2380/tcp` kills who listens there, `fuser -km /var` who has files open. */
 export const fuser: Judge = ({ args, folder }) => {
   if (!args.some(word => /^(-[a-zA-Z]*k[a-zA-Z]*|--kill)$/.test(word))) return 'looks';

@@ -4,7 +4,7 @@ import type { ClusterAccess } from '../../../core/guard.ts';
 import type { Probe } from '../../../core/host.ts';
 import { openClient } from '../../../etcd/client/client.ts';
 import { readEtcdctlVersion } from '../../../etcd/client/reads.ts';
-import { etcdutlBeside } from '../../../etcd/client/snapshot/check.ts';
+import { findEtcdutl } from '../../../etcd/client/snapshot/check.ts';
 import { compareVersions } from '../../../etcd/model/version.ts';
 import { readCommand } from '../../../host/read-command.ts';
 
@@ -24,7 +24,7 @@ export async function findRestoreTool(probe: Probe, access: ClusterAccess): Prom
   const isAtLeast = (other: string): boolean => compareVersions(version, other) >= 0;
   const canBump = isAtLeast(isAtLeast('3.5.0') ? '3.5.10' : '3.4.27');
   if (!isAtLeast('3.6.0')) return { path: client.etcdctl, version, canBump };
-  const path = etcdutlBeside(client);
+  const path = await findEtcdutl(client);
   if (!path.startsWith('/') || (await probe.read(readCommand(['test', '-x', path]))).code === 0)
     return { path, version, canBump };
   throw new Failure('task-failed', `${probe.name} has no ${path}, and etcdctl ${version} cannot restore a snapshot`, {

@@ -1,0 +1,22 @@
+// On a control-plane node of kubeadm, quorate needs no inventory to work with the node's own member.
+import { existsSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { CONTROL_PLANE_GROUP } from '../core/cluster.ts';
+import { ETCD_MANIFEST, STOPPED_ETCD_MANIFEST } from '../host/scripts/static-pod.ts';
+import type { ParsedInventory } from '../language/inventory/parsed-inventory.ts';
+
+export const isControlPlaneNode = (): boolean => [ETCD_MANIFEST, STOPPED_ETCD_MANIFEST].some(path => existsSync(path));
+
+/** The other nodes are left out, because nothing says that this one can log in to them. */
+export function thisControlPlaneNode(): ParsedInventory {
+  const name = hostname().toLowerCase();
+  const group = { hosts: new Set([name]), children: new Set<string>(), vars: new Map() };
+  return {
+    origin: ETCD_MANIFEST,
+    hosts: new Map([[name, { reached: { connection: 'local' }, vars: new Map() }]]),
+    groups: new Map([
+      ['all', group],
+      [CONTROL_PLANE_GROUP, group],
+    ]),
+  };
+}

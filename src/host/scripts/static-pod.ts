@@ -1,0 +1,132 @@
+// Scripts for an etcd that the kubelet runs as a static pod.
+import { examineScript } from './examine-node.ts';
+import { MANIFEST as API_SERVER, STOPPED_MANIFEST as STOPPED_API_SERVER } from './find-api-server.ts';
+import { memberDataScript } from './read-member-data.ts';
+
+export const MANIFESTS = '/etc/kubernetes/manifests';
+/** The kubelet runs etcd as long as this file exists. */
+export const ETCD_MANIFEST = `${MANIFESTS}/etcd.yaml`;
+/** The manifest lies here while etcd must not run. The kubelet would run any copy in its own folder, whatever its name. */
+export const STOPPED_ETCD_MANIFEST = '/etc/kubernetes/etcd.yaml.stopped';
+/** One file for each start of the container. The kubelet deletes them soon after the manifest is moved away. */
+export const POD_LOGS = '/var/log/pods/kube-system_etcd-*/etcd/*.log';
+/** quorate saves the end of the pod's log here before it stops the pod. */
+export const SAVED_LOG = '/var/log/etcd-stopped.log';
+export const KUBELET_CONF = '/etc/kubernetes/kubelet.conf';
+
+/** Prints `manifest` if the kubelet runs etcd on the host, `unit` if systemd does, and otherwise nothing. */
+export const FIND_PLATFORM = `if [ -e ${ETCD_MANIFEST} ] || [ -e ${STOPPED_ETCD_MANIFEST} ]; then echo manifest
+elif systemctl is-active --quiet etcd; then echo unit; fi`;
+
+/** Prints the IDs of the etcd processes that use the network of the host, unlike those in ordinary pods. */
+const ETCD_PIDS = `etcd_pids() {
+  for pid in $(grep -lsx etcd /proc/[0-9]*/comm | cut -d / -f 3); do
+    [ "$(readlink "/proc/$pid/ns/net")" != "$(readlink /proc/self/ns/net)" ] || echo "$pid"
+  done
+}`;
+
+/** Prints the paths of the pod's logs, the oldest first, or else the path of the saved log. */
+const LOG_FILES = `log_files() { ls -tr ${POD_LOGS} 2>/dev/null || ls ${SAVED_LOG} 2>/dev/null; }`;
+
+/**
+ * Prints the manifest of etcd, the state of the kubelet, and every etcd process. A section begins with `== KIND NAME`, and its lines
+ * with `|`, as in `READ_SETTINGS`.
+ */
+export const READ_STATIC_POD = String.raw`
+LC_ALL=C; export LC_ALL
+${ETCD_PIDS}
+section() { printf '== %s %s\n' "$1" "$2"; awk '{ print "|" $0 }'; }
+for file in ${ETCD_MANIFEST} ${STOPPED_ETCD_MANIFEST}; do
+  if [ -r "$file" ]; then head -c 65536 <"$file" | section manifest "$file"; break
+  elif [ -e "$file" ] || ls -d -- "$file" 2>&1 | grep -q 'Permission denied'; then echo "== unreadable $file"; break; fi
+done
+grep -lsE '^ *component: *"?etcd"?$' ${MANIFESTS}/* | grep -vx ${ETCD_MANIFEST} | section copies
+[ ! -e ${KUBELET_CONF} ] || echo '== node'
+[ ! -e ${API_SERVER} ] && [ ! -e ${STOPPED_API_SERVER} ] || echo '== api-server'
+grep -qsx kubelet /proc/[0-9]*/comm && echo '== kubelet'
+ls ${POD_LOGS} 2>/dev/null | section logs
+section uptime </proc/uptime
+for pid in $(etcd_pids); do
+  tr '\0' '\n' <"/proc/$pid/cmdline" | section arguments "$pid"
+  tr '\0' '\n' <"/proc/$pid/environ" | grep '^ETCD_' | section environment "$pid"
+  section stat "$pid" <"/proc/$pid/stat"
+done 2>/dev/null
+echo '== end'
+`;
+
+/** Prints the last `$1` lines of the pod's log, each with the time, the stream and a tag before it. */
+export const READ_POD_LOG = `${LOG_FILES}
+log_files | xargs -r tail -q -n "$1" | tail -n "$1"`;
+
+/** Saves the end of the pod's log, if there is one. */
+export const SAVE_POD_LOG = `umask 077
+logs=$(ls -tr ${POD_LOGS} 2>/dev/null) || exit 0
+tail -q -n 2000 $logs > ${SAVED_LOG}`;
+
+/**
+ * Prints the path at which the host can run the program `$1` of the image `$2`. The path leads into the unpacked layer that has the
+ * program, so it stays valid when the container ends.
+ *
+ * The layers are those of the running process `$3`, but only if it has the host's directory `$5` mounted at `$4`, which proves that it
+ * is the member and not some other pod. Otherwise containerd is asked for them. It tells them only for a mounted image, so the image is
+ * mounted for a moment, in a mount namespace of its own.
+ */
+export const FIND_IMAGE_PROGRAM = `
+name=$1 image=$2 pid=$3
+in_layers() {
+  for layer in $(grep -oE 'lowerdir=[^, ]+|^mount -t bind [^ ]+' | sed 's/^[^/]*//' | tr : ' '); do
+    case $layer in /*) [ -f "$layer/usr/local/bin/$name" ] && [ -x "$layer/usr/local/bin/$name" ] && echo "$layer/usr/local/bin/$name" && return ;; esac
+  done
+  return 1
+}
+if [ "/proc/$pid/root$4" -ef "$5" ]; then
+  awk '$5 == "/"' "/proc/$pid/mountinfo" | in_layers && exit 0
+  running=/proc/$pid/root/usr/local/bin/$name
+fi
+if [ -n "$image" ] && command -v ctr >/dev/null && place=$(mktemp -d); then
+  unshare --mount sh -c 'ctr -n k8s.io images mount "$1" "$2" >/dev/null && ctr -n k8s.io snapshots mounts "$2" "$2"
+    ctr -n k8s.io images unmount --rm "$2" >/dev/null' sh "$image" "$place" | in_layers
+  found=$?
+  rmdir "$place"
+  [ "$found" -ne 0 ] || exit 0
+fi
+[ -x "$running" ] && echo "$running"
+`;
+
+/** Every start of the container has a log of its own, so the first start without data is at the beginning of the oldest one. */
+const FIRST_START = `ls -tr ${POD_LOGS} 2>/dev/null | xargs -r head -q -n 100`;
+
+export const READ_POD_DATA = memberDataScript(FIRST_START);
+
+/**
+ * Describes the pod in the terms that `EXAMINE_NODE` uses for a unit. A log that does not belong to the running process is that of a
+ * start that has failed, unless etcd was asked to stop.
+ */
+const POD = String.raw`
+${ETCD_PIDS}
+${LOG_FILES}
+pid=$(etcd_pids | head -n 1)
+load=not-found state=inactive changed= variables=
+[ -z "$file" ] || load=loaded
+[ -z "$pid" ] || state=active
+[ -z "$pid" ] && [ "$file" = ${ETCD_MANIFEST} ] && state=activating
+newest=$(ls -t ${POD_LOGS} 2>/dev/null | head -n 1)
+has_failed() { [ "$1" != ${SAVED_LOG} ] && [ "$1$state" != "$newest"active ] && ! tail -n 200 -- "$1" | grep -q 'received signal'; }
+section unit
+printf 'LoadState=%s\nActiveState=%s\nMainPID=%s\nfile=%s\n' "$load" "$state" "$pid" "$file"
+[ -z "$pid" ] || awk '{ printf "ActiveEnterTimestampMonotonic=%s0000\n", $22 }' "/proc/$pid/stat"
+[ "$state" = activating ] && [ -n "$newest" ] && has_failed "$newest" && echo 'ended=its container has ended'
+[ "$state" = active ] || grep -qsx kubelet /proc/[0-9]*/comm || echo failed-need=kubelet.service
+[ "$file" != ${ETCD_MANIFEST} ] || grep -lsE '^ *component: *"?etcd"?$' ${MANIFESTS}/* | grep -vx "$file" | sed 's/^/copy=/'
+journal() {
+  case $1 in --lines=1500) ;; *) return ;; esac
+  for log in $(log_files); do
+    head -n 1 -- "$log" | sed 's/ .*/ kubelet F Starting etcd/'
+    # The beginning names the members and the data directory.
+    [ "$(wc -l <"$log")" -le 1300 ] || head -n 200 -- "$log"
+    tail -n 1300 -- "$log"
+    ! has_failed "$log" || tail -n 1 -- "$log" | sed 's/ .*/ kubelet F Failed with result unknown/'
+  done 2>/dev/null
+}`;
+
+export const EXAMINE_POD = examineScript({ service: POD, firstStart: FIRST_START });

@@ -1,0 +1,56 @@
+// The flags with which a member that has no data joins its cluster instead of founding another.
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { Type } from '../../core/schema.ts';
+import { accessOf } from '../../etcd/client/access.ts';
+import { readCluster } from '../../etcd/client/read-cluster.ts';
+import type { EtcdSettings } from '../../etcd/model/settings.ts';
+
+export const joinParams = {
+  joins: Type.Boolean({
+    default: false,
+    description:
+      'Set `--initial-cluster` to the present members and this host, so that etcd joins them. Settings for discovery are removed.',
+  }),
+  members: Type.Array(Type.String({ pattern: '^[\\w.:-]+=https?://[\\w.:\\[\\]-]+$' }), {
+    default: [],
+    description: 'Instead of `joins`, for a restore: the members as `NAME=PEER_URL`.',
+  }),
+};
+
+/** Returns no flags if neither parameter is set. `own` are the settings that the member has so far. */
+export async function joiningFlags(
+  probe: Probe,
+  given: { readonly joins: boolean; readonly members: readonly string[] },
+  own: EtcdSettings,
+): Promise<Record<string, string>> {
+  const members = given.joins ? await membersWith(probe, own) : given.members;
+  if (members.length === 0) return {};
+  const written = own.values.get('initial-cluster')?.value.split(',') ?? [];
+  const isSame = written.toSorted().join() === members.toSorted().join();
+  return {
+    'initial-cluster': (isSame ? written : members).join(','),
+    'initial-cluster-state': 'existing',
+    ...(own.values.has('force-new-cluster') && { 'force-new-cluster': 'false' }),
+  };
+}
+
+async function membersWith(probe: Probe, own: EtcdSettings): Promise<readonly string[]> {
+  const { cluster } = await readCluster(probe, accessOf(probe));
+  const others = cluster.members.filter(({ peerUrls }) => !peerUrls.some(url => own.peerUrls.includes(url)));
+  if (others.some(({ name }) => name === own.name))
+    throw new Failure('task-failed', `another member has the name ${own.name}, which etcd on ${probe.name} would get`, {
+      hint: `change --name on ${probe.name}, or its variable etcd_member_name in the inventory`,
+    });
+  // Any client of etcd can choose a member's name and URL, and they are written into files here.
+  const odd = others.flatMap(({ peerUrls }) => peerUrls).find(url => !/^https?:\/\/[\w.:[\]-]+$/.test(url));
+  if (odd !== undefined)
+    throw new Failure('task-failed', `a member has the peer URL ${odd}, which is not a plain address`, {
+      hint: 'to see the members: quorate status',
+    });
+  const safeName = ({ name, id }: (typeof others)[number]): string => (/^[\w.-]+$/.test(name) ? name : id);
+  return [
+    ...others.flatMap(member => member.peerUrls.map(url => `${safeName(member)}=${url}`)),
+    ...own.peerUrls.map(url => `${own.name}=${url}`),
+  ];
+}

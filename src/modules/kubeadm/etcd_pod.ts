@@ -1,0 +1,202 @@
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { shellCommand } from '../../core/manual-steps.ts';
+import { type Change, converge } from '../../core/module.ts';
+import { type Static, Type } from '../../core/schema.ts';
+import { isAssumedStopped } from '../../etcd/client/assumed.ts';
+import { MANIFEST, STOPPED_MANIFEST } from '../../host/scripts/find-api-server.ts';
+import { ETCD_MANIFEST, MANIFESTS, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
+import { type DerivedManifest, deriveManifest } from '../../platforms/kubeadm/describe.ts';
+import { type Flags, type Manifest, parsePod, settingsOnHost, withFlags } from '../../platforms/kubeadm/manifest.ts';
+import { type PodState, readPod } from '../../platforms/kubeadm/read-pod.ts';
+import { readApiServer } from '../../platforms/kubernetes/api-server.ts';
+import { startMarkIn } from '../../platforms/kubernetes/static-pod.ts';
+import { describeFile } from '../describe-file.ts';
+import { joiningFlags, joinParams } from '../etcd/joining-flags.ts';
+import { startApiServer, stopApiServer } from '../kubernetes/switch-api-server.ts';
+import { FLAGS, flagsOf } from './flags-param.ts';
+import { startPod, stopPod } from './switch-pod.ts';
+
+const params = Type.Object(
+  {
+    state: Type.Enum(['started', 'stopped', 'restarted'], {
+      description:
+        '`started` also restarts an etcd that runs with other `options`, or that the kubelet cannot keep running.',
+    }),
+    ...joinParams,
+    options: FLAGS,
+    api_server: Type.Boolean({
+      default: true,
+      description: "Start the node's API server after etcd. Set it to false for a learner, which cannot serve one.",
+    }),
+    timeout: Type.Number({
+      default: 120,
+      minimum: 1,
+      description: 'Timeout in seconds for a process to stop or to appear.',
+    }),
+  },
+  { additionalProperties: false },
+);
+
+const returns = Type.Object({
+  running: Type.Boolean({ description: 'Whether etcd has a process.' }),
+  manifest: Type.String({ description: 'The path of the manifest; empty if there is none.' }),
+});
+
+type Params = Static<typeof params>;
+
+/** It is recorded in the journal, so that a resume does not restart etcd a second time. */
+interface State {
+  readonly host: string;
+  readonly pid: number;
+  readonly stops: boolean;
+  readonly starts: boolean;
+  /** True if the start uses a new list of members, which the guard cannot read from the host yet. */
+  readonly isJoining: boolean;
+}
+
+export const etcdPod = converge<typeof params, typeof returns, State>({
+  name: 'etcd_pod',
+  summary: 'Starts, stops or restarts the static pod of etcd on a control-plane node of kubeadm, and sets its flags.',
+  description: [
+    `To stop etcd, its log is saved and \`${ETCD_MANIFEST}\` is moved to \`${STOPPED_ETCD_MANIFEST}\`. The node's API server is`,
+    'stopped first, and stays stopped until etcd starts: it cannot serve without its member, and the kubelet would wait a minute for it.',
+    '',
+    'A start changes an annotation in both manifests, which ends the back-off of the kubelet. The plan shows every other line that changes.',
+    'With `joins` or `members`, a node without a manifest gets that of another member, with its own name and address.',
+    '',
+    '`kubeadm upgrade` writes the manifest anew. For `options` to last, also set them with `kubeadm_etcd_options`.',
+  ].join('\n'),
+  params,
+  returns,
+  examples: [
+    { title: 'Restart a member', yaml: ['- etcd_pod:', '    state: restarted', '  delegate_to: node002'].join('\n') },
+  ],
+  guarded: true,
+  ofHost: true,
+  async observe(probe, given, applied) {
+    const seen = await readPod(probe);
+    // A dry run has skipped an earlier stop.
+    const pod = isAssumedStopped(probe, probe.name) ? { ...seen, running: undefined, isEnabled: false } : seen;
+    const result = { running: pod.running !== undefined, manifest: pod.manifest?.path ?? '' };
+    const { changes, ...steps } =
+      given.state === 'stopped' ? await planStop(probe, pod) : await planStart(probe, pod, given, applied);
+    const state = { host: probe.name, pid: pod.running?.pid ?? 0, ...steps };
+    if (changes.length === 0) return { kind: 'same', state, result };
+    if (state.starts || pod.running) checkKubelet(probe, pod);
+    return { kind: 'differs', state, changes };
+  },
+  risks(_given, { host, pid, stops, starts, isJoining }) {
+    if (stops && (pid > 0 || !starts))
+      return [{ kind: 'service', effect: starts ? 'restart' : 'stop', hosts: [host], together: false, access: {} }];
+    // The start is recorded even without a host, so that a dry run does not wait for its effects.
+    return starts ? [{ kind: 'start', hosts: isJoining ? [] : [host] }] : [];
+  },
+  async apply(host, given, { stops, starts }) {
+    const manifest = starts ? await wantedManifest(host, await readPod(host), given) : undefined;
+    if (stops || starts || given.state === 'stopped') await stopApiServer(host, given.timeout);
+    if (stops) await stopPod(host, given.timeout);
+    if (manifest) await startPod(host, manifest.text, given.timeout);
+    if (given.state !== 'stopped' && given.api_server) await startApiServer(host);
+    return undefined;
+  },
+  byHand(given, { host }, { stops, starts }) {
+    const move = (from: string, to: string) => ({ host, command: shellCommand(['mv', from, to]) });
+    const stop = [
+      move(MANIFEST, STOPPED_MANIFEST),
+      { ...move(ETCD_MANIFEST, STOPPED_ETCD_MANIFEST), until: 'etcd has no process' },
+    ];
+    const edits = given.joins || given.members.length > 0 || Object.keys(given.options).length > 0;
+    const edit = edits ? [{ host, command: `editor ${STOPPED_ETCD_MANIFEST}` }] : [];
+    return [
+      ...(stops ? stop : []),
+      ...(starts ? [...edit, move(STOPPED_ETCD_MANIFEST, ETCD_MANIFEST)] : []),
+      ...(given.state !== 'stopped' && given.api_server ? [move(STOPPED_MANIFEST, MANIFEST)] : []),
+    ];
+  },
+  remembersState: ({ state }) => state === 'restarted',
+  settleMs: () => 0,
+});
+
+type Planned = Omit<State, 'host' | 'pid'> & { readonly changes: readonly Change[] };
+
+const API_SERVER = 'API server of Kubernetes';
+
+async function planStop(probe: Probe, { running, isEnabled }: PodState): Promise<Planned> {
+  const stops = isEnabled || running !== undefined;
+  const changes: Change[] = [];
+  if ((await readApiServer(probe))?.isEnabled) changes.push({ what: API_SERVER, before: 'started', after: 'stopped' });
+  if (stops)
+    changes.push({ what: 'etcd', before: 'started', after: `stopped, with its manifest in ${STOPPED_ETCD_MANIFEST}` });
+  return { stops, starts: false, isJoining: false, changes };
+}
+
+async function planStart(probe: Probe, pod: PodState, given: Params, applied: State | undefined): Promise<Planned> {
+  const { running, isEnabled, manifest } = pod;
+  // etcd may end at once. The task that waits for the member reports why.
+  const hasStarted = isEnabled && applied !== undefined && (applied.pid === 0 || applied.pid !== running?.pid);
+  const wanted = await wantedManifest(probe, pod, given);
+  const isEdited = wanted.text !== manifest?.text;
+  const isLeftAlone = given.state === 'started' && isEnabled && running !== undefined;
+  const starts = isEdited || !(hasStarted || isLeftAlone);
+  const server = await readApiServer(probe);
+  const changes: Change[] = [];
+  if (isEdited) {
+    const comparison = { present: manifest?.text, from: wanted.from, withTexts: probe.diff === true };
+    changes.push(...describeFile({ path: ETCD_MANIFEST, text: wanted.text }, comparison));
+  }
+  if (starts) changes.push(switched('etcd', running !== undefined), startMarkIn(ETCD_MANIFEST));
+  if (server && given.api_server && (starts || !server.isEnabled))
+    changes.push(switched(API_SERVER, server.pid !== undefined), startMarkIn(MANIFEST));
+  if (server?.isEnabled && !given.api_server && starts)
+    changes.push({ what: API_SERVER, before: 'started', after: 'stopped' });
+  return {
+    stops: starts && (isEnabled || running !== undefined),
+    starts,
+    isJoining: isEdited && listsMembers(given),
+    changes,
+  };
+}
+
+const switched = (what: string, isRunning: boolean): Change =>
+  isRunning ? { what, before: 'started', after: 'restarted' } : { what, before: 'stopped', after: 'started' };
+
+const listsMembers = ({ joins, members }: Params): boolean => joins || members.length > 0;
+
+/** The list of members counts only at a start without data, so it is no reason to restart a member that runs. */
+async function wantedManifest(
+  probe: Probe,
+  pod: PodState,
+  given: Params,
+): Promise<Manifest & Partial<DerivedManifest>> {
+  if (!pod.isControlPlane)
+    throw new Failure('task-failed', `${probe.name} is not a control-plane node`, {
+      hint: `a node becomes one when it is added to a cluster that has a quorum: quorate run add-member -e node=${probe.name}`,
+    });
+  const manifest = pod.manifest ?? (listsMembers(given) ? await deriveManifest(probe) : undefined);
+  const parsed = manifest && parsePod(manifest);
+  if (!manifest || !parsed)
+    throw new Failure('task-failed', `${ETCD_MANIFEST} on ${probe.name} is ${manifest ? 'malformed' : 'missing'}`, {
+      hint: 'put it back as it was, or copy that of another member and replace the name and the address',
+    });
+  const joining: Flags = pod.running
+    ? {}
+    : await joiningFlags(probe, given, settingsOnHost(parsed.launch, parsed.mounts));
+  return { ...manifest, text: withFlags(manifest, { ...flagsOf(given.options), ...joining }) };
+}
+
+/** Throws unless moving the manifest will have its effect. */
+function checkKubelet({ name }: Probe, { hasKubelet, copies }: PodState): void {
+  if (copies.length > 0)
+    throw new Failure(
+      'task-failed',
+      `the kubelet on ${name} may run etcd from ${copies.join(' or ')}, which is a copy of its manifest`,
+      {
+        hint: `move the copy out of ${MANIFESTS}: ${shellCommand(['ssh', name, 'mv', ...copies, '/root/'])}`,
+      },
+    );
+  if (!hasKubelet)
+    throw new Failure('task-failed', `the kubelet does not run on ${name}, so nothing would start or stop etcd there`, {
+      hint: `start it: ssh ${name} systemctl start kubelet`,
+    });
+}

@@ -1,0 +1,198 @@
+import { Failure } from '../../core/failure.ts';
+import type { MembershipRisk } from '../../core/guard.ts';
+import { type Host, INPUT_FILE, type Out, type Probe } from '../../core/host.ts';
+import { valuesWithin } from '../../core/limits/within.ts';
+import { converge } from '../../core/module.ts';
+import { Type } from '../../core/schema.ts';
+import { accessOf } from '../../etcd/client/access.ts';
+import { removeMember } from '../../etcd/client/change.ts';
+import { describeFailure } from '../../etcd/client/client.ts';
+import { readCluster } from '../../etcd/client/read-cluster.ts';
+import { hasPeerUrl, isStarted, type Member } from '../../etcd/model/cluster.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { AGAIN, poll } from '../../host/retry.ts';
+import { STOPPED_MANIFEST } from '../../host/scripts/find-api-server.ts';
+import { MANIFESTS, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
+import { joinConfiguration } from '../../platforms/kubeadm/join/configuration.ts';
+import { checkNodeIsEmpty, type Join, planJoin } from '../../platforms/kubeadm/join/prerequisites.ts';
+import { kubeadmError, Secrets } from '../../platforms/kubeadm/join/secrets.ts';
+import { readPod } from '../../platforms/kubeadm/read-pod.ts';
+import { etcdPodService } from '../../platforms/kubeadm/service.ts';
+import { runChecked } from '../run-checked.ts';
+import { kubeadmJoinParams } from './join-params.ts';
+import { JOIN_RECORD, type JoinRecord, readJoinRecord, writeJoinRecord } from './join-record.ts';
+
+const returns = Type.Object({});
+
+interface State {
+  readonly host: string;
+  readonly join?: Join;
+  /** The record of an earlier attempt. */
+  readonly record?: JoinRecord | undefined;
+  /** The learner that an earlier attempt has left behind. */
+  readonly leftover?: Member | undefined;
+  readonly isToJoin: boolean;
+}
+
+const WATCH_MS = 3000;
+
+export const kubeadmJoin = converge<typeof kubeadmJoinParams, typeof returns, State>({
+  name: 'kubeadm_join',
+  summary: 'Makes a host a control-plane node with `kubeadm join`, which also adds its member to etcd.',
+  description: [
+    'Does nothing on a host that is a control-plane node already. The guard judges the addition and the promotion before kubeadm starts.',
+    'Before Kubernetes 1.29, kubeadm adds a voter at once, and the guard judges that instead.',
+    '',
+    'The token and the certificate key are created for this join, passed in private files, and revoked afterwards. If the join fails',
+    'before the member has its vote, the node is reset and the learner is removed. Only a node that had no data can join, so no data are lost.',
+  ].join('\n'),
+  params: kubeadmJoinParams,
+  returns,
+  examples: [
+    {
+      title: 'Add a control-plane node',
+      yaml: ['- kubeadm_join:', '    peer_url: https://10.141.0.4:2380', '  delegate_to: node004'].join('\n'),
+    },
+  ],
+  guarded: true,
+  ofHost: true,
+  async observe(probe, given) {
+    const host = probe.name;
+    const record = await settledRecord(probe);
+    const same = { kind: 'same', state: { host, isToJoin: false }, result: {} } as const;
+    if (!record && (await readPod(probe)).isControlPlane) return same;
+    const member = await readMember(probe, given.peer_url);
+    const hasVote = member?.role === 'voter' && isStarted(member);
+    // Only a dry run sees a voter on a node that has not joined.
+    if (!record && hasVote) return same;
+    const join = await planJoin(probe, given);
+    if (record && (record.hasJoined || hasVote)) {
+      const changes = [{ what: 'the token of the join', before: 'valid', after: 'revoked' }];
+      return { kind: 'differs', state: { host, join, record, isToJoin: false }, changes };
+    }
+    if (!record) await checkNodeIsEmpty(probe, join);
+    const changes = [
+      {
+        what: host,
+        before: record ? 'partly joined, to be reset' : 'not in the cluster',
+        after: 'a control-plane node with a voter of etcd',
+      },
+      { what: `the manifests in ${MANIFESTS}`, before: 'absent', after: 'written by kubeadm join' },
+    ];
+    return { kind: 'differs', state: { host, join, record, leftover: member, isToJoin: true }, changes };
+  },
+  risks({ peer_url: peerUrl }, { host: name, join, leftover, isToJoin }) {
+    if (!isToJoin) return [];
+    const risk = (
+      change: MembershipRisk['change'],
+      member: MembershipRisk['member'] = { name, peerUrl },
+    ): MembershipRisk => ({ kind: 'membership', change, member, access: {} });
+    const addition = join?.addsLearner
+      ? [{ ...risk('add-learner'), startsLearner: true as const }, risk('promote')]
+      : [risk('add-voter')];
+    return leftover ? [risk('remove', { id: leftover.id, peerUrl }), ...addition] : addition;
+  },
+  async apply(host, { peer_url: peerUrl }, { join, record, isToJoin }) {
+    if (!join) return undefined;
+    const secrets = new Secrets(host, join);
+    if (record) await secrets.revoke(record.secrets);
+    if (isToJoin) {
+      if (record) await resetNode(host, join);
+      await removeLeftover(host, peerUrl);
+      await runJoin(host, join, secrets, peerUrl).finally(() => secrets.revoke());
+    }
+    await runChecked(host, ['rm', '-f', '--', JOIN_RECORD]);
+    return undefined;
+  },
+  byHand: (_given, { host }, { join, isToJoin }) =>
+    join && isToJoin
+      ? [
+          {
+            host: join.controlPlane.host,
+            command: 'kubeadm init phase upload-certs --upload-certs; kubeadm token create --print-join-command',
+          },
+          {
+            host,
+            command: `kubeadm join ${join.endpoint} --control-plane --apiserver-advertise-address ${join.address} --token TOKEN --discovery-token-ca-cert-hash HASH --certificate-key KEY`,
+          },
+        ]
+      : [],
+  settleMs: () => 0,
+});
+
+/** The kubeadm of a run that was killed may still be at work, so this waits for its end. */
+async function settledRecord(probe: Probe): Promise<JoinRecord | undefined> {
+  return await poll(probe, 1000, async () => {
+    if (!(await readJoinRecord(probe))) return undefined;
+    if ((await probe.read(readCommand(['pgrep', '-x', 'kubeadm']))).code !== 0) return await readJoinRecord(probe);
+    probe.progress({ text: `an earlier kubeadm join still runs on ${probe.name}` });
+    return AGAIN;
+  });
+}
+
+async function readMember(probe: Probe, peerUrl: string): Promise<Member | undefined> {
+  const { cluster } = await readCluster(probe, accessOf(probe));
+  return cluster.members.find(member => hasPeerUrl(member, peerUrl));
+}
+
+/** The same job notes the success, so that the node is not taken for a failed one even if quorate is killed. */
+const JOIN = `kubeadm join --config "$1" && echo joined >> ${JOIN_RECORD}`;
+
+async function runJoin(host: Host, join: Join, secrets: Secrets, peerUrl: string): Promise<void> {
+  const created = await secrets.create(host.name);
+  await secrets.upload(created);
+  await writeJoinRecord(host, { secrets: secrets.created, hasJoined: false });
+  const input = joinConfiguration(join, created, host.setting('etcd_member_name'));
+  const { code, stderr } = await watchLearner(
+    host,
+    peerUrl,
+    host.run(['sh', '-c', JOIN, 'join', INPUT_FILE], { input }),
+  );
+  if (code === 0) return;
+  const failed = `kubeadm join failed on ${host.name}: ${kubeadmError(stderr)}`;
+  const member = await readMember(host, peerUrl);
+  if (member?.role === 'voter' && isStarted(member)) {
+    await writeJoinRecord(host, { secrets: [], hasJoined: true });
+    throw new Failure('task-failed', `${failed}. Its member is a voter already, so the node was left as it is`, {
+      hint: `if its API server works, complete the join there: kubeadm join phase control-plane-join mark-control-plane. To check etcd: quorate status`,
+    });
+  }
+  const lastWords = (await etcdPodService.readLog(host, { lines: 1 }))?.trim();
+  await resetNode(host, join);
+  await removeLeftover(host, peerUrl);
+  await runChecked(host, ['rm', '-f', '--', JOIN_RECORD]);
+  throw new Failure('task-failed', `${failed}${lastWords ? `. etcd's log ended with: ${lastWords}` : ''}`, {
+    hint: `${host.name} was reset, and etcd has its earlier members. Remove the cause and any Node object of ${host.name}, and run the playbook again`,
+  });
+}
+
+/** kubeadm prints nothing while it waits for the learner, so the state of that member is shown until kubeadm ends. */
+async function watchLearner(host: Host, peerUrl: string, joining: Promise<Out>): Promise<Out> {
+  for (;;) {
+    const ended = (await valuesWithin(host, WATCH_MS, new Map([['join', joining]]))).get('join');
+    if (ended) return ended;
+    if (host.signal.aborted) return await joining;
+    const text = await readMember(host, peerUrl).then(describeMember, describeFailure);
+    host.progress({ text: `kubeadm join on ${host.name}: ${text}` });
+  }
+}
+
+function describeMember(member: Member | undefined): string {
+  if (!member) return 'preparing the node';
+  if (!isStarted(member)) return 'its member is added, and has not started yet';
+  return member.role === 'learner'
+    ? 'its learner is catching up'
+    : 'its member is a voter; waiting for the control plane';
+}
+
+/** kubeadm's own removal of the member is skipped, because it checks no quorum and only warns if it fails. */
+async function resetNode(host: Host, { dataDir }: Join): Promise<void> {
+  await runChecked(host, ['kubeadm', 'reset', '--force', '--skip-phases=remove-etcd-member']);
+  // The directory was empty before the join, so these are only the learner's incomplete data.
+  await runChecked(host, ['rm', '-rf', '--', `${dataDir}/member`, STOPPED_ETCD_MANIFEST, STOPPED_MANIFEST]);
+}
+
+async function removeLeftover(host: Host, peerUrl: string): Promise<void> {
+  const member = await readMember(host, peerUrl);
+  if (member) await removeMember(host, accessOf(host), member.id);
+}

@@ -1,0 +1,62 @@
+import { Failure } from '../../core/failure.ts';
+import { INPUT_FILE, type Probe } from '../../core/host.ts';
+import { act } from '../../core/module.ts';
+import { Type } from '../../core/schema.ts';
+import { joinConfiguration } from '../../platforms/kubeadm/join/configuration.ts';
+import { checkNodeIsEmpty, planJoin } from '../../platforms/kubeadm/join/prerequisites.ts';
+import { kubeadmError, Secrets } from '../../platforms/kubeadm/join/secrets.ts';
+import { readPod } from '../../platforms/kubeadm/read-pod.ts';
+import { kubeadmJoinParams } from './join-params.ts';
+import { readJoinRecord } from './join-record.ts';
+
+const returns = Type.Object({
+  changed: Type.Boolean(),
+  joins: Type.Boolean({ description: 'False if the host is a control-plane node already, or has begun to join.' }),
+});
+
+export const kubeadmPreflight = act<typeof kubeadmJoinParams, typeof returns>({
+  name: 'kubeadm_preflight',
+  summary: 'Checks whether `kubeadm join` can make a host a control-plane node.',
+  description: [
+    "The host needs kubeadm in the cluster's minor version, a connection to the `controlPlaneEndpoint`, and an empty data directory, and it",
+    "must not belong to a cluster. Outside of check mode, kubeadm's own preflight checks follow, which also pull the images. They need a",
+    'token, which is revoked afterwards. Unlike the join, they pass while a member of etcd is dead.',
+  ].join('\n'),
+  params: kubeadmJoinParams,
+  returns,
+  examples: [
+    {
+      title: 'Before a dead member is removed',
+      yaml: ['- kubeadm_preflight:', '    peer_url: https://10.141.0.4:2380', '  delegate_to: node004'].join('\n'),
+    },
+  ],
+  guarded: false,
+  repeat: () => 'safe',
+  risks: () => [],
+  done: async probe => ((await needsNoChecks(probe)) ? { changed: false, joins: false } : undefined),
+  async foresee(probe, given) {
+    if (await needsNoChecks(probe)) return { changed: false, joins: false };
+    await checkNodeIsEmpty(probe, await planJoin(probe, given));
+    // The checks of kubeadm are left for the real run.
+    return undefined;
+  },
+  async apply(host, given) {
+    const join = await planJoin(host, given);
+    await checkNodeIsEmpty(host, join);
+    const secrets = new Secrets(host, join);
+    try {
+      const input = joinConfiguration(join, await secrets.create(host.name), host.setting('etcd_member_name'));
+      const argv = ['kubeadm', 'join', 'phase', 'preflight', '--config', INPUT_FILE];
+      const { code, stderr } = await host.run(argv, { input, showsOutput: true });
+      if (code === 0) return { changed: false, joins: true };
+      throw new Failure('task-failed', `${host.name} fails the checks of kubeadm: ${kubeadmError(stderr)}`, {
+        hint: 'correct that, or list the check under nodeRegistration.ignorePreflightErrors in your own configuration: -e join_config=FILE',
+      });
+    } finally {
+      await secrets.revoke();
+    }
+  },
+});
+
+const needsNoChecks = async (probe: Probe): Promise<boolean> =>
+  (await readPod(probe)).isControlPlane || (await readJoinRecord(probe)) !== undefined;

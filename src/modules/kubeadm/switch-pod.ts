@@ -1,0 +1,45 @@
+// Stops and starts etcd's static pod by moving its manifest. The API server of the node must be stopped.
+import { Failure } from '../../core/failure.ts';
+import type { Host } from '../../core/host.ts';
+import { AGAIN, poll } from '../../host/retry.ts';
+import { ETCD_MANIFEST, SAVE_POD_LOG, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
+import { type PodState, readPod } from '../../platforms/kubeadm/read-pod.ts';
+import { writeMarkedManifest } from '../../platforms/kubernetes/static-pod.ts';
+import { runChecked } from '../run-checked.ts';
+
+const POLL_MS = 250;
+
+export async function stopPod(host: Host, timeoutS: number): Promise<void> {
+  // A full disk must not keep a member from being stopped, so a failure to save the log is ignored.
+  await host.run(['sh', '-c', SAVE_POD_LOG]);
+  if ((await readPod(host)).isEnabled) await runChecked(host, ['mv', '--', ETCD_MANIFEST, STOPPED_ETCD_MANIFEST]);
+  await waitForKubelet(host, 'stop', timeoutS, ({ running }) => running === undefined);
+}
+
+/** Returns as soon as the kubelet has started the container, even if etcd has ended again at once. */
+export async function startPod(host: Host, manifest: string, timeoutS: number): Promise<void> {
+  await writeMarkedManifest(host, STOPPED_ETCD_MANIFEST, manifest);
+  const { logs: earlier } = await readPod(host);
+  await runChecked(host, ['mv', '--', STOPPED_ETCD_MANIFEST, ETCD_MANIFEST]);
+  const hasStarted = ({ running, logs }: PodState): boolean =>
+    running !== undefined || logs.some(log => !earlier.includes(log));
+  await waitForKubelet(host, 'start', timeoutS, hasStarted);
+}
+
+async function waitForKubelet(
+  host: Host,
+  verb: string,
+  timeoutS: number,
+  isDone: (pod: PodState) => boolean,
+): Promise<void> {
+  const deadlineMs = host.clock.now() + timeoutS * 1000;
+  await poll(host, POLL_MS, async () => {
+    if (isDone(await readPod(host))) return undefined;
+    if (host.clock.now() > deadlineMs)
+      throw new Failure('timed-out', `the kubelet on ${host.name} did not ${verb} etcd within ${timeoutS} s`, {
+        hint: `to see why: ssh ${host.name} journalctl -u kubelet -n 50`,
+      });
+    host.progress({ text: `waiting for the kubelet on ${host.name} to ${verb} etcd` });
+    return AGAIN;
+  });
+}

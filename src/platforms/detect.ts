@@ -1,0 +1,46 @@
+// Finds out on the hosts whether the kubelet runs a cluster for which the inventory names no platform.
+
+import type { Clusters } from '../core/cluster.ts';
+import type { Probe } from '../core/host.ts';
+import { valuesWithin } from '../core/limits/within.ts';
+import { otherHost } from '../etcd/client/client.ts';
+import { attempt } from '../etcd/client/reads.ts';
+import { valueIfRead } from '../etcd/model/answer.ts';
+import { readCommand } from '../host/read-command.ts';
+import { FIND_PLATFORM } from '../host/scripts/static-pod.ts';
+import type { Platform } from './platform.ts';
+import { platformOf } from './registry.ts';
+
+/** A host that is off must not delay every command. If no host answers in time, the command reports that itself. */
+const LIMIT_MS = 5000;
+
+/**
+ * Returns the clusters of the probe, the first with the platform that its hosts show. The first host that has the manifest of etcd
+ * or a running unit decides.
+ */
+export async function detectPlatform(probe: Probe): Promise<{ clusters: Clusters; platform: Platform }> {
+  const clusters = await detectClusters(probe);
+  return { clusters, platform: platformOf(clusters[0]) };
+}
+
+async function detectClusters(probe: Probe): Promise<Clusters> {
+  const [cluster, ...others] = probe.clusters;
+  if (!cluster.isPlatformAssumed) return probe.clusters;
+  const ask = async (name: string): Promise<string | undefined> => {
+    const answer = await attempt(async () => ({
+      value: await otherHost(probe, name).read(readCommand(['sh', '-c', FIND_PLATFORM], { timeoutMs: LIMIT_MS })),
+    }));
+    return valueIfRead(answer)?.stdout.trim() || undefined;
+  };
+  const first = firstAnswer(probe.group(cluster.group).map(ask));
+  const found = await valuesWithin(probe, LIMIT_MS, new Map([['platform', first]]));
+  if (found.get('platform') !== 'manifest') return probe.clusters;
+  const { isPlatformAssumed: _, ...confirmed } = cluster;
+  return [{ ...confirmed, platform: 'kubeadm' }, ...others];
+}
+
+/** Resolves with the first value that is defined, or with undefined once it is clear that there is none. */
+async function firstAnswer(answers: readonly Promise<string | undefined>[]): Promise<string | undefined> {
+  const defined = answers.map(async answer => (await answer) ?? Promise.reject(new Error('no answer')));
+  return await Promise.any(defined).catch(() => undefined);
+}

@@ -1,0 +1,54 @@
+// Reads the configuration that kubeadm keeps in Kubernetes, through a control-plane node whose API server works.
+import { parse } from 'yaml';
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { reachableHosts } from '../../etcd/client/ask-hosts.ts';
+import { describeFailure, lastLine, otherHost } from '../../etcd/client/client.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { readApiServer, urlOf } from '../kubernetes/api-server.ts';
+
+export const ADMIN_CONF = '/etc/kubernetes/admin.conf';
+
+export interface ControlPlane {
+  /** The node on which kubectl and kubeadm can be run. */
+  readonly host: string;
+  /** kubectl with the options for that node's own API server, because the load balancer may lead to a dead one. */
+  readonly kubectl: readonly string[];
+  /** kubeadm's `ClusterConfiguration`, as it is stored and as a value. */
+  readonly text: string;
+  readonly configuration: unknown;
+}
+
+/** Throws Failure `task-failed` if no API server answers. `except` names a host that is not to be asked. */
+export async function findControlPlane(probe: Probe, except?: string): Promise<ControlPlane> {
+  const hosts = probe.group(probe.cluster.group).filter(name => name !== except);
+  const reasons: string[] = [];
+  for (const host of new Set([...reachableHosts(probe, hosts), ...hosts])) {
+    try {
+      const found = await readThrough(otherHost(probe, host));
+      if (found) return found;
+    } catch (error) {
+      reasons.push(`${host}: ${describeFailure(error)}`);
+    }
+  }
+  const why = reasons.join('; ') || 'none is running';
+  throw new Failure('task-failed', `no API server returns the configuration of kubeadm: ${why}`, {
+    hint: `a control-plane node needs kubectl, a valid ${ADMIN_CONF}, and an API server that is ready. To check the cluster: quorate status`,
+  });
+}
+
+async function readThrough(host: Probe): Promise<ControlPlane | undefined> {
+  const server = await readApiServer(host);
+  if (server?.pid === undefined) return undefined;
+  const kubectl = ['kubectl', `--kubeconfig=${ADMIN_CONF}`, `--server=${urlOf(server)}`, '--request-timeout=10s'];
+  const get = [
+    'get',
+    'configmap',
+    'kubeadm-config',
+    '--namespace=kube-system',
+    '--output=jsonpath={.data.ClusterConfiguration}',
+  ];
+  const { code, stdout, stderr } = await host.read(readCommand([...kubectl, ...get], { timeoutMs: 15_000 }));
+  if (code !== 0) throw new Failure('command-failed', lastLine(stderr));
+  return { host: host.name, kubectl, text: stdout, configuration: parse(stdout) };
+}

@@ -1,0 +1,98 @@
+// Reads and edits the manifest of etcd's static pod. Whatever is not edited keeps its text, comments included.
+import { posix } from 'node:path';
+import { type Document, isScalar, isSeq, parseDocument } from 'yaml';
+import { Failure } from '../../core/failure.ts';
+import { type EtcdSettings, type Launch, resolveSettings, type Sourced } from '../../etcd/model/settings.ts';
+import { fieldOf, listAt, MANIFEST_STYLE } from '../kubernetes/manifest.ts';
+
+export interface Manifest {
+  readonly path: string;
+  readonly text: string;
+}
+
+/** A directory of the host that the container sees. */
+export interface Mount {
+  readonly inContainer: string;
+  readonly onHost: string;
+}
+
+export interface Pod {
+  readonly image: string;
+  readonly launch: Launch;
+  /** The innermost come first. */
+  readonly mounts: readonly Mount[];
+}
+
+/** Returns undefined if the text is not the manifest of a pod with a command. */
+export function parsePod({ path, text }: Manifest): Pod | undefined {
+  const document = parseDocument(text);
+  const spec = fieldOf(document.errors.length === 0 ? document.toJS() : undefined, 'spec');
+  const [container] = listAt(spec, 'containers');
+  const sourced = (value: unknown): Sourced => ({ value: String(value ?? ''), file: path });
+  const words = [...listAt(container, 'command'), ...listAt(container, 'args')].map(sourced);
+  if (words.length === 0) return undefined;
+  const variables = listAt(container, 'env').map(
+    one => [String(fieldOf(one, 'name')), sourced(fieldOf(one, 'value'))] as const,
+  );
+  const mounts = listAt(container, 'volumeMounts').flatMap((mount): Mount[] => {
+    const volume = listAt(spec, 'volumes').find(one => fieldOf(one, 'name') === fieldOf(mount, 'name'));
+    const [inContainer, onHost] = [fieldOf(mount, 'mountPath'), fieldOf(fieldOf(volume, 'hostPath'), 'path')];
+    return typeof inContainer === 'string' && typeof onHost === 'string' ? [{ inContainer, onHost }] : [];
+  });
+  return {
+    image: String(fieldOf(container, 'image') ?? ''),
+    launch: { words, environment: new Map(variables), workingDirectory: '/' },
+    mounts: mounts.toSorted((a, b) => b.inContainer.length - a.inContainer.length),
+  };
+}
+
+/**
+ * Returns the settings of a launch in the container, with the paths that they have on the host. Common guides restore a snapshot into
+ * a new directory and change only the volume, so `--data-dir` alone would name the old data.
+ */
+export function settingsOnHost(launch: Launch, mounts: readonly Mount[]): EtcdSettings {
+  const onHost = (path: string): string => {
+    const mount = mounts.find(({ inContainer }) => `${path}/`.startsWith(posix.join(inContainer, '/')));
+    return mount ? posix.resolve(mount.onHost, posix.relative(mount.inContainer, path)) : path;
+  };
+  const translate = ({ value, file }: Sourced): Sourced => ({
+    value: value.replace(/(?<=^|^--?[\w-]+=)\/.*$/s, onHost),
+    file,
+  });
+  const environment = new Map([...launch.environment].map(([name, value]) => [name, translate(value)]));
+  return resolveSettings({ ...launch, words: launch.words.map(translate), environment }, new Map());
+}
+
+/** Flags by their names without dashes. Null removes a flag. */
+export type Flags = Readonly<Record<string, string | null>>;
+
+/** Returns the text of the manifest with these flags; it is the same text if it has them already. */
+export function withFlags({ path, text }: Manifest, flags: Flags): string {
+  const document = parseDocument(text);
+  const lists = ['command', 'args'].map(key => document.getIn(['spec', 'containers', 0, key])).filter(isSeq);
+  const last = lists.at(-1);
+  if (!last) throw new Failure('task-failed', `${path} is not the manifest of a pod with a command`);
+  const original = document.toString(MANIFEST_STYLE);
+  for (const [name, value] of Object.entries(flags)) {
+    const wanted = value === null ? undefined : `--${name}=${value}`;
+    const isPresent = lists.map(list => replaceFlag(document, list.items, name, wanted)).includes(true);
+    if (!isPresent && wanted !== undefined) last.add(document.createNode(wanted));
+  }
+  const edited = document.toString(MANIFEST_STYLE);
+  return edited === original ? text : edited;
+}
+
+/** Replaces or removes a flag in place, with its value if that is the next word. Returns false if the flag is not among the items. */
+function replaceFlag(document: Document, items: unknown[], name: string, wanted: string | undefined): boolean {
+  const wordAt = (index: number): string => {
+    const item = items[index];
+    return isScalar(item) ? String(item.value) : '-';
+  };
+  const places = [...items.keys()].filter(index => /^--?([^=]+)/.exec(wordAt(index))?.[1] === name);
+  for (const index of places.toReversed()) {
+    if (wordAt(index) === wanted) continue;
+    const hasSeparateValue = !wordAt(index).includes('=') && !wordAt(index + 1).startsWith('-');
+    items.splice(index, hasSeparateValue ? 2 : 1, ...(wanted === undefined ? [] : [document.createNode(wanted)]));
+  }
+  return places.length > 0;
+}

@@ -1,0 +1,64 @@
+import { type Procedure, procedureNames } from '../../etcd/model/preconditions/procedures.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { ETCD_MANIFEST, EXAMINE_POD, READ_POD_DATA } from '../../host/scripts/static-pod.ts';
+import { BACKUP_DIRECTORY } from '../clusters.ts';
+import type { Platform } from '../platform.ts';
+import { systemd } from '../systemd/platform.ts';
+import { describeControlPlane } from './describe.ts';
+import { kubeadmSteps } from './manual-steps.ts';
+import { findImageProgram } from './programs.ts';
+import { hostSettingsOf, readPod } from './read-pod.ts';
+import { etcdPodService } from './service.ts';
+
+const SCRIPT_LIMIT_MS = 10_000;
+
+const REPLACE = 'to give a member new data, use replace-failed-member; to save the data, use snapshot';
+
+/** The procedures that it lacks, each with what to do instead. */
+const INSTEAD: Platform['instead'] = {
+  'update-etcd':
+    'kubeadm updates etcd together with Kubernetes. Take a snapshot, then run `kubeadm upgrade apply VERSION` on the first control-plane node, and `kubeadm upgrade node` on each of the others',
+  'update-api-servers': 'each API server uses only the member on its own node, so there is no list to update',
+  'replace-online-member': 'run remove-member, reinstall the node, and run add-member',
+  'backup-member': REPLACE,
+  'restore-member': REPLACE,
+};
+
+/** The kubelet runs each member as a static pod, beside the API server that uses it. */
+export const kubeadm: Platform = {
+  steps: 'kubeadm',
+  procedures: procedureNames.filter((name: Procedure) => !(name in INSTEAD)),
+  instead: INSTEAD,
+  traits: { ...systemd.traits, stores_options: true, local_api_servers: true },
+
+  etcd: etcdPodService,
+  readSettings: async host => hostSettingsOf(await readPod(host)),
+  async readMemberData(host, { dataDir, walDir }) {
+    const argv = ['sh', '-c', READ_POD_DATA, 'data', dataDir, walDir];
+    return (await host.read(readCommand(argv, { timeoutMs: SCRIPT_LIMIT_MS }))).stdout;
+  },
+  async examine(host, paths) {
+    const argv = ['sh', '-c', EXAMINE_POD, 'examine', ...paths];
+    return (await host.read(readCommand(argv, { timeoutMs: SCRIPT_LIMIT_MS }))).stdout;
+  },
+
+  findEtcd: host => findImageProgram(host, 'etcd'),
+  findEtcdctl: async (host, program) => (program && (await findImageProgram(host, 'etcdctl'))) ?? 'etcdctl',
+  findEtcdutl: host => findImageProgram(host, 'etcdutl'),
+  spareEtcdctl: 'etcdctl',
+  mayHaveModules: false,
+
+  describe: describeControlPlane,
+  readNodes: systemd.readNodes,
+  controlHosts: systemd.controlHosts,
+  backupDirectory: BACKUP_DIRECTORY,
+
+  placeOfSetting: file => file ?? ETCD_MANIFEST,
+  manualSteps: () => kubeadmSteps,
+  advice: {
+    install: nodes => `run kubeadm upgrade on ${nodes.join(',')}`,
+    correctAddress: node =>
+      `kubeadm renews a certificate with the names that it had. For other names, move it aside and run on ${node}: kubeadm init phase certs etcd-server; kubeadm init phase certs etcd-peer`,
+    onAllNodes: systemd.advice.onAllNodes,
+  },
+};

@@ -1,0 +1,38 @@
+// The nodes of kubeadm have no etcd and no etcdctl, so those of the member's image are used. Nothing is installed.
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { FIND_IMAGE_PROGRAM } from '../../host/scripts/static-pod.ts';
+import { readPod } from './read-pod.ts';
+
+/** The directory that kubeadm mounts into the pod, unless its configuration names another. */
+const CERTIFICATES = { inContainer: '/etc/kubernetes/pki/etcd', onHost: '/etc/kubernetes/pki/etcd' };
+
+/**
+ * Returns the path of a program of the member's image; undefined if the host has no member. Throws Failure `task-failed` if the
+ * program cannot be found.
+ */
+export async function findImageProgram(host: Probe, name: string): Promise<string | undefined> {
+  const { pod, running } = await readPod(host);
+  if (!pod && !running) return undefined;
+  const image = pod?.image ?? '';
+  // The data directory may have been moved away under the process, so the certificates identify it more reliably.
+  const mount =
+    pod?.mounts.find(({ onHost }) => running?.settings.peerCertificate.cert?.startsWith(onHost)) ?? CERTIFICATES;
+  const argv = [
+    'sh',
+    '-c',
+    FIND_IMAGE_PROGRAM,
+    'find',
+    name,
+    image,
+    String(running?.pid ?? ''),
+    mount.inContainer,
+    mount.onHost,
+  ];
+  const path = (await host.read(readCommand(argv, { timeoutMs: 30_000 }))).stdout.trim();
+  if (path !== '') return path;
+  throw new Failure('task-failed', `${name} of the image ${image} cannot be found on ${host.name}`, {
+    hint: `check that containerd runs there and has that image: ctr -n k8s.io images ls. With another runtime, install etcdctl and etcdutl, and set etcdctl_path in the inventory`,
+  });
+}

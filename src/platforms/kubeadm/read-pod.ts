@@ -1,0 +1,112 @@
+// Reads the state of etcd's static pod on a host.
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import type { EtcdSettings, HostSettings, Launch } from '../../etcd/model/settings.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { ETCD_MANIFEST, READ_STATIC_POD } from '../../host/scripts/static-pod.ts';
+import { parseSections, processStartMs } from '../../host/sections.ts';
+import { assignments } from '../systemd/unit-syntax.ts';
+import { type Manifest, type Pod, parsePod, settingsOnHost } from './manifest.ts';
+
+export interface EtcdProcess {
+  readonly pid: number;
+  readonly ageMs: number;
+  readonly settings: EtcdSettings;
+}
+
+export interface PodState {
+  /** The manifest in the kubelet's folder, or else the one that quorate has moved away. */
+  readonly manifest: Manifest | undefined;
+  /** Undefined if there is no manifest, or if it is malformed. */
+  readonly pod: Pod | undefined;
+  /** True if the manifest is in the kubelet's folder. */
+  readonly isEnabled: boolean;
+  /** Other files in that folder that describe etcd's pod. The kubelet may run one of them instead of the manifest. */
+  readonly copies: readonly string[];
+  readonly running: EtcdProcess | undefined;
+  readonly others: readonly EtcdProcess[];
+  /** The paths of the logs, one for each recent start of the container. */
+  readonly logs: readonly string[];
+  /** How often the kubelet has started the container again. */
+  readonly restarts: number;
+  readonly hasKubelet: boolean;
+  /** True if the host has joined a cluster of Kubernetes, in whatever role. */
+  readonly isNode: boolean;
+  readonly isControlPlane: boolean;
+  readonly unreadable: readonly string[];
+}
+
+/** Throws Failure `unknown-state` if the output is cut off, and whatever `read` throws. */
+export async function readPod(host: Probe): Promise<PodState> {
+  const out = await host.read(readCommand(['sh', '-c', READ_STATIC_POD], { timeoutMs: 10_000 }));
+  const state = parsePodState(out.stdout);
+  if (state) return state;
+  throw new Failure('unknown-state', `${host.name} does not report how etcd is started`, {
+    hint: `on ${host.name}: cat ${ETCD_MANIFEST}`,
+  });
+}
+
+export function parsePodState(output: string): PodState | undefined {
+  const sections = parseSections(output);
+  const find = (wanted: string, name?: string) =>
+    sections.find(section => section.kind === wanted && (name === undefined || section.name === name));
+  const linesOf = (kind: string, name?: string): string[] => find(kind, name)?.text.split('\n').filter(Boolean) ?? [];
+  if (!find('end')) return undefined;
+
+  const written = find('manifest');
+  const manifest = written && { path: written.name, text: `${written.text}\n` };
+  const pod = manifest && parsePod(manifest);
+  const uptimeMs = Number.parseFloat(find('uptime')?.text ?? '') * 1000;
+  // A process that has ended and is not yet reaped has no arguments.
+  const alive = sections.filter(({ kind, text }) => kind === 'arguments' && text !== '');
+  const processes = alive.map(({ name: pid }): EtcdProcess => {
+    const words = linesOf('arguments', pid).map(value => ({ value, file: manifest?.path }));
+    const environment = assignments(linesOf('environment', pid), manifest?.path);
+    const launch: Launch = { words, environment, workingDirectory: '/' };
+    const ageMs = uptimeMs - processStartMs(find('stat', pid)?.text ?? '');
+    return { pid: Number(pid), ageMs: ageMs > 0 ? ageMs : 0, settings: settingsOnHost(launch, pod?.mounts ?? []) };
+  });
+  const running = processes.find(({ settings }) => isMember(settings, pod));
+  const starts = linesOf('logs').map(path => Number(/(\d+)\.log$/.exec(path)?.[1] ?? 0));
+  return {
+    manifest,
+    pod,
+    isEnabled: (manifest?.path ?? find('unreadable')?.name) === ETCD_MANIFEST,
+    copies: linesOf('copies'),
+    running,
+    others: processes.filter(other => other !== running),
+    logs: linesOf('logs'),
+    restarts: Math.max(0, ...starts),
+    hasKubelet: find('kubelet') !== undefined,
+    isNode: find('node') !== undefined,
+    isControlPlane: find('node') !== undefined && find('api-server') !== undefined,
+    unreadable: [find('unreadable')?.name ?? []].flat(),
+  };
+}
+
+/** The manifest may have been edited or removed since the process started, so any one sign of kubeadm's member is enough. */
+function isMember({ dataDir, peerUrls, peerCertificate }: EtcdSettings, pod: Pod | undefined): boolean {
+  if (!pod) return peerCertificate.cert?.endsWith('/etcd/peer.crt') ?? false;
+  const written = settingsOnHost(pod.launch, pod.mounts);
+  return dataDir === written.dataDir || peerUrls[0] === written.peerUrls[0];
+}
+
+/** Returns the state of the pod in systemd's words. The kubelet keeps trying to start a pod for as long as it has the manifest. */
+export function stateOf({ running, isEnabled }: PodState): string {
+  if (running) return isEnabled ? 'active' : 'deactivating';
+  return isEnabled ? 'activating' : 'inactive';
+}
+
+export function hostSettingsOf(state: PodState): HostSettings {
+  const { manifest, pod, running, others, unreadable } = state;
+  const nextStart = pod && settingsOnHost(pod.launch, pod.mounts);
+  return {
+    unit: { load: manifest ? 'loaded' : 'missing', state: stateOf(state), file: manifest?.path },
+    running: running?.settings,
+    others: others.map(({ settings }) => settings),
+    nextStart,
+    afterReload: nextStart,
+    files: manifest ? [{ kind: 'unit', path: manifest.path }] : [],
+    unreadable,
+  };
+}

@@ -1,0 +1,43 @@
+import type { Probe } from '../../core/host.ts';
+import type { LogRange, Service } from '../../core/platform/service.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { ETCD_MANIFEST, POD_LOGS, READ_POD_LOG } from '../../host/scripts/static-pod.ts';
+import { readPod, stateOf } from './read-pod.ts';
+
+/** etcd's static pod as a service. It is read from the host, because the API server reports a stopped pod as running for a long time. */
+export const etcdPodService: Service = {
+  readState: async host => stateOf(await readPod(host)),
+  async readProcess(host) {
+    const pod = await readPod(host);
+    const isRestarting = pod.isEnabled && !pod.running && pod.restarts > 0;
+    return {
+      exists: pod.manifest !== undefined,
+      state: stateOf(pod),
+      detail: isRestarting ? 'auto-restart' : '',
+      isEnabled: pod.isEnabled,
+      pid: pod.running?.pid ?? 0,
+      restarts: pod.restarts,
+    };
+  },
+  readAgeMs: async host => (await readPod(host)).running?.ageMs ?? 0,
+  readLog,
+  commands: {
+    status: 'pgrep -ax etcd',
+    isActive: 'pgrep -x etcd',
+    log: `tail -n 50 ${POD_LOGS}`,
+    settings: `cat ${ETCD_MANIFEST}`,
+    restart: 'pkill -KILL -x etcd',
+  },
+};
+
+/** The number of lines that are searched for those of the last minutes. */
+const MOST_LINES = 5000;
+
+async function readLog(host: Probe, range: LogRange): Promise<string | undefined> {
+  const count = 'lines' in range ? range.lines : MOST_LINES;
+  const out = await host.read(readCommand(['sh', '-c', READ_POD_LOG, 'log', String(count)], { timeoutMs: 10_000 }));
+  if (out.code !== 0) return undefined;
+  const sinceMs = 'minutes' in range ? host.clock.now() - range.minutes * 60_000 : 0;
+  const lines = [...out.stdout.matchAll(/^(\S+) std(?:out|err) [FP] (.*)$/gm)];
+  return lines.flatMap(([, time = '', text]) => (Date.parse(time) >= sinceMs ? [`${text}\n`] : [])).join('');
+}

@@ -1,0 +1,77 @@
+import { ETCD_MANIFEST, SAVE_POD_LOG, STOPPED_ETCD_MANIFEST } from '../../../src/host/scripts/static-pod.ts';
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
+import { manifest, podOutput, READ_API_SERVER, READ_POD } from '../../support/kubeadm-node.ts';
+
+const running = podOutput({ pid: 40 });
+const stopped = podOutput({ path: STOPPED_ETCD_MANIFEST });
+const MOVE_AWAY = `mv -- ${ETCD_MANIFEST} ${STOPPED_ETCD_MANIFEST}`;
+const MOVE_BACK = `mv -- ${STOPPED_ETCD_MANIFEST} ${ETCD_MANIFEST}`;
+
+const node = (first: string, ...later: string[]) => ({
+  node001: {
+    answers: {
+      [READ_POD]: { stdout: first, later: later.map(stdout => ({ stdout })) },
+      [READ_API_SERVER]: 'pid=\n',
+      [`sh -c ${SAVE_POD_LOG}`]: '',
+      [MOVE_AWAY]: '',
+      [MOVE_BACK]: '',
+    },
+  },
+});
+
+export const cases: readonly ModuleCase[] = [
+  {
+    name: 'it runs already',
+    params: { state: 'started' },
+    hosts: node(running),
+    expect: { changes: 'same', result: { running: true, manifest: ETCD_MANIFEST } },
+  },
+  {
+    name: 'a stop saves the log before it moves the manifest',
+    params: { state: 'stopped' },
+    hosts: node(running, running, stopped),
+    expect: {
+      changes: [{ what: 'etcd', before: 'started', after: `stopped, with its manifest in ${STOPPED_ETCD_MANIFEST}` }],
+      risks: [{ kind: 'service', effect: 'stop', hosts: ['node001'], together: false, access: {} }],
+      runs: [`node001: sh -c ${SAVE_POD_LOG}`, `node001: ${MOVE_AWAY}`],
+      result: { running: false },
+    },
+  },
+  {
+    name: 'a start shows the annotation that it writes',
+    params: { state: 'started' },
+    hosts: node(stopped, stopped, stopped, running),
+    expect: {
+      changes: [
+        { what: 'etcd', before: 'stopped', after: 'started' },
+        { what: `${ETCD_MANIFEST}: annotation quorate/started-at`, after: 'the time of this start' },
+      ],
+      risks: [{ kind: 'start', hosts: ['node001'] }],
+      writes: {
+        [`node001: ${STOPPED_ETCD_MANIFEST}`]: manifest().replace(
+          'spec:',
+          '  annotations:\n    quorate/started-at: "2026-01-01T00:00:00.000Z"\nspec:',
+        ),
+      },
+      runs: [`node001: ${MOVE_BACK}`],
+    },
+  },
+  {
+    name: 'a copy of the manifest would keep etcd running',
+    params: { state: 'stopped' },
+    hosts: node(podOutput({ pid: 40, copies: `${ETCD_MANIFEST}.bak` })),
+    expect: { failure: { code: 'task-failed', message: /etcd\.yaml\.bak, which is a copy/, hint: /ssh node001 mv / } },
+  },
+  {
+    name: 'without the kubelet, nothing would stop etcd',
+    params: { state: 'restarted' },
+    hosts: node(podOutput({ pid: 40, hasKubelet: false })),
+    expect: { failure: { code: 'task-failed', hint: /systemctl start kubelet/ } },
+  },
+  {
+    name: 'a host that is not a control-plane node',
+    params: { state: 'started' },
+    hosts: node('== end\n'),
+    expect: { failure: { code: 'task-failed', message: /node001 is not a control-plane node/ } },
+  },
+];
