@@ -1,7 +1,8 @@
 // A test can name several platforms and sizes. Each combination is a case.
 import { posix } from 'node:path';
-import type { PlatformName } from '../core/cluster.ts';
+import { PLATFORM_NAMES, type PlatformName } from '../core/cluster.ts';
 import { isProcedure } from '../etcd/model/preconditions/procedures.ts';
+import { PLATFORMS } from '../memory-cluster/cluster.ts';
 import { whyUnsupported } from '../platforms/registry.ts';
 import { type NamedFault, namedFaults } from '../stage/named-faults.ts';
 import { nodesUpTo } from '../stage/stage.ts';
@@ -26,6 +27,9 @@ export interface GivenFault {
   readonly index: number;
 }
 
+/** A test can use the platforms that the in-memory cluster has. */
+export const TEST_PLATFORMS: readonly PlatformName[] = PLATFORM_NAMES.filter(name => Object.hasOwn(PLATFORMS, name));
+
 export const sizesOf = ({ given }: PlaybookTest): readonly number[] => [given?.members ?? 3].flat();
 
 export const isShipped = (playbook: string): boolean => !/[/.]/.test(playbook);
@@ -39,12 +43,11 @@ export function faultsOf({ given }: PlaybookTest): readonly GivenFault[] {
   );
 }
 
-/** `available` lists the platforms among which `all` chooses. */
-export function platformsOf(test: PlaybookTest, available: readonly PlatformName[]): readonly PlatformName[] {
+export function platformsOf(test: PlaybookTest): readonly PlatformName[] {
   const named = test.given?.platform ?? 'bcm';
   if (named !== 'all') return [named].flat();
   const { playbook } = test.run;
-  return available.filter(
+  return TEST_PLATFORMS.filter(
     platform =>
       faultsOf(test).every(({ fault }) => fault.platforms.includes(platform)) &&
       (!isProcedure(playbook) || whyUnsupported(playbook, platform) === undefined),
@@ -57,9 +60,9 @@ export function playbookOf({ run: { playbook } }: PlaybookTest, file: string): s
   return isShipped(path) ? `./${path}` : path;
 }
 
-export function casesOf(test: PlaybookTest, file: string, available: readonly PlatformName[]): readonly TestCase[] {
+export function casesOf(test: PlaybookTest, file: string): readonly TestCase[] {
   const playbook = playbookOf(test, file);
-  return platformsOf(test, available).flatMap(platform =>
+  return platformsOf(test).flatMap(platform =>
     sizesOf(test).map(members => {
       const nodes = nodesUpTo(members + (test.given?.spare ?? 0));
       return { test, playbook, platform, members, nodes };

@@ -8,8 +8,18 @@ import { playOf, project, projectWith, testFile } from './project.ts';
 
 const PING = playOf('etcd', 'ping:');
 
-test('a test can name exactly the platforms of the in-memory cluster', () => {
-  expect(Object.keys(PLATFORMS).toSorted()).toEqual(PLATFORM_NAMES.toSorted());
+test.each(PLATFORM_NAMES)(
+  'a test runs on %s if the in-memory cluster has it, and else gets one error',
+  async platform => {
+    const { exitCode, said } = await (await projectWith(PING, `given: { platform: ${platform} }`)).quorate('test');
+    const [code, words] = Object.hasOwn(PLATFORMS, platform) ? [0, '1 passed'] : [3, `has no platform ${platform}`];
+    expect([exitCode, said]).toEqual([code, expect.stringContaining(words)]);
+  },
+);
+
+test('`all` means the platforms of the in-memory cluster', async () => {
+  const { stdout } = await (await projectWith(PING, 'given: { platform: all }')).quorate('test');
+  expect(stdout).toContain(`${Object.keys(PLATFORMS).length} passed, 0 failed`);
 });
 
 describe('answers', () => {

@@ -1,9 +1,7 @@
-import { PLATFORM_NAMES } from '../../core/cluster.ts';
 import { type Diagnostic, hasErrors } from '../../core/diagnostic.ts';
 import { Cancelled } from '../../core/failure.ts';
 import { visibleLine, visibleText } from '../../core/visible.ts';
 import { LabProblem } from '../../lab/problem.ts';
-import { PLATFORMS } from '../../memory-cluster/cluster.ts';
 import { casesOf, type TestCase } from '../../playbook-tests/cases.ts';
 import { exit, type Io } from '../io.ts';
 import { withVault } from '../load/vault.ts';
@@ -51,13 +49,12 @@ async function selectedCases(
   { ofPlaybooks }: FoundTests,
   options: TestCommandOptions,
 ): Promise<readonly FileCase[] | undefined> {
-  const platforms = PLATFORM_NAMES.filter(name => Object.hasOwn(PLATFORMS, name));
   const findings: Diagnostic[] = [];
   const all: FileCase[] = [];
   for (const source of ofPlaybooks) {
     const { value: tests = [], diagnostics } = await readTestFile(io, source);
     findings.push(...diagnostics);
-    const cases = tests.flatMap(test => casesOf(test, source.name, platforms));
+    const cases = tests.flatMap(test => casesOf(test, source.name));
     all.push(...cases.map(testCase => ({ file: source.name, testCase })));
   }
   await printDiagnostics(io, findings);
