@@ -36,7 +36,7 @@ export class MemoryCluster {
   readonly clock = new ClusterClock(BEGIN_MS);
   readonly etcd = new Etcd(() => this.clock.now());
   readonly platform: MemoryPlatform;
-  /** What CMDaemon knows: overlays, devices, and the switches that make it misbehave. On other platforms, nothing reads it. */
+  /** The state of CMDaemon: overlays, devices, and the switches that make it misbehave. On other platforms, nothing reads it. */
   readonly bcm: ReturnType<typeof memoryStore>;
   readonly machines: readonly [Machine, ...Machine[]];
   /** The machines node001 to node005. */

@@ -30,7 +30,7 @@ const cmsh: Program = (words, { cluster, input }) => {
 const programs: Readonly<Record<string, Program>> = {
   ...filePrograms,
   ...{ bash: sh, cmsh, curl, etcd, etcdctl, etcdutl, getent, journalctl, openssl, sh, ssh, systemctl, timeout },
-  // What a user's own tasks run around a procedure.
+  // Users' own tasks commonly run these programs around a procedure.
   ...{ kubectl: ([verb]) => (verb === 'drain' ? '' : unknown('command')), wall: () => '' },
   date: (_, { cluster }) => `${Math.floor(cluster.clock.now() / 1000)}\n`,
   'etcd-snapshot-kube-default': scheduledSnapshot,

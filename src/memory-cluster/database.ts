@@ -1,4 +1,4 @@
-// What a member of etcd stores. Every value is immutable, so a copy of a data directory or a snapshot is just another reference.
+// The data that a member of etcd stores. Every value is immutable, so a copy of a data directory or a snapshot is just another reference.
 import { createHash } from 'node:crypto';
 
 /** The error with which etcd answers a request, or ends its process. */
@@ -31,7 +31,7 @@ export interface Log {
 
 export interface KeyValue {
   readonly value: string;
-  /** Of the last change. */
+  /** The revision of the last change. */
   readonly revision: number;
   readonly createRevision: number;
   readonly version: number;
@@ -55,7 +55,7 @@ export interface Database {
   /** The time to live in seconds, by ID. */
   readonly leases: ReadonlyMap<string, number>;
   readonly roles: readonly string[];
-  /** Of the members when it was last written. */
+  /** This describes the members at the time of the last write. */
   readonly members?: readonly Member[];
   /** The members that have raised the alarm NOSPACE. */
   readonly fullIds: readonly string[];

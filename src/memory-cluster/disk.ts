@@ -26,7 +26,7 @@ export interface SharedStorage {
 /** A file system of its own. */
 interface Mount {
   isMounted: boolean;
-  /** What cannot be seen now, by relative path: the file system if it is not mounted, else what lies beneath it. */
+  /** The hidden entries by relative path: those of the file system if it is not mounted, and otherwise those beneath it. */
   hidden: ReadonlyMap<string, Entry>;
 }
 

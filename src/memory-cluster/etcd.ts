@@ -14,7 +14,7 @@ import {
   withoutLease,
 } from './database.ts';
 
-/** What a process of etcd was started with. */
+/** The settings with which a process of etcd was started. */
 export interface Settings {
   readonly name: string;
   readonly version: string;
@@ -29,7 +29,7 @@ export interface Settings {
   readonly quotaBytes: number;
 }
 
-/** What a process of etcd needs of its host. */
+/** The parts of its host that a process of etcd uses. */
 export interface EtcdHost {
   readonly name: string;
   /** True while it has no network. */
@@ -54,7 +54,7 @@ export interface Server {
   leader: Leader | undefined;
 }
 
-/** What only the leader knows, and a new one does not. */
+/** The state that only the leader has. A new leader starts without it. */
 export interface Leader {
   readonly server: Server;
   /** The last entry that each member has acknowledged, by ID. */

@@ -22,7 +22,7 @@ const UNIT_FOLDERS = ['/etc/systemd/system', '/usr/lib/systemd/system'];
 const JOURNAL_LINES = 60;
 
 /**
- * What quorate meets on a host that is on. etcd is not affected.
+ * A problem that quorate meets on a host that is on. etcd is not affected.
  * - `hangs`: the login succeeds, and no command ever ends.
  * - `refused`: ssh answers "Permission denied".
  * - `unprivileged`: the login is not root's, and may read only what everybody may.
@@ -103,7 +103,7 @@ export class Machine implements EtcdHost {
     return this.isOn && !this.isCut;
   }
 
-  /** What `uname -n` prints. Folders have the name of the machine that they are on. */
+  /** The output of `uname -n`. Folders have the name of the machine that they are on. */
   get hostname(): string {
     return this.folder === undefined ? this.name : 'headnode';
   }
@@ -133,13 +133,13 @@ export class Machine implements EtcdHost {
     this.#loadedUnits.clear();
   }
 
-  /** What the next start of etcd gets. */
+  /** The settings for the next start of etcd. */
   get etcdFlags(): Flags {
     const unit = this.unit(this.etcdUnit);
     return unit ? flagsOf(launchOf(unit, this.disk), this.disk) : new Map();
   }
 
-  /** Where the next start of etcd looks for its data. */
+  /** The directory in which the next start of etcd looks for its data. */
   get dataPaths(): DataPaths {
     return dataPaths(this.etcdFlags);
   }

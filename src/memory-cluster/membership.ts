@@ -1,4 +1,4 @@
-// What etcd enforces when its membership is changed, and what it does not: it promotes a learner that has died.
+// The rules that etcd enforces when its membership is changed. Like the real one, it promotes a learner that has died.
 import { EtcdError, type Log, type Member, memberId, sortedById } from './database.ts';
 import { type Etcd, idOf, isVoter, leaderOf, majorityOf, type Server, votersOf } from './etcd.ts';
 

@@ -92,7 +92,7 @@ export async function statusOn(cluster: MemoryCluster, onQuorum?: () => void): P
   return report;
 }
 
-/** What `readRecords` finds in the state directory, and on a head node beside the snapshots. */
+/** The records that `readRecords` finds in the state directory, and on a head node beside the snapshots. */
 function recordsOf(cluster: MemoryCluster): Records {
   const { backupDirectory } = cluster.platform;
   const restored = cluster.machine('headnode').disk.text(`${backupDirectory}/kube-default.restored.json`) ?? '';

@@ -18,7 +18,7 @@ export interface Unit {
   readonly startTimeoutMs: number;
 }
 
-/** What a process is started with. */
+/** The arguments and the environment with which a process is started. */
 export interface Launch {
   readonly argv: readonly string[];
   readonly environment: ReadonlyMap<string, string>;

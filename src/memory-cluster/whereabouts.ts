@@ -1,4 +1,4 @@
-// Where the data are. These functions read the model itself, never what quorate says of it.
+// These functions locate the data. They read the model itself, never quorate's report of it.
 import type { MemoryCluster } from './cluster.ts';
 import type { Database } from './database.ts';
 import { isVoter } from './etcd.ts';

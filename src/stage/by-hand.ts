@@ -1,4 +1,4 @@
-// What an administrator sees and does with etcdctl and a shell, on any stage.
+// An administrator's checks and changes with etcdctl and a shell, on any stage.
 import { type Finished, node, type Stage } from './stage.ts';
 
 /** etcd has refused what was asked of it. */

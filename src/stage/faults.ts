@@ -22,9 +22,9 @@ export interface Fault<On extends Stage = Stage> {
   /** It takes the whole cluster or the client, so it is not combined with another. */
   readonly isAlone?: true;
   strike(stage: On, node: string): Promise<unknown>;
-  /** What is in the advice if this is the only fault, on node002 of at least three members. */
+  /** The expected advice if this is the only fault, on node002 of at least three members. */
   readonly advice: RegExp;
-  /** What a person does when `status` asks for it. */
+  /** The repair that a person makes when `status` asks for it. */
   repair?(stage: On, node: string): Repair;
   /** Some writes reach only a member that is then given up. */
   readonly loses?: true;

@@ -26,7 +26,7 @@ export interface StageRun extends Ended {
   readonly events: readonly StampedEvent[];
 }
 
-/** What became of the writes of the client. */
+/** The outcome of the client's writes. */
 export interface Written {
   readonly acknowledged: number;
   /** How many of them a voter lacks. */
@@ -84,7 +84,7 @@ export interface Stage {
   /** Lets the platform finish what it has begun. On the practice cluster, time passes by itself. */
   settle(): Promise<void>;
 
-  // What happens to a cluster.
+  // These events can happen to a cluster.
 
   /** Switches the node off. On `local`, where hosts are folders, it only stops etcd. */
   takeAway(node: string): Promise<void>;
@@ -122,5 +122,5 @@ export const nodesUpTo = (count: number): readonly string[] => Array.from({ leng
 
 /** The platforms on which quorate starts and stops members. */
 export const MANAGED: readonly PlatformName[] = ['bcm', 'systemd', 'local'];
-/** Those whose hosts are machines, which can be off, and have certificates. */
+/** The platforms whose hosts are machines, which can be off, and have certificates. */
 export const MACHINES: readonly PlatformName[] = ['bcm', 'systemd'];

@@ -2,7 +2,7 @@ import { type ParseArgsOptionsConfig, parseArgs } from 'node:util';
 import type { MemoryCluster } from '../cluster.ts';
 import type { Machine } from '../machine.ts';
 
-/** Where a program runs. */
+/** The context in which a program runs. */
 export interface Shell {
   readonly cluster: MemoryCluster;
   readonly machine: Machine;

@@ -187,7 +187,7 @@ export const sh: Program = ([, text = '', , ...words], shell) => {
   return script(words, shell);
 };
 
-/** What `schedule-snapshots` installs. */
+/** The files that `schedule-snapshots` installs. */
 export const scheduledSnapshot: Program = ([name, directory = ''], { cluster, machine: { disk } }) => {
   const [server] = cluster.healthyVoters;
   if (!server) return failed(1, 'no snapshot from any node');

@@ -1,4 +1,4 @@
-// What the platforms without BCM have in common: an inventory file, and an administrator who edits the files of each member.
+// The platforms without BCM all have an inventory file, and an administrator who edits the files of each member.
 import { parseDocument } from 'yaml';
 import type { Inventory } from '../../core/inventory.ts';
 import { validators } from '../../generated/validators.js';

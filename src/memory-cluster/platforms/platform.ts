@@ -31,7 +31,7 @@ export interface MemoryPlatform {
   /** All hosts see the same files below this path. */
   readonly sharedPrefix: string;
   readonly scheme: 'http' | 'https';
-  /** Where the playbooks put snapshots by default. */
+  /** The directory in which the playbooks put snapshots by default. */
   readonly backupDirectory: string;
   readonly apiHost: string | undefined;
   /** Installs and starts the first members. */
@@ -45,7 +45,7 @@ export interface MemoryPlatform {
   /** Writes the files that make `machine` one of `members`, which found a cluster together. Absent if the platform writes them itself. */
   readonly installMember?: InstallMember;
 
-  // What an administrator does without quorate. The platform may take a minute to follow.
+  // An administrator makes these changes without quorate. The platform may take a minute to follow.
 
   /** Starts etcd on the node of a learner that was added. */
   startLearner(cluster: MemoryCluster, machine: Machine): Promise<void>;

@@ -1,4 +1,4 @@
-// What an administrator of the practice cluster does differently on each platform.
+// The manual steps on the practice cluster that differ by platform.
 import { clientUrlOf, tlsOptions } from '../../lab/client.ts';
 import { hostOf, type LabRecord, mayRunEtcd, mustReadRecord } from '../../lab/record.ts';
 import { etcdClusterOf } from '../../lab/site/traits.ts';
