@@ -41,7 +41,7 @@
     - name: Check the cluster
       block:
         - name: Check that the platform can keep a schedule
-          etcd_preconditions: { of: schedule-snapshots }
+          etcd_preconditions: { of: schedule-snapshots, on_members: true }
           register: plan
         - name: Check that the names can be written into a unit
           assert:

@@ -7,7 +7,7 @@ import { readIdentities } from './identity.ts';
 import { etcdHome } from './image/files.ts';
 import { inHostArgv } from './in-host.ts';
 import { type Finished, type Machine, must, type RunOptions } from './machine.ts';
-import { connectHost, disconnectHost, enableForwarding } from './network.ts';
+import { connectHost, disconnectHost, prepareForKubernetes } from './network.ts';
 import { hostPaths, type LabPaths } from './paths.ts';
 import { LabProblem } from './problem.ts';
 import { hostFiles, provision } from './provision.ts';
@@ -50,7 +50,7 @@ export async function powerOn(lab: Lab, hosts: readonly HostRecord[]): Promise<v
   for (const host of hosts) await disconnectHost(machine, record.name, host);
   await Promise.all(hosts.map(host => connectHost(machine, record.name, host, host.cut, record.site)));
   for (const host of hosts) {
-    if (record.kubeadm) await enableForwarding(machine, record.name, host);
+    if (record.kubeadm) await prepareForKubernetes(machine, record.name, host);
     host.power = 'on';
     host.supervisor = await boot(machine, {
       lab: record.name,

@@ -43,9 +43,12 @@ export async function connectHost(
   await must(machine, ['ip', '-n', namespace, '-batch', '-'], { lab, input: atHost });
 }
 
-/** kubeadm insists on this setting. It belongs to the host's own network namespace, but the host sees it read-only. */
-export async function enableForwarding(machine: Machine, lab: string, host: HostName): Promise<void> {
-  const script = 'echo 1 > /proc/sys/net/ipv4/ip_forward';
+/**
+ * kubeadm insists on forwarding. And since clients of the control plane try one node after the other, they must notice quickly that a
+ * node is off. Both settings belong to the host's own network namespace, but the host sees them read-only.
+ */
+export async function prepareForKubernetes(machine: Machine, lab: string, host: HostName): Promise<void> {
+  const script = 'cd /proc/sys/net/ipv4 && echo 1 > ip_forward && echo 100 > neigh/eth0/retrans_time_ms';
   await must(machine, ['ip', 'netns', 'exec', hostNamespace(lab, host.name), 'sh', '-c', script], { lab });
 }
 

@@ -144,7 +144,17 @@ describe.each(COPIES)('copies of the playbooks of %s, with their steps, on %s', 
   const firstOfEach = usualScenarios.filter(
     one => one.variant === undefined && one.members !== 2 && runsOn(one, platform),
   );
-  const released = firstOfEach.filter(({ playbook }) => existsSync(fixturePath(release, `playbooks/${playbook}.yml`)));
+  // These releases could schedule snapshots only under BCM.
+  const wasRefused = (playbook: string) => playbook === 'schedule-snapshots' && platform !== 'bcm';
+  const released = firstOfEach.filter(
+    ({ playbook }) => existsSync(fixturePath(release, `playbooks/${playbook}.yml`)) && !wasRefused(playbook),
+  );
+
+  test.runIf(wasRefused('schedule-snapshots'))('schedule-snapshots is still refused before any change', async () => {
+    const cluster = await memoryCluster({ voters: 3, platform });
+    const { error } = await runOn(cluster, copyOfPlaybook(release, 'schedule-snapshots'));
+    expect(error).toMatchObject({ code: 'condition-not-met', message: expect.stringContaining('needs a head node') });
+  });
 
   test.each(released.map(scenario => [titleOf(scenario), scenario] as const))('%s', async (_, scenario) => {
     const { cluster, inputs } = await staged(scenario, platform);

@@ -153,7 +153,7 @@ const scripts: readonly (readonly [text: string, Program])[] = [
   [EXAMINE_NODE, examineNode],
   [READ_MEMBER_DATA, readMemberData],
   [READ_SETTINGS, readSettings],
-  [FIND_PLATFORM, (_, { machine }) => (machine.pids.has('etcd') ? 'unit\n' : '')],
+  [FIND_PLATFORM, (_, { machine }) => (machine.pids.has(machine.etcdUnit) ? 'unit\n' : '')],
   [CERTIFICATES_IN, ([path = ''], { machine }) => machine.disk.text(path) ?? ''],
   [SNAPSHOT_SCHEDULE, () => ''],
   [

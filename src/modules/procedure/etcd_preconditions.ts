@@ -47,6 +47,11 @@ const params = Type.Object(
     cluster_ids: nodeList('For `start-cluster`: `cluster_id` of `etcd_unit_check` on each of `nodes`.'),
     restore: Type.Optional(recordSchema),
     repeated: flag('`repeated_run`: a state in between is then the work of an earlier run, and is completed.'),
+    on_members: Type.Boolean({
+      default: false,
+      description:
+        "For `schedule-snapshots`: without a head node, the playbook installs the schedule on the members' hosts.",
+    }),
     site: Type.Optional(siteSchema),
   },
   { additionalProperties: false },
@@ -129,6 +134,14 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
     const unsupported = whyUnsupported(given.of, site.platform);
     if (unsupported !== undefined) throw new Failure('condition-not-met', unsupported);
     const { steps, advice, traits } = platformOf(site);
+    if (given.of === 'schedule-snapshots' && !traits.has_head_node && !given.on_members)
+      throw new Failure(
+        'condition-not-met',
+        `this playbook needs a head node, which the platform ${site.platform} does not have`,
+        {
+          hint: 'use the shipped playbook, or copy it again: quorate run schedule-snapshots',
+        },
+      );
     const stopped = given.of === 'restore-cluster' && site.nodes.length === 0 ? await hostsWithData(probe) : [];
     const asked = nodesToAsk(probe, { ...given, former_nodes: [...given.former_nodes, ...stopped] }, site);
     // Without a cluster, only the nodes that answer can tell what is left of it.

@@ -1,4 +1,5 @@
 // Reads the state of etcd's static pod on a host.
+import { posix } from 'node:path';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import type { EtcdSettings, HostSettings, Launch } from '../../etcd/model/settings.ts';
@@ -67,7 +68,7 @@ export function parsePodState(output: string): PodState | undefined {
     return { pid: Number(pid), ageMs: ageMs > 0 ? ageMs : 0, settings: settingsOnHost(launch, pod?.mounts ?? []) };
   });
   const running = processes.find(({ settings }) => isMember(settings, pod));
-  const starts = linesOf('logs').map(path => Number(/(\d+)\.log$/.exec(path)?.[1] ?? 0));
+  const starts = linesOf('logs').map(path => Number.parseInt(posix.basename(path), 10) || 0);
   return {
     manifest,
     pod,
