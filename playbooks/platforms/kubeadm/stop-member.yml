@@ -5,6 +5,13 @@
   when: node in site.configured_nodes
   ignore_unreachable: true
 
+# That record permits a reset, so a node whose member has had a vote must not keep it.
+- name: Remove the record of an interrupted join from {{ node }}
+  file: { path: /etc/kubernetes/quorate-join, state: absent }
+  delegate_to: "{{ node }}"
+  when: node in seen.voter_nodes | default([])
+  ignore_unreachable: true
+
 - name: Report what is left to do for {{ node }}
   debug:
     msg: >-

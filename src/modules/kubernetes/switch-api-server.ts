@@ -16,6 +16,9 @@ const POLL_MS = 500;
  */
 const GRACE_MS = 2000;
 
+/** An ordinary pod may run an API server too. Only the node's own uses the network of the host. */
+const KILL = '[ "$(readlink "/proc/$1/ns/net")" = "$(readlink /proc/self/ns/net)" ] && kill -KILL "$1"';
+
 /** Waits until the process has ended, because its manifest must not come back before that. */
 export async function stopApiServer(host: Host, timeoutS: number): Promise<void> {
   const startMs = host.clock.now();
@@ -30,7 +33,7 @@ export async function stopApiServer(host: Host, timeoutS: number): Promise<void>
       throw new Failure('timed-out', `the API server on ${host.name} still runs after ${timeoutS} s`);
     host.progress({ text: `the API server on ${host.name} is stopping` });
     // The command fails if the process has ended since, which the next round finds.
-    if (mayKill && waitedMs > GRACE_MS) await host.run(['kill', '-KILL', String(server.pid)]);
+    if (mayKill && waitedMs > GRACE_MS) await host.run(['sh', '-c', KILL, 'kill', String(server.pid)]);
     return AGAIN;
   });
 }

@@ -7,6 +7,10 @@ import { runPlaybook, until } from '../../support/runs.ts';
 import { mustRun, newestSnapshot, votersAt, whileWriting } from '../../support/systemd-lab.ts';
 
 const MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';
+const BROKEN_JOIN = `kind: JoinConfiguration
+nodeRegistration: { kubeletExtraArgs: [{ name: no-such-flag, value: "1" }] }
+timeouts: { kubeletHealthCheck: 10s, etcdAPICall: 10s }
+`;
 
 describe.runIf(hasKubernetes() || process.env.CI === 'true')('with Kubernetes', () => {
   describeOnLab('a control plane of kubeadm', () => {
@@ -15,6 +19,15 @@ describe.runIf(hasKubernetes() || process.env.CI === 'true')('with Kubernetes', 
       await lab.must('headnode', ['kubectl', `--server=https://10.141.0.${node.at(-1)}:6443`, ...words]);
     const configMaps = async (node: string) => (await kubectl(node, 'get', 'configmaps', '--output=name')).split('\n');
     const status = async () => (await lab.exec('headnode', ['quorate', 'status'])).stdout;
+
+    test("a join that fails with the site's own configuration is undone", async () => {
+      await lab.must('headnode', ['tee', '/root/join.yml'], BROKEN_JOIN);
+      const inputs = ['node=node004', 'even=true', 'join_config=/root/join.yml'].flatMap(one => ['-e', one]);
+      const { said } = await runPlaybook(lab, ['add-member', ...inputs]);
+      expect(said).toContain('kubeadm join failed on node004');
+      expect(await votersAt(lab, 'node001')).toEqual(['node001']);
+      expect(await lab.must('node004', ['find', '/etc/kubernetes', '-type', 'f'])).toBe('');
+    });
 
     test('one control plane becomes three, and no token is left behind', async () => {
       const tokens = () => kubectl('node001', 'get', 'secrets', '--namespace=kube-system', '--output=name');
