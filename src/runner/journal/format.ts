@@ -3,7 +3,7 @@ import type { RecordedOptions } from '../../core/run-options.ts';
 import type { Json } from '../../core/value.ts';
 
 /** The version of the format in which journals are written. */
-export const VERSION = 5;
+export const VERSION = 6;
 
 /** The format of the first release. All from this one on are read, through `compatibility/journal.ts`. */
 export const OLDEST_VERSION = 2;
