@@ -327,7 +327,7 @@ test('runs are listed, shown step by step, and deleted: those that are not done 
     /^RUN +BEGUN \(UTC\) +TOOK +WHO +OUTCOME\n\S+-site-\w+ .* failed\n\S+ .* done$/,
   );
   const shown = await quorate('runs', 'show', done?.run ?? '');
-  expect(shown.stdout).toMatch(/outcome +done\n\n\d\d:\d\d:\d\d +changed +\S+ +count, here\n +sh -c echo x/);
+  expect(shown.stdout).toMatch(/outcome +done\n\n\d\d:\d\d:\d\d +changed +\S+ +count, here\n +sh -c 'echo x/);
   const { steps } = JSON.parse((await quorate('runs', 'show', failed?.run ?? '', '--json')).stdout);
   expect(steps).toMatchObject([{ status: 'failed', error: { code: 'condition-not-met' } }]);
   expect(await quorate('runs', 'show', 'none')).toMatchObject({

@@ -86,7 +86,7 @@ export async function checkNodeIsEmpty(probe: Probe, { dataDir }: Join): Promise
 
 async function checkVersion(probe: Probe, ofCluster: string): Promise<string> {
   const { code, stdout } = await probe.read(readCommand(['kubeadm', 'version', '--output=short']));
-  const minorOf = (version: string): string | undefined => /\d+\.\d+/.exec(version)?.[0];
+  const minorOf = (version: string): string => version.replace(/^v/, '').split('.', 2).join('.');
   if (code === 0 && minorOf(stdout) === minorOf(ofCluster)) return stdout.trim().replace(/^v/, '');
   const found = code === 0 ? `has kubeadm ${stdout.trim()}` : 'has no kubeadm';
   throw refusal(
