@@ -20,7 +20,7 @@ export class ClusterClock implements Clock {
       await new Promise<void>(resolve => {
         this.#resume = resolve;
       });
-      // Whoever has begun to sleep may have other work that comes first.
+      // A caller that has begun to sleep may have other work that comes first.
       await new Promise(setImmediate);
     });
   }

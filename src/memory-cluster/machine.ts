@@ -266,7 +266,7 @@ export class Machine implements EtcdHost {
     return hasDamagedData(this.disk, paths) ? 'wal: crc mismatch, or invalid database' : undefined;
   }
 
-  /** etcd tells systemd that it is ready only once it has a leader. */
+  /** etcd notifies systemd that it is ready only once it has a leader. */
   #limitStart(timeoutMs: number): void {
     const { server } = this;
     if (server?.isReady !== false) return;

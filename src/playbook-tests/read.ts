@@ -66,7 +66,7 @@ function reporter(found: Findings, test: Node): Report {
   return (path, message, hint) => found.error('invalid-test', nodeAt(test, path).span, message, { hint });
 }
 
-/** The schema alone would not tell that a known fault is written in the wrong form. */
+/** The schema alone would not report that a known fault is written in the wrong form. */
 function adviceOnFault(written: string, key: string | undefined): string | undefined {
   if (!Object.hasOwn(namedFaults, written) || (key !== written && !/^\d+$/.test(key ?? ''))) return undefined;
   return namedFaults[written]?.target ? `name its host: \`${written}: node002\`` : `write only \`${written}\``;

@@ -45,7 +45,7 @@ async function announceStranger(stage: Stage, role: 'learner' | 'voter'): Promis
   await announce(stage, spare, role, isThere ? stage.peerUrl(spare) : url);
 }
 
-/** If no majority tells whose data are right, a person finds out, and types the command that the advice has for that. */
+/** If no majority shows which data are right, a person decides, and types the command that the advice gives. */
 async function removeSpoilt(stage: Stage, node: string, { advice }: StatusReport): Promise<void> {
   await stage.compareData?.(advice.reason);
   const [command] = /quorate run remove-member -e node=NODE/.exec(advice.reason) ?? [];

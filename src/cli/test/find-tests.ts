@@ -57,7 +57,7 @@ export async function findTests(io: Io, paths: readonly string[]): Promise<Found
 async function addFile(io: Io, path: string, found: FoundTests): Promise<void> {
   if (/\.[mc]?[jt]s$/.test(path)) {
     found.ofModules.push(path);
-    // Whoever names a test trusts the module that it imports.
+    // A user who names a test trusts the module that it imports.
     for (const file of await modulesTestedAt(io, path, false)) found.modules.add(file);
     return;
   }

@@ -57,7 +57,7 @@ export async function beginRun(
   planned: PlannedRun,
   allow: readonly string[] = [],
 ): Promise<BegunRun> {
-  // Two runs never begin in the same millisecond, so this tells them apart.
+  // Two runs never begin in the same millisecond, so the time distinguishes them.
   await cluster.pass(1);
   return { ...planned, id: `r${cluster.clock.now().toString(36)}`, allow, journal: [] };
 }

@@ -1,4 +1,4 @@
-// A cluster that was founded anew has the IDs of the old one, so only their contents tell the snapshots of the two apart.
+// A cluster that was founded anew has the IDs of the old one, so only the contents distinguish their snapshots.
 import type { Probe } from '../../core/host.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { databaseIn, readDatabaseOn } from '../../etcd/client/stored-database.ts';

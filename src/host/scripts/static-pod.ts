@@ -68,7 +68,7 @@ tail -q -n 2000 $logs > ${SAVED_LOG}`;
  * program, so it stays valid when the container ends.
  *
  * The layers are those of the running process `$3`, but only if it has the host's directory `$5` mounted at `$4`, which proves that it
- * is the member and not some other pod. Otherwise containerd is asked for them. It tells them only for a mounted image, so the image is
+ * is the member and not some other pod. Otherwise containerd is asked for them. It reports them only for a mounted image, so the image is
  * mounted for a moment, in a mount namespace of its own.
  */
 export const FIND_IMAGE_PROGRAM = `

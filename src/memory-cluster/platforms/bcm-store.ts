@@ -1,7 +1,7 @@
 import type { State } from '../../lab/standin/state.ts';
 import type { Store } from '../../lab/standin/store.ts';
 
-/** A store of the stand-in's state in memory: changes are seen at once, `watch` tells of each. */
+/** Keeps the stand-in's state in memory. Changes are visible at once, and `watch` reports each. */
 export function memoryStore(initial: State): Store & { readonly state: State } {
   let state = structuredClone(initial);
   const watchers = new Set<() => void>();

@@ -41,7 +41,7 @@ export async function typedEtcdctl(
       .flatMap(({ clientURLs = [] }) => clientURLs)
       .join();
   }
-  // The model does not tell the ID of a new member.
+  // The model does not return the ID of a new member.
   if (format === 'json') return request.startsWith('member add') ? undefined : await askJson(rest);
   if (format !== 'simple') return undefined;
   if (request === 'member list') {

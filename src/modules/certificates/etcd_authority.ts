@@ -84,7 +84,7 @@ export const etcdAuthority = converge<typeof params, typeof returns, readonly St
   settleMs: () => 0,
 });
 
-/** Each stage locks out whoever has not passed the one before, so that is read again here. */
+/** Each stage locks out hosts that have not passed the one before, so their state is read again here. */
 async function checkEarlierStages(rotation: Rotation, { state, extend }: Params): Promise<void> {
   const refuse = (why: string): Failure =>
     new Failure('task-failed', `the authority cannot be ${state} yet, because ${why}`, {
@@ -168,7 +168,7 @@ const pemOf = (certificate: X509Certificate | undefined): string => certificate?
 
 async function create(host: Host, { old, home: { key } }: Rotation, { extend, days }: Params): Promise<void> {
   const { subject, keyOptions } = requestLike(old, { name: 'etcd-ca', hosts: [], rename: text => text });
-  // Clients that choose an authority by its name must be able to tell the two apart.
+  // Clients that choose an authority by its name must be able to distinguish the two.
   const stamp = new Date(host.clock.now()).toISOString().replace(/\D/g, '').slice(0, 14);
   const renamed = subject.replace(/(\/CN=[^/]*?)(-\d{14})?(?=\/|$)/, `$1-${stamp}`);
   const argv = extend

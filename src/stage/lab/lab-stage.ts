@@ -24,7 +24,7 @@ const DATA = '/var/lib/etcd';
 const GOOD_VALUE = 'AAAABBBBCCCC';
 const SPOILT_VALUE = 'AAAABBBBCCCX';
 
-/** They tell how busy the machine is on which the test runs. */
+/** These findings depend on the load of the machine that runs the test. */
 const LATENCY: readonly FindingKind[] = ['disk-slow', 'peers-slow'];
 
 export const withoutLatency = <T extends { kind: FindingKind }>(causes: readonly T[]): readonly T[] =>
@@ -68,7 +68,7 @@ export async function labStage(lab: LabDriver): Promise<LabStage> {
     sh,
     fault,
     members: record.members,
-    // The others tell of the last minutes, or only ask for a first snapshot.
+    // The other findings describe the last minutes, or only ask for a first snapshot.
     noise: [...LATENCY, 'etcd-unsteady', 'leader-unstable', 'backup-missing'],
     dataDirectory: () => DATA,
     unitFolder: () => '/etc/systemd/system',
