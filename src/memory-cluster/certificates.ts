@@ -76,6 +76,8 @@ export const issueAuthority = (privateKey: string, request: CertificateRequest):
 const LIFETIME = { fromMs: BEGIN_MS - 365 * DAY_MS, toMs: BEGIN_MS + 3650 * DAY_MS };
 
 export const AUTHORITY = certificateFor(authorityKey, { commonName: 'ca', names: ['ca'], ...LIFETIME });
+/** An authority that has nothing to do with etcd, such as that of Kubernetes. */
+export const OTHER_AUTHORITY = issueAuthority(newPrivateKey(), { commonName: 'ca', names: ['other'], ...LIFETIME });
 export const AUTHORITY_KEY = pemOf(authorityKey);
 export const MEMBER_KEY = pemOf(memberKey);
 

@@ -12,15 +12,17 @@ import { type HostSpec, Machine } from './machine.ts';
 import { bcmPlatform } from './platforms/bcm.ts';
 import { clusterState } from './platforms/bcm-state.ts';
 import { memoryStore } from './platforms/bcm-store.ts';
+import { kubeadmPlatform } from './platforms/kubeadm.ts';
 import { localPlatform } from './platforms/local.ts';
 import { type ClusterOptions, type MemoryPlatform, NODES } from './platforms/platform.ts';
 import { systemdPlatform } from './platforms/systemd.ts';
 
 export { type ClusterOptions, NODES };
 
-export const PLATFORMS: Partial<Record<PlatformName, (options: ClusterOptions) => MemoryPlatform>> = {
+const PLATFORMS: Readonly<Record<PlatformName, (options: ClusterOptions) => MemoryPlatform>> = {
   bcm: () => bcmPlatform,
   systemd: options => systemdPlatform('systemd', options),
+  kubeadm: kubeadmPlatform,
   local: localPlatform,
   external: options => systemdPlatform('external', options),
 };
@@ -50,10 +52,9 @@ export class MemoryCluster {
   #writes = 0;
 
   constructor(options: ClusterOptions) {
-    const { voters, platform = 'bcm', version = '3.4.23' } = options;
-    const create = PLATFORMS[platform];
-    if (!create) throw new Error(`the in-memory cluster has no platform ${platform}`);
-    this.platform = create(options);
+    const { voters, platform = 'bcm' } = options;
+    this.platform = PLATFORMS[platform](options);
+    const version = options.version ?? this.platform.usualVersion ?? '3.4.23';
     const shared: SharedStorage = { prefix: this.platform.sharedPrefix, entries: new Map() };
     const machine = (host: Omit<HostSpec, 'version'>): Machine =>
       new Machine({ ...host, version }, new Disk(shared, this.etcd.now), this.etcd, this.clock);
@@ -108,12 +109,17 @@ export class MemoryCluster {
   }
 
   get isApiServerReady(): boolean {
-    const { apiHost } = this;
-    if (!apiHost) return false;
-    const pid = apiHost.pids.get(API_SERVER_UNIT);
-    const urls = etcdServersOn(apiHost);
-    const hasEtcd = this.healthyVoters.some(({ settings }) => settings.clientUrls.some(url => urls.includes(url)));
-    return pid !== undefined && pid !== this.hungApiServerPid && hasEtcd;
+    return this.apiHost !== undefined && this.isApiServerReadyOn(this.apiHost);
+  }
+
+  isApiServerReadyOn(machine: Machine): boolean {
+    const pid = machine.pids.get(API_SERVER_UNIT);
+    const isHung = machine === this.apiHost && pid === this.hungApiServerPid;
+    const serves = (url: string): boolean =>
+      this.healthyVoters.some(({ host, settings }) =>
+        isLoopback(url) ? host === machine : settings.clientUrls.includes(url),
+      );
+    return pid !== undefined && !isHung && etcdServersOn(machine).some(serves);
   }
 
   /** A client puts a new key, through the member on `node` or else the first healthy voter. Returns false if it was not acknowledged. */

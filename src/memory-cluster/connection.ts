@@ -69,7 +69,8 @@ export async function execute(
       );
     if (forbidden) return failed(1, `${name}: ${forbidden}: Permission denied`);
     try {
-      const result = await (programs[name] ?? unknown('program'))(words, shell);
+      const program = cluster.platform.findCommand?.([path, ...words], machine) ?? programs[name] ?? unknown('program');
+      const result = await program(words, shell);
       return typeof result === 'string' ? { code: 0, stdout: result, stderr: '' } : result;
     } catch (error) {
       if (error instanceof NoSuchFile) return failed(1, `${name}: ${error.message}`);

@@ -5,6 +5,7 @@ import type { Data } from './database.ts';
 import type { Disk } from './disk.ts';
 import type { Etcd, EtcdHost, Server } from './etcd.ts';
 import { whyRejected } from './flags.ts';
+import { readPodAsUnit } from './kubeadm/pods.ts';
 import {
   type DataPaths,
   dataPaths,
@@ -38,6 +39,8 @@ export interface HostSpec {
   readonly folder?: string | undefined;
   /** The unit that runs etcd, if it is not etcd.service. */
   readonly etcdUnit?: string | undefined;
+  /** True if etcd and the API server are static pods. */
+  readonly runsPods?: boolean | undefined;
 }
 
 /** A line in the journal of etcd's unit. */
@@ -79,6 +82,7 @@ export class Machine implements EtcdHost {
   /** True while systemd waits to start etcd again. */
   isRestarting = false;
   journal: readonly JournalEntry[] = [];
+  readonly #runsPods: boolean;
   readonly #etcd: Etcd;
   readonly #clock: ClusterClock;
   readonly #loadedUnits = new Map<string, Unit>();
@@ -95,6 +99,7 @@ export class Machine implements EtcdHost {
     this.unitFolders = host.folder === undefined ? UNIT_FOLDERS : [`${host.folder}/units`];
     this.installedVersion = host.version;
     this.disk = disk;
+    this.#runsPods = host.runsPods ?? false;
     this.#etcd = etcd;
     this.#clock = clock;
   }
@@ -124,6 +129,8 @@ export class Machine implements EtcdHost {
 
   /** The unit as systemd has loaded it; undefined if there is none. A change of its files counts after `reloadUnits`. */
   unit(name: string): Unit | undefined {
+    const pod = this.#runsPods && readPodAsUnit(this.disk, name);
+    if (pod) return pod;
     const unit = this.#loadedUnits.get(name) ?? readUnit(this.disk, this.unitFolders, name, this.hostname);
     if (unit && this.folder === undefined) this.#loadedUnits.set(name, unit);
     return unit;

@@ -2,7 +2,6 @@
 import { posix } from 'node:path';
 import { PLATFORM_NAMES, type PlatformName } from '../core/cluster.ts';
 import { isProcedure } from '../etcd/model/preconditions/procedures.ts';
-import { PLATFORMS } from '../memory-cluster/cluster.ts';
 import { whyUnsupported } from '../platforms/registry.ts';
 import { type NamedFault, namedFaults } from '../stage/named-faults.ts';
 import { nodesUpTo } from '../stage/stage.ts';
@@ -27,9 +26,6 @@ export interface GivenFault {
   readonly index: number;
 }
 
-/** A test can use the platforms that the in-memory cluster has. */
-export const TEST_PLATFORMS: readonly PlatformName[] = PLATFORM_NAMES.filter(name => Object.hasOwn(PLATFORMS, name));
-
 export const sizesOf = ({ given }: PlaybookTest): readonly number[] => [given?.members ?? 3].flat();
 
 export const isShipped = (playbook: string): boolean => !/[/.]/.test(playbook);
@@ -47,7 +43,7 @@ export function platformsOf(test: PlaybookTest): readonly PlatformName[] {
   const named = test.given?.platform ?? 'bcm';
   if (named !== 'all') return [named].flat();
   const { playbook } = test.run;
-  return TEST_PLATFORMS.filter(
+  return PLATFORM_NAMES.filter(
     platform =>
       faultsOf(test).every(({ fault }) => fault.platforms.includes(platform)) &&
       (!isProcedure(playbook) || whyUnsupported(playbook, platform) === undefined),

@@ -9,7 +9,7 @@ import { toJson } from '../language/syntax/to-json.ts';
 import { parseYaml } from '../language/syntax/yaml.ts';
 import { namedFaults } from '../stage/named-faults.ts';
 import { nodesUpTo } from '../stage/stage.ts';
-import { faultsOf, isShipped, platformsOf, playbookOf, sizesOf, TEST_PLATFORMS } from './cases.ts';
+import { faultsOf, isShipped, platformsOf, playbookOf, sizesOf } from './cases.ts';
 import { GIVEN_VALUES, PLACEHOLDER } from './given.ts';
 import { type Answer, type PlaybookTest, testFileSchema } from './schema.ts';
 
@@ -85,15 +85,6 @@ function checkPlaybook(test: PlaybookTest, file: string, { shipped, exists }: Kn
 
 function checkFaults(test: PlaybookTest, report: Report): void {
   const platforms = platformsOf(test);
-  const absent = platforms.find(platform => !TEST_PLATFORMS.includes(platform));
-  if (absent) {
-    report(
-      ['given', 'platform'],
-      `the in-memory cluster has no platform ${absent}`,
-      `use ${TEST_PLATFORMS.join(', ')}`,
-    );
-    return;
-  }
   if (platforms.length === 0) report(['given', 'platform'], 'no platform has this playbook and these faults');
   for (const { name, fault, node, index } of faultsOf(test)) {
     const at = ['given', 'faults', index];

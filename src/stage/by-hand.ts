@@ -1,5 +1,6 @@
 // An administrator's checks and changes with etcdctl and a shell, on any stage.
-import { type Finished, node, type Stage } from './stage.ts';
+import { READ_POD_LOG } from '../host/scripts/static-pod.ts';
+import { type Finished, node, type Stage, UNITS } from './stage.ts';
 
 /** etcd has refused what was asked of it. */
 export class Refused extends Error {}
@@ -87,8 +88,23 @@ export async function untilServing(stage: Stage, nodes: readonly string[]): Prom
   for (const one of nodes) await until(stage, `${one} serves`, () => serves(stage, one));
 }
 
-export const isActive = async (stage: Stage, host: string): Promise<boolean> =>
-  (await stage.exec(host, ['systemctl', 'show', '--property=ActiveState', 'etcd'])).stdout.includes('=active');
+export async function isActive(stage: Stage, host: string): Promise<boolean> {
+  if (!UNITS.includes(stage.platform)) return (await stage.exec(host, ['pgrep', '-x', 'etcd'])).exitCode === 0;
+  return (await stage.exec(host, ['systemctl', 'show', '--property=ActiveState', 'etcd'])).stdout.includes('=active');
+}
+
+/** Deletes the data of a member. If the others serve, it waits until they have turned the empty member away. */
+export async function emptyDisk(stage: Stage, emptied: string): Promise<void> {
+  await stage.loseData(emptied);
+  const others = await Promise.all(stage.members.filter(one => one !== emptied).map(one => serves(stage, one)));
+  const isUnit = UNITS.includes(stage.platform);
+  const log = isUnit ? ['journalctl', '--unit=etcd', '--no-pager'] : ['sh', '-c', READ_POD_LOG, 'log', '200'];
+  for (let waitedS = 0; others.includes(true) && waitedS < PATIENCE_S; waitedS += 0.5) {
+    const { stdout } = await stage.exec(emptied, log);
+    if (/has already been bootstrapped|is out of range|member count is unequal/.test(stdout)) return;
+    await stage.pause(0.5);
+  }
+}
 
 export const bootOf = async (stage: Stage, host: string): Promise<string> =>
   (await must(stage, host, 'cat', '/proc/sys/kernel/random/boot_id')).trim();

@@ -43,7 +43,11 @@ export function memoryStage(cluster: MemoryCluster, runOn: RunOn): Stage {
   }
 
   const etcdctl = (node: string, words: readonly string[]): Promise<Finished> =>
-    exec(node, ['etcdctl', `--endpoints=${peerUrlOf(cluster, node).replace(':2380', ':2379')}`, ...words]);
+    exec(node, [
+      platform.etcdctl ?? 'etcdctl',
+      `--endpoints=${peerUrlOf(cluster, node).replace(':2380', ':2379')}`,
+      ...words,
+    ]);
 
   /** The client writes before each change. */
   const at: AtMoment = moment => {

@@ -1,8 +1,8 @@
 // The faults and other states that a test file can ask for by name. Most of them come from the catalogue.
 import { PLATFORM_NAMES, type PlatformName } from '../core/cluster.ts';
-import { announce, etcdctl, idOn, must, removeByHand, saveSnapshot, serves, statusAt } from './by-hand.ts';
+import { announce, emptyDisk, etcdctl, idOn, must, removeByHand, saveSnapshot, statusAt } from './by-hand.ts';
 import { faults } from './faults.ts';
-import { MACHINES, MANAGED, node as nodeNumber, type Stage } from './stage.ts';
+import { MACHINES, MANAGED, node as nodeNumber, type Stage, UNITS } from './stage.ts';
 
 export interface NamedFault {
   readonly about: string;
@@ -19,17 +19,6 @@ function fromCatalogue(key: string, target: NamedFault['target'], about: string)
   const fault = faults[key];
   if (!fault) throw new Error(`the catalogue has no fault "${key}"`);
   return { about, target, platforms: fault.platforms ?? MANAGED, strike: fault.strike };
-}
-
-/** If the other members serve, they turn the empty one away. That takes a moment on real hosts. */
-async function emptyDisk(stage: Stage, node: string): Promise<void> {
-  await stage.loseData(node);
-  const others = await Promise.all(stage.members.filter(one => one !== node).map(one => serves(stage, one)));
-  for (let waitedS = 0; others.includes(true) && waitedS < 60; waitedS += 0.5) {
-    const { stdout } = await stage.exec(node, ['journalctl', '--unit=etcd', '--no-pager']);
-    if (stdout.includes('has already been bootstrapped')) return;
-    await stage.pause(0.5);
-  }
 }
 
 async function fragment(stage: Stage): Promise<void> {
@@ -88,7 +77,7 @@ export const namedFaults: Readonly<Record<string, NamedFault>> = {
   'backed-up': {
     about: '`backup-member` has stopped it and copied its data.',
     target: 'member',
-    platforms: MANAGED,
+    platforms: UNITS,
     strike: backUp,
   },
   learner: {
@@ -122,7 +111,7 @@ export const namedFaults: Readonly<Record<string, NamedFault>> = {
   },
   'newer-etcd-installed': {
     about: 'The hosts have a later etcd than the 3.4 that runs.',
-    platforms: MANAGED,
+    platforms: UNITS,
     strike: stage => stage.installLaterEtcd(),
   },
   'api-server-hangs': {

@@ -121,6 +121,8 @@ export const node = (number: number): string => `node00${number}`;
 export const nodesUpTo = (count: number): readonly string[] => Array.from({ length: count }, (_, i) => node(i + 1));
 
 /** The platforms on which quorate starts and stops members. */
-export const MANAGED: readonly PlatformName[] = ['bcm', 'systemd', 'local'];
+export const MANAGED: readonly PlatformName[] = ['bcm', 'systemd', 'kubeadm', 'local'];
+/** The platforms on which a unit runs an etcd that is installed on the host. */
+export const UNITS: readonly PlatformName[] = ['bcm', 'systemd', 'local'];
 /** The platforms whose hosts are machines, which can be off, and have certificates. */
-export const MACHINES: readonly PlatformName[] = ['bcm', 'systemd'];
+export const MACHINES: readonly PlatformName[] = ['bcm', 'systemd', 'kubeadm'];

@@ -2,24 +2,19 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { PLATFORM_NAMES } from '../../src/core/cluster.ts';
-import { PLATFORMS } from '../../src/memory-cluster/cluster.ts';
 import { namedFaults } from '../../src/stage/named-faults.ts';
 import { playOf, project, projectWith, testFile } from './project.ts';
 
 const PING = playOf('etcd', 'ping:');
 
-test.each(PLATFORM_NAMES)(
-  'a test runs on %s if the in-memory cluster has it, and else gets one error',
-  async platform => {
-    const { exitCode, said } = await (await projectWith(PING, `given: { platform: ${platform} }`)).quorate('test');
-    const [code, words] = Object.hasOwn(PLATFORMS, platform) ? [0, '1 passed'] : [3, `has no platform ${platform}`];
-    expect([exitCode, said]).toEqual([code, expect.stringContaining(words)]);
-  },
-);
+test.each(PLATFORM_NAMES)('a test runs on %s', async platform => {
+  const { exitCode, said } = await (await projectWith(PING, `given: { platform: ${platform} }`)).quorate('test');
+  expect([exitCode, said]).toEqual([0, expect.stringContaining('1 passed')]);
+});
 
 test('`all` means the platforms of the in-memory cluster', async () => {
   const { stdout } = await (await projectWith(PING, 'given: { platform: all }')).quorate('test');
-  expect(stdout).toContain(`${Object.keys(PLATFORMS).length} passed, 0 failed`);
+  expect(stdout).toContain(`${PLATFORM_NAMES.length} passed, 0 failed`);
 });
 
 describe('answers', () => {

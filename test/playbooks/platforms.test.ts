@@ -3,7 +3,7 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { PLATFORM_NAMES } from '../../src/core/cluster.ts';
-import { type ClusterOptions, memoryCluster, PLATFORMS } from '../../src/memory-cluster/cluster.ts';
+import { type ClusterOptions, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';
 import { full } from '../support/full.ts';
 import { runOn, stageOn } from '../support/memory-cluster/runs.ts';
@@ -16,7 +16,7 @@ test('every shipped playbook has a scenario', () => {
   expect(PLAYBOOKS.toSorted()).toEqual(files.flatMap(file => /^(.*)\.yml$/.exec(file)?.[1] ?? []).sort());
 });
 
-describe.each(PLATFORM_NAMES.filter(name => name in PLATFORMS))('on %s', platform => {
+describe.each(PLATFORM_NAMES)('on %s', platform => {
   for (const scenario of (full ? allScenarios : usualScenarios).filter(
     one => fitsInMemory(one) && runsOn(one, platform),
   ))

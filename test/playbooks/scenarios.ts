@@ -1,9 +1,11 @@
 // The one table of scenarios, for the in-memory cluster and for the practice cluster. It is long because it has every shipped playbook.
+import { X509Certificate } from 'node:crypto';
 import { expect } from 'vitest';
 import { PLATFORM_NAMES } from '../../src/core/cluster.ts';
 import {
   announce,
   bootOf,
+  emptyDisk,
   etcdctl,
   exceedQuota,
   isActive,
@@ -14,9 +16,8 @@ import {
   saveSnapshot,
   serves,
   statusAt,
-  until,
 } from '../../src/stage/by-hand.ts';
-import { type Inputs, MACHINES, node, nodesUpTo, type Stage } from '../../src/stage/stage.ts';
+import { type Inputs, MACHINES, node, nodesUpTo, type Stage, UNITS } from '../../src/stage/stage.ts';
 import type { MemberCount, Scenario } from './scenario.ts';
 
 /** A scenario without its playbook and its size. By default, the voters stay as they are. */
@@ -36,14 +37,6 @@ const refused = (says: RegExp, inputs: Inputs): Row => ({ seconds: 10, inputs, e
 const ONLY_VOTER = refused(/node001 is the only voter/, { node: node(1) });
 
 const isStopped = (stopped: string) => async (stage: Stage) => expect(await isActive(stage, stopped)).toBe(false);
-
-async function loseData(stage: Stage, emptied: string): Promise<undefined> {
-  await stage.loseData(emptied);
-  const log = ['journalctl', '--unit=etcd', '--no-pager'];
-  await until(stage, 'etcd says why it dies', async () =>
-    (await stage.exec(emptied, log)).stdout.includes('has already been bootstrapped'),
-  );
-}
 
 const snapshot = (members: MemberCount): Row => ({
   seconds: 15,
@@ -82,8 +75,13 @@ function renewCertificate(members: MemberCount): Row | undefined {
     prepare: doing(stage => stage.spoilCertificate(spoilt)),
     inputs: { node: [spoilt] },
     gap: members === 5 ? 'elections are forced' : 'calm',
-    // The old certificate is kept.
+    // The old certificate is kept, unless kubeadm has replaced it.
     async after(stage) {
+      if (stage.platform === 'kubeadm') {
+        const renewed = new X509Certificate(await must(stage, spoilt, 'cat', '/etc/kubernetes/pki/etcd/server.crt'));
+        const nowS = Number(await must(stage, spoilt, 'date', '+%s'));
+        return expect(Date.parse(renewed.validTo) / 1000).toBeGreaterThan(nowS + 300 * 86_400);
+      }
       const path = /cert[-_]file=([^\s\0]*member[^\s\0]*)/i.exec(await stage.launchOf(spoilt))?.[1];
       await must(stage, spoilt, 'test', '-s', `${path}${stage.platform === 'bcm' ? '.old' : '.~1~'}`);
     },
@@ -196,7 +194,7 @@ function extendToThree(members: MemberCount): Row {
 function replaceFailed(members: MemberCount): Row {
   if (members === 1) return refused(/is healthy, so there is nothing to replace/, { node: node(1) });
   const row: Row = { seconds: 110, gap: 'all voters restart' };
-  if (members === 3) return { ...row, prepare: stage => loseData(stage, node(3)), inputs: { node: node(3) } };
+  if (members === 3) return { ...row, prepare: doing(stage => emptyDisk(stage, node(3))), inputs: { node: node(3) } };
   return {
     ...row,
     platforms: MACHINES,
@@ -281,6 +279,7 @@ const restoreCluster: Row = {
     await stage.takeAway(node(3));
     await stage.loseData(node(2));
   }),
+  platforms: UNITS,
   allow: [...RESTORING, 'newer-data'],
 };
 
@@ -319,7 +318,7 @@ const BY_SIZE: Readonly<Record<string, (members: MemberCount) => Row | undefined
     prepare: async stage => ({ snapshot: await saveSnapshot(stage) }),
     end: 'nothing to do',
   }),
-  'schedule-snapshots': () => ({ seconds: 15, platforms: ['bcm', 'systemd'] }),
+  'schedule-snapshots': () => ({ seconds: 15, platforms: MACHINES }),
   'move-leader': moveLeader,
   'start-member': startMember,
   'update-peer-url': members => ({
@@ -333,12 +332,13 @@ const BY_SIZE: Readonly<Record<string, (members: MemberCount) => Row | undefined
   'raise-quota': () => raiseQuota,
   'rolling-restart': rollingRestart,
   'set-options': setOptions,
-  'rotate-authority': members => ({ seconds: 60, platforms: ['systemd'], gap: gapOfRestarts(members) }),
+  'rotate-authority': members => ({ seconds: 60, platforms: ['systemd', 'kubeadm'], gap: gapOfRestarts(members) }),
   'restart-api-server': () => apiServer('hangs'),
   'start-api-servers': onlyThree(apiServer('stopped')),
   'update-api-servers': () => ({ seconds: 15, platforms: ['bcm'], end: 'nothing to do' }),
   'update-etcd': onlyThree({
     seconds: 60,
+    platforms: UNITS,
     version: '3.4.23',
     prepare: doing(stage => stage.installLaterEtcd()),
     gap: 'all voters restart',
@@ -351,8 +351,8 @@ const BY_SIZE: Readonly<Record<string, (members: MemberCount) => Row | undefined
   'migrate-member': migrate,
   'replace-online-member': members =>
     members === 1 ? { ...ONLY_VOTER, platforms: ['bcm'] } : replaceOnline(node(members === 3 ? 3 : 2)),
-  'backup-member': backUp,
-  'restore-member': restoreMember,
+  'backup-member': members => ({ ...backUp(members), platforms: UNITS }),
+  'restore-member': members => ({ ...restoreMember(members), platforms: UNITS }),
   'snapshot-without-quorum': onlyThree(snapshotWithoutQuorum),
   'restore-cluster': onlyThree(restoreCluster),
   'start-cluster': onlyThree(startCluster),
@@ -418,7 +418,16 @@ const VARIANTS: readonly Scenario[] = [
   scenarioFrom('restore-cluster', 3, {
     ...restore([node(1), node(4), node(5)], [node(2), node(3)], takeAwayTwo),
     variant: 'onto new nodes, with etcd 3.6',
+    platforms: UNITS,
     version: '3.6.14',
+  }),
+  scenarioFrom('restore-cluster', 3, {
+    ...restore(THREE, [], async stage => {
+      for (const one of [node(2), node(3)]) await stage.damage(one, 'database');
+    }),
+    variant: 'onto its own control planes',
+    platforms: ['kubeadm'],
+    allow: [...RESTORING, 'newer-data'],
   }),
 ];
 

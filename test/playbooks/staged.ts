@@ -1,13 +1,13 @@
 // The scenarios on the in-memory cluster.
 
 import type { PlatformName } from '../../src/core/cluster.ts';
-import { type ClusterOptions, type MemoryCluster, memoryCluster, PLATFORMS } from '../../src/memory-cluster/cluster.ts';
+import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { type Inputs, MANAGED } from '../../src/stage/stage.ts';
 import { stageOn } from '../support/memory-cluster/runs.ts';
 import { prepare, type Scenario } from './scenario.ts';
 
 export const runsOn = ({ platforms = MANAGED }: Scenario, platform: PlatformName): boolean =>
-  platform in PLATFORMS && platforms.includes(platform);
+  platforms.includes(platform);
 
 /** The in-memory cluster has five nodes. */
 export const fitsInMemory = ({ inputs }: Scenario): boolean => !JSON.stringify(inputs ?? {}).includes('node006');

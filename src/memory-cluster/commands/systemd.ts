@@ -97,11 +97,14 @@ export const systemctl: Program = async (words, { cluster, machine, wait }) => {
   return stateOf(machine, unit)[0] === 'active' ? '' : failed(1, `Job for ${unit} failed.`);
 };
 
-/** The log of etcd: why it has ended, or else the voters that it knows. */
-export const journalctl: Program = (words, { machine: { server, etcdFailure, etcdUnit } }) => {
-  if (optionsOf(words, 'unit= output= lines= since= no-pager').flags.get('unit') !== 'etcd') unknown('unit');
-  if (etcdUnit !== 'etcd.service') return '';
-  if (!server) return lines(etcdFailure === undefined ? [] : [etcdFailure]);
+/** Returns the log of etcd: why it has ended, or else the voters that it knows. */
+export function etcdLog({ server, etcdFailure }: Machine): readonly string[] {
+  if (!server) return etcdFailure === undefined ? [] : [etcdFailure];
   const voters = votersOf(server.data.log).map(({ id }) => BigInt(`0x${id}`));
-  return `switched to configuration voters=(${voters.join(' ')})\n`;
+  return [`switched to configuration voters=(${voters.join(' ')})`];
+}
+
+export const journalctl: Program = (words, { machine }) => {
+  if (optionsOf(words, 'unit= output= lines= since= no-pager').flags.get('unit') !== 'etcd') unknown('unit');
+  return machine.etcdUnit === 'etcd.service' ? lines(etcdLog(machine)) : '';
 };

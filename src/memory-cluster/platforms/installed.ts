@@ -5,7 +5,7 @@ import { validators } from '../../generated/validators.js';
 import { withEtcdVars } from '../../language/inventory/etcd-vars.ts';
 import { readInventory } from '../../language/inventory/inventory.ts';
 import { withLocalhost } from '../../language/inventory/localhost.ts';
-import { clustersWithoutBcm } from '../../platforms/clusters.ts';
+import { clustersWithoutBcm, withStackedEtcd } from '../../platforms/clusters.ts';
 import type { MemoryCluster } from '../cluster.ts';
 import type { Machine } from '../machine.ts';
 import type { InstallMember, MemoryPlatform } from './platform.ts';
@@ -17,8 +17,9 @@ export function inventoryFrom(text: string): Inventory {
   const known = inventories.get(text);
   if (known) return known;
   const written = readInventory({ name: 'hosts.ini', text }, validators.inventory);
-  const { value, diagnostics } = written.value ? withEtcdVars(written.value, undefined) : written;
-  const clusters = value && clustersWithoutBcm(value, false);
+  const stacked = written.value && withStackedEtcd(written.value, false);
+  const { value, diagnostics } = written.value ? withEtcdVars(stacked ?? written.value, undefined) : written;
+  const clusters = value && clustersWithoutBcm(value, false, stacked !== undefined);
   if (!clusters) throw new Error(`the inventory has no cluster: ${diagnostics.map(({ message }) => message)}`);
   const inventory = withLocalhost({ ...value, clusters });
   inventories.set(text, inventory);
@@ -70,8 +71,9 @@ export function administration(installMember: InstallMember): Administration {
   return {
     async startLearner(cluster, machine) {
       if (!machine.unit(machine.etcdUnit)) installMember(machine, cluster.nodes);
+      const flags = machine.etcdFlags;
       setFlags(machine, {
-        'initial-cluster': initialClusterFor(cluster, machine),
+        'initial-cluster': initialClusterFor(cluster, flags.get('name'), flags.get('initial-advertise-peer-urls')),
         'initial-cluster-state': 'existing',
       });
       machine.stop();
@@ -84,12 +86,7 @@ export function administration(installMember: InstallMember): Administration {
       machine.stop();
     },
     enlist: async (_, machine) => enableAndStart(machine),
-    configured({ nodes }) {
-      const enabled = nodes.filter(
-        ({ isReachable, enabledUnits, etcdUnit }) => isReachable && enabledUnits.has(etcdUnit),
-      );
-      return { members: enabled.map(({ name }) => name), learners: [] };
-    },
+    configured: enabledMembers,
     stop: async (_, machine) => machine.stop(),
     async configure(cluster, flags) {
       for (const machine of cluster.nodes.filter(({ server }) => server)) {
@@ -101,12 +98,17 @@ export function administration(installMember: InstallMember): Administration {
   };
 }
 
-function initialClusterFor({ healthyVoters, nodes }: MemoryCluster, { etcdFlags: flags }: Machine): string {
+export function enabledMembers({ nodes }: MemoryCluster): ReturnType<MemoryPlatform['configured']> {
+  const enabled = nodes.filter(({ isReachable, enabledUnits, etcdUnit }) => isReachable && enabledUnits.has(etcdUnit));
+  return { members: enabled.map(({ name }) => name), learners: [] };
+}
+
+/** Returns `--initial-cluster` for a member that was added and has not started yet. */
+export function initialClusterFor({ healthyVoters, nodes }: MemoryCluster, ownName = '', ownUrl = ''): string {
   // A voter that was added to a single member has cost the quorum.
   const server = healthyVoters[0] ?? nodes.find(node => node.server)?.server;
-  const ownUrl = flags.get('initial-advertise-peer-urls');
   const entries = server?.data.log.members.map(
-    ({ id, name, peerUrls: [url] }) => `${url === ownUrl ? flags.get('name') : name || id}=${url}`,
+    ({ id, name, peerUrls: [url] }) => `${url === ownUrl ? ownName : name || id}=${url}`,
   );
   return entries?.join(',') ?? '';
 }

@@ -2,6 +2,7 @@ import type { PlatformName } from '../../core/cluster.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import type { SystemdInstallation } from '../../lab/systemd/installation.ts';
 import type { MemoryCluster } from '../cluster.ts';
+import type { Program } from '../commands/program.ts';
 import type { HostSpec, Machine } from '../machine.ts';
 
 export const NODES: readonly string[] = ['node001', 'node002', 'node003', 'node004', 'node005'];
@@ -11,8 +12,10 @@ export interface ClusterOptions {
   readonly voters: number;
   /** Default `bcm`. */
   readonly platform?: PlatformName | undefined;
-  /** Of etcd; default 3.4.23. */
+  /** The version of etcd; by default the platform's usual one. */
   readonly version?: string | undefined;
+  /** For `kubeadm`: the version of Kubernetes; by default 1.34.3. */
+  readonly kubernetes?: string | undefined;
   /** For `systemd` and `external`: where the settings are written. Default `environment`, with members called etcd1 and so on. */
   readonly settings?: SystemdInstallation['settings'] | undefined;
   /** For `systemd` and `external`; default true. BCM always has TLS, and `local` never. */
@@ -34,6 +37,12 @@ export interface MemoryPlatform {
   /** The directory in which the playbooks put snapshots by default. */
   readonly backupDirectory: string;
   readonly apiHost: string | undefined;
+  /** The version of etcd unless a test chooses one; by default 3.4.23. */
+  readonly usualVersion?: string;
+  /** The path of etcdctl, if the hosts do not have it on their PATH. */
+  readonly etcdctl?: string;
+  /** Returns the platform's own program for a command, if it has one. */
+  findCommand?(argv: readonly string[], machine: Machine): Program | undefined;
   /** Installs and starts the first members. */
   install(cluster: MemoryCluster): void;
   /** The data directory that a member on this host has or would get. */

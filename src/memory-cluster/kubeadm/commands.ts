@@ -1,0 +1,131 @@
+// The commands and scripts that behave differently on the hosts of kubeadm, or that only those hosts are sent.
+import { posix } from 'node:path';
+import { FIND_API_SERVER } from '../../host/scripts/find-api-server.ts';
+import {
+  EXAMINE_POD,
+  FIND_IMAGE_PROGRAM,
+  FIND_PLATFORM,
+  READ_POD_DATA,
+  READ_POD_LOG,
+  READ_STATIC_POD,
+  SAVE_POD_LOG,
+} from '../../host/scripts/static-pod.ts';
+import { JOIN_RECORD } from '../../modules/kubeadm/join-record.ts';
+import { examineNode, readMemberData } from '../commands/examine.ts';
+import { failed, lines, type Program, succeedsIf } from '../commands/program.ts';
+import { etcdLog, systemctl } from '../commands/systemd.ts';
+import type { Machine } from '../machine.ts';
+import { KUBEADM_PROCESS, runJoin } from './join.ts';
+import { kubeletOn } from './kubelet.ts';
+import { IMAGE_PROGRAMS, KUBELET_CONF } from './node-files.ts';
+import { balancedNode, ENDPOINT_HOST } from './objects.ts';
+import { findManifest, POD_NAMES, processName } from './pods.ts';
+import { kubeadm, kubectl } from './programs.ts';
+
+const section = (title: string, body: readonly string[] = []): string =>
+  `== ${title}\n${lines(body.map(line => `|${line}`))}`;
+
+function manifestSection(machine: Machine): string {
+  const path = findManifest(machine.disk, 'etcd');
+  if (path === undefined) return '';
+  if (!machine.mayRead(path)) return section(`unreadable ${path}`);
+  return section(`manifest ${path}`, machine.disk.text(path)?.trimEnd().split('\n'));
+}
+
+const readStaticPod: Program = (_, { machine }) => {
+  const { isRunning, logPaths } = kubeletOn(machine);
+  const sections = [
+    manifestSection(machine),
+    section('logs', logPaths),
+    section('uptime', [`${machine.uptimeMs / 1000} 0`]),
+  ];
+  if (machine.disk.find(KUBELET_CONF)) sections.push(section('node'));
+  if (findManifest(machine.disk, 'kube-apiserver')) sections.push(section('api-server'));
+  if (isRunning) sections.push(section('kubelet'));
+  const pid = machine.pids.get(processName('etcd'));
+  if (pid !== undefined) {
+    const stat = `${pid} (etcd) S ${'0 '.repeat(18)}${Math.floor(machine.etcdStartedAtMs / 10)}`;
+    sections.push(section(`arguments ${pid}`, machine.etcdLaunch.argv), section(`stat ${pid}`, [stat]));
+  }
+  return sections.join('') + section('end');
+};
+
+const findApiServer: Program = (_, { machine }) => {
+  const name = processName('kube-apiserver');
+  const pod = machine.unit(name);
+  const process = `pid=${machine.pids.get(name) ?? ''}`;
+  return lines(pod ? [process, `file=${pod.path}`, ...pod.command] : [process]);
+};
+
+const readPodLog: Program = (_, { machine, cluster }) => {
+  const time = new Date(cluster.clock.now()).toISOString();
+  return lines(etcdLog(machine).map(line => `${time} stderr F ${line}`));
+};
+
+const savePodLog: Program = (_, { machine }) => {
+  kubeletOn(machine).savedLog = machine.journal;
+  return '';
+};
+
+const joinAndRecord: Program = (_, shell) => {
+  const { disk } = shell.machine;
+  return runJoin(shell, () => disk.writeText(JOIN_RECORD, `${disk.text(JOIN_RECORD) ?? ''}joined\n`, 0o600));
+};
+
+const scripts: readonly (readonly [text: string, Program])[] = [
+  [READ_STATIC_POD, readStaticPod],
+  [FIND_API_SERVER, findApiServer],
+  [FIND_PLATFORM, (_, { machine }) => (findManifest(machine.disk, 'etcd') ? 'manifest\n' : '')],
+  [FIND_IMAGE_PROGRAM, ([name]) => `${IMAGE_PROGRAMS}/${name}\n`],
+  [EXAMINE_POD, examineNode],
+  [READ_POD_DATA, readMemberData],
+  [READ_POD_LOG, readPodLog],
+  [SAVE_POD_LOG, savePodLog],
+  ['kubeadm join --config', joinAndRecord],
+];
+
+function findScript(text: string): Program | undefined {
+  const [, script] = scripts.find(([known]) => text.includes(known)) ?? [];
+  return script && ((words, shell) => script(words.slice(3), shell));
+}
+
+/** systemd does not know the processes of pods. */
+const systemctlWithoutPods: Program = (words, shell) => {
+  const pod = POD_NAMES.find(name => words.includes(name) || words.includes(processName(name)));
+  if (!pod) return systemctl(words, shell);
+  if (words.includes('show')) return 'LoadState=not-found\nActiveState=inactive\nSubState=dead\nMainPID=0\n';
+  return failed(5, `Unit ${processName(pod)} not found.`);
+};
+
+const askApiServer: Program = (words, { cluster, machine }) =>
+  cluster.isApiServerReadyOn(machine) ? 'ok' : failed(7, `curl: (7) Failed to connect to ${words.at(-1)}`);
+
+/** Returns undefined if the command behaves as it does on every other platform. */
+export function findKubeadmCommand([path = '', ...words]: readonly string[], { disk }: Machine): Program | undefined {
+  const name = posix.basename(path);
+  switch (name) {
+    case 'sh':
+      return findScript(words[1] ?? '');
+    case 'kubeadm':
+      return kubeadm;
+    case 'kubectl':
+      return words[0] === 'drain' ? undefined : kubectl;
+    case 'systemctl':
+      return systemctlWithoutPods;
+    case 'journalctl':
+      return () => '';
+    case 'curl':
+      return words.at(-1)?.endsWith('/readyz') ? askApiServer : undefined;
+    case 'timeout':
+      return words.includes(ENDPOINT_HOST) ? (_, { cluster }) => succeedsIf(!!balancedNode(cluster)) : undefined;
+    case 'pgrep':
+      return words.includes('kubeadm') ? (_, { machine }) => succeedsIf(machine.pids.has(KUBEADM_PROCESS)) : undefined;
+    case 'etcd':
+    case 'etcdctl':
+    case 'etcdutl':
+      // Only the image has these programs, unless a test has installed them.
+      return disk.find(posix.resolve('/usr/bin', path)) ? undefined : () => failed(127, `${name}: not found`);
+    default:
+      return undefined;
+  }
+}

@@ -1,0 +1,54 @@
+// Reads static pods from their manifests. It does not use quorate's own parser, whose mistakes it would hide.
+import { parseDocument } from 'yaml';
+import type { Disk } from '../disk.ts';
+import type { Unit } from '../units.ts';
+
+export const KUBERNETES = '/etc/kubernetes';
+
+export const POD_NAMES = ['etcd', 'kube-apiserver'] as const;
+export type PodName = (typeof POD_NAMES)[number];
+
+/** A machine keeps the process of a pod under the name of the unit that runs the same program on other platforms. */
+export const processName = (pod: PodName): string => `${pod}.service`;
+
+export const manifestPath = (pod: PodName): string => `${KUBERNETES}/manifests/${pod}.yaml`;
+export const stoppedPath = (pod: PodName): string => `${KUBERNETES}/${pod}.yaml.stopped`;
+
+/** Returns the path of the manifest, also if it was moved out of the kubelet's folder. */
+export const findManifest = (disk: Disk, pod: PodName): string | undefined =>
+  [manifestPath(pod), stoppedPath(pod)].find(path => disk.find(path));
+
+/** The commands are cached by the text of their manifest, because parsing YAML would take most of a run's time. */
+const commands = new Map<string, readonly string[]>();
+
+function commandIn(text: string): readonly string[] {
+  const known = commands.get(text);
+  if (known) return known;
+  const document = parseDocument(text);
+  const written: unknown = document.errors.length === 0 && document.toJS()?.spec?.containers?.[0]?.command;
+  const command = Array.isArray(written) ? written.map(String) : [];
+  commands.set(text, command);
+  return command;
+}
+
+/** Describes a pod as a unit. Returns undefined if `name` is not the process of a pod with a valid manifest. */
+export function readPodAsUnit(disk: Disk, name: string): Unit | undefined {
+  const pod = POD_NAMES.find(one => processName(one) === name);
+  const path = pod && findManifest(disk, pod);
+  if (path === undefined) return undefined;
+  const command = commandIn(disk.text(path) ?? '');
+  if (command.length === 0) return undefined;
+  return {
+    path,
+    dropIns: [],
+    command,
+    environment: [],
+    environmentFiles: [],
+    type: 'simple',
+    user: 'root',
+    // The kubelet restarts it, not systemd.
+    restart: 'no',
+    restartMs: 0,
+    startTimeoutMs: Number.POSITIVE_INFINITY,
+  };
+}

@@ -1,0 +1,100 @@
+// The platform `kubeadm`: node001 has run `kubeadm init`, and the other members have joined it.
+import type { MemoryCluster } from '../cluster.ts';
+import { findKubeadmCommand } from '../kubeadm/commands.ts';
+import { joiningFlags } from '../kubeadm/join.ts';
+import { KUBELET_UNIT, kubeletOn } from '../kubeadm/kubelet.ts';
+import {
+  DATA_DIRECTORY,
+  type FlagValues,
+  IMAGE_PROGRAMS,
+  KUBEADM,
+  peerUrlOn,
+  prepareNode,
+  writeManifests,
+} from '../kubeadm/node-files.ts';
+import { CONFIGURATION, firstConfiguration, KubernetesApi } from '../kubeadm/objects.ts';
+import { manifestPath, POD_NAMES, processName, stoppedPath } from '../kubeadm/pods.ts';
+import type { Machine } from '../machine.ts';
+import { addMember, promoteMember } from '../membership.ts';
+import { enabledMembers, inventoryFrom } from './installed.ts';
+import { type ClusterOptions, HEAD_NODE, type MemoryPlatform, NODE_HOSTS } from './platform.ts';
+
+const SYNC_MS = 1000;
+
+const INVENTORY = `[kube_control_plane]\n${NODE_HOSTS.map(one => `${one.name} ansible_host=${one.address}\n`).join('')}`;
+
+/** Starts both pods without the kubelet's wait for an API server that runs. */
+function restartPods(machine: Machine): void {
+  machine.stop(processName('kube-apiserver'));
+  kubeletOn(machine).sync();
+}
+
+function startControlPlane(machine: Machine, flags: FlagValues): void {
+  prepareNode(machine);
+  for (const pod of POD_NAMES) machine.disk.remove(stoppedPath(pod));
+  writeManifests(machine, flags);
+  restartPods(machine);
+}
+
+function install(cluster: MemoryCluster, { voters, kubernetes = '1.34.3' }: ClusterOptions): void {
+  const { nodes, etcd, clock } = cluster;
+  for (const { disk } of nodes) {
+    disk.writeText(KUBEADM, kubernetes, 0o755);
+    disk.writeText(`/usr/lib/systemd/system/${KUBELET_UNIT}`, '[Service]\nExecStart=/usr/bin/kubelet\n');
+    for (const name of ['etcd', 'etcdctl', 'etcdutl']) disk.writeText(`${IMAGE_PROGRAMS}/${name}`, 'a program', 0o755);
+  }
+  startControlPlane(cluster.machine('node001'), {});
+  const api = new KubernetesApi(cluster);
+  api.put(CONFIGURATION, firstConfiguration(kubernetes));
+  for (const machine of nodes.slice(1, voters)) {
+    // etcd adds a member only if the others have been connected for a while.
+    for (const server of etcd.servers.values()) server.connectedAtMs = 0;
+    const id = addMember(etcd, api.member, [peerUrlOn(machine)], true);
+    startControlPlane(machine, joiningFlags(cluster, machine));
+    promoteMember(etcd, api.member, id);
+  }
+  const syncAll = (): void => {
+    for (const machine of nodes) kubeletOn(machine).sync();
+    clock.after(SYNC_MS, syncAll);
+  };
+  syncAll();
+}
+
+async function moveManifestAway(_: MemoryCluster, machine: Machine): Promise<void> {
+  if (!machine.isReachable || !machine.disk.find(manifestPath('etcd'))) return;
+  machine.disk.move(manifestPath('etcd'), stoppedPath('etcd'));
+  kubeletOn(machine).sync();
+}
+
+export function kubeadmPlatform(options: ClusterOptions): MemoryPlatform {
+  return {
+    name: 'kubeadm',
+    hosts: [HEAD_NODE, ...NODE_HOSTS.map(host => ({ ...host, runsPods: true }))],
+    sharedPrefix: '/cm/shared/',
+    scheme: 'https',
+    backupDirectory: '/var/backups/etcd',
+    apiHost: 'node001',
+    usualVersion: '3.5.24',
+    etcdctl: `${IMAGE_PROGRAMS}/etcdctl`,
+    findCommand: findKubeadmCommand,
+    install: cluster => install(cluster, options),
+    dataDirectory: () => DATA_DIRECTORY,
+    inventory: () => inventoryFrom(INVENTORY),
+    configured: enabledMembers,
+    startLearner: async (cluster, machine) => startControlPlane(machine, joiningFlags(cluster, machine)),
+    finishJoining: async () => {},
+    retire: moveManifestAway,
+    stop: moveManifestAway,
+    async enlist(_, machine) {
+      for (const pod of POD_NAMES)
+        if (machine.disk.find(stoppedPath(pod))) machine.disk.move(stoppedPath(pod), manifestPath(pod));
+      restartPods(machine);
+    },
+    async configure({ nodes }, flags) {
+      for (const machine of nodes.filter(({ server }) => server)) {
+        writeManifests(machine, { ...Object.fromEntries(machine.etcdFlags), ...flags });
+        restartPods(machine);
+      }
+    },
+  };
+}
