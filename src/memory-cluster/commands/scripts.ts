@@ -38,6 +38,7 @@ import {
   signCertificate,
 } from './openssl.ts';
 import { failed, type Program, succeedsIf, unknown } from './program.ts';
+import { readSchedule } from './schedule.ts';
 import { showUnit } from './systemd.ts';
 
 const moduleEnvironment: Program = ([name = ''], { machine: { disk } }) => {
@@ -155,7 +156,7 @@ const scripts: readonly (readonly [text: string, Program])[] = [
   [READ_SETTINGS, readSettings],
   [FIND_PLATFORM, (_, { machine }) => (machine.pids.has(machine.etcdUnit) ? 'unit\n' : '')],
   [CERTIFICATES_IN, ([path = ''], { machine }) => machine.disk.text(path) ?? ''],
-  [SNAPSHOT_SCHEDULE, () => ''],
+  [SNAPSHOT_SCHEDULE, readSchedule],
   [
     FIND_API_SERVER,
     (_, { machine }) =>
