@@ -41,6 +41,8 @@ export interface Service {
   readAgeMs(host: Probe): Promise<number>;
   /** Reads the messages of the log, without times; undefined if it cannot be read. */
   readLog(host: Probe, range: LogRange): Promise<string | undefined>;
+  /** The unit of systemd that starts it, if it is not a unit itself. */
+  readonly supervisor?: string;
   readonly commands: ServiceCommands;
 }
 

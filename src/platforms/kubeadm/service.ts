@@ -21,6 +21,7 @@ export const etcdPodService: Service = {
   },
   readAgeMs: async host => (await readPod(host)).running?.ageMs ?? 0,
   readLog,
+  supervisor: 'kubelet',
   commands: {
     status: 'pgrep -ax etcd',
     isActive: 'pgrep -x etcd',
