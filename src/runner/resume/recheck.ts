@@ -61,13 +61,18 @@ export async function recheck(
   const newRun = await dryRunFromStart(plan, runState);
   if (runState.halted(false)) return;
   const data = restores ? compareData(plan, newRun.ended, liveRevision, runState) : undefined;
-  const newerData = data?.differences ?? [];
-  reportDifferences(newerData, runState);
-  const differences = [...found, ...newerData];
+  const further = [...(data?.differences ?? []), ...doubtsAboutCluster(newRun)];
+  reportDifferences(further, runState);
+  const differences = [...found, ...further];
   if (differences.length === 0) return;
   const objection = objectionOf(newRun, remaining, runState);
   if (objection && !runState.allowed.includes(CLUSTER_CHANGED)) throw refusal(differences, objection, runState);
   runState.emit({ type: 'rechecked', holds: objection === undefined, ...(data && { revision: data.revision }) });
+}
+
+/** If the evidence does not decide between several clusters, none of them is read. That must not pass for "nothing has changed". */
+function doubtsAboutCluster({ ended }: NewRun): readonly string[] {
+  return ended.some(({ error }) => error?.code === 'wrong-cluster') ? ['the hosts have more than one cluster'] : [];
 }
 
 /** Releases the lock of the killed process first: otherwise it would be unknown whether its expiry has counted as a write. */

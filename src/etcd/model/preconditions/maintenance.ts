@@ -114,7 +114,8 @@ export function* startCluster({ nodes }: Inputs, situation: Situation): Refusals
   const held = Object.entries(dataClusterIds).map(
     ([node, id]) => `${node} holds ${id === '' ? 'no data' : `data of the cluster ${id}`}`,
   );
-  const finish = restore && { nodes: restore.nodes, snapshot: restore.snapshot };
+  // A restore refuses to replace an old cluster that has its quorum back.
+  const finish = !hasQuorum(situation) && restore && { nodes: restore.nodes, snapshot: restore.snapshot };
   yield refusal(
     `${held.join('; ')}; nothing was started`,
     finish ? run('The restore has already replaced data. To finish it', 'restore-cluster', finish) : SEE_STATUS,
