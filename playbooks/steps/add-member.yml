@@ -53,3 +53,6 @@
     - name: Wait until all voters are healthy
       etcd_health: { stable_for: 0, timeout: "{{ settle_timeout }}" }
       when: promoted is changed
+
+    - import_tasks: inherit-schedule.yml
+      vars: { heirs: ["{{ node }}"], holders: "{{ seen.voter_nodes }}" }

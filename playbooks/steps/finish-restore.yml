@@ -50,3 +50,6 @@
       loop: "{{ record_hosts }}"
       when: not restore.record.finished
     - import_tasks: check-api-servers.yml
+
+- import_tasks: inherit-schedule.yml
+  vars: { heirs: "{{ restore.voters }}", holders: "{{ plan.answering }}" }

@@ -46,6 +46,7 @@ import { etcdRestoreCompare } from './etcd/restore/etcd_restore_compare.ts';
 import { etcdRestorePlan } from './etcd/restore/etcd_restore_plan.ts';
 import { etcdRestoreRecord } from './etcd/restore/etcd_restore_record.ts';
 import { etcdTestRestore } from './etcd/restore/etcd_test_restore.ts';
+import { etcdSchedule } from './etcd/snapshots/etcd_schedule.ts';
 import { etcdctlEnvironment } from './etcd/snapshots/etcdctl_environment.ts';
 import { waitForEtcd } from './etcd/wait_for_etcd.ts';
 import { waitForLearner } from './etcd/wait_for_learner.ts';
@@ -71,6 +72,7 @@ import { systemdService } from './hosts/systemd_service.ts';
 import { waitFor } from './hosts/wait_for.ts';
 import { waitForConnection } from './hosts/wait_for_connection.ts';
 import { etcdPod } from './kubeadm/etcd_pod.ts';
+import { etcdStopPods } from './kubeadm/etcd_stop_pods.ts';
 import { kubeadmEtcdOptions } from './kubeadm/kubeadm_etcd_options.ts';
 import { kubeadmJoin } from './kubeadm/kubeadm_join.ts';
 import { kubeadmPreflight } from './kubeadm/kubeadm_preflight.ts';
@@ -114,12 +116,14 @@ export const modules: readonly Module[] = [
   etcdOptionsCheck,
   etcdPeerUrl,
   etcdPod,
+  etcdStopPods,
   etcdPostconditions,
   etcdPreconditions,
   etcdRestartCheck,
   etcdPrepareRestore,
   etcdDiscardRestore,
   etcdctlEnvironment,
+  etcdSchedule,
   etcdRestore,
   etcdRestoreCompare,
   etcdRestorePlan,

@@ -22,7 +22,7 @@ function isEvent(moment: Moment, type: 'changing' | 'ended', name = ''): boolean
   return 'event' in moment && moment.event.type === type && moment.event.where.name.startsWith(name);
 }
 
-describe.each(['bcm', 'systemd'] as const)('on %s', platform => {
+describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
   async function prepared(voters: 3 | 5 = 3) {
     const cluster = await memoryCluster({ voters, platform, version: '3.5.16' });
     cluster.write();
@@ -120,6 +120,7 @@ describe.each(['bcm', 'systemd'] as const)('on %s', platform => {
         const [oldId] = clusterIdsOf(cluster);
         const killed = await runOn(cluster, 'restore-cluster', inputs, { ...ALLOW, at: killAt(step) });
         if (killed.outcome === 'done') return expect(step).toBeGreaterThan(20);
+        expect(endOf(killed)).toBe('killed');
         const story = `killed at ${killed.events.findLast(event => event.type === 'changing')?.where.name} (${step})`;
         await cluster.pass(180);
         expect(servingClusters(cluster).length, story).toBeLessThan(2);

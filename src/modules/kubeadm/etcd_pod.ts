@@ -5,7 +5,7 @@ import { type Change, converge } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { isAssumedStopped } from '../../etcd/client/assumed.ts';
 import { MANIFEST, STOPPED_MANIFEST } from '../../host/scripts/find-api-server.ts';
-import { ETCD_MANIFEST, MANIFESTS, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
+import { ETCD_MANIFEST, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
 import { type DerivedManifest, deriveManifest } from '../../platforms/kubeadm/describe.ts';
 import { type Flags, type Manifest, parsePod, settingsOnHost, withFlags } from '../../platforms/kubeadm/manifest.ts';
 import { type PodState, readPod } from '../../platforms/kubeadm/read-pod.ts';
@@ -15,7 +15,7 @@ import { describeFile } from '../describe-file.ts';
 import { joiningFlags, joinParams } from '../etcd/joining-flags.ts';
 import { startApiServer, stopApiServer } from '../kubernetes/switch-api-server.ts';
 import { FLAGS, flagsOf } from './flags-param.ts';
-import { startPod, stopPod } from './switch-pod.ts';
+import { checkKubelet, startPod, stopPod } from './switch-pod.ts';
 
 const params = Type.Object(
   {
@@ -183,20 +183,4 @@ async function wantedManifest(
     ? {}
     : await joiningFlags(probe, given, settingsOnHost(parsed.launch, parsed.mounts));
   return { ...manifest, text: withFlags(manifest, { ...flagsOf(given.options), ...joining }) };
-}
-
-/** Throws unless moving the manifest will have its effect. */
-function checkKubelet({ name }: Probe, { hasKubelet, copies }: PodState): void {
-  if (copies.length > 0)
-    throw new Failure(
-      'task-failed',
-      `the kubelet on ${name} may run etcd from ${copies.join(' or ')}, which is a copy of its manifest`,
-      {
-        hint: `move the copy out of ${MANIFESTS}: ${shellCommand(['ssh', name, 'mv', ...copies, '/root/'])}`,
-      },
-    );
-  if (!hasKubelet)
-    throw new Failure('task-failed', `the kubelet does not run on ${name}, so nothing would start or stop etcd there`, {
-      hint: `start it: ssh ${name} systemctl start kubelet`,
-    });
 }

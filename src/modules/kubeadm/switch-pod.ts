@@ -1,13 +1,30 @@
 // Stops and starts etcd's static pod by moving its manifest. The API server of the node must be stopped.
 import { Failure } from '../../core/failure.ts';
-import type { Host } from '../../core/host.ts';
+import type { Host, Probe } from '../../core/host.ts';
+import { shellCommand } from '../../core/manual-steps.ts';
 import { AGAIN, poll } from '../../host/retry.ts';
-import { ETCD_MANIFEST, SAVE_POD_LOG, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
+import { ETCD_MANIFEST, MANIFESTS, SAVE_POD_LOG, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
 import { type PodState, readPod } from '../../platforms/kubeadm/read-pod.ts';
 import { writeMarkedManifest } from '../../platforms/kubernetes/static-pod.ts';
 import { runChecked } from '../run-checked.ts';
 
 const POLL_MS = 250;
+
+/** Throws unless moving the manifest will have its effect. */
+export function checkKubelet({ name }: Probe, { hasKubelet, copies }: PodState): void {
+  if (copies.length > 0)
+    throw new Failure(
+      'task-failed',
+      `the kubelet on ${name} may run etcd from ${copies.join(' or ')}, which is a copy of its manifest`,
+      {
+        hint: `move the copy out of ${MANIFESTS}: ${shellCommand(['ssh', name, 'mv', ...copies, '/root/'])}`,
+      },
+    );
+  if (!hasKubelet)
+    throw new Failure('task-failed', `the kubelet does not run on ${name}, so nothing would start or stop etcd there`, {
+      hint: `start it: ssh ${name} systemctl start kubelet`,
+    });
+}
 
 export async function stopPod(host: Host, timeoutS: number): Promise<void> {
   // A full disk must not keep a member from being stopped, so a failure to save the log is ignored.

@@ -1,0 +1,31 @@
+import { SNAPSHOT_SCHEDULE } from '../../../src/host/scripts/snapshot-schedule.ts';
+import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
+
+const READ = `sh -c ${SNAPSHOT_SCHEDULE} sh kube-default`;
+const hostWith = (directory: string, state = 'active') => ({
+  node001: {
+    answers: { [READ]: `calendar=*-*-* 00/12:00:00\nActiveState=${state}\ndirectory=${directory}\nkeep=14\n` },
+  },
+});
+const params = { hosts: ['node001'] };
+
+export const cases: readonly ModuleCase[] = [
+  {
+    name: 'an active schedule',
+    params,
+    hosts: hostWith('/srv/etcd'),
+    expect: { result: { hosts: ['node001'], every: '12', keep: 14, backup_dir: '/srv/etcd', command: 'none' } },
+  },
+  {
+    name: 'a timer that was stopped',
+    params,
+    hosts: hostWith('/srv/etcd', 'inactive'),
+    expect: { result: { hosts: [], every: 'never' } },
+  },
+  {
+    name: 'a directory that would be more than a path in a unit',
+    params,
+    hosts: hostWith('/srv/%H;x'),
+    expect: { failure: { code: 'task-failed', message: /on node001 has settings that quorate does not write/ } },
+  },
+];
