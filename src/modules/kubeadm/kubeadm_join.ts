@@ -99,7 +99,8 @@ export const kubeadmJoin = converge<typeof kubeadmJoinParams, typeof returns, St
     if (isToJoin) {
       if (record) await resetNode(host, join);
       await removeLeftover(host, peerUrl);
-      await runJoin(host, join, secrets, peerUrl).finally(() => secrets.revoke());
+      const { code, stderr } = await runJoin(host, join, secrets, peerUrl).finally(() => secrets.revoke());
+      if (code !== 0) throw await undoJoin(host, join, peerUrl, stderr);
     }
     await runChecked(host, ['rm', '-f', '--', JOIN_RECORD]);
     return undefined;
@@ -138,22 +139,20 @@ async function readMember(probe: Probe, peerUrl: string): Promise<Member | undef
 /** The same job notes the success, so that the node is not taken for a failed one even if quorate is killed. */
 const JOIN = `kubeadm join --config "$1" && echo joined >> ${JOIN_RECORD}`;
 
-async function runJoin(host: Host, join: Join, secrets: Secrets, peerUrl: string): Promise<void> {
+async function runJoin(host: Host, join: Join, secrets: Secrets, peerUrl: string): Promise<Out> {
   const created = await secrets.create(host.name);
-  await secrets.upload(created);
-  await writeJoinRecord(host, { secrets: secrets.created, hasJoined: false });
+  await secrets.upload(created, made => writeJoinRecord(host, { secrets: made, hasJoined: false }));
   const input = joinConfiguration(join, created, host.setting('etcd_member_name'));
-  const { code, stderr } = await watchLearner(
-    host,
-    peerUrl,
-    host.run(['sh', '-c', JOIN, 'join', INPUT_FILE], { input }),
-  );
-  if (code === 0) return;
+  return await watchLearner(host, peerUrl, host.run(['sh', '-c', JOIN, 'join', INPUT_FILE], { input }));
+}
+
+/** Cleans up after a join that has failed, and returns the error to report. */
+async function undoJoin(host: Host, join: Join, peerUrl: string, stderr: string): Promise<Failure> {
   const failed = `kubeadm join failed on ${host.name}: ${kubeadmError(stderr)}`;
   const member = await readMember(host, peerUrl);
   if (member?.role === 'voter' && isStarted(member)) {
-    await writeJoinRecord(host, { secrets: [], hasJoined: true });
-    throw new Failure('task-failed', `${failed}. Its member is a voter already, so the node was left as it is`, {
+    await writeJoinRecord(host, { secrets: { tokens: [] }, hasJoined: true });
+    return new Failure('task-failed', `${failed}. Its member is a voter already, so the node was left as it is`, {
       hint: `if its API server works, complete the join there: kubeadm join phase control-plane-join mark-control-plane. To check etcd: quorate status`,
     });
   }
@@ -161,7 +160,7 @@ async function runJoin(host: Host, join: Join, secrets: Secrets, peerUrl: string
   await resetNode(host, join);
   await removeLeftover(host, peerUrl);
   await runChecked(host, ['rm', '-f', '--', JOIN_RECORD]);
-  throw new Failure('task-failed', `${failed}${lastWords ? `. etcd's log ended with: ${lastWords}` : ''}`, {
+  return new Failure('task-failed', `${failed}${lastWords ? `. etcd's log ended with: ${lastWords}` : ''}`, {
     hint: `${host.name} was reset, and etcd has its earlier members. Remove the cause and any Node object of ${host.name}, and run the playbook again`,
   });
 }

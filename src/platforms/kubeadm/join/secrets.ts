@@ -11,13 +11,23 @@ const KUBECONFIG = `--kubeconfig=${ADMIN_CONF}`;
 /** The Secret in which `upload-certs` stores the encrypted keys of the authorities. A cluster has only one. */
 const UPLOAD = ['secret', 'kubeadm-certs', '--namespace=kube-system'];
 
+/** Everything that a later run needs in order to clean up after this one. */
+export interface CreatedSecrets {
+  /** The names of the Secrets that hold the tokens. They contain only the public half of a token. */
+  readonly tokens: readonly string[];
+  /** Somebody else's upload as JSON, which ours replaces during the join. It is encrypted with their key. */
+  readonly displaced?: string | undefined;
+  /** True while our upload may exist, and its token is not known yet. */
+  readonly isUploading?: boolean;
+}
+
+const ownersOf = (upload: object | undefined): readonly string[] =>
+  listAt(fieldOf(upload, 'metadata'), 'ownerReferences').map(owner => String(fieldOf(owner, 'name')));
+
 export class Secrets {
   readonly #join: Join;
   readonly #node: Host;
-  /** The names of the Secrets that hold this run's tokens. They contain only the public half of a token. */
-  readonly created: string[] = [];
-  /** Somebody else's upload, which ours has replaced for the time being. */
-  #displaced: object | undefined;
+  #created: CreatedSecrets = { tokens: [] };
 
   constructor(host: Host, join: Join) {
     this.#join = join;
@@ -28,36 +38,47 @@ export class Secrets {
   async create(forNode: string): Promise<JoinSecrets> {
     const description = `--description=quorate: ${forNode} joins`;
     const token = await this.#run(['kubeadm', 'token', 'create', KUBECONFIG, '--ttl=1h', description]);
-    this.created.push(`bootstrap-token-${token.split('.')[0]}`);
+    this.#created = { tokens: [`bootstrap-token-${token.split('.')[0]}`] };
     return { token, certificateKey: await this.#run(['kubeadm', 'certs', 'certificate-key']) };
   }
 
-  /** Stores the keys of the authorities in Kubernetes, encrypted. kubeadm ties that Secret to a token of its own. */
-  async upload({ certificateKey }: JoinSecrets): Promise<void> {
+  /**
+   * Stores the keys of the authorities in Kubernetes, encrypted. kubeadm ties that Secret to a token of its own. `record` is called
+   * before and after, in case the run is killed.
+   */
+  async upload({ certificateKey }: JoinSecrets, record: (created: CreatedSecrets) => Promise<void>): Promise<void> {
+    const { tokens } = this.#created;
     const earlier = await this.#readUpload();
+    const displaced = earlier && JSON.stringify(earlier);
+    this.#created = { tokens, displaced, isUploading: true };
+    await record(this.#created);
     const phase = ['init', 'phase', 'upload-certs', '--upload-certs', '--skip-certificate-key-print'];
     await this.#run(
       ['kubeadm', ...phase, KUBECONFIG, '--config', INPUT_FILE],
       uploadConfiguration(this.#join, certificateKey),
     );
-    this.#displaced = earlier;
-    const owners = listAt(fieldOf(await this.#readUpload(), 'metadata'), 'ownerReferences');
-    this.created.push(...owners.map(owner => String(fieldOf(owner, 'name'))));
+    this.#created = { tokens: [...tokens, ...ownersOf(await this.#readUpload())], displaced };
+    await record(this.#created);
   }
 
-  /** Puts back an upload that was there before, and deletes this run's tokens. Kubernetes deletes our upload with its token. */
-  async revoke(names: readonly string[] = this.created): Promise<void> {
+  /** Puts back an upload that was there before, and deletes the tokens. Kubernetes deletes our upload with its token. */
+  async revoke(created: CreatedSecrets = this.#created): Promise<void> {
     const { kubectl } = this.#join.controlPlane;
-    if (this.#displaced) {
-      const metadata = Object.assign({}, fieldOf(this.#displaced, 'metadata'), { resourceVersion: undefined });
-      await this.#run(
-        [...kubectl, 'replace', '--filename', INPUT_FILE],
-        JSON.stringify({ ...this.#displaced, metadata }),
-      );
-    }
-    const tokens = names.filter(name => /^bootstrap-token-[a-z0-9]{6}$/.test(name));
+    await this.#putBack(created);
+    const tokens = created.tokens.filter(name => /^bootstrap-token-[a-z0-9]{6}$/.test(name));
     if (tokens.length > 0)
       await this.#run([...kubectl, 'delete', 'secret', '--namespace=kube-system', '--ignore-not-found', ...tokens]);
+  }
+
+  /** An upload that somebody has made after ours stays. If ours has expired, so has the earlier one. */
+  async #putBack({ tokens, displaced, isUploading }: CreatedSecrets): Promise<void> {
+    if (displaced === undefined) return;
+    const isOurs = ownersOf(await this.#readUpload()).some(owner => isUploading || tokens.includes(owner));
+    if (!isOurs) return;
+    const earlier = JSON.parse(displaced);
+    const metadata = { ...earlier.metadata, resourceVersion: undefined, uid: undefined };
+    const replace = [...this.#join.controlPlane.kubectl, 'replace', '--filename', INPUT_FILE];
+    await this.#run(replace, JSON.stringify({ ...earlier, metadata }));
   }
 
   async #readUpload(): Promise<object | undefined> {
