@@ -1,6 +1,7 @@
 // Groups the hosts of a survey into the clusters that they belong to.
 import { valueIfRead } from '../answer.ts';
-import { type Cluster, isStarted, type Member, type ObservedMember } from '../cluster.ts';
+import type { Cluster, Member, ObservedMember } from '../cluster.ts';
+import { effectiveSettings } from '../settings.ts';
 import { dataFoundOn, isServing, isUnconfigured, ownerOn, revisionOn, type SurveyedHost } from './host.ts';
 
 /** The revision of a cluster to which nothing was ever written. Its database file says 0. */
@@ -102,7 +103,15 @@ export function storedCluster(found: FoundCluster, surveyed: readonly SurveyedHo
 
 function observe(member: Member, hosts: readonly SurveyedHost[]): ObservedMember {
   const status = hosts.map(host => valueIfRead(host.status)).find(one => one?.memberId === member.id);
-  if (status) return { ...member, role: status.role, health: 'healthy', status };
-  // etcd 3.5.1 to 3.5.19 do not store a promotion, so a silent member that has ever started may be a voter.
-  return { ...member, role: isStarted(member) ? 'voter' : member.role, health: 'unhealthy' };
+  const name = nameOf(member, hosts);
+  if (status) return { ...member, name, role: status.role, health: 'healthy', status };
+  return { ...member, name, health: 'unhealthy' };
+}
+
+/** A member publishes its name together with its client URLs. If the database lacks them, the settings on its host have the name. */
+function nameOf({ id, name, clientUrls }: Member, hosts: readonly SurveyedHost[]): string {
+  const host = hosts.find(one => ownerOn(one)?.memberId === id);
+  const installation = host && valueIfRead(host.installation);
+  if (clientUrls.length > 0 || !installation) return name;
+  return effectiveSettings(installation.settings)?.name ?? name;
 }
