@@ -7,6 +7,7 @@
   loop: "{{ present.leader_last | select('in', restarts.members) | list }}"
   loop_control: { loop_var: node }
 
+# An API server that uses only its own member has restarted with it.
 - include_tasks: restart-one-api-server.yml
-  loop: "{{ restarts.api_servers }}"
+  loop: "{{ restarts.api_servers | reject('in', restarts.members if present.local_api_servers else []) | list }}"
   loop_control: { loop_var: api_host }

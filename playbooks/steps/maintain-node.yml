@@ -30,3 +30,5 @@
         stable_for: "{{ stable_for }}"
         timeout: "{{ settle_timeout }}"
         tolerate_for: "{{ settle_timeout if reboot else omit }}"
+    - import_tasks: wait-for-api-server.yml
+      when: restart_plan.local_api_servers and restart_plan.alarms == []

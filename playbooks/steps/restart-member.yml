@@ -5,3 +5,5 @@
 - include_tasks: platforms/{{ plan.steps }}/restart-etcd.yml
 - name: Wait until {{ node }} is healthy
   wait_for_member: { name: "{{ node }}", stable_for: "{{ stable_for }}", timeout: "{{ settle_timeout }}" }
+- import_tasks: wait-for-api-server.yml
+  when: plan.local_api_servers and plan.alarms == []

@@ -11,3 +11,5 @@
     - name: Wait until {{ node }} is healthy
       wait_for_member: { name: "{{ node }}", stable_for: "{{ stable_for }}", timeout: "{{ settle_timeout }}" }
     - import_tasks: prove-options.yml
+    - import_tasks: wait-for-api-server.yml
+      when: plan.local_api_servers and plan.alarms == []

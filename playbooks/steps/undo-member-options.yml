@@ -9,3 +9,7 @@
       vars: { options: "{{ change.previous }}", undoes: true }
     - name: Wait until {{ node }} is healthy
       wait_for_member: { name: "{{ node }}", stable_for: "{{ stable_for }}", timeout: "{{ settle_timeout }}", tolerate_for: 60 }
+    # An API server that stays down must not keep the other members from getting their old options.
+    - name: Wait until the API server on {{ node }} is ready
+      api_server_status: { hosts: ["{{ node }}"], timeout: "{{ settle_timeout }}" }
+      when: plan.local_api_servers and plan.alarms == []

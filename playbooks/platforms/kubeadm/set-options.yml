@@ -1,5 +1,3 @@
 - name: Restart etcd on {{ node }} with the options
   etcd_pod: { state: restarted, options: "{{ options }}" }
   delegate_to: "{{ node }}"
-
-- import_tasks: wait-for-api-server.yml

@@ -7,6 +7,7 @@ import { Type } from '../../core/schema.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { startComplaint } from '../../etcd/client/try-settings.ts';
 import { bootOf } from '../../host/boot.ts';
+import { systemdUnit } from '../../host/systemd-unit.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { checkInstalledVersion } from '../etcd/etcd_version.ts';
 import { findRunnableEtcd } from './installed-etcd.ts';
@@ -35,7 +36,7 @@ export const etcdRestartCheck = observe<typeof params, typeof returns>({
   description: [
     'Runs on the host of the member. The installed etcd must be a version that the member may go to, as `etcd_version` decides, and a scratch',
     "etcd must start with the member's settings, as in `etcd_options_check`. Both are left out if the unit starts etcd in a container.",
-    'Before a reboot, etcd must be set to start at boot, unless its platform starts it.',
+    'Before a reboot, etcd must be set to start at boot, unless its platform starts it. For a static pod, so must the kubelet.',
   ].join('\n'),
   params,
   returns,
@@ -76,8 +77,17 @@ async function checkReboot(probe: Probe): Promise<void> {
       hint: 'restart only etcd: quorate run rolling-restart',
     });
   const { etcd, traits } = platformOf(probe.cluster);
+  if (etcd.supervisor !== undefined) await checkSupervisor(probe, etcd.supervisor);
   if (traits.writes_settings || (await etcd.readProcess(probe)).isEnabled) return;
   throw new Failure('task-failed', `etcd on ${probe.name} is not set to start at boot, so it would stay down`, {
     hint: `to enable it: ${commandFor(probe, { playbook: 'start-member', inputs: { node: probe.name } })}`,
+  });
+}
+
+async function checkSupervisor(probe: Probe, unit: string): Promise<void> {
+  const { exists, isEnabled } = await systemdUnit(unit).readProcess(probe);
+  if (isEnabled || !exists) return;
+  throw new Failure('task-failed', `${unit} on ${probe.name} is not set to start at boot, so etcd would stay down`, {
+    hint: `to enable it: ${onNode(probe, `systemctl enable ${unit}`)}`,
   });
 }

@@ -85,6 +85,7 @@ const returns = Type.Object({
   etcd_cluster: Type.String({ description: 'The name of the cluster.' }),
   platform: Type.String({ description: 'What starts and stops the members, such as `bcm`.' }),
   has_head_node: Type.Boolean({ description: 'True if a head node controls the cluster.' }),
+  local_api_servers: Type.Boolean({ description: 'True if each API server uses only the member on its own node.' }),
   steps: clusterDescription.properties.steps,
   install_hint: Type.String({ description: 'How to install another version of etcd on the nodes of the members.' }),
   address_hints: Type.Record(Type.String(), Type.String(), {
@@ -176,6 +177,7 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
       platform: site.platform,
       steps,
       has_head_node: traits.has_head_node,
+      local_api_servers: traits.local_api_servers,
       install_hint: advice.install(status.member_nodes.toSorted()),
       address_hints: Object.fromEntries(
         [...site.nodes, ...given.nodes].map(node => [node, advice.correctAddress(node)]),
