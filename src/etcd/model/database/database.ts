@@ -1,6 +1,7 @@
 // What etcd's database says about itself, be it a snapshot or the file of a member. This needs no etcdutl.
 import type { Member } from '../cluster.ts';
 import { type Entry, openBolt, type ReadAt } from './bolt.ts';
+import { withPromotions } from './promotions.ts';
 
 export interface DatabaseSummary {
   /** Of its last change, as `etcdutl snapshot status` gives it. */
@@ -39,7 +40,7 @@ export async function readDatabase(readAt: ReadAt): Promise<Database> {
   return {
     revision: (await changeUpTo(Number.MAX_SAFE_INTEGER))?.revision ?? 0,
     memberIds: members.map(({ key }) => key.toString()),
-    members: members.flatMap(storedMember),
+    members: withPromotions(members.flatMap(storedMember), await (await openBucket('meta')).entries()),
     changeUpTo,
   };
 }

@@ -1,0 +1,22 @@
+// etcd 3.5.1 to 3.5.19 never update the record of a member in the database, so a promoted voter stays a learner without a name there.
+import type { Member } from '../cluster.ts';
+import type { Entry } from './bolt.ts';
+
+/** Corrects the stored members by Raft's own configuration, which etcd keeps in the bucket `meta` since 3.5. */
+export function withPromotions(members: readonly Member[], meta: readonly Entry[]): readonly Member[] {
+  const voterIds = voterIdsIn(meta);
+  return members.map(member => (member.role === 'learner' && voterIds.includes(member.id) ? asVoter(member) : member));
+}
+
+/** The IDs are too large for `JSON.parse`. */
+function voterIdsIn(meta: readonly Entry[]): readonly string[] {
+  const configuration = meta.find(({ key }) => key.toString() === 'confState')?.value.toString() ?? '';
+  const [, voters = ''] = /^\{"voters":\[([\d,]*)\]/.exec(configuration) ?? [];
+  return (voters.match(/\d{1,20}/g) ?? []).map(id => BigInt(id).toString(16));
+}
+
+/** An empty name would mean that the member has never started, so its address takes the place of the name. */
+function asVoter(member: Member): Member {
+  const address = URL.parse(member.peerUrls[0] ?? '')?.hostname;
+  return { ...member, role: 'voter', name: member.name || address || member.id };
+}

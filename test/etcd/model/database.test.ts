@@ -1,0 +1,16 @@
+import { readFile } from 'node:fs/promises';
+import { gunzipSync } from 'node:zlib';
+import { expect, test } from 'vitest';
+import { readDatabase } from '../../../src/etcd/model/database/database.ts';
+
+/** A snapshot of etcd 3.5.16 with a founder, a member that was promoted, and a learner that never started. */
+const PROMOTED = gunzipSync(await readFile(new URL('promoted.db.gz', import.meta.url)));
+
+test('a promoted member is a started voter, although etcd has not updated its record', async () => {
+  const { members } = await readDatabase(async (position, length) => PROMOTED.subarray(position, position + length));
+  expect(members.map(({ peerUrls, role, name }) => [...peerUrls, role, name]).sort()).toEqual([
+    ['http://127.0.47.1:2380', 'voter', 'm1'],
+    ['http://127.0.47.2:2380', 'voter', '127.0.47.2'],
+    ['http://127.0.47.3:2380', 'learner', ''],
+  ]);
+});
