@@ -11,9 +11,16 @@
   params:
     drop_old: { type: boolean, default: false, description: Confirms that every client has a certificate of the new authority and trusts it }
     extend: { type: boolean, default: false, description: Whether the authority keeps its key and only gets a later expiry date }
+    authority:
+      description: The authority to change, if peers and clients have separate ones
+      type: string
+      enum: [both, peers, clients]
+      default: both
     days: { type: integer, minimum: 1, default: 3650, description: The lifetime of the authority in days }
     settle_timeout: { type: number, minimum: 1, default: 180, description: Timeout in seconds for a member or an API server to be ready again }
   common_params: [etcd_cluster, api_hosts, backup_dir, keep, stable_for]
+  vars:
+    same_authority: "{{ omit if authority == 'both' else authority }}"
   tasks:
     - name: Check the cluster
       block:
@@ -29,13 +36,14 @@
           register: plan
         - import_tasks: steps/check-health.yml
         - name: Find who trusts the authority
-          etcd_authority_plan: { members: "{{ plan.member_nodes }}", api_hosts: "{{ site.api_hosts }}", extend: "{{ extend }}" }
+          etcd_authority_plan:
+            { members: "{{ plan.member_nodes }}", api_hosts: "{{ site.api_hosts }}", authority: "{{ authority }}", extend: "{{ extend }}" }
           register: rotation
         - name: Check that clients could prepare for the end of the old authority
           assert:
             that: not drop_old or (rotation.begun and not extend)
             fail_msg: no replacement of the authority is under way, so there is no old one to drop. To begin one
-            next: { playbook: rotate-authority }
+            next: { playbook: rotate-authority, inputs: { authority: "{{ same_authority }}" } }
         - name: List the known clients
           debug: { msg: "the authority expires on {{ rotation.expires }}. Known clients: {{ rotation.clients | join('; ') or 'none' }}" }
         - name: Warn of what is left out
@@ -48,20 +56,24 @@
           etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
           when: drop_old or rotation.to_trust.members != []
         - name: Create the new authority
-          etcd_authority: { state: created, members: "{{ plan.member_nodes }}", api_hosts: "{{ site.api_hosts }}", extend: "{{ extend }}", days: "{{ days }}" }
+          etcd_authority:
+            { state: created, members: "{{ plan.member_nodes }}", api_hosts: "{{ site.api_hosts }}", authority: "{{ authority }}", extend: "{{ extend }}", days: "{{ days }}" }
         - name: Add it to the trusted authorities
-          etcd_authority: { state: trusted, members: "{{ plan.member_nodes }}", api_hosts: "{{ site.api_hosts }}", extend: "{{ extend }}" }
+          etcd_authority:
+            { state: trusted, members: "{{ plan.member_nodes }}", api_hosts: "{{ site.api_hosts }}", authority: "{{ authority }}", extend: "{{ extend }}" }
         - import_tasks: steps/load-authorities.yml
           vars: { restarts: "{{ rotation.to_trust }}" }
 
     - name: Issue new certificates
-      etcd_authority: { state: issued, members: "{{ plan.member_nodes }}", api_hosts: "{{ site.api_hosts }}", extend: "{{ extend }}" }
+      etcd_authority:
+        { state: issued, members: "{{ plan.member_nodes }}", api_hosts: "{{ site.api_hosts }}", authority: "{{ authority }}", extend: "{{ extend }}" }
 
     - name: Drop the old authority
       when: drop_old
       block:
         - name: Remove it from the trusted authorities
-          etcd_authority: { state: dropped, members: "{{ plan.member_nodes }}", api_hosts: "{{ site.api_hosts }}", extend: "{{ extend }}" }
+          etcd_authority:
+            { state: dropped, members: "{{ plan.member_nodes }}", api_hosts: "{{ site.api_hosts }}", authority: "{{ authority }}", extend: "{{ extend }}" }
         - import_tasks: steps/load-authorities.yml
           vars: { restarts: "{{ rotation.to_drop }}" }
 
@@ -70,7 +82,8 @@
         - name: Wait until all voters are healthy
           etcd_health: { stable_for: 2, timeout: "{{ settle_timeout }}" }
         - name: Finish the change
-          etcd_authority: { state: finished, members: "{{ plan.member_nodes }}", api_hosts: "{{ site.api_hosts }}", extend: "{{ extend }}" }
+          etcd_authority:
+            { state: finished, members: "{{ plan.member_nodes }}", api_hosts: "{{ site.api_hosts }}", authority: "{{ authority }}", extend: "{{ extend }}" }
           when: drop_old or extend
         - name: Say what other clients need
           debug: { msg: "give any other client the file {{ rotation.trust_file }} before {{ rotation.expires }}. Its certificate stays valid" }
@@ -80,5 +93,5 @@
             msg: >-
               both authorities are trusted. Any other client now needs the file {{ rotation.trust_file }} to connect, and a certificate that is
               signed with {{ rotation.key }}.next. Then, to drop the old authority
-            next: { playbook: rotate-authority, inputs: { drop_old: true } }
+            next: { playbook: rotate-authority, inputs: { drop_old: true, authority: "{{ same_authority }}" } }
           when: not (drop_old or extend or check_mode)

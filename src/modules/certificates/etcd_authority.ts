@@ -70,7 +70,7 @@ export const etcdAuthority = converge<typeof params, typeof returns, readonly St
   ],
   guarded: false,
   async observe(probe, given) {
-    const rotation = await readRotation(probe, given.members, given.api_hosts);
+    const rotation = await readRotation(probe, given.members, given.api_hosts, given.authority);
     if (!probe.check) await checkEarlierStages(rotation, given);
     const state = probe.check || rotation.next || given.state === 'created' ? STAGES[given.state](rotation, given) : [];
     if (state.length === 0) return { kind: 'same', state, result: {} };

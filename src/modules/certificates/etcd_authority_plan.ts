@@ -3,7 +3,7 @@ import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { dayOf } from '../../diagnosis/certificate.ts';
-import { includes, listCertificates } from '../../platforms/pki/holders.ts';
+import { includes, isIssuedBy, listCertificates } from '../../platforms/pki/holders.ts';
 import {
   isExtension,
   isRenewable,
@@ -47,14 +47,19 @@ export const etcdAuthorityPlan = observe({
       yaml: ['- etcd_authority_plan:', '    members: [node001, node002, node003]', '  register: rotation'].join('\n'),
     },
   ],
-  async observe(probe, { members, api_hosts, extend }) {
-    const rotation = await readRotation(probe, members, api_hosts);
-    const { holders, next, old, home, unread } = rotation;
+  async observe(probe, { members, api_hosts, authority, extend }) {
+    const rotation = await readRotation(probe, members, api_hosts, authority);
+    const command = (extend: boolean): string =>
+      commandFor(probe, {
+        playbook: 'rotate-authority',
+        inputs: authority === 'both' ? { extend } : { authority, extend },
+      });
+    const { trustFile, next, old, home, unread } = rotation;
     if (next && isExtension(rotation) !== extend)
       throw new Failure('task-failed', `an earlier run has begun to ${extend ? 'replace' : 'extend'} the authority`, {
-        hint: `finish that first: ${commandFor(probe, { playbook: 'rotate-authority', inputs: { extend: !extend } })}`,
+        hint: `finish that first: ${command(!extend)}`,
       });
-    if (!extend) await refuseSharedAuthority(rotation);
+    if (!extend) await refuseSharedAuthority(rotation, command(true));
     const keyless = extend ? [] : issuedByOld(rotation).filter(file => !isRenewable(file));
     const needed = keyless.find(({ user }) => user !== undefined);
     if (needed)
@@ -65,11 +70,10 @@ export const etcdAuthorityPlan = observe({
       restartsFor(rotation, lackingNext(rotation)),
       restartsFor(rotation, trustingOld(rotation)),
     ]);
-    const first = holders.find(({ memberTrust }) => memberTrust.length > 0);
     return {
       begun: next !== undefined,
       expires: dayOf(Date.parse(old.validTo)),
-      trust_file: `${first?.probe.name}:${first?.memberTrust[0]}`,
+      trust_file: trustFile,
       key: `${home.probe.name}:${home.key}`,
       clients: clientsOf(rotation),
       left_out: [
@@ -82,15 +86,15 @@ export const etcdAuthorityPlan = observe({
   },
 });
 
-function clientsOf({ holders }: Rotation): string[] {
+function clientsOf({ holders, old, next }: Rotation): string[] {
   return holders.flatMap(({ probe, files }) =>
     files
-      .filter(({ user, certificates: [own] }) => user !== 'etcd' && own !== undefined && !own.verify(own.publicKey))
+      .filter(file => file.user !== 'etcd' && [old, next].some(issuer => issuer && isIssuedBy(file, issuer)))
       .map(({ user, path }) => `${user ?? 'whoever uses'} ${user ? 'with ' : ''}${path} on ${probe.name}`),
   );
 }
 
-async function refuseSharedAuthority({ holders, old }: Rotation): Promise<void> {
+async function refuseSharedAuthority({ holders, old }: Rotation, toExtend: string): Promise<void> {
   for (const { probe, apiServer } of holders) {
     const [file] = await listCertificates(probe, [apiServer?.options.get('client-ca-file') ?? []].flat());
     if (!file || !includes(file, old)) continue;
@@ -98,7 +102,7 @@ async function refuseSharedAuthority({ holders, old }: Rotation): Promise<void> 
       'task-failed',
       `Kubernetes has the same authority as etcd (${file.path} on ${probe.name}), so its users and nodes would be locked out`,
       {
-        hint: `to keep its key and only make it last longer: ${commandFor(probe, { playbook: 'rotate-authority', inputs: { extend: true } })}`,
+        hint: `to keep its key and only make it last longer: ${toExtend}`,
       },
     );
   }

@@ -19,11 +19,15 @@ export interface CertificateFile {
   readonly user: Use['user'] | undefined;
 }
 
+export type Side = 'peers' | 'clients';
+
 export interface Holder {
   readonly probe: Probe;
   readonly files: readonly CertificateFile[];
   /** The files of the authorities that its etcd trusts; empty if it has none. */
   readonly memberTrust: readonly string[];
+  /** The files of its etcd for each kind of connection. */
+  readonly sides: Readonly<Record<Side, readonly CertificateFiles[]>>;
   /** Set only if it uses this cluster. */
   readonly apiServer: ApiServer | undefined;
 }
@@ -73,9 +77,11 @@ async function isListedUnderOtherName(holders: readonly Holder[]): Promise<boole
 async function readUses(probe: Probe, isOfCluster: boolean) {
   const settings = isOfCluster ? effectiveSettings(await readSettings(probe)) : undefined;
   const { serverCertificate, peerCertificate, clientCertificate, peerClientCertificate } = settings ?? {};
-  const ofMember = [peerCertificate, serverCertificate, peerClientCertificate, clientCertificate].filter(
-    one => one !== undefined,
-  );
+  const sides = {
+    peers: [peerCertificate, peerClientCertificate].filter(one => one !== undefined),
+    clients: [serverCertificate, clientCertificate].filter(one => one !== undefined),
+  };
+  const ofMember = [...sides.peers, ...sides.clients];
   const found = await readApiServer(probe);
   const apiServer = found && !usesOtherCluster(found, probe) ? found : undefined;
   const [authority, cert, key] = ['cafile', 'certfile', 'keyfile'].map(name => apiServer?.options.get(`etcd-${name}`));
@@ -85,7 +91,7 @@ async function readUses(probe: Probe, isOfCluster: boolean) {
     { user: 'the API server', authority, cert, key },
     { user: 'etcdctl', authority: client?.tls.cacert, cert: client?.tls.cert, key: client?.tls.key },
   ];
-  return { probe, uses, apiServer, memberTrust: [...new Set(ofMember.flatMap(one => one.authority ?? []))] };
+  return { probe, uses, sides, apiServer, memberTrust: [...new Set(ofMember.flatMap(one => one.authority ?? []))] };
 }
 
 export function usesOtherCluster(server: ApiServer, host: Probe): boolean {

@@ -5,7 +5,15 @@ import type { Probe } from '../../core/host.ts';
 import { hasChangedSinceStart } from '../../host/read-file.ts';
 import { platformOf } from '../registry.ts';
 import { authorityPlaces, certificatesIn, readPublicKey } from './authority.ts';
-import { type CertificateFile, findHolders, type Holder, includes, isIssuedBy, listCertificates } from './holders.ts';
+import {
+  type CertificateFile,
+  findHolders,
+  type Holder,
+  includes,
+  isIssuedBy,
+  listCertificates,
+  type Side,
+} from './holders.ts';
 
 /** Beside the authority's key, until the change is complete: the new key, and the new certificate followed by the old one. */
 export const nextKeyOf = (key: string): string => `${key}.next`;
@@ -21,6 +29,8 @@ export interface KeyPlace {
 export interface Rotation {
   readonly holders: readonly Holder[];
   readonly unread: ReadonlyMap<string, string>;
+  /** The file in which the first member trusts the authority, as `HOST:PATH`. */
+  readonly trustFile: string;
   readonly old: X509Certificate;
   /** Undefined until the new authority is created. */
   readonly next: X509Certificate | undefined;
@@ -40,16 +50,21 @@ export async function readRotation(
   probe: Probe,
   members: readonly string[],
   apiHosts: readonly string[],
+  side: Side | 'both',
 ): Promise<Rotation> {
   const { holders, unread } = await findHolders(probe, apiHosts);
   const missing = [...members, ...apiHosts].find(host => unread.has(host));
   if (missing !== undefined)
     throw refusal(`${missing} cannot be read, and would be locked out: ${unread.get(missing)}`, 'bring it back first');
   const ofMembers = holders.filter(holder => members.includes(holder.probe.name));
-  const [path] = ofMembers.flatMap(({ memberTrust }) => memberTrust);
-  if (path === undefined)
+  const filesOf = ({ sides }: Holder) => (side === 'both' ? [...sides.peers, ...sides.clients] : sides[side]);
+  const [first] = ofMembers;
+  const [path] = ofMembers.flatMap(filesOf).flatMap(({ authority }) => authority ?? []);
+  if (!first || path === undefined)
     throw refusal('etcd trusts no certificate authority, so there is none to change', 'quorate status');
-  const used = ofMembers.flatMap(({ files }) => files.filter(({ user }) => user === 'etcd'));
+  const pathsOf = (holder: Holder) =>
+    filesOf(holder).flatMap(({ authority, cert }) => [authority ?? [], cert ?? []].flat());
+  const used = (await Promise.all(ofMembers.map(holder => listCertificates(holder.probe, pathsOf(holder))))).flat();
   const trusted = used.flatMap(({ certificates }) => certificates);
 
   const { hosts, keys } = authorityPlaces(probe, path);
@@ -75,10 +90,13 @@ export async function readRotation(
   if (foreign)
     throw refusal(
       `${foreign.path} belongs to another authority than ${path}`,
-      'quorate changes only an authority that serves both peers and clients',
+      side === 'both'
+        ? 'if peers and clients have separate authorities, change one at a time: add -e authority=peers or -e authority=clients'
+        : `quorate changes only an authority that has issued all certificates for ${side}`,
     );
   const placeOf = (place: typeof home): KeyPlace => ({ probe: place.probe, key: place.key, isNext: place.fits(next) });
-  return { holders, unread, old, next, home: placeOf(home), keys: own.map(placeOf) };
+  const trustFile = `${first.probe.name}:${path}`;
+  return { holders, unread, trustFile, old, next, home: placeOf(home), keys: own.map(placeOf) };
 }
 
 async function readPlace(probe: Probe, key: string) {

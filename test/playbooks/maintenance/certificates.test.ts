@@ -1,8 +1,17 @@
 import { describe, expect, test } from 'vitest';
 import { AUTHORITY as FILES } from '../../../src/lab/systemd/installation.ts';
 import { API_SERVER_UNIT } from '../../../src/memory-cluster/api-server.ts';
-import { AUTHORITY, certificateOfHost, DAY_MS, MEMBER_KEY } from '../../../src/memory-cluster/certificates.ts';
+import {
+  AUTHORITY,
+  certificateOfHost,
+  DAY_MS,
+  issueAuthority,
+  issueCertificate,
+  MEMBER_KEY,
+  newPrivateKey,
+} from '../../../src/memory-cluster/certificates.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { ETCD_UNIT } from '../../../src/memory-cluster/machine.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
 import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { certificatesIn } from '../../../src/platforms/pki/authority.ts';
@@ -26,6 +35,25 @@ async function site(): Promise<MemoryCluster> {
   host.stop(API_SERVER_UNIT);
   host.start(API_SERVER_UNIT);
   return cluster;
+}
+
+const PEERS = { authority: '/etc/peers/ca.crt', cert: '/etc/peers/peer.crt', key: '/etc/peers/peer.key' };
+
+function separatePeerAuthority(cluster: MemoryCluster): void {
+  const key = newPrivateKey();
+  const lifetime = { fromMs: cluster.clock.now() - DAY_MS, toMs: cluster.clock.now() + 900 * DAY_MS };
+  const authority = issueAuthority(key, { commonName: 'ca', names: ['peers'], ...lifetime });
+  const settings = `ETCD_PEER_TRUSTED_CA_FILE=${PEERS.authority}\nETCD_PEER_CERT_FILE=${PEERS.cert}\nETCD_PEER_KEY_FILE=${PEERS.key}\n`;
+  cluster.machine('headnode').disk.writeText('/etc/peers/ca.key', key, 0o600);
+  for (const node of cluster.nodes.slice(0, 3)) {
+    const { name, address, disk } = node;
+    disk.writeText(PEERS.authority, authority);
+    disk.writeText(PEERS.cert, issueCertificate({ commonName: name, names: [address], ...lifetime }, key));
+    disk.writeText(PEERS.key, MEMBER_KEY, 0o600);
+    disk.writeText('/etc/etcd.env', `${disk.text('/etc/etcd.env')}${settings}`);
+    node.stop(ETCD_UNIT);
+    node.start(ETCD_UNIT);
+  }
 }
 
 const read = (cluster: MemoryCluster, host: string, path: string) =>
@@ -103,6 +131,28 @@ describe('rotate-authority', () => {
       );
     }
     expectRotated(cluster);
+  });
+
+  test('changes separate authorities of peers and clients one at a time', async () => {
+    const cluster = await site();
+    separatePeerAuthority(cluster);
+    await cluster.pass(10);
+    const trusted = () => ({
+      peers: read(cluster, 'node002', PEERS.authority).join(),
+      clients: read(cluster, 'node002', FILES.cert).join(),
+    });
+    expect(said(await runOn(cluster, 'rotate-authority'))).toContain('-e authority=peers');
+    for (const authority of ['peers', 'clients'] as const) {
+      const before = trusted();
+      const first = await runOn(cluster, 'rotate-authority', { authority });
+      expect(said(first)).toBe('');
+      expect(JSON.stringify(first.events)).toContain(`-e drop_old=true -e authority=${authority}`);
+      expect(said(await runOn(cluster, 'rotate-authority', { authority, drop_old: true }))).toBe('');
+      expect(trusted()).toEqual({ ...before, [authority]: expect.not.stringContaining(before[authority]) });
+    }
+    expectRotated(cluster);
+    const [issuer] = read(cluster, 'node001', PEERS.authority);
+    expect(issuer && read(cluster, 'node003', PEERS.cert)[0]?.verify(issuer.publicKey)).toBe(true);
   });
 
   test('extends the authority with its key, and keeps all certificates', async () => {
