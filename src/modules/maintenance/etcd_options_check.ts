@@ -11,6 +11,7 @@ import { hasChangedSinceStart } from '../../host/read-file.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { findRunnableEtcd } from './installed-etcd.ts';
 import { optionsParam } from './options-param.ts';
+import { checkSupervisor } from './supervisor.ts';
 
 const params = Type.Object(
   {
@@ -75,6 +76,7 @@ export const etcdOptionsCheck = observe<typeof params, typeof returns>({
         hint: 'to see why: quorate status',
       });
     refuseHarmful(probe, settings, given);
+    await checkSupervisor(probe, 'restart');
     const program = await findRunnableEtcd(probe, host);
     if (program !== undefined) await checkOptions(probe, program, settings, options);
 

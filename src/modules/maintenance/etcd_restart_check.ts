@@ -7,10 +7,10 @@ import { Type } from '../../core/schema.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { startComplaint } from '../../etcd/client/try-settings.ts';
 import { bootOf } from '../../host/boot.ts';
-import { systemdUnit } from '../../host/systemd-unit.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { checkInstalledVersion } from '../etcd/etcd_version.ts';
 import { findRunnableEtcd } from './installed-etcd.ts';
+import { checkSupervisor } from './supervisor.ts';
 
 const params = Type.Object(
   {
@@ -48,6 +48,7 @@ export const etcdRestartCheck = observe<typeof params, typeof returns>({
   ],
   async observe(probe, { running, reboot }) {
     await checkNextStart(probe, running);
+    await checkSupervisor(probe, reboot ? 'reboot' : 'restart');
     if (!reboot) return { boot: '', is_this_machine: false };
     await checkReboot(probe);
     const [control = 'localhost'] = probe.platform.controlHosts(probe);
@@ -77,17 +78,8 @@ async function checkReboot(probe: Probe): Promise<void> {
       hint: 'restart only etcd: quorate run rolling-restart',
     });
   const { etcd, traits } = platformOf(probe.cluster);
-  if (etcd.supervisor !== undefined) await checkSupervisor(probe, etcd.supervisor);
   if (traits.writes_settings || (await etcd.readProcess(probe)).isEnabled) return;
   throw new Failure('task-failed', `etcd on ${probe.name} is not set to start at boot, so it would stay down`, {
     hint: `to enable it: ${commandFor(probe, { playbook: 'start-member', inputs: { node: probe.name } })}`,
-  });
-}
-
-async function checkSupervisor(probe: Probe, unit: string): Promise<void> {
-  const { exists, isEnabled } = await systemdUnit(unit).readProcess(probe);
-  if (isEnabled || !exists) return;
-  throw new Failure('task-failed', `${unit} on ${probe.name} is not set to start at boot, so etcd would stay down`, {
-    hint: `to enable it: ${onNode(probe, `systemctl enable ${unit}`)}`,
   });
 }
