@@ -89,7 +89,7 @@ export const kubeadmJoin = converge<typeof kubeadmJoinParams, typeof returns, St
     ): MembershipRisk => ({ kind: 'membership', change, member, access: {} });
     const addition = join?.addsLearner
       ? [{ ...risk('add-learner'), startsLearner: true as const }, risk('promote')]
-      : [risk('add-voter')];
+      : [risk('add-voter'), { kind: 'start' as const, hosts: [name] }];
     return leftover ? [risk('remove', { id: leftover.id, peerUrl }), ...addition] : addition;
   },
   async apply(host, { peer_url: peerUrl }, { join, record, isToJoin }) {

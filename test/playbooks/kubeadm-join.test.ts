@@ -1,0 +1,68 @@
+// Joins on the in-memory cluster: those of older versions of kubeadm, and kills at exact moments.
+import { describe, expect, test } from 'vitest';
+import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
+import { KubernetesApi, UPLOAD } from '../../src/memory-cluster/kubeadm/objects.ts';
+import type { AtMoment } from '../../src/memory-cluster/process.ts';
+import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
+import { said } from './maintenance/watch.ts';
+
+const MIGRATION = { from: 'node003', to: 'node004' };
+
+describe('before Kubernetes 1.29, kubeadm adds a voter at once', () => {
+  const judged = ({ events }: MemoryRun): ReadonlySet<string> =>
+    new Set(JSON.stringify(events).match(/(?<="change":")add-\w+/g));
+
+  test.each([
+    ['1.28.15', 'add-voter'],
+    ['1.29.0', 'add-learner'],
+  ])('with %s the guard judges %s', async (kubernetes, change) => {
+    const cluster = await memoryCluster({ platform: 'kubeadm', voters: 3, kubernetes });
+    const run = await runOn(cluster, 'migrate-member', MIGRATION);
+    expect(said(run)).toBe('');
+    expect(judged(run)).toEqual(new Set([change]));
+    expect(cluster.healthyVoters).toHaveLength(3);
+  });
+
+  test('that costs a single member its quorum, so it must be allowed', async () => {
+    const cluster = await memoryCluster({ platform: 'kubeadm', voters: 1, kubernetes: '1.28.15' });
+    const inputs = { nodes: ['node001', 'node002', 'node003'] };
+    const refusal = said(await runOn(cluster, 'extend-to-three', inputs));
+    expect(refusal).toContain('quorum-lost');
+    expect(cluster.healthyVoters).toHaveLength(1);
+    expect(said(await runOn(cluster, 'extend-to-three', inputs, { allow: ['quorum-lost'] }))).toBe('');
+    expect(cluster.healthyVoters).toHaveLength(3);
+  });
+});
+
+describe("somebody else's upload of the certificates", () => {
+  function upload(cluster: MemoryCluster): string {
+    const api = new KubernetesApi(cluster);
+    const text = JSON.stringify({ metadata: { ownerReferences: [{ name: `bootstrap-token-${api.createToken()}` }] } });
+    api.put(UPLOAD, text);
+    return text;
+  }
+
+  async function killedAt(command: string) {
+    const cluster = await memoryCluster({ platform: 'kubeadm', voters: 3 });
+    const earlier = upload(cluster);
+    const at: AtMoment = moment =>
+      'job' in moment && JSON.stringify(moment.job).includes(command) ? 'kill' : undefined;
+    const run = await runOn(cluster, 'migrate-member', MIGRATION, { at });
+    await cluster.pass(200);
+    expect(new KubernetesApi(cluster).get(UPLOAD)).not.toBe(earlier);
+    return { cluster, earlier, run };
+  }
+
+  test.each(['upload-certs', 'kubeadm join --config'])('is put back after a kill at %s', async command => {
+    const { cluster, earlier, run } = await killedAt(command);
+    expect(said(await run.resume())).toBe('');
+    expect(new KubernetesApi(cluster).get(UPLOAD)).toBe(earlier);
+  });
+
+  test('stays if it was made after the kill', async () => {
+    const { cluster, run } = await killedAt('kubeadm join --config');
+    const later = upload(cluster);
+    expect(said(await run.resume())).toBe('');
+    expect(new KubernetesApi(cluster).get(UPLOAD)).toBe(later);
+  });
+});
