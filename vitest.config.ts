@@ -19,7 +19,7 @@ const inCi = ['test/e2e/*.test.ts', 'test/e2e/playbooks/*.test.ts'];
 const endToEndFiles: Readonly<Record<string, string[]>> = {
   ci: inCi,
   full: [...inCi, 'test/e2e/full/**/*.test.ts', ...inMemory],
-  every: ['test/e2e/playbooks/*.test.ts'],
+  every: ['test/e2e/playbooks/*.test.ts', 'test/e2e/full/kubeadm-stage.test.ts'],
   bench: ['test/e2e/bench/*.test.ts'],
 };
 

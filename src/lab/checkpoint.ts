@@ -4,13 +4,15 @@ import { type Lab, powerOff, powerOn } from './hosts.ts';
 import { must } from './machine.ts';
 import { hostPaths, type LabPaths } from './paths.ts';
 import { LabProblem } from './problem.ts';
-import { servesEtcd, waitForEtcd, waitForSsh } from './readiness.ts';
+import { servesEtcd, servesKubernetes, waitForEtcd, waitForKubernetes, waitForSsh } from './readiness.ts';
 import { mayRunEtcd, nameOption } from './record.ts';
 
 /** The description of a checkpoint, stored beside its copies. */
 interface CheckpointNote {
   /** The hosts whose etcd served then, so that a restore can wait for just them. */
   readonly serving: readonly string[];
+  /** The same for the API servers of kubeadm. */
+  readonly apiServers?: readonly string[];
 }
 
 /** Copies all disks, while all hosts are off for some seconds; then all goes on as it was. */
@@ -19,8 +21,10 @@ export async function checkpoint(lab: Lab, name: string): Promise<void> {
   const directory = join(paths.checkpoints, name);
   const partial = join(paths.checkpoints, `.${name}.partial`);
   const running = record.hosts.filter(host => host.power === 'on');
-  const serving = await hostsServing(lab);
-  const note: CheckpointNote = { serving };
+  const note: CheckpointNote = {
+    serving: await nodesWhere(lab, servesEtcd),
+    apiServers: await nodesWhere(lab, servesKubernetes),
+  };
   await powerOff(lab, running);
   try {
     await rm(partial, { recursive: true, force: true });
@@ -36,7 +40,7 @@ export async function checkpoint(lab: Lab, name: string): Promise<void> {
   } finally {
     await powerOn(lab, running);
   }
-  await waitUntilAsBefore(lab, serving);
+  await waitUntilAsBefore(lab, note);
 }
 
 /** Puts all disks back to a checkpoint and switches all hosts on; a cut cable stays cut. */
@@ -60,7 +64,7 @@ export async function restore(lab: Lab, name: string): Promise<void> {
     await copyTree(lab, join(directory, copy), original);
   }
   await powerOn(lab, record.hosts);
-  await waitUntilAsBefore(lab, note.serving);
+  await waitUntilAsBefore(lab, note);
 }
 
 /** The names of the lab's checkpoints. */
@@ -68,19 +72,18 @@ export async function checkpointNames(paths: LabPaths): Promise<string[]> {
   return (await readdir(paths.checkpoints).catch(() => [])).filter(name => !name.startsWith('.')).sort();
 }
 
-async function hostsServing(lab: Lab): Promise<string[]> {
+async function nodesWhere(lab: Lab, serves: typeof servesEtcd): Promise<string[]> {
   const nodes = lab.record.hosts.filter(host => host.power === 'on' && mayRunEtcd(lab.record, host));
-  const serving = await Promise.all(nodes.map(async host => ((await servesEtcd(lab, host)) ? [host.name] : [])));
+  const serving = await Promise.all(nodes.map(async host => ((await serves(lab, host)) ? [host.name] : [])));
   return serving.flat();
 }
 
-async function waitUntilAsBefore(lab: Lab, serving: readonly string[]): Promise<void> {
+async function waitUntilAsBefore(lab: Lab, { serving, apiServers = [] }: CheckpointNote): Promise<void> {
+  const connected = (names: readonly string[]) =>
+    lab.record.hosts.filter(host => names.includes(host.name) && !host.cut);
   await waitForSsh(lab, 60_000);
-  await waitForEtcd(
-    lab,
-    lab.record.hosts.filter(host => serving.includes(host.name) && !host.cut),
-    120_000,
-  );
+  await waitForEtcd(lab, connected(serving), 120_000);
+  await waitForKubernetes(lab, connected(apiServers), 180_000);
 }
 
 async function readNote(lab: Lab, name: string): Promise<CheckpointNote> {

@@ -64,6 +64,23 @@ export function servesEtcd(lab: Lab, host: HostRecord): Promise<boolean> {
   ]);
 }
 
+/** True if the host is a node of kubeadm whose API server is ready. */
+export async function servesKubernetes(lab: Lab, host: HostRecord): Promise<boolean> {
+  const curl = ['curl', '--fail', '--max-time', '3', '--cacert', '/etc/kubernetes/pki/ca.crt'];
+  return lab.record.kubeadm !== undefined && (await succeeds(lab, host, [...curl, `https://${host.ip}:6443/readyz`]));
+}
+
+export async function waitForKubernetes(lab: Lab, hosts: readonly HostRecord[], timeoutMs: number): Promise<void> {
+  await waitForAll(
+    lab,
+    hosts,
+    timeoutMs,
+    'serve Kubernetes',
+    host => servesKubernetes(lab, host),
+    ({ name }) => [`quorate lab exec${nameOption(lab.record.name)} ${logCommand(lab, name)}`],
+  );
+}
+
 async function succeeds(lab: Lab, host: HostRecord, argv: readonly string[]): Promise<boolean> {
   try {
     return (await runIn(lab, host, argv, { timeoutMs: 5000 })).exitCode === 0;

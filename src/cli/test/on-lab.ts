@@ -34,7 +34,8 @@ export async function playOnLab(io: Io, testCase: TestCase, stop: AbortSignal): 
   const lab = labDriver(machine, `tests-${io.random(3)}`, words => labCommand(io, words));
   try {
     const size = ['--nodes', `${nodes.length}`, '--members', `${members}`];
-    const up = await lab.lab('up', '--platform', platform, ...size, '--etcd', test.given?.etcd?.slice(0, 3) ?? '3.4');
+    const etcd = test.given?.etcd === undefined ? [] : ['--etcd', test.given.etcd.slice(0, 3)];
+    const up = await lab.lab('up', '--platform', platform, ...size, ...etcd);
     if (up.exitCode !== 0) throw new LabProblem('failed', `--lab needs a practice cluster:\n${up.stderr.trim()}`);
     const groups = Object.entries(test.given?.groups ?? {}).map(
       ([name, hosts]) => `\n[${name}]\n${hosts.join('\n')}\n`,

@@ -4,22 +4,23 @@ import { hostOf, type LabRecord, mayRunEtcd, mustReadRecord } from '../../lab/re
 import { etcdClusterOf } from '../../lab/site/traits.ts';
 import { certificateOf } from '../../lab/systemd/installation.ts';
 import { until } from '../by-hand.ts';
-import type { Stage } from '../stage.ts';
+import type { Configured, Stage } from '../stage.ts';
 import { cmsh, isActive, overlays, replaceDisk, startLearnerByHand } from './by-hand.ts';
 import { etcdctlArgv, type LabDriver, succeeded } from './driver.ts';
 import { runTasks } from './runs.ts';
 
-type Administration = Pick<Stage, 'configured' | 'stop' | 'retire' | 'enlist' | 'startLearner' | 'loseData'>;
+type Administration = Pick<
+  Stage,
+  'configured' | 'stop' | 'retire' | 'enlist' | 'startLearner' | 'loseData' | 'spoilCertificate' | 'breakApiServer'
+>;
 
 export interface LabPlatform extends Administration, Pick<Stage, 'platform' | 'backupDirectory'> {
   /** A line for bash on `node` that asks the member there. */
   etcdctl(node: string, words: string): readonly string[];
-  /** The certificate that the member shows to its peers, and its key. */
-  certificate(node: string): { readonly cert: string; readonly key: string };
   /** Has all members restarted with the flag; it does not wait for that. */
   setFlag(flag: string, value: string): Promise<unknown>;
-  /** Keeps the platform from starting etcd while `work` stops and starts it by hand. */
-  undisturbed(work: () => Promise<unknown>): Promise<void>;
+  /** Stops etcd on the node, runs a script there, and starts etcd again. */
+  whileStopped(node: string, script: string): Promise<unknown>;
 }
 
 const BCM_CERTIFICATES = '/cm/local/apps/etcd/var/etc';
@@ -41,6 +42,31 @@ async function whileBcmGivesUp(lab: LabDriver, work: () => Promise<unknown>): Pr
   succeeded(await lab.lab('fault', 'cmdaemon', 'givesUp=false'));
 }
 
+const whileUnitIsStopped = (lab: LabDriver, node: string, script: string): Promise<string> =>
+  lab.must(node, ['sh', '-c', `systemctl stop etcd; ${script}; systemctl start etcd`]);
+
+async function installWrongCertificate(
+  lab: LabDriver,
+  node: string,
+  { cert, key }: { readonly cert: string; readonly key: string },
+): Promise<void> {
+  const request = 'openssl req -x509 -newkey rsa:2048 -nodes -days 1 -subj /CN=wrong';
+  await lab.must(node, ['sh', '-ec', `${request} -keyout ${key} -out ${cert}; systemctl restart --no-block etcd`]);
+}
+
+async function breakHeadApiServer(lab: LabDriver, how: 'hangs' | 'stopped'): Promise<void> {
+  const command = how === 'hangs' ? ['pkill', '-STOP', '-x'] : ['systemctl', 'stop'];
+  await lab.must('headnode', [...command, 'kube-apiserver']);
+}
+
+/** Returns the connected nodes on which the command succeeds. */
+export async function configuredWhere(lab: LabDriver, argv: readonly string[]): Promise<Configured> {
+  const record = await mustReadRecord(lab.paths, lab.name);
+  const nodes = record.hosts.filter(host => mayRunEtcd(record, host) && !host.cut).map(({ name }) => name);
+  const answers = await Promise.all(nodes.map(node => lab.exec(node, argv)));
+  return { members: nodes.filter((_, i) => answers[i]?.exitCode === 0), learners: [] };
+}
+
 export function bcmOnLab(lab: LabDriver, { site, members }: LabRecord): LabPlatform {
   const inOverlay = (commands: string): Promise<string> =>
     cmsh(lab, `configurationoverlay; use ${etcdClusterOf(site)}-etcd; ${commands}; commit`);
@@ -48,9 +74,14 @@ export function bcmOnLab(lab: LabDriver, { site, members }: LabRecord): LabPlatf
     platform: 'bcm',
     backupDirectory: '/cm/shared/backup/etcd',
     etcdctl: (_, words) => etcdctlArgv(words),
-    certificate: () => ({ cert: `${BCM_CERTIFICATES}/member.pem`, key: `${BCM_CERTIFICATES}/member.key` }),
+    breakApiServer: how => breakHeadApiServer(lab, how),
+    spoilCertificate: node =>
+      installWrongCertificate(lab, node, {
+        cert: `${BCM_CERTIFICATES}/member.pem`,
+        key: `${BCM_CERTIFICATES}/member.key`,
+      }),
     setFlag: (flag, value) => inOverlay(`roles; use etcd::host; append options "--${flag}=${value}"`),
-    undisturbed: work => whileBcmGivesUp(lab, work),
+    whileStopped: (node, script) => whileBcmGivesUp(lab, () => whileUnitIsStopped(lab, node, script)),
     configured: () => overlays(lab),
     stop: (...nodes) => stopForGood(lab, nodes),
     async retire(node) {
@@ -66,9 +97,6 @@ export function bcmOnLab(lab: LabDriver, { site, members }: LabRecord): LabPlatf
 /** For the installation `environment`. */
 export function systemdOnLab(lab: LabDriver, record: LabRecord): LabPlatform {
   const sh = async (node: string, script: string): Promise<void> => void (await lab.must(node, ['sh', '-ec', script]));
-  const nodes = record.hosts.filter(host => mayRunEtcd(record, host)).map(({ name }) => name);
-  const isEnabled = async (node: string): Promise<boolean> =>
-    (await lab.exec(node, ['systemctl', 'is-enabled', 'etcd'])).exitCode === 0;
   return {
     platform: 'systemd',
     backupDirectory: '/var/backups/etcd',
@@ -80,20 +108,15 @@ export function systemdOnLab(lab: LabDriver, record: LabRecord): LabPlatform {
         `etcdctl --endpoints=${clientUrlOf(record, host)} ${tlsOptions(record, host).join(' ')} ${words}`,
       ];
     },
-    certificate: node => certificateOf('member', node),
+    breakApiServer: how => breakHeadApiServer(lab, how),
+    spoilCertificate: node => installWrongCertificate(lab, node, certificateOf('member', node)),
     setFlag(flag, value) {
       const variable = `ETCD_${flag.toUpperCase().replaceAll('-', '_')}=${value}`;
       const script = `echo ${variable} >> /etc/etcd.env; systemctl restart --no-block etcd`;
       return Promise.all(record.members.map(node => sh(node, script)));
     },
-    undisturbed: async work => void (await work()),
-    async configured() {
-      const [now, enabled] = await Promise.all([
-        mustReadRecord(lab.paths, lab.name),
-        Promise.all(nodes.map(isEnabled)),
-      ]);
-      return { members: nodes.filter((node, i) => enabled[i] && !hostOf(now, node).cut), learners: [] };
-    },
+    whileStopped: (node, script) => whileUnitIsStopped(lab, node, script),
+    configured: () => configuredWhere(lab, ['systemctl', 'is-enabled', 'etcd']),
     stop: async (...stopped) => void (await Promise.all(stopped.map(node => sh(node, 'systemctl stop etcd')))),
     retire: node => sh(node, 'systemctl disable --now etcd'),
     enlist: node => sh(node, 'systemctl enable --now --no-block etcd'),

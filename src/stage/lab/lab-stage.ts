@@ -2,12 +2,13 @@
 import type { PlatformName } from '../../core/cluster.ts';
 import type { FindingKind } from '../../diagnosis/finding.ts';
 import type { StatusReport } from '../../diagnosis/report.ts';
-import { mustReadRecord } from '../../lab/record.ts';
+import { type LabRecord, mustReadRecord } from '../../lab/record.ts';
 import { until, untilServing } from '../by-hand.ts';
 import { type Ended, type Inputs, node as nodeNumber, type Stage } from '../stage.ts';
 import { addressOf } from './by-hand.ts';
 import { type LabDriver, succeeded } from './driver.ts';
-import { bcmOnLab, systemdOnLab } from './lab-platforms.ts';
+import { kubeadmOnLab } from './kubeadm.ts';
+import { bcmOnLab, type LabPlatform, systemdOnLab } from './lab-platforms.ts';
 import { runPlaybook } from './runs.ts';
 
 export interface LabStage extends Stage {
@@ -18,7 +19,7 @@ export interface LabStage extends Stage {
   fault(...words: readonly string[]): Promise<void>;
 }
 
-export const LAB_PLATFORMS: readonly PlatformName[] = ['bcm', 'systemd'];
+export const LAB_PLATFORMS: readonly PlatformName[] = ['bcm', 'systemd', 'kubeadm'];
 
 const DATA = '/var/lib/etcd';
 const GOOD_VALUE = 'AAAABBBBCCCC';
@@ -51,16 +52,18 @@ async function type(lab: LabDriver, command: string): Promise<Ended> {
   return { exitCode, said: exitCode === 0 ? '' : `${stdout}${stderr}` };
 }
 
+async function platformOn(lab: LabDriver, record: LabRecord): Promise<LabPlatform> {
+  if (record.kubeadm) return await kubeadmOnLab(lab, record);
+  return record.systemd ? systemdOnLab(lab, record) : bcmOnLab(lab, record);
+}
+
 export async function labStage(lab: LabDriver): Promise<LabStage> {
   const record = await mustReadRecord(lab.paths, lab.name);
-  const { certificate, setFlag, undisturbed, etcdctl, ...platform } = (record.systemd ? systemdOnLab : bcmOnLab)(
-    lab,
-    record,
-  );
+  const { setFlag, whileStopped, etcdctl, ...platform } = await platformOn(lab, record);
   const sh = (host: string, script: string): Promise<string> => lab.must(host, ['bash', '-c', script]);
   const fault = async (...words: readonly string[]): Promise<void> => void succeeded(await lab.lab('fault', ...words));
   /** Unlike the fault `kill-etcd`, it does not mind if no etcd runs. */
-  const kill = (node: string): Promise<unknown> => lab.exec(node, ['systemctl', 'kill', '--signal=KILL', 'etcd']);
+  const kill = (node: string): Promise<unknown> => lab.exec(node, ['pkill', '-KILL', '-x', 'etcd']);
 
   const stage: LabStage = {
     ...platform,
@@ -82,7 +85,7 @@ export async function labStage(lab: LabDriver): Promise<LabStage> {
       await lab.must(host, ['sh', '-c', 'mkdir -p "$(dirname "$1")" && cat > "$1"', 'sh', path], text);
     },
     etcdctl: (node, words) => lab.exec(node, etcdctl(node, words.join(' '))),
-    launchOf: node => sh(node, 'cd /proc/$(systemctl show -p MainPID etcd | cut -d= -f2) && cat cmdline environ; true'),
+    launchOf: node => sh(node, 'pid=$(pgrep -ox etcd) && cd /proc/$pid && cat cmdline environ; true'),
     async compareData(advice) {
       const [compare = 'true'] = /diff -a <\(.*\)(?=\. Then)/.exec(advice) ?? [];
       const { stdout } = await lab.exec('headnode', ['bash', '--login', '-c', `module load etcd; ${compare}`]);
@@ -111,7 +114,7 @@ export async function labStage(lab: LabDriver): Promise<LabStage> {
         'dd if=/dev/zero of=$db bs=4096 seek=2 count=$(($(stat -c %s $db) / 4096 - 2)) conv=notrunc status=none';
       const scripts = {
         log: `for f in ${DATA}/member/wal/*.wal; do head -c 4096 /dev/urandom > $f; done`,
-        database: `systemctl kill --signal=STOP etcd; db=${DATA}/member/snap/db; ${zero}`,
+        database: `pkill -STOP -x etcd; db=${DATA}/member/snap/db; ${zero}`,
       };
       await sh(node, scripts[part]);
       await kill(node);
@@ -124,20 +127,13 @@ export async function labStage(lab: LabDriver): Promise<LabStage> {
       succeeded(await stage.etcdctl(node, ['put', 'odd', GOOD_VALUE]));
       // etcd writes its database every 100 ms. The file keeps its owner.
       const spoil = `sed -i s/${GOOD_VALUE}/${SPOILT_VALUE}/g ${DATA}/member/snap/db`;
-      await undisturbed(() => sh(node, `sleep 1; systemctl stop etcd; ${spoil}; systemctl start etcd`));
-    },
-    async spoilCertificate(node) {
-      const { cert, key } = certificate(node);
-      const request = 'openssl req -x509 -newkey rsa:2048 -nodes -days 1 -subj /CN=wrong';
-      await sh(node, `${request} -keyout ${key} -out ${cert} 2>/dev/null && systemctl restart --no-block etcd`);
+      await lab.pause(1);
+      await whileStopped(node, spoil);
     },
     async fillHistory() {
       const put = etcdctl(nodeNumber(1), 'put filling');
       for (let i = 0; i < 20; i += 1)
         if ((await lab.exec(nodeNumber(1), put, 'x'.repeat(2 ** 20))).exitCode !== 0) return;
-    },
-    async breakApiServer(how) {
-      await sh('headnode', how === 'hangs' ? 'kill -STOP $(pgrep -x kube-apiserver)' : 'systemctl stop kube-apiserver');
     },
     installLaterEtcd: async () => void succeeded(await lab.lab('install-etcd', '3.5')),
   };
