@@ -4,7 +4,8 @@ import { siteMissing } from '../test/support/site.ts';
 import { compareGuards } from './guards.ts';
 import { compareLint } from './lint.ts';
 import { measureLongRun } from './long-run.ts';
-import { compareProcedures, restores } from './procedures.ts';
+import { kubeadm, systemd } from './procedures/platforms.ts';
+import { compareProcedures, kubeadmProcedures, procedures, restores } from './procedures.ts';
 import { compareGateways, compareManyHosts, compareRuns } from './run.ts';
 import { compareStatus } from './status.ts';
 
@@ -13,6 +14,8 @@ const parts = new Map<string, (scratch: string, alone: boolean) => Promise<void>
   ['large', () => compareProcedures([2000])],
   ['restores', () => compareProcedures([200], restores)],
   ['large-restores', () => compareProcedures([2000], restores)],
+  ['systemd', () => compareProcedures([200], procedures, systemd)],
+  ['kubeadm', () => compareProcedures([200], kubeadmProcedures, kubeadm)],
   ['status', compareStatus],
   ['runs', compareRuns],
   ['lint', compareLint],

@@ -1,6 +1,8 @@
-// The main procedures on BCM's practice cluster, with a client writing, beside a script that only types their commands.
+// The main procedures on the practice cluster, with a client writing, beside a script that only types their commands.
+import { CURRENT_ETCD } from '../src/lab/image/files.ts';
 import { printHead, printRow, ratio, seconds } from './compare-times.ts';
 import { Practice } from './practice.ts';
+import { type BenchPlatform, bcm } from './procedures/platforms.ts';
 import { measure, type Trial } from './procedures/trial.ts';
 
 const HERE = '/opt/quorate/bench/procedures';
@@ -12,15 +14,26 @@ interface Procedure {
   readonly variant?: string;
   /** The checkpoint that it starts from. */
   readonly from: 'one' | 'three';
-  /** Nodes that get a new, empty disk first. */
+  /** Its name in the script, if that is another. */
+  readonly script?: string;
+  /** A node that is switched off first. */
+  readonly dead?: string;
+  /** Nodes that lose their data first. */
   readonly wiped: readonly string[];
   readonly options: readonly string[];
 }
 
 const extend: Procedure = { name: 'extend-to-three', from: 'one', wiped: [], options: ['-e', NODES] };
 const RESTORE = ['-e', NODES, '-e', `snapshot=${SNAPSHOT}`, '--allow', 'quorum-lost,newer-data'];
+const replace: Procedure = {
+  name: 'replace-failed-member',
+  from: 'three',
+  wiped: ['node003'],
+  options: ['-e', 'node=node003'],
+};
+const restore: Procedure = { name: 'restore-cluster', from: 'three', wiped: ['node002', 'node003'], options: RESTORE };
 export const restores: readonly Procedure[] = [
-  { name: 'restore-cluster', from: 'three', wiped: ['node002', 'node003'], options: RESTORE },
+  restore,
   {
     name: 'restore-cluster',
     variant: 'despite a quorum',
@@ -32,12 +45,24 @@ export const restores: readonly Procedure[] = [
 export const procedures: readonly Procedure[] = [
   extend,
   { name: 'snapshot', from: 'three', wiped: [], options: [] },
-  { name: 'replace-failed-member', from: 'three', wiped: ['node003'], options: ['-e', 'node=node003'] },
+  replace,
   ...restores,
+];
+export const kubeadmProcedures: readonly Procedure[] = [
+  replace,
+  {
+    ...replace,
+    variant: 'by a new node',
+    script: 'replace-node',
+    dead: 'node003',
+    wiped: [],
+    options: [...replace.options, '-e', 'replacement=node004'],
+  },
+  restore,
 ];
 
 /** On an empty database only `extend-to-three` is measured. */
-export async function compareProcedures(sizes: readonly number[], chosen = procedures): Promise<void> {
+export async function compareProcedures(sizes: readonly number[], chosen = procedures, platform = bcm): Promise<void> {
   printHead(
     'procedure',
     'database',
@@ -48,43 +73,51 @@ export async function compareProcedures(sizes: readonly number[], chosen = proce
     'memory',
   );
   for (const megabytes of sizes) {
-    await using practice = await Practice.up('bench-procedures', '--nodes', '3');
-    await prepare(practice, megabytes);
+    const size = ['--nodes', `${platform.nodes}`, '--members', `${platform.members}`];
+    await using practice = await Practice.up(`bench-${platform.name}`, '--platform', platform.name, ...size);
+    await prepare(practice, platform, megabytes);
     for (const procedure of megabytes === 0 ? [extend] : chosen) {
-      const floor = await play(practice, procedure, 'floor');
-      printResult(procedure, megabytes, floor, await play(practice, procedure, 'quorate'));
+      const floor = await play(practice, platform, procedure, 'floor');
+      printResult(procedure, megabytes, floor, await play(practice, platform, procedure, 'quorate'));
     }
   }
 }
 
+const floorOf = ({ name }: BenchPlatform, procedure: string): readonly string[] => [
+  'bash',
+  `${HERE}/floor/${name}.sh`,
+  procedure,
+  SNAPSHOT,
+];
+
 /** Makes the checkpoints. */
-export async function prepare(practice: Practice, megabytes: number): Promise<void> {
+export async function prepare(practice: Practice, platform: BenchPlatform, megabytes: number): Promise<void> {
   if (megabytes > 1000) await practice.on('headnode', 'quorate', 'run', 'raise-quota', '--yes');
-  await practice.on('headnode', '/opt/quorate-node', `${HERE}/fill.ts`, `${megabytes}`);
-  await practice.lab('checkpoint', 'one');
-  if (megabytes === 0) return;
-  await practice.on('headnode', 'bash', `${HERE}/floor.sh`, extend.name);
-  await practice.on('headnode', 'sh', '-c', `mv $(ls -t /cm/shared/backup/etcd/etcd-* | head -1) ${SNAPSHOT}`);
+  await practice.on('headnode', '/opt/quorate-node', `${HERE}/fill.ts`, `${megabytes}`, ...platform.clientFiles);
+  if (platform.members === 1) {
+    await practice.lab('checkpoint', 'one');
+    if (megabytes === 0) return;
+    await practice.on('headnode', ...floorOf(platform, extend.name));
+  }
+  const [authority, cert, key] = platform.clientFiles;
+  const access = ['--endpoints=https://10.141.0.1:2379', `--cacert=${authority}`, `--cert=${cert}`, `--key=${key}`];
+  await practice.on('headnode', `${CURRENT_ETCD}/bin/etcdctl`, ...access, 'snapshot', 'save', SNAPSHOT);
   await practice.lab('checkpoint', 'three');
 }
 
 export async function play(
   practice: Practice,
-  { name, from, wiped, options }: Procedure,
+  platform: BenchPlatform,
+  { name, script = name, from, dead, wiped, options }: Procedure,
   by: 'floor' | 'quorate',
 ): Promise<Trial> {
   await practice.lab('restore', from);
   await practice.lab('writer', 'start');
-  // With their role, two empty nodes of three would form a cluster of their own.
-  const leave = `configurationoverlay; use kube-default-etcd; removefrom nodes ${wiped.join(' ')}; commit`;
-  if (wiped.length > 1) await practice.on('headnode', 'cmsh', '-c', leave);
-  for (const node of wiped) await practice.lab('fault', 'wipe', node);
-  for (const node of wiped) await practice.lab('fault', 'power-on', node);
+  await platform.loseData(practice, wiped);
+  if (dead !== undefined) await practice.lab('fault', 'power-off', dead);
   await practice.settle();
-  return await measure(
-    practice,
-    by === 'floor' ? ['bash', `${HERE}/floor.sh`, name, SNAPSHOT] : ['quorate', 'run', name, ...options, '--yes'],
-  );
+  const command = by === 'floor' ? floorOf(platform, script) : ['quorate', 'run', name, ...options, '--yes'];
+  return await measure(practice, platform, command);
 }
 
 function printResult({ name, variant = '' }: Procedure, megabytes: number, floor: Trial, run: Trial): void {

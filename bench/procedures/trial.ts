@@ -1,5 +1,6 @@
 // One run of a procedure with a client writing, measured on the head node.
 import type { Practice } from '../practice.ts';
+import type { BenchPlatform } from './platforms.ts';
 
 export interface Trial {
   readonly totalMs: number;
@@ -20,18 +21,12 @@ if failed:
 print(start * 1000, time.time() * 1000, resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss * 1024)`;
 
 /** Throws if the command fails. The writer must be running. */
-export async function measure(practice: Practice, command: readonly string[]): Promise<Trial> {
+export async function measure(practice: Practice, platform: BenchPlatform, command: readonly string[]): Promise<Trial> {
   const measured = await practice.on('headnode', 'python3', '-c', MEASURE, ...command);
   const [startMs = 0, endMs = 0, peakBytes = 0] = measured.split(' ').map(Number);
   await practice.lab('writer', 'stop');
   const written = timesIn(await practice.on('headnode', 'cat', '/var/lib/quorate-writer/acknowledged'));
-  const log = await practice.on(
-    'node001',
-    'journalctl',
-    '--unit=etcd',
-    '--output=short-unix',
-    '--grep=switched to configuration',
-  );
+  const log = await practice.on('node001', 'sh', '-c', platform.configurationLog);
   // A member that restarts prints its earlier configurations again.
   const promoted = timesIn(
     log
