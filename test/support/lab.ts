@@ -5,6 +5,8 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { withEtcd } from '../../src/lab/image/etcd.ts';
 import { ensureImage } from '../../src/lab/image/image.ts';
+import type { KubeadmInstallation } from '../../src/lab/kubeadm/layout.ts';
+import { ensureInstallation } from '../../src/lab/kubeadm/programs.ts';
 import { thisMachine } from '../../src/lab/machine.ts';
 import { labRequirements } from '../../src/lab/requirements.ts';
 import { etcdctlArgv, type LabDriver, labDriver, succeeded, withEtcdctl } from '../../src/stage/lab/driver.ts';
@@ -54,9 +56,16 @@ export function labNamed(name: string): TestLab {
   return { ...labDriver(machine, name, words => quorate(['lab', ...words])), runWords: quickly };
 }
 
+const imageWithEtcd35 = async () => await withEtcd(machine, 'tests', await ensureImage(machine, 'tests'), '3.5');
+
+/** The programs and the container images of a control plane. */
+export async function kubeadmInstallation(): Promise<KubeadmInstallation> {
+  return await ensureInstallation(machine, 'tests', await imageWithEtcd35());
+}
+
 /** The folder with the programs of etcd 3.5, which are fetched unless a lab has needed them before. */
 export async function programsOfEtcd35(): Promise<string> {
-  const { etcdPrograms } = await withEtcd(machine, 'tests', await ensureImage(machine, 'tests'), '3.5');
+  const { etcdPrograms } = await imageWithEtcd35();
   return `${etcdPrograms}/bin`;
 }
 
@@ -92,7 +101,7 @@ export function withLab(name: string, ...upOptions: string[]): TestLab {
     if (missing.length > 0) throw new Error(`the practice cluster lacks ${missing.map(one => one.what).join(', ')}`);
     if (!existsSync(`${projectRoot}/dist/cmdaemon.js`)) throw new Error('dist/ is not built: npm run build');
     await startLab(lab, upOptions);
-  });
+  }, 900_000);
   afterAll(async () => {
     await lab.lab('down');
   });

@@ -1,0 +1,80 @@
+// The manual's pages about backups and a lost quorum, on a real control plane of kubeadm. The tests build on each other.
+import { copyFile, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import type { StatusReport } from '../../../src/diagnosis/report.ts';
+import { nodesUpTo } from '../../../src/stage/stage.ts';
+import { configMapsAt, describeWithKubernetes, whileCreating } from '../../support/kubeadm-lab.ts';
+import { projectRoot, succeeded, withLab } from '../../support/lab.ts';
+import { runTasks } from '../../support/runs.ts';
+import { votersAt } from '../../support/systemd-lab.ts';
+
+const NODES = nodesUpTo(3);
+const FOLDER = '/var/backups/etcd';
+
+/** Returns the first block of commands on a page of the manual that contains `word`. */
+async function written(page: string, word: string): Promise<string> {
+  const text = await readFile(`${projectRoot}/docs/operate/${page}.md`, 'utf8');
+  const blocks = [...text.matchAll(/^```\w*\n(.*?)\n```$/gms)].map(([, commands = '']) => commands);
+  return blocks.find(block => block.includes(word)) ?? expect.unreachable(word);
+}
+
+describeWithKubernetes('backups and restores under kubeadm', () => {
+  const lab = withLab('e2e-kubeadm-backups', '--platform', 'kubeadm', '--nodes', '5', '--members', '3');
+  const type = (commands: string, host = 'headnode') => lab.must(host, ['bash', '--login', '-ec', commands]);
+  /** `--yes` stands for the answer to the confirmation prompt. */
+  const confirm = (command: string) => type(`${command} --yes`);
+  const status = async (): Promise<StatusReport> => JSON.parse(await type('quorate status --json || true'));
+
+  test('the schedule takes snapshots that can be restored, also while a member is down', async () => {
+    await type(await written('backups', 'every=12'));
+    const { snapshotSchedule: schedule } = await status();
+    expect(schedule).toMatchObject({ keep: 14, isActive: true, missingOn: [] });
+    const counts = () =>
+      Promise.all(NODES.map(async node => Number(await type(`ls ${FOLDER}/*.history | wc -l`, node))));
+    const [first = 0, second = 0, third = 0] = await counts();
+    const stop = '{ etcd_pod: { state: stopped }, delegate_to: node002 }';
+    await runTasks(lab, ['{ etcd_move_leader: { away_from: node002 } }', stop]);
+    expect((await status()).quorumStatus).toMatchObject({ voters: 3, healthy: 2 });
+    for (const node of NODES) await type(`systemctl start ${schedule?.unit}`, node);
+    expect(await counts()).toEqual([first + 1, second, third + 1]);
+    expect(await type('quorate run test-restore')).toMatch(/can be restored.*configmaps \d+/s);
+    expect(await type('quorate snapshots --verify')).toContain(FOLDER);
+    await whileCreating(lab, NODES, async () => confirm(await written('lost-quorum', 'start-member')));
+  });
+
+  test('a copy leaves the site encrypted, and comes back', async () => {
+    for (const program of ['age', 'age-keygen', 'rclone'])
+      await copyFile(`/usr/bin/${program}`, join(lab.paths.shared, program));
+    const install = 'cp /cm/shared/{age,age-keygen,rclone} /usr/local/bin';
+    for (const host of ['headnode', ...NODES])
+      await type(`${install}; rclone config create offsite alias remote=/cm/shared/offsite`, host);
+    const [prepare = '', schedule = ''] = (await written('backups', 'age-keygen')).split(/^(?=quorate run)/m);
+    await type(prepare);
+    await type(await written('kubeadm', 'etcd-offsite'));
+    await type(schedule);
+    for (const node of NODES) await type(`rm ${FOLDER}/etcd-*[0-9]`, node);
+    const wayBack = (await written('backups', 'rclone cat')).replaceAll('/cm/shared/backup/etcd', FOLDER);
+    expect(await type(wayBack)).toContain('can be restored');
+  });
+
+  test('two nodes are lost, and the runbook restores the cluster with all objects', async () => {
+    const before = await configMapsAt(lab, 'node001');
+    for (const node of ['node002', 'node003']) succeeded(await lab.lab('fault', 'power-off', node));
+    expect(await type(`${await written('lost-quorum', 'status')} || true`)).toMatch(/no\s+quorum/);
+    expect((await status()).members.map(({ role }) => role)).toEqual(['voter', 'voter', 'voter']);
+
+    const saved = await confirm(await written('lost-quorum', 'snapshot-without-quorum'));
+    const [snapshot = ''] = /\/\S+\/etcd-\S+-\d{14}/.exec(saved) ?? [];
+    const restore = async (page: string) => confirm((await written(page, 'snapshot=FILE')).replace('FILE', snapshot));
+    await expect(restore('lost-quorum')).rejects.toThrow('node004 is not a control-plane node');
+    await restore('kubeadm');
+    expect(await votersAt(lab, 'node001')).toEqual(['node001']);
+    expect(await configMapsAt(lab, 'node001')).toEqual(before);
+  });
+
+  test('new nodes join the restored cluster', async () => {
+    const extend = await written('kubeadm', 'extend-to-three');
+    await whileCreating(lab, ['node001', 'node004', 'node005'], () => confirm(extend));
+  });
+});
