@@ -11,7 +11,7 @@ const fixtures = 'test/compatibility/*releases/**';
 /** They run a sample of their combinations as unit tests, and all of them in `npm run e2e:full`. */
 const inMemory = [
   'test/playbooks/maintenance/{certificates,kills}.test.ts',
-  'test/playbooks/{platforms,resume}.test.ts',
+  'test/playbooks/{platforms,restore-outage,resume,shipped-tests}.test.ts',
   'test/diagnosis/pairs.test.ts',
 ];
 const inCi = ['test/e2e/*.test.ts', 'test/e2e/playbooks/*.test.ts'];

@@ -16,7 +16,7 @@ interface Procedure {
   readonly from: 'one' | 'three';
   /** Its name in the script, if that is another. */
   readonly script?: string;
-  /** A node that is switched off first. */
+  /** A node that is switched off first. node004 takes its place. */
   readonly dead?: string;
   /** Nodes that lose their data first. */
   readonly wiped: readonly string[];
@@ -117,7 +117,7 @@ export async function play(
   if (dead !== undefined) await practice.lab('fault', 'power-off', dead);
   await practice.settle();
   const command = by === 'floor' ? floorOf(platform, script) : ['quorate', 'run', name, ...options, '--yes'];
-  return await measure(practice, platform, command);
+  return await measure(practice, platform, command, dead === undefined ? 'node003' : 'node004');
 }
 
 function printResult({ name, variant = '' }: Procedure, megabytes: number, floor: Trial, run: Trial): void {

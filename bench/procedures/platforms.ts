@@ -11,13 +11,12 @@ export interface BenchPlatform {
   readonly members: 1 | 3;
   /** The authority, the certificate and the key of a client on the head node. */
   readonly clientFiles: readonly string[];
-  /** A script that prints the lines of etcd's log about changes of members, each after its time in seconds. */
-  readonly configurationLog: string;
+  /** A script that prints the lines of etcd's log that contain `$1`, each after its time in seconds. */
+  readonly searchLog: string;
   loseData(practice: Practice, nodes: readonly string[]): Promise<void>;
 }
 
-const SWITCHED = "'switched to configuration'";
-const IN_JOURNAL = `journalctl --unit=etcd --output=short-unix --grep=${SWITCHED}`;
+const IN_JOURNAL = 'journalctl --unit=etcd --output=short-unix --grep="$1"';
 
 const deletingDataAfter =
   (stop: string): BenchPlatform['loseData'] =>
@@ -32,7 +31,7 @@ export const bcm: BenchPlatform = {
   clientFiles: ['etcdca-kube-default.pem', 'client.pem', 'client.key'].map(
     name => `/cm/local/apps/etcd/var/etc/${name}`,
   ),
-  configurationLog: IN_JOURNAL,
+  searchLog: IN_JOURNAL,
   async loseData(practice, nodes) {
     // With their role, two empty nodes of three would form a cluster of their own.
     const leave = `configurationoverlay; use kube-default-etcd; removefrom nodes ${nodes.join(' ')}; commit`;
@@ -49,7 +48,7 @@ export const systemd: BenchPlatform = {
   nodes: 3,
   members: 1,
   clientFiles: [AUTHORITY.cert, ADMIN.cert, ADMIN.key],
-  configurationLog: IN_JOURNAL,
+  searchLog: IN_JOURNAL,
   loseData: deletingDataAfter('systemctl stop etcd'),
 };
 
@@ -58,6 +57,6 @@ export const kubeadm: BenchPlatform = {
   nodes: 4,
   members: 3,
   clientFiles: [ETCD_CLIENT.cacert, ETCD_CLIENT.cert, ETCD_CLIENT.key],
-  configurationLog: `grep -h ${SWITCHED} ${POD_LOGS} | sort | while read -r time text; do echo "$(date -d "$time" +%s.%N) $text"; done`,
+  searchLog: `grep -h "$1" ${POD_LOGS} | sort | while read -r time text; do echo "$(date -d "$time" +%s.%N) $text"; done`,
   loseData: deletingDataAfter(`mv ${ETCD_MANIFEST} ${STOPPED_ETCD_MANIFEST}; while pgrep -x etcd; do sleep 0.2; done`),
 };

@@ -4,7 +4,7 @@ import type { BenchPlatform } from './platforms.ts';
 
 export interface Trial {
   readonly totalMs: number;
-  /** Until the last change of the voters: for a replacement, the time at fault tolerance 0. */
+  /** Until the third voter is promoted and serves, after its last restart: for a replacement, the time at fault tolerance 0. */
   readonly untilVoterMs: number;
   readonly longestPauseMs: number;
   /** The peak resident memory of the largest process. */
@@ -21,12 +21,19 @@ if failed:
 print(start * 1000, time.time() * 1000, resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss * 1024)`;
 
 /** Throws if the command fails. The writer must be running. */
-export async function measure(practice: Practice, platform: BenchPlatform, command: readonly string[]): Promise<Trial> {
+export async function measure(
+  practice: Practice,
+  platform: BenchPlatform,
+  command: readonly string[],
+  thirdNode: string,
+): Promise<Trial> {
   const measured = await practice.on('headnode', 'python3', '-c', MEASURE, ...command);
   const [startMs = 0, endMs = 0, peakBytes = 0] = measured.split(' ').map(Number);
   await practice.lab('writer', 'stop');
   const written = timesIn(await practice.on('headnode', 'cat', '/var/lib/quorate-writer/acknowledged'));
-  const log = await practice.on('node001', 'sh', '-c', platform.configurationLog);
+  const search = (node: string, text: string) => practice.on(node, 'sh', '-c', platform.searchLog, 'search', text);
+  const log = await search('node001', 'switched to configuration');
+  const serving = timesIn(await search(thirdNode, 'ready to serve client requests'));
   // A member that restarts prints its earlier configurations again.
   const promoted = timesIn(
     log
@@ -36,7 +43,7 @@ export async function measure(practice: Practice, platform: BenchPlatform, comma
   );
   return {
     totalMs: endMs - startMs,
-    untilVoterMs: (promoted.at(-1) ?? Number.NaN) * 1000 - startMs,
+    untilVoterMs: Math.max(promoted.at(-1) ?? Number.NaN, ...serving) * 1000 - startMs,
     longestPauseMs: longestGap([startMs, ...written.filter(ms => ms > startMs && ms < endMs), endMs]),
     peakBytes,
   };
