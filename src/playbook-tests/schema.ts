@@ -43,7 +43,10 @@ const given = object(
       Type.Integer({ minimum: 0, maximum: 6, description: 'The number of further hosts without etcd; by default 0.' }),
     ),
     etcd: optional(
-      Type.String({ pattern: '^3\\.[4-6]\\.\\d+$', description: 'The version of etcd; by default 3.4.23.' }),
+      Type.String({
+        pattern: '^3\\.[4-6]\\.\\d+$',
+        description: 'The version of etcd; by default 3.4.23, and under kubeadm 3.5.24.',
+      }),
     ),
     groups: optional(byName(texts(), 'Further groups of the inventory, with their hosts.')),
     files: optional(byName(text(), 'Files that all nodes have, by their absolute paths.')),

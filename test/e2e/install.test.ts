@@ -1,9 +1,10 @@
 // quorate as npm installs it from a clean clone, with the machine's own Node and npm. One route runs in CI, all in `npm run e2e:full`.
-import { cp, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises';
+import { chmod, cp, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
 import { describeOnLab, full, projectRoot, testInFull } from '../support/lab.ts';
 
 interface Route {
@@ -15,6 +16,7 @@ interface Route {
 }
 
 const [ofReadme = 'false'] = /^npm install .*/m.exec(await readFile(join(projectRoot, 'README.md'), 'utf8')) ?? [];
+const NOBODY = 65_534;
 const IN_PROJECT = 'node_modules/.bin/quorate';
 const routes: readonly Route[] = [
   {
@@ -89,6 +91,23 @@ describe.each(full ? routes : routes.slice(0, 1))('installed $title', ({ command
     expect((await quorate('lint', 'first.yml')).all).toContain('1 file checked: 0 errors');
     await quorate('run', 'first.yml');
     expect(await readFile(join(place, 'said'), 'utf8')).toBe('hello\n');
+  });
+
+  test('the CI job of the manual runs without root, on what `new playbook` writes', async () => {
+    const page = await readFile(join(projectRoot, 'docs/lint/ci.md'), 'utf8');
+    const { script, artifacts } = parse(/<!-- job -->\n```yaml\n(.*?)```/s.exec(page)?.[1] ?? '').playbooks;
+    const home = await mkdtemp(join(folder, 'home-'));
+    const isRoot = process.getuid?.() === 0;
+    for (const path of [folder, place]) await chmod(path, 0o755);
+    if (isRoot) await execa('chown', [`${NOBODY}`, home]);
+    const asUser = execa(isRoot ? { uid: NOBODY, gid: NOBODY } : {});
+    const { stdout } = await asUser('/bin/sh', ['-ec', ['quorate new playbook restart', ...script].join('\n')], {
+      cwd: home,
+      extendEnv: false,
+      env: { PATH: `${dirname(join(place, program))}:/usr/bin:/bin`, HOME: home },
+    });
+    expect(stdout).toMatch(/3 files checked: 0 errors, 0 warnings[\s\S]*3 tests: 3 passed/);
+    expect(await readFile(join(home, artifacts.reports.junit), 'utf8')).toContain('tests="3" failures="0"');
   });
 
   if (!full) return;

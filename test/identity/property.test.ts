@@ -60,9 +60,10 @@ async function restoreBesideOldMembers({ cluster, nodes: [kept, ...lost], precio
 /** The same snapshot is restored again after a further write, which only `--allow newer-data` may discard. */
 async function restoreTwice({ cluster, precious, typeRun }: Trial) {
   const inputs = { nodes: VOTERS.join(), snapshot: saveSnapshot(cluster), despite_quorum: true };
-  await typeRun('restore-cluster', inputs, ['quorum-lost', 'unseen']);
+  const first = await typeRun('restore-cluster', inputs, ['quorum-lost', 'unseen']);
   if (cluster.write()) precious.push(...cluster.acknowledged.slice(-1));
-  await typeRun('restore-cluster', inputs, ['quorum-lost', 'unseen']);
+  const second = await typeRun('restore-cluster', inputs, ['quorum-lost', 'unseen']);
+  if (first?.outcome === 'done') expect(second?.error?.message).toContain('--allow newer-data');
 }
 
 /** Events that leave all data where they are. Any of them can come before one of `BLOWS`. */

@@ -9,34 +9,34 @@ export type MemberCount = 1 | 2 | 3 | 5;
 export interface Scenario {
   readonly playbook: string;
   /** Tells it from other scenarios of the playbook with as many members. */
-  readonly variant?: string;
+  readonly variant?: string | undefined;
   /** How many voters the cluster has at first. */
   readonly members: MemberCount;
   /** The platforms that have the playbook and can be in this state; default `MANAGED`. */
   readonly platforms?: readonly PlatformName[];
   /** Of etcd, if it matters. */
-  readonly version?: string;
+  readonly version?: string | undefined;
   /** Without BCM, only the in-memory cluster has an API server, and only if this is set. */
   readonly apiServer?: boolean;
   /** Brings the healthy cluster into the state, and returns the inputs that only that state tells. */
-  readonly prepare?: (stage: Stage) => Promise<Inputs | undefined>;
+  readonly prepare?: ((stage: Stage) => Promise<Inputs>) | undefined;
   readonly inputs?: Inputs;
-  readonly allow?: readonly string[];
+  readonly allow?: readonly string[] | undefined;
 
   /** It reaches its goal, with changes (the default) or without any; or it stops, says why, and has changed nothing. */
-  readonly end?: 'changes' | 'nothing to do' | { readonly exit: number; readonly says: RegExp };
+  readonly end?: 'changes' | 'nothing to do' | { readonly exit: number; readonly says: RegExp } | undefined;
   /** What a second run does, unless it finds nothing to do. With `no changes`, it may also refuse. */
-  readonly again?: 'changes' | 'no changes';
+  readonly again?: 'changes' | 'no changes' | undefined;
   /** The nodes of the voters at the end. */
   readonly voters: readonly string[];
   /** Those of them that the platform runs, if the playbook leaves some stopped. */
-  readonly running?: readonly string[];
+  readonly running?: readonly string[] | undefined;
   /** The nodes whose members the command asks to stop, remove or replace although they are healthy. */
   readonly takes?: readonly string[];
   /** The nodes whose old data lie aside at the end. */
   readonly aside?: readonly string[];
   /** Set if no client can write through it, because there is no quorum or a snapshot replaces the data. */
-  readonly withoutClient?: true;
+  readonly withoutClient?: boolean;
   /** Checks what else is so at the end. */
   readonly after?: (stage: Stage, inputs: Inputs) => Promise<void>;
 

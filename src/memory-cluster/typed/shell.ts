@@ -35,10 +35,15 @@ type TypedProgram = (words: readonly string[], terminal: Terminal) => Promise<Ex
 
 /** The model rejects the options of these programs that it does not know. */
 const STRICT = new Set(
-  'cat chmod chown cmsh curl etcd etcdutl getent ls mkdir mv rm rsync sha1sum sha256sum stat test timeout touch true whoami'.split(
-    ' ',
-  ),
+  `cat chmod chown cmsh curl etcd etcdutl getent kubeadm ls mkdir mv rm rsync sha1sum sha256sum stat test timeout touch true whoami
+  etcd-snapshot-etcd etcd-snapshot-kube-default`.split(/\s+/),
 );
+
+/** Passes on only one form of a program, because the model would answer its other forms wrongly. */
+const onlyAs =
+  (name: string, form: RegExp): TypedProgram =>
+  (words, terminal) =>
+    form.test(words.join(' ')) ? inModel(terminal, [name, ...words]) : undefined;
 
 const printed = (text: string): Exit => ({ code: 0, stdout: `${text}\n`, stderr: '' });
 
@@ -143,7 +148,13 @@ const sleep: TypedProgram = async ([seconds, more], { cluster, job }) => {
 };
 
 const programs: Readonly<Record<string, TypedProgram>> = {
-  ...{ cp, sleep, ssh, systemctl },
+  cp,
+  sleep,
+  ssh,
+  systemctl,
+  date: onlyAs('date', /^\+%s$/),
+  df: onlyAs('df', /^--output=avail --block-size=1M \S+$/),
+  find: onlyAs('find', /^\S+ -maxdepth 1 -name [\w.-]+(?:\[0-9\]){14} -mmin -\d+$/),
   // A custom module can use helpers that send quorate's own scripts, which have a name and arguments.
   sh: (words, terminal) => (words.length > 2 && words[0] === '-c' ? inModel(terminal, ['sh', ...words]) : undefined),
   echo: words => (words[0]?.startsWith('-') ? undefined : printed(words.join(' '))),

@@ -1,4 +1,4 @@
-// The commands of the runbook, as they are written there, on each platform.
+// The commands of the runbook, as they are written there, under BCM and systemd. kubeadm-backups.test.ts has kubeadm.
 import { readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import { describeOnLab, projectRoot, succeeded, withLab } from '../../support/lab.ts';
@@ -15,7 +15,7 @@ for (const platform of ['bcm', 'systemd'])
     const run = async (command: string) => succeeded(await type(`${command} --yes`));
 
     test('each step does what the page says', async () => {
-      expect(commands).toHaveLength(4);
+      expect(commands).toHaveLength(6);
       await run(commandWith('start-member'));
       for (const node of ['node002', 'node003']) succeeded(await lab.lab('fault', 'power-off', node));
       expect((await type(commandWith('status'))).stdout).toMatch(/no\s+quorum/);

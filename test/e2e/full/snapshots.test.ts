@@ -10,7 +10,9 @@ const UNIT = 'etcd-snapshot-kube-default';
 const KEYS = ['pods/default/a', 'pods/default/b', 'minions/node001', 'cert-manager.io/certificates/default/a'];
 
 const page = await readFile(`${projectRoot}/docs/operate/backups.md`, 'utf8');
-const [setUp = '', wayBack = ''] = [...page.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, commands]) => commands);
+const [setUp = '', , useCommand = '', wayBack = ''] = [...page.matchAll(/^```sh\n(.*?)^```$/gms)].map(
+  ([, commands]) => commands,
+);
 
 describeOnLab('backups', () => {
   const lab = withLab('e2e-snapshots', '--nodes', '1', '--members', '1');
@@ -35,7 +37,7 @@ describeOnLab('backups', () => {
   });
 
   test("the manual's example copies each snapshot off the site, encrypted", async () => {
-    succeeded(await type(setUp));
+    succeeded(await type(setUp + useCommand));
     const [{ path } = { path: '' }] = await listed();
     expect(await lab.must('headnode', ['ls', '/srv/offsite/etcd'])).toBe(`${path.slice(FOLDER.length + 1)}.age`);
     const withSecret = await type(`grep -rl very-secret ${FOLDER} /srv/offsite`);
