@@ -6,6 +6,7 @@ import type { PlaybookOptions, RunCommandOptions } from '../../core/run-options.
 import { createEventSink } from '../../runner/event-sink.ts';
 import { exitCode, simulationExitCode } from '../../runner/exit-code.ts';
 import { isRepeated } from '../../runner/history/repeated-run.ts';
+import { withShortOutput } from '../../runner/journal/long-output.ts';
 import { readJournal } from '../../runner/journal/read.ts';
 import { type StepTimes, stepTimes } from '../../runner/journal/step-times.ts';
 import { run } from '../../runner/run.ts';
@@ -108,7 +109,7 @@ async function earlierTimes(io: Io, { hosts }: Inventory): Promise<StepTimes> {
     .filter(({ outcome }) => outcome !== 'unreadable')
     .slice(0, RUNS_MEASURED);
   const journals = await Promise.all(
-    runs.map(({ run }) => readJournal(state, run, { shortOutput: true }).catch(() => undefined)),
+    runs.map(({ run }) => readJournal(state, run, withShortOutput).catch(() => undefined)),
   );
   return stepTimes(
     journals.filter(journal => journal !== undefined),

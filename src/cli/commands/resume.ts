@@ -7,6 +7,7 @@ import type { Inputs } from '../../language/analysis/inputs.ts';
 import { createEventSink } from '../../runner/event-sink.ts';
 import { exitCode } from '../../runner/exit-code.ts';
 import type { About } from '../../runner/journal/format.ts';
+import { withoutOutput, withoutUnregisteredOutput } from '../../runner/journal/long-output.ts';
 import { type HeadNodes, recordedRunOf } from '../../runner/journal/recorded-run.ts';
 import { continueJournal } from '../../runner/journal/write.ts';
 import { run } from '../../runner/run.ts';
@@ -46,7 +47,7 @@ export async function resumeCommand(
   const state = trustedStateDirectory(process);
   const chosen = name ?? (await chosenRun(process, state, options));
   if (typeof chosen === 'number') return chosen;
-  const before = await journalOf(process, state, chosen, 'resume');
+  const before = await journalOf(process, state, chosen, withoutOutput);
   if (!before) {
     await tellIfPassive(process);
     return exit.invalid;
@@ -71,7 +72,9 @@ export async function resumeCommand(
   if (!locks) return exit.locked;
   try {
     // Read the journal again: with the lock, nobody else writes to it any more.
-    const { events } = (await journalOf(io, state, id, 'resume')) ?? before;
+    const recorded = await journalOf(io, state, id, withoutUnregisteredOutput(plan));
+    if (!recorded) return exit.invalid;
+    const { events } = recorded;
     const last = events.at(-1);
     if (last?.type === 'run-ended' && last.outcome === 'done') {
       return refuse(

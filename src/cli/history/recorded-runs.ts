@@ -4,7 +4,8 @@ import type { RunResult, StampedEvent } from '../../core/event.ts';
 import { Failure } from '../../core/failure.ts';
 import type { EarlierRuns } from '../../runner/history/earlier-run.ts';
 import { type Header, JOURNAL_FILE } from '../../runner/journal/format.ts';
-import { headerIn, type JournalContents, readJournal } from '../../runner/journal/read.ts';
+import { withShortOutput } from '../../runner/journal/long-output.ts';
+import { type Abridge, headerIn, type JournalContents, readJournal } from '../../runner/journal/read.ts';
 import type { Io } from '../io.ts';
 import { printFailure } from '../print-diagnostics.ts';
 import { whyDistrusted } from '../trust.ts';
@@ -43,9 +44,9 @@ export async function* earlierRuns(state: string): EarlierRuns {
 }
 
 /** Reads a journal like `readJournal`. Throws Failure `untrusted-file` if another user could have written it. */
-async function readTrusted(state: string, run: string, shortOutput = false): Promise<JournalContents> {
+async function readTrusted(state: string, run: string, abridge?: Abridge): Promise<JournalContents> {
   const why = whyDistrusted(journalPath(state, run));
-  if (why === undefined) return await readJournal(state, run, { shortOutput });
+  if (why === undefined) return await readJournal(state, run, abridge);
   throw new Failure('untrusted-file', `the journal of the run ${run} is not read, because ${why}`, {
     hint: 'the user who started the run can resume it; or run its playbook',
   });
@@ -74,12 +75,13 @@ export async function journalOf(
   io: Io,
   state: string,
   name: string,
-  use: 'show' | 'resume' = 'show',
+  abridge?: Abridge,
 ): Promise<(JournalContents & { readonly run: string }) | undefined> {
   try {
     const run = await runNamed(state, name);
     const { size } = await stat(journalPath(state, run)).catch(() => ({ size: 0 }));
-    return { ...(await readTrusted(state, run, use === 'show' && size > MOST_SHOWN_BYTES)), run };
+    const forDisplay = size > MOST_SHOWN_BYTES ? withShortOutput : undefined;
+    return { ...(await readTrusted(state, run, abridge ?? forDisplay)), run };
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
     printFailure(io, error);
@@ -175,7 +177,7 @@ function eventIn(line: string): StampedEvent | undefined {
 /** With long output cut. Undefined if the run was deleted meanwhile, or its journal is damaged. */
 export async function readableJournal(state: string, run: string): Promise<JournalContents | undefined> {
   try {
-    return await readTrusted(state, run, true);
+    return await readTrusted(state, run, withShortOutput);
   } catch (error) {
     if (error instanceof Failure) return undefined;
     throw error;

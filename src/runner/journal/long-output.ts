@@ -1,5 +1,6 @@
 // Output that no task reads later is kept only in part: a few hosts that print their logs would fill the disk.
 import type { StampedEvent } from '../../core/event.ts';
+import { type Plan, tasksOfPlay } from '../../core/plan.ts';
 import { isMap, type Json } from '../../core/value.ts';
 
 /** Of stdout and of stderr: half of it from the beginning, and half from the end. */
@@ -18,6 +19,30 @@ export function hasLongOutput(result: Json): boolean {
 
 export function withShortOutput(event: StampedEvent): StampedEvent {
   return event.type === 'ended' && hasLongOutput(event.result) ? { ...event, result: shortened(event.result) } : event;
+}
+
+/** Removes the output of a task that has succeeded. That of a failed one is only shortened, because a `rescue` can read it. */
+export function withoutOutput(event: StampedEvent): StampedEvent {
+  const hasSucceeded = event.type === 'ended' && (event.status === 'ok' || event.status === 'changed');
+  return hasSucceeded ? { ...event, result: emptied(event.result) } : withShortOutput(event);
+}
+
+/** Earlier releases wrote all output to the journal. A resume needs only that of the tasks that register their result. */
+export function withoutUnregisteredOutput({ plays }: Plan): (event: StampedEvent) => StampedEvent {
+  const tasks = plays.flatMap(play => [...tasksOfPlay(play)]);
+  const unregistered = new Set(tasks.filter(({ register }) => register === undefined).map(({ id }) => id));
+  return event => (event.type === 'ended' && unregistered.has(event.where.task) ? withoutOutput(event) : event);
+}
+
+function emptied(result: Json): Json {
+  if (!isMap(result)) return result;
+  const empty = { ...result };
+  for (const name of STREAMS) {
+    if (name in result) empty[name] = '';
+    if (`${name}_lines` in result) empty[`${name}_lines`] = [];
+  }
+  if (Array.isArray(result.results)) empty.results = result.results.map(emptied);
+  return empty;
 }
 
 function shortened(result: Json): Json {

@@ -5,7 +5,6 @@ import { currentEvent } from '../../compatibility/journal.ts';
 import type { StampedEvent } from '../../core/event.ts';
 import { Failure } from '../../core/failure.ts';
 import { type Header, JOURNAL_FILE, OLDEST_VERSION, VERSION } from './format.ts';
-import { withShortOutput } from './long-output.ts';
 
 /** The contents of a journal. */
 export interface JournalContents {
@@ -16,11 +15,14 @@ export interface JournalContents {
   readonly torn: boolean;
 }
 
+/** Removes from an event what the reader does not need, so that it takes no memory. */
+export type Abridge = (event: StampedEvent) => StampedEvent;
+
 /**
  * Reads the journal of a run, line by line. Throws Failure `file-not-found` if it does not exist, and `invalid-journal` if it is
- * damaged, cannot be read or has another format. `shortOutput` saves memory for those who do not need results whole.
+ * damaged, cannot be read or has another format.
  */
-export async function readJournal(state: string, run: string, { shortOutput = false } = {}): Promise<JournalContents> {
+export async function readJournal(state: string, run: string, abridge?: Abridge): Promise<JournalContents> {
   const path = join(state, 'runs', run, JOURNAL_FILE);
   let header: Header | undefined;
   const events: StampedEvent[] = [];
@@ -33,7 +35,7 @@ export async function readJournal(state: string, run: string, { shortOutput = fa
     const event = eventOf(line, path, sequence + 1);
     if (event.sequence !== sequence)
       throw damaged(path, sequence + 1, `it is event ${event.sequence} instead of ${sequence}`);
-    events.push(shortOutput ? withShortOutput(event) : event);
+    events.push(abridge ? abridge(event) : event);
   };
   const torn = await eachLine(path, takeLine).catch((cause: unknown) => {
     throw cause instanceof Failure ? cause : unreadable(run, path, cause);
