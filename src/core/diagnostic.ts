@@ -35,7 +35,7 @@ export interface Diagnostic {
 export type Doubt = 'unsupported' | 'not-checked' | 'unproven';
 
 export interface Absent {
-  readonly kind: 'role' | 'file' | 'module' | 'variable';
+  readonly kind: 'role' | 'file' | 'module' | 'variable' | 'setting';
   /** As the playbook writes it. */
   readonly name: string;
 }

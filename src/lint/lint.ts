@@ -39,6 +39,8 @@ export interface LintOptions extends ReadOptions {
   readonly project?: Project;
   /** True makes every finding that is in doubt an error, false a warning. By default, `params` decide. */
   readonly strict?: boolean | undefined;
+  /** True if a role of this name is among the files to check, in whichever folder. */
+  readonly isLintedRole?: (name: string) => boolean;
   /** Called once for each further file that belongs to the one that is checked. */
   readonly include?: () => void;
   /** Within `limited`: true if there is time for another file. By default, each file has a time limit of its own. */

@@ -24,7 +24,7 @@ export function withoutForeignLines(
 }
 
 function withoutLine(
-  { code, severity, message, doubt, isMinor }: Diagnostic,
+  { code, severity, message, doubt, isMinor, absent }: Diagnostic,
   span: Span,
   mayQuote: (file: string) => boolean,
 ): Diagnostic {
@@ -36,7 +36,17 @@ function withoutLine(
   }
   const what = isInBraces(span) ? message : 'the text of this finding could show the content of the file';
   const { line } = positionOf(span.source, span.start);
-  return { code, severity, doubt, isMinor, message: `${name}, line ${line}: ${what}`, span: namedAt, hint };
+  const quotable = isInBraces(span) ? absent : undefined;
+  return {
+    code,
+    severity,
+    doubt,
+    isMinor,
+    absent: quotable,
+    message: `${name}, line ${line}: ${what}`,
+    span: namedAt,
+    hint,
+  };
 }
 
 /** A message can quote what its span covers. Only Jinja's own markers count: a task can declare any text to be one. */

@@ -52,6 +52,21 @@ test.each<[string, Files]>([
     'a key that only the selected items have',
     withTemplate("{{ [{'a': 1}] | selectattr('key', 'defined') | selectattr('key') | map(attribute='key') | list }}"),
   ],
+  [
+    'JSON that was read from a file',
+    site(
+      '',
+      '{ slurp: { src: /a }, register: read }',
+      'set_fact: { config: "{{ read.content | b64decode }}" }',
+      'debug: { msg: "{{ config.port }}" }',
+    ),
+  ],
+  ['an empty string for no parameters', site('', 'ping: ""')],
+  [
+    'colons before the bodies of statements',
+    withTemplate("{% for a in group_names: %}{% if a == ':' %}{% elif a: %}{% else: %}{% endif %}{% endfor %}"),
+  ],
+  ['a list with a space after it', site('vars: { all: "{{ [1] }} " }', '{ ping: , loop: "{{ all | unique }}" }')],
   ['a variable as a switch', site('vars: { plugin: calico }', `{ ping: , when: plugin == 'flannel' }`)],
   ['output as a condition', site('', '{ command: uptime, register: up }', '{ ping: , when: up.stdout }')],
   [

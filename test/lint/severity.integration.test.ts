@@ -1,30 +1,14 @@
 // The rule for errors: only what is proven wrong fails lint.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
-import { site } from '../support/cli.ts';
+import { describe, expect, test } from 'vitest';
+import { type Files, play, playbook, project } from '../support/lint-project.ts';
 
-type Files = Readonly<Record<string, string>>;
-
-const play = (keywords: string, ...tasks: string[]): string =>
-  `- hosts: all\n  ${keywords}\n  tasks:\n${tasks.map(task => `    - ${task}\n`).join('')}`;
-const playbook = (keywords: string, ...tasks: string[]): Files => ({ 'site.yml': play(keywords, ...tasks) });
 const WHEN = 'when: inventory_hostname == "a"';
 const PARAMS = 'params: { etcd_cluster: { type: string, default: a } }';
 
-async function project(files: Files) {
-  const here = await site(files);
-  onTestFinished(() => here.remove());
-  const lint = async (...words: string[]) => {
-    const { stdout, exitCode } = await here.quorate('lint', '--format', 'json', ...words);
-    const all: readonly Record<string, unknown>[] = JSON.parse(stdout).findings;
-    const findings = all.flatMap(({ severity, code, suppressed }) => (suppressed ? [] : `${severity} ${code}`));
-    return { findings, exitCode };
-  };
-  return { ...here, lint };
-}
-
 const wrong: readonly [string, Files][] = [
+  ['invalid-value', playbook('', 'apt: { name: a, state: installed }')],
   ['file-not-found', playbook('', 'include_tasks: gone.yml')],
   ['file-not-found', playbook('', `{ import_tasks: gone.yml, ${WHEN} }`)],
   ['file-not-found', playbook('', 'template: { src: gone.j2, dest: /a }')],
@@ -47,6 +31,10 @@ const unsupported: readonly [string, Files][] = [
   ['invalid-value', playbook('', '{ ping: , args: "{{ {} }}" }')],
   ['invalid-value', playbook('', `debug: { msg: "{{ lookup('file', '{{ playbook_dir }}/a') }}" }`)],
   ['unknown-parameter', playbook('', 'reboot: { search_paths: [/sbin] }')],
+  ['unknown-parameter', { ...playbook('', 'template: { src: a.j2, dest: /a, remote_src: false }'), 'a.j2': 'a' }],
+  ['unknown-parameter', playbook('', 'fetch: { src: /a, dest: a, recursive: true }')],
+  ['invalid-value', playbook('serial: true', 'ping:')],
+  ['type-mismatch', playbook('', `debug: { msg: "{{ groups.keys() - ['all'] }}" }`)],
   ['unknown-module', playbook('', 'community.general.shutdown:')],
   ['unknown-keyword', { ...playbook('', '{ import_tasks: a.yml, changed_when: false }'), 'a.yml': '- ping:' }],
   ['unknown-parameter', { ...playbook('', 'wait_for: { port: 80, send: a }'), 'library/wait_for.py': '' }],
@@ -70,6 +58,14 @@ const notChecked: readonly [string, Files][] = [
 ];
 
 const unproven: readonly [string, Files][] = [
+  ['invalid-value', playbook('', 'nmcli: { conn_name: a, state: up }')],
+  [
+    'unknown-keyword',
+    {
+      ...playbook('roles: [web]', 'ping:'),
+      'roles/web/meta/argument_specs.yml': 'argument_specs: { main: { options: { port: { requried: true } } } }',
+    },
+  ],
   ['unknown-parameter', playbook('', `{ file: { path: /a, mdoe: "0600" }, ${WHEN} }`)],
   ['type-mismatch', playbook('', `debug: { msg: "{% if group_names %}{{ 'a' + 1 }}{% endif %}" }`)],
   ['type-mismatch', playbook('', `debug: { msg: "{{ 'a' + 1 if group_names else 0 }}" }`)],

@@ -94,6 +94,7 @@ export async function checkAll(io: Io, paths: readonly string[], settings: Setti
     return reading.readFile(path);
   });
   const stopped = new Map<string, string>();
+  const roles = new Set(files.flatMap(namesOfRole));
   let checks = 0;
   const linted = await lint(files, {
     ...reading,
@@ -101,6 +102,7 @@ export async function checkAll(io: Io, paths: readonly string[], settings: Setti
     project,
     strict: settings.strict,
     isFound: path => there.unnamed.has(path),
+    isLintedRole: name => roles.has(name),
     isStopped: path => {
       checks += 1;
       const { cutOff } = settings;
@@ -173,6 +175,13 @@ function limitFinding(source: Source, limit: string, strict: boolean | undefined
   };
   // The file may be too much even for the parser.
   return withSeverity(finding, strict, /^[ -]{1,9}(?:common_)?params:/m.test(source.text));
+}
+
+/** The names that a role with this main file can have: `web`, `apps/web` and so on. Empty for any other file. */
+function namesOfRole(file: string): readonly string[] {
+  if (!/\/tasks\/main\.ya?ml$/.test(file)) return [];
+  const folders = file.split('/').slice(0, -2);
+  return folders.map((_, start) => folders.slice(start).join('/'));
 }
 
 const isConfig = (path: string): boolean => NAMES.includes(basename(path));

@@ -1,5 +1,6 @@
 import { type Dirent, readdirSync } from 'node:fs';
 import { basename, dirname, join, parse, resolve } from 'node:path';
+import { surelyMeant } from '../../language/hints/did-you-mean.ts';
 import type { Project } from '../../lint/severity/project.ts';
 import type { Io } from '../io.ts';
 import type { LintTree } from './lint-tree.ts';
@@ -11,6 +12,7 @@ const MOST_CHARACTERS = 50_000_000;
 const MOST_QUESTIONS_TO_GIT = 100;
 
 const YAML = /\.ya?ml$/;
+const TEMPLATE = /\.j2$|\/templates\//;
 const INVENTORY = /\.ini$|\/(?:group_vars|host_vars|inventory|inventories)\/|\/(?:hosts|inventory)[^/]*$/;
 const SCRIPT_OR_DOCUMENT =
   /\.(?:md|rst|sh|tf|tpl|cfg|example|sample|dist)$|\/(?:Makefile|[Jj]ustfile|Vagrantfile|Dockerfile)$/;
@@ -41,6 +43,8 @@ export function projectIn(io: Io, tree: LintTree, readFile: (path: string) => st
   const pluginFiles = once(() => new Set(paths().flatMap(path => (PLUGIN.test(path) ? parse(path).name : []))));
   const pluginWords = once(() => matchesIn(textsOf(PLUGIN), /["'](\w+)["']|\bdef (\w+)/g));
   const defined = once(() => matchesIn(textsOf(YAML, INVENTORY, SCRIPT_OR_DOCUMENT), DEFINITION));
+  const definedByLength = once(() => Map.groupBy(defined(), name => name.length));
+  const repeated = once(() => repeatedWordsIn(textsOf(YAML, TEMPLATE, SCRIPT_OR_DOCUMENT)));
   const ofHosts = once(() => matchesIn(textsOf(INVENTORY), /(?<!\w)(\w{1,99}):/g));
   const registered = once(() => matchesIn(textsOf(YAML), REGISTRATION));
   const ignored = new Map<string, boolean>();
@@ -51,7 +55,10 @@ export function projectIn(io: Io, tree: LintTree, readFile: (path: string) => st
     return ignored.get(key) === true;
   };
   return {
-    isForAnsible: once(() => paths().some(path => OF_ANSIBLE.test(path))),
+    isForAnsible: once(
+      () =>
+        paths().some(path => OF_ANSIBLE.test(path)) || textsOf(YAML).some(text => text.includes('ansible.builtin.')),
+    ),
     isRole: once(() => tree.roots.some(root => paths().includes(join(root, 'tasks/main.yml')))),
     hasPath: path => (byName().get(basename(path)) ?? []).some(whole => whole.endsWith(`/${path}`)),
     expectsFile: (name, from) =>
@@ -67,6 +74,11 @@ export function projectIn(io: Io, tree: LintTree, readFile: (path: string) => st
     ),
     implements: name => pluginFiles().has(name) || pluginWords().has(name),
     defines: variable => defined().has(variable) || ofHosts().has(variable),
+    definesSimilar: variable => {
+      const candidates = [-1, 0, 1].flatMap(more => definedByLength().get(variable.length + more) ?? []);
+      return surelyMeant(variable, candidates) !== undefined;
+    },
+    repeats: word => repeated().has(word),
     registers: variable => registered().has(variable),
   };
 }
@@ -101,6 +113,18 @@ function matchesIn(texts: Iterable<string>, pattern: RegExp): ReadonlySet<string
     for (const [, ...groups] of text.matchAll(pattern)) found.add(groups.join(''));
   }
   return found;
+}
+
+function repeatedWordsIn(texts: Iterable<string>): ReadonlySet<string> {
+  const seen = new Set<string>();
+  const repeated = new Set<string>();
+  for (const text of texts) {
+    for (const [word] of text.matchAll(/\w+/g)) {
+      if (seen.has(word)) repeated.add(word);
+      else seen.add(word);
+    }
+  }
+  return repeated;
 }
 
 function once<T extends object | boolean>(compute: () => T): () => T {

@@ -147,6 +147,8 @@ function analyzeMeta(context: Context, { map, values, action }: MetaSyntax, id: 
         const span = entry(map, 'when')?.keySpan ?? map.span;
         analysis.warning('invalid-value', span, '`flush_handlers` has no conditions: it always runs', {
           hint: 'remove it: which handlers are done, the tasks that notify them decide',
+          // Ansible honours the condition, and a run announces the difference.
+          isMinor: true,
         });
       }
       return { kind: 'flush', ...base };

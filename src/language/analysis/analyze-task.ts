@@ -213,6 +213,7 @@ function checkBecomeUser(analysis: Analysis, { login }: Inherited, user: TypedTe
   if (!user || login?.become) return;
   analysis.warning('invalid-value', user.span, '`become_user` without `become` has no effect', {
     hint: 'add `become: true`, unless -b or `ansible_become` gives it',
+    absent: { kind: 'setting', name: 'become' },
   });
 }
 

@@ -141,7 +141,8 @@ function checkOption(analysis: Analysis, node: Node, name: string): void {
     const hint = didYouMean(key, optionKeys);
     analysis.error('unknown-keyword', keySpan, `\`${key}\` is not a keyword of an argument of a role`, {
       hint,
-      doubt: hint === undefined ? 'unsupported' : undefined,
+      // Ansible ignores the key, even if it is misspelt.
+      doubt: hint === undefined ? 'unsupported' : 'unproven',
     });
   }
   for (const keyword of ['type', 'elements']) {

@@ -1,5 +1,5 @@
 import { connectionVarNames } from '../../core/ansible/connection-vars.ts';
-import { didYouMean } from '../hints/did-you-mean.ts';
+import { surelyMeant } from '../hints/did-you-mean.ts';
 import type { Entry } from '../syntax/document.ts';
 import type { Findings } from '../syntax/findings.ts';
 
@@ -23,7 +23,7 @@ const NO_SHELL = 'remove it: hosts need a POSIX sh, and no other shell is used';
 const replacements: readonly (readonly [pattern: RegExp, hint: string, harmless?: 'harmless'])[] = [
   [PASSWORD, KEYS],
   [/^ansible_become_method$/, 'users are always changed with `sudo`', 'harmless'],
-  [/^ansible_(become\w*|sudo\w*|su|su_\w+)$/, ROOT],
+  [/^ansible_(become|sudo|su)(_(user|exe|flags))?$/, ROOT],
   [/^ansible_(sftp|scp)_extra_args$/, 'remove it: files travel over the connection of ssh', 'harmless'],
   [/^ansible_ssh_(executable|retries|pipelining|transfer_method|use_tty)$/, CONFIG, 'harmless'],
   [/^ansible_(pipelining|timeout)$/, CONFIG, 'harmless'],
@@ -43,10 +43,11 @@ export function checkAnsibleName({ key, keySpan, value }: Entry, found: Findings
   if (!key.startsWith('ansible_') || Object.hasOwn(connectionVarNames, key) || MEANT.has(key)) return;
   if (key === 'ansible_become_method' && value.kind === 'scalar' && value.value === 'sudo') return;
   const [, hint, harmless] = replacements.find(([pattern]) => pattern.test(key)) ?? [];
+  const isMisspelt = surelyMeant(key, [...Object.keys(connectionVarNames), ...MEANT]) !== undefined;
   const report = hint !== undefined && !harmless ? found.error.bind(found) : found.warning.bind(found);
   report('invalid-inventory', keySpan, `\`${key}\` has no meaning of its own here`, {
     doubt: hint !== undefined && !harmless ? 'unsupported' : undefined,
-    isMinor: hint === undefined && didYouMean(key, [...Object.keys(connectionVarNames), ...MEANT]) === undefined,
+    isMinor: hint === undefined ? !isMisspelt : harmless !== undefined && key !== 'ansible_become_method',
     hint: hint ?? 'it is a var like any other; give one of your own a name that does not begin with ansible_',
   });
 }

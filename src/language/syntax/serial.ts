@@ -24,11 +24,11 @@ export function parseSerial(parser: Parser, node: Node, what: string): TypedTemp
   const items = node.kind === 'list' ? node.items : [node];
   const invalid = items.filter(item => !holdsExpression(item) && (item.kind !== 'scalar' || !sizeOf(item.value)));
   for (const item of items.length === 0 ? [node] : invalid)
-    parser.unusable(item, what, serialWanted, meansAllHosts(item));
+    parser.unusable(item, what, serialWanted, isValidInAnsible(item));
   return items.length === 0 || invalid.length > 0 ? undefined : parseTemplate(parser, node);
 }
 
-/** In Ansible, zero, a negative number and an empty value put all hosts into one batch. */
-function meansAllHosts(node: Node): boolean {
-  return isEmpty(node) || (node.kind === 'scalar' && /^(?:0|-\d+)$/.test(String(node.value)));
+/** In Ansible, zero, a negative number and an empty value put all hosts into one batch, and booleans are numbers. */
+function isValidInAnsible(node: Node): boolean {
+  return isEmpty(node) || (node.kind === 'scalar' && /^(?:true|false|0|-\d+)$/.test(String(node.value)));
 }

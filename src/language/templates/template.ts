@@ -66,13 +66,16 @@ function isFiltered(node: Node): boolean {
   return node.kind === 'call' || (node.kind === 'filter' && filterNamed(node.name.text)?.lazy !== true);
 }
 
-/** Filters whose result can be the text of a list, as in `loop: "{{ users | lower }}"`. */
-const keepLists: ReadonlySet<string> = new Set(['lower', 'upper', 'replace', 'regex_replace', 'trim']);
+/** Filters whose result can be the text of a list or a map, as in `loop: "{{ users | lower }}"`. */
+const keepLists: ReadonlySet<string> = new Set(['b64decode', 'lower', 'upper', 'replace', 'regex_replace', 'trim']);
 
 /** `state: "{{ result.stdout }}"`: what a command printed can be JSON, whose parts can then be asked for. */
 function mayHoldJson(node: Node, type: Type): boolean {
-  if (node.kind === 'filter' && keepLists.has(node.name.text)) return type.kind === 'string' && !type.values;
-  return node.kind === 'attribute' && node.name.text === 'stdout' && type.kind === 'string' && !type.values;
+  if (type.kind !== 'string' || type.values) return false;
+  if (node.kind === 'filter') return keepLists.has(node.name.text);
+  // A lookup, or an item such as `result.stdout_lines[0]`.
+  if (node.kind === 'call' || node.kind === 'index') return true;
+  return node.kind === 'attribute' && node.name.text === 'stdout';
 }
 
 function withoutNone(type: Type): Type {
@@ -124,7 +127,9 @@ function mixedTemplate(parts: readonly (string | TypedTemplate)[], span: Span): 
       const texts = parts.map(part => (typeof part === 'string' ? [part] : textsOf(checked.get(part)?.type)));
       const type = joinedType(texts);
       const mayBeLiteral = type.kind === 'string' && type.values?.some(text => /^(?:[[{]|(?:True|False)$)/.test(text));
-      const isLiteral = mayBeLiteral || (typeof parts[0] === 'string' && /^[[{]/.test(parts[0]));
+      // A list with only white space after it is read as a list again.
+      const isPadded = parts.length === 2 && typeof parts[1] === 'string' && parts[1].trim() === '' && !texts[0];
+      const isLiteral = mayBeLiteral || isPadded || (typeof parts[0] === 'string' && /^[[{]/.test(parts[0]));
       const whole = checkedAs(isLiteral ? anything : type, [...checked.values()]);
       // `ansible_{{ interface }}` is the name of a fact.
       const namesFact = parts[0] === 'ansible_';

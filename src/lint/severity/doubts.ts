@@ -17,6 +17,7 @@ export type Standing = 'playbook' | 'role' | 'part' | 'guess';
 export interface Surroundings {
   readonly standing: Standing;
   readonly project: Project | undefined;
+  readonly isLintedRole: ((name: string) => boolean) | undefined;
   /** True if tasks were not read because their names are computed. */
   readonly hasUnfollowed: boolean;
   /** True if the file was found in a folder, and not named. */
@@ -36,7 +37,8 @@ export function withDoubts(findings: readonly Diagnostic[], surroundings: Surrou
   const isPlaceholder = (finding: Diagnostic): boolean =>
     finding.code === 'invalid-inventory'
       ? surroundings.standing === 'guess'
-      : finding.absent !== undefined && isSample(finding);
+      : finding.absent !== undefined &&
+        (isSample(finding) || (surroundings.standing === 'guess' && finding.absent.kind === 'file'));
   return all.map(finding =>
     finding.doubt && isPlaceholder(finding) && surroundings.isFound ? { ...finding, isMinor: true } : finding,
   );
@@ -45,13 +47,18 @@ export function withDoubts(findings: readonly Diagnostic[], surroundings: Surrou
 /** Says that a missing file is probably no mistake. Warnings with this hint are shown as one. */
 export const EXPECTED_FILE = 'it is probably elsewhere, or made later; it must be found where the playbook runs';
 
+/** A path on the machine that runs the playbook, as opposed to one in the project. */
+const OF_MACHINE = /^[/~$]/;
+
 function withOwnDoubt(finding: Diagnostic, surroundings: Surroundings): Diagnostic {
   const { absent, span, severity } = finding;
-  const { project, isStrict } = surroundings;
+  const { project, isStrict, isLintedRole } = surroundings;
   if (absent?.kind === 'file' && !isStrict && isExpected(absent.name, span?.source.name ?? '', project)) {
-    return { ...withDoubt(finding, 'not-checked'), hint: EXPECTED_FILE };
+    // A file that is merely copied has nothing to check, and one outside the project cannot be expected here.
+    const isMinor = OF_MACHINE.test(absent.name) && finding.message.includes('on this machine');
+    return { ...withDoubt(finding, 'not-checked'), hint: EXPECTED_FILE, isMinor };
   }
-  if (absent?.kind === 'role' && isOwnRole(finding, project))
+  if (absent?.kind === 'role' && (isLintedRole?.(absent.name) || isOwnRole(finding, project)))
     return { ...withDoubt(finding, 'not-checked'), isMinor: true };
   if (severity === 'warning' || finding.doubt) return finding;
   const doubt = doubtOf(finding, surroundings);
@@ -97,7 +104,7 @@ function doubtOf(finding: Diagnostic, { project, standing }: Surroundings): Doub
 
 /** True for a file that belongs to the machine that runs the playbook, that users, scripts or dependencies add, or that the project has in another folder. */
 function isExpected(name: string, from: string, project: Project | undefined): boolean {
-  if (/^[/~$]/.test(name)) return true;
+  if (OF_MACHINE.test(name)) return true;
   if (!project) return false;
   const isOfDependency =
     /(?:^|\/)(?:roles|collections|submodules|vendor|galaxy)\//.test(name) && project.hasDependencies();

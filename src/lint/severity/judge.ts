@@ -4,7 +4,7 @@ import { OF_EXPRESSIONS } from '../../language/analysis/handled-failures.ts';
 import { checkRules } from '../check-rules.ts';
 import type { LintOptions } from '../lint.ts';
 import { type Standing, withDoubts } from './doubts.ts';
-import { isAdviceOnStyle } from './noise.ts';
+import { isIntended } from './noise.ts';
 import { withSeverity } from './severity.ts';
 
 /** Decides the severity of what the analysis found, and adds the findings of the rules. */
@@ -21,6 +21,7 @@ export function judge(
       standing,
       isFound: options.isFound?.(path) === true,
       project,
+      isLintedRole: options.isLintedRole,
       hasUnfollowed: unfollowed.length > 0,
       isStrict: strict ?? isStrict,
     });
@@ -28,7 +29,7 @@ export function judge(
     const all = [...doubted.map(finding => withSeverity(finding, strict, isStrict)), ...ofRules];
     if (strict ?? isStrict) return all;
     return all.map(finding =>
-      isAdviceOnStyle(finding) && project?.isForAnsible() ? { ...finding, isMinor: true } : finding,
+      project && isIntended(finding, project, standing) ? { ...finding, isMinor: true } : finding,
     );
   });
 }

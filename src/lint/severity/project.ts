@@ -1,6 +1,6 @@
 /** What lint can find out about the project around the files that it checks. Each answer is a sign, not a proof. */
 export interface Project {
-  /** True if the project has files that only Ansible or ansible-lint read, such as ansible.cfg. */
+  /** True if the project has files such as ansible.cfg, or names modules by their collection. */
   isForAnsible(): boolean;
   /** True if the project as a whole is one role. */
   isRole(): boolean;
@@ -16,6 +16,10 @@ export interface Project {
   implements(name: string): boolean;
   /** True if an inventory, a file of variables, a command line or an example gives the variable a value. */
   defines(variable: string): boolean;
+  /** True if the name is probably a misspelling of a variable that the project defines. */
+  definesSimilar(variable: string): boolean;
+  /** True if the word occurs more than once in the project. */
+  repeats(word: string): boolean;
   /** True if a task or a loop sets the variable. */
   registers(variable: string): boolean;
 }

@@ -170,6 +170,11 @@ class Checker implements Walk {
         const right = this.type(node.right, inside);
         const result = arithmeticType(node.operator, left, right);
         if (result) return result;
+        if (node.operator === '-' && [node.left, node.right].some(isKeysOfMap)) {
+          const message = 'quorate cannot subtract the keys of a map as a set';
+          this.report.add('error', 'type-mismatch', node, message, 'use `| difference(…)`', { doubt: 'unsupported' });
+          return anything;
+        }
         const isJoin = node.operator === '+' && (left.kind === 'string' || right.kind === 'string');
         const hint = isJoin ? 'join texts with ~, or make a number of a text with `| int`' : undefined;
         this.report.mismatch(node, `\`${node.operator}\` cannot take ${describe(left)} and ${describe(right)}`, hint);
@@ -203,3 +208,5 @@ class Checker implements Walk {
     return { kind: 'map', properties, ...(isOpen ? { rest: anything } : {}) };
   }
 }
+
+const isKeysOfMap = (node: Node): boolean => node.kind === 'method' && node.name.text === 'keys';

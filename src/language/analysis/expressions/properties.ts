@@ -1,5 +1,5 @@
 import { EVERY_NAME } from '../../../core/template.ts';
-import { didYouMean } from '../../hints/did-you-mean.ts';
+import { didYouMean, surelyMeant } from '../../hints/did-you-mean.ts';
 import { knownReplacement } from '../../hints/foreign-names.ts';
 import { methodsByName } from '../../runtime/vocabulary.ts';
 import { type AttributeNode, type IndexNode, type Node, pathOf } from '../../syntax/expressions/syntax.ts';
@@ -42,13 +42,20 @@ function definedType({ types, report }: Walk, name: string, at: Place, view: Vie
   }
   if (view.defined.has(name)) return anything;
   if (view.tolerant) return ofUndefined(types);
-  const hint = knownReplacement(name) ?? didYouMean(name, types.names()) ?? types.hint;
+  const hint = knownReplacement(name) ?? hintAtName(name, types);
   const usual = isBranch(types, view) ? 'warning' : (types.undefinedNameIs ?? 'error');
   const severity = types.isMisspelt?.(name) ? 'error' : usual;
   report.add(severity, 'undefined-name', at, `\`${name}\` is not defined`, hint, {
     absent: { kind: 'variable', name },
   });
   return anything;
+}
+
+/** A role's variables share a long prefix, so a loose resemblance means little if an inventory may define the name. */
+function hintAtName(name: string, types: TypeScope): string | undefined {
+  const mayBeOfInventory = types.hint !== undefined && !types.isStrict;
+  if (mayBeOfInventory && surelyMeant(name, types.names()) === undefined) return types.hint;
+  return didYouMean(name, types.names()) ?? types.hint;
 }
 
 /** Without `params`, the inventory or `-e` may define what the playbook leaves undefined, with any value. */

@@ -35,7 +35,7 @@ import type { NamedFile } from '../local-files.ts';
 import type { Names } from '../names/names.ts';
 import { analyzeRendered } from '../rendered-template.ts';
 import { withDefaults } from './module-defaults.ts';
-import { doubtOfCall, doubtOfParameter } from './parameter-doubts.ts';
+import { doubtOfCall, doubtOfParameter, isFineInAnsible } from './parameter-doubts.ts';
 
 /** Marks a parameter with an expression that may use what is undefined: what it is then. */
 const UNDEFINED = 'x-quorate-undefined';
@@ -170,7 +170,8 @@ const noNames = { get: () => undefined };
 
 function asMap(analysis: Analysis, module: Module, key: Span, node: Node): MapNode | undefined {
   if (node.kind === 'map') return node;
-  if (node.kind === 'scalar' && node.value === null) return { kind: 'map', span: key, entries: [] };
+  const isEmpty = node.kind === 'scalar' && (node.value === null || (node.value === '' && !module.freeForm));
+  if (isEmpty) return { kind: 'map', span: key, entries: [] };
   if (node.kind === 'scalar' && module.freeForm === 'cmd') {
     return { kind: 'map', span: node.span, entries: parseFreeForm(node, { key: module.freeForm, keySpan: key }) };
   }
@@ -333,6 +334,7 @@ function ownFindings(
           : nodeAt(map, f.at).span;
     analysis[f.severity]('invalid-value', span, f.message, {
       hint: f.hint,
+      isMinor: isFineInAnsible(module, String(first)),
       doubt: f.severity === 'error' ? doubtOfCall(analysis, module) : undefined,
     });
   }

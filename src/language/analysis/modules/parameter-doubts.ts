@@ -1,6 +1,7 @@
 import type { Doubt } from '../../../core/diagnostic.ts';
 import type { Module } from '../../../core/module.ts';
 import type { Finding } from '../../schemas/schema-errors.ts';
+import { withoutPrefix } from '../../syntax/prefix.ts';
 import type { Analysis } from '../analysis.ts';
 import { isAnsibleModule } from './ansible-modules.ts';
 
@@ -8,11 +9,32 @@ import { isAnsibleModule } from './ansible-modules.ts';
 const ONLY_IN_ANSIBLE: Readonly<Record<string, readonly string[]>> = {
   command: ['expand_argument_vars'],
   copy: ['mode=preserve'],
-  fetch: ['validate_md5'],
   reboot: ['boot_time_command', 'search_paths'],
   stat: ['get_md5', 'get_selinux_context'],
-  template: ['mode=preserve'],
+  // Ansible passes the parameters of `template` on to `copy`.
+  template: ['mode=preserve', 'checksum', 'decrypt', 'directory_mode', 'local_follow', 'remote_src'],
 };
+
+/** Ansible's versions of these modules ignore parameters that they do not know. */
+const IGNORE_UNKNOWN: readonly string[] = ['fetch', 'script'];
+
+/** The states of these modules of ansible-core have not changed for many years. */
+const HAVE_SETTLED_STATES = /(?:^|\.)(?:apt\w*|yum\w*|dnf|pip|user|group|cron|lineinfile|blockinfile)$/;
+
+/** Parameters that only Ansible needs, and those that ansible-core added after the version that lint knows. */
+const FINE_IN_ANSIBLE: ReadonlyMap<string, readonly string[]> = new Map([
+  ['blockinfile', ['append_newline', 'prepend_newline']],
+  ['find', ['encoding', 'exact_mode', 'limit', 'mode']],
+  ['group', ['force', 'gid_max', 'gid_min']],
+  ['pip', ['break_system_packages']],
+  ['service', ['sleep']],
+  ['set_fact', ['cacheable']],
+  ['user', ['password_expire_warn', 'uid_max', 'uid_min']],
+]);
+
+export function isFineInAnsible(module: Module, parameter: string): boolean {
+  return FINE_IN_ANSIBLE.get(withoutPrefix(module.name))?.includes(parameter) === true;
+}
 
 /** True if Ansible's own code runs the module. */
 export const isOfAnsible = (module: Module): boolean => module.kind === 'act' && module.isOfAnsible === true;
@@ -29,8 +51,10 @@ export function doubtOfParameter(analysis: Analysis, module: Module, finding: Fi
   const written = kind === 'invalid' ? `${key}=${value}` : key;
   if (Object.hasOwn(ONLY_IN_ANSIBLE, module.name) && ONLY_IN_ANSIBLE[module.name]?.includes(written ?? ''))
     return 'unsupported';
-  // Lint knows one version of Ansible's modules, and later ones add choices. They hardly ever add a state.
-  const mayBeNewer =
-    isOfAnsible(module) && finding.keyword === 'enum' && key !== 'state' && !hint?.startsWith('did you mean');
+  const isNearMiss = hint?.startsWith('did you mean') === true;
+  if (kind === 'unknown' && !isNearMiss && IGNORE_UNKNOWN.includes(module.name)) return 'unsupported';
+  // Lint knows one version of Ansible's modules, and later ones add choices.
+  const isSettled = key === 'state' && HAVE_SETTLED_STATES.test(module.name);
+  const mayBeNewer = isOfAnsible(module) && finding.keyword === 'enum' && !isSettled && !isNearMiss;
   return mayBeNewer ? 'unproven' : doubtOfCall(analysis, module);
 }

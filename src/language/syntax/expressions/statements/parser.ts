@@ -95,7 +95,7 @@ class Reader {
       else {
         const [first] = segment.tokens;
         const word = first?.kind === 'name' ? first.text : '';
-        const tokens = segment.tokens.slice(1);
+        const tokens = withoutColon(word, segment.tokens.slice(1));
         if (ends.includes(word)) {
           this.#depth -= 1;
           if (tokens.length > 1 && word !== 'elif' && word !== 'endblock')
@@ -237,6 +237,15 @@ class Reader {
     const hint = Object.hasOwn(elsewhere, word) ? elsewhere[word] : `there are ${known.join(', ')}`;
     return problemAt(tokens, 0, `there is no statement \`${word}\``, hint);
   }
+}
+
+const OPEN_A_BODY: readonly string[] = ['if', 'elif', 'else', 'for', 'macro', 'call', 'filter', 'block'];
+
+/** Jinja allows a colon before a body, as in Python. The last token marks the end of the statement. */
+function withoutColon(word: string, tokens: readonly Token[]): readonly Token[] {
+  const last = tokens.at(-2);
+  const hasColon = last?.text === ':' && last.kind !== 'string';
+  return hasColon && OPEN_A_BODY.includes(word) ? tokens.toSpliced(-2, 1) : tokens;
 }
 
 const segmentTokens = (segment: Segment): readonly Token[] => (segment.kind === 'text' ? [] : segment.tokens);

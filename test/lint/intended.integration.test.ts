@@ -1,0 +1,59 @@
+// Unless it is strict, lint leaves out warnings about things that projects for Ansible do on purpose.
+import { expect, test } from 'vitest';
+import { type Files, play, playbook, project } from '../support/lint-project.ts';
+
+const show = (name: string): string => `ansible.builtin.debug: { msg: "{{ ${name} }}" }`;
+
+test.each<[string, Files]>([
+  ['an input that is used in several places', playbook('', show('target'), show('target'))],
+  ['a secret that is kept outside the repository', playbook('', show('admin_password'))],
+  ['an empty file of tasks', { ...playbook('', 'import_tasks: a.yml'), 'a.yml': '---\n' }],
+  ['a parameter of a newer Ansible', playbook('', 'pip: { name: a, break_system_packages: true }')],
+  ['a cacheable fact', playbook('', 'set_fact: { a: 1, cacheable: true }')],
+  ['a name that only begins like a setting', { 'group_vars/all.yml': 'ansible_become_pass_candidate: a' }],
+  ['a module beside the playbooks', { 'web/tasks/main.yml': '- frobnicate:', 'plays/library/frobnicate.py': '' }],
+  ['the template of a stray file of tasks', { 'patches/a.yml': '- template: { src: gone.j2, dest: /a }' }],
+  ['a condition on flush_handlers', playbook('', '{ meta: flush_handlers, when: 1 < 2 }')],
+  ['rsync --delete on files other than etcd data', playbook('', 'command: rsync -a --delete /build/ /var/www')],
+  ["a copy of a file in the user's home", playbook('', 'copy: { src: ~/no-such-file, dest: /a }')],
+  ['become_user in a role that no playbook uses', { 'web/tasks/main.yml': '- { ping: , become_user: web }' }],
+  [
+    'become_user if ansible.cfg sets become',
+    { ...playbook('', '{ ping: , become_user: web }'), 'ansible.cfg': '[privilege_escalation]\nbecome = True' },
+  ],
+  ['variables that only Ansible needs', { 'group_vars/all.yml': 'ansible_account: a\nansible_pipelining: true' }],
+  ["a role's own test", { 'a/web/tests/test.yml': play('roles: [web]', 'ping:'), 'a/web/tasks/main.yml': '- ping:' }],
+])('only strict mode reports %s', async (_, files) => {
+  const { lint } = await project({ 'ansible.cfg': '', ...files });
+  expect((await lint('.')).findings).toEqual([]);
+  expect((await lint('.', '--strict')).findings).not.toEqual([]);
+});
+
+test.each<[string, string, Files]>([
+  ['a name that occurs only once', 'undefined-name', playbook('', show('target'))],
+  [
+    'a misspelt secret',
+    'undefined-name',
+    { ...playbook('', show('amdin_password')), 'north/group_vars/all.yml': 'admin_password: a' },
+  ],
+  ['`item` without a loop', 'undefined-name', playbook('', show('item'), show('item'))],
+  ['become_user without become', 'invalid-value', playbook('', '{ ping: , become_user: web }')],
+  ['a misspelt connection variable', 'invalid-inventory', { 'group_vars/all.yml': 'ansible_usre: a' }],
+  [
+    'rsync --delete on etcd data',
+    'unchecked-delete',
+    playbook('serial: 1', 'command: rsync -a --delete /backup/ /var/lib/etcd'),
+  ],
+])('lint still reports %s', async (_, code, files) => {
+  const { lint } = await project({ 'ansible.cfg': '', ...files });
+  expect((await lint('.')).findings).toContain(`warning ${code}`);
+});
+
+test('a role in another folder counts as not checked if that folder is not linted', async () => {
+  const { lint } = await project({
+    'plays/site.yml': play('roles: [web]', 'ping:'),
+    'a/web/tasks/main.yml': '- ping:',
+    '.git/HEAD': '',
+  });
+  expect((await lint('plays')).findings).toEqual(['warning not-checked']);
+});
