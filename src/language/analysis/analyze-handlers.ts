@@ -23,7 +23,7 @@ export function analyzeHandlers(context: Context, steps: readonly StepSyntax[], 
     checkName(analysis, step, earlier);
     const id = `${prefix}${i}`;
     const inside = { ...context, handlers: handlers.below(id) };
-    return names.withoutDoubts(() => {
+    return names.results.withoutDoubts(() => {
       if (step.kind === 'meta') return analyzeMetaHandler(inside, step, id);
       return step.kind === 'task'
         ? (analyzeTask(inside, step, id, 'handler') ?? [])

@@ -35,8 +35,9 @@ import type { Inputs } from './inputs.ts';
 import { moduleDefaultsIn } from './modules/module-defaults.ts';
 import { extraVarsOf } from './names/extra-vars.ts';
 import type { PlacedLayer } from './names/layers.ts';
-import { Names, noResults, type Results } from './names/names.ts';
+import { Names } from './names/names.ts';
 import { namesOfRoles } from './names/role-names.ts';
+import { noResults, type Results } from './names/task-results.ts';
 import type { Param } from './params.ts';
 import { paramsOfPlay } from './shipped/common-params.ts';
 import { varsOfFiles } from './vars-files.ts';
@@ -221,7 +222,7 @@ export function analyzePlay(
   if (checked.strategy?.literal && literalText(checked.strategy) !== 'linear') checkFreeStrategy(analysis, checked);
   inside.finish();
   analysis.order.finish(checked);
-  state.results = inside.known;
+  state.results = inside.results.known;
   return checked;
 }
 

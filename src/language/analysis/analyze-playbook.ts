@@ -26,7 +26,7 @@ import { type Inputs, scopeOf } from './inputs.ts';
 import { type IsOutside, type KindOf, mayBeMade, whyNoFile } from './local-files.ts';
 import { type Awaitable, whenReady } from './modules/awaitable.ts';
 import { type FindModule, loadCustomModules } from './modules/own-modules.ts';
-import { noResults } from './names/names.ts';
+import { noResults } from './names/task-results.ts';
 import { warnOfUnused } from './names/unused-names.ts';
 import type { TaskSequences } from './occurrences/task-order.ts';
 

@@ -317,7 +317,7 @@ export function exposeRole(
 ): void {
   for (const [name, template] of scope.vars) rolesOfPlay.vars.set(name, template);
   for (const [name, template] of scope.defaults) rolesOfPlay.defaults.set(name, template);
-  names.renewed();
+  names.variables.changed();
 }
 
 /** Identifies an item of `roles` by what the role is given there. */

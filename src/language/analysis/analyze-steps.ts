@@ -110,8 +110,8 @@ function analyzeBlock(context: Context, block: BlockSyntax, id: string): Block {
 function doubtResults({ names }: Context, body: readonly Step[]): () => void {
   const [first, ...others] = tasksOf(body);
   const incomplete = first?.register !== undefined && !first.module.failureKeeps ? [first.register] : [];
-  const restoreFirst = names.doubt(incomplete, { mayFail: true });
-  const restoreOthers = names.doubt(
+  const restoreFirst = names.results.doubt(incomplete, { mayFail: true });
+  const restoreOthers = names.results.doubt(
     others.flatMap(task => task.register ?? []),
     { mayBeUnset: true },
   );

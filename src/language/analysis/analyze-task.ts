@@ -53,7 +53,7 @@ export function analyzeTask(
   if (handled.codes.size === 0) return analyzeCall(context, task, id, call);
   // What is a warning here can be an error elsewhere, so variables are checked again after it.
   const analyzed = analysis.handling(handled, () => analyzeCall(context, task, id, call));
-  context.names.renewed();
+  context.names.variables.changed();
   return analyzed;
 }
 

@@ -24,7 +24,8 @@ import { defined } from './defined.ts';
 import type { Handlers } from './handlers.ts';
 import type { Inherited } from './inherited.ts';
 import type { ModuleDefaults } from './modules/module-defaults.ts';
-import { Names, noResults } from './names/names.ts';
+import { Names } from './names/names.ts';
+import { noResults } from './names/task-results.ts';
 import { whenReached } from './when-reached.ts';
 
 /** Where steps are: the names that they see, the settings that they inherit, and the files they are in. */

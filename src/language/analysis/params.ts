@@ -14,7 +14,8 @@ import type { TypedTemplate } from '../templates/template.ts';
 import { fromSchema } from '../types/schema-types.ts';
 import { anything, describe as describeType, fits, nullType, type Type, union } from '../types/types.ts';
 import type { Analysis } from './analysis.ts';
-import { Names, noResults } from './names/names.ts';
+import { Names } from './names/names.ts';
+import { noResults } from './names/task-results.ts';
 
 /** Far more than any pattern needs that is not a trap. */
 const PATTERN_MS = 1000;

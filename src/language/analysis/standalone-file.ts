@@ -13,7 +13,8 @@ import { outermostContext } from './context.ts';
 import { Handlers, withImportedHandlers } from './handlers.ts';
 import { collectRegisters, IncludeWalker, type Visitor } from './include-walker.ts';
 import { type Awaitable, whenReady } from './modules/awaitable.ts';
-import { Names, noResults } from './names/names.ts';
+import { Names } from './names/names.ts';
+import { noResults } from './names/task-results.ts';
 
 /** The kind of a file that is not a playbook, by its content and its place in a role. */
 export type StandaloneKind = 'tasks' | 'handlers' | 'vars' | 'meta';

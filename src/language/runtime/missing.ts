@@ -1,3 +1,4 @@
+import type { Scope } from '../../core/template.ts';
 import type { Value } from '../../core/value.ts';
 
 /** In the place of a value that is undefined: a name, an attribute, an index. Using it is a failure; testing for it is not. */
@@ -55,4 +56,13 @@ export function need(slot: Slot): Value {
 /** The same for what is put into a text. */
 export function needInText(slot: Slot): Value {
   return slot instanceof Missing && slot.silent ? '' : need(slot);
+}
+
+/** A compiled expression: a tree of closures. Throws `Failure`. */
+export type Evaluate = (scope: Scope) => Slot;
+
+/** Returns the result, after recording where it came from, so that what is derived from a secret is masked too. */
+export function withOrigin<T extends Slot>(scope: Scope, from: Slot, result: T): T {
+  if (scope.derived && !(from instanceof Missing) && !(result instanceof Missing)) scope.derived(from, result);
+  return result;
 }

@@ -6,8 +6,8 @@ import { mapFrom, OMIT, unknownIn, type Value, type ValueMap } from '../../core/
 import { check } from '../analysis/expressions/check.ts';
 import { checkedAs } from '../analysis/expressions/checked.ts';
 import { testedResults } from '../analysis/expressions/maybe-undefined.ts';
-import { type Evaluate, Evaluator } from '../runtime/evaluate.ts';
-import { needInText } from '../runtime/missing.ts';
+import { Evaluator } from '../runtime/evaluate.ts';
+import { type Evaluate, needInText } from '../runtime/missing.ts';
 import { keepsTypes } from '../runtime/numbers.ts';
 import { readLiteral } from '../runtime/python/literal.ts';
 import { textOf } from '../runtime/text.ts';

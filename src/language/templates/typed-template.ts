@@ -4,8 +4,7 @@ import type { Locate, Span } from '../../core/source.ts';
 import type { Scope, Template } from '../../core/template.ts';
 import type { Value } from '../../core/value.ts';
 import { anyNames, type Checked, checkedAs, type TypeScope } from '../analysis/expressions/checked.ts';
-import type { Evaluate } from '../runtime/evaluate.ts';
-import { need } from '../runtime/missing.ts';
+import { type Evaluate, need } from '../runtime/missing.ts';
 import { ExpressionSyntaxError } from '../syntax/expressions/syntax-error.ts';
 import { anything, type Conjunct, typeOfValue } from '../types/types.ts';
 

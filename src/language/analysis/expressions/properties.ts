@@ -52,7 +52,7 @@ function definedType({ types, report }: Walk, name: string, at: Place, view: Vie
 }
 
 /** A role's variables share a long prefix, so a loose resemblance means little if an inventory may define the name. */
-function hintAtName(name: string, types: TypeScope): string | undefined {
+function hintAtName(name: string, types: Walk['types']): string | undefined {
   const mayBeOfInventory = types.hint !== undefined && !types.isStrict;
   if (mayBeOfInventory && surelyMeant(name, types.names()) === undefined) return types.hint;
   return didYouMean(name, types.names()) ?? types.hint;

@@ -264,7 +264,7 @@ class Args {
 
   private hole(node: ScalarNode, template: TypedTemplate, schemas: readonly Schema[], path: readonly string[]): Built {
     this.holes.push([...path]);
-    const guessesBefore = this.names.guesses;
+    const guessesBefore = this.names.variables.guesses;
     const type = this.names.check(template);
     this.types.set(path.join('.'), type);
     const wanted = union(...schemas.map(fromSchema));
@@ -275,7 +275,7 @@ class Args {
         `\`${path.join('.')}\` of ${this.module.name} must be ${describeType(wanted)}; this is ${describeType(type)}`,
         {
           hint: conversion(wanted.kind),
-          doubt: this.names.guesses > guessesBefore ? 'unproven' : doubtOfCall(this.analysis, this.module),
+          doubt: this.names.variables.guesses > guessesBefore ? 'unproven' : doubtOfCall(this.analysis, this.module),
         },
       );
     }

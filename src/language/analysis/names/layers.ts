@@ -1,7 +1,17 @@
 import type { Level } from '../../../core/precedence.ts';
 import type { magicNames } from '../../syntax/identifiers.ts';
 import type { TypedTemplate } from '../../templates/template.ts';
-import { anyMap, anything, booleanType, listOf, mapOf, recordOf, stringType, type Type } from '../../types/types.ts';
+import {
+  alternatives,
+  anyMap,
+  anything,
+  booleanType,
+  listOf,
+  mapOf,
+  recordOf,
+  stringType,
+  type Type,
+} from '../../types/types.ts';
 
 /** What a name stands for: a type, or a var, whose type is worked out where it is used. */
 export type Named = Type | TypedTemplate;
@@ -46,3 +56,13 @@ export const rescueNames: Layer = new Map<string, Named>([
   ['ansible_failed_task', recordOf({ name: stringType, action: stringType })],
   ['ansible_failed_result', anyMap],
 ]);
+
+/** An empty default of a role says nothing about the values that replace it. */
+export function typeOfDefault(type: Type): Type {
+  const isEmpty =
+    type.kind === 'null' ||
+    (type.kind === 'map' && type.properties.size === 0 && type.rest === undefined) ||
+    (type.kind === 'list' && alternatives(type.items).length === 0) ||
+    (type.kind === 'string' && type.values?.join('') === '');
+  return isEmpty ? anything : type;
+}

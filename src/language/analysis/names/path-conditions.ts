@@ -12,6 +12,8 @@ interface Frame {
   readonly conditions: Map<string, Conjunct>;
   /** Names of which was asked what type their values have (`x is mapping`). */
   readonly typeTested: Set<string>;
+  /** Names and paths that a condition tests with `is defined` or `in`. */
+  readonly defined: Set<string>;
   /** Results of which was asked how their tasks ended. */
   readonly asked: Set<string>;
   /** Conditions of a task and of what it is in, as they are written. */
@@ -25,7 +27,14 @@ export class PathConditions {
   readonly #frames: Frame[] = [];
 
   enter(): void {
-    this.#frames.push({ conditions: new Map(), typeTested: new Set(), asked: new Set(), written: [], tagged: false });
+    this.#frames.push({
+      conditions: new Map(),
+      typeTested: new Set(),
+      defined: new Set(),
+      asked: new Set(),
+      written: [],
+      tagged: false,
+    });
   }
 
   leave(): void {
@@ -42,6 +51,7 @@ export class PathConditions {
       const [, tested] = TYPE_TEST.exec(one.text) ?? [];
       if (tested !== undefined) frame.typeTested.add(tested);
     }
+    for (const name of condition.definedWhenTrue) frame.defined.add(name);
     for (const name of asks) frame.asked.add(name);
   }
 
@@ -75,6 +85,17 @@ export class PathConditions {
   /** True if a condition asks what type a value has (`x is mapping`), so that it can have others elsewhere. */
   isOfTestedType(name: string): boolean {
     return this.#frames.some(({ typeTested }) => typeTested.has(name));
+  }
+
+  isDefined(name: string): boolean {
+    return this.#frames.some(({ defined }) => defined.has(name));
+  }
+
+  /** The paths, such as `site.port`, that the conditions show to be defined. */
+  get testedPaths(): readonly string[] {
+    const paths: string[] = [];
+    for (const { defined } of this.#frames) for (const path of defined) if (path.includes('.')) paths.push(path);
+    return paths;
   }
 
   isAsked(name: string): boolean {

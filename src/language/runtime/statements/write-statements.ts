@@ -12,9 +12,10 @@ import {
 } from '../../syntax/expressions/statements/syntax.ts';
 import type { Node, Word } from '../../syntax/expressions/syntax.ts';
 import { type BoundArguments, itemsOf } from '../call.ts';
-import { type Evaluate, Evaluator, type OwnFunctions } from '../evaluate.ts';
+import { Evaluator } from '../evaluate.ts';
+import type { OwnFunctions } from '../evaluate-calls.ts';
 import { Fault } from '../fault.ts';
-import { Missing, need, needInText } from '../missing.ts';
+import { type Evaluate, Missing, need, needInText } from '../missing.ts';
 import type { Callable, CompileTemplate } from '../signature.ts';
 import { kindOf, textOf, truthy } from '../text.ts';
 import { Frame } from './frame.ts';

@@ -1,0 +1,135 @@
+import type { Span } from '../../../core/source.ts';
+import { alternatives, anything, type MaybeUndefined, type Type, union } from '../../types/types.ts';
+import { isSettledByDefined, withMaybeUndefined, withoutMaybeUndefined } from '../expressions/maybe-undefined.ts';
+import type { Layer, Named } from './layers.ts';
+import { MaybeUndefinedResults, type Registered } from './maybe-undefined-results.ts';
+import type { PathConditions } from './path-conditions.ts';
+import type { VariableTypes } from './variable-types.ts';
+
+/** Registers and facts so far. */
+export interface Results {
+  readonly types: ReadonlyMap<string, Type>;
+  /** Of those that may lack what their modules return. */
+  readonly doubts: ReadonlyMap<string, Registered>;
+  /** What `include_vars` gave. */
+  readonly included: Layer;
+}
+
+export const noResults: Results = { types: new Map(), doubts: new Map(), included: new Map() };
+
+/** The state of a result before an include set it. */
+interface Replaced {
+  readonly existed: boolean;
+  readonly doubt: Registered | undefined;
+}
+
+/** The most conditions that are remembered for a result that many includes set. Fewer conditions mean fewer warnings. */
+const MOST_CONDITIONS = 20;
+
+/** A name that has been given values of more types than this can have any. Merging types takes quadratic time. */
+const MOST_TYPES = 20;
+
+/** The names that the tasks of a play have set so far: registers, facts and the variables of `include_vars`. */
+export class TaskResults {
+  readonly types: Map<string, Type>;
+  readonly doubts: MaybeUndefinedResults;
+  readonly included: Map<string, Named>;
+  /** The variables that this play included, without those of earlier plays. */
+  readonly includedHere = new Map<string, Named>();
+  /** For each conditional include around this place, the results that it has set so far. */
+  private readonly replacedInIncludes: Map<string, Replaced>[] = [];
+  /** True for handlers: what notifies them knows what it did. */
+  private trusting = false;
+  private readonly circumstances: PathConditions;
+  private readonly variables: VariableTypes;
+
+  constructor(earlier: Results, circumstances: PathConditions, variables: VariableTypes) {
+    this.types = new Map(earlier.types);
+    this.doubts = new MaybeUndefinedResults(earlier.doubts);
+    this.included = new Map(earlier.included);
+    this.circumstances = circumstances;
+    this.variables = variables;
+  }
+
+  set(name: string, type: Type, span: Span, how?: Omit<Registered, 'at' | 'mayBeUnset'>): void {
+    const before = this.types.get(name);
+    for (const replaced of this.replacedInIncludes) {
+      if (!replaced.has(name))
+        replaced.set(name, { existed: before !== undefined, doubt: this.doubts.known.get(name) });
+    }
+    const merged = before ? union(before, type) : type;
+    this.types.set(name, alternatives(merged).length > MOST_TYPES ? anything : merged);
+    this.doubts.set(name, how && { ...how, mayBeUnset: false, at: span });
+    this.variables.changed();
+  }
+
+  /** Analyzes a conditional include. If it is skipped, the results that it sets keep their earlier values. */
+  maybeEntering<T>(inside: () => T): T {
+    const entry = new Set(this.circumstances.conditions.map(({ identity }) => identity));
+    const replaced = new Map<string, Replaced>();
+    this.replacedInIncludes.push(replaced);
+    const result = inside();
+    this.replacedInIncludes.pop();
+    for (const [name, { existed, doubt }] of replaced) {
+      const registered = this.doubts.known.get(name);
+      if (!existed || !registered) continue;
+      const own = registered.conditions.filter(({ identity }) => !entry.has(identity));
+      const conditions = new Map([...(doubt?.conditions ?? []), ...own].map(one => [one.identity, one]));
+      this.doubts.set(name, { ...registered, conditions: [...conditions.values()].slice(-MOST_CONDITIONS) });
+    }
+    this.variables.changed();
+    return result;
+  }
+
+  /** As `MaybeUndefinedResults.doubt`. */
+  doubt(...[registers, how]: Parameters<MaybeUndefinedResults['doubt']>): () => void {
+    const restore = this.doubts.doubt(registers, how);
+    this.variables.changed();
+    return () => {
+      restore();
+      this.variables.changed();
+    };
+  }
+
+  include(vars: Layer): void {
+    for (const [name, named] of vars) {
+      // What was there before may be there still, where a condition left this out.
+      const before = this.included.get(name);
+      this.included.set(name, before ? anything : named);
+      this.includedHere.set(name, named);
+    }
+    this.variables.changed();
+  }
+
+  /** What later plays see of this one, so far. */
+  get known(): Results {
+    return { types: this.types, doubts: this.doubts.known, included: this.included };
+  }
+
+  /** Without doubts about results: for handlers, which are done only where a task that changed something names them. */
+  withoutDoubts<T>(inside: () => T): T {
+    return this.variables.restoring(() => {
+      this.trusting = true;
+      this.variables.forget();
+      const result = inside();
+      this.trusting = false;
+      return result;
+    });
+  }
+
+  /** Returns the reason why a fact may not be set here, if there is one. */
+  unsetFact(name: string): MaybeUndefined | undefined {
+    if (this.trusting || this.circumstances.isDefined(name)) return undefined;
+    return this.doubts.about(name, 'fact', this.circumstances);
+  }
+
+  /** Adds to the type of a result that its task may have been skipped or may have failed. */
+  inDoubt(name: string, type: Type, isResult: boolean, isStrict: boolean): Type {
+    if (this.trusting || this.circumstances.isAsked(name)) return withoutMaybeUndefined(type);
+    const doubt = isResult ? this.doubts.about(name, 'result', this.circumstances) : undefined;
+    if (!doubt || (isSettledByDefined(doubt) && this.circumstances.isDefined(name))) return type;
+    if (isStrict) return withMaybeUndefined(type, doubt);
+    const isUnguarded = this.doubts.isUnguarded(name, doubt, this.circumstances);
+    return isUnguarded ? withMaybeUndefined(type, { ...doubt, yieldsToAnyCondition: true }) : type;
+  }
+}

@@ -1,0 +1,88 @@
+import type { TypedTemplate } from '../../templates/template.ts';
+import type { Type } from '../../types/types.ts';
+import type { Named } from './layers.ts';
+
+interface Checks {
+  /** Returns the type of a value and reports its mistakes. */
+  check(template: TypedTemplate): Type;
+  /** Returns the type of a value and reports nothing. */
+  typeOnly(template: TypedTemplate): Type;
+}
+
+/** Computes the type of a variable where it is used, and remembers it until the visible names change. */
+export class VariableTypes {
+  private readonly checks: Checks;
+  private readonly underway = new Set<Named>();
+  private readonly workedOut = new Set<Named>();
+  /** The types that vars have at this place. */
+  private types = new Map<Named, Type>();
+  /** Counts the changes that last longer than the place where they are made. */
+  private changes = 0;
+  /** Counts the uses of variables whose values may be others in a run. */
+  guesses = 0;
+  /** The variables whose types depend on such values. */
+  private readonly guessed = new Set<Named>();
+  /** True while nothing is reported, because an expression copes with what is undefined. */
+  private tolerating = false;
+
+  constructor(checks: Checks) {
+    this.checks = checks;
+  }
+
+  /** True while the value of any variable is being checked. */
+  get isInVariable(): boolean {
+    return this.underway.size > 0;
+  }
+
+  /** True while the value of this variable is being checked, in which the variable itself is not visible. */
+  isUnderway(named: Named): boolean {
+    return this.underway.has(named);
+  }
+
+  isChecked(named: Named): boolean {
+    return this.workedOut.has(named);
+  }
+
+  typeOf(named: Named): Type {
+    if (!('check' in named)) return named;
+    if (this.guessed.has(named)) this.guesses += 1;
+    const guessesBefore = this.guesses;
+    const known = this.types.get(named);
+    if (known && (this.tolerating || this.workedOut.has(named))) return known;
+    if (!this.tolerating) this.workedOut.add(named);
+    this.underway.add(named);
+    const type = this.tolerating ? this.checks.typeOnly(named) : this.checks.check(named);
+    this.underway.delete(named);
+    this.types.set(named, type);
+    if (this.guesses > guessesBefore) this.guessed.add(named);
+    return type;
+  }
+
+  /** The type of a var whose value may be undefined here. What is wrong with it is reported where it is needed, or at the end. */
+  tolerated(named: Named): Type {
+    const before = this.tolerating;
+    this.tolerating = true;
+    const type = this.typeOf(named);
+    this.tolerating = before;
+    return type;
+  }
+
+  /** Afterwards, vars have the types from before, unless something changed that lasts longer. */
+  restoring<T>(inside: () => T): T {
+    const { types, changes } = this;
+    const result = inside();
+    this.types = changes === this.changes ? types : new Map();
+    return result;
+  }
+
+  /** Forgets the types until the end of the enclosing `restoring`. */
+  forget(): void {
+    this.types = new Map();
+  }
+
+  /** Forgets the types for good. */
+  changed(): void {
+    this.changes += 1;
+    this.types = new Map();
+  }
+}

@@ -1,0 +1,59 @@
+import { Failure, Undefined } from '../../core/failure.ts';
+import type { Locate } from '../../core/source.ts';
+import type { Word } from '../syntax/expressions/syntax.ts';
+import { Fault, NotFound } from './fault.ts';
+import { type Evaluate, Missing, type Slot } from './missing.ts';
+
+export interface Place {
+  readonly start: number;
+  readonly end: number;
+}
+
+/** Turns the faults of an evaluation into failures that point at their place in the text. */
+export class PlacedFailures {
+  readonly #locate: Locate;
+
+  constructor(locate: Locate) {
+    this.#locate = locate;
+  }
+
+  /** Turns a fault into the failure that names the place; a failure that has one already stays. */
+  of(place: Place, error: unknown): unknown {
+    if (!(error instanceof Fault)) return error;
+    return new Failure('evaluation-failed', error.message, this.#details(place, error));
+  }
+
+  /** Like `of`, for the use of an undefined value. */
+  ofUndefined(place: Place, error: unknown): Error {
+    if (error instanceof Fault && !(error instanceof NotFound))
+      return new Undefined('evaluation-failed', error.message, this.#details(place, error));
+    const failure = this.of(place, error);
+    return failure instanceof Error ? failure : new Error(String(failure));
+  }
+
+  #details({ start, end }: Place, { hint, msg }: Fault): ConstructorParameters<typeof Failure>[2] {
+    return { span: this.#locate(start, end), ...(hint ? { hint } : {}), ...(msg ? { result: { msg } } : {}) };
+  }
+
+  at<T>(place: Place, work: () => T): T {
+    try {
+      return work();
+    } catch (error) {
+      throw this.of(place, error);
+    }
+  }
+
+  /** The check before the run reports it, except in a template that only the run reads. */
+  unknownWord(kind: string, { text, start, end }: Word): Evaluate {
+    const span = this.#locate(start, end);
+    return () => {
+      throw new Failure('evaluation-failed', `there is no ${kind} \`${text}\``, { span });
+    };
+  }
+
+  /** Makes an undefined result report this place when it is used. */
+  withPlace(place: Place, result: Slot): Slot {
+    if (!(result instanceof Missing)) return result;
+    return new Missing(() => this.ofUndefined(place, result.failure()));
+  }
+}
