@@ -13,16 +13,23 @@ const causes: Partial<Record<Code, (warning: Diagnostic) => string | undefined>>
   'expression-syntax': ({ message }) => message,
   'not-checked': causeOfMissing,
   'outside-file': () => '',
+  'encrypted-value': ({ message }) => message,
   'boolean-string': () => '',
   'command-for-module': ({ hint }) => hint,
   'unmasked-secret': ({ hint }) => hint,
   'invalid-inventory': ({ hint, message }) => hint ?? message,
-  'undefined-name': ({ hint, message }) => (hint === NAME_INVENTORY ? hint : message),
+  'undefined-name': causeOfUndefined,
   'invalid-value': ({ message }) => message,
   'unknown-keyword': ({ message }) => message,
   'unknown-attribute': ({ message }) => message,
   'file-not-found': causeOfMissing,
 };
+
+/** Variables that resemble no other one are probably all given by an inventory or by `-e`. */
+function causeOfUndefined({ absent, hint, message }: Diagnostic): string {
+  const isFromOutside = absent !== undefined && (hint === undefined || hint === NAME_INVENTORY);
+  return isFromOutside ? 'outside' : message;
+}
 
 function causeOfMissing({ absent, hint, message }: Diagnostic): string {
   if (absent?.kind === 'role') return 'role';

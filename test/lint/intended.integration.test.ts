@@ -9,6 +9,8 @@ test.each<[string, Files]>([
   ['a secret that is kept outside the repository', playbook('', show('admin_password'))],
   ['an empty file of tasks', { ...playbook('', 'import_tasks: a.yml'), 'a.yml': '---\n' }],
   ['a parameter of a newer Ansible', playbook('', 'pip: { name: a, break_system_packages: true }')],
+  ['a boolean in the environment', playbook('environment: { CI: true }', 'ping:')],
+  ['what an example leaves out', { 'site-example.yml': play('roles: [acme.ntp]', 'ping:') }],
   ['a cacheable fact', playbook('', 'set_fact: { a: 1, cacheable: true }')],
   ['a name that only begins like a setting', { 'group_vars/all.yml': 'ansible_become_pass_candidate: a' }],
   ['a module beside the playbooks', { 'web/tasks/main.yml': '- frobnicate:', 'plays/library/frobnicate.py': '' }],
@@ -36,6 +38,11 @@ test.each<[string, string, Files]>([
     'undefined-name',
     { ...playbook('', show('amdin_password')), 'north/group_vars/all.yml': 'admin_password: a' },
   ],
+  [
+    'a misspelt default of a role that no playbook uses',
+    'undefined-name',
+    { 'web/defaults/main.yml': 'web_folder: a', 'web/tasks/main.yml': `- ${show('web_foldr')}` },
+  ],
   ['`item` without a loop', 'undefined-name', playbook('', show('item'), show('item'))],
   ['become_user without become', 'invalid-value', playbook('', '{ ping: , become_user: web }')],
   ['a misspelt connection variable', 'invalid-inventory', { 'group_vars/all.yml': 'ansible_usre: a' }],
@@ -56,4 +63,33 @@ test('a role in another folder counts as not checked if that folder is not linte
     '.git/HEAD': '',
   });
   expect((await lint('plays')).findings).toEqual(['warning not-checked']);
+});
+
+test.each([
+  ['collections/ansible_collections/acme/site', 'MANIFEST.json'],
+  ['roles/acme.web', 'meta/.galaxy_install_info'],
+])('%s is from Galaxy, so it is searched only if it is named', async (folder, marker) => {
+  const installed = { [`${folder}/${marker}`]: '', [`${folder}/tests/a.yml`]: play('', 'debgu:') };
+  const { lint } = await project({ ...playbook('', 'ping:'), ...installed });
+  expect((await lint('.')).findings).toEqual([]);
+  expect((await lint(folder)).findings).toEqual(['error unknown-module']);
+});
+
+test('with an inventory, names that -e may give are one warning, and a misspelt name is an error', async () => {
+  const { quorate } = await project(
+    playbook('vars: { folder: a }', ...['one', 'two', 'three', 'folder', 'fodler'].map(show)),
+  );
+  expect((await quorate('lint', '.', '-i', 'web1,')).stdout).toBe('1 file checked: 1 error, 1 warning');
+});
+
+test('encrypted files are one warning, and each counts as not checked', async () => {
+  const vault = '$ANSIBLE_VAULT;1.1;AES256\n00\n';
+  const files = {
+    ...playbook('vars_files: [a.yml, b.yml, c.yml]', 'ping:'),
+    'a.yml': vault,
+    'b.yml': vault,
+    'c.yml': vault,
+  };
+  const { quorate } = await project(files);
+  expect((await quorate('lint', 'site.yml')).stdout).toBe('1 file checked: 0 errors, 1 warning, 3 not checked');
 });

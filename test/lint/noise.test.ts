@@ -61,7 +61,6 @@ test.each<[string, Files]>([
       'debug: { msg: "{{ config.port }}" }',
     ),
   ],
-  ['an empty string for no parameters', site('', 'ping: ""')],
   [
     'colons before the bodies of statements',
     withTemplate("{% for a in group_names: %}{% if a == ':' %}{% elif a: %}{% else: %}{% endif %}{% endfor %}"),

@@ -33,6 +33,17 @@ const unsupported: readonly [string, Files][] = [
   ['unknown-parameter', playbook('', 'reboot: { search_paths: [/sbin] }')],
   ['unknown-parameter', { ...playbook('', 'template: { src: a.j2, dest: /a, remote_src: false }'), 'a.j2': 'a' }],
   ['unknown-parameter', playbook('', 'fetch: { src: /a, dest: a, recursive: true }')],
+  ['type-mismatch', playbook('', `debug: { msg: "{{ '1mo' | community.general.to_days(month=28) }}" }`)],
+  [
+    'include-loop',
+    {
+      ...playbook('roles: [web]', '{ ping: , notify: again }'),
+      'roles/web/tasks/main.yml': '- ping:',
+      'roles/web/handlers/main.yml': '- { name: again, include_tasks: ../tasks/main.yml }',
+    },
+  ],
+  ['invalid-value', playbook('', 'ping: ""')],
+  ['unknown-keyword', { 'site.yml': `${play('', 'ping:')}- include: other.yml\n` }],
   ['invalid-value', playbook('serial: true', 'ping:')],
   ['type-mismatch', playbook('', `debug: { msg: "{{ groups.keys() - ['all'] }}" }`)],
   ['unknown-module', playbook('', 'community.general.shutdown:')],
@@ -47,6 +58,10 @@ const unsupported: readonly [string, Files][] = [
 
 const notChecked: readonly [string, Files][] = [
   ['file-not-found', playbook('roles: [acme.ntp]', 'ping:')],
+  [
+    'file-not-found',
+    { ...playbook('handlers: [import_tasks: roles/ntp/handlers/main.yml]', 'ping:'), '.gitmodules': '' },
+  ],
   ['file-not-found', { ...playbook('roles: [ntp]', 'ping:'), 'elsewhere/ntp/tasks/main.yml': '- ping:' }],
   ['file-not-found', { ...playbook('vars_files: [secrets.yml]', 'ping:'), 'secrets.yml.example': 'a: 1' }],
   ['file-not-found', playbook('', `{ include_tasks: gone.yml, ${WHEN} }`)],
@@ -58,6 +73,7 @@ const notChecked: readonly [string, Files][] = [
 ];
 
 const unproven: readonly [string, Files][] = [
+  ['invalid-value', playbook('', 'file: { path: [/a, /b], state: absent }')],
   ['invalid-value', playbook('', 'nmcli: { conn_name: a, state: up }')],
   [
     'unknown-keyword',

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { glob, readdir, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { Diagnostic } from '../../core/diagnostic.ts';
@@ -66,6 +67,12 @@ const isGlob = (path: string): boolean => /[*?[{]/.test(path);
 /** Hidden folders such as .git belong to other programs. */
 const isSkipped = (name: string): boolean => name === 'node_modules' || name.startsWith('.');
 
+/** True for a collection or a role that ansible-galaxy installed. It is checked only as far as a playbook uses it. */
+function isFromGalaxy(folder: string): boolean {
+  const isCollection = folder.includes('/ansible_collections/') && existsSync(join(folder, 'MANIFEST.json'));
+  return isCollection || existsSync(join(folder, 'meta/.galaxy_install_info'));
+}
+
 /** Does not follow links to folders. */
 async function below(
   io: Io,
@@ -79,6 +86,7 @@ async function below(
   const found = kept.map(async entry => {
     const path = join(folder, entry.name);
     if (ignored.has(resolve(io.cwd, path))) return [];
+    if (entry.isDirectory() && isFromGalaxy(resolve(io.cwd, path))) return [];
     if (entry.isDirectory()) return below(io, path, ignored, noteUnreadable);
     return /\.ya?ml$/.test(entry.name) ? [path] : [];
   });

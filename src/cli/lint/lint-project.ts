@@ -57,7 +57,9 @@ export function projectIn(io: Io, tree: LintTree, readFile: (path: string) => st
   return {
     isForAnsible: once(
       () =>
-        paths().some(path => OF_ANSIBLE.test(path)) || textsOf(YAML).some(text => text.includes('ansible.builtin.')),
+        paths().some(path => OF_ANSIBLE.test(path)) ||
+        (words().has('ansible-playbook') && !words().has('quorate')) ||
+        textsOf(YAML).some(text => text.includes('ansible.builtin.')),
     ),
     isRole: once(() => tree.roots.some(root => paths().includes(join(root, 'tasks/main.yml')))),
     hasPath: path => (byName().get(basename(path)) ?? []).some(whole => whole.endsWith(`/${path}`)),

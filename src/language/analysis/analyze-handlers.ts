@@ -20,7 +20,8 @@ export function analyzeHandlers(context: Context, steps: readonly StepSyntax[], 
       reportNoTask(analysis, step);
       return [];
     }
-    checkName(analysis, step, earlier);
+    // An import needs no name, since each of its tasks is a handler.
+    if (!('mode' in step && step.mode === 'import')) checkName(analysis, step, earlier);
     const id = `${prefix}${i}`;
     const inside = { ...context, handlers: handlers.below(id) };
     return names.results.withoutDoubts(() => {

@@ -344,8 +344,10 @@ function openTasksFile(
   warnOfNamesake(context, name, found, include);
   if (path.includes(found) && (!mayRecur || path.length > DEEPEST_INCLUDE)) {
     const cycle = [...path.slice(path.lastIndexOf(found)), found].join(' → ');
+    // A handler runs only if it is notified, so it can include the tasks of its own role.
+    const doubt = /(?:^|\/)handlers\//.test(span.source.name) ? 'unsupported' : analysis.doubtOfTask;
     analysis.error('include-loop', span, `${found} includes itself: ${cycle}`, {
-      doubt: mode === 'include' ? analysis.doubtOfTask : undefined,
+      doubt: mode === 'include' ? doubt : undefined,
     });
     return undefined;
   }

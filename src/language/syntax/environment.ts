@@ -27,6 +27,7 @@ function checkVariables(parser: Parser, map: MapNode): void {
       const word = value.value === null ? 'None' : value.value ? 'True' : 'False';
       parser.warning('invalid-value', value.span, `the command sees the text ${word} in \`${key}\`, as with Ansible`, {
         hint: 'put quotes around the word that is meant',
+        isMinor: value.value !== null,
       });
     }
   }

@@ -19,6 +19,15 @@ export function parsePlaybook(parser: Parser, node: Node): readonly PlaybookItem
   }
   return node.items.flatMap(item => {
     if (item.kind === 'map') {
+      const included = item.entries.find(({ key }) => key === 'include');
+      if (included && !item.entries.some(({ key }) => key === 'hosts')) {
+        const message = 'only old versions of Ansible can `include` a playbook';
+        parser.error('unknown-keyword', included.keySpan, message, {
+          hint: 'write `import_playbook`',
+          doubt: 'unsupported',
+        });
+        return [];
+      }
       const imported = item.entries.find(({ key }) => withoutPrefix(key) === 'import_playbook');
       return imported ? parseImport(parser, item, imported) : parsePlay(parser, item);
     }

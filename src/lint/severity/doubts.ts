@@ -88,7 +88,10 @@ function doubtOf(finding: Diagnostic, { project, standing }: Surroundings): Doub
   if (finding.module !== undefined && project?.hasPath(`library/${finding.module}.py`)) return 'unsupported';
   if (absent?.kind === 'variable') {
     const isSet = project?.defines(absent.name) || (code !== 'unset-register' && project?.registers(absent.name));
-    return isSet ? 'unproven' : undefined;
+    // Lint does not see the values that `-e` gives to ansible-playbook.
+    const mayBeGiven =
+      code === 'undefined-name' && absent.name !== 'item' && !isNearMiss(finding) && project?.isForAnsible();
+    return isSet || mayBeGiven ? 'unproven' : undefined;
   }
   const name = absent?.kind === 'module' ? absent.name : plugin?.name;
   if (name !== undefined) {
@@ -137,4 +140,4 @@ function isOwnRole({ message, span, absent }: Diagnostic, project: Project | und
 
 /** Samples in a project's documents leave things for the reader to fill in. */
 const isSample = ({ span }: Diagnostic): boolean =>
-  /(?:^|\/)(?:docs?|examples?|samples?)\//.test(span?.source.name ?? '');
+  /(?:^|\/)(?:docs?|examples?|samples?)\/|[._-](?:example|sample)\.ya?ml$/.test(span?.source.name ?? '');

@@ -187,6 +187,9 @@ function checkBinding({ report }: Walk, name: Word, parameters: readonly Paramet
   // Which parameters a list or map of arguments is for is known when the expression is evaluated.
   if (!problem || args.spread || args.spreadNamed) return binding;
   const word = args.named.find(argument => argument.value === problem.at)?.name;
-  report.mismatch(word ?? problem.at ?? name, problem.message, problem.hint);
+  // A collection's own version of a filter can have more arguments than quorate's.
+  const isOfCollection = word !== undefined && !problem.hint && name.text.startsWith('community.');
+  const doubt = isOfCollection ? 'unsupported' : undefined;
+  report.add('error', 'type-mismatch', word ?? problem.at ?? name, problem.message, problem.hint, { doubt });
   return binding;
 }

@@ -51,10 +51,9 @@ function definedType({ types, report }: Walk, name: string, at: Place, view: Vie
   return anything;
 }
 
-/** A role's variables share a long prefix, so a loose resemblance means little if an inventory may define the name. */
+/** A role's variables share a long prefix, so a loose resemblance means little if the name may come from outside. */
 function hintAtName(name: string, types: Walk['types']): string | undefined {
-  const mayBeOfInventory = types.hint !== undefined && !types.isStrict;
-  if (mayBeOfInventory && surelyMeant(name, types.names()) === undefined) return types.hint;
+  if (types.isStrict === false && name.includes('_') && surelyMeant(name, types.names()) === undefined) return types.hint;
   return didYouMean(name, types.names()) ?? types.hint;
 }
 

@@ -170,8 +170,7 @@ const noNames = { get: () => undefined };
 
 function asMap(analysis: Analysis, module: Module, key: Span, node: Node): MapNode | undefined {
   if (node.kind === 'map') return node;
-  const isEmpty = node.kind === 'scalar' && (node.value === null || (node.value === '' && !module.freeForm));
-  if (isEmpty) return { kind: 'map', span: key, entries: [] };
+  if (node.kind === 'scalar' && node.value === null) return { kind: 'map', span: key, entries: [] };
   if (node.kind === 'scalar' && module.freeForm === 'cmd') {
     return { kind: 'map', span: node.span, entries: parseFreeForm(node, { key: module.freeForm, keySpan: key }) };
   }
@@ -188,7 +187,10 @@ function asMap(analysis: Analysis, module: Module, key: Span, node: Node): MapNo
   }
   analysis.error('invalid-value', node.span, `${module.name} takes a map of parameters, not ${describe(node)}`, {
     hint: first === undefined ? undefined : 'write each as `name: value` on a line of its own',
-    doubt: holdsExpression(node) ? 'unsupported' : doubtOfCall(analysis, module),
+    doubt:
+      holdsExpression(node) || (node.kind === 'scalar' && node.value === '')
+        ? 'unsupported'
+        : doubtOfCall(analysis, module),
   });
   return undefined;
 }

@@ -1,38 +1,57 @@
 import type { Span } from '../../../core/source.ts';
 import { surelyMeant } from '../../hints/did-you-mean.ts';
 import type { Analysis } from '../analysis.ts';
-import type { PlacedLayer } from './layers.ts';
+import { type PlacedLayer, typesOfMagicNames } from './layers.ts';
+import type { NamesStart } from './names-start.ts';
 
-/** Without an inventory, only names that no inventory sets are compared: registers, facts and the variables of loops. */
-export function isMisspeltIn(layers: readonly PlacedLayer[], name: string, hasInventory: boolean): boolean {
+/**
+ * Returns the name that a misspelt one stands for.
+ * Without an inventory, only names that no inventory sets are compared: registers, facts and the variables of loops.
+ */
+export function meantIn(layers: readonly PlacedLayer[], name: string, hasInventory: boolean): string | undefined {
   const compared = layers.filter(({ level, loop }) => hasInventory || level === 'found' || loop);
   const meant = surelyMeant(
     name,
-    compared.flatMap(({ names }) => [...names.keys()]),
+    compared.flatMap(({ names }) => [...names.keys()].filter(one => Math.abs(one.length - name.length) <= 2)),
   );
   // Roles often have both `port` and `ports`, or `port` and `_port`.
   const stem = (one: string) => one.replace(/^_+/, '').replace(/[s\d]$/, '');
   // Two more letters, as in `ceph_pools` and `cephfs_pools`, make another name.
-  return meant !== undefined && stem(meant) !== stem(name) && Math.abs(meant.length - name.length) < 2;
+  const isNear = meant !== undefined && stem(meant) !== stem(name) && Math.abs(meant.length - name.length) < 2;
+  return isNear ? meant : undefined;
 }
 
-interface EarlyUse {
-  readonly name: string;
-  readonly span: Span;
-  readonly registeredAt: Span;
-  /** True for a tasks file that is checked alone, which can see the result of a task before it. */
-  readonly isOpen: boolean;
+interface Place {
+  readonly layers: readonly PlacedLayer[];
+  readonly start: NamesStart;
   readonly isInVariable: boolean;
 }
 
-export function reportEarlyUse(analysis: Analysis, { name, span, registeredAt, isOpen, isInVariable }: EarlyUse): void {
-  const isSure = !analysis.lacksNames && !isOpen;
-  const severity = isSure ? 'error' : 'warning';
-  analysis[severity]('unset-register', span, `\`${name}\` is used before the task that registers it`, {
-    doubt: isSure ? analysis.doubtOfTask : 'unproven',
-    absent: { kind: 'variable', name: name },
-    isMinor: !isSure && isInVariable,
-    related: [{ span: registeredAt, message: 'registered here' }],
-    hint: `move the task up, or test it with \`${name} is defined\``,
+/** Shorter names resemble each other by chance. */
+const SHORTEST_COMPARED = 8;
+
+/** Checks the use of a name that has no value yet: a later task may register it, or it may be misspelt. */
+export function checkUnsetName(analysis: Analysis, name: string, span: Span, place: Place): void {
+  const registeredAt = place.start.registers.get(name);
+  // A tasks file that is checked alone can see any name of the playbook that includes it.
+  const isSure = !analysis.lacksNames && !place.start.isOpen;
+  if (registeredAt) {
+    const severity = isSure ? 'error' : 'warning';
+    analysis[severity]('unset-register', span, `\`${name}\` is used before the task that registers it`, {
+      doubt: isSure ? analysis.doubtOfTask : 'unproven',
+      absent: { kind: 'variable', name },
+      isMinor: !isSure && place.isInVariable,
+      related: [{ span: registeredAt, message: 'registered here' }],
+      hint: `move the task up, or test it with \`${name} is defined\``,
+    });
+    return;
+  }
+  // If all names are known, the check of the expression has reported it already.
+  if (isSure || name.length < SHORTEST_COMPARED || name.startsWith('ansible_') || typesOfMagicNames.has(name)) return;
+  const meant = meantIn(place.layers, name, true);
+  if (meant === undefined) return;
+  analysis.warning('undefined-name', span, `\`${name}\` is not defined in the files that were read`, {
+    absent: { kind: 'variable', name },
+    hint: `did you mean \`${meant}\`?`,
   });
 }

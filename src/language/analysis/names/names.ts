@@ -11,7 +11,7 @@ import { ansibleNames } from './ansible-names.ts';
 import { warnHidden, warnOfHidden } from './hidden-names.ts';
 import { type Layer, type PlacedLayer, type Surroundings, typeOfDefault, typesOfMagicNames } from './layers.ts';
 import { factSet, isNo, type Registered } from './maybe-undefined-results.ts';
-import { isMisspeltIn, reportEarlyUse } from './name-mistakes.ts';
+import { checkUnsetName, meantIn } from './name-mistakes.ts';
 import type { NamesStart } from './names-start.ts';
 import { PathConditions } from './path-conditions.ts';
 import { weighExpressionFinding } from './proof.ts';
@@ -91,7 +91,7 @@ export class Names implements TypeScope {
   }
 
   isMisspelt(name: string): boolean {
-    return isMisspeltIn(this.layers, name, this.analysis.hosts === 'known');
+    return meantIn(this.layers, name, this.analysis.hosts === 'known') !== undefined;
   }
 
   /** True if the playbook gives the name a value here. */
@@ -113,10 +113,9 @@ export class Names implements TypeScope {
     const { type, diagnostics, uses, lookups } = template.check(this);
     for (const { name, span, tolerant } of uses) {
       this.start.used.add(name);
-      const registeredAt = this.start.registers.get(name);
-      if (tolerant || !registeredAt || this.isSet(name)) continue;
+      if (tolerant || this.isSet(name)) continue;
       const { isInVariable } = this.variables;
-      reportEarlyUse(this.analysis, { name, span, registeredAt, isOpen: this.start.isOpen, isInVariable });
+      checkUnsetName(this.analysis, name, span, { layers: this.layers, start: this.start, isInVariable });
     }
     if (lookups.length > 0) this.analysis.noteLookups(lookups, this.isOptional || this.analysis.isFailureHandled);
     const { mayBeSkipped } = this.analysis;
