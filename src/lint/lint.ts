@@ -25,6 +25,7 @@ import { planText } from './plan-text.ts';
 import type { Standing } from './severity/doubts.ts';
 import { judge } from './severity/judge.ts';
 import type { Project } from './severity/project.ts';
+import { trackFiles } from './track-files.ts';
 
 export interface LintOptions extends ReadOptions {
   /** Returns true for a file to skip. By default, no file is skipped. */
@@ -62,6 +63,7 @@ export async function lint(paths: readonly string[], options: LintOptions): Prom
 interface CheckedFile {
   readonly findings: readonly Diagnostic[];
   readonly read: ReadonlySet<string>;
+  readonly entered: ReadonlySet<string>;
 }
 
 /**
@@ -120,9 +122,9 @@ export class Linter {
     await this.#each(others, checkAlone);
   }
 
-  /** The files that were read for these checked ones. */
+  /** The files that were checked as parts of these ones. */
   #enteredBy(isIncluding: (path: string) => boolean): ReadonlySet<string> {
-    return new Set([...this.#checked].flatMap(([path, { read }]) => (isIncluding(path) ? [...read] : [])));
+    return new Set([...this.#checked].flatMap(([path, { entered }]) => (isIncluding(path) ? [...entered] : [])));
   }
 
   /** Drops the findings that entered files had by themselves, and returns the files that still need a check. */
@@ -159,23 +161,9 @@ export class Linter {
   }
 
   #record(path: string, check: (files: Files) => Awaitable<readonly Diagnostic[] | undefined>): Awaitable<void> {
-    const read = new Set([path]);
-    const noting = <T>(file: string, content: T | undefined): T | undefined => {
-      const { size } = read;
-      read.add(file);
-      if (content !== undefined && read.size > size) this.#options.include?.();
-      return content;
-    };
-    const files: Files = {
-      rolesPath: this.#files.rolesPath,
-      shipped: this.#files.shipped,
-      knowsPlugin: this.#files.knowsPlugin,
-      namesIn: folder => this.#files.namesIn(folder),
-      get: file => noting(file, this.#files.get(file)),
-      text: file => noting(file, this.#files.text(file)),
-    };
+    const { files, read, entered } = trackFiles(this.#files, path, this.#options.include);
     return whenReady(check(files), findings => {
-      if (findings) this.#checked.set(path, { findings, read: new Set([...read].map(file => posix.normalize(file))) });
+      if (findings) this.#checked.set(path, { findings, read, entered });
     });
   }
 

@@ -11,6 +11,7 @@ test.each<[string, Files]>([
   ['a parameter of a newer Ansible', playbook('', 'pip: { name: a, break_system_packages: true }')],
   ['a boolean in the environment', playbook('environment: { CI: true }', 'ping:')],
   ['what an example leaves out', { 'site-example.yml': play('roles: [acme.ntp]', 'ping:') }],
+  ['powering off a host in a project without etcd', playbook('', 'command: ipmitool -H a chassis power off')],
   ['a cacheable fact', playbook('', 'set_fact: { a: 1, cacheable: true }')],
   ['a name that only begins like a setting', { 'group_vars/all.yml': 'ansible_become_pass_candidate: a' }],
   ['a module beside the playbooks', { 'web/tasks/main.yml': '- frobnicate:', 'plays/library/frobnicate.py': '' }],

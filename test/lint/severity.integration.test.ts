@@ -44,6 +44,7 @@ const unsupported: readonly [string, Files][] = [
   ],
   ['invalid-value', playbook('', 'ping: ""')],
   ['unknown-keyword', { 'site.yml': `${play('', 'ping:')}- include: other.yml\n` }],
+  ['invalid-value', playbook('', 'file: { path: "/a\\n", state: absent }')],
   ['invalid-value', playbook('serial: true', 'ping:')],
   ['type-mismatch', playbook('', `debug: { msg: "{{ groups.keys() - ['all'] }}" }`)],
   ['unknown-module', playbook('', 'community.general.shutdown:')],
@@ -187,6 +188,15 @@ test('the source of a collection finds its own roles', async () => {
     'roles/web/tasks/main.yml': '- ping:',
   });
   expect((await lint('site.yml')).findings).toEqual([]);
+});
+
+test.each(['', 'roles: [web]'])('%#: a file that only a computed include can name is checked', async roles => {
+  const { lint } = await project({
+    ...playbook(roles, 'ping:'),
+    'roles/web/tasks/main.yml': '- include_tasks: "{{ ansible_os_family }}.yml"',
+    'roles/web/tasks/Debian.yml': '- debgu:',
+  });
+  expect(await lint('.')).toEqual({ findings: ['error unknown-module'], exitCode: 3 });
 });
 
 test('a file of variables can be named', async () => {

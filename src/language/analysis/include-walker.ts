@@ -113,8 +113,9 @@ export class IncludeWalker {
     // Beside a playbook, the folders may hold anything.
     const depth = folder.split('/').includes('tasks') ? 0 : 1;
     const choice = { extensions: ['yml', 'yaml'], ignored: [], matching: undefined, depth };
-    const walker = new IncludeWalker(this.#files, { step: possibleStep });
-    for (const path of filesInFolder(this.#files, folder, choice)) {
+    const files = this.#files.skimmed ?? this.#files;
+    const walker = new IncludeWalker(files, { step: possibleStep });
+    for (const path of filesInFolder(files, folder, choice)) {
       if (this.#isNew(`possible ${path}`, false)) walker.#file(path, position);
     }
   }

@@ -28,6 +28,8 @@ export interface Files {
   readonly rolesPath?: readonly string[] | undefined;
   /** The folder of the shipped playbooks; absent: there are none. */
   readonly shipped?: string | undefined;
+  /** The same files, for a reader that only searches them. Lint does not count these as checked. */
+  readonly skimmed?: Files;
   /** The names of the files in a folder; empty if there is no such folder. */
   namesIn?(folder: string): readonly string[];
   get(path: string): ParsedFile | undefined;

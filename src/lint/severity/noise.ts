@@ -6,15 +6,22 @@ import type { Project } from './project.ts';
 /** True for a warning about something that this project probably does on purpose. */
 export function isIntended(finding: Diagnostic, project: Project, standing: Standing): boolean {
   if (isAdviceOnStyle(finding)) return project.isForAnsible();
+  if (finding.code === 'unchecked-delete' || finding.code === 'unguarded-stop')
+    return isUnrelatedToEtcd(finding, project);
   // Where modules are looked for depends on the playbook that uses the file.
   if (finding.absent?.kind === 'module') return standing !== 'playbook' && project.hasPath(`${finding.absent.name}.py`);
   return isLikelyInput(finding, project) || isSetElsewhere(finding, project, standing);
 }
 
+/** Powering off a host or mirroring a folder endangers no cluster in a project that has nothing to do with etcd. */
+function isUnrelatedToEtcd({ span }: Diagnostic, project: Project): boolean {
+  if (/etcd|cmsh|rsync_dir/.test(span?.source.text ?? '')) return false;
+  return project.isForAnsible() && !['etcd', 'etcdctl', 'cmsh'].some(word => project.repeats(word));
+}
+
 /** True for advice on style, or on moving to quorate's own means. A project for Ansible has ansible-lint for that. */
-function isAdviceOnStyle({ code, span, doubt, hint = '' }: Diagnostic): boolean {
+function isAdviceOnStyle({ code, doubt, hint = '' }: Diagnostic): boolean {
   if (code === 'empty-playbook') return doubt === undefined;
-  if (code === 'unchecked-delete') return !/etcd|rsync_dir/.test(span?.source.text ?? '');
   if (code === 'command-for-module') return !/^use (?:etcd|cmsh)/.test(hint);
   return code === 'boolean-string' || code === 'unmasked-secret';
 }

@@ -53,6 +53,7 @@ export function doubtOfParameter(analysis: Analysis, module: Module, finding: Fi
     return 'unsupported';
   const isNearMiss = hint?.startsWith('did you mean') === true;
   if (kind === 'unknown' && !isNearMiss && IGNORE_UNKNOWN.includes(module.name)) return 'unsupported';
+  if (isAnsibleModule(module.name) && finding.message.includes('must not contain a line break')) return 'unsupported';
   // Ansible turns a list or a map into a string. That is hardly ever meant, but need not fail.
   if (isAnsibleModule(module.name) && /must be a string, not a (?:list|map)/.test(finding.message)) return 'unproven';
   // Lint knows one version of Ansible's modules, and later ones add choices.
