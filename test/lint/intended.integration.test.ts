@@ -40,9 +40,9 @@ test.each<[string, string, Files]>([
     { ...playbook('', show('amdin_password')), 'north/group_vars/all.yml': 'admin_password: a' },
   ],
   [
-    'a misspelt default of a role that no playbook uses',
+    'a misspelt name beside a file that lint cannot read',
     'undefined-name',
-    { 'web/defaults/main.yml': 'web_folder: a', 'web/tasks/main.yml': `- ${show('web_foldr')}` },
+    playbook('vars: { web_folder: a }', 'include_vars: "{{ group_names[0] }}.yml"', show('web_foldr')),
   ],
   ['`item` without a loop', 'undefined-name', playbook('', show('item'), show('item'))],
   ['become_user without become', 'invalid-value', playbook('', '{ ping: , become_user: web }')],
