@@ -6,7 +6,7 @@ import type { Project } from './project.ts';
 /** True for a warning about something that this project probably does on purpose. */
 export function isIntended(finding: Diagnostic, project: Project, standing: Standing): boolean {
   if (isAdviceOnStyle(finding)) return project.isForAnsible();
-  if (finding.code === 'unchecked-delete' || finding.code === 'unguarded-stop')
+  if (['parallel-change', 'unchecked-delete', 'unguarded-stop'].includes(finding.code))
     return isUnrelatedToEtcd(finding, project);
   // Where modules are looked for depends on the playbook that uses the file.
   if (finding.absent?.kind === 'module') return standing !== 'playbook' && project.hasPath(`${finding.absent.name}.py`);
@@ -15,8 +15,8 @@ export function isIntended(finding: Diagnostic, project: Project, standing: Stan
 
 /** Powering off a host or mirroring a folder endangers no cluster in a project that has nothing to do with etcd. */
 function isUnrelatedToEtcd({ span }: Diagnostic, project: Project): boolean {
-  if (/etcd|cmsh|rsync_dir/.test(span?.source.text ?? '')) return false;
-  return project.isForAnsible() && !['etcd', 'etcdctl', 'cmsh'].some(word => project.repeats(word));
+  if (/etcd|cmsh|kube|rsync_dir/.test(span?.source.text ?? '')) return false;
+  return project.isForAnsible() && !['etcd', 'etcdctl', 'cmsh', 'kubeadm'].some(word => project.repeats(word));
 }
 
 /** True for advice on style, or on moving to quorate's own means. A project for Ansible has ansible-lint for that. */
