@@ -22,8 +22,8 @@ export class Failure extends Error {
     code: Code,
     message: string,
     more: {
-      hint?: string;
-      span?: Span;
+      hint?: string | undefined;
+      span?: Span | undefined;
       result?: { readonly [key: string]: Json };
       next?: readonly (NextCommand | string)[] | undefined;
       againWith?: string | undefined;

@@ -50,7 +50,7 @@ export interface InventoryHost extends SshSettings {
   /** Absent: ssh connects from this machine. */
   readonly via?: Carrier;
   /** Set by tasks only, never by an inventory. */
-  readonly become?: Become;
+  readonly become?: Become | undefined;
   /** For sudo. A secret: it is sent only on the stdin of a shell. */
   readonly becomePassword?: string;
   /** Set for a host of etcd with `ansible_become`: guards, and modules that run on other hosts, reach it as root too. */

@@ -17,10 +17,10 @@ export interface RecordedResult {
   readonly withheld: boolean;
   /** `check_mode` prevented the change: only the difference was determined. */
   readonly notMade?: true;
-  readonly error?: ErrorReport;
+  readonly error?: ErrorReport | undefined;
   readonly endedAtMs: number;
   /** Only in a simulation: the evidence it is assumed to have. In a real run, the result has it. */
-  readonly proved?: readonly Evidence[];
+  readonly proved?: readonly Evidence[] | undefined;
 }
 
 /** A change that was announced and whose outcome is unknown. */
@@ -31,7 +31,7 @@ export interface InterruptedChange {
   /** The state before the change, if the module needs it to detect whether the change was made. */
   readonly state?: Json;
   /** For a command: its record on the host. */
-  readonly job?: JobRecord;
+  readonly job?: JobRecord | undefined;
 }
 
 /**
@@ -50,7 +50,7 @@ export interface RecordedRun {
   readonly allowed?: readonly string[];
   readonly watchedVoters?: readonly WatchedVoter[];
   /** Head nodes that were active when the run worked on them, and no longer are. */
-  readonly otherHeads?: readonly string[];
+  readonly otherHeads?: readonly string[] | undefined;
 }
 
 /** True if a resume does not run the task again. */

@@ -23,7 +23,7 @@ export interface SimulationFinding {
   readonly outcome?: RunResult;
   /** One line that describes the difference. */
   readonly message: string;
-  readonly hint?: string;
+  readonly hint?: string | undefined;
   /** The number of runs affected. */
   readonly times: number;
   /** Kill points of the first such runs: a list for each run, with several points if the resume was killed again. */

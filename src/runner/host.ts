@@ -38,7 +38,7 @@ export interface ConnectionOptions {
   readonly assumed: readonly Risk[];
   readonly evidence?: readonly Evidence[];
   /** User and connection; absent: the inventory's. */
-  readonly login?: Login;
+  readonly login?: Login | undefined;
   /**
    * Environment variables for all commands. Guards and locks don't use them: a playbook must not be able to mislead
    * them.

@@ -124,7 +124,7 @@ function nameIn(template: Template | undefined, scope: Scope, keyword: string): 
   if (value === undefined || value instanceof Unknown) return value;
   if (typeof value === 'string' && /^[\w.][\w.@\\-]*\$?$/.test(value)) return value;
   throw new Failure('invalid-value', `${keyword} needs the name of a user, not ${textOf(value)}`, {
-    ...(template ? { span: template.span } : {}),
+    span: template?.span,
   });
 }
 

@@ -112,7 +112,7 @@ export interface RunDeps {
     now: MembershipView | undefined,
   ): readonly { readonly what: string; readonly command: string }[];
   /** The command that resumes this run; absent if there is no journal. */
-  readonly resume?: string;
+  readonly resume?: string | undefined;
   /** The recorded part of the run; absent in its first process. */
   readonly recordedRun?: RecordedRun;
   /**

@@ -47,13 +47,20 @@ export async function doctorCommand(io: Io, { output, names }: DoctorOptions): P
   );
   const { stop } = io.catchInterrupts();
   const head = probeOf(local, {
-    ...{ connections, task: 'doctor', signal: stop, clock: io.clock, check: false, assumed: [] },
+    connections,
+    task: 'doctor',
+    signal: stop,
+    clock: io.clock,
+    check: false,
+    assumed: [],
     progress: () => undefined,
   });
   try {
     const hosts = [...inventory.hosts.keys()];
     const site = {
-      ...{ head, cmsh, nodes: hosts.filter(name => name !== local) },
+      head,
+      cmsh,
+      nodes: hosts.filter(name => name !== local),
       bcm: await readBcmSite(head, cmsh, hosts),
       ask: (commands: readonly string[]) =>
         head.read(readCommand(invocation(INPUT_FILE, cmsh), { input: scriptText(commands), timeoutMs: LIMIT_MS })),

@@ -60,7 +60,10 @@ export async function planCommand(process: Io, name: string, given: PlanCommandO
   const earlier = earlierTimes(io, inventory);
   const eventSink = createEventSink(io.clock, undefined, [view, ...(await planProgress(io, options))]);
   const deps = runDeps(io, {
-    ...{ id, plan, inventory, eventSink },
+    id,
+    plan,
+    inventory,
+    eventSink,
     interrupts: io.catchInterrupts(),
     prompts: {},
     options: { ...options, check: true },

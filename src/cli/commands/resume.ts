@@ -87,7 +87,11 @@ export async function resumeCommand(
     const journal = await withStateDirectory(state, async () => continueJournal(state, id));
     const eventSink = createEventSink(io.clock, journal, [view], events.length);
     const deps = runDeps(io, {
-      ...{ id, plan, inventory, eventSink, interrupts: { stop, abort } },
+      id,
+      plan,
+      inventory,
+      eventSink,
+      interrupts: { stop, abort },
       prompts: terminalPrompts(io, quiet, stop),
       options: {
         ...about.options,

@@ -64,14 +64,19 @@ export async function runCommand(process: Io, name: string, given: RunCommandOpt
       : await withStateDirectory(state, async () => openJournal(state, id, about));
     const eventSink = createEventSink(io.clock, journal, [view]);
     const deps = runDeps(io, {
-      ...{ id, plan, inventory, eventSink, interrupts, options },
+      id,
+      plan,
+      inventory,
+      eventSink,
+      interrupts,
+      options,
       prompts: terminalPrompts(io, quiet, interrupts.stop),
       suggestions: await suggestionsFor(io, id, about, given),
       repeated: await isRepeated(
         { plan, cwd: io.cwd, isShipped: isShippedFile(io, plan.source.name), mask: maskOf(loaded) },
         earlierRuns(state),
       ),
-      ...(journal ? { resume: commandLine(io, ['resume', id]) } : {}),
+      resume: journal && commandLine(io, ['resume', id]),
     });
     const { outcome } = await run(plan, deps).finally(() => eventSink.close());
     return exitCode(outcome);

@@ -16,7 +16,7 @@ const SUMS = 'SHA256SUMS';
 interface Finding {
   readonly isFine: boolean;
   readonly text: string;
-  readonly hint?: string;
+  readonly hint?: string | undefined;
 }
 
 /** Implements `quorate self-check`: proves that this installation is complete and can work here. */
@@ -78,7 +78,7 @@ async function checkState(io: Io): Promise<Finding> {
     return { isFine: true, text: `runs are recorded in ${state}` };
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
-    return { isFine: false, text: error.message, ...(error.hint === undefined ? {} : { hint: error.hint }) };
+    return { isFine: false, text: error.message, hint: error.hint };
   }
 }
 

@@ -23,7 +23,7 @@ const CMSH = '/cm/local/apps/cmd/bin/cmsh';
 
 /** An inventory, with the roles of the nodes if it came from cmsh, so that they need not be read again. */
 export interface LoadedInventory extends Outcome<Inventory> {
-  readonly roles?: Roles;
+  readonly roles?: Roles | undefined;
   /** The folders of its files. */
   readonly folders?: readonly string[];
 }
@@ -62,7 +62,7 @@ export async function loadInventory(io: Io, file: string | undefined, playbook?:
     const { value: written, diagnostics, roles, clusters } = await writtenByCmsh(io, cmsh, playbook !== undefined);
     const merged = written && mergeVars(written, given, found, machineOf(io));
     const inventory = merged && clusters ? { ...merged, clusters } : merged;
-    return { ...outcome(inventory, [...diagnostics, ...found.diagnostics]), ...(roles ? { roles } : {}) };
+    return { ...outcome(inventory, [...diagnostics, ...found.diagnostics]), roles };
   }
   const configured = ansibleConfig(io).reading('inventory');
   if (configured !== undefined) return await loadInventory(io, configured, playbook);

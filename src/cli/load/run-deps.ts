@@ -103,7 +103,7 @@ export function inventoryReader(
     if (value) return withRunDefaults(io, withLocalhost(inventoryForCluster(value, clusterIn(plan))), via);
     const error = diagnostics.find(({ severity }) => severity === 'error');
     throw new Failure(error?.code ?? 'invalid-inventory', error?.message ?? 'the inventory cannot be read', {
-      ...(error?.hint === undefined ? {} : { hint: error.hint }),
+      hint: error?.hint,
     });
   };
 }

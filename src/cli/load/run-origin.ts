@@ -46,7 +46,7 @@ export async function aboutRun(
     options: { ...recordedOptions(options), ...(options.note !== undefined && { note: mask.text(options.note) }) },
     semantics: io.conventions?.semantics ?? 'quorate',
     ...(Object.keys(settings).length > 0 ? { settings } : {}),
-    ...(io.seed ? { seed: io.seed() } : {}),
+    seed: io.seed?.(),
     inputs: Object.fromEntries(given.filter(([name]) => !secret.has(name))),
     ...(written.length > 0 ? { writtenInputs: Object.fromEntries(written) } : {}),
     secrets: given.map(([name]) => name).filter(name => secret.has(name)),

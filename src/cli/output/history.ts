@@ -25,9 +25,9 @@ export interface HistoryStep {
   /** The answer, if the task is a check. */
   readonly answer?: 'yes' | 'no';
   readonly verdicts: readonly Verdict[];
-  readonly error?: ErrorReport;
+  readonly error?: ErrorReport | undefined;
   /** The false condition that skipped the task. */
-  readonly condition?: FalseCondition;
+  readonly condition?: FalseCondition | undefined;
   /** Output of the command. */
   readonly output?: readonly string[];
 }
@@ -44,7 +44,7 @@ export interface History {
   readonly warnings: readonly string[];
   /** Absent if the last process was killed or is still running. */
   readonly outcome?: RunResult;
-  readonly error?: ErrorReport;
+  readonly error?: ErrorReport | undefined;
   /** For an unfinished run: the remaining tasks as commands. */
   readonly remaining: readonly ManualTask[];
   /** Files that the run left on disks. */
@@ -87,8 +87,8 @@ export function historyOf(events: readonly StampedEvent[]): History {
           changes,
           ...(answer === undefined ? {} : { answer }),
           verdicts: verdicts.get(key) ?? [],
-          ...(error === undefined ? {} : { error }),
-          ...(condition === undefined ? {} : { condition }),
+          error,
+          condition,
           ...(output.length === 0 ? {} : { output }),
         });
         open.delete(key);
@@ -124,7 +124,7 @@ export function historyOf(events: readonly StampedEvent[]): History {
     left: end?.left ?? [],
     home: events.flatMap(event => (event.type === 'run-started' ? event.hosts : []))[0] ?? '',
     ...(end === undefined ? {} : { outcome: end.outcome }),
-    ...(end?.error === undefined ? {} : { error: end.error }),
+    error: end?.error,
   };
 }
 

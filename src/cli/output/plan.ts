@@ -20,9 +20,9 @@ import type { RunTime } from './run-time.ts';
 /** A verdict with the consequences of the change. */
 interface PlannedVerdict extends Verdict {
   /** Why the change can't be undone. */
-  readonly noReturn?: string;
+  readonly noReturn?: string | undefined;
   /** How long writes are expected to stop. */
-  readonly interruption?: string;
+  readonly interruption?: string | undefined;
 }
 
 /** One task on one host, in the order of the run. */
@@ -39,7 +39,7 @@ export interface PlannedStep {
   /** The answer, if the task is a check. */
   readonly answer?: 'yes' | 'no';
   readonly text?: string;
-  readonly error?: ErrorReport;
+  readonly error?: ErrorReport | undefined;
   /** Each with the quorum status before and after the change. */
   readonly verdicts: readonly PlannedVerdict[];
   readonly byHand: readonly ManualStep[];
@@ -53,7 +53,7 @@ export interface PlanReport {
   readonly home: string;
   readonly outcome: RunResult;
   /** Absent if the playbook can't change the membership, or the members can't be read. */
-  readonly members?: MembershipView;
+  readonly members?: MembershipView | undefined;
   readonly steps: readonly PlannedStep[];
   /** What a run shows, and asks to confirm, before its first change. */
   readonly plannedChanges: readonly PlannedChange[];
@@ -62,7 +62,7 @@ export interface PlanReport {
   /** What `run` needs: confirmation of the planned changes, and risks for `--allow`. */
   readonly yes: { readonly changes: boolean; readonly allow: readonly string[] };
   readonly warnings: readonly string[];
-  readonly error?: ErrorReport;
+  readonly error?: ErrorReport | undefined;
   /** The result of `--simulate`; absent if the run would not succeed. */
   readonly simulation?: SimulationReport;
 }
@@ -93,7 +93,7 @@ export function planView(): View & { report(): PlanReport } {
       durationMs,
       ...(answer === undefined ? {} : { answer }),
       ...(text === undefined ? {} : { text }),
-      ...(error === undefined ? {} : { error }),
+      error,
       verdicts: judged.get(executionKey(where)) ?? [],
       byHand,
     });
@@ -152,12 +152,12 @@ export function planView(): View & { report(): PlanReport } {
       return {
         ...start,
         outcome: end.outcome,
-        ...(members === undefined ? {} : { members }),
+        members,
         steps,
         plannedChanges,
         yes: { changes: verdicts.length > 0, allow: [...new Set(allow)] },
         warnings,
-        ...(end.error === undefined ? {} : { error: end.error }),
+        error: end.error,
       };
     },
   };
@@ -168,8 +168,8 @@ function withCosts(verdict: Verdict): PlannedVerdict {
   const interruption = expectedInterruption(verdict);
   return {
     ...verdict,
-    ...(noReturn === undefined ? {} : { noReturn }),
-    ...(interruption === undefined ? {} : { interruption }),
+    noReturn,
+    interruption,
   };
 }
 

@@ -85,7 +85,11 @@ export function depsOf(running: RunProcess, begun: BegunRun, given: ProcessOptio
   const real = runDeps(
     { ...begun.io, clock },
     {
-      ...{ id, plan, inventory, interrupts, prompts: given.prompts ?? {} },
+      id,
+      plan,
+      inventory,
+      interrupts,
+      prompts: given.prompts ?? {},
       eventSink: createEventSink(clock, running, [], journal.length),
       options: {
         forks: 10,

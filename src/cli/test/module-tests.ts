@@ -16,7 +16,9 @@ export async function runModuleTests(io: Io, found: FoundTests, out: Terminal, s
   const preload = join(io.packageRoot, 'dist/resolve-api.js');
   // Node's runner would answer a closed pipe with a stack trace, so its output passes through this process.
   const runner = execa(execPath, [`--import=${preload}`, '--test', ...found.ofModules], {
-    ...{ cwd: io.cwd, reject: false, cancelSignal: stop },
+    cwd: io.cwd,
+    reject: false,
+    cancelSignal: stop,
     stdio: ['inherit', out.isTTY ? 'inherit' : 'pipe', 'inherit'],
   });
   runner.stdout?.setEncoding('utf8').on('data', (text: string) => out.write(text));

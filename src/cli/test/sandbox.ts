@@ -37,8 +37,14 @@ export function sandboxed(outer: Io, answers: Answers): Sandboxed {
   };
   const machine = (real: Machine): Machine => ({
     // Each part is named, so that a new one does not get into the sandbox unnoticed.
-    ...{ semantics: real.semantics, managedText: real.managedText, mergesMaps: real.mergesMaps === true },
-    ...{ env: real.env, look: real.look, glob: real.glob, openVault: real.openVault, wasEncrypted: real.wasEncrypted },
+    semantics: real.semantics,
+    managedText: real.managedText,
+    mergesMaps: real.mergesMaps === true,
+    env: real.env,
+    look: real.look,
+    glob: real.glob,
+    openVault: real.openVault,
+    wasEncrypted: real.wasEncrypted,
     seed: 'test',
     now: () => clock.now(),
     secretBytes: count => Buffer.from(random(count), 'hex'),

@@ -12,7 +12,7 @@ export interface AccessParams {
   readonly cert?: string;
   readonly key?: string;
   readonly etcdctl?: string;
-  readonly via?: readonly string[];
+  readonly via?: readonly string[] | undefined;
 }
 
 /** What the parameters say by themselves. For risks, which the guard directs at the cluster of the host that they affect. */

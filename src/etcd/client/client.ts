@@ -14,7 +14,7 @@ export interface Client {
   readonly endpoints: readonly string[];
   readonly tls: { readonly cacert?: string; readonly cert?: string; readonly key?: string };
   /** The variables with the user and password, for every command of etcdctl that asks a member. */
-  readonly login?: Readonly<Record<string, string>>;
+  readonly login?: Readonly<Record<string, string>> | undefined;
 }
 
 /**
@@ -33,7 +33,7 @@ export async function openClient(probe: Probe, access: ClusterAccess): Promise<C
 function clientWith(probe: Probe, access: ClusterAccess): Client {
   const { endpoints = [], etcdctl = 'etcdctl' } = access;
   const login = loginVariables(probe);
-  return { probe, etcdctl, endpoints, tls: tlsOf(access), ...(login && { login }) };
+  return { probe, etcdctl, endpoints, tls: tlsOf(access), login };
 }
 
 /** A host on which no etcd can be seen may still have an environment module for it. */

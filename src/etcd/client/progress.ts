@@ -18,7 +18,7 @@ export interface LearnerProgress {
   /** It answered `endpoint status` just now. */
   readonly answers: boolean;
   /** The leader has a connection to its peer URL; undefined where it does not tell, or was not asked. */
-  readonly connected?: boolean;
+  readonly connected?: boolean | undefined;
   readonly source: 'debug/vars' | 'endpoint status';
 }
 
@@ -61,7 +61,7 @@ export async function readProgress(
     // The metrics are long, so they are asked for only where all else is well.
     const connected = answers && own.value.replicating ? await readConnected(client, leader, learner) : undefined;
     return {
-      value: { ...own.value, answers, source: 'debug/vars', ...(connected === undefined ? {} : { connected }) },
+      value: { ...own.value, answers, source: 'debug/vars', connected },
     };
   }
   const leaderStatus = await readStatus(client, leader.clientUrls);

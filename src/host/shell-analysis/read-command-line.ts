@@ -22,9 +22,9 @@ export interface CommandLine {
 }
 
 interface Context {
-  readonly folder?: string;
+  readonly folder?: string | undefined;
   readonly hosts?: Hosts;
-  readonly input?: string;
+  readonly input?: string | undefined;
   /** Where it stands behind others in a pipe. */
   readonly pipe?: SimpleCommand;
   /** It stands in the words of a program that nobody knows. */
@@ -41,7 +41,9 @@ const NOTHING: CommandLine = { commands: [], effects: [], looks: true, changes: 
 /** Reads a command in its words. What cannot be read is a possible change, never a look. */
 export function readCommandLine(
   argv: readonly string[],
-  place: Pick<Context, 'folder' | 'input'> & { readonly environment?: Readonly<Record<string, string>> } = {},
+  place: Pick<Context, 'folder' | 'input'> & {
+    readonly environment?: Readonly<Record<string, string>> | undefined;
+  } = {},
 ): CommandLine {
   const { environment = {}, ...context } = place;
   const line = readWords(argv, { ...context, depth: 0 });
@@ -130,8 +132,8 @@ function readText(text: string, context: Context, parameters: readonly string[] 
     const input = inputOf(command) ?? (pipedFrom ? undefined : outer);
     const inside: Context = {
       ...others,
-      ...(folder === undefined ? {} : { folder }),
-      ...(input === undefined ? {} : { input }),
+      folder,
+      input,
       ...(pipedFrom ? { pipe: command } : {}),
     };
     const line = words.length === 0 ? NOTHING : readWords(words, inside);

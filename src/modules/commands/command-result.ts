@@ -36,7 +36,7 @@ export async function reportedAs<R>(
     const { code, message, hint, result } = error;
     throw new Failure(code, program === undefined ? message : message.replace(/^\S+ ended/, `${program} ended`), {
       result: { ...result, cmd },
-      ...(hint === undefined ? {} : { hint }),
+      hint,
     });
   }
 }

@@ -237,9 +237,9 @@ function risksOf(given: Params, host: string): readonly Risk[] {
 function analyzeCommand(given: Params): CommandLine {
   const { chdir, stdin, environment } = given;
   return readCommandLine(wordsOf(given), {
-    ...(chdir === undefined ? {} : { folder: chdir }),
-    ...(stdin === undefined ? {} : { input: stdin }),
-    ...(environment === undefined ? {} : { environment }),
+    folder: chdir,
+    input: stdin,
+    environment,
   });
 }
 

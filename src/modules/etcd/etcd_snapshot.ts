@@ -166,7 +166,14 @@ async function reusable(probe: Probe, p: Static<typeof params>): Promise<Static<
 
 /** In check mode, for a snapshot that an earlier task would have taken. */
 const NOT_TAKEN_YET: Static<typeof returns> = {
-  ...{ path: '', sha256: '', member: '', member_id: '', host: '', cluster_id: '', membership: '', unmounted: '' },
+  path: '',
+  sha256: '',
+  member: '',
+  member_id: '',
+  host: '',
+  cluster_id: '',
+  membership: '',
+  unmounted: '',
   ...{ size: 0, revision: 0, taken_at_ms: 0, may_lack_writes: false, ...NOTHING_DELETED },
 };
 

@@ -86,9 +86,24 @@ function catchNoQuorum(without: 'fail' | 'tell') {
 }
 
 export const NO_MEMBERS = {
-  ...{ cluster_id: '', leader: '', voters: 0, learners: 0, unstarted: false, etcdctl_version: '' },
-  ...{ voter_names: [], learner_names: [], member_names: [], peer_urls: [], members: [] },
-  ...{ member_nodes: [], voter_nodes: [], healthy_voter_nodes: [], has_quorum: false },
-  ...{ versions: [], warnings: [], etcdctl_warnings: [], alarms: [] },
+  cluster_id: '',
+  leader: '',
+  voters: 0,
+  learners: 0,
+  unstarted: false,
+  etcdctl_version: '',
+  voter_names: [],
+  learner_names: [],
+  member_names: [],
+  peer_urls: [],
+  members: [],
+  member_nodes: [],
+  voter_nodes: [],
+  healthy_voter_nodes: [],
+  has_quorum: false,
+  versions: [],
+  warnings: [],
+  etcdctl_warnings: [],
+  alarms: [],
   quorum_status: { voters: 0, healthy: 0, learners: 0, quorum: 1, spare_voters: -1, fault_tolerance: 0 },
 };

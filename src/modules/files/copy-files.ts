@@ -112,7 +112,7 @@ export async function observeDirectory(
     const content: Pick<FileToWrite, 'bytes' | 'hostFile' | 'newMode'> = one.bytes
       ? { bytes: one.bytes }
       : { hostFile: one.hostFile ?? '', newMode: one.mode ?? '644' };
-    return [{ ...part, ...content, isPrivate: one.isPrivate, ...(ownMode === undefined ? {} : { mode: ownMode }) }];
+    return [{ ...part, ...content, isPrivate: one.isPrivate, mode: ownMode }];
   });
   const observation = await observeCopy(probe, files);
   if (observation.kind === 'unknown') return observation;

@@ -110,7 +110,7 @@ export const copy = converge<typeof params, typeof writeResult, CopyState>({
     const directory = await directoryToCopy(probe, hostFile.hostFile);
     return directory === undefined
       ? await observeCopy(probe, [{ ...complete, ...hostFile }])
-      : await observeDirectory(probe, given, { ...wanted, ...(mode === undefined ? {} : { mode }) }, directory);
+      : await observeDirectory(probe, given, { ...wanted, mode }, directory);
   },
   risks: (_given, found) => risksOfCopy(found),
   apply: async (host, given, found) => await writeCopy(host, found, given),

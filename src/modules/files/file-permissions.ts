@@ -4,9 +4,9 @@ import type { FileStatus } from './file-status.ts';
 
 /** The permissions that a task asks for. */
 export interface WantedPermissions {
-  readonly mode?: string;
-  readonly owner?: string;
-  readonly group?: string;
+  readonly mode?: string | undefined;
+  readonly owner?: string | undefined;
+  readonly group?: string | undefined;
 }
 
 type Commands = readonly (readonly string[])[];

@@ -28,7 +28,7 @@ export interface PathState {
   /** True if the path is the wanted link already. */
   readonly isLinked: boolean;
   /** For a link that is followed: what it is to lead to, which gets mode and owner. */
-  readonly destination?: FileStatus;
+  readonly destination?: FileStatus | undefined;
   /** The directories that `mkdir -p` creates on the way, outermost first. */
   readonly missingParents: readonly string[];
   /** With `recurse`: the number of entries with another mode or owner. */
@@ -56,7 +56,7 @@ export async function readPath(probe: Probe, given: Wanted): Promise<PathState |
   if (destination !== undefined && 'why' in destination) return destination;
   const followsLinks = given.follow && isAsInAnsible(probe);
   return {
-    ...(destination ? { destination } : {}),
+    destination,
     host: probe.name,
     status,
     target,

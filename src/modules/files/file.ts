@@ -161,8 +161,8 @@ function permissionsFor({ path, follow, state, mode, owner, group, recurse }: Pa
   const type = state === 'directory' ? 'directory' : 'file';
   const wanted: WantedPermissions = {
     ...(mode === undefined ? {} : { mode: modeArgument(mode, found.destination ?? found.status, type) }),
-    ...(owner === undefined ? {} : { owner }),
-    ...(group === undefined ? {} : { group }),
+    owner,
+    group,
   };
   const commands = permissionCommands([...found.missingParents, path], wanted, { ofLink: isLink });
   if (!recurse || found.differing === 0) return commands;
@@ -258,7 +258,11 @@ function resultOf({ path, state, src }: Params, { status, target }: PathState): 
     ...common,
     state: state === 'hard' ? 'hard' : type,
     mode: mode.padStart(4, '0'),
-    ...{ owner, group, uid, gid, size },
+    owner,
+    group,
+    uid,
+    gid,
+    size,
     ...(type === 'link' ? { src: target } : state === 'hard' && src !== undefined ? { src } : {}),
   };
 }

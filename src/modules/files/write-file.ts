@@ -94,7 +94,7 @@ export interface FileState {
   /** Undefined if the file does not exist. */
   readonly status: FileStatus | undefined;
   /** A directory that must be created for it. */
-  readonly newDirectory?: string;
+  readonly newDirectory?: string | undefined;
   readonly same: boolean;
   /** The SHA-256 of the new content. */
   readonly wanted: string;
@@ -128,8 +128,14 @@ export async function observeFile(
       ? (replaced?.mode ?? (await defaultMode(probe, given)))
       : modeArgument(given.mode, replaced, 'file');
   const found: FileState = {
-    ...{ host: probe.name, path, status, same, wanted, lines, mode },
-    ...(newDirectory === undefined ? {} : { newDirectory }),
+    host: probe.name,
+    path,
+    status,
+    same,
+    wanted,
+    lines,
+    mode,
+    newDirectory,
   };
   const [content, ...others] = isKept ? [] : changesFrom(found, given);
   const changes =
@@ -266,7 +272,7 @@ function ownership(given: FileToWrite, status: FileStatus | undefined): Pick<Wan
   const replaced = status?.type === 'file' ? status : undefined;
   const owner = given.owner ?? replaced?.owner;
   const group = given.group ?? replaced?.group;
-  return { ...(owner === undefined ? {} : { owner }), ...(group === undefined ? {} : { group }) };
+  return { owner, group };
 }
 
 /** Counts changed lines. Does not show them, because a file on a host may contain undeclared secrets. */
@@ -319,8 +325,16 @@ async function resultOf(
 ): Promise<Static<typeof writeResult>> {
   const checksum = bytes && force ? digest('sha1', bytes).toString('hex') : await checksumOf(probe, path, 'sha1');
   return {
-    ...{ dest: path, path, checksum, state: 'file' },
+    dest: path,
+    path,
+    checksum,
+    state: 'file',
     ...(bytes && force ? { md5sum: digest('md5', bytes).toString('hex') } : {}),
-    ...{ mode: mode.padStart(4, '0'), owner, group, uid, gid, size },
+    mode: mode.padStart(4, '0'),
+    owner,
+    group,
+    uid,
+    gid,
+    size,
   };
 }

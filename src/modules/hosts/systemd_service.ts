@@ -195,7 +195,14 @@ const completed = new WeakSet<Unit>();
 
 /** What counts as found if the task names no unit. */
 const NO_UNIT: Omit<Unit, 'host'> = {
-  ...{ active: 'active', sub: '', file: '', pid: 0, invocation: '', outdated: true, etcd: false, status: {} },
+  active: 'active',
+  sub: '',
+  file: '',
+  pid: 0,
+  invocation: '',
+  outdated: true,
+  etcd: false,
+  status: {},
 };
 
 const scopeOption = ({ scope }: Pick<Params, 'scope'>): readonly string[] => (scope === 'system' ? [] : [`--${scope}`]);

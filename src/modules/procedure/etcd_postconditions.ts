@@ -48,7 +48,7 @@ export const etcdPostconditions = observe<typeof params, typeof returns>({
     const { overlay, learners_overlay, given_inputs = {} } = before;
     const now = await describeCluster(probe, { overlay, learners_overlay, api_hosts: ['none'] });
     const site = { ...now, given_inputs };
-    const status = await readStatus(probe, { without_quorum: 'fail', ...(via && { via }) });
+    const status = await readStatus(probe, { without_quorum: 'fail', via });
     const shortfall = shortfallOf(outcome, situationOf(status, site));
     if (shortfall) throw failureOf(probe, shortfall, site);
     return { ...status, ...findingsOf(probe, status, site) };

@@ -15,8 +15,18 @@ const { configured_nodes, joining_nodes, free_nodes, taken_nodes, bound_nodes } 
 /** What is read of the result of `etcd_site`. */
 export const siteSchema = Type.Object(
   {
-    ...{ platform, overlay, learners_overlay, inputs, given_inputs, peer_urls, nodes },
-    ...{ configured_nodes, joining_nodes, free_nodes, taken_nodes, bound_nodes },
+    platform,
+    overlay,
+    learners_overlay,
+    inputs,
+    given_inputs,
+    peer_urls,
+    nodes,
+    configured_nodes,
+    joining_nodes,
+    free_nodes,
+    taken_nodes,
+    bound_nodes,
     traits: Type.Optional(others.traits),
   },
   { additionalProperties: true, description: 'The result of `etcd_site`.' },

@@ -24,7 +24,7 @@ export interface About {
   readonly playbook: string;
   readonly options: RecordedOptions;
   /** The seed of random values in expressions; absent in older journals. */
-  readonly seed?: string;
+  readonly seed?: string | undefined;
   /** Whose meaning holds. Absent: quorate's, with the hosts of each group in the order of the inventory. */
   readonly semantics?: Semantics;
   /** The settings from Ansible's configuration and flags. */

@@ -39,7 +39,7 @@ export function recordedRunOf(
     history: events.filter(({ type }) => type !== 'ended' && type !== 'progress'),
     allowed: events.some(({ type }) => type === 'cluster-changed') ? [] : allow,
     ...(watching ? { watchedVoters: watching.voters } : {}),
-    ...(heads ? { otherHeads: heads.others } : {}),
+    otherHeads: heads?.others,
   };
 }
 
@@ -92,7 +92,7 @@ class RecordedResults {
         this.#runsLive(where);
         const before = state === undefined ? {} : { state };
         this.#started.add(executionKey(where));
-        this.#interrupted.set(executionKey(where), { where, changes, begunAtMs: atMs, ...before, ...(job && { job }) });
+        this.#interrupted.set(executionKey(where), { where, changes, begunAtMs: atMs, ...before, job });
         break;
       }
       case 'decided':

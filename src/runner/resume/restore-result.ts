@@ -84,6 +84,6 @@ function recordedFault({ error, result, where }: RecordedResult): Fault | undefi
   if (!error) return undefined;
   const { code, message, hint } = error;
   const knownResult = isMap(result) ? Object.fromEntries(Object.entries(result).map(([k, v]) => [k, jsonOf(v)])) : {};
-  const failure = new Failure(code, message, { result: knownResult, ...(hint === undefined ? {} : { hint }) });
+  const failure = new Failure(code, message, { result: knownResult, hint });
   return { kind: 'failed', failure, task: where.name };
 }

@@ -23,7 +23,7 @@ export interface Comparison {
 export function compareOutcomes(undisturbed: SimulatedPass, pass: SimulatedPass, anew: boolean): Comparison {
   if (pass.outcome !== 'done') {
     const { outcome, message, hint } = pass;
-    return { found: [{ kind: 'stops', outcome, message, ...(hint === undefined ? {} : { hint }) }], undecided: false };
+    return { found: [{ kind: 'stops', outcome, message, hint }], undecided: false };
   }
   const done = counted(pass.made);
   const wanted = counted(undisturbed.made);

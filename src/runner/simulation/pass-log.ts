@@ -68,8 +68,8 @@ export class PassLog implements DryRunRecorder {
       facts: { ...this.#facts.get(key), ...facts },
       withheld: hidden || !isDeepStrictEqual(json, mask(json)),
       endedAtMs: clock.now(),
-      ...(error === undefined ? {} : { error }),
-      ...(proved === undefined ? {} : { proved }),
+      error,
+      proved,
     };
     const open = status === 'unknown' && changes.length === 0;
     this.entries.push({ kind: 'ended', record, open, ...(text === undefined ? {} : { text }) });

@@ -32,11 +32,11 @@ export interface SimulatedPass {
   readonly outcome: RunResult;
   /** Why it did not succeed; empty if it did. */
   readonly message: string;
-  readonly hint?: string;
+  readonly hint?: string | undefined;
   /** The risks of all changes, including those of earlier passes. */
   readonly made: readonly Risk[];
   /** The members at the end; absent if no change affects them, or they can't be read. */
-  readonly members?: MembershipView;
+  readonly members?: MembershipView | undefined;
   /** True if it asked whether a task that must run only once was completed. */
   readonly asked: boolean;
 }
@@ -83,7 +83,7 @@ export async function simulatedPass(
     made,
     asked,
     ...endOf(runState),
-    ...(members === undefined ? {} : { members }),
+    members,
   };
 }
 
@@ -99,7 +99,7 @@ function endOf(runState: RunState): Pick<SimulatedPass, 'outcome' | 'message' | 
   return {
     outcome: refused ? 'refused' : outcome,
     message: report ? `${where}${report.message}` : '',
-    ...(report?.hint === undefined ? {} : { hint: report.hint }),
+    hint: report?.hint,
   };
 }
 

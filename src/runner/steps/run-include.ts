@@ -27,7 +27,7 @@ interface Late {
 interface Entry {
   readonly context: HostContext;
   readonly iteration: Iteration;
-  readonly late?: Late;
+  readonly late?: Late | undefined;
 }
 
 /** Runs an import like a block. A role that runs only once is skipped on hosts where it is completed. */
@@ -121,7 +121,7 @@ export async function runInclude(
         if (!inner) continue;
         const late = include.late ? lateSteps(include.late, inner.names, known) : chosenSteps(include, inner.names);
         if (late instanceof Unknown) reportSkipped(include, inner, stepContext, late, iteration.label);
-        else entries.push({ context: inner, iteration, ...(late ? { late } : {}) });
+        else entries.push({ context: inner, iteration, late });
       } catch (error) {
         fail(context, error);
       }

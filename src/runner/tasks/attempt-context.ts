@@ -60,7 +60,7 @@ export async function attemptContext(
       localPath: path => deps.localPath(path, task.folders),
       variable: name => execution.names.get(name),
     },
-    ...(where.as ? { login: where.as } : {}),
+    login: where.as,
     ...(Object.keys(environment).length > 0 ? { environment } : {}),
     ...localFolder(execution),
     ...(form ? { paramsForm: form } : {}),
@@ -86,7 +86,7 @@ function localFolder({ play, names, where, runState }: Execution): Pick<Connecti
 function taskHostOf({ task, where, runState }: Execution): TaskHost {
   const host = runState.connections.inventoryHost(where.host);
   const { as = {} } = where;
-  return { ...host, ...(task.delegateTo ? { ...(as.become ? { become: as.become } : {}), isDelegated: true } : as) };
+  return { ...host, ...(task.delegateTo ? { become: as.become, isDelegated: true } : as) };
 }
 
 async function readLocalFiles({ task, runState }: Execution, params: Params): Promise<LocalFiles> {

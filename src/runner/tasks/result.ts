@@ -16,7 +16,7 @@ export interface Done {
   /** The module's own return value. */
   readonly result: ValueMap;
   /** Facts that it set. */
-  readonly facts?: ValueMap;
+  readonly facts?: ValueMap | undefined;
   /** As in the event `ended`. */
   readonly answer?: 'yes' | 'no';
   /** For people. */

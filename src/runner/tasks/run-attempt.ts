@@ -96,8 +96,8 @@ function acceptedFailure({ task, names, runState }: Execution, error: unknown): 
     throw new Failure(code, message, {
       result: { ...result, failed_when_result: true },
       cause: error,
-      ...(hint === undefined ? {} : { hint }),
-      ...(span === undefined ? {} : { span }),
+      hint,
+      span,
     });
   }
   const changed = result.changed !== false && task.module.kind === 'act';
@@ -190,8 +190,8 @@ function evaluateFor(
     throw new Failure(error.code, error.message, {
       result,
       cause: error,
-      ...(error.hint === undefined ? {} : { hint: error.hint }),
-      ...(error.span === undefined ? {} : { span: error.span }),
+      hint: error.hint,
+      span: error.span,
     });
   }
 }
@@ -202,6 +202,6 @@ const fieldsOf = ({ result, changed }: Done): Readonly<Record<string, Json>> =>
 function conditionFailure(message: string, [first]: readonly Template[], done: Done): Failure {
   return new Failure('condition-not-met', message, {
     result: fieldsOf(done),
-    ...(first ? { span: first.span } : {}),
+    span: first?.span,
   });
 }

@@ -25,7 +25,7 @@ export interface TaskStyle {
   readonly columns: number;
   readonly marks: Marks;
   /** Renders the differences of a change; absent without `--diff`. */
-  readonly patch?: (change: Change) => readonly string[];
+  readonly patch?: ((change: Change) => readonly string[]) | undefined;
 }
 
 const WIDEST = 110;

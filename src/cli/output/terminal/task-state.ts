@@ -45,15 +45,15 @@ export interface Ended {
   readonly status: ShownStatus;
   /** True if an earlier process of the run completed it. */
   readonly earlier?: true;
-  readonly item?: string;
+  readonly item?: string | undefined;
   readonly durationMs: number;
   readonly changes: readonly Change[];
   readonly text?: string;
-  readonly error?: ErrorReport;
+  readonly error?: ErrorReport | undefined;
   /** The lines of the command's output to show. */
   readonly output: readonly string[];
   /** The false condition that skipped the task. */
-  readonly condition?: FalseCondition;
+  readonly condition?: FalseCondition | undefined;
 }
 
 export function newRow(host: string, startedMs: number): RowDetails {
@@ -71,7 +71,7 @@ export function recalledEnd({ status, changes, where }: RunEvent & { readonly ty
     durationMs: 0,
     changes,
     output: [],
-    ...(where.item === undefined ? {} : { item: where.item }),
+    item: where.item,
   };
 }
 
@@ -81,10 +81,10 @@ export function endOf(event: RunEvent & { readonly type: 'ended' }, verbose: num
     status: shownStatus(where.name, event),
     durationMs,
     changes,
-    ...(where.item === undefined ? {} : { item: where.item }),
+    item: where.item,
     ...(text === undefined ? {} : { text }),
-    ...(error === undefined ? {} : { error }),
-    ...(condition === undefined ? {} : { condition }),
+    error,
+    condition,
     output: outputOf(event, verbose),
   };
 }

@@ -34,12 +34,7 @@ const FOOTER = 'Ctrl-C stops after this step; a second one stops at once';
 export function terminalView(out: Output, { colour, clock, unicode = true, ...detail }: TerminalOptions): TerminalView {
   const { patch, brief, verbose = 0 } = detail;
   const paint = painter(colour);
-  const screen = new Screen(
-    out,
-    clock,
-    { paint, marks: unicode ? unicodeMarks : asciiMarks, ...(patch ? { patch } : {}) },
-    FOOTER,
-  );
+  const screen = new Screen(out, clock, { paint, marks: unicode ? unicodeMarks : asciiMarks, patch }, FOOTER);
   const story = new RunProgress();
   const tree = new RunTree(screen, clock, detail);
   const layout = () => ({ ...detail, paint, columns: screen.look.columns, isBrief: brief !== undefined });

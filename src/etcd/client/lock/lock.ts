@@ -192,13 +192,13 @@ async function drop(host: Host, access: ClusterAccess, client: Client, kept: Kep
 }
 
 interface Locks {
-  readonly entry?: LockEntry;
+  readonly entry?: LockEntry | undefined;
   readonly roles: readonly LockRole[];
 }
 
 async function readLocks(client: Client): Promise<Locks> {
   const [entry, roles] = await Promise.all([readLock(client), readLockRoles(client)]);
-  return { ...(entry && { entry }), roles };
+  return { entry, roles };
 }
 
 /** The locks that are there and may be taken over. Throws Failure `locked` where one may not. */

@@ -59,8 +59,18 @@ export interface Inputs {
 }
 
 export const NO_INPUTS: Inputs = {
-  ...{ node: '', nodes: [], id: '', even: false, replacement: '', despite_data: false },
-  ...{ from: '', to: '', away_from: '', boot: '', way: 'learner', snapshot: '' },
+  node: '',
+  nodes: [],
+  id: '',
+  even: false,
+  replacement: '',
+  despite_data: false,
+  from: '',
+  to: '',
+  away_from: '',
+  boot: '',
+  way: 'learner',
+  snapshot: '',
 };
 
 /** A run of a shipped playbook. */

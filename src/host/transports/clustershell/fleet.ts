@@ -100,7 +100,13 @@ export class Fleet {
       const file = join(folder, 'topology.conf');
       await writeFile(file, `[routes]\n${topology.root}: ${gateway}\n${gateway}: ${addresses.join(',')}\n`);
       const carrier = new Carrier({
-        ...{ topology: file, addresses, driver, command, user, clock, environment },
+        topology: file,
+        addresses,
+        driver,
+        command,
+        user,
+        clock,
+        environment,
         isGatewayAnswering: () => this.#isAnswering(gateway),
         onBreak: why => this.#giveUp(gateway, why),
       });

@@ -68,7 +68,10 @@ export const etcdRestorePlan = observe<typeof params, typeof returns>({
     );
     const token = `${site.etcd_cluster}-${snapshot.checked_at}`;
     const resultWith = (record: RestoreRecord) => ({
-      ...{ members, token, record, refill: refillOverlay(record, nodes) },
+      members,
+      token,
+      record,
+      refill: refillOverlay(record, nodes),
       watchers: record.bumped ? '' : watcherRestarts(given),
     });
     if (isOnlyToBeCompleted(given, probe.clock.now())) {

@@ -99,9 +99,15 @@ function sizeOf(line: string): readonly [mount: string, Readonly<Record<string, 
   return [
     fields.slice(6).join(' '),
     {
-      ...{ size_total: unit * block_total, size_available: unit * block_available },
-      ...{ block_size, block_total, block_available, block_used: block_total - block_available },
-      ...{ inode_total, inode_available, inode_used: inode_total - inode_available },
+      size_total: unit * block_total,
+      size_available: unit * block_available,
+      block_size,
+      block_total,
+      block_available,
+      block_used: block_total - block_available,
+      inode_total,
+      inode_available,
+      inode_used: inode_total - inode_available,
     },
   ];
 }

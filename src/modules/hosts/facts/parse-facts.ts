@@ -38,7 +38,13 @@ function systemFacts(section: Sections): Facts {
   const [major, minor, micro] = numbers;
   const init = section('init');
   return {
-    ...{ system, nodename, kernel, kernel_version, machine, architecture: machine, fqdn },
+    system,
+    nodename,
+    kernel,
+    kernel_version,
+    machine,
+    architecture: machine,
+    fqdn,
     hostname: nodename.replace(/\..*/, ''),
     domain: fqdn.includes('.') ? fqdn.replace(/^[^.]*\./, '') : '',
     service_mgr: init === 'init' ? 'sysvinit' : init,
@@ -52,7 +58,9 @@ function systemFacts(section: Sections): Facts {
       : {
           python_version,
           python: {
-            ...{ executable: pythonPath, type: 'cpython', has_sslcontext: true },
+            executable: pythonPath,
+            type: 'cpython',
+            has_sslcontext: true,
             version: { major, minor, micro, releaselevel: 'final', serial: 0 },
             version_info: [...numbers, 'final', 0],
           },
@@ -163,8 +171,22 @@ function dateFacts(section: Sections): Facts {
   const [date, time] = [`${year}-${month}-${day}`, `${hour}:${minute}:${second}`];
   return {
     date_time: {
-      ...{ year, month, day, hour, minute, second, date, time, epoch, epoch_int: epoch },
-      ...{ tz, tz_dst: tz, tz_offset, weekday, weekday_number, weeknumber },
+      year,
+      month,
+      day,
+      hour,
+      minute,
+      second,
+      date,
+      time,
+      epoch,
+      epoch_int: epoch,
+      tz,
+      tz_dst: tz,
+      tz_offset,
+      weekday,
+      weekday_number,
+      weeknumber,
       iso8601: `${utc}Z`,
       iso8601_micro: `${utc}.000000Z`,
       iso8601_basic: `${year}${month}${day}T${hour}${minute}${second}000000`,

@@ -70,7 +70,7 @@ export async function applyAct(module: ActModule, attempt: AttemptContext): Prom
       what: `${file.path} on ${file.host}`,
     }));
     const made = files.length > 0 ? files : changes;
-    return { kind: 'done', changed, changes: changed ? made : [], result, ...(facts ? { facts } : {}) };
+    return { kind: 'done', changed, changes: changed ? made : [], result, facts };
   } catch (error) {
     // Before the next change gets its turn.
     if (turn) runState.halt(faultOf(error));

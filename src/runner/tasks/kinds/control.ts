@@ -71,7 +71,7 @@ export async function applyControl(module: ControlModule, attempt: AttemptContex
     changed,
     changes: [],
     result,
-    ...(facts ? { facts } : {}),
+    facts,
     ...(text === '' ? {} : { text }),
   };
 }

@@ -25,5 +25,5 @@ export async function applyObserve(module: ObserveModule, attempt: AttemptContex
   const result = resultMap(returned);
   const facts = addFacts(module, result, attempt);
   const registered = facts && attempt.task.register ? withAnsibleNames(result) : result;
-  return { kind: 'done', changed: false, changes: [], result: registered, ...(facts ? { facts } : {}) };
+  return { kind: 'done', changed: false, changes: [], result: registered, facts };
 }
