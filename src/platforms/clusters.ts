@@ -13,7 +13,7 @@ import type { Probe } from '../core/host.ts';
 import type { Inventory } from '../core/inventory.ts';
 import { bcmCluster, USUAL_NAME } from './bcm/cluster.ts';
 
-type Site = Pick<Inventory, 'groups' | 'clusters'>;
+type ClusterInventory = Pick<Inventory, 'groups' | 'clusters'>;
 
 /** Where snapshots go on hosts without shared storage. */
 export const BACKUP_DIRECTORY = '/var/backups/etcd';
@@ -34,13 +34,13 @@ interface Wanted {
 /**
  * The clusters of a site. The first is the one that is named, else the only one that the hosts belong to, else the default.
  */
-export function clustersOf(site: Site, { name, hosts = [] }: Wanted = {}): Clusters {
+export function clustersOf(site: ClusterInventory, { name, hosts = [] }: Wanted = {}): Clusters {
   const known = site.clusters ?? clustersInGroups(site);
   const own = name ? namedCluster(name, known, site) : unnamedCluster(hosts, known, site);
   return [own, ...known.filter(other => other.name !== own.name && other.group !== own.group)];
 }
 
-function namedCluster(name: string, known: readonly EtcdCluster[], site: Site): EtcdCluster {
+function namedCluster(name: string, known: readonly EtcdCluster[], site: ClusterInventory): EtcdCluster {
   const found = known.find(cluster => cluster.name === name);
   if (found) return found;
   // No group has the hosts of a cluster that is not among several.
@@ -48,14 +48,14 @@ function namedCluster(name: string, known: readonly EtcdCluster[], site: Site): 
   return assumedCluster(name, isAmongSeveral ? `${CLUSTER_GROUP_PREFIX}${name}` : ETCD_GROUP);
 }
 
-function unnamedCluster(hosts: readonly string[], known: readonly EtcdCluster[], site: Site): EtcdCluster {
+function unnamedCluster(hosts: readonly string[], known: readonly EtcdCluster[], site: ClusterInventory): EtcdCluster {
   const [used, ...alsoUsed] = known.filter(({ group }) => sharesHosts(hosts, site.groups.get(group)));
   if (used && alsoUsed.length === 0 && site.clusters) return used;
   return known.find(({ isDefault }) => isDefault) ?? UNDECIDED;
 }
 
 /** Without a platform to ask. A group that shares hosts with the group `etcd` is taken for a part of that cluster. */
-function clustersInGroups({ groups }: Site): readonly EtcdCluster[] {
+function clustersInGroups({ groups }: ClusterInventory): readonly EtcdCluster[] {
   const others = [...groups]
     .filter(([group, hosts]) => group.startsWith(CLUSTER_GROUP_PREFIX) && hosts.length <= MOST_MEMBERS)
     .filter(([, hosts]) => !sharesHosts(hosts, groups.get(ETCD_GROUP)))

@@ -9,32 +9,32 @@ import { probeOf, withoutGateways } from './host.ts';
 import type { RunDeps } from './run-deps.ts';
 import type { RunState } from './run-state.ts';
 
-interface Site {
+interface RunInventory {
   readonly deps: RunDeps;
   readonly inventory: Pick<Inventory, 'groups'>;
 }
 
 /** The cluster that the run is about: its members are shown before and after it. */
-export function ownCluster(site: Site): ClusterHosts {
+export function ownCluster(site: RunInventory): ClusterHosts {
   return withHosts(site.deps.clusters[0], site);
 }
 
 /** All etcd clusters of the inventory, the run's own first. */
-export function clustersOf(site: Site): readonly ClusterHosts[] {
+export function clustersOf(site: RunInventory): readonly ClusterHosts[] {
   return site.deps.clusters.map(cluster => withHosts(cluster, site));
 }
 
-function withHosts({ access, group }: EtcdCluster, { inventory }: Site): ClusterHosts {
+function withHosts({ access, group }: EtcdCluster, { inventory }: RunInventory): ClusterHosts {
   return { access, hosts: inventory.groups.get(group) ?? [] };
 }
 
 /** The cluster that the inventory has this host in; undefined if it is not a host of etcd. */
-export function clusterOn(host: string, site: Site): ClusterHosts | undefined {
+export function clusterOn(host: string, site: RunInventory): ClusterHosts | undefined {
   return clustersOf(site).findLast(({ hosts }) => hosts.includes(host));
 }
 
 /** The cluster that an access leads to, with the hosts from which it can be read. */
-export function clusterAt(access: ClusterAccess, site: Site): ClusterHosts {
+export function clusterAt(access: ClusterAccess, site: RunInventory): ClusterHosts {
   const named = clustersOf(site).find(cluster => isSameRoute(cluster.access, access));
   return { access, hosts: access.via ?? (named ?? ownCluster(site)).hosts };
 }

@@ -13,7 +13,7 @@ import { packageVersion } from '../package.ts';
 /** The file of a release that has the SHA-256 of each of its other files, as `sha256sum` writes it. */
 const SUMS = 'SHA256SUMS';
 
-interface Finding {
+interface CheckResult {
   readonly isFine: boolean;
   readonly text: string;
   readonly hint?: string | undefined;
@@ -29,7 +29,7 @@ export async function selfCheckCommand(io: Io): Promise<number> {
   return findings.every(({ isFine }) => isFine) ? exit.done : exit.failed;
 }
 
-async function checkFiles(io: Io): Promise<Finding> {
+async function checkFiles(io: Io): Promise<CheckResult> {
   const version = `quorate ${await packageVersion(io)}`;
   const sums = await readFile(join(io.packageRoot, SUMS), 'utf8').catch(() => undefined);
   if (sums === undefined) return { isFine: true, text: `${version}, from a checkout or an npm package` };
@@ -55,7 +55,7 @@ async function sha256(path: string): Promise<string | undefined> {
 }
 
 /** Lint, the tests of custom modules, and lookups start Node.js again. */
-async function checkNode(io: Io): Promise<Finding> {
+async function checkNode(io: Io): Promise<CheckResult> {
   const { stdout } = await execa(process.execPath, ['--version'], { reject: false, env: { ...io.env } });
   if (stdout === process.version) return { isFine: true, text: `Node.js ${process.version}` };
   return {
@@ -65,13 +65,13 @@ async function checkNode(io: Io): Promise<Finding> {
   };
 }
 
-async function checkSsh(io: Io): Promise<Finding> {
+async function checkSsh(io: Io): Promise<CheckResult> {
   const { exitCode, stderr } = await execa('ssh', ['-V'], { reject: false, env: { ...io.env } });
   if (exitCode === 0) return { isFine: true, text: `ssh: ${stderr.split(',')[0]}` };
   return { isFine: false, text: 'ssh is missing, so no other host can be reached', hint: 'install the OpenSSH client' };
 }
 
-async function checkState(io: Io): Promise<Finding> {
+async function checkState(io: Io): Promise<CheckResult> {
   try {
     const state = trustedStateDirectory(io);
     await withStateDirectory(state, async () => makeFolder(state));
@@ -82,7 +82,7 @@ async function checkState(io: Io): Promise<Finding> {
   }
 }
 
-async function checkHost(io: Io): Promise<Finding> {
+async function checkHost(io: Io): Promise<CheckResult> {
   const cmsh = await findCmsh(io);
   if (cmsh !== undefined) return { isFine: true, text: `a head node of BCM: ${cmsh}` };
   return { isFine: true, text: 'not a head node of BCM: name the hosts in an inventory (-i FILE)' };

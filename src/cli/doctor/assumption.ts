@@ -3,7 +3,7 @@ import type { CmshOutput } from '../../platforms/bcm/output.ts';
 import type { PlatformNodes } from '../../platforms/platform.ts';
 
 /** The site that is examined. */
-export interface Site {
+export interface ExaminedSite {
   /** This machine, which is a head node. */
   readonly head: Probe;
   /** Where cmsh is. */
@@ -28,7 +28,7 @@ export interface Assumption {
   readonly text: string;
   /** Where it is known from, by the letters of docs/operate/bcm.md. */
   readonly source: 'S' | 'D' | 'C' | 'I';
-  check(site: Site): Promise<Answer>;
+  check(site: ExaminedSite): Promise<Answer>;
 }
 
 /** As text for a report: output, then complaints, then a status other than 0. */

@@ -10,7 +10,7 @@ import { cleanLines, problemIn } from '../../platforms/bcm/output.ts';
 import { overlayPath, parseTogether, readTogether } from '../../platforms/bcm/reading.ts';
 import { RELEASE_FILE, versionInRelease, versionQuestion } from '../../platforms/bcm/version.ts';
 import type { EtcdRoleSource } from '../../platforms/manual-steps.ts';
-import { type Answer, type Assumption, type Site, shown } from './assumption.ts';
+import { type Answer, type Assumption, type ExaminedSite, shown } from './assumption.ts';
 
 const NO_OVERLAY = 'quorate-doctor';
 const INSTALLED = '/cm/local/apps/cmd/bin/cmsh';
@@ -110,7 +110,7 @@ export const etcdSource = (roles: ReadonlyMap<string, EtcdRoleSource | null>): E
   [...roles.values()].find(role => role !== null) ?? undefined;
 
 /** Whether the answer to one of quorate's own questions can be read. */
-async function isUnderstood<T>({ ask }: Site, { commands, parse }: Question<T>): Promise<Answer> {
+async function isUnderstood<T>({ ask }: ExaminedSite, { commands, parse }: Question<T>): Promise<Answer> {
   const out = await ask(commands);
   const asExpected = !problemIn(out) && parse(out.stdout) !== undefined;
   return { asExpected, said: asExpected ? cleanLines(out.stdout).join('\n') : shown(out) };

@@ -4,12 +4,12 @@ import { nodeOf } from '../../etcd/client/find-member.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { clusterNamed } from '../../platforms/clusters.ts';
 import { describeCluster } from '../../platforms/describe.ts';
-import type { Assumption, Site } from './assumption.ts';
+import type { Assumption, ExaminedSite } from './assumption.ts';
 
 const CERTIFICATES = '/cm/local/apps/etcd/var/etc';
 
 /** A node on which BCM runs etcd. */
-const member = ({ bcm }: Site): string | undefined => [...bcm.roles].find(([, role]) => role !== null)?.[0];
+const member = ({ bcm }: ExaminedSite): string | undefined => [...bcm.roles].find(([, role]) => role !== null)?.[0];
 
 const NO_MEMBER = { said: 'BCM runs etcd on no node' };
 
@@ -84,4 +84,4 @@ export const aboutEtcd: readonly Assumption[] = [
 ];
 
 /** Of several without a default, the first. */
-const cluster = ({ head }: Site): string => head.clusters.find(({ name }) => name !== '')?.name ?? '';
+const cluster = ({ head }: ExaminedSite): string => head.clusters.find(({ name }) => name !== '')?.name ?? '';

@@ -1,15 +1,15 @@
 import { readCommand } from '../../host/read-command.ts';
 import { askIfReady, etcdServersOf, readKubeadmServers } from '../../platforms/kubernetes/api-server.ts';
 import { type ApiServers, findApiServers } from '../../platforms/kubernetes/find-api-servers.ts';
-import type { Assumption, Site } from './assumption.ts';
+import type { Assumption, ExaminedSite } from './assumption.ts';
 
 const SCRIPTS = '/cm/local/apps/cmd/scripts';
 const NONE = { said: 'no API server is found' };
 
-const isBefore10 = ({ bcm }: Site): boolean => Number(bcm.version?.split('.')[0] ?? 0) < 10;
+const isBefore10 = ({ bcm }: ExaminedSite): boolean => Number(bcm.version?.split('.')[0] ?? 0) < 10;
 
 /** Where BCM says that API servers are, and where they could be. */
-const find = ({ head, bcm }: Site): Promise<ApiServers> =>
+const find = ({ head, bcm }: ExaminedSite): Promise<ApiServers> =>
   findApiServers(head, [...new Set([...bcm.apiHosts, head.name, ...bcm.clusters.keys()])]);
 
 export const aboutKubernetes: readonly Assumption[] = [
@@ -80,5 +80,5 @@ export const aboutKubernetes: readonly Assumption[] = [
   },
 ];
 
-const hasScript = async ({ head }: Site, name: string): Promise<boolean> =>
+const hasScript = async ({ head }: ExaminedSite, name: string): Promise<boolean> =>
   (await head.read(readCommand(['test', '-x', `${SCRIPTS}/${name}`]))).code === 0;

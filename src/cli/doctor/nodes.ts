@@ -5,12 +5,12 @@ import { readCommand } from '../../host/read-command.ts';
 import { hasEtcdPackage } from '../../platforms/bcm/etcd-package.ts';
 import { readDevices, readProvisioning } from '../../platforms/bcm/session.ts';
 import { describeCluster } from '../../platforms/describe.ts';
-import type { Answer, Assumption, Site } from './assumption.ts';
+import type { Answer, Assumption, ExaminedSite } from './assumption.ts';
 
 const SHARED = '/cm/shared';
 
 /** Checks each host on which BCM runs etcd, of whichever cluster. A host with nothing to tell does not count. */
-async function onEachMember(site: Site, check: (host: Probe) => Promise<Answer>): Promise<Answer> {
+async function onEachMember(site: ExaminedSite, check: (host: Probe) => Promise<Answer>): Promise<Answer> {
   const hosts = [...site.bcm.clusters.keys()];
   if (hosts.length === 0) return { said: 'BCM runs etcd on no node' };
   const answers = await Promise.all(hosts.map(host => check(otherHost(site.head, host))));

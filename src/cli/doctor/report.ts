@@ -1,5 +1,5 @@
 import { countOf } from '../output/text/format.ts';
-import type { Answer, Assumption, Site } from './assumption.ts';
+import type { Answer, Assumption, ExaminedSite } from './assumption.ts';
 import { aboutCmsh } from './cmsh.ts';
 import { aboutEtcd } from './etcd.ts';
 import { aboutKubernetes } from './kubernetes.ts';
@@ -22,7 +22,7 @@ export interface Report {
 }
 
 /** Checks all assumptions, one after the other, so that the site has little to do. `heading`: lines about the site. */
-export async function examineSite(site: Site, heading: readonly string[]): Promise<Report> {
+export async function examineSite(site: ExaminedSite, heading: readonly string[]): Promise<Report> {
   const lines = [...heading];
   const counts = { expected: 0, unexpected: 0, untold: 0 };
   for (const [title, assumptions] of CHAPTERS) {
@@ -52,7 +52,7 @@ export async function examineSite(site: Site, heading: readonly string[]): Promi
 const SIGNS = { expected: '✔', unexpected: '✖', untold: '?' } as const;
 
 /** An answer that quorate itself trips over is the most interesting one. */
-async function checkOrTell(assumption: Assumption, site: Site): Promise<Answer> {
+async function checkOrTell(assumption: Assumption, site: ExaminedSite): Promise<Answer> {
   try {
     return await assumption.check(site);
   } catch (error) {

@@ -1,7 +1,8 @@
 import { ETCD_GROUP } from '../../core/cluster.ts';
-import { Cancelled, Failure, Unreachable } from '../../core/failure.ts';
+import { Failure, Unreachable } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Host, Out, Probe } from '../../core/host.ts';
+import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { MODULE_ENVIRONMENT, readCommand } from '../../host/read-command.ts';
 import { clusterAt, undecidedCluster } from './access.ts';
 import { loginVariables, readHostAccess } from './host-access.ts';
@@ -184,7 +185,7 @@ export function otherHost(probe: Probe, host: string): Probe {
 
 /** The reason why a host could not be read, as one line. Rethrows anything else, such as a cancellation. */
 export function describeFailure(error: unknown): string {
-  if (error instanceof Cancelled || !(error instanceof Failure)) throw error;
+  rethrowUnlessFailure(error);
   return error instanceof Unreachable ? error.message.replace(`${error.host} is unreachable: `, '') : error.message;
 }
 

@@ -1,8 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
+import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import type { Json } from '../../core/value.ts';
 import { CLUSTER_LOOK, readCommand } from '../../host/read-command.ts';
 import { type Cluster, isStarted, type ObservedMember, votersOf } from '../model/cluster.ts';
-import { type Client, describeFailure } from './client.ts';
+import type { Client } from './client.ts';
 import { listIn, mapIn, parseEtcdJson, textIn } from './json.ts';
 import { alarmsIn, isHealthy, memberIn, readStatus, statusIn } from './reads.ts';
 
@@ -89,7 +90,7 @@ async function askAll(
       .flatMap(line => parseEtcdJson(line) ?? [])
       .map(mapIn);
   } catch (error) {
-    describeFailure(error);
+    rethrowUnlessFailure(error);
     return [];
   }
 }

@@ -1,3 +1,4 @@
+import { orNothing } from '../../core/limits/or-nothing.ts';
 import { readCommand } from '../../host/read-command.ts';
 import type { Answer } from '../model/answer.ts';
 import type { Cluster, Member, MemberStatus } from '../model/cluster.ts';
@@ -104,17 +105,14 @@ async function readOwnProgress(client: Client, leader: Member, learner: Member):
 
 /** By `etcd_network_active_peers`: a learner whose client URL answers may still be cut off from its peers. */
 async function readConnected(client: Client, leader: Member, learner: Member): Promise<boolean | undefined> {
-  try {
+  return await orNothing(async () => {
     const out = await client.probe.read(
       readCommand(curlArgv(client, leader.clientUrls[0], 'metrics'), { timeoutMs: 10_000 }),
     );
     const peers = out.stdout.matchAll(/^etcd_network_active_peers\{[^}]*Remote="(\w+)"[^}]*\} (\d+)/gm);
     const own = [...peers].find(([, id]) => id === learner.id);
     return own && own[2] !== '0';
-  } catch (error) {
-    describeFailure(error);
-    return undefined;
-  }
+  });
 }
 
 const isItself = (status: MemberStatus, cluster: Cluster, member: Member): boolean =>

@@ -1,5 +1,6 @@
 import type { Probe } from '../../core/host.ts';
-import { describeFailure, otherHost } from './client.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
+import { otherHost } from './client.ts';
 
 /**
  * Whether raft itself has a member as a voter, by the log that etcd writes at each change of its configuration. The list of
@@ -7,13 +8,10 @@ import { describeFailure, otherHost } from './client.ts';
  * change of the last minutes.
  */
 export async function isVoterByLog(probe: Probe, host: string, id: string): Promise<boolean | undefined> {
-  try {
+  return await orNothing(async () => {
     const log = await probe.platform.etcd.readLog(otherHost(probe, host), { minutes: 5 });
     return votersInLog(log ?? '')?.includes(id);
-  } catch (error) {
-    describeFailure(error);
-    return undefined;
-  }
+  });
 }
 
 /**

@@ -2,9 +2,10 @@
 // healthy, an unchanged raft term rules out an election, and the age of its process a restart.
 
 import type { ClusterCache, Probe } from '../../core/host.ts';
+import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { type Cluster, type Member, termOf, votersOf } from '../model/cluster.ts';
 import { loginTo } from './ask-hosts.ts';
-import { describeFailure, otherHost } from './client.ts';
+import { otherHost } from './client.ts';
 import { nodeOf } from './find-member.ts';
 
 /** Since when every look has found a member healthy: in any role, and as a voter. */
@@ -58,7 +59,7 @@ async function ageOf(probe: Probe, member: Member): Promise<number> {
   try {
     return await probe.platform.etcd.readAgeMs(otherHost(probe, node));
   } catch (error) {
-    describeFailure(error);
+    rethrowUnlessFailure(error);
     return 0;
   }
 }

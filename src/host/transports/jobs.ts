@@ -37,7 +37,7 @@ export interface JobsOptions {
  * Of these runs, those that nobody is at any more. What they left on a host where nobody could remove it, as on one that was cut off
  * at their end, is removed then.
  */
-export type Over = (runs: readonly string[]) => Promise<readonly string[]>;
+export type FindInactiveRuns = (runs: readonly string[]) => Promise<readonly string[]>;
 
 const RECONNECT_EVERY_MS = 500;
 /** After this many broken connections in a row, a host counts as unreachable. */
@@ -78,7 +78,13 @@ export class Jobs implements Connection {
   }
 
   /** Opens the first channel, so that a host that cannot be reached is known at once. Throws `Unreachable`. */
-  async connect({ earlier, over }: { readonly earlier?: EarlierJobs; readonly over?: Over } = {}): Promise<this> {
+  async connect({
+    earlier,
+    over,
+  }: {
+    readonly earlier?: EarlierJobs;
+    readonly over?: FindInactiveRuns;
+  } = {}): Promise<this> {
     const channel = await this.#pool.acquireAtOnce();
     try {
       this.directory = channel.records;

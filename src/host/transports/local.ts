@@ -6,7 +6,7 @@ import { becomeFailure, shellAs, withPassword } from './become.ts';
 import { Channel, NoDriver } from './channel.ts';
 import { type Environment, startChild } from './child.ts';
 import type { EarlierJobs } from './earlier-jobs.ts';
-import { Jobs, type Over } from './jobs.ts';
+import { type FindInactiveRuns, Jobs } from './jobs.ts';
 
 export interface OpenOptions {
   readonly clock: Clock;
@@ -21,7 +21,7 @@ export interface OpenOptions {
   /** In a resume. */
   readonly earlier?: EarlierJobs;
   /** Absent: the records of other runs on hosts are kept. */
-  readonly over?: Over;
+  readonly over?: FindInactiveRuns;
 }
 
 export const defaults = { graceMs: 5_000, reconnectMs: 30_000 };

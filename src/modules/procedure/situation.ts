@@ -4,7 +4,12 @@ import { commandFor, type NextCommand, STATUS } from '../../core/commands/next-c
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { type Static, Type } from '../../core/schema.ts';
-import { NO_INPUTS, type Refusal, type Remedy, type Situation } from '../../etcd/model/preconditions/situation.ts';
+import {
+  NO_INPUTS,
+  type Situation,
+  type SuggestedAction,
+  type UnmetPrecondition,
+} from '../../etcd/model/preconditions/situation.ts';
 import { clusterDescription } from '../../platforms/description.ts';
 import type { ClusterStatus } from '../etcd/etcd_status.ts';
 
@@ -73,7 +78,7 @@ export function findingsOf(probe: Probe, { quorum_status, alarms, members }: Clu
 }
 
 /** The failure of the task, with complete commands as its hint. */
-export function failureOf(probe: Probe, { reason, remedies }: Refusal, site: Site): Failure {
+export function failureOf(probe: Probe, { reason, remedies }: UnmetPrecondition, site: Site): Failure {
   const hints = remedies.map(({ purpose, command }) => `${purpose}: ${commandFor(probe, nextCommand(command, site))}`);
   const next = remedies.map(({ command }) => nextCommand(command, site));
   return new Failure('condition-not-met', reason, remedies.length === 0 ? {} : { hint: hints.join('. '), next });
@@ -82,7 +87,7 @@ export function failureOf(probe: Probe, { reason, remedies }: Refusal, site: Sit
 /** These playbooks call their list of nodes `node`. */
 const LIST_IN_NODE: readonly string[] = ['start-member', 'renew-certificate'];
 
-function nextCommand(command: Remedy['command'], { given_inputs: site }: Site): NextCommand {
+function nextCommand(command: SuggestedAction['command'], { given_inputs: site }: Site): NextCommand {
   if (command === 'status') return { ...STATUS, site };
   const { playbook } = command;
   const inputs = Object.entries(command.inputs)

@@ -24,7 +24,7 @@ import { hostOfUrl, rename, renamingOf, urlHosts } from '../../platforms/systemd
 import { findTemplate, type PlannedUnit, planUnit } from '../../platforms/systemd/survey.ts';
 import { settingsOf, userOf } from '../../platforms/systemd/unit-files.ts';
 import { runChecked } from '../run-checked.ts';
-import { type Step, userSteps } from './unit-user.ts';
+import { type SetupCommand, userSteps } from './unit-user.ts';
 
 const params = Type.Object(
   {
@@ -67,7 +67,7 @@ interface State {
   readonly issues: readonly (Faulty & { readonly authority: Authority })[];
   readonly owner: string;
   /** Before the keys can be given to the user of the unit. */
-  readonly steps: readonly Step[];
+  readonly steps: readonly SetupCommand[];
 }
 
 export const etcdIssueCertificates = converge<typeof params, typeof returns, State>({

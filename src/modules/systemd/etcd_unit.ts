@@ -20,7 +20,7 @@ import { joiningFlags, joinParams } from '../etcd/joining-flags.ts';
 import { findRunnableEtcd } from '../maintenance/installed-etcd.ts';
 import { optionsParam } from '../maintenance/options-param.ts';
 import { runChecked } from '../run-checked.ts';
-import { type Step, userSteps } from './unit-user.ts';
+import { type SetupCommand, userSteps } from './unit-user.ts';
 
 const params = Type.Object(
   {
@@ -93,13 +93,13 @@ export const etcdUnit = converge<typeof params, typeof returns, State>({
     ]);
     // etcd may end at once; whoever waits for the member reports why.
     const start = given.started && applied === undefined ? startSteps(planned) : [];
-    const changesOf = (steps: readonly Step[]) => steps.map(({ change }) => change);
+    const changesOf = (steps: readonly SetupCommand[]) => steps.map(({ change }) => change);
     const changes = [
       ...changesOf(user),
       ...writes.flatMap(write => write.changes),
       ...changesOf([...directories, ...start]),
     ];
-    const commandsOf = (steps: readonly Step[]) => steps.map(({ command }) => command);
+    const commandsOf = (steps: readonly SetupCommand[]) => steps.map(({ command }) => command);
     const state: State = {
       host: probe.name,
       before: commandsOf(user),
@@ -167,10 +167,10 @@ async function directorySteps(
   probe: Probe,
   settings: EtcdSettings,
   user: string | undefined,
-): Promise<readonly Step[]> {
+): Promise<readonly SetupCommand[]> {
   const { dataDir, walDir } = settings;
   const paths = walDir.startsWith(`${dataDir}/`) ? [dataDir] : [dataDir, walDir];
-  const steps = paths.map(async (path): Promise<readonly Step[]> => {
+  const steps = paths.map(async (path): Promise<readonly SetupCommand[]> => {
     const owner = (await readAccess(probe, path))?.owner.split(':')[0];
     if (owner !== undefined && (user === undefined || owner === user)) return [];
     const create = ['install', '-d', '-m', '0700', ...(user === undefined ? [] : ['-o', user]), '--', path];
@@ -194,13 +194,13 @@ async function fileWrites({ host: { probe }, origin }: PlannedUnit, { files }: U
   return (await Promise.all(writes)).flat();
 }
 
-function startSteps({ host: { probe, etcd, isEnabled } }: PlannedUnit): readonly Step[] {
+function startSteps({ host: { probe, etcd, isEnabled } }: PlannedUnit): readonly SetupCommand[] {
   const runs = ['active', 'activating'].includes(etcd.unit.state) && !isAssumedStopped(probe, probe.name);
-  const enable: Step = {
+  const enable: SetupCommand = {
     change: { what: 'etcd: start at boot', before: 'disabled', after: 'enabled' },
     command: ['systemctl', 'enable', '--', 'etcd'],
   };
-  const start: Step = {
+  const start: SetupCommand = {
     change: { what: 'etcd', before: 'inactive', after: 'started' },
     command: ['systemctl', 'start', '--no-block', '--', 'etcd'],
   };

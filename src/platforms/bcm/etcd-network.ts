@@ -1,6 +1,6 @@
 // A node with several interfaces: no source says which of their addresses BCM puts for `$ip` in the URLs of the role, so the members tell.
-import { Cancelled, Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { describeFailure, otherHost } from '../../etcd/client/client.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import type { Device, NodeInterface } from './devices.ts';
@@ -71,7 +71,7 @@ async function peerInterfaces(
     const urls = nextStart?.values.get('initial-advertise-peer-urls')?.value.split(',') ?? [];
     return own.filter(({ ip }) => urls.some(url => URL.parse(url)?.hostname === ip));
   } catch (error) {
-    if (error instanceof Cancelled || !(error instanceof Failure)) throw error;
+    rethrowUnlessFailure(error);
     return [];
   }
 }

@@ -1,6 +1,6 @@
-import { Cancelled, Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { INPUT_FILE } from '../../core/host.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
 import { readCommand } from '../../host/read-command.ts';
 import type { EtcdRoleSource } from '../manual-steps.ts';
 import type { PlatformNodes } from '../platform.ts';
@@ -74,10 +74,7 @@ function clusterQuestion(source: EtcdRoleSource): Question<string> {
 }
 
 async function readOrNothing(head: Probe, argv: readonly string[], input?: string): Promise<CmshOutput | undefined> {
-  try {
-    return await head.read(readCommand(argv, { ...(input === undefined ? {} : { input }), timeoutMs: LIMIT_MS }));
-  } catch (error) {
-    if (error instanceof Cancelled || !(error instanceof Failure)) throw error;
-    return undefined;
-  }
+  return await orNothing(
+    async () => await head.read(readCommand(argv, { ...(input === undefined ? {} : { input }), timeoutMs: LIMIT_MS })),
+  );
 }

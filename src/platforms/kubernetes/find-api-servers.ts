@@ -1,5 +1,5 @@
-import { Cancelled, Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { type ApiServer, etcdServersOf, readApiServer } from './api-server.ts';
 
 export interface ApiServers {
@@ -34,7 +34,7 @@ async function readIfReachable(probe: Probe): Promise<ApiServer | 'unreachable' 
   try {
     return await readApiServer(probe);
   } catch (error) {
-    if (error instanceof Cancelled || !(error instanceof Failure)) throw error;
+    rethrowUnlessFailure(error);
     return 'unreachable';
   }
 }

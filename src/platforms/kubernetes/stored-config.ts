@@ -1,6 +1,6 @@
 // The configuration of kubeadm, read from etcd. Since Kubernetes 1.35 the API server's own client certificate may not read it through the API.
-import { Cancelled, Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { openClient, otherHost, readEtcdctl } from '../../etcd/client/client.ts';
 import { endpointsIn } from './api-server.ts';
 
@@ -18,7 +18,7 @@ export async function readStoredKubeadmServers(
       const [, value = ''] = /"value":"([^"]*)"/.exec(stdout) ?? [];
       return endpointsIn(Buffer.from(value, 'base64').toString());
     } catch (error) {
-      if (error instanceof Cancelled || !(error instanceof Failure)) throw error;
+      rethrowUnlessFailure(error);
     }
   }
   return undefined;

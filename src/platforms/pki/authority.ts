@@ -2,7 +2,8 @@
 import type { X509Certificate } from 'node:crypto';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
-import { describeFailure, otherHost } from '../../etcd/client/client.ts';
+import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
+import { otherHost } from '../../etcd/client/client.ts';
 import { readCommand } from '../../host/read-command.ts';
 import type { FileAccess } from '../../host/read-file.ts';
 
@@ -60,7 +61,7 @@ export async function findAuthority(probe: Probe, path: string, trusted: string)
     for (const key of keys) {
       const publicKey = await readPublicKey(otherHost(probe, host), key).catch(error => {
         if (error instanceof Failure && error.code === 'no-hosts') throw error;
-        describeFailure(error);
+        rethrowUnlessFailure(error);
         return '';
       });
       const own =

@@ -4,10 +4,11 @@ import { posix } from 'node:path';
 import { CONTROL_PLANE_GROUP, type EtcdCluster } from '../../core/cluster.ts';
 import { Cancelled, Failure, Unreachable } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import { orNothing, rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { valuesWithin } from '../../core/limits/within.ts';
 import { isStopped } from '../../core/platform/service.ts';
 import { reachableHosts } from '../../etcd/client/ask-hosts.ts';
-import { describeFailure, otherHost } from '../../etcd/client/client.ts';
+import { otherHost } from '../../etcd/client/client.ts';
 import { nodeOf } from '../../etcd/client/find-member.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { readKnownCluster } from '../../etcd/client/survey/evidence.ts';
@@ -138,12 +139,7 @@ function noEtcd({ group }: EtcdCluster, hosts: Hosts): Failure {
 
 /** Undefined if no member tells. */
 async function readMembers(probe: Probe, { access }: EtcdCluster): Promise<readonly Member[] | undefined> {
-  try {
-    return (await readCluster(probe, access)).cluster.members;
-  } catch (error) {
-    describeFailure(error);
-    return undefined;
-  }
+  return await orNothing(async () => (await readCluster(probe, access)).cluster.members);
 }
 
 export type Hosts = ReadonlyMap<string, EtcdHost | undefined>;
@@ -190,7 +186,7 @@ async function deriver(template: EtcdHost) {
     try {
       return settingsOf(deriveUnit(unit, template.identity, identity).unit);
     } catch (error) {
-      describeFailure(error);
+      rethrowUnlessFailure(error);
       return undefined;
     }
   };

@@ -9,7 +9,7 @@ import type { Screen } from './screen.ts';
 import { TaskBoard } from './task-board.ts';
 import type { Ended, Wait } from './task-state.ts';
 
-type Step = Pick<Where, 'task' | 'name' | 'within' | 'phase'>;
+type TaskLabel = Pick<Where, 'task' | 'name' | 'within' | 'phase'>;
 
 /** The phases and tasks of a run that are on the screen. It finds the board that an event is about. */
 export class RunTree {
@@ -38,13 +38,13 @@ export class RunTree {
     this.#hosts = hosts;
   }
 
-  enterInclude(include: Omit<Step, 'task'>): void {
+  enterInclude(include: Omit<TaskLabel, 'task'>): void {
     if (foldedInto(include, this.#detail) !== undefined) return;
     this.closePhase();
     this.#sayHeading(titleWithItem(include.name, include.within), Math.max(1, include.within.length));
   }
 
-  beginTask(step: Step, hosts: readonly string[], nowMs: number): Board {
+  beginTask(step: TaskLabel, hosts: readonly string[], nowMs: number): Board {
     const phase = foldedInto(step, this.#detail);
     if (phase === undefined) return this.#beginTaskBoard(step, hosts, nowMs);
     const board = this.#phaseBoard(phase, hosts, nowMs);
@@ -106,7 +106,7 @@ export class RunTree {
     return this.#phase;
   }
 
-  #beginTaskBoard(step: Step, hosts: readonly string[], nowMs: number): TaskBoard {
+  #beginTaskBoard(step: TaskLabel, hosts: readonly string[], nowMs: number): TaskBoard {
     const { name, within, phase } = step;
     this.closePhase();
     if (phase !== undefined && phase !== this.#heading && phase !== name) this.#sayHeading(oneLine(phase), 1);
@@ -139,6 +139,6 @@ export class RunTree {
   }
 }
 
-function keyOf({ task, within }: Step): string {
+function keyOf({ task, within }: TaskLabel): string {
   return JSON.stringify([task, within]);
 }

@@ -1,18 +1,10 @@
 import { Failure } from '../../../core/failure.ts';
 import type { ClusterAccess } from '../../../core/guard.ts';
 import type { Host, Out, Probe } from '../../../core/host.ts';
+import { rethrowUnlessFailure } from '../../../core/limits/or-nothing.ts';
 import type { Json } from '../../../core/value.ts';
 import { WITHOUT_PROXY } from '../../../host/read-command.ts';
-import {
-  type Client,
-  describeFailure,
-  etcdctlArgv,
-  etcdctlHosts,
-  lastLine,
-  openClient,
-  otherHost,
-  readEtcdctl,
-} from '../client.ts';
+import { type Client, etcdctlArgv, etcdctlHosts, lastLine, openClient, otherHost, readEtcdctl } from '../client.ts';
 import { listIn, mapIn, numberIn, parseEtcdJson, textIn } from '../json.ts';
 import { reachableEndpoints } from '../reachable-endpoints.ts';
 import { type ClusterLockHolder, lockHolder } from './holder.ts';
@@ -67,7 +59,7 @@ export async function readThroughAny<T>(
       const endpoints = await reachableEndpoints(client.probe, client.endpoints);
       if (endpoints.length > 0) return await read({ ...client, endpoints });
     } catch (error) {
-      describeFailure(error);
+      rethrowUnlessFailure(error);
     }
   }
   return undefined;
@@ -133,7 +125,7 @@ async function throughAny(host: Host, access: ClusterAccess, words: readonly str
       const out = await runEtcdctl(host, client, words);
       if (out.code === 0 || /lease not found/.test(out.stderr)) return;
     } catch (error) {
-      describeFailure(error);
+      rethrowUnlessFailure(error);
     }
   }
 }

@@ -4,10 +4,10 @@ import {
   listOf,
   memberLabels,
   memberOn,
-  type Refusal,
   refusal,
   SEE_STATUS,
   type Situation,
+  type UnmetPrecondition,
 } from './situation.ts';
 
 /** The state in which a procedure is meant to leave the cluster. */
@@ -21,7 +21,7 @@ export interface Outcome {
 }
 
 /** How the situation falls short of the outcome; undefined if it does not. */
-export function shortfallOf(outcome: Outcome, situation: Situation): Refusal | undefined {
+export function shortfallOf(outcome: Outcome, situation: Situation): UnmetPrecondition | undefined {
   const [withoutQuorum] = needsQuorum(situation);
   const [difference] = differences(outcome, situation);
   if (withoutQuorum || difference === undefined) return withoutQuorum;

@@ -1,7 +1,7 @@
 import * as maintenance from './maintenance.ts';
 import * as membership from './membership.ts';
 import { needsQuorum } from './rules.ts';
-import { type Inputs, NO_INPUTS, type Refusal, type Refusals, type Situation } from './situation.ts';
+import { type Inputs, NO_INPUTS, type Refusals, type Situation, type UnmetPrecondition } from './situation.ts';
 
 interface Preconditions {
   readonly rules: (inputs: Inputs, situation: Situation) => Refusals;
@@ -67,7 +67,11 @@ export function comparesData(procedure: Procedure): Preconditions['comparesData'
 }
 
 /** Why a procedure with these inputs must not begin in this situation; undefined if it may. */
-export function refusalOf(procedure: Procedure, inputs: Partial<Inputs>, situation: Situation): Refusal | undefined {
+export function refusalOf(
+  procedure: Procedure,
+  inputs: Partial<Inputs>,
+  situation: Situation,
+): UnmetPrecondition | undefined {
   const { rules }: Preconditions = procedures[procedure];
   const [first] = rules({ ...NO_INPUTS, ...inputs }, situation);
   return first;

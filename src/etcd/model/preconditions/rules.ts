@@ -11,11 +11,11 @@ import {
   nodeOfMember,
   type PlacedMember,
   type Refusals,
-  type Remedy,
   refusal,
   run,
   SEE_STATUS,
   type Situation,
+  type SuggestedAction,
   spareNodes,
 } from './situation.ts';
 
@@ -91,7 +91,7 @@ export function* needsMember(node: string, situation: Situation, instead = node)
 }
 
 /** With an input for an even number of voters, if it comes to that: otherwise the command would be refused too. */
-export function addition(node: string, { members }: Situation): Remedy {
+export function addition(node: string, { members }: Situation): SuggestedAction {
   const even = votersOf(members).length % 2 === 1;
   return run(`To add ${node}`, 'add-member', { node, even });
 }
@@ -101,7 +101,7 @@ export function* needsNewVoter(
   node: string,
   leaving: string,
   situation: Situation,
-  withNode: (spare: string) => Remedy,
+  withNode: (spare: string) => SuggestedAction,
 ): Refusals {
   if (!isVoter(node, situation) || situation.isRepeated) return;
   const [spare] = spareNodes(situation);

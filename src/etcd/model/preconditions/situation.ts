@@ -8,7 +8,7 @@ export interface PlacedMember extends ObservedMember {
 }
 
 /** How the platform runs the cluster: a part of its description, as `etcd_site` returns it. */
-export interface Site {
+export interface SiteNodes {
   /** Absent in the results of earlier releases. */
   readonly traits?: { readonly starts_members: boolean };
   readonly overlay: string;
@@ -26,7 +26,7 @@ export interface Site {
 export interface Situation extends Pick<Cluster, 'alarms' | 'linearizable'> {
   /** Empty if none of them can list the others. */
   readonly members: readonly PlacedMember[];
-  readonly site: Site;
+  readonly site: SiteNodes;
   /** True if an earlier run of the same command has begun the work, so that a state in between is no mistake. */
   readonly isRepeated?: boolean;
   /** The current boot of nodes; empty for one that does not answer. A node that is left out counts as answering. */
@@ -80,29 +80,29 @@ export interface Run {
 }
 
 /** Something to type next. `purpose` begins a sentence, such as "To add it". */
-export interface Remedy {
+export interface SuggestedAction {
   readonly purpose: string;
   readonly command: Run | 'status';
 }
 
 /** Why a procedure must not begin. */
-export interface Refusal {
+export interface UnmetPrecondition {
   readonly reason: string;
   /** The most likely first. */
-  readonly remedies: readonly Remedy[];
+  readonly remedies: readonly SuggestedAction[];
 }
 
 /** Only the first counts: a later rule may rely on those before it. */
-export type Refusals = Iterable<Refusal>;
+export type Refusals = Iterable<UnmetPrecondition>;
 
-export const run = (purpose: string, playbook: string, inputs: Partial<Inputs> = {}): Remedy => ({
+export const run = (purpose: string, playbook: string, inputs: Partial<Inputs> = {}): SuggestedAction => ({
   purpose,
   command: { playbook, inputs },
 });
 
-export const SEE_STATUS: Remedy = { purpose: 'To see what to do', command: 'status' };
+export const SEE_STATUS: SuggestedAction = { purpose: 'To see what to do', command: 'status' };
 
-export const refusal = (reason: string, ...remedies: readonly (Remedy | undefined)[]): Refusal => ({
+export const refusal = (reason: string, ...remedies: readonly (SuggestedAction | undefined)[]): UnmetPrecondition => ({
   reason,
   remedies: remedies.filter(remedy => remedy !== undefined),
 });

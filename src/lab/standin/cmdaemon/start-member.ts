@@ -13,7 +13,7 @@ import type { NodeRecord } from './node-record.ts';
 const LOOK_AGAIN_S = 10;
 const SHORTEST_LOOK_MS = 500;
 
-type Step = (record: NodeRecord) => Promise<void>;
+type StartPhase = (record: NodeRecord) => Promise<void>;
 
 export interface StartMemberContext {
   readonly authority: CertificateAuthority;
@@ -62,7 +62,7 @@ export class Gain {
   }
 
   /** Each step so many seconds after the one before. */
-  #schedule(record: NodeRecord, steps: readonly (readonly [number, Step])[]): void {
+  #schedule(record: NodeRecord, steps: readonly (readonly [number, StartPhase])[]): void {
     const [first, ...rest] = steps;
     if (first === undefined) return;
     const [seconds, step] = first;

@@ -1,0 +1,17 @@
+// Helpers for reads that are allowed to fail. A cancellation or a defect of quorate is never swallowed.
+import { Cancelled, Failure } from '../failure.ts';
+
+/** Returns only if the error is an ordinary failure, such as that of a host which cannot be reached. */
+export function rethrowUnlessFailure(error: unknown): asserts error is Failure {
+  if (error instanceof Cancelled || !(error instanceof Failure)) throw error;
+}
+
+/** Returns the result of `read`, or undefined after an ordinary failure. */
+export async function orNothing<T>(read: () => Promise<T>): Promise<T | undefined> {
+  try {
+    return await read();
+  } catch (error) {
+    rethrowUnlessFailure(error);
+    return undefined;
+  }
+}
