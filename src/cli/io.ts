@@ -1,8 +1,6 @@
 import type { Clock } from '../core/host.ts';
 import type { Machine } from '../core/template.ts';
-import type { Conventions } from './load/conventions.ts';
-import type { Reading } from './load/playbook.ts';
-import type { Vault } from './load/vault.ts';
+import type { Conventions, Reading, Vault } from './load/io-parts.ts';
 
 /** A stream that a command writes to. */
 export interface Terminal {

@@ -1,6 +1,7 @@
 import type { ApiServer } from '../../src/lab/standin/cmdaemon/api-server.ts';
 import type { EtcdUnit } from '../../src/lab/standin/cmdaemon/etcd-unit.ts';
-import type { CertificateAuthority, ManagedNode, NodeFile } from '../../src/lab/standin/cmdaemon/managed-node.ts';
+import type { CertificateAuthority, ManagedNode } from '../../src/lab/standin/cmdaemon/managed-node.ts';
+import type { NodeFile } from '../../src/lab/standin/cmdaemon/node-file.ts';
 
 /**
  * A node of the stand-in's CMDaemon without a machine: etcd runs once it is started with a unit and a certificate,

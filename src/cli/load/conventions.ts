@@ -1,20 +1,8 @@
 import { readConnectionVar, switchOf } from '../../core/ansible/connection-vars.ts';
-import type { Semantics } from '../../core/ansible/semantics.ts';
 import type { Carrier, ConnectionVars, Inventory, InventoryHost } from '../../core/inventory.ts';
 import { withHostDefaults } from '../../language/inventory/connection-defaults.ts';
-import { type HonouredSetting, type RunSettings, runSettings } from '../../modules/ansible/settings.ts';
+import { type HonouredSetting, runSettings } from '../../modules/ansible/settings.ts';
 import type { Io } from '../io.ts';
-
-/** What options, the environment, quorate.yml and ansible.cfg say of how a playbook runs. */
-export interface Conventions {
-  /** Absent if nobody has chosen: then quorate's holds, with notices. */
-  readonly semantics?: Semantics | undefined;
-  readonly settings: RunSettings;
-  /** Typed, or read from a file. */
-  readonly becomePassword?: string | undefined;
-  /** Folders with modules of Ansible, from `-M`. */
-  readonly modulePath?: readonly string[] | undefined;
-}
 
 /** The settings that have a value, with their rows. */
 function givenSettings({ conventions }: Io): readonly (readonly [HonouredSetting, string])[] {

@@ -23,6 +23,7 @@ import { ansibleConfig } from './ansible-config.ts';
 import { withAnsibleFacts } from './ansible-facts.ts';
 import { withRunnableModules } from './ansible-modules.ts';
 import { playDefaultsOf } from './conventions.ts';
+import type { Reading } from './io-parts.ts';
 import { kindOfLocal } from './local-file.ts';
 import { machineOf } from './machine.ts';
 import { findModules, missingFolders } from './own-modules.ts';
@@ -31,8 +32,6 @@ import { rolesPathOf } from './roles-path.ts';
 import { untrustedNeighbours } from './untrusted-neighbours.ts';
 import { varsFolders } from './vars-folders.ts';
 import { readOpened } from './vault.ts';
-
-export type Reading = ReadOptions & Required<Pick<ReadOptions, 'kindOf' | 'varsFolders'>>;
 
 /**
  * Returns the options for reading a playbook on this machine; `folders` are additional folders with custom modules.

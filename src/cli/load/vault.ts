@@ -10,20 +10,7 @@ import { ask, canAsk } from '../ask.ts';
 import type { Io } from '../io.ts';
 import { readText } from '../text-file.ts';
 import { ansibleConfig } from './ansible-config.ts';
-
-/** What Ansible Vault encrypted, as far as the given passwords open it. */
-export interface Vault {
-  /** The plain text; undefined if no password opens it. Listeners get the secret before it is returned. */
-  open(text: string): string | undefined;
-  /** The same for a file that is sent to hosts. */
-  openBytes(text: string): Uint8Array | undefined;
-  /** The same file with only its texts encrypted, so that nothing else than a text is a secret. Undefined if no password opens it. */
-  openFile(text: string): string | undefined;
-  /** True for a text that was opened. */
-  hasOpened(text: string): boolean;
-  /** Is called with every secret, also with those that were opened before. */
-  listen(hide: (secret: string) => void): void;
-}
+import type { Vault } from './io-parts.ts';
 
 /** Adds the vault to what a command can use. Reads the passwords, from their files or the terminal. Throws Failure `encrypted-value`. */
 export async function withVault(

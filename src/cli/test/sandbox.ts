@@ -10,7 +10,7 @@ import type { Answers } from '../../playbook-tests/memory/answers.ts';
 import { answeredModule, COMMAND_MODULES, withTypedCommands } from '../../playbook-tests/memory/modules.ts';
 import type { Io } from '../io.ts';
 import { withAnsibleModules } from '../load/ansible-modules.ts';
-import type { Reading } from '../load/playbook.ts';
+import type { Reading } from '../load/io-parts.ts';
 
 /** The commands with which a template describes its own file. */
 const ABOUT_TEMPLATES = [

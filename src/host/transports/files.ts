@@ -1,5 +1,5 @@
 import { Failure } from '../../core/failure.ts';
-import type { ByteJob, ByteOut } from './jobs.ts';
+import type { ByteJob, ByteOut } from './byte-job.ts';
 
 const NO_FILE = 44;
 /** The log of a member has 64 MiB and more. */

@@ -2,23 +2,13 @@ import { AnswerLost, Cancelled, Failure, Unreachable } from '../../core/failure.
 import type { Clock, Out } from '../../core/host.ts';
 import { NOT_NEEDED } from '../../core/timer.ts';
 import type { Connection, Job, JobRecord } from '../../core/transport.ts';
+import type { ByteJob, ByteOut } from './byte-job.ts';
 import { type Channel, ChannelLost, MOST_OUTPUT_MIB, type Reply, tooMuchOutput } from './channel.ts';
 import { commandText } from './driver.ts';
 import type { EarlierJobs } from './earlier-jobs.ts';
 import { Files } from './files.ts';
 import { followOutput, tailCommand } from './live-output.ts';
 import { Pool } from './pool.ts';
-
-/** A job whose input and output are bytes. */
-export interface ByteJob extends Omit<Job, 'input'> {
-  readonly input?: Buffer;
-}
-export interface ByteOut {
-  readonly code: number;
-  readonly stdout: Buffer;
-  readonly stderr: Buffer;
-  readonly durationMs: number;
-}
 
 export interface JobsOptions {
   readonly host: string;

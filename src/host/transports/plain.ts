@@ -4,9 +4,10 @@ import { INPUT_FILE, type Out } from '../../core/host.ts';
 import type { InventoryHost } from '../../core/inventory.ts';
 import type { Connection, Job } from '../../core/transport.ts';
 import { passwordLines, sudoCommand } from './become.ts';
+import type { ByteJob, ByteOut } from './byte-job.ts';
 import { exportStatements } from './driver.ts';
 import { Files } from './files.ts';
-import { type ByteJob, type ByteOut, textOf } from './jobs.ts';
+import { textOf } from './jobs.ts';
 import type { OpenOptions } from './local.ts';
 import { quote } from './quote.ts';
 

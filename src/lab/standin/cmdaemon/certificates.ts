@@ -5,7 +5,8 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { clientCertificate, environmentModules } from './environment-module.ts';
-import type { CertificateAuthority, NodeFile } from './managed-node.ts';
+import type { CertificateAuthority } from './managed-node.ts';
+import type { NodeFile } from './node-file.ts';
 import { runScript } from './remote-shell.ts';
 
 const OPENSSL_MS = 20_000;

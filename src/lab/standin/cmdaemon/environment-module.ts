@@ -1,7 +1,7 @@
 // The environment module of an etcd cluster: `module load etcd/CLUSTER` brings etcdctl, its certificates and its endpoint.
 import { CURRENT_ETCD, etcdConfigDirectory } from '../../image/files.ts';
 import { ETCD_CLUSTER } from '../state.ts';
-import type { NodeFile } from './managed-node.ts';
+import type { NodeFile } from './node-file.ts';
 
 /** `etcd/kube-default/3.4.13` is there whatever etcd is, so that the vendor's article can be typed as it is written. */
 const ARTICLE_VERSION = '3.4.13';

@@ -5,7 +5,7 @@ import { etcdAddressOf, type Site } from '../../site/traits.ts';
 import type { CmObject, Role, State, Value } from '../state.ts';
 import { effectiveRoles } from './effective-roles.ts';
 import { environmentModules } from './environment-module.ts';
-import type { NodeFile } from './managed-node.ts';
+import type { NodeFile } from './node-file.ts';
 
 /** Where the environment module and the article have certificates. */
 export const CERTIFICATE_DIR = '/cm/local/apps/etcd/var/etc';

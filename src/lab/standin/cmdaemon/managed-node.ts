@@ -1,13 +1,6 @@
 // What CMDaemon does on a node. Every answer is undefined or false where the node can't be reached.
 import type { CertificateOwner, EtcdUnit } from './etcd-unit.ts';
-
-export interface NodeFile {
-  readonly path: string;
-  readonly text: string;
-  readonly mode: number;
-  /** Written only where there is no such file. */
-  readonly ifMissing?: true;
-}
+import type { NodeFile } from './node-file.ts';
 
 export interface Inspection {
   /** The contents of etcd.service; undefined where there is none that CMDaemon wrote. */

@@ -1,5 +1,6 @@
 import { CERTIFICATE_DIR, type EtcdUnit, UNIT_PATH, UNIT_RECORD } from './etcd-unit.ts';
-import type { ManagedNode, NodeFile } from './managed-node.ts';
+import type { ManagedNode } from './managed-node.ts';
+import type { NodeFile } from './node-file.ts';
 import { runScript } from './remote-shell.ts';
 
 const SPOOL = '/var/lib/etcd';

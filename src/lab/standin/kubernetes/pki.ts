@@ -3,7 +3,7 @@ import { readFile, rm } from 'node:fs/promises';
 import { etcdClusterOf, type Site } from '../../site/traits.ts';
 import { NEW_KEY, openssl, sign } from '../cmdaemon/certificates.ts';
 import { CERTIFICATE_DIR } from '../cmdaemon/etcd-unit.ts';
-import type { NodeFile } from '../cmdaemon/managed-node.ts';
+import type { NodeFile } from '../cmdaemon/node-file.ts';
 import { pkiOf } from './manifest.ts';
 
 const SIGNED = ['apiserver', 'apiserver-kubelet-client', 'front-proxy-client', 'apiserver-etcd-client'];
