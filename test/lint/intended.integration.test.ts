@@ -94,3 +94,11 @@ test('encrypted files are one warning, and each counts as not checked', async ()
   const { quorate } = await project(files);
   expect((await quorate('lint', 'site.yml')).stdout).toBe('1 file checked: 0 errors, 1 warning, 3 not checked');
 });
+
+test.each([
+  ['site2', []],
+  ['stie1', ['warning invalid-inventory']],
+])('variables for %s beside an inventory that has only site1', async (group, findings) => {
+  const { lint } = await project({ 'hosts.ini': '[site1]\nweb1\n', [`group_vars/${group}.yml`]: 'port: 80' });
+  expect((await lint('hosts.ini', '.')).findings).toEqual(findings);
+});

@@ -66,6 +66,10 @@ test.each<[string, Files]>([
     withTemplate("{% for a in group_names: %}{% if a == ':' %}{% elif a: %}{% else: %}{% endif %}{% endfor %}"),
   ],
   ['a list with a space after it', site('vars: { all: "{{ [1] }} " }', '{ ping: , loop: "{{ all | unique }}" }')],
+  [
+    'lines between brackets that are not indented',
+    site('', 'ping:\n      loop: [a,\n      b]', 'debug: { msg:\n  a }'),
+  ],
   ['a variable as a switch', site('vars: { plugin: calico }', `{ ping: , when: plugin == 'flannel' }`)],
   ['output as a condition', site('', '{ command: uptime, register: up }', '{ ping: , when: up.stdout }')],
   [
@@ -78,6 +82,7 @@ test.each<[string, Files]>([
 
 test.each<[string, string, Files]>([
   ['error', 'unknown-module', site('module_defaults: { comand: { chdir: / } }', 'ping:')],
+  ['error', 'yaml-syntax', site('', 'ping:\n      loop: [a,', 'ping:\n      loop: [b]')],
   ['error', 'undefined-name', withTemplate('{{ outcmoe }}')],
   ['error', 'voter-added', site('', 'command: etcdctl member add a --peer-urls=https://a:2380')],
   ['warning', 'voter-added', site('', '{ command: "etcdctl member add a --peer-urls=https://a:2380", when: 1 < 2 }')],

@@ -137,7 +137,9 @@ function rankOf(name: string, growth: HostGrowth, ranks: ReadonlyMap<string, Gro
 function warnOfNoGroup(name: string, vars: Vars, groups: readonly Group[], found: Findings): void {
   const all = groups.map(group => group.name);
   const [first] = vars.values();
-  const hint = all.includes(name) ? undefined : didYouMean(name, all);
+  // `site1` and `site2` are siblings in different inventories, not misspellings of each other.
+  const isOfSeries = all.some(one => one.replaceAll(/\d/g, '0') === name.replaceAll(/\d/g, '0'));
+  const hint = isOfSeries ? undefined : didYouMean(name, all);
   if (first && hint !== undefined) {
     found.warning('invalid-inventory', first.keySpan, `these vars are for a group \`${name}\`, which there is not`, {
       hint,

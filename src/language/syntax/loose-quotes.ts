@@ -8,7 +8,7 @@ export interface Reindented {
 }
 
 /** Blanks that are added at the start of a line. */
-interface Indent {
+export interface Indent {
   readonly at: number;
   readonly blanks: number;
 }
@@ -31,7 +31,15 @@ const QUOTED = /"(?:[^"\\]|\\[\s\S])*"|'(?:[^']|'')*'/y;
  * not all that is wrong.
  */
 export function parseWithLooseQuotes(text: string, parse: (text: string) => Document): Reindented | undefined {
-  const indents = indentsOf(text);
+  return parseIndented(text, indentsOf(text), parse);
+}
+
+/** Parses the text with these blanks added. Returns undefined if it still has errors. */
+export function parseIndented(
+  text: string,
+  indents: readonly Indent[],
+  parse: (text: string) => Document,
+): Reindented | undefined {
   if (indents.length === 0 || indents.reduce((sum, { blanks }) => sum + blanks, 0) > MOST_BLANKS) return undefined;
   const { written, original } = withBlanks(text, indents);
   const document = parse(written);

@@ -17,6 +17,7 @@ import { carriageReturns } from '../hints/pasted-text.ts';
 import { booleanWord, plainNumber } from '../runtime/python/plain-scalars.ts';
 import { type Entry, type MapNode, type Node, shortened, startOf } from './document.ts';
 import { locator, type ScalarStyle } from './locate.ts';
+import { parseWithLooseBrackets } from './loose-brackets.ts';
 import { parseWithLooseQuotes } from './loose-quotes.ts';
 import { isEncrypted, vaultDiagnostic } from './vault.ts';
 import { DEEPEST, duplicateKey, misreadSpace, syntaxError, tooDeep, unquoted } from './yaml-errors.ts';
@@ -45,7 +46,7 @@ export function parseYaml(source: Source, { hasWords = true } = {}): Outcome<Nod
     parseDocument(text, { version: '1.2', merge: true, uniqueKeys: false, logLevel: 'error' });
   const strict = parse(source.text);
   const first = strict.errors.toSorted((a, b) => a.pos[0] - b.pos[0])[0];
-  const loose = first && /^Missing closing/.test(first.message) ? parseWithLooseQuotes(source.text, parse) : undefined;
+  const loose = first && lenientParserFor(first.message)?.(source.text, parse);
   if (first && !loose) return { diagnostics: [syntaxError(source, strict, first)] };
   const { document, original } = loose ?? { document: strict, original: (offset: number) => offset };
   if (!document.contents || source.text.trim() === '') return { diagnostics: [] };
@@ -53,6 +54,12 @@ export function parseYaml(source: Source, { hasWords = true } = {}): Outcome<Nod
   const value = reading.node(document.contents);
   if (hasErrors(reading.diagnostics)) return { diagnostics: reading.diagnostics };
   return { value, diagnostics: [...misreadSpace(source), ...reading.diagnostics] };
+}
+
+/** Ansible accepts some indentation that YAML 1.2 forbids. Returns the parser for it, if this error suggests it. */
+function lenientParserFor(message: string): typeof parseWithLooseQuotes | undefined {
+  if (message.startsWith('Missing closing')) return parseWithLooseQuotes;
+  return message.includes('must be sufficiently indented') ? parseWithLooseBrackets : undefined;
 }
 
 /** Ansible's tag for values whose braces are text. */

@@ -79,6 +79,11 @@ function faultsOf(finding: Diagnostic, { files }: Input): readonly string[] {
   return faults;
 }
 
+/** Ansible accepts lines between brackets that are not indented, provided that the brackets are closed. */
+function hasLooseBrackets(text: string, error = ''): boolean {
+  return error.includes('sufficiently indented') && text.split(/[[{]/).length === text.split(/[\]}]/).length;
+}
+
 /** The files that no reader may pass over, as the YAML library alone sees them. */
 function brokenIn({ files, paths }: Input): readonly { readonly path: string; readonly why: string }[] {
   return paths.flatMap(path => {
@@ -87,6 +92,7 @@ function brokenIn({ files, paths }: Input): readonly { readonly path: string; re
     if (text.startsWith('$ANSIBLE_VAULT;')) return [];
     const options = { version: '1.2', merge: true, uniqueKeys: false, logLevel: 'silent' } as const;
     const documents = [...parseAllDocuments(text, options)];
+    if (hasLooseBrackets(text, documents[0]?.errors[0]?.message)) return [];
     if (documents.some(({ errors }) => errors.length > 0)) return [{ path, why: 'it is not YAML' }];
     if (documents.length > 1) return [{ path, why: 'it has several documents' }];
     const content = documents[0]?.contents;

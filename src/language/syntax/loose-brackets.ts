@@ -1,0 +1,48 @@
+import { CST, type Document, Lexer } from 'yaml';
+import { type Indent, parseIndented, type Reindented } from './loose-quotes.ts';
+
+/** Each such collection makes the lexer start again, so their number is limited. */
+const MOST_COLLECTIONS = 50;
+
+/**
+ * Parses a file in which lines between brackets are indented less than YAML 1.2 requires, which Ansible's parser
+ * allows. Returns undefined if anything else is wrong.
+ */
+export function parseWithLooseBrackets(text: string, parse: (text: string) => Document): Reindented | undefined {
+  const indents: Indent[] = [];
+  let from = 0;
+  for (let count = 0; count < MOST_COLLECTIONS; count += 1) {
+    const cutShort = collectionsIn(text, from).find(({ end }) => end === undefined);
+    if (!cutShort) break;
+    const { start } = cutShort;
+    // At the start of a text, the lexer requires no indentation.
+    const [whole] = collectionsIn(text, start);
+    if (whole?.end === undefined) return undefined;
+    const blanks = start - text.lastIndexOf('\n', start);
+    for (const { index } of text.slice(start, whole.end).matchAll(/\n/g))
+      indents.push({ at: start + index + 1, blanks });
+    from = whole.end;
+  }
+  return parseIndented(text, indents, parse);
+}
+
+/** Yields the outermost collections in brackets. One that the lexer cuts short has no `end`. */
+function* collectionsIn(text: string, from: number): Generator<{ readonly start: number; readonly end?: number }> {
+  const open: number[] = [];
+  let at = from;
+  let isScalar = false;
+  for (const token of new Lexer().lex(text.slice(from))) {
+    const type: CST.TokenType | null = isScalar ? null : CST.tokenType(token);
+    isScalar = type === 'scalar';
+    if (type === 'flow-error-end') {
+      yield { start: open[0] ?? at };
+      return;
+    }
+    if (type === 'flow-seq-start' || type === 'flow-map-start') open.push(at);
+    if (type === 'flow-seq-end' || type === 'flow-map-end') {
+      const start = open.pop();
+      if (start !== undefined && open.length === 0) yield { start, end: at + 1 };
+    }
+    if (type !== 'scalar' && type !== 'doc-mode') at += token.length;
+  }
+}
