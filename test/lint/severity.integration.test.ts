@@ -59,6 +59,7 @@ const unsupported: readonly [string, Files][] = [
 
 const notChecked: readonly [string, Files][] = [
   ['file-not-found', playbook('roles: [acme.ntp]', 'ping:')],
+  ['file-not-found', playbook('', 'copy: { src: id_rsa, dest: /a, mode: "0600" }')],
   [
     'file-not-found',
     { ...playbook('handlers: [import_tasks: roles/ntp/handlers/main.yml]', 'ping:'), '.gitmodules': '' },
@@ -197,6 +198,15 @@ test.each(['', 'roles: [web]'])('%#: a file that only a computed include can nam
     'roles/web/tasks/Debian.yml': '- debgu:',
   });
   expect(await lint('.')).toEqual({ findings: ['error unknown-module'], exitCode: 3 });
+});
+
+test('broken YAML in the handlers of a role is an error', async () => {
+  const { lint } = await project({
+    ...playbook('roles: [web]', 'ping:'),
+    'roles/web/tasks/main.yml': '- ping:',
+    'roles/web/handlers/main.yml': 'name: a\n  ping:\n- name: b\n',
+  });
+  expect(await lint('.')).toEqual({ findings: ['error yaml-syntax'], exitCode: 3 });
 });
 
 test('a file of variables can be named', async () => {

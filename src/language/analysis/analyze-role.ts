@@ -269,6 +269,8 @@ function openRole({ analysis, roots, roleDirs, path }: Context, use: RoleUse, is
     });
     return undefined;
   }
+  const { handlers } = role;
+  if (handlers && !handlers.node) analysis.report(...handlers.diagnostics);
   for (const part of ['meta', 'defaults', 'vars', 'tasks'] as const satisfies readonly RolePart[]) {
     const file = role[part];
     analysis.report(...(file?.diagnostics ?? []));

@@ -50,6 +50,9 @@ export const EXPECTED_FILE = 'it is probably elsewhere, or made later; it must b
 /** A path on the machine that runs the playbook, as opposed to one in the project. */
 const OF_MACHINE = /^[/~$]/;
 
+/** Private keys are kept out of repositories. */
+const PRIVATE_KEY = /(?:^|\/)id_(?:rsa|ecdsa|ed25519)$|\.key$/;
+
 function withOwnDoubt(finding: Diagnostic, surroundings: Surroundings): Diagnostic {
   const { absent, span, severity } = finding;
   const { project, isStrict, isLintedRole } = surroundings;
@@ -107,7 +110,7 @@ function doubtOf(finding: Diagnostic, { project, standing }: Surroundings): Doub
 
 /** True for a file that belongs to the machine that runs the playbook, that users, scripts or dependencies add, or that the project has in another folder. */
 function isExpected(name: string, from: string, project: Project | undefined): boolean {
-  if (OF_MACHINE.test(name)) return true;
+  if (OF_MACHINE.test(name) || PRIVATE_KEY.test(name)) return true;
   if (!project) return false;
   const isOfDependency =
     /(?:^|\/)(?:roles|collections|submodules|vendor|galaxy)\//.test(name) && project.hasDependencies();
