@@ -17,7 +17,7 @@ const INVENTORY = /\.ini$|\/(?:group_vars|host_vars|inventory|inventories)\/|\/(
 const SCRIPT_OR_DOCUMENT =
   /\.(?:md|rst|sh|tf|tpl|cfg|example|sample|dist)$|\/(?:Makefile|[Jj]ustfile|Vagrantfile|Dockerfile)$/;
 const PLUGIN = /(?:plugins|library|modules)\/.*\.py$/;
-const DEPENDENCIES = /\/(?:[^/]*(?:requirements|galaxy)[^/]*\.ya?ml|\.gitmodules|Ansiblefile)$/;
+const DEPENDENCIES = /\/(?:[^/]{0,99}(?:requirements|galaxy)[^/]{0,99}\.ya?ml|\.gitmodules|Ansiblefile)$/;
 const OF_ANSIBLE = /\/(?:ansible\.cfg|\.ansible-lint(?:\.ya?ml)?|molecule|(?:galaxy|requirements|meta\/main)\.ya?ml)$/;
 const SAMPLE = /[._-](?:example|sample|dist|default|template|tmpl)\b|^(?:example|sample|default)[._-]/gi;
 
