@@ -18,3 +18,9 @@ export function after(ms: number, action: () => void): () => void {
   let timer = wait(ms);
   return () => clearTimeout(timer);
 }
+
+/** The same for a short time, without keeping the process alive. */
+export function afterInBackground(ms: number, action: () => void): () => void {
+  const timer = setTimeout(action, ms).unref();
+  return () => clearTimeout(timer);
+}

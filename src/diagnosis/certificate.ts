@@ -12,6 +12,8 @@ export interface Certificate {
   readonly authorityValidToMs?: number;
   /** The authority that the members trust, where it is another one than the issuer. */
   readonly wanted?: string;
+  /** The trusted authorities, each as its name and the beginning of a digest of its key. */
+  readonly trusted?: readonly string[];
   readonly validFromMs: number;
   readonly validToMs: number;
   /** Addresses and names that it is for. */
@@ -33,6 +35,7 @@ export function readCertificate(own: string, authorities: string, publicKey: str
     issuer: nameOf(certificate.issuer),
     ...(authority && !issued ? { wanted: nameOf(authority.subject) } : {}),
     ...(issuers.length > 0 && { authorityValidToMs: Math.max(...issuers.map(one => Date.parse(one.validTo))) }),
+    trusted: trusted.map(one => `${nameOf(one.subject)} (key ${keyDigest(one)})`),
     validFromMs: Date.parse(certificate.validFrom),
     validToMs: Date.parse(certificate.validTo),
     names: (certificate.subjectAltName ?? '').split(', ').map(name => name.replace(/^(DNS|IP Address):/, '')),
@@ -65,6 +68,11 @@ function fits(certificate: X509Certificate, publicKey: string): boolean | undefi
   }
 }
 
+const keyDigest = ({ publicKey }: X509Certificate): string =>
+  crypto()
+    .hash('sha256', publicKey.export({ type: 'spki', format: 'der' }))
+    .slice(0, 8);
+
 const nameOf = (distinguished: string): string => distinguished.split('\n').join(', ').slice(0, 100);
 
 /** Why others refuse it from the member at one of `hosts`, as the end of a sentence about it; undefined where they don't. */
@@ -74,6 +82,7 @@ export function certificateFault(
   nowMs: number,
 ): string | undefined {
   if (keyFits === false) return 'does not go with its private key';
+  if (wanted === issuer) return `was issued by another authority than the trusted one, though both are named ${issuer}`;
   if (wanted !== undefined) return `was issued by ${issuer}, not by ${wanted}`;
   if (nowMs > validToMs) return `expired on ${dayOf(validToMs)}`;
   if (nowMs < validFromMs) return `is not valid before ${dayOf(validFromMs)}`;

@@ -10,11 +10,15 @@ import { checkBackups } from './checks/backups.ts';
 import { checkCertificates } from './checks/certificates.ts';
 import { type Check, type Evidence, examinedMembers } from './checks/check.ts';
 import { checkClocks, ownClockOffset } from './checks/clocks.ts';
+import { checkSettings, differencesOf } from './checks/compare.ts';
 import { checkData } from './checks/data.ts';
 import { checkIdentity, lossOf } from './checks/identity.ts';
-import { checkLinks } from './checks/links.ts';
+import { checkRestart } from './checks/member/next-start.ts';
+import { quotesFrom } from './checks/member/quotes.ts';
 import { checkMembers } from './checks/members.ts';
 import { checkMembership } from './checks/membership.ts';
+import { checkClients } from './checks/network/clients.ts';
+import { checkLinks } from './checks/network/links.ts';
 import { checkOtherClusters } from './checks/other-clusters.ts';
 import { checkLatency, checkLeader, NO_LEADER } from './checks/performance.ts';
 import { presumedCluster } from './checks/presumed.ts';
@@ -29,12 +33,15 @@ import type { Situation } from './situation.ts';
 /** All is well only if each of these has passed. */
 const CHECKS = {
   members: checkMembers,
+  restart: checkRestart,
+  settings: checkSettings,
   alarms: checkAlarms,
   'other-clusters': checkOtherClusters,
   identity: checkIdentity,
   data: checkData,
   leader: checkLeader,
   links: checkLinks,
+  clients: checkClients,
   latency: checkLatency,
   certificates: checkCertificates,
   clocks: checkClocks,
@@ -56,6 +63,7 @@ export interface Diagnosis {
   /** To be remembered until it is repaired or accepted. */
   readonly loss: RecordedLoss | undefined;
   readonly checks: readonly CheckResult[];
+  readonly remarks: readonly string[];
   readonly findings: readonly Finding[];
   readonly steps: readonly Step[];
   /** The plan if the nodes that are away never come back. */
@@ -82,6 +90,7 @@ export function diagnose(situation: Situation, site: SiteInputs, nowMs: number):
     impact: impactOf(evidence),
     loss: lossOf(evidence),
     checks,
+    remarks: outcomes.flatMap(({ remarks = [] }) => remarks),
     findings: start.open,
     steps: plan(start, evidence),
     ...(away.length > 0 && { fallback: { nodes: nodesOf(away), steps: plan({ ...start, givesUp: true }, evidence) } }),
@@ -131,6 +140,9 @@ function startOf(found: readonly Finding[], evidence: Evidence): PlanState {
       'cluster-undecided',
       'cluster-apart',
       'link-down',
+      'port-blocked',
+      'path-broken',
+      'restart-pending',
     ].includes(kind),
   );
   const present = state.open.filter(
@@ -147,8 +159,9 @@ function whyNoQuorum(evidence: Evidence): Finding {
       text: cannotAsk ?? 'no member of etcd answers, and no node has the data of one',
       hint: 'Check that the hosts are those of the cluster, and that etcdctl works on them',
     };
-  const words = examinedMembers(evidence).flatMap(({ node: { name, report } }) =>
-    report.lastWords === undefined ? [] : [`${name}: ${report.lastWords}`],
-  );
-  return { ...NO_LEADER, evidence: words };
+  const lines = examinedMembers(evidence).flatMap(({ node }) => [
+    ...quotesFrom(node),
+    ...differencesOf(node, evidence),
+  ]);
+  return { ...NO_LEADER, evidence: lines };
 }

@@ -15,93 +15,119 @@ export type Severity = 'error' | 'warning';
 interface Kind {
   /** A warning affects neither redundancy nor service yet. */
   readonly severity: Severity;
+  /** The step of the plan if a person has to take it. `NODES` stands for the nodes that it is about. */
+  readonly action: string;
   readonly effect?: Effect;
+  /** A restore of the cluster does not cure it. */
+  readonly outlastsRestore?: true;
+  /** Its node cannot take part in a restore. */
+  readonly rulesOutNode?: true;
 }
 
-const error = (effect?: Effect): Kind => ({ severity: 'error', ...(effect && { effect }) });
-const warning = (): Kind => ({ severity: 'warning' });
+type Consequences = Omit<Kind, 'severity' | 'action'>;
+
+const error = (action: string, more?: Consequences): Kind => ({ severity: 'error', action, ...more });
+const warning = (action: string, more?: Consequences): Kind => ({ severity: 'warning', action, ...more });
+const outlastsRestore = true;
+const rulesOutNode = true;
 
 /**
  * All kinds of findings, in the order of what fixing them costs: what blocks every playbook or only takes time; what puts a member back to work without touching
  * its data; what needs a person; what gives up data or members; and last what only makes a healthy cluster safer.
  */
 export const KINDS = {
-  'run-active': warning(),
-  'platform-down': error(),
-  'cluster-undecided': error(),
-  'cluster-apart': error('stops'),
-  'empty-members-run': error(),
-  'access-denied': error(),
-  'lock-broken': error(),
-  'client-certificate-wrong': error(),
-  'members-unknown': error(),
-  'node-starting': error('stops'),
-  'etcd-starting': error('stops'),
-  'no-leader': error(),
-  'new-cluster-forced': error('stops'),
-  'authentication-on': error(),
-  'api-server-hangs': error(),
-  'overlay-emptied': error('stops'),
-  'etcd-stopped': error('stops'),
-  'unit-masked': error('stops'),
-  'peer-url-wrong': error('stops'),
-  'cut-from-leader': error('stops'),
-  'etcd-hangs': error('stops'),
-  'authority-expired': error('stops'),
-  'certificate-wrong': error('stops'),
-  'not-mounted': error('stops'),
-  'need-failed': error('stops'),
-  'unit-missing': error('stops'),
-  'data-elsewhere': error('stops'),
-  'node-slow': error('stops'),
-  'login-fails': error('stops'),
-  'port-blocked': error('stops'),
-  'link-down': error(),
-  'disk-full': error('stops'),
-  'storage-fault': error('away'),
-  'clock-wrong': error('stops'),
-  'own-clock-wrong': error(),
-  'option-wrong': error('stops'),
-  'node-off': error('away'),
-  'node-unreachable': error('away'),
-  'host-unknown': error('away'),
-  'voter-not-joined': error('stops'),
-  'quota-exceeded': error(),
-  'alarm-raised': error(),
-  'run-unfinished': warning(),
-  'awaits-restore': error('stops'),
-  'etcd-crashes': error('stops'),
-  'started-empty': error(),
-  'cluster-reset': error(),
-  'majority-lost': error(),
-  'removed-member-runs': warning(),
-  'learner-unwanted': warning(),
-  'voter-never-started': error('lost'),
-  'data-corrupt': error('lost'),
-  'data-gone': error('lost'),
+  'run-active': warning('wait for the other run'),
+  'platform-down': error('bring the platform back'),
+  'cluster-undecided': error('choose the right cluster'),
+  'cluster-apart': error('stop the separate etcd on NODES', { effect: 'stops' }),
+  'empty-members-run': error('take the empty cluster out of service'),
+  'access-denied': error('give etcdctl access'),
+  'lock-broken': error('get rid of the foreign lock'),
+  'client-certificate-wrong': error('replace the certificate of the client', { outlastsRestore }),
+  'members-unknown': error('find out why no member can be asked'),
+  'node-starting': error('wait for NODES to come up', { effect: 'stops', rulesOutNode }),
+  'etcd-starting': error('wait for etcd on NODES', { effect: 'stops' }),
+  'no-leader': error('wait for an election'),
+  'new-cluster-forced': error('remove --force-new-cluster on NODES', { effect: 'stops' }),
+  'reload-pending': error('have systemd on NODES read the unit', { effect: 'stops' }),
+  'restart-pending': error('restart etcd on NODES', { effect: 'stops' }),
+  'authentication-on': error('give the API server access to etcd'),
+  'api-server-hangs': error('restart the API server'),
+  'overlay-emptied': error('start etcd on NODES', { effect: 'stops' }),
+  'etcd-stopped': error('start etcd on NODES', { effect: 'stops' }),
+  'unit-masked': error('unmask etcd on NODES', { effect: 'stops' }),
+  'peer-url-wrong': error('correct the peer URL of NODES', { effect: 'stops' }),
+  'cut-from-leader': error('repair the network between NODES and the leader', { effect: 'stops' }),
+  'etcd-hangs': error('restart etcd on NODES', { effect: 'stops' }),
+  'authority-expired': error('renew the certificate authority', { effect: 'stops', outlastsRestore }),
+  'authority-differs': error('give NODES the authority of the others', { effect: 'stops', outlastsRestore }),
+  'certificate-wrong': error('replace the certificate of NODES', { effect: 'stops', outlastsRestore }),
+  'not-mounted': error('mount the data of etcd on NODES', { effect: 'stops' }),
+  'need-failed': error('start what etcd needs on NODES', { effect: 'stops' }),
+  'unit-missing': error('put back what starts etcd on NODES', { effect: 'stops' }),
+  'settings-lost': error('put back the settings of etcd on NODES', { effect: 'stops' }),
+  'data-elsewhere': error('correct the data directory on NODES', { effect: 'stops' }),
+  'node-slow': error('wait for NODES to respond', { effect: 'stops', rulesOutNode }),
+  'login-fails': error('repair the login on NODES', { effect: 'stops' }),
+  'port-blocked': error('open the peer port of NODES', { effect: 'stops' }),
+  'path-broken': error('repair the connections of NODES', { effect: 'stops' }),
+  'link-down': error('repair the connections between the members'),
+  'clients-blocked': error('let clients reach NODES', { effect: 'stops', outlastsRestore }),
+  'api-server-cut-off': error('let the API server on NODES reach etcd'),
+  'disk-full': error('free disk space on NODES', { effect: 'stops', outlastsRestore }),
+  'storage-fault': error('repair the storage of NODES', { effect: 'away', outlastsRestore, rulesOutNode }),
+  'clock-wrong': error('set the clock of NODES', { effect: 'stops', outlastsRestore }),
+  'own-clock-wrong': error('set the clock of this machine', { outlastsRestore }),
+  'version-refused': error('install the former etcd on NODES', { effect: 'stops' }),
+  'option-wrong': error('correct the settings of etcd on NODES', { effect: 'stops' }),
+  'cannot-start': error('remove the obstacle to a start on NODES', { effect: 'stops' }),
+  'limit-reached': error('give etcd on NODES more file descriptors', { effect: 'stops' }),
+  'node-off': error('switch NODES on', { effect: 'away', rulesOutNode }),
+  'node-unreachable': error('bring NODES back', { effect: 'away', rulesOutNode }),
+  'host-unknown': error('find the host of the silent voter', { effect: 'away' }),
+  'voter-not-joined': error('start the new voter on NODES', { effect: 'stops' }),
+  'quota-exceeded': error('make room in the databases'),
+  'alarm-raised': error('clear the alarm'),
+  'run-unfinished': warning('resume the run'),
+  'awaits-restore': error('restore the member on NODES', { effect: 'stops' }),
+  'etcd-crashes': error('remove the cause of the failure on NODES', { effect: 'stops' }),
+  'etcd-stalled': error('remove what holds up etcd on NODES', { effect: 'stops' }),
+  'started-empty': error('restore the cluster from the old data'),
+  'cluster-reset': error('restore the cluster, or accept its data'),
+  'majority-lost': error('restore the cluster'),
+  'removed-member-runs': warning('stop etcd on NODES for good'),
+  'learner-unwanted': warning('remove the learner'),
+  'voter-never-started': error('remove the voter that never started', { effect: 'lost' }),
+  'data-corrupt': error('replace the member on NODES', { effect: 'lost' }),
+  'data-gone': error('replace the member on NODES', { effect: 'lost' }),
   // First, because etcd ends as soon as it misses its directory, and no healthy voter can be removed then.
-  'data-deleted': error(),
-  'data-differ': error(),
-  'learner-wanted': warning(),
-  'outside-overlay': warning(),
-  'voters-few': warning(),
-  'snapshot-unusable': error(),
-  'stray-etcd': warning(),
-  'founds-alone': warning(),
-  'quota-near': warning(),
-  'quota-small': warning(),
-  'certificate-expires': warning(),
-  'authority-expires': warning(),
-  'client-certificate-expires': warning(),
-  'leader-unstable': warning(),
-  'etcd-unsteady': warning(),
-  'storage-not-shared': warning(),
-  'snapshot-failed': warning(),
-  'snapshot-missed': warning(),
-  'schedule-outdated': warning(),
-  'disk-slow': warning(),
-  'peers-slow': warning(),
-  'backup-missing': warning(),
+  'data-deleted': error('replace the member on NODES'),
+  'data-differ': error('replace the member with the wrong data'),
+  'learner-wanted': warning('promote the learner on NODES'),
+  'outside-overlay': warning('have the platform run etcd on NODES'),
+  'voters-few': warning('add voters'),
+  'snapshot-unusable': error('take a snapshot', { outlastsRestore }),
+  'not-enabled': warning('have etcd on NODES start at boot'),
+  'rotation-unfinished': warning('complete the change of the authority', { outlastsRestore }),
+  'data-not-durable': warning('make the data on NODES outlast a reboot'),
+  'versions-differ': warning('finish the update of etcd'),
+  'settings-differ': warning('give NODES the settings of the others'),
+  'stray-etcd': warning('stop the stray etcd on NODES'),
+  'founds-alone': warning('correct --initial-cluster-state on NODES'),
+  'quota-near': warning('make room in the databases'),
+  'quota-small': warning('raise the quota'),
+  'certificate-expires': warning('renew the certificates', { outlastsRestore }),
+  'authority-expires': warning('renew the certificate authority', { outlastsRestore }),
+  'client-certificate-expires': warning('renew the certificate of the client', { outlastsRestore }),
+  'leader-unstable': warning('find the cause of the elections'),
+  'etcd-unsteady': warning('find out what ends etcd on NODES'),
+  'storage-not-shared': warning('mount the shared storage', { outlastsRestore }),
+  'snapshot-failed': warning('repeat the scheduled snapshot', { outlastsRestore }),
+  'snapshot-missed': warning('get the schedule of snapshots going', { outlastsRestore }),
+  'schedule-outdated': warning('update the schedule of snapshots'),
+  'disk-slow': warning('relieve the disk of NODES', { outlastsRestore }),
+  'peers-slow': warning('find out why the peers of NODES are slow', { outlastsRestore }),
+  'backup-missing': warning('take a snapshot'),
 } satisfies Record<string, Kind>;
 
 export type FindingKind = keyof typeof KINDS;
@@ -121,11 +147,14 @@ export interface Finding {
   readonly evidence?: readonly string[];
   /** It only follows from another finding, so it gets a step in the plan and is not listed. */
   readonly isImplied?: true;
-  /** Its words if several nodes have it. They are then listed as one finding. */
+  /** Its words if several nodes have it, for a finding whose texts differ in more than the node. */
   readonly shared?: (nodes: readonly string[]) => Pick<Finding, 'text' | 'hint'>;
 }
 
 export const effectOf = ({ kind }: Finding): Effect | undefined => KINDS[kind].effect;
+
+export const actionFor = (kind: FindingKind, nodes: readonly string[]): string =>
+  KINDS[kind].action.replace('NODES', () => nodes.join(', ') || 'its node');
 
 const ORDER: readonly string[] = Object.keys(KINDS);
 
@@ -140,12 +169,39 @@ export const nodesOf = (findings: readonly Pick<Finding, 'node'>[]): readonly st
 
 /** Turns the findings of one kind that several nodes have in common into one; the result maps it to its parts. */
 export function merged(findings: readonly Finding[]): ReadonlyMap<Finding, readonly Finding[]> {
-  const groups = Map.groupBy(findings, finding => (finding.shared ? finding.kind : finding));
+  const groups = Map.groupBy(findings, sameFault);
   return new Map(
     [...groups.values()].flatMap((parts): [Finding, readonly Finding[]][] => {
       const [first] = parts;
       if (!first) return [];
-      return [[parts.length > 1 ? { ...first, ...first.shared?.(nodesOf(parts)) } : first, parts]];
+      return [[parts.length > 1 ? combined(first, parts) : first, parts]];
     }),
   );
+}
+
+/** Findings with the same result are the same fault on different nodes. */
+function sameFault(finding: Finding): unknown {
+  const { kind, shared, command, text } = finding;
+  if (shared) return kind;
+  const neutral = withNodes(finding, 'NODES');
+  return neutral === text || typeof command === 'object' ? finding : `${kind} ${neutral}`;
+}
+
+/** After a preposition, several nodes can take the place of one without a change of the grammar. */
+function withNodes({ text, node }: Finding, nodes: string): string {
+  return text.replace(/(?<= o[nf] )[\w.-]+/g, word => (word === node ? nodes : word));
+}
+
+function combined(first: Finding, parts: readonly Finding[]): Finding {
+  const nodes = nodesOf(parts);
+  if (first.shared) return { ...first, ...first.shared(nodes) };
+  const commands = new Set(parts.flatMap(({ command }) => (typeof command === 'string' ? [command] : [])));
+  const isOneHint = parts.every(({ hint }) => hint === first.hint);
+  return {
+    ...first,
+    text: withNodes(first, nodes.join(', ')),
+    evidence: [...new Set(parts.flatMap(({ evidence = [] }) => evidence))],
+    command: [...commands].join(' && ') || undefined,
+    hint: isOneHint ? first.hint : `${first.hint} (and likewise for ${nodes.slice(1).join(', ')})`,
+  };
 }

@@ -1,6 +1,8 @@
 import { votersOf } from '../etcd/model/cluster.ts';
 import { faultTolerance, observedQuorumStatus, quorumOf } from '../etcd/model/quorum-status.ts';
 import { type Evidence, labelOf, nodeOfMember } from './checks/check.ts';
+import { whoIsLockedOut } from './checks/network/clients.ts';
+import { isBroken } from './paths/follow.ts';
 import type { PlacedCluster, PlacedMember } from './situation.ts';
 
 /** What clients notice, and how close the cluster is to worse. `unknown`: quorate cannot see enough to tell. */
@@ -15,6 +17,12 @@ export function impactOf(evidence: Evidence): Impact {
     return {
       service: 'unknown',
       text: `it is unknown which of ${undecided.length} clusters on these hosts is the right one`,
+    };
+  const lockedOut = cluster.linearizable ? whoIsLockedOut(evidence.paths ?? []) : undefined;
+  if (lockedOut !== undefined)
+    return {
+      service: 'down',
+      text: `${lockedOut} can neither read nor write: there is a quorum, but they reach no member`,
     };
   if (cluster.linearizable) return impactWithQuorum(cluster);
   const voters = votersOf(cluster.members);
@@ -46,6 +54,13 @@ const isHealthy = ({ health }: PlacedMember): boolean => health === 'healthy';
 function mayServe(member: PlacedMember, evidence: Evidence): boolean {
   if (member.status || member.name === '') return false;
   const node = nodeOfMember(evidence, member);
-  if (node?.report) return node.report.unit.hasProcess && evidence.cannotAsk !== undefined;
+  const isShut = evidence.paths?.some(
+    path => path.user === 'client' && path.memberId === member.id && isBroken(path) && path.end !== 'answer',
+  );
+  const hasPeers = evidence.paths?.some(
+    path => path.user === 'peer' && path.memberId === member.id && path.end === 'open',
+  );
+  if (node?.report)
+    return node.report.unit.hasProcess && (evidence.cannotAsk !== undefined || Boolean(isShut && hasPeers));
   return node?.deviceStatus !== 'DOWN' || node.loginProblem !== undefined;
 }

@@ -6,6 +6,8 @@ export interface NodeLog {
   readonly recentStarts: number;
   /** How often etcd failed in the last ten minutes, according to systemd. */
   readonly recentFailures: number;
+  /** How many of these failures ended a process that was serving clients. */
+  readonly recentInterruptions: number;
   /** Elections that it won in the last ten minutes, except those after its start and those that a leader asked for. */
   readonly recentElections: number;
   /** What its log tells since the last start. */
@@ -13,7 +15,11 @@ export interface NodeLog {
   /** When the last start failed; absent if it has not. */
   readonly failedMs?: number;
   /** The line that tells most of why it does not run; absent where none does. */
-  readonly lastWords?: string;
+  readonly lastWords?: string | undefined;
+  /** The same for the last start that failed, even if another one is under way. */
+  readonly lastFailure?: string | undefined;
+  /** The different complaints of the last minute since its start, the newest first. */
+  readonly complaints: readonly string[];
   /** The peer URLs of all members that it has heard of, by their IDs. */
   readonly peers: ReadonlyMap<string, string>;
   /** The IDs of members that were removed, as its log tells: since its last start, and ever. */
@@ -26,9 +32,10 @@ interface LogLine {
   readonly text: string;
 }
 
-const RECENT_MS = 10 * 60_000;
+export const RECENT_MS = 10 * 60_000;
 /** Members that were started together need an election, and on 3.4 one that comes back can force one. */
 const SETTLING_MS = 15_000;
+const COMPLAINT_MS = 60_000;
 const HANDOVER_MS = 2000;
 const DAY_MS = 86_400_000;
 
@@ -36,38 +43,64 @@ const PATTERNS = LOG_SIGNS.map(({ sign, pattern }) => ({ sign, pattern: new RegE
 const signsIn = ({ text }: LogLine): readonly LogSign[] =>
   PATTERNS.flatMap(({ sign, pattern }) => (pattern.test(text) ? [sign] : []));
 
-const isStart = ({ bySystemd, text }: LogLine): boolean => bySystemd && /^Starting /.test(text);
+/** systemd logs only "Started" for a unit that does not report when it is ready. */
+function startsAmong(lines: readonly LogLine[]): readonly LogLine[] {
+  const beginningWith = (word: string) => lines.filter(({ bySystemd, text }) => bySystemd && text.startsWith(word));
+  return beginningWith('Starting ').length > 0 ? beginningWith('Starting ') : beginningWith('Started ');
+}
+
 /** Older versions of systemd say the latter. */
 const isFailure = ({ bySystemd, text }: LogLine): boolean =>
   bySystemd && /Failed with result|entered failed state/.test(text);
 
-/** Reads the sections `log`, `errors` and `elections` of `EXAMINE_NODE`. */
-export function readLog(sections: ReadonlyMap<string, string>, clockMs: number): NodeLog {
+/** Reads the sections of `EXAMINE_NODE` that hold lines of the log. `startedMs` counts if the log does not have the last start. */
+export function readLog(sections: ReadonlyMap<string, string>, clockMs: number, startedMs: number): NodeLog {
   const linesOf = (name: string): readonly LogLine[] => parseLines(sections.get(name) ?? '', clockMs);
   const lines = linesOf('log');
-  const starts = lines.filter(isStart);
+  const starts = startsAmong(lines);
   const own = lines.filter(line => !line.bySystemd);
   const isRecent = ({ atMs }: LogLine): boolean => clockMs - atMs < RECENT_MS;
   // What an earlier start ended with may have been put right since.
-  const isSinceStart = ({ atMs }: LogLine): boolean => atMs >= (starts.at(-1)?.atMs ?? 0);
-  const counts = (line: LogLine): boolean => !line.bySystemd && isSinceStart(line) && !isMember(line);
+  const isSinceStart = ({ atMs }: LogLine): boolean => atMs >= (starts.at(-1)?.atMs ?? startedMs);
+  const counts = (line: LogLine): boolean => !line.bySystemd && isSinceStart(line) && !isRoutine(line);
+  const milestones = lines.filter(line => isFailure(line) || isReady(line) || starts.includes(line));
   const since = lines.filter(counts);
   const failure = lines.filter(isSinceStart).findLast(isFailure);
-  const last =
-    since.find(line => signsIn(line).includes('crash')) ??
-    linesOf('errors').findLast(counts) ??
-    since.at(-1) ??
-    lines.filter(isSinceStart).find(({ text }) => /Failed at step|timed out|OOM|process exited/.test(text));
+  const wordsBetween = (fromMs: number, toMs: number): string | undefined =>
+    decisiveLine(name => linesOf(name).filter(({ atMs }) => atMs >= fromMs && atMs <= toMs));
+  const lastWords = wordsBetween(starts.at(-1)?.atMs ?? startedMs, Number.POSITIVE_INFINITY);
+  const failedMs = lines.findLast(isFailure)?.atMs ?? 0;
+  const complaints = linesOf('complaints').filter(line => counts(line) && clockMs - line.atMs < COMPLAINT_MS);
   return {
     recentStarts: starts.filter(isRecent).length,
     recentFailures: lines.filter(line => isFailure(line) && isRecent(line)).length,
+    recentInterruptions: milestones.filter((line, i) => isFailure(line) && isRecent(line) && isReady(milestones[i - 1]))
+      .length,
     recentElections: unplannedElections(linesOf('elections'), starts).filter(isRecent).length,
     signs: new Set(since.flatMap(signsIn)),
     ...(failure && { failedMs: failure.atMs }),
-    ...(last && { lastWords: plainText(last.text) }),
+    lastWords,
+    lastFailure: wordsBetween(starts.findLast(({ atMs }) => atMs <= failedMs)?.atMs ?? 0, failedMs),
+    complaints: [...new Set(complaints.toReversed().map(({ text }) => plainText(text)))],
     peers: peersIn(own),
     removed: { sinceStart: removedAmong(own.filter(isSinceStart)), ever: removedAmong(own) },
   };
+}
+
+const ENDED_BY_SYSTEMD =
+  /Failed at step|Failed to (load|locate|determine|set up)|timed out|OOM|time limit|Watchdog|[Cc]ondition|Dependency/;
+
+/** Chooses the line that says most about why one start has failed. */
+function decisiveLine(linesOf: (section: string) => readonly LogLine[]): string | undefined {
+  const own = (section: string) => linesOf(section).filter(line => !line.bySystemd && !isRoutine(line));
+  const line =
+    own('log').find(one => signsIn(one).some(sign => sign === 'crash' || sign === 'bad-option')) ??
+    linesOf('log').find(({ bySystemd, text }) => bySystemd && ENDED_BY_SYSTEMD.test(text)) ??
+    own('errors').at(-1) ??
+    own('log').at(-1) ??
+    own('last').findLast(({ text }) => !/"level":"info"(?!.*"error")| I \| /.test(text)) ??
+    linesOf('log').find(({ text }) => text.includes('process exited'));
+  return line && plainText(line.text);
 }
 
 /** A line in the log of a pod. The examination adds lines with the stream `kubelet` for starts and failures. */
@@ -93,7 +126,9 @@ function unplannedElections(lines: readonly LogLine[], starts: readonly LogLine[
   return lines.filter(line => !follows(line, handovers, HANDOVER_MS) && !follows(line, starts, SETTLING_MS));
 }
 
-const isMember = ({ text }: LogLine): boolean => /(added|removed) member/.test(text);
+const isReady = (line: LogLine | undefined): boolean => line?.text.includes('ready to serve client') === true;
+
+const isRoutine = (line: LogLine): boolean => isReady(line) || /(added|removed) member/.test(line.text);
 
 /** `added member ID [URL] to cluster ID`, `removed member ID from cluster ID`, or the same as JSON. */
 function peersIn(lines: readonly LogLine[]): ReadonlyMap<string, string> {
@@ -116,11 +151,20 @@ function removedIn(text: string): string | undefined {
   return removed?.[1] ?? removed?.[2];
 }
 
-/** Without time, level and source; from JSON the message with its error. */
+/** These fields explain nothing, or differ each time that a message is repeated. */
+const DULL_FIELD = /^(level|ts|caller|logger|msg|error|stacktrace|local-member-id|round-tripper-name|rtt|took)$/;
+
+/** Removes time, level and source. Of JSON, which may be cut off, it keeps the message, the error and the other fields. */
 function plainText(text: string): string {
-  const json = /"msg":"((?:[^"\\]|\\.)*)"/.exec(text)?.[1];
-  const error = /"error":"((?:[^"\\]|\\.)*)"/.exec(text)?.[1];
-  const plain =
-    json === undefined ? text.replace(/^[-\d]+ [\d:.]+ [A-Z] \| /, '') : [json, error].filter(Boolean).join(': ');
-  return plain.replace(/\p{Cc}/gu, ' ').slice(0, 300);
+  const pairs = [...text.matchAll(/[{,]"([\w-]{1,60})":(?:"((?:[^"\\]|\\.){0,700})|(\[[^\]]{0,300}\]|\d+))/g)];
+  const fields = new Map(pairs.map(([, name = '', quoted, other]) => [name, quoted?.replaceAll('\\"', '"') ?? other]));
+  const details = [...fields].filter(([name, value]) => value && !DULL_FIELD.test(name)).map(pair => pair.join('='));
+  const message = [fields.get('msg'), fields.get('error')].filter(Boolean).join(': ');
+  const whole = details.length > 0 ? `${message} (${details.join(', ')})` : message;
+  const plain = fields.has('msg') ? whole : text.replace(/^[-\d]+ [\d:.]+ [A-Z] \| /, '');
+  // The port from which a connection came is another one each time.
+  return plain
+    .replace(/(?<=(?:remote-addr=|from ")[\d.]{7,15}):\d+/, '')
+    .replace(/\p{Cc}/gu, ' ')
+    .slice(0, 400);
 }

@@ -1,16 +1,19 @@
+import type { EtcdSettings } from '../core/platform/settings.ts';
 import { parseFields, parseMemberData, startSettings } from '../etcd/client/survey/member-data.ts';
 import { forcingSettings } from '../etcd/model/new-cluster.ts';
-import { type CertificateFiles, describeShadowing, type HostSettings, type Setting } from '../etcd/model/settings.ts';
+import { type CertificateFiles, effectiveSettings, type HostSettings, type Setting } from '../etcd/model/settings.ts';
 import { foundsClusterAlone } from '../etcd/model/survey/next-start.ts';
 import { type DataOwner, ownerOfWal } from '../etcd/model/wal.ts';
-import { COMPARED_PROPERTIES } from '../host/scripts/examine-node.ts';
 import { DEFAULT_DATA_DIRECTORY } from '../host/shell-analysis/data-directory.ts';
 import { type Certificate, readCertificate } from './certificate.ts';
 import { type NodeLog, readLog } from './node-log.ts';
+import { type Listener, parseListeners } from './paths/listeners.ts';
 
 /** What an examination found on a node, whatever of it there was. Times are the node's own, in ms since the epoch. */
 export interface NodeReport extends NodeLog {
   readonly clockMs: number;
+  /** The settings with which it was examined. They may hold secrets. */
+  readonly host?: HostSettings;
   readonly unit: {
     /** False where there is no etcd.service: BCM never started etcd here, or took it away. */
     readonly exists: boolean;
@@ -22,6 +25,12 @@ export interface NodeReport extends NodeLog {
     readonly dropIns: readonly string[];
     /** Copies of the manifest that the kubelet may run in its place. */
     readonly copies?: readonly string[];
+    /** Whether the unit that starts etcd is `enabled`, `disabled` and so on. */
+    readonly atBoot?: string | undefined;
+    /** True if its files have changed since systemd read them. */
+    readonly needsReload?: boolean;
+    /** The last complaint of whatever starts etcd, if that has a log of its own. */
+    readonly starterSays?: string | undefined;
     /** Units that it needs and that failed. */
     readonly failedNeeds: readonly string[];
     /** systemd's word: `active`, `activating`, `inactive`, `failed` … */
@@ -35,8 +44,9 @@ export interface NodeReport extends NodeLog {
   };
   /** All that the node has. */
   readonly addresses: readonly string[];
-  /** The TCP ports on which something listens. */
-  readonly ports: ReadonlySet<number>;
+  readonly listeners: readonly Listener[];
+  /** While etcd does not serve: the programs that listen, by address and port. */
+  readonly portUsers?: ReadonlyMap<string, string>;
   readonly mountPoints: readonly string[];
   /** What members usually have in common, by a name for people: settings, drop-ins, limits, the program, owners of files. */
   readonly traits: ReadonlyMap<string, string>;
@@ -46,16 +56,16 @@ export interface NodeReport extends NodeLog {
   readonly settings: ReadonlyMap<string, string>;
   /** The setting that would make its next start found a new cluster. */
   readonly forcesNewCluster?: Setting | undefined;
-  /** Set if etcd would refuse its next start, because a setting is both a flag and a variable. */
-  readonly shadowing?: string | undefined;
+  /** The files with which it connects to other members. */
+  readonly peerFiles?: CertificateFiles | undefined;
   /** Set if a start without data would make it a cluster of one: the file with its settings. */
   readonly foundsAlone?: string | undefined;
   readonly data: {
     readonly directory: string;
     readonly exists: boolean;
     readonly writable: boolean;
-    /** True where etcd runs and its database was deleted meanwhile. */
-    readonly deleted: boolean;
+    /** The path of the last segment of the write-ahead log. */
+    readonly segment?: string | undefined;
     /** Whose data lie there; absent where there is no write-ahead log that can be read. */
     readonly owner?: DataOwner;
     /** Other directories in which data of a member lie, and whose. */
@@ -69,15 +79,29 @@ export interface NodeReport extends NodeLog {
     /** When the database was last written; 0 where there is none. */
     readonly writtenMs: number;
   };
-  readonly disk: { readonly sizeBytes: number; readonly freeBytes: number; readonly freeInodes: number };
+  readonly disk: {
+    readonly sizeBytes: number;
+    readonly freeBytes: number;
+    readonly freeInodes: number;
+    readonly mountPoint?: string | undefined;
+    readonly type?: string | undefined;
+  };
   /** Null: it is missing, or can't be read. Absent: etcd is started without any. */
   readonly certificate?: Certificate | null;
   /** The same for what it shows to other members. Absent also if its files are the same. */
   readonly peerCertificate?: Certificate | null;
 }
 
-/** True if etcd runs there, or if systemd is waiting to start it again. */
-export const startsEtcd = ({ unit }: NodeReport): boolean => unit.hasProcess || unit.state === 'activating';
+/** For a node without a member: true if etcd runs there, is about to, or will try to rejoin the cluster at the next boot. */
+export function isLeftOver({ unit, data }: NodeReport, cluster: { readonly id: string } | undefined): boolean {
+  if (unit.hasProcess || unit.state === 'activating') return true;
+  return (
+    unit.state === 'failed' &&
+    unit.atBoot === 'enabled' &&
+    cluster !== undefined &&
+    data.owner?.clusterId === cluster.id
+  );
+}
 
 /** Those that explain something; others may be long or secret. */
 const REPORTED_SETTINGS = [
@@ -86,6 +110,7 @@ const REPORTED_SETTINGS = [
     'listen-client-urls',
     'advertise-client-urls',
     'listen-peer-urls',
+    'listen-metrics-urls',
     'initial-advertise-peer-urls',
     'initial-cluster-token',
   ],
@@ -120,6 +145,8 @@ export function readNodeReport(output: string, host: HostSettings): NodeReport |
   const owner = member && { memberId: member.memberId, clusterId: member.clusterId };
   const bootMs = clockMs - Number.parseFloat(uptime) * 1000;
   const changes = [...unit].flatMap(([name, micros]) => (name.endsWith('Monotonic') ? Number(micros) / 1000 : []));
+  // Some logs have whole seconds only.
+  const startedMs = bootMs + Number(unit.get('InactiveExitTimestampMonotonic')) / 1000 - 1000 || 0;
   const changedMs = Date.parse(`${sections.get('changed')?.slice(0, 23)}Z`) || 0;
   const lastExit = exitOf(unit);
   const file = unit.get('file');
@@ -127,7 +154,11 @@ export function readNodeReport(output: string, host: HostSettings): NodeReport |
   const bytes = (name: string) => Number(data.get(name) ?? Number.NaN) * 1024;
   return {
     clockMs,
+    host,
     unit: {
+      atBoot: unit.get('UnitFileState'),
+      needsReload: unit.get('NeedDaemonReload') === 'yes',
+      starterSays: unit.get('starter-says'),
       exists: unit.get('LoadState') === 'loaded' || Boolean(file),
       masked: unit.get('LoadState') === 'masked',
       ...(file ? { file } : {}),
@@ -139,7 +170,7 @@ export function readNodeReport(output: string, host: HostSettings): NodeReport |
       ...(lastExit === undefined ? {} : { lastExit }),
       sinceMs: Math.min(clockMs, bootMs + Math.max(0, ...changes)),
     },
-    ...readLog(sections, clockMs),
+    ...readLog(sections, clockMs, startedMs),
     mountPoints: (sections.get('mounts') ?? '').split('\n'),
     traits: traitsOf(sections, host),
     changedMs: Math.max(bootMs, changedMs),
@@ -149,14 +180,15 @@ export function readNodeReport(output: string, host: HostSettings): NodeReport |
       start && foundsClusterAlone(start)
         ? (start.values.get('initial-cluster')?.file ?? file ?? 'its settings')
         : undefined,
-    shadowing: describeShadowing(host),
+    peerFiles: peerFilesIn(effectiveSettings(host)),
     addresses: (sections.get('addresses') ?? '').split(' '),
-    ports: new Set((sections.get('ports') ?? '').split('\n').map(port => Number.parseInt(port, 16))),
+    listeners: parseListeners(sections.get('ports') ?? ''),
+    portUsers: parseFields(sections.get('port-users')),
     data: {
       directory: data.get('directory') ?? '/var/lib/etcd',
       exists: data.get('there') === 'yes',
       writable: data.get('writable') !== 'no',
-      deleted: data.get('deleted') === 'yes',
+      segment: data.get('segment'),
       writtenMs: Number(data.get('written') ?? 0) * 1000,
       createdMs: member?.createdMs,
       isFounder: member?.isFounder ?? false,
@@ -165,6 +197,8 @@ export function readNodeReport(output: string, host: HostSettings): NodeReport |
       ...(unmounted === undefined ? {} : { unmounted }),
     },
     disk: {
+      mountPoint: data.get('file-system'),
+      type: data.get('type'),
       sizeBytes: bytes('size-kib'),
       freeBytes: bytes('free-kib'),
       freeInodes: Number(data.get('free-inodes') ?? Number.POSITIVE_INFINITY),
@@ -189,16 +223,20 @@ function certificatesOf(sections: Sections, host: HostSettings): Pick<NodeReport
   };
 }
 
-/** Settings that are meant to differ, or that count only at the first start. */
-const OWN_SETTING = /^(name|initial-.*|.*-urls|auth-token|discovery.*)$/;
+function peerFilesIn(settings: EtcdSettings | undefined): CertificateFiles | undefined {
+  if (settings?.peerClientCertificate.cert === undefined) return settings?.peerCertificate;
+  return { ...settings.peerClientCertificate, authority: settings.peerCertificate.authority };
+}
+
+/** Settings that are meant to differ, that count only at the first start, or that may be secret. */
+export const OWN_SETTING = /^(name|initial-cluster.*|auth-token|discovery.*)$|password|secret/;
 
 function traitsOf(sections: Sections, host: HostSettings): ReadonlyMap<string, string> {
   const settings = [...(startSettings(host)?.values ?? [])].filter(([name]) => !OWN_SETTING.test(name));
-  const limits = [...parseFields(sections.get('unit'))].filter(([name]) => COMPARED_PROPERTIES.includes(name));
   return new Map([
     ...[...parseFields(sections.get('drop-ins'))].map(([file, text]) => [`the drop-in ${file}`, text.trim()] as const),
     ...settings.map(([name, { value }]) => [`--${name}`, value] as const),
-    ...limits,
+    ...(host.conditions?.properties ?? []),
     ...parseFields(sections.get('files')),
   ]);
 }
@@ -227,6 +265,9 @@ function ownersIn(fields: ReadonlyMap<string, string>): ReadonlyMap<string, Data
 
 function exitOf(unit: ReadonlyMap<string, string>): string | undefined {
   const status = unit.get('ExecMainStatus') ?? '';
+  const result = unit.get('Result') ?? '';
+  if (['oom-kill', 'resources', 'watchdog'].includes(result)) return `result ${result}`;
+  if (result === 'exit-code' && status === '0') return 'another command of its unit has failed';
   switch (unit.get('ExecMainCode')) {
     case '1':
       return `exit status ${status}`;

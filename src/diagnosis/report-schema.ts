@@ -113,6 +113,9 @@ export const statusSchema = Type.Object(
         { description: 'The run that is changing the members now.' },
       ),
     ),
+    remarks: Type.Optional(
+      Type.Array(text('An observation that needs no action, such as a difference between members.')),
+    ),
     notes: Type.Array(text('A known bug of a version that runs.')),
     bcmVersion: Type.Optional(Type.String()),
     otherClusters: Type.Array(text('Another etcd cluster of the site; each has its own report.')),

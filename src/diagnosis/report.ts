@@ -42,6 +42,7 @@ export function reportOf(diagnosis: Diagnosis, situation: Situation, site: SiteI
     ...(backup && { backup: { path: backup.path, revision: backup.revision, takenMs: backup.takenMs } }),
     ...(typeof snapshotSchedule === 'object' && { snapshotSchedule }),
     ...(lock && { lock }),
+    remarks: [...diagnosis.remarks],
     notes: cluster ? aboutVersions(cluster).map(note => completeCommands(note, site)) : [],
     ...(bcmVersion !== undefined && { bcmVersion }),
     otherClusters: [...otherClusters],
@@ -109,7 +110,9 @@ function adviceOf(diagnosis: Diagnosis, cluster: PlacedCluster | undefined, site
 
 /** The hint of a decision may name a command that discards data, so it is not repeated. */
 function whatToDo({ action, hint, isLast }: Step): string {
-  return isLast || hint === undefined ? `${action}, as described above` : `${action}. ${hint}`;
+  if (isLast) return `${action}, as described above`;
+  const repeatsAction = hint !== undefined && hint.length <= action.length;
+  return hint === undefined || repeatsAction ? action : `${action}. ${hint}`;
 }
 
 function runAsJson({ playbook, inputs = {}, allow = [] }: NextRun): NonNullable<StatusReport['advice']['run']> {

@@ -1,5 +1,6 @@
 import type { LockHolder } from '../core/lock.ts';
 import type { RecordedLoss } from '../core/survey/cluster-memory.ts';
+import type { StartOutlook } from '../etcd/client/restart/next-start.ts';
 import type { IdentityReading } from '../etcd/client/survey/identity.ts';
 import type { Cluster, MemberHash, MemberStatus, ObservedMember } from '../etcd/model/cluster.ts';
 import type { FoundCluster } from '../etcd/model/survey/clusters.ts';
@@ -8,6 +9,7 @@ import type { EtcdRoleSource } from '../platforms/manual-steps.ts';
 import type { Backups, Snapshot } from './backups/choose.ts';
 import type { Certificate } from './certificate.ts';
 import type { NodeReport } from './node-report.ts';
+import type { Path } from './paths/follow.ts';
 import type { ScheduleFound } from './snapshot-schedule.ts';
 
 /** Why ssh can't log in to a node, and what helps. */
@@ -26,8 +28,12 @@ export interface NodeState {
   readonly report?: NodeReport;
   /** It is there, and had not answered after ssh would have given up on one that is not. */
   readonly isSlow?: true;
-  /** Its etcd runs and takes no connection from another member; known only where nobody tells the members. */
-  readonly isBlocked?: true;
+  /** Whether its etcd would start; absent if that could not be inspected. */
+  readonly nextStart?: StartOutlook | undefined;
+  /** The version that the next start would run, if that is another program than the running one. */
+  readonly installedVersion?: string | undefined;
+  /** The place at which its log or its database is damaged; read only after etcd has failed. */
+  readonly damage?: string | undefined;
   /** What its etcd says of itself; asked only where nobody tells the members. */
   readonly status?: MemberStatus;
   /** The revision of its data, -1 if unknown; read only without quorum. */
@@ -157,6 +163,9 @@ export interface Situation {
   readonly dumpCommands?: ReadonlyMap<string, string> | undefined;
   /** By the ID of the member. */
   readonly metrics?: ReadonlyMap<string, MemberMetrics> | undefined;
+  readonly paths?: readonly Path[] | undefined;
+  /** The record of a change of the certificate authority that was not completed. */
+  readonly rotation?: { readonly host: string; readonly path: string } | undefined;
   readonly clientCertificates?: readonly ClientCertificate[] | undefined;
   /** Since the last restore. */
   readonly sightings?: readonly Sighting[] | undefined;

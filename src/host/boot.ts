@@ -7,3 +7,9 @@ export async function bootOf(probe: Probe): Promise<string> {
   const [id = '', stat = ''] = stdout.split('\n');
   return `${id} ${stat.slice(stat.lastIndexOf(')')).split(' ')[20]}`;
 }
+
+/** True only if systemd reports that it does not start the unit at boot. */
+export async function isDisabled(probe: Probe, unit: string): Promise<boolean> {
+  const { stdout } = await probe.read(readCommand(['systemctl', 'show', '--property=UnitFileState', '--', unit]));
+  return stdout.trim() === 'UnitFileState=disabled';
+}

@@ -3,7 +3,9 @@ import { INPUT_FILE } from '../core/host.ts';
 import { CHANGED_SINCE_START } from './scripts/changed-since-start.ts';
 import { EXAMINE_NODE } from './scripts/examine-node.ts';
 import { FIND_API_SERVER } from './scripts/find-api-server.ts';
+import { FOLLOW_PATHS } from './scripts/follow-paths.ts';
 import { GATHER_FACTS } from './scripts/gather-facts.ts';
+import { INSPECT_START } from './scripts/inspect-start.ts';
 import { LIST_CERTIFICATES } from './scripts/list-certificates.ts';
 import { OLD_DATA } from './scripts/old-data.ts';
 import { READ_MEMBER_DATA } from './scripts/read-member-data.ts';
@@ -164,6 +166,8 @@ const READING_SCRIPTS: ReadonlyMap<string, ArgumentCheck> = new Map<string, Argu
   [READ_STATIC_POD, anyArguments],
   [FILE_BYTES, anyArguments],
   [FIND_API_SERVER, anyArguments],
+  [FOLLOW_PATHS, anyArguments],
+  [INSPECT_START, anyArguments],
   [GATHER_FACTS, anyArguments],
   [LIST_CERTIFICATES, anyArguments],
   [OLD_DATA, anyArguments],

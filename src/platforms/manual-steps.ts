@@ -21,6 +21,10 @@ interface Step {
 
 /** The repairs that `status` leaves to a person, and that differ by platform. */
 export interface ManualSteps {
+  /** A clause for a node on which the platform is not set up to run etcd. */
+  readonly notConfigured: string;
+  /** The daemon without which the platform cannot be asked, and how it is brought back. */
+  readonly daemon?: Step & { readonly name: string };
   /** Stops etcd so that nothing starts it again. */
   stop(node: ManualNode): string;
   restoreUnit(node: ManualNode): Step;

@@ -3,7 +3,6 @@ import type { Probe } from '../core/host.ts';
 import type { Inventory } from '../core/inventory.ts';
 import type { MemberPlatform } from '../core/platform/member-platform.ts';
 import type { Procedure } from '../etcd/model/preconditions/procedures.ts';
-import type { HostSettings } from '../etcd/model/settings.ts';
 import type { EffectiveRole } from './bcm/devices.ts';
 import type { Layout, Overrides, Traits } from './description.ts';
 import type { EtcdRoleSource, ManualSteps } from './manual-steps.ts';
@@ -13,6 +12,8 @@ import type { EtcdRoleSource, ManualSteps } from './manual-steps.ts';
  * playbooks change it only through the steps in `playbooks/platforms/STEPS`, which also start and stop members.
  */
 export interface Platform extends MemberPlatform {
+  /** The name of whatever starts its members, for use in sentences. */
+  readonly starter: string;
   /** The folder of its steps. Platforms that are changed in the same way share one. Empty if quorate cannot change it. */
   readonly steps: string;
   /** The shipped playbooks that it has. */
@@ -33,8 +34,6 @@ export interface Platform extends MemberPlatform {
 
   /** Collects the evidence about a member's host, in the sections that `diagnosis/node-report.ts` parses. `paths`: `examinedPaths`. */
   examine(host: Probe, paths: readonly string[]): Promise<string>;
-  /** Returns the etcd that the next start would run, to be run by itself; undefined if none is set up. Throws Failure if it cannot be. */
-  findEtcd(host: Probe, settings: HostSettings): Promise<string | undefined>;
   /** The etcdctl of a host on which no member is set up. */
   readonly spareEtcdctl: string;
   /** Throws Failure `task-failed` if the host lacks the software for a member. `program`: the one in its settings, if it has any. */

@@ -8,6 +8,7 @@ import { statusReport } from '../../src/diagnosis/report.ts';
 import type { Situation } from '../../src/diagnosis/situation.ts';
 import { bcmCluster } from '../../src/platforms/bcm/cluster.ts';
 import { type CauseCase, causeCases } from './cases.ts';
+import { measuredCases } from './measured-cases.ts';
 import { DISARM, type FakeSite, healthySite, idOf, NOW_MS, nodeIn, reportOn, situationOf } from './world.ts';
 
 function broken(members: number, cases: readonly CauseCase[]): FakeSite {
@@ -52,8 +53,8 @@ describe('each cause', () => {
   });
 
   test('has a case', () => {
-    const kinds = [...causeCases.map(one => one.cause), 'members-unknown'];
-    expect(kinds.toSorted()).toEqual(Object.keys(KINDS).toSorted());
+    const kinds = new Set([...[...causeCases, ...measuredCases].map(one => one.cause), 'members-unknown']);
+    expect([...kinds].toSorted()).toEqual(Object.keys(KINDS).toSorted());
   });
 });
 
@@ -109,17 +110,6 @@ test('without quorum, wrong certificates are renewed together', () => {
   for (const node of site.nodes) node.certificate = 'expired';
   expect(commandsOf(reportOn(site).plan)).toEqual([
     'quorate run renew-certificate -e node=node001,node002,node003 --allow unseen',
-  ]);
-});
-
-test('a setting that is both a flag and a variable is reported while the member still runs', () => {
-  const situation = situationOf(healthySite(3));
-  const shadowing = 'both --name and ETCD_NAME are set, the variable in /etc/etcd.env';
-  const nodes = situation.nodes.map(node =>
-    node.name === 'node002' && node.report ? { ...node, report: { ...node.report, shadowing } } : node,
-  );
-  expect(statusReport({ ...situation, nodes }, {}, NOW_MS).causes).toMatchObject([
-    { kind: 'option-wrong', text: `etcd on node002 would refuse its next start, because ${shadowing}` },
   ]);
 });
 
@@ -245,9 +235,10 @@ describe('a failure that no check explains', () => {
     const report = reportOn(failing());
     expect(report.causes).toMatchObject([
       {
-        text: 'etcd on node003 failed 5 times in ten minutes: its last words',
+        text: 'etcd on node003 keeps failing: its last words',
         evidence: [
-          'only node003 has the drop-in /m.conf: LimitDATA=50M',
+          'the process on node003 ended: exit status 2',
+          'node003 has the drop-in /m.conf, unlike node001, node002: LimitDATA=50M',
           'LimitDATA: 52428800 on node003, infinity on node001, node002',
         ],
       },

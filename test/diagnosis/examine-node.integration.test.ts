@@ -127,7 +127,6 @@ test('a data directory that is not there', async () => {
     directory: at('none/of/it'),
     exists: false,
     writable: true,
-    deleted: false,
     elsewhere: new Map(),
     writtenMs: 0,
     isFounder: false,

@@ -20,7 +20,7 @@ const output = (log: readonly string[], errors = ''): string =>
 
 == ports
 0016
-094B
+0100007F:094B
 
 == unit
 LoadState=loaded
@@ -51,7 +51,7 @@ test('unit, disk and data of a node', () => {
   expect(read(output([START, START]))).toMatchObject({
     clockMs: 1797534913500,
     unit: { exists: true, state: 'failed', lastExit: 'signal 9', sinceMs: 1797534903500 },
-    ports: new Set([22, 2379]),
+    listeners: [{ port: 22 }, { port: 2379, address: '127.0.0.1' }],
     recentStarts: 2,
     data: { directory: '/data/etcd', exists: true, writable: true },
     disk: { sizeBytes: 1_024_000, freeBytes: 10_240, freeInodes: 7 },
@@ -98,12 +98,25 @@ describe('the log', () => {
       reportOf(START, line('2026-12-17 19:15:01.123456 C | etcdmain: no\u001b[31m way, panic: x'))?.lastWords,
     ).toBe('etcdmain: no [31m way, panic: x');
     expect(reportOf(START, line('{"level":"fatal","msg":"discovery failed","error":"no \\"x\\""}'))?.lastWords).toBe(
-      'discovery failed: no \\"x\\"',
+      'discovery failed: no "x"',
     );
   });
 
   test('where no pattern fits, the last grave line tells most', () => {
     expect(read(output([START], line('listen tcp: no such address')))?.lastWords).toBe('listen tcp: no such address');
+  });
+
+  test('the fields beside the message are quoted', () => {
+    const json =
+      '{"level":"fatal","ts":"0","msg":"conflicting environment variable","environment-variable":"ETCD_NAME","stacktrace":"go.e';
+    expect(reportOf(START, line(json))?.lastWords).toBe(
+      'conflicting environment variable (environment-variable=ETCD_NAME)',
+    );
+  });
+
+  test('a unit that only logs "Started" also forgets the errors of earlier starts', () => {
+    const started = START.replace('Starting', 'Started').replace(':00.0', ':05.0');
+    expect(reportOf(line('error verifying flags'), started)?.signs).toEqual(new Set());
   });
 
   test('of a crash, the first line has the reason', () => {

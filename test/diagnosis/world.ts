@@ -2,6 +2,7 @@
 
 import type { Backups } from '../../src/diagnosis/backups/choose.ts';
 import type { NodeReport } from '../../src/diagnosis/node-report.ts';
+import type { Path } from '../../src/diagnosis/paths/follow.ts';
 import { type StatusReport, statusReport } from '../../src/diagnosis/report.ts';
 import type {
   MemberMetrics,
@@ -14,6 +15,7 @@ import type {
 } from '../../src/diagnosis/situation.ts';
 import { initialIds } from '../../src/etcd/model/initial-ids.ts';
 import { quorumOf } from '../../src/etcd/model/quorum-status.ts';
+import { parseStartFacts } from '../../src/etcd/model/restart/facts.ts';
 import type { FoundCluster } from '../../src/etcd/model/survey/clusters.ts';
 import { bcmCluster } from '../../src/platforms/bcm/cluster.ts';
 
@@ -64,6 +66,7 @@ export interface FakeNode {
   /** The histogram in which too many operations are slow. */
   slow?: keyof MemberMetrics['latencies'] | undefined;
   elections?: number;
+  complaints?: readonly string[];
   lacksSharedStorage?: boolean;
   traits?: NodeReport['traits'];
   /** Something was changed on it after etcd failed. */
@@ -234,6 +237,7 @@ export function situationOf(site: FakeSite): Situation {
     ...(site.stoppedForBackup ? { stoppedForBackup: site.stoppedForBackup } : {}),
     hashes: quorate ? healthy.map(({ id, node }) => ({ memberId: id, hash: node === site.odd ? 1 : 2 })) : undefined,
     backups: backupsOf(site),
+    paths: pathsOf(site),
     disarmCommand: DISARM,
     metrics: new Map(
       site.members.filter(member => answers(site, member)).map(member => [member.id, metricsOf(site, member)]),
@@ -268,6 +272,37 @@ function backupsOf({ snapshotMs, snapshotOf = 'node001', isSnapshotEmpty }: Fake
       : [{ path: `/backup/etcd-${snapshotOf}-1`, ...times, revision, sizeBytes: 1e7, memberIds: [] }];
   const unusable = isSnapshotEmpty ? { path: '/backup/etcd-node001-2', why: 'it is empty' } : undefined;
   return { folders: ['/backup'], sharedStorage: '/cm/shared', all, newest: all[0], unusable };
+}
+
+function nextStartOf({ deleted }: FakeNode): NodeState['nextStart'] {
+  const facts = parseStartFacts('end=yes');
+  return (
+    facts && { facts, obstacles: deleted ? [{ kind: 'data', why: 'its database was deleted', fix: 'replace it' }] : [] }
+  );
+}
+
+function pathsOf(site: FakeSite): readonly Path[] {
+  const running = site.members.flatMap(({ id, node }) =>
+    site.nodes
+      .filter(one => one.name === node && one.power === 'on' && one.etcd === 'runs')
+      .map(one => ({ ...one, id })),
+  );
+  const pairs = running.flatMap(from =>
+    running.filter(to => to !== from || running.length === 1).map(to => ({ from, to })),
+  );
+  return pairs.flatMap(({ from, to }): Path[] => {
+    const isCut = from.isBlocked || to.isBlocked || from.cutFrom === to.name || to.cutFrom === from.name;
+    const path = {
+      from: from.name,
+      memberId: to.id,
+      end: isCut ? 'connection' : 'open',
+      message: 'timed out',
+    } as const;
+    return [
+      { ...path, user: 'peer', url: peerUrlOf(to.name) },
+      { ...path, user: 'client', url: `https://${hostOf(to.name)}:2379` },
+    ];
+  });
 }
 
 function metricsOf(site: FakeSite, { node }: FakeMember): MemberMetrics {
@@ -356,7 +391,7 @@ function stateOf(site: FakeSite, node: FakeNode): NodeState {
     role: inOverlay ? { from: 'overlay', name: 'kube-default-etcd' } : null,
     ...(power === 'busy' ? { isSlow: true } : {}),
     ...(power === 'locked' ? { loginProblem: LOGIN_PROBLEM } : {}),
-    ...(power === 'on' ? { report: reportOf(site, node) } : {}),
+    ...(power === 'on' ? { report: reportOf(site, node), nextStart: nextStartOf(node) } : {}),
   };
 }
 
@@ -399,14 +434,15 @@ function reportOf(site: FakeSite, node: FakeNode): NodeReport {
       ['initial-cluster-token', TOKEN],
     ]),
     addresses: [hostOf(node.name)],
-    ports: new Set(runs ? [22, 2379, 2380] : [22]),
+    listeners: (runs ? [22, 2379, 2380] : [22]).map(port => ({ port })),
+    complaints: node.complaints ?? [],
+    recentInterruptions: node.failures,
     data: {
       directory: node.unit === 'drop-in' ? '/data/etcd' : '/var/lib/etcd',
       elsewhere: new Map(owner && node.unit === 'drop-in' ? [['/var/lib/etcd', owner]] : []),
       ...(node.unit === 'unmounted' ? { unmounted: '/var/lib/etcd' } : {}),
       exists: true,
       writable: node.writable,
-      deleted: node.deleted,
       writtenMs: owner && !isHidden ? NOW_MS : 0,
       createdMs: node.createdMs,
       isFounder: node.startedEmpty,

@@ -174,13 +174,11 @@ function show(io: Io, options: StatusOptions, { report, failure }: Look, begun =
     case 'json':
       io.out.write(`${JSON.stringify(withFormerStatusFields(report), undefined, watch ? undefined : 2)}\n`);
       break;
-    case 'text':
-      io.out.write(
-        renderStatus(withVisibleText(report), paintOf(io), details, columnsOf(io), callerOf(options)).slice(
-          begun.length,
-        ),
-      );
+    case 'text': {
+      const text = renderStatus(withVisibleText(report), paintOf(io), details, columnsOf(io), callerOf(options));
+      io.out.write(text.startsWith(begun) ? text.slice(begun.length) : text);
       break;
+    }
   }
   if (failure && details) io.err.write(`quorate: ${withVisibleText(failure.message)}\n`);
   if (failure) return failure instanceof Unreachable ? exit.unreachable : exit.failed;

@@ -8,6 +8,7 @@ import { PhaseFilter } from './phase-filter.ts';
 import { renderPlannedChanges } from './planned-changes.ts';
 import { decisionText, recheckText, resumedLines } from './resume.ts';
 import { RunProgress } from './run-progress.ts';
+import { SignOfLife } from './sign-of-life.ts';
 import { renderSummary } from './summary.ts';
 import {
   changeLine,
@@ -40,7 +41,7 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): V
   const changeLines = (change: Change) => [changeLine(change), ...(patch?.(change) ?? [])];
   const story = new RunProgress();
   const toldMs = new Map<string, number>();
-  const line = (event: StampedEvent, word: string, text: string, more: readonly string[] = []) => {
+  const line = (event: Pick<StampedEvent, 'atMs'>, word: string, text: string, more: readonly string[] = []) => {
     const time = new Date(event.atMs).toISOString().slice(11, 19);
     return [`${time} ${word.padEnd(11)} ${text}`, ...more.map(m => `${' '.repeat(21)}${m}`)].join('\n') + '\n';
   };
@@ -171,13 +172,24 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): V
   };
 
   const phases = new PhaseFilter(detail);
-  const folding = new HostFolding(show, write);
+  let nowMs = 0;
+  const print = (text: string): void => {
+    write(text);
+    if (text !== '') life.noteOutput(nowMs);
+  };
+  const life = new SignOfLife((atMs, activity) => {
+    nowMs = atMs;
+    print(line({ atMs }, 'working', activity));
+  });
+  const folding = new HostFolding(show, print);
   return {
     event(event) {
+      nowMs = event.atMs;
       story.update(event);
       const phase = phases.begunBy(event);
-      if (phase !== undefined) write(line(event, 'phase', oneLine(phase)));
+      if (phase !== undefined) print(line(event, 'phase', oneLine(phase)));
       if (phases.shows(event)) folding.event(event);
+      life.event(event);
     },
   };
 }

@@ -5,15 +5,13 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import { ifNeverBack, type Overview, type StatusReport, statusReport } from '../../diagnosis/report.ts';
 import { timeOf } from '../../diagnosis/words.ts';
 import { renderMembership } from '../output/membership.ts';
-import { cut, table } from '../output/text/columns.ts';
+import { table } from '../output/text/columns.ts';
 import { oneLine } from '../output/text/format.ts';
 import { type Paint, unpainted } from '../output/text/paint.ts';
 
 export { type StatusReport, statusReport };
 
 const IMPACT_STYLES = { 'read-write': 'bold', 'read-only': 'red', down: 'red', unknown: 'yellow' } as const;
-/** The action of a step for a person repeats its finding. */
-const ACTION_COLUMNS = 74;
 
 /** Impact, members, causes, plan, and last what to type or do. `details` adds each check, and the known bugs. Ends with a newline. */
 export function renderStatus(
@@ -29,7 +27,7 @@ export function renderStatus(
     ...(bcmVersion === undefined ? [] : [`BCM ${bcmVersion}`]),
     ...(causes.length === 0 ? [advice.reason] : causes.flatMap(cause => causeLines(cause, paint))),
     ...(details ? checkTable(report) : checkSummary(report)),
-    ...(details ? notes.map(note => `${paint('cyan', 'note')}: ${note}`) : []),
+    ...[...(report.remarks ?? []), ...(details ? notes : [])].map(note => `${paint('cyan', 'note')}: ${oneLine(note)}`),
     ...(last && last.path === report.backup?.path
       ? [`last scheduled snapshot: ${timeOf(last.takenMs)}, ${last.path}`]
       : []),
@@ -84,10 +82,7 @@ function causeLines(
 function stepLines(steps: StatusReport['plan'], withHints = false): readonly string[] {
   return steps.flatMap(({ action, command, hint }, i) => {
     const instruction = command ?? (withHints ? hint : undefined);
-    return [
-      `  ${i + 1}. ${cut(action, ACTION_COLUMNS)}`,
-      ...(instruction === undefined ? [] : [`     ${oneLine(instruction)}`]),
-    ];
+    return [`  ${i + 1}. ${oneLine(action)}`, ...(instruction === undefined ? [] : [`     ${oneLine(instruction)}`])];
   });
 }
 

@@ -13,10 +13,14 @@ export interface MemberPlatform {
   readSettings(host: Probe, unit?: string): Promise<HostSettings>;
   /** Reads whose data lie in these directories, as the lines that `etcd/client/survey/member-data.ts` parses. */
   readMemberData(host: Probe, paths: DataPaths): Promise<string>;
+  /** Returns the etcd that the next start would run, to be run by itself; undefined if none is set up. Throws Failure if it cannot be. */
+  findEtcd(host: Probe, settings: HostSettings): Promise<string | undefined>;
   /** Returns the path of the etcdctl that belongs to the etcd `program`, which is undefined if the host has none. */
   findEtcdctl(host: Probe, program: string | undefined): Promise<string>;
   /** Returns the path of etcdutl, on a platform that does not keep it beside etcdctl. */
   findEtcdutl?(host: Probe): Promise<string | undefined>;
+  /** The unit that must be enabled for etcd to start at boot. Undefined if the platform sees to that itself. */
+  readonly bootUnit?: string | undefined;
   /** False if its hosts cannot have an environment module for etcd, so that none is looked for. */
   readonly mayHaveModules: boolean;
   /** Says where a person changes a setting that is written in `file`. */

@@ -48,6 +48,25 @@ export interface EtcdSettings {
   readonly peerClientCertificate: CertificateFiles;
 }
 
+/** The conditions under which the platform starts etcd, besides etcd's own settings. */
+export interface StartConditions {
+  /** The ID of the running process; 0 if there is none. */
+  readonly pid: number;
+  /** The user and group of the process. An empty name stands for the default. */
+  readonly user: string;
+  readonly group: string;
+  /** False if the start prepares files or changes the access to them, so that their present state proves nothing. */
+  readonly usesFilesAsTheyAre: boolean;
+  /** Limits and other properties, by the platform's names for them, such as `LimitNOFILE` or `image`. */
+  readonly properties: ReadonlyMap<string, string>;
+  /** All files from which settings are read, including optional ones that do not exist. */
+  readonly settingsFiles: readonly string[];
+  /** Set if a file of settings is missing or malformed: a clause that says so. */
+  readonly defect: string | undefined;
+  /** A unit that has to run for etcd to be started, and that does not. */
+  readonly stoppedStarter?: string | undefined;
+}
+
 /** The etcd of one host. */
 export interface HostSettings {
   readonly unit: {
@@ -70,6 +89,7 @@ export interface HostSettings {
   readonly afterReload: EtcdSettings | undefined;
   /** The program of the unit, if it starts etcd in a container, as with kubespray's deployment type `docker`. */
   readonly containerLauncher?: string | undefined;
+  readonly conditions?: StartConditions | undefined;
   readonly machineId?: string | undefined;
   /** The unit file, its drop-ins in systemd's order, and the files of settings that they name. */
   readonly files: readonly { readonly kind: 'unit' | 'environment' | 'config'; readonly path: string }[];

@@ -1,5 +1,7 @@
 // Members of which nothing can be examined: they never started, or their host is unknown or does not answer.
+
 import { isStarted, votersOf } from '../../etcd/model/cluster.ts';
+import { platformOf } from '../../platforms/registry.ts';
 import { etcdCommands, manualSteps, onNode } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
@@ -47,7 +49,7 @@ export function neverStarted(
   return [
     {
       kind: 'etcd-starting',
-      text: `BCM is starting the new voter on ${node.name}, and there is no quorum without it`,
+      text: `${platformOf(site.cluster).starter} is starting the new voter on ${node.name}, and there is no quorum without it`,
       hint: `Wait until it answers. If that takes more than two minutes, see why: ${onNode(node, etcdCommands(evidence.site).log)}`,
     },
   ];
@@ -60,7 +62,7 @@ export function whyUnexamined(node: NodeState): Finding {
   if (isInstalling(deviceStatus))
     return {
       kind: 'node-starting',
-      text: `${name} is booting or being installed (status in BCM: ${deviceStatus})`,
+      text: `${name} is booting or being installed (its status is ${deviceStatus})`,
       hint: 'Wait until it is up',
     };
   if (isSlow)

@@ -2,19 +2,22 @@
 
 import { shellCommand } from '../../core/manual-steps.ts';
 import { platformOf } from '../../platforms/registry.ts';
+import { manualSteps } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { Check, Evidence } from './check.ts';
 import { WITHOUT_QUORUM } from './check.ts';
+import { cutOffApiServers } from './network/clients.ts';
 
 export const checkRuns: Check = evidence => {
   const { lock, brokenLock, unfinishedRun, platformProblem, authentication } = evidence;
   const findings: Finding[] = [];
+  const daemon = manualSteps(evidence.site).daemon;
   if (platformProblem !== undefined)
     findings.push({
       kind: 'platform-down',
-      text: `CMDaemon does not answer, so no playbook can run, and the nodes are the last known ones: ${platformProblem}`,
-      command: 'systemctl restart cmd',
-      hint: 'If it does not start: journalctl -u cmd -n 50',
+      text: `${daemon?.name ?? 'the platform'} does not answer, so no playbook can run, and the nodes are the last known ones: ${platformProblem}`,
+      command: daemon?.command,
+      hint: daemon?.hint,
     });
   if (authentication === 'denied')
     findings.push({
@@ -45,24 +48,22 @@ function lockBroken({ remove, expiresS }: NonNullable<Evidence['brokenLock']>): 
   return { kind: 'lock-broken', text, hint };
 }
 
-export const checkApiServers: Check = ({
-  cluster,
-  site,
-  hangingApiServers = [],
-  authentication,
-  clientCertificates,
-  nowMs,
-}) => {
+export const checkApiServers: Check = evidence => {
+  const { cluster, site, hangingApiServers = [], authentication, clientCertificates, nowMs } = evidence;
   const proof = 'none that runs is waiting for etcd';
   if (!cluster.linearizable) return { findings: [], gaps: [WITHOUT_QUORUM], proof };
   // An API server that uses only its own member is ready again as soon as that member is.
   const isLocal = platformOf(site.cluster).traits.local_api_servers;
   const isServed = (host: string): boolean =>
     cluster.members.some(({ node, health, role }) => node === host && health === 'healthy' && role === 'voter');
-  const hosts = hangingApiServers.filter(host => !isLocal || isServed(host));
+  const cutOff = cutOffApiServers(evidence);
+  const hosts = hangingApiServers.filter(host => (!isLocal || isServed(host)) && !cutOff.includes(host));
+  const gaps = [...new Set([...hangingApiServers, ...cutOff])].map(
+    host => `the API server on ${host} needs etcd first`,
+  );
   // An alarm or an expired certificate explains it, and a restart would change nothing.
   const isExpired = clientCertificates?.some(one => hosts.includes(one.node) && one.certificate.validToMs < nowMs);
-  if (hosts.length === 0 || cluster.alarms.length > 0 || isExpired) return { findings: [], proof };
+  if (hosts.length === 0 || cluster.alarms.length > 0 || isExpired) return { findings: [], gaps, proof };
   const server = `the Kubernetes API server on ${hosts.join(', ')}`;
   const finding: Finding =
     authentication === undefined

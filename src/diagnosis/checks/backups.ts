@@ -71,7 +71,7 @@ function aboutSchedule({ snapshotSchedule: schedule, nowMs, nodes }: Evidence): 
         kind: 'snapshot-failed',
         text: `the scheduled snapshot of ${timeOf(failure.atMs)} failed: ${failure.why}. ${lastSnapshot(schedule)}`,
         command,
-        hint: `This takes one now. If it fails again, see why: ${onKeeper('journalctl', '-u', unit)}`,
+        hint: `Take one now. If that fails again, see why: ${onKeeper('journalctl', '-u', unit)}`,
       },
     ];
   if (!isActive)

@@ -1,5 +1,6 @@
 // Every certificate between a client and the data: those of the members, their authorities, and those of the clients.
 
+import { onNode, shellCommand, shellQuote } from '../../core/manual-steps.ts';
 import { CLOCK_LIMIT_MS } from '../../etcd/client/survey/member-data.ts';
 import { type Certificate, certificateFault, dayOf, expiresWithin, expiryText } from '../certificate.ts';
 import type { Finding } from '../finding.ts';
@@ -40,8 +41,11 @@ function certificatesOf(node: ExaminedNode): readonly Shown[] {
 }
 
 /** Why others refuse a member, or will within days. One finding at most: a renewal replaces all of its certificates. */
-export function certificateObstacles(node: ExaminedNode, { nowMs }: Evidence): readonly Finding[] {
+export function certificateObstacles(node: ExaminedNode, evidence: Evidence): readonly Finding[] {
+  const { nowMs } = evidence;
   const { report, clockOffsetMs } = node;
+  const foreign = foreignAuthority(node, evidence);
+  if (foreign) return [foreign];
   const faults = certificatesOf(node).flatMap(({ label, certificate, hosts }): readonly Finding[] => {
     // Where the data are missing too, the node was installed anew.
     if (!certificate) return report.data.owner ? [{ kind: 'certificate-wrong', text: `${label} is missing` }] : [];
@@ -54,6 +58,35 @@ export function certificateObstacles(node: ExaminedNode, { nowMs }: Evidence): r
     return fault ? [{ kind: 'certificate-wrong', text: `${label} ${fault}` }] : [];
   });
   return faults.slice(0, 1);
+}
+
+/** Set if a member trusts none of the authorities that most members trust. */
+function foreignAuthority(node: ExaminedNode, evidence: Evidence): Finding | undefined {
+  const nodes = examinedMembers(evidence).map(one => one.node);
+  for (const use of ['certificate', 'peerCertificate'] as const) {
+    const trustedOn = ({ report }: ExaminedNode): readonly string[] => report[use]?.trusted ?? [];
+    const agree = (a: ExaminedNode, b: ExaminedNode): boolean => trustedOn(a).some(one => trustedOn(b).includes(one));
+    const model = nodes.find(
+      one => nodes.filter(other => agree(one, other)).length * 2 > evidence.cluster.members.length,
+    );
+    const [source, file] = [model, node].map(one => one?.report[use]?.authorityFile);
+    if (!model || agree(node, model) || source === undefined || file === undefined) continue;
+    const replace = `cat > ${shellQuote(`${file}.new`)} && ${shellCommand(['test', '-s', `${file}.new`])} && ${shellCommand(['install', '-b', '-m', '644', `${file}.new`, file])}`;
+    return {
+      kind: 'authority-differs',
+      text: `${file} on ${node.name} does not have the certificate authority of the other members`,
+      evidence: [node, model].map(one => `${one.name} trusts ${trustedOn(one).join(', ') || 'nobody'}`),
+      command: `${onNode(model, shellCommand(['cat', source]))} | ${onNode(node, replace)}`,
+      hint: `Copy that file from ${model.name}. The old one is kept as ${file}~`,
+    };
+  }
+  return undefined;
+}
+
+function unfinishedRotation({ rotation, lock, unfinishedRun }: Evidence): readonly Finding[] {
+  if (!rotation || lock || unfinishedRun) return [];
+  const text = `a change of the certificate authority was begun and not completed: ${rotation.host} still has ${rotation.path}`;
+  return [{ kind: 'rotation-unfinished', text, command: { playbook: 'rotate-authority' } }];
 }
 
 function authority(kind: 'authority-expired' | 'authority-expires', node: NodeState, of: Certificate): Finding {
@@ -74,7 +107,7 @@ export const checkCertificates: Check = evidence => {
   const all = [...members.flatMap(({ node }) => certificatesOf(node)), ...clients];
   const ends = all.flatMap(({ certificate }) => [certificate?.validToMs ?? [], certificate?.authorityValidToMs ?? []]);
   return {
-    findings: [...own, ...clients.flatMap(client => ofClient(client, evidence.nowMs))],
+    findings: [...own, ...unfinishedRotation(evidence), ...clients.flatMap(client => ofClient(client, evidence.nowMs))],
     gaps: unexamined(evidence),
     proof:
       all.length === 0

@@ -18,6 +18,8 @@ export interface Outcome {
   readonly findings: readonly Finding[];
   /** What it could not look at, and why. */
   readonly gaps?: readonly string[];
+  /** Observations that need no action. */
+  readonly remarks?: readonly string[];
   /** What it has proven if it passes. */
   readonly proof: string;
 }
@@ -50,6 +52,7 @@ export function possibleHosts({ cluster: { members }, nodes }: Evidence): readon
 
 /** The gap of every check that needs to look at the members' nodes. */
 export function unexamined(evidence: Evidence): readonly string[] {
+  if (evidence.cluster.members.length === 0) return ['no member was found'];
   const missing = evidence.cluster.members.filter(member => !isExamined(nodeOfMember(evidence, member)));
   return missing.length === 0 ? [] : [`${missing.map(labelOf).join(', ')} could not be examined`];
 }

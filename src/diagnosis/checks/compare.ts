@@ -1,28 +1,134 @@
-import type { ExaminedNode } from './check.ts';
+// Compares the members with each other, and shows the odd one out.
+
+import { mixedSeries, versionsOf } from '../../etcd/model/version.ts';
+import { platformOf } from '../../platforms/registry.ts';
+import { manualSteps, runCommand } from '../commands.ts';
+import { type Finding, nodesOf } from '../finding.ts';
+import { type Check, type Evidence, type ExaminedNode, examinedMembers, unexamined } from './check.ts';
 
 /** More would bury the one that matters. */
 const MOST_DIFFERENCES = 6;
 
-/** In what a sick member differs from the healthy ones, where these agree with each other. */
-export function differences(sick: ExaminedNode, healthy: readonly ExaminedNode[]): readonly string[] {
-  const own = traitsOf(sick);
-  const [first, ...others] = healthy.map(traitsOf);
-  if (!first) return [];
-  const where = healthy.map(({ name }) => name).join(', ');
-  const lines = [...new Set([...own.keys(), ...first.keys()])].flatMap(name => {
-    const [here, there] = [own.get(name), first.get(name)];
-    if (here === there || others.some(other => other.get(name) !== there)) return [];
-    if (there === undefined) return [`only ${sick.name} has ${name}: ${here}`];
-    if (here === undefined) return [`${sick.name} lacks ${name}, unlike ${where}`];
-    return [`${name}: ${here} on ${sick.name}, ${there} on ${where}`];
-  });
-  const more = lines.length - MOST_DIFFERENCES;
-  return more > 0 ? [...lines.slice(0, MOST_DIFFERENCES), `${more} more differences`] : lines;
+/** etcd misbehaves if members differ in these settings. The values are its defaults. */
+const MUST_AGREE: ReadonlyMap<string, string> = new Map([
+  ['--heartbeat-interval', '100'],
+  ['--election-timeout', '1000'],
+  ['--quota-backend-bytes', '2147483648'],
+  ['--max-request-bytes', '1572864'],
+  ['--max-txn-ops', '128'],
+]);
+
+/** These traits may be unknown for a member that does not serve. */
+const OF_PROCESS = /^the (limit on|variable|(running|installed) version)/;
+
+interface Difference {
+  readonly trait: string;
+  readonly text: string;
 }
 
-/** Paths often hold the name of the node or of the member. */
-function traitsOf({ name, report }: ExaminedNode): ReadonlyMap<string, string> {
+export const checkSettings: Check = evidence => {
+  const findings = [...mixedVersions(evidence)];
+  const remarks: string[] = [];
+  const serving = examinedMembers(evidence).filter(({ member }) => member.health === 'healthy');
+  // Of two members, neither is the odd one, and each difference is shown once.
+  for (const { node } of serving.slice(serving.length === 2 ? 1 : 0)) {
+    if (node.nextStart?.obstacles.length) continue;
+    const found = compareWithOthers(node, evidence);
+    const harmful = found.filter(({ trait }) => MUST_AGREE.has(trait));
+    remarks.push(...shortened(found.filter(one => !harmful.includes(one))));
+    if (harmful.length > 0) findings.push(settingsDiffer(node, harmful, evidence));
+  }
+  return {
+    findings,
+    remarks,
+    gaps: unexamined(evidence),
+    proof: 'the members agree in their minor version, timeouts and size limits',
+  };
+};
+
+function settingsDiffer(node: ExaminedNode, found: readonly Difference[], { site, overlay }: Evidence): Finding {
+  return {
+    kind: 'settings-differ',
+    node: node.name,
+    text: `settings that must be the same on all members differ: ${shortened(found).join('; ')}`,
+    hint: `${manualSteps(site, overlay).correctOptions(node).hint}. Then: ${runCommand(site, 'rolling-restart')}`,
+  };
+}
+
+function mixedVersions({ cluster, site }: Evidence): readonly Finding[] {
+  const versions = versionsOf(cluster);
+  if (mixedSeries(versions) === undefined) return [];
+  const running = (version: string): readonly string[] =>
+    nodesOf(cluster.members.filter(({ status }) => status?.version === version)).toSorted();
+  const { advice, procedures } = platformOf(site.cluster);
+  const install = `To finish the update to ${versions.at(-1)}, ${advice.install(versions.slice(0, -1).flatMap(running))}`;
+  return [
+    {
+      kind: 'versions-differ',
+      text: `the members run different minor versions of etcd: ${versions.map(one => `${one} on ${running(one).join(', ')}`).join('; ')}`,
+      hint: procedures.includes('update-etcd') ? `${install}. Then: ${runCommand(site, 'update-etcd')}` : install,
+    },
+  ];
+}
+
+/** Describes in what a member differs from the healthy ones, or from all others if none is healthy. */
+export const differencesOf = (node: ExaminedNode, evidence: Evidence): readonly string[] =>
+  shortened(compareWithOthers(node, evidence));
+
+function shortened(found: readonly Difference[]): readonly string[] {
+  const lines = found.map(({ text }) => text);
+  const more = lines.length - MOST_DIFFERENCES;
+  return more > 1 ? [...lines.slice(0, MOST_DIFFERENCES), `${more} more differences`] : lines;
+}
+
+/** A trait counts if most of the others agree in it. */
+function compareWithOthers(node: ExaminedNode, evidence: Evidence): readonly Difference[] {
+  const others = examinedMembers(evidence).filter(other => other.node.name !== node.name);
+  const healthy = others.filter(({ member }) => member.health === 'healthy');
+  const models = (healthy.length > 0 ? healthy : others).map(other => ({
+    name: other.node.name,
+    traits: traitsOf(other.node, evidence),
+  }));
+  const own = traitsOf(node, evidence);
+  const names = new Set([own, ...models.map(({ traits }) => traits)].flatMap(traits => [...traits.keys()]));
+  return [...names].flatMap(trait => {
+    const here = own.get(trait);
+    const [there, agreeing] =
+      [...Map.groupBy(models, ({ traits }) => traits.get(trait))].find(
+        ([, group]) => group.length * 2 > models.length,
+      ) ?? [];
+    if (!agreeing || here === there || (here === undefined && OF_PROCESS.test(trait))) return [];
+    const where = agreeing
+      .map(({ name }) => name)
+      .toSorted()
+      .join(', ');
+    if (there === undefined) return [{ trait, text: `${node.name} has ${trait}, unlike ${where}: ${here}` }];
+    if (here === undefined) return [{ trait, text: `${node.name} lacks ${trait}, unlike ${where}` }];
+    return [{ trait, text: `${trait}: ${here} on ${node.name}, ${there} on ${where}` }];
+  });
+}
+
+/** Paths and URLs hold the name or the address of the node, which are replaced so that they can be compared. */
+function traitsOf(
+  { name, address, report, installedVersion }: ExaminedNode,
+  { cluster }: Evidence,
+): ReadonlyMap<string, string> {
+  const addresses = [address, ...report.addresses];
   const neutral = (text: string): string =>
-    text.replaceAll(name, 'NAME').replaceAll(report.settings.get('name') || name, 'NAME');
-  return new Map([...report.traits].map(([trait, value]) => [neutral(trait), neutral(value)]));
+    text
+      .replaceAll(name, 'NAME')
+      .replaceAll(report.settings.get('name') || name, 'NAME')
+      .replace(/[\d.]{7,}|(?<=\[)[\da-f:]+/g, found => (addresses.includes(found) ? 'ADDRESS' : found));
+  const version = cluster.members.find(({ node }) => node === name)?.status?.version;
+  const traits = new Map(MUST_AGREE);
+  const described = {
+    'the running version': version,
+    'the installed version': installedVersion ?? version,
+    'the trusted authorities': report.certificate?.trusted?.toSorted().join(', '),
+  };
+  for (const [trait, value] of [...Object.entries(described), ...report.traits]) {
+    const isDefault = MUST_AGREE.has(trait) && value === '0';
+    if (value !== undefined && !isDefault) traits.set(neutral(trait), neutral(value));
+  }
+  return traits;
 }

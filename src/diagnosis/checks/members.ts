@@ -2,7 +2,7 @@
 
 import { isStarted, votersOf } from '../../etcd/model/cluster.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { etcdCommands, manualSteps, onNode } from '../commands.ts';
+import { manualSteps } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
 import { hostUnknown, neverStarted, whyUnexamined } from './absent.ts';
@@ -17,17 +17,17 @@ import {
   nodeOfMember,
   unexamined,
 } from './check.ts';
-import { differences } from './compare.ts';
-import { whyCutOff } from './links.ts';
-import { currentSigns, isRepairedSince, obstaclesOn, whatHidesData } from './obstacles.ts';
-import { wrongPeerUrl } from './peer-url.ts';
-import { MANY_FAILURES, threats } from './threats.ts';
-
-/** How long a start may take before etcd that does not answer counts as hanging. */
-const STARTING_MS = 30_000;
+import { startFindings } from './member/next-start.ts';
+import { outOfFiles, pendingRestart } from './member/process.ts';
+import { crashes, whySilent } from './member/running.ts';
+import { currentSigns, isRepairedSince, lostSettings, obstaclesOn, whatHidesData } from './obstacles.ts';
+import { MANY_FAILURES, pastFailures, threats } from './threats.ts';
 
 export const checkMembers: Check = evidence => ({
   findings: votersOf(evidence.cluster.members).flatMap(member => findingsOf(member, evidence)),
+  remarks: examinedMembers(evidence).flatMap(({ member, node }) =>
+    member.health === 'healthy' ? pastFailures(node) : [],
+  ),
   gaps: unexamined(evidence),
   proof: 'every voter answers, and its unit, disk and data directory are in order',
 });
@@ -47,16 +47,31 @@ function whyDown(member: PlacedMember, node: NodeState | undefined, evidence: Ev
     return [{ ...notRunning([node.name]), shared: notRunning }];
   const steps = manualSteps(evidence.site, evidence.overlay);
   const wanted = evidence.isPresumed ? {} : { memberId: member.id, clusterId: evidence.cluster.id };
-  const hidden = whatHidesData(node, wanted, steps);
-  const obstacles = [...(hidden ? [hidden] : []), ...obstaclesOn(node, steps), ...certificateObstacles(node, evidence)];
+  const ofStart = startFindings(node, evidence).filter(({ kind }) => kind !== 'data-deleted');
+  // With broken settings, nothing is known about where its data are.
+  const defect =
+    node.report.host?.conditions?.defect === undefined
+      ? undefined
+      : ofStart.find(({ kind }) => kind === 'option-wrong');
+  const hidden = defect ?? lostSettings(member, node, evidence) ?? whatHidesData(node, wanted, steps);
+  const obstacles = [
+    ...(hidden ? [hidden] : ofStart),
+    ...obstaclesOn(node, steps),
+    ...certificateObstacles(node, evidence),
+  ];
   const backup = awaitsRestore(node, evidence);
   if (backup) return [...obstacles, backup];
   const loss = hidden ? undefined : lossOf(member, node, evidence);
   if (loss) return [...obstacles, loss];
   // A leader that BCM stops for good tries to hand over for some seconds.
   const isEnding = node.role === null && node.report.unit.state === 'deactivating';
-  if (!node.report.unit.hasProcess || isEnding) return [...obstacles, ...whyStopped(node, obstacles, evidence)];
-  return obstacles.length > 0 ? obstacles : whySilent(member, node, evidence);
+  // In a loop of failing starts, there is a process now and then.
+  const isDoomed = ofStart.length > 0 && node.report.unit.state === 'activating';
+  if (!node.report.unit.hasProcess || isEnding || isDoomed)
+    return [...obstacles, ...whyStopped(node, obstacles, evidence)];
+  if (obstacles.length > 0) return obstacles;
+  const cause = pendingRestart(member, node, evidence) ?? outOfFiles(node);
+  return cause ? [cause] : whySilent(member, node, evidence);
 }
 
 function awaitsRestore({ name, role }: ExaminedNode, evidence: Evidence): Finding | undefined {
@@ -70,20 +85,28 @@ function awaitsRestore({ name, role }: ExaminedNode, evidence: Evidence): Findin
       inputs: { node: name, copies_dir: backup.copiesDir },
       allow: ['voters-down'],
     },
-    hint: 'Finish your work on the node first. BCM restarts the other voters for this: etcd is down for some seconds',
+    hint: `Finish your work on the node first. For this, ${platformOf(evidence.site.cluster).starter} restarts the other voters: etcd is down for some seconds`,
   };
 }
 
 /** Only positive evidence counts: no log where it should be, a log of somebody else, or etcd's own word. */
-function lossOf(member: PlacedMember, { name, report }: ExaminedNode, evidence: Evidence): Finding | undefined {
+function lossOf(member: PlacedMember, { name, report, damage }: ExaminedNode, evidence: Evidence): Finding | undefined {
   const { directory, owner } = report.data;
   const signs = currentSigns(report);
-  if (signs.has('corrupt'))
-    return { kind: 'data-corrupt', text: `the data of etcd on ${name} are damaged: ${report.lastWords ?? ''}` };
+  if (signs.has('corrupt') || damage !== undefined)
+    return {
+      kind: 'data-corrupt',
+      text: `the data of etcd on ${name} are damaged: ${damage ?? report.lastWords ?? ''}`,
+    };
   if (!owner && !isStarted(member)) return undefined;
   if (!owner) return { kind: 'data-gone', text: `the data of the member on ${name} are gone from ${directory}` };
   const isOther = !evidence.isPresumed && (owner.memberId !== member.id || owner.clusterId !== evidence.cluster.id);
-  if (isOther || signs.has('data-gone') || signs.has('other-cluster'))
+  if (!isOther && signs.has('data-gone'))
+    return {
+      kind: 'data-gone',
+      text: `${directory} on ${name} lacks data that the member had: it was emptied, or replaced by an older copy`,
+    };
+  if (isOther || signs.has('other-cluster'))
     return {
       kind: 'data-gone',
       text: `${directory} on ${name} has data of another member, or of an earlier membership, so the member can't start`,
@@ -97,11 +120,11 @@ function whyStopped(node: ExaminedNode, obstacles: readonly Finding[], evidence:
   const { masked, lastExit } = report.unit;
   const hasFailed = lastExit !== undefined && !/^(exit status 0|signal 15)$/.test(lastExit);
   const wasKilledOnce = lastExit === 'signal 9' && report.recentFailures < MANY_FAILURES;
-  const isUnexplained = obstacles.length === 0 && hasFailed && !wasKilledOnce && !isRepairedSince(report);
+  const stillFails = (hasFailed && !wasKilledOnce && !isRepairedSince(report)) || report.unit.starterSays !== undefined;
+  const isUnexplained = obstacles.length === 0 && stillFails;
   const causes = isUnexplained && !masked ? [crashes(node, evidence)] : [];
   const implied = obstacles.length + causes.length > 0 && { isImplied: true as const };
-  if (role === null && !evidence.cluster.linearizable)
-    return [...causes, { ...outside([name]), shared: outside, ...implied }];
+  if (role === null && !evidence.cluster.linearizable) return [...causes, { ...outside(name, evidence), ...implied }];
   if (masked)
     return [
       {
@@ -114,7 +137,7 @@ function whyStopped(node: ExaminedNode, obstacles: readonly Finding[], evidence:
 
 const stopped = (nodes: readonly string[], lastExit?: string): Finding => ({
   kind: 'etcd-stopped',
-  text: `etcd on ${nodes.join(', ')} is stopped${lastExit ? ` (${lastExit})` : ''}; its data are there, and nothing prevents it from starting`,
+  text: `etcd on ${nodes.join(', ')} is stopped${lastExit ? ` (${lastExit})` : ''}; its data are there, and no obstacle to a start was found`,
 });
 
 const notRunning = (nodes: readonly string[]): Finding => ({
@@ -123,42 +146,7 @@ const notRunning = (nodes: readonly string[]): Finding => ({
   hint: 'Look at whatever starts it there',
 });
 
-const outside = (nodes: readonly string[]): Finding => ({
+const outside = (node: string, { site }: Evidence): Finding => ({
   kind: 'overlay-emptied',
-  text: `etcd is stopped on ${nodes.join(', ')}, because no configuration overlay makes BCM run it there`,
+  text: `etcd is stopped on ${node}, because ${manualSteps(site).notConfigured} there`,
 });
-
-/** A failure that no check explains: the log and the comparison with the healthy members lead a person to it. */
-function crashes(node: ExaminedNode, evidence: Evidence): Finding {
-  const { name, report } = node;
-  const healthy = examinedMembers(evidence).filter(({ member }) => member.health === 'healthy');
-  const how = report.recentFailures > 1 ? `${report.recentFailures} times in ten minutes` : 'at its last start';
-  const found = differences(
-    node,
-    healthy.map(one => one.node),
-  );
-  return {
-    kind: 'etcd-crashes',
-    text: `etcd on ${name} failed ${how}: ${report.lastWords ?? report.unit.lastExit ?? 'its log does not say why'}`,
-    evidence: found.length > 0 || healthy.length === 0 ? found : ['it is set up like the healthy members'],
-    hint: `Nothing shows that its data are damaged. Remove the cause; its log has more: ${onNode(node, etcdCommands(evidence.site).log)}`,
-  };
-}
-
-/** It runs, and nothing is wrong to be seen on its node. */
-function whySilent(member: PlacedMember, node: ExaminedNode, evidence: Evidence): readonly Finding[] {
-  const { name, report } = node;
-  const { unit, clockMs, recentFailures } = report;
-  const isStarting = clockMs - unit.sinceMs < STARTING_MS;
-  // Started again and again, it always seems to have just started.
-  if (isStarting && recentFailures > MANY_FAILURES && evidence.cluster.linearizable) return [crashes(node, evidence)];
-  const cause = wrongPeerUrl(member, node) ?? whyCutOff(member, node, evidence);
-  if (cause) return [cause];
-  // Until it has found a leader once, it answers nobody.
-  if (!evidence.cluster.linearizable && (isStarting || unit.state !== 'active' || evidence.cannotAsk)) return [];
-  if (isStarting)
-    return [{ kind: 'etcd-starting', text: `etcd on ${name} has just started`, hint: 'Wait until it answers' }];
-  // start-member restarts only what the others list as unhealthy.
-  const command = evidence.isPresumed ? onNode(node, etcdCommands(evidence.site).restart) : undefined;
-  return [{ kind: 'etcd-hangs', text: `etcd on ${name} runs, but does not answer`, command }];
-}

@@ -1,7 +1,8 @@
 // Who is a member, and who should be.
+
 import { isStarted, learnersOf, votersOf } from '../../etcd/model/cluster.ts';
 import { effectOf, type Finding } from '../finding.ts';
-import { startsEtcd } from '../node-report.ts';
+import { isLeftOver } from '../node-report.ts';
 import type { PlacedMember } from '../situation.ts';
 import {
   about,
@@ -22,7 +23,7 @@ export const checkMembership: Check = evidence => {
   const others = nodes.filter(({ name }) => !cluster.members.some(({ node }) => node === name));
   const possible = possibleHosts(evidence);
   const leftOver = others.filter(
-    node => (node.role || (node.report && startsEtcd(node.report))) && !possible.includes(node),
+    node => (node.role || (node.report && isLeftOver(node.report, cluster))) && !possible.includes(node),
   );
   return {
     findings: [

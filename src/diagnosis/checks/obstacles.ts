@@ -3,12 +3,16 @@
 import { shellCommand } from '../../core/manual-steps.ts';
 import { formatBytes } from '../../core/units/bytes.ts';
 import { describeForcing, removeForcing } from '../../etcd/model/new-cluster.ts';
+import { certainSettings } from '../../etcd/model/restart/obstacles.ts';
 import type { DataOwner } from '../../etcd/model/wal.ts';
 import type { LogSign } from '../../host/scripts/examine-node.ts';
 import { type ManualSteps, onNode } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeReport } from '../node-report.ts';
-import type { ExaminedNode } from './check.ts';
+import { listensAt } from '../paths/listeners.ts';
+import type { PlacedMember } from '../situation.ts';
+import type { Evidence, ExaminedNode } from './check.ts';
+import { differencesOf } from './compare.ts';
 
 /** Below this etcd may not be able to write its next log segment, which takes 64 MB at once. */
 const LEAST_FREE_BYTES = 64 * 1024 * 1024;
@@ -17,12 +21,14 @@ const LEAST_FREE_INODES = 4;
 
 /** Its last failure says nothing about the present: something was changed since, or what it complained of is over. */
 export function isRepairedSince(report: NodeReport): boolean {
-  const { failedMs, changedMs, signs, ports, settings, disk, unit, data, lastWords = '' } = report;
+  const { failedMs, changedMs, signs, traits, disk, unit, data, lastWords = '' } = report;
   if (unit.hasProcess) return false;
   // etcd says this only if it finds no log, so the data have been mounted or copied back since.
   if (lastWords.includes('has already been bootstrapped') && data.owner) return true;
-  const urls = ['listen-peer-urls', 'listen-client-urls'].flatMap(name => settings.get(name)?.split(',') ?? []);
-  if (signs.has('address-in-use') && !urls.some(url => ports.has(portOf(url)))) return true;
+  if (signs.has('address-in-use') && takenUrl(report) === undefined && !hasPortTwice(report)) return true;
+  // The unit itself can make a directory read-only for etcd.
+  const isSandboxed = traits.get('ProtectSystem') === 'strict' || traits.has('ReadOnlyPaths');
+  if (signs.has('read-only') && data.writable && !isSandboxed) return true;
   if (signs.has('no-space') && !isFull(disk)) return true;
   return failedMs !== undefined && changedMs > failedMs;
 }
@@ -31,7 +37,59 @@ export function isRepairedSince(report: NodeReport): boolean {
 export const currentSigns = (report: NodeReport): ReadonlySet<LogSign> =>
   isRepairedSince(report) ? new Set() : report.signs;
 
-export const portOf = (url: string): number => Number(URL.parse(url)?.port);
+function listenUrls({ settings }: NodeReport): readonly URL[] {
+  const lists = ['peer', 'client', 'metrics'].flatMap(use => settings.get(`listen-${use}-urls`)?.split(',') ?? []);
+  return lists.flatMap(url => URL.parse(url) ?? []);
+}
+
+const takenUrl = (report: NodeReport): URL | undefined =>
+  listenUrls(report).find(({ port, hostname }) => listensAt(report.listeners, Number(port), hostname));
+
+/** True if etcd would get in its own way. */
+function hasPortTwice(report: NodeReport): boolean {
+  const urls = listenUrls(report);
+  return urls.some(a => urls.some(b => a !== b && a.port === b.port && ['0.0.0.0', a.hostname].includes(b.hostname)));
+}
+
+function portTaken(node: ExaminedNode): readonly Finding[] {
+  const { unit, portUsers = [], host } = node.report;
+  const url = unit.hasProcess ? undefined : takenUrl(node.report);
+  const [, users = ''] = [...portUsers].find(([address]) => address.endsWith(`:${url?.port}`)) ?? [];
+  const [, program, pid] = /"([^"]{1,20})",pid=(\d+)/.exec(users) ?? [];
+  // The member itself may have started during the examination.
+  if (pid === undefined || (program === 'etcd' && host?.others.length === 0)) return [];
+  const text = `etcd on ${node.name} can't start, because ${program} (process ${pid}) listens on its port ${url?.port}`;
+  return [
+    {
+      kind: 'cannot-start',
+      text,
+      hint: `Stop that program, or give it another port. To see what runs it: ${onNode(node, `systemctl status ${pid}`)}`,
+    },
+  ];
+}
+
+/** Set if a member with peers has its data, but is set up with etcd's defaults. */
+export function lostSettings(member: PlacedMember, node: ExaminedNode, evidence: Evidence): Finding | undefined {
+  const { host, data, unit } = node.report;
+  const written = host && node.nextStart && certainSettings(host, node.nextStart.facts);
+  const isBare = written && !['listen-peer-urls', 'initial-advertise-peer-urls'].some(name => written.values.has(name));
+  const [place] =
+    [[data.directory, data.owner] as const, ...data.elsewhere].find(([, owner]) => owner?.memberId === member.id) ?? [];
+  if (
+    !isBare ||
+    unit.masked ||
+    place === undefined ||
+    evidence.cluster.members.length < 2 ||
+    member.health === 'healthy'
+  )
+    return undefined;
+  return {
+    kind: 'settings-lost',
+    text: `etcd on ${node.name} has lost its settings, and starts with the defaults; its data are still in ${place}`,
+    evidence: differencesOf(node, evidence),
+    hint: `Put them back, as on the other members. They are read from ${host.conditions?.settingsFiles.join(', ')}`,
+  };
+}
 
 const isFull = ({ freeBytes, freeInodes }: NodeReport['disk']): boolean =>
   freeBytes < LEAST_FREE_BYTES || freeInodes < LEAST_FREE_INODES;
@@ -41,7 +99,13 @@ export function obstaclesOn(node: ExaminedNode, steps: ManualSteps): readonly Fi
   const { name, report } = node;
   const { data, disk, forcesNewCluster, unit, lastWords = '' } = report;
   const signs = currentSigns(report);
-  const found: Finding[] = [];
+  const found: Finding[] = [...portTaken(node)];
+  if (unit.needsReload && !unit.hasProcess && unit.state !== 'inactive')
+    found.push({
+      kind: 'reload-pending',
+      text: `systemd on ${name} has not read the changed unit of etcd yet`,
+      command: onNode(node, 'systemctl daemon-reload'),
+    });
   if (forcesNewCluster)
     found.push({
       kind: 'new-cluster-forced',
@@ -55,13 +119,8 @@ export function obstaclesOn(node: ExaminedNode, steps: ManualSteps): readonly Fi
       hint: `Have the storage of ${name} repaired; see ${onNode(node, 'dmesg')}`,
     });
   else if (isFull(disk)) found.push(diskFull(node));
-  if (report.shadowing !== undefined)
-    found.push({
-      kind: 'option-wrong',
-      text: `etcd on ${name} would refuse its next start, because ${report.shadowing}`,
-      ...steps.correctOptions(node),
-    });
-  else if (signs.has('bad-option'))
+  // The installed etcd has not tried the settings that would make it reach out, such as URLs.
+  if (signs.has('bad-option') && !unit.hasProcess && !node.nextStart?.obstacles.length)
     found.push({
       kind: 'option-wrong',
       text: `etcd on ${name} is started with an option that it does not accept: ${lastWords}`,
@@ -76,7 +135,7 @@ export function obstaclesOn(node: ExaminedNode, steps: ManualSteps): readonly Fi
   for (const need of unit.failedNeeds)
     found.push({
       kind: 'need-failed',
-      text: `etcd on ${name} can't be started, because it needs ${need}, which has failed`,
+      text: `etcd on ${name} can't be started, because it needs ${need}, which does not run`,
       hint: `Find out why, and start that first: ${onNode(node, shellCommand(['systemctl', 'status', need]))}`,
     });
   return found;
@@ -84,14 +143,18 @@ export function obstaclesOn(node: ExaminedNode, steps: ManualSteps): readonly Fi
 
 function diskFull(node: ExaminedNode): Finding {
   const { disk, data } = node.report;
+  const { mountPoint = data.directory } = disk;
+  const measure = disk.freeInodes < LEAST_FREE_INODES ? '--inodes' : '--all';
+  const usage = shellCommand(['du', '-xh', measure, '--max-depth=3', mountPoint]);
   const room =
     disk.freeInodes < LEAST_FREE_INODES
       ? 'has no free inodes'
       : `has ${formatBytes(disk.freeBytes, ' ')} of ${formatBytes(disk.sizeBytes, ' ')} free`;
   return {
     kind: 'disk-full',
-    text: `the disk of ${node.name} is full: the file system of ${data.directory} ${room}`,
-    hint: `Free space there, but delete nothing in ${data.directory}/member. To see what uses it: ${onNode(node, 'du -xh --max-depth=2 /var')}`,
+    text: `the disk of ${node.name} is full`,
+    evidence: [`on ${node.name}, the file system ${mountPoint} ${room}`],
+    hint: `Free space there, but delete nothing in ${data.directory}/member. To see what uses it: ${onNode(node, `${usage} | sort -h | tail -n 20`)}`,
   };
 }
 
@@ -120,7 +183,7 @@ export function whatHidesData(
       kind: 'not-mounted',
       text: `etcd on ${name} can't find its data in ${data.directory}, because ${data.unmounted} is not mounted`,
       command: onNode(node, shellCommand(['mount', data.unmounted])),
-      hint: `If that fails, have the storage of ${name} checked`,
+      hint: `Mount it. If that fails, have the storage of ${name} checked`,
     };
   const [found] = [...data.elsewhere].find(([, owner]) => isOwn(owner)) ?? [];
   if (found === undefined) return undefined;

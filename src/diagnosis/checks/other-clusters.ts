@@ -27,7 +27,7 @@ function separateMember(node: NodeState, { site, overlay }: Evidence): Finding {
     node: node.name,
     text: `the member on ${node.name} runs as a separate cluster, and answers clients in place of the others`,
     command: manualSteps(site, overlay).stop(node),
-    hint: `The command stops it. Its data stay on ${node.name}: what was written only there is not in the cluster`,
+    hint: `Stop it. Its data stay on ${node.name}: what was written only there is not in the cluster`,
   };
 }
 
@@ -38,10 +38,10 @@ function aboutStranger(node: NodeState, { cluster }: Stranger, evidence: Evidenc
       ...common,
       kind: 'stray-etcd',
       text: `${node.name} runs an etcd with default settings, as a package starts it; it is not a member`,
-      hint: 'The command stops it, and keeps its data',
+      hint: 'Stop it; its data are kept',
     };
   const text = `etcd on ${node.name} runs as a separate cluster: ${describeCluster(cluster)}`;
-  if (isEmpty(cluster)) return { ...common, text, hint: 'The command stops it. Nothing was ever written to it' };
+  if (isEmpty(cluster)) return { ...common, text, hint: 'Stop it. Nothing was ever written to it' };
   return {
     ...common,
     text,

@@ -1,9 +1,11 @@
 // Whether the cluster only just holds together: elections, and slow disks or peers.
+
 import { onNode } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { Latency, MemberMetrics } from '../situation.ts';
 import { ageOf } from '../words.ts';
 import { about, type Check, examinedMembers, labelOf, nodeOfMember, unexamined, WITHOUT_QUORUM } from './check.ts';
+import { quotesFrom } from './member/quotes.ts';
 
 /** In ten minutes. One failure of a leader causes one or two. */
 const MANY_ELECTIONS = 3;
@@ -17,7 +19,8 @@ export const checkLeader: Check = evidence => {
     findings.push({
       kind: 'leader-unstable',
       text: `the leader changed ${elections} times in the last ten minutes without a reason, and writes pause at each of these elections`,
-      hint: 'Leaders are too slow to send heartbeats. Look for a slow disk, a busy processor or lost packets on the members',
+      evidence: examinedMembers(evidence).flatMap(({ node }) => quotesFrom(node).slice(0, 1)),
+      hint: 'The cause is not known. A slow disk, a busy processor or too short an --election-timeout are guesses; `vmstat 1 5` on the members shows the first two. This warning ends ten minutes after the elections',
     });
   else if (cluster.linearizable && cluster.leaderId === undefined) findings.push(NO_LEADER);
   return { findings, gaps: cluster.linearizable ? unexamined(evidence) : [WITHOUT_QUORUM], proof };
@@ -26,7 +29,7 @@ export const checkLeader: Check = evidence => {
 export const NO_LEADER: Finding = {
   kind: 'no-leader',
   text: 'the voters do not agree on a leader',
-  hint: 'Wait some seconds until they elect one',
+  hint: 'An election takes a few seconds. If it lasts longer, the logs of the members have the cause',
 };
 
 /** The 99th percentiles at which etcd's own alerts fire (contrib/mixin), as bounds of its histograms, in seconds. */

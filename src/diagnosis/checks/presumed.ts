@@ -4,7 +4,7 @@ import { isJoining } from './check.ts';
 /** The cluster where nobody lists its members: the nodes that run etcd or should, and the members that their databases or logs name. */
 export function presumedCluster(
   nodes: readonly NodeState[],
-  { lastHosts = [], storedCluster }: Situation,
+  { lastHosts = [], storedCluster }: Pick<Situation, 'lastHosts' | 'storedCluster'>,
 ): PlacedCluster {
   const stored = storedCluster?.members.map(({ id, peerUrls: [url = ''] }) => [id, url] as const);
   const peers = new Map(stored ?? nodes.flatMap(({ report }) => [...(report?.peers ?? [])]));

@@ -54,6 +54,9 @@ export function withoutFoundersData(nodes: readonly NodeState[], loss: RecordedL
 /** What a member with the old data looks like then: as if its data were useless. */
 const LOOKS_LOST: ReadonlySet<FindingKind> = new Set<FindingKind>([
   'etcd-hangs',
+  'etcd-stalled',
+  'restart-pending',
+  'data-not-durable',
   'etcd-crashes',
   'data-gone',
   'data-corrupt',

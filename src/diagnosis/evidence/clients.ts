@@ -20,13 +20,28 @@ export interface ApiServerState {
   readonly certificate: ClientCertificate | undefined;
 }
 
-/** Undefined if the host has no API server that runs and uses the probe's cluster. */
-export async function examineApiServer(host: Probe): Promise<ApiServerState | undefined> {
+export interface PlacedApiServer {
+  readonly host: Probe;
+  readonly server: ApiServer;
+}
+
+/** Undefined unless an API server of the probe's cluster runs on the host, or the kubelet keeps starting one. */
+export async function findApiServer(host: Probe): Promise<PlacedApiServer | undefined> {
+  const server = await orNothing(() => readApiServer(host));
+  if (!server || usesOtherCluster(server, host)) return undefined;
+  return server.pid !== undefined || (server.runsAs === 'static pod' && server.isEnabled)
+    ? { host, server }
+    : undefined;
+}
+
+export async function examineApiServers(servers: readonly PlacedApiServer[]): Promise<readonly ApiServerState[]> {
+  return (await Promise.all(servers.map(examineApiServer))).filter(state => state !== undefined);
+}
+
+async function examineApiServer({ host, server }: PlacedApiServer): Promise<ApiServerState | undefined> {
   return await orNothing(async () => {
-    const server = await readApiServer(host);
-    if (server?.pid === undefined || usesOtherCluster(server, host)) return undefined;
     const [hangs, certificate] = await Promise.all([
-      isSilent(host, server),
+      server.pid !== undefined && isSilent(host, server),
       clientCertificate(host, 'the API server', server.options.get('etcd-certfile')),
     ]);
     return { host: host.name, hangs, certificate };

@@ -1,11 +1,10 @@
 import type { Probe } from '../../core/host.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import { otherHost } from '../../etcd/client/client.ts';
-import { reachableEndpoints } from '../../etcd/client/reachable-endpoints.ts';
 import { isStarted } from '../../etcd/model/cluster.ts';
 import type { PlatformNodes } from '../../platforms/platform.ts';
 import type { Examination } from '../examine.ts';
-import { startsEtcd } from '../node-report.ts';
+import { isLeftOver } from '../node-report.ts';
 import type { NodeState, PlacedCluster } from '../situation.ts';
 import { readDataRevision } from './data-revision.ts';
 import { orNothing } from './or-nothing.ts';
@@ -34,15 +33,6 @@ export function nodeState(
     ...(deviceStatus === undefined ? {} : { deviceStatus }),
     ...(role === undefined ? {} : { role }),
   };
-}
-
-/** If no member lists the others: finds out whether another node can connect to the etcd of this one at all. */
-async function withPeerPort(node: NodeState, running: readonly string[], probe: Probe): Promise<NodeState> {
-  const peerUrls = node.report?.settings.get('initial-advertise-peer-urls')?.split(',') ?? [];
-  const other = running.find(one => one !== node.name);
-  if (!running.includes(node.name) || other === undefined || peerUrls.length === 0) return node;
-  const open = await orNothing(() => reachableEndpoints(otherHost(probe, other), peerUrls));
-  return open?.length === 0 ? { ...node, isBlocked: true } : node;
 }
 
 /** Without quorum, it decides whose data are the newest. */
@@ -89,7 +79,7 @@ export function involved(
   const isUnplaced = cluster?.members.some(member => isStarted(member) && member.node === undefined);
   const found = nodes.filter(({ name, report }) => {
     if (known.includes(name)) return true;
-    return report ? startsEtcd(report) || (!cluster && report.data.owner) : isUnplaced;
+    return report ? isLeftOver(report, cluster) || (!cluster && report.data.owner) : isUnplaced;
   });
   return found.length > 0 || cluster ? found : nodes.filter(({ report }) => !report);
 }
@@ -101,11 +91,10 @@ export async function withoutQuorum(
   probe: Probe,
 ): Promise<readonly NodeState[]> {
   if (cluster?.linearizable) return nodes;
-  const running = nodes.filter(({ report }) => report?.unit.hasProcess).map(({ name }) => name);
   const mayBeLost = nodes.some(({ report }) => !report?.data.owner || !report.unit.hasProcess);
   const completed = nodes.map(async node => {
     const status = cluster?.members.find(member => member.node === node.name)?.status;
-    const asked = cluster ? { ...node, ...(status && { status }) } : await withPeerPort(node, running, probe);
+    const asked = status ? { ...node, status } : node;
     return mayBeLost ? await withRevision(asked, probe) : asked;
   });
   return await Promise.all(completed);

@@ -6,6 +6,7 @@ import type { Inventory } from '../../core/inventory.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { etcdctlOverSsh } from '../../etcd/client/manual-steps.ts';
 import { compareIdentity } from '../../etcd/client/survey/identity.ts';
+import type { ClusterView } from '../../etcd/client/survey/observe.ts';
 import { viewOf } from '../../etcd/guards/view.ts';
 import { problemsOf } from '../../etcd/model/problems.ts';
 import { describeCluster } from '../../platforms/describe.ts';
@@ -14,11 +15,16 @@ import type { LoadedWithInventory } from '../../platforms/platform.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { readSurvivorSnapshots } from '../backups/of-survivors.ts';
 import { disksOf } from '../backups/on-hosts.ts';
+import { isExamined } from '../checks/check.ts';
+import { whoIsLockedOut } from '../checks/network/clients.ts';
+import { presumedCluster } from '../checks/presumed.ts';
 import { nodesOf } from '../finding.ts';
+import type { Path } from '../paths/follow.ts';
 import type { PlacedCluster, Situation } from '../situation.ts';
 import { combineSchedules, readSchedule } from '../snapshot-schedule.ts';
-import { etcdctlCertificate, examineApiServer, isOfMember, whyCannotAsk } from './clients.ts';
+import { etcdctlCertificate, examineApiServers, findApiServer, isOfMember, whyCannotAsk } from './clients.ts';
 import { type Records, readHistory } from './history.ts';
+import { findRotation, readPaths, withNextStart } from './measure.ts';
 import { overWindow, type Reading, readAllMetrics } from './metrics.ts';
 import { involved, overlayIn, sparesAmong, withoutQuorum } from './node-states.ts';
 import { Nodes } from './nodes.ts';
@@ -66,7 +72,8 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   const schedules = inBackground(nodes.onEach(nodes.heads.slice(0, 1), host => readSchedule(host, name)));
   const ownCertificates = inBackground(nodes.onEach(nodes.listed, etcdctlCertificate));
   const site = await platform.readNodes(probe, inventory, surroundings);
-  const apiServers = inBackground(nodes.onEach(site.apiHosts, examineApiServer));
+  const apiServers = inBackground(nodes.onEach(site.apiHosts, findApiServer));
+  const apiStates = inBackground(apiServers.then(examineApiServers));
   await nodes.wait(site, NODES_MS);
   const askPlatform = () =>
     platformProblem ? undefined : inBackground(describe(otherHost(probe, head ?? probe.name)));
@@ -76,7 +83,12 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   const failure = 'failure' in seen ? seen.failure : undefined;
   const cluster = view && placed(view.cluster, probe);
   const quorate = view?.cluster.linearizable ? view : undefined;
-  if (cluster?.linearizable) surroundings.onQuorum?.(cluster);
+  const examinedFirst = nodes.states(site).filter(isExamined).length;
+  const firstPaths = inBackground(
+    cluster ? readPaths(probe, cluster, nodes.states(site), apiServers) : Promise.resolve([]),
+  );
+  const isLockedOut = firstPaths.then(paths => whoIsLockedOut(paths) !== undefined);
+  void inBackground(isLockedOut.then(isOut => cluster?.linearizable && !isOut && surroundings.onQuorum?.(cluster)));
 
   // What needs the members.
   const records = await surroundings.records;
@@ -87,7 +99,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   const nodesRead = nodes.wait(site, SLOW_NODES_MS, memberNodes.length > 0 ? memberNodes : undefined);
   const [description, compared, locks, identity, liveReadings, others] = await Promise.all([
     needsNoPlaybook(cluster) ? undefined : (describing ?? askPlatform()),
-    quorate && compareData(quorate, !needsNoPlaybook(cluster) || isInDoubt),
+    quorate && unlessClosed(firstPaths, quorate, compareData(quorate, !needsNoPlaybook(cluster) || isInDoubt)),
     quorate && readLocks(quorate, records),
     quorate && compareIdentity(quorate.client, memory.identity),
     view && cluster ? readAllMetrics(view.client.probe, cluster, nodes.states(site)) : [],
@@ -110,6 +122,15 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   );
 
   // What needs the nodes.
+  const measured = cluster ?? presumedCluster(states, { storedCluster });
+  const hasAllPaths = cluster && nodes.states(site).filter(isExamined).length === examinedFirst;
+  const measuring = inBackground(
+    Promise.all([
+      hasAllPaths ? firstPaths : readPaths(probe, measured, states, apiServers),
+      Promise.all(states.map(node => withNextStart(probe, node, measured.members))),
+      platform.traits.writes_settings ? undefined : findRotation(probe, nodes.states(site)),
+    ]),
+  );
   const lock = locks?.lock ?? records.runningRun;
   const keepers = states.filter(node => node.report && ownNodes.includes(node.name)).map(node => node.name);
   const readOnMember = async (host: Probe) => [host.name, await readSchedule(host, name)] as const;
@@ -125,7 +146,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
     readHistory(records, { name, cluster, nodes: states, schedule: snapshotSchedule, disks, askedMs }),
     quorate && lacksHistory(quorate, states),
     lock ? undefined : records.unfinishedRun(cluster && viewOf(cluster)),
-    quorate ? apiServers : [],
+    quorate ? apiStates : [],
   ]);
   const hangingApiServers = servers.filter(({ hangs }) => hangs).map(({ host }) => host);
   const authentication = quorate && hangingApiServers.length > 0 ? await readAuthentication(quorate.client) : undefined;
@@ -135,6 +156,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   const isReachable = (node: string): boolean => reachable.includes(node) || !nodes.listed.includes(node);
   // It may have taken too long to describe the cluster, just because a host is off.
   const neededHosts = description ? [...description.nodes, ...description.api_hosts] : site.apiHosts;
+  const [paths, inspected, rotation] = await measuring;
   const situation: Situation = {
     ...{
       cluster,
@@ -142,7 +164,9 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
       strangers,
       undecided,
       identity,
-      nodes: states,
+      nodes: inspected,
+      paths,
+      rotation,
       platformProblem,
       description,
       ...compared,
@@ -168,6 +192,20 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   };
   const survivorSnapshots = await readSurvivorSnapshots(probe, situation);
   return { situation: { ...situation, survivorSnapshots }, readings, bcmVersion: site.version, failure };
+}
+
+/** Gives up on work that asks all healthy members from one host, if the client port of one is closed. */
+async function unlessClosed<T>(
+  paths: Promise<readonly Path[]>,
+  { cluster }: ClusterView,
+  work: Promise<T>,
+): Promise<T | undefined> {
+  void inBackground(work);
+  const closed = (await paths).filter(({ user, end }) => user === 'client' && end === 'connection');
+  const isInVain = cluster.members.some(
+    ({ id, health }) => health === 'healthy' && closed.some(path => path.memberId === id),
+  );
+  return isInVain ? undefined : await work;
 }
 
 /** Spares the platform a question in the usual case. */

@@ -96,7 +96,9 @@ const removeSpoilt: Remedy = {
         isLast: true,
       };
     const proposal = removal(member, state, evidence, 'remove-member');
-    return proposal && { ...proposal, hint: 'A later step adds it again, with the data of the others' };
+    return (
+      proposal && { ...proposal, hint: 'Remove the member; a later step adds it again, with the data of the others' }
+    );
   },
 };
 

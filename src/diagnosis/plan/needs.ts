@@ -70,7 +70,7 @@ function byGuard({ change, run }: Proposal, { cluster }: PlanState): string | un
   return alarms.length > 0 && !run?.allow?.includes('alarm') ? `etcd has the alarm ${alarms[0]?.kind}` : undefined;
 }
 
-/** No guard can know that a member which runs would not start again. */
+/** A member that runs, and would not start again, must be repaired first. */
 function byRestart({ restartsVoters, cures }: Proposal, state: PlanState): string | undefined {
   const threats = state.open.filter(finding => effectOf(finding) !== undefined || finding.kind === 'data-deleted');
   const threat = threats.find(finding => !cures.includes(finding) && memberOf(state, finding)?.health === 'healthy');

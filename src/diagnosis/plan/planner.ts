@@ -4,7 +4,7 @@
 import type { NextRun } from '../../core/commands/next-command.ts';
 import type { Evidence } from '../checks/check.ts';
 import { commandText } from '../commands.ts';
-import { effectOf, type Finding, inOrder, merged } from '../finding.ts';
+import { actionFor, effectOf, type Finding, inOrder, merged, nodesOf } from '../finding.ts';
 import { sentence } from '../words.ts';
 import { MEMBERSHIP_CHANGES } from './membership.ts';
 import { whyRefused } from './needs.ts';
@@ -67,7 +67,7 @@ function proposalsFor(finding: Finding, state: PlanState, evidence: Evidence): r
 function byHand(finding: Finding, { open }: PlanState): Proposal {
   const [whole = finding, cures = [finding]] =
     [...merged(inOrder(open))].find(([, parts]) => parts.includes(finding)) ?? [];
-  return { action: whole.text, command: whole.command, hint: whole.hint, cures };
+  return { action: actionFor(finding.kind, nodesOf(cures)), command: whole.command, hint: whole.hint, cures };
 }
 
 function unresolved(finding: Finding, state: PlanState, evidence: Evidence): Step {
@@ -76,5 +76,5 @@ function unresolved(finding: Finding, state: PlanState, evidence: Evidence): Ste
   const unmet =
     why ?? (down ? 'all members must serve first' : 'it needs a free node, and all members in the inventory');
   const hint = (why === undefined && finding.hint) || sentence(`no playbook can fix this now: ${unmet}`);
-  return { action: finding.text, hint, finding, cures: [finding] };
+  return { action: actionFor(finding.kind, nodesOf([finding])), hint, finding, cures: [finding] };
 }

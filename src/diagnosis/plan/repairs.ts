@@ -3,7 +3,7 @@ import { votersOf } from '../../etcd/model/cluster.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { isFullOfData, spaceOf } from '../checks/alarms.ts';
 import type { Evidence } from '../checks/check.ts';
-import { isLinkDown } from '../checks/links.ts';
+import { isLinkDown } from '../checks/network/links.ts';
 import { runCommand } from '../commands.ts';
 import { effectOf, type Finding, type FindingKind, nodesOf } from '../finding.ts';
 import type { Remedy } from './remedy.ts';
@@ -54,7 +54,9 @@ const renewWrong: Remedy = {
     const ids = wrong.flatMap(({ memberId }) => memberId ?? []);
     return {
       action: `renew the certificates of ${node.join(', ')}`,
-      hint: hasQuorum ? undefined : 'This stops etcd there until new certificates are issued, for a minute or so',
+      hint: hasQuorum
+        ? undefined
+        : 'The renewal stops etcd there until new certificates are issued, for a minute or so',
       run: { playbook: 'renew-certificate', inputs: { node }, allow: hasQuorum ? [] : ['unseen'] },
       ...(hasQuorum && { change: { kind: 'restart', ids, together: false } }),
       cures: [...wrong, ...ids.flatMap(id => blockersOf(state, id).filter(isStop))],

@@ -10,6 +10,7 @@ import { type Evidence, type ExaminedNode, isExamined } from '../checks/check.ts
 import { lossOf } from '../checks/identity.ts';
 import { refoundingIn, revisionOn } from '../checks/started-empty.ts';
 import type { Finding } from '../finding.ts';
+import { KINDS } from '../finding.ts';
 import type { NodeState } from '../situation.ts';
 import { timeOf } from '../words.ts';
 import type { Proposal, Remedy } from './remedy.ts';
@@ -28,16 +29,20 @@ const allowanceFor = (revision: number): readonly string[] => (revision > EMPTY_
 /** The nodes of the restored cluster, an odd number; and those that ran the old one and do not answer. */
 function nodesFor(
   state: PlanState,
-  { nodes, silentHosts = [] }: Evidence,
+  { nodes, silentHosts = [], site }: Evidence,
 ): { nodes: readonly string[]; lost: readonly string[] } {
   const isBack = ({ name, report }: NodeState): boolean => {
     const member = state.cluster.members.find(({ node }) => node === name);
     if (!member) return report !== undefined;
-    return !blockersOf(state, member.id).some(({ kind }) => kind.startsWith('node-') || kind === 'storage-fault');
+    return !blockersOf(state, member.id).some(({ kind }) => KINDS[kind].rulesOutNode);
   };
   const away = nodes.filter(node => !isExamined(node) && !isBack(node));
-  const usable = nodes.filter(isBack).map(({ name }) => name);
-  const filled = usable.length % 2 === 1 ? usable : [...usable, ...state.spares.slice(0, 1)];
+  // If each member belongs to an API server, only a host that is set up already can have one. Others join afterwards.
+  const takesNewHosts = !platformOf(site.cluster).traits.local_api_servers;
+  const usable = nodes
+    .filter(node => isBack(node) && (takesNewHosts || node.report?.unit.exists !== false))
+    .map(({ name }) => name);
+  const filled = usable.length % 2 === 0 && takesNewHosts ? [...usable, ...state.spares.slice(0, 1)] : usable;
   return {
     nodes: filled.length % 2 === 1 ? filled : filled.slice(0, -1),
     lost: [...new Set([...away.map(({ name }) => name), ...silentHosts])],
@@ -47,7 +52,7 @@ function nodesFor(
 function save(node: string, state: PlanState, evidence: Evidence): Proposal {
   return {
     action: `save the data of ${node}, which are the newest`,
-    hint: `${node} has the newest data. This saves them; the next step restores the cluster from them`,
+    hint: `${node} has the newest data. Save them, then restore the cluster from them`,
     run: { playbook: 'snapshot-without-quorum', inputs: { node, nodes: nodesFor(state, evidence).nodes } },
     cures: [],
     effect: now => ({ ...now, savedFrom: node }),
@@ -69,9 +74,6 @@ function restoreCommand(
   return { playbook: 'restore-cluster', inputs, allow: ['quorum-lost', 'unseen', ...new Set(problems), ...allow] };
 }
 
-/** What a restore leaves as it is. */
-const LASTING = /^(certificate|authority|client|clock|own-clock|disk|storage|peers|snapshot)-/;
-
 /** Without `snapshot`, an earlier step has yet to take it. */
 function restore(
   snapshot: Snapshot | undefined,
@@ -88,7 +90,9 @@ function restore(
       snapshot &&
       `The newest data are in ${snapshot.path} (revision ${snapshot.revision}). What was written since is lost; the data directories are moved aside, not deleted`,
     ...(snapshot && { command: restoreCommand(snapshot.path, state, evidence, allow) }),
-    cures: state.open.filter(({ kind, node }) => !LASTING.test(kind) || (node !== undefined && !nodes.includes(node))),
+    cures: state.open.filter(
+      ({ kind, node }) => !KINDS[kind].outlastsRestore || (node !== undefined && !nodes.includes(node)),
+    ),
     effect: now => withoutAlarms(withVoters(withMembers(now, []), nodes), () => true),
   };
 }

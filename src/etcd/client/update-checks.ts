@@ -6,15 +6,26 @@ import { displayName, type Member } from '../model/cluster.ts';
 import type { EtcdSettings } from '../model/settings.ts';
 import { lastLine } from './client.ts';
 
-/** Why `program` would not start with the flags of these settings; undefined if it takes them. With `--version` it only parses them. */
-export async function flagProblem(probe: Probe, program: string, { flags }: EtcdSettings): Promise<string | undefined> {
+/** Returns the message with which `program` rejects the flags of these settings. With `--version` it only parses them. */
+export async function flagComplaint(
+  probe: Probe,
+  program: string,
+  { flags }: EtcdSettings,
+): Promise<string | undefined> {
   const words = [...flags].filter(([name]) => name !== 'version').map(([name, { value }]) => `--${name}=${value}`);
   if (words.length === 0) return undefined;
   const out = await probe.read(readCommand([program, '--version', ...words]));
   if (out.code === 0) return undefined;
   const [complaint = `status ${out.code}`] = out.stderr.split('\n').filter(line => line.trim() !== '');
+  return complaint;
+}
+
+/** The same with the advice where to correct the flag. */
+export async function flagProblem(probe: Probe, program: string, settings: EtcdSettings): Promise<string | undefined> {
+  const complaint = await flagComplaint(probe, program, settings);
+  if (complaint === undefined) return undefined;
   const [, name] = /(?:not defined: |for flag )-([\w-]+)/.exec(complaint) ?? [];
-  const file = flags.get(name ?? '')?.file;
+  const file = settings.flags.get(name ?? '')?.file;
   const flag = name === undefined ? 'that flag' : `--${name}`;
   const place = probe.platform.placeOfSetting(file);
   return `the installed etcd would not start: ${complaint}. First remove or correct ${flag} in ${place}`;

@@ -21,6 +21,7 @@ import { readStoredCluster } from '../client/survey/survey.ts';
 import { type Cluster, fingerprint } from '../model/cluster.ts';
 import { assessChange } from '../model/quorum-impact.ts';
 import { quorumStatusOf } from '../model/quorum-status.ts';
+import { comeBackRefusals } from './comes-back.ts';
 import { drift } from './drift.ts';
 import { explainReason } from './explain-verdict.ts';
 import { mayRunEtcd } from './hosts.ts';
@@ -126,7 +127,11 @@ async function verdictOn(risk: ClusterRisk, context: GuardContext, { cluster, cl
   const change = { cluster, step, assessment };
   const { kind, reason, before, after } = assessment;
   const verdict = { kind, risk, reason: explainReason(reason, change), before, after };
-  const ofMembers = await findRefusals(risk, change, { probe, client });
+  const found = await Promise.all([
+    findRefusals(risk, change, { probe, client }),
+    risk.kind === 'service' ? comeBackRefusals(risk, change, context) : [],
+  ]);
+  const ofMembers = found.flat();
   const isNew = ofMembers.length > 0 && context.restoredClusters?.has(cluster.id) === true;
   return withRefusals(verdict, [...ofHosts.flat(), ...ofMembers, ...(isNew ? [restoredClusterRefusal(cluster)] : [])]);
 }

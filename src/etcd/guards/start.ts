@@ -1,7 +1,7 @@
 // No etcd is started that would found a new cluster where one is known to exist, or that would lose the only copy of the data.
 
 import { posix } from 'node:path';
-import type { GuardContext, Refusal, Risk } from '../../core/guard.ts';
+import type { Refusal, Risk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { assumedData } from '../client/assumed.ts';
 import { otherHost } from '../client/client.ts';
@@ -10,9 +10,10 @@ import { attempt } from '../client/reads.ts';
 import { readInstallationWith, startSettings } from '../client/survey/member-data.ts';
 import { type Answer, valueIfRead } from '../model/answer.ts';
 import { describeForcing, forcingSettings, isTrue, removeForcing } from '../model/new-cluster.ts';
-import { describeShadowing, type HostSettings, parseOptions, type Setting } from '../model/settings.ts';
+import { type HostSettings, parseOptions, type Setting } from '../model/settings.ts';
 import type { Installation } from '../model/survey/host.ts';
 import { nextStart } from '../model/survey/next-start.ts';
+import { type StartContext, versionRefusals } from './comes-back.ts';
 import { existingCluster } from './existing-cluster.ts';
 import { survivorStartRefusals } from './only-copy.ts';
 
@@ -31,10 +32,8 @@ interface Start {
 }
 
 /** The refusals for all hosts on which a change starts or restarts etcd. It needs no quorum. */
-export async function startRefusals(
-  risk: Risk,
-  { probe, hasSkippedChanges }: Pick<GuardContext, 'probe' | 'hasSkippedChanges'>,
-): Promise<readonly Refusal[]> {
+export async function startRefusals(risk: Risk, context: StartContext): Promise<readonly Refusal[]> {
+  const { probe, hasSkippedChanges } = context;
   const roleOptions = 'roleOptions' in risk ? risk.roleOptions : undefined;
   const isKeptRunning = risk.kind === 'service' && roleOptions !== undefined;
   const hosts = startedHosts(risk, probe);
@@ -44,7 +43,7 @@ export async function startRefusals(
     checksData: !isKeptRunning && !hasSkippedChanges?.(host),
   });
   const found = await Promise.all([
-    ...hosts.map(host => refusalsOn(probe, startOn(host))),
+    ...hosts.map(host => refusalsOn(context, startOn(host))),
     risk.kind === 'service' ? [] : survivorStartRefusals(probe, hosts),
   ]);
   return found.flat();
@@ -57,7 +56,8 @@ function startedHosts(risk: Risk, probe: Probe): readonly string[] {
   return risk.anyHost ? probe.group('etcd') : risk.hosts;
 }
 
-async function refusalsOn(probe: Probe, start: Start): Promise<readonly Refusal[]> {
+async function refusalsOn(context: StartContext, start: Start): Promise<readonly Refusal[]> {
+  const { probe } = context;
   const { host, roleOptions } = start;
   const refusal = (why: string, next: string): readonly Refusal[] => [
     {
@@ -84,26 +84,18 @@ async function refusalsOn(probe: Probe, start: Start): Promise<readonly Refusal[
   const settings = answer.value;
   const forcing = forcingSettings(settings).find(one => roleOptions === undefined || !isBcms(one, settings));
   if (forcing) return refusal(`of ${describeForcing(forcing)}`, removeForcing(host, forcing));
-  if (!foundsIfEmpty(probe, start, settings)) return restartRefusals(start, settings);
+  if (!foundsIfEmpty(probe, start, settings)) return await versionRefusals(host, settings, context);
 
   const found = await readStartDirectory(probe, host, settings);
   if ('why' in found) return unseen(found.why);
   const { data, dataDir, unmounted } = found.value;
   const existing = data ? undefined : await existingCluster(probe, host, startSettings(settings));
-  if (existing === undefined) return restartRefusals(start, settings);
+  if (existing === undefined) return await versionRefusals(host, settings, context);
   const cause = unmounted === undefined ? '' : ` (${unmounted} is not mounted)`;
   return refusal(
     `${dataDir} has no data${cause}, although ${existing}`,
     'to see how the cluster gets this member back, or a new one: quorate status',
   );
-}
-
-/** A member that runs must not be restarted with settings that etcd refuses. Those that the platform writes anew do not count. */
-function restartRefusals({ host, roleOptions }: Start, settings: HostSettings): readonly Refusal[] {
-  const shadowing = settings.running && roleOptions === undefined ? describeShadowing(settings) : undefined;
-  if (shadowing === undefined) return [];
-  const reason = `etcd on ${host} would not start again, because ${shadowing}`;
-  return [{ name: 'cannot-start', reason, next: 'remove one of the two first' }];
 }
 
 /** True for a setting in the files that BCM writes. */

@@ -101,7 +101,7 @@ const ETCDCTL_FAULTS: readonly KnownFault[] = [
     what: '`snapshot status` only prints its usage: etcdutl has it',
     source: 'measured',
     fixedIn: [],
-    never: ['3.6'],
+    never: ['3.6', '3.7'],
   },
 ];
 
@@ -142,7 +142,8 @@ export function updateProblem(from: string, to: string, others: readonly string[
   if (before[0] !== after[0] || after[1] - before[1] > 1)
     return `from ${from}, etcd can be updated to ${before[0]}.${before[1] + 1} at most, not to ${to}: one minor version at a time`;
   const ready = READY_FOR[seriesOf(after)];
-  if (ready !== undefined && compareVersions(from, ready) < 0)
+  const hasRelease = from !== seriesOf(before);
+  if (ready !== undefined && hasRelease && compareVersions(from, ready) < 0)
     return `${from} must not be updated to ${to} directly: update to ${ready} or a later ${seriesOf(before)} first`;
   return undefined;
 }

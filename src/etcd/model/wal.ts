@@ -110,7 +110,7 @@ interface Fields {
 }
 
 /** The fields of a protobuf message that are numbers or bytes, by their numbers. Throws RangeError where it is cut off. */
-function fieldsOf(message: Uint8Array): Fields {
+export function fieldsOf(message: Uint8Array): Fields {
   const numbers = new Map<number, bigint>();
   const bytes = new Map<number, Uint8Array>();
   let at = 0;

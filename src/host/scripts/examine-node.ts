@@ -6,7 +6,8 @@ import { FIRST_START_IN_JOURNAL, memberData } from './read-member-data.ts';
  */
 export const LOG_SIGNS = [
   { sign: 'no-space', pattern: 'no space left on device' },
-  { sign: 'storage-fault', pattern: 'read-only file system|input/output error' },
+  { sign: 'read-only', pattern: 'read-only file system' },
+  { sign: 'storage-fault', pattern: 'input/output error' },
   /** It starts as a new member although the cluster knows it: its data is gone. */
   { sign: 'data-gone', pattern: 'has already been bootstrapped|out of range .lastIndex' },
   { sign: 'removed', pattern: 'permanently removed from the cluster|data-dir used by this member must be removed' },
@@ -17,8 +18,11 @@ export const LOG_SIGNS = [
   { sign: 'corrupt', pattern: 'assertion failed|unexpected fault address' },
   { sign: 'corrupt', pattern: 'freepages: failed|invalid freelist page|invalid page type|checksum error' },
   { sign: 'address-in-use', pattern: 'address already in use' },
-  { sign: 'bad-option', pattern: 'flag provided but not defined|invalid value .* for flag|error verifying flags' },
-  { sign: 'bad-option', pattern: 'failed to verify flags|conflicting environment variable' },
+  {
+    sign: 'bad-option',
+    pattern: 'flag provided but not defined|invalid (boolean )?value .* for |error verifying flags',
+  },
+  { sign: 'bad-option', pattern: 'failed to verify flags|conflicting environment variable|is not a valid flag' },
   /** The data are intact, and not for this version of etcd. */
   {
     sign: 'wrong-version',
@@ -33,11 +37,30 @@ export const LOG_SIGNS = [
 
 export type LogSign = (typeof LOG_SIGNS)[number]['sign'];
 
-/** The properties of the unit that limit the process, and in which members are compared. */
-export const COMPARED_PROPERTIES = [
-  ...['User', 'Group', 'Nice', 'MemoryMax', 'MemoryLimit', 'TasksMax', 'CPUQuotaPerSecUSec', 'TimeoutStartUSec'],
-  ...['LimitAS', 'LimitDATA', 'LimitFSIZE', 'LimitNOFILE', 'ProtectSystem', 'PrivateNetwork'],
-];
+/** Any line with one of these words may explain why a member does not take part. */
+const COMPLAINT =
+  '"level":"(warn|error)"| [WEC] [|] |fail|reject|refus|mismatch|denied|cannot|could not|too many|exceed';
+/** A member logs these whenever it lacks a quorum or a peer, whatever the cause. */
+const SYMPTOM = [
+  ...[
+    '"level":"(info|debug)"',
+    'took too long',
+    'ReadIndex',
+    'read index',
+    'publish',
+    'lost (the )?TCP streaming',
+    'buffer is full',
+  ],
+  ...[
+    '/health',
+    'health check (error|failure)',
+    'get (the )?version',
+    'error"?[: ]"EOF',
+    'retrying of unary',
+    'request stats',
+  ],
+  ...['file permission', 'single port', 'cryptographically', 'closed (an existing )?TCP', 'deprecated'],
+].join('|');
 
 /** The parts of the examination that depend on what runs etcd. */
 interface PlatformParts {
@@ -61,8 +84,8 @@ section() { printf '\n== %s\n' "$1"; }
 read -r uptime </proc/uptime
 section clock; date +%s.%N; echo "$uptime"
 section addresses; hostname -I 2>/dev/null
-# TCP ports that listen (state 0A), in hexadecimal.
-section ports; cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '$4 == "0A" { port = substr($2, length($2) - 3); if (!seen[port]++ && n++ < 500) print port }'
+# TCP sockets that listen (state 0A), in hexadecimal.
+section ports; cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '$4 == "0A" && !seen[$2]++ && n++ < 2000 { print $2 }'
 ${service}
 
 # Values of variables may be secret.
@@ -71,11 +94,16 @@ for path in $changed; do
   printf '%s=%s\n' "$path" "$(grep -E '^ *[A-Za-z]+=' -- "$path" | sed -E 's/^( *(Environment="?[^=]*|Exec[A-Za-z]*))=.*/\1/' | tr '\n' ' ' | cut -c 1-200)"
 done 2>/dev/null
 section files
-stat -L -c '%n=%s bytes, mode %a' -- "$program" 2>/dev/null
 stat -L -c '%n=owner %U, mode %a' -- "$data" "$data/member/snap/db" "$wal" "$@" 2>/dev/null
+# The process may have other limits than its unit. The address of a proxy can hold a password.
+[ "${'$'}{pid:-0}" = 0 ] || {
+  awk '/^Max (open files|file size|address space)/ { print "the limit on " $2 " " $3 "=" $4 }' "/proc/$pid/limits"
+  tr '\0' '\n' <"/proc/$pid/environ" | sed -nE 's,(=|//)[^/]*@,\1,; s/^((https?|no|all)_proxy|GO(MAXPROCS|GC|MEMLIMIT|DEBUG))=/the variable &/Ip'
+} 2>/dev/null
+section port-users; [ "$state" = active ] || ss -ltnp 2>/dev/null | awk 'NR > 1 && NR < 200 { print $4 "=" $6 }'
 # When anything that a repair would touch was last changed. Removing a file changes its directory.
 section changed
-stat -L -c %z -- /etc/systemd/system /etc/systemd/system/etcd.service.d "$file" $changed $variables \
+stat -L -c %z -- /etc/hosts /etc/systemd/system /etc/systemd/system/etcd.service.d "$file" $changed $variables \
   "$program" "$data" "$data/member" "$data/member/snap/db" "$wal" "$@" 2>/dev/null | sort | tail -n 1
 section mounts; awk '$2 !~ /^\/(proc|sys|dev|run|var\/lib)\// && n++ < 200 { print $2 }' /proc/mounts 2>/dev/null
 
@@ -83,16 +111,21 @@ section data
 echo "directory=$data"
 [ -d "$data" ] && echo there=yes && { [ -w "$data" ] || echo writable=no; }
 ${memberData(firstStart)}
-# Its files can be deleted while it runs: it keeps using them until its next start.
-ls -l "/proc/$pid/fd" 2>/dev/null | grep -q '/member/snap/db (deleted)$' && echo deleted=yes
+for segment in "$wal"/*.wal; do :; done
+[ ! -e "$segment" ] || echo "segment=$segment"
 on=$data
 while [ ! -e "$on" ]; do on=$(dirname -- "$on"); done
-{ df -Pk -- "$on"; df -Pi -- "$on"; } | awk 'NR == 2 { print "size-kib=" $2; print "free-kib=" $4 } NR == 4 && $2 > 0 { print "free-inodes=" $4 }'
+# The log may be on a file system of its own. The one with less room counts.
+log_on=$on
+[ ! -e "$wal" ] || log_on=$wal
+df -k --output=avail,size,itotal,iavail,fstype,target -- "$on" "$log_on" | awk '
+  NR == 2 || (NR > 2 && $1 < free) { free = $1; found = "free-kib=" $1 "\nsize-kib=" $2 "\ntype=" $5 "\nfile-system=" $6 ($3 > 0 ? "\nfree-inodes=" $4 : "") }
+  END { print found }'
 
 # Data of a member in another directory: that of the unit's file without its drop-ins, that of an earlier start, and etcd's usual one.
 lines=$(journal --lines=1500)
 section elsewhere
-[ -n "$begun" ] && [ "$load$state" = loadedactive ] || {
+[ -n "$begun" ] && [ "$load$state" = loadedactive ] && [ "$data" = /var/lib/etcd ] || {
   [ -n "$file" ] && [ "$load$changed" != loaded ] && grep -v '^ *[#;]' -- "$file" | tr -d "\"'" | tr ' ' '\n' | sed -n 's/^--*data-dir=//p'
   {
     printf '%s\n' "$lines"
@@ -118,16 +151,18 @@ for kind in server peer; do
 done
 
 section log
-printf '%s\n' "$lines" | grep -iE 'systemd\[1\]| kubelet F |${LOG_SIGNS.map(({ pattern }) => pattern).join('|')}' | cut -c 1-400 | tail -n 60
+printf '%s\n' "$lines" | grep -iE 'systemd\[1\]| kubelet F |ready to serve client|${LOG_SIGNS.map(({ pattern }) => pattern).join('|')}' | cut -c 1-700 | tail -n 60
 # 3.4 tells the journal how grave a line is, and not its text.
 section errors; journal --lines=10 --priority=err | cut -c 1-400
+section complaints; printf '%s\n' "$lines" | grep -E '${COMPLAINT}' | grep -vE '${SYMPTOM}' | tail -n 40 | cut -c 1-700
+section last; [ "$state" = active ] || printf '%s\n' "$lines" | tail -n 12 | cut -c 1-700
 section elections; printf '%s\n' "$lines" | grep -E 'became leader at term|received MsgTimeoutNow' | cut -c 1-250 | tail -n 30
 section end
 `;
 
 const UNIT = String.raw`unit=$(systemctl show etcd --property=LoadState,ActiveState,SubState,Result,ExecMainCode,ExecMainStatus,MainPID,DropInPaths,EnvironmentFiles,Requires,BindsTo,Requisite \
   --property=ActiveEnterTimestampMonotonic,ActiveExitTimestampMonotonic,InactiveEnterTimestampMonotonic,InactiveExitTimestampMonotonic \
-  --property=${COMPARED_PROPERTIES.join(',')})
+  --property=UnitFileState,NeedDaemonReload)
 load= state= changed= pid= needed= variables=
 # Not from a here-document, for which bash needs room on the disk.
 set -f; IFS='

@@ -1,3 +1,16 @@
+/** The properties of a unit that limit its process. */
+export const LIMITING_PROPERTIES = [
+  ...['User', 'Group', 'Nice', 'MemoryMax', 'MemoryHigh', 'MemoryLimit', 'TasksMax', 'CPUQuotaPerSecUSec'],
+  ...['LimitAS', 'LimitDATA', 'LimitFSIZE', 'LimitNOFILE', 'TimeoutStartUSec', 'RuntimeMaxUSec', 'WatchdogUSec'],
+  ...['Type', 'ProtectSystem', 'ProtectHome', 'ReadOnlyPaths', 'InaccessiblePaths', 'PrivateNetwork', 'IPAddressDeny'],
+];
+
+/** With any of these properties, the process may find other files than a plain process of its user does. */
+export const PREPARING_PROPERTIES = [
+  ...['ExecStartPre', 'SupplementaryGroups', 'AmbientCapabilities', 'DynamicUser', 'RootDirectory', 'RootImage'],
+  ...['BindPaths', 'BindReadOnlyPaths', 'StateDirectory', 'RuntimeDirectory'],
+];
+
 /**
  * Prints everything from which the settings of etcd follow: the systemd unit `$1` as it is loaded, its files and drop-ins on disk, the
  * environment and configuration files that any of these name, and every etcd process of the host. It only collects; `parseSettings`
@@ -13,6 +26,7 @@ file() {
   elif ls -dL -- "$2" >/dev/null 2>&1 || ls -dL -- "$2" 2>&1 | grep -q 'Permission denied'; then section unreadable "$2" </dev/null; fi
 }
 loaded=$(systemctl show --property=LoadState,ActiveState,MainPID,FragmentPath,WorkingDirectory,ExecStart,Environment,EnvironmentFiles \
+  --property=${[...LIMITING_PROPERTIES, ...PREPARING_PROPERTIES].join(',')} \
   --property=Names,UnsetEnvironment,StateDirectory,RuntimeDirectory,CacheDirectory,LogsDirectory,ConfigurationDirectory -- "$unit.service" 2>/dev/null)
 main= aliases= program= configuration=
 set -f; IFS='

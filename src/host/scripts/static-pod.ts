@@ -116,7 +116,12 @@ section unit
 printf 'LoadState=%s\nActiveState=%s\nMainPID=%s\nfile=%s\n' "$load" "$state" "$pid" "$file"
 [ -z "$pid" ] || awk '{ printf "ActiveEnterTimestampMonotonic=%s0000\n", $22 }' "/proc/$pid/stat"
 [ "$state" = activating ] && [ -n "$newest" ] && has_failed "$newest" && echo 'ended=its container has ended'
-[ "$state" = active ] || grep -qsx kubelet /proc/[0-9]*/comm || echo failed-need=kubelet.service
+systemctl show --property=UnitFileState kubelet 2>/dev/null
+[ ! -e /run/containerd ] || [ -e /run/crio ] || grep -qsx containerd /proc/[0-9]*/comm || echo failed-need=containerd.service
+# If no container was created, only the kubelet can tell why.
+[ "$state" != activating ] || timeout 1 journalctl --unit=kubelet --no-pager --output=cat --since=-3min --lines=1500 2>/dev/null |
+  grep -E '^[EW].*(etcd-|etcd[.]yaml|command failed)|admit.*etcd-' | grep -vE 'CrashLoopBackOff|mirror pod|status for pod|write event|Nameserver' |
+  tail -n 1 | sed 's/^[^]]*] /starter-says=/' | cut -c 1-700
 [ "$file" != ${ETCD_MANIFEST} ] || grep -lsE '^ *component: *"?etcd"?$' ${MANIFESTS}/* | grep -vx "$file" | sed 's/^/copy=/'
 journal() {
   case $1 in --lines=1500) ;; *) return ;; esac

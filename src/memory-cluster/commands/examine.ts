@@ -1,6 +1,8 @@
 // The scripts that read how etcd is started on a host, and why it does not run.
+
 import { publicKeyOf } from '../certificates.ts';
 import type { Machine } from '../machine.ts';
+import { dataPaths, flagsOf } from '../settings.ts';
 import { launchOf, readUnit } from '../units.ts';
 import { bytesOf } from './bytes.ts';
 import { lines, type Program } from './program.ts';
@@ -91,7 +93,7 @@ export const examineNode: Program = ([directory = '', wal = '', file, , ...certi
     clock: `${nowMs / 1000}\n${machine.uptimeMs / 1000} 0`,
     addresses: machine.address,
     ports: machine.server ? '094B\n094C' : '',
-    unit: `${showUnit(machine, 'etcd.service', 'LoadState,ActiveState,SubState,Result,MainPID,InactiveExitTimestampMonotonic')}file=${file}`,
+    unit: `${showUnit(machine, 'etcd.service', 'LoadState,ActiveState,SubState,Result,MainPID,UnitFileState,InactiveExitTimestampMonotonic')}file=${file}`,
     data: lines([
       `directory=${directory}`,
       `there=${disk.find(directory) ? 'yes' : 'no'}`,
@@ -122,3 +124,21 @@ function certificateSections(machine: Machine, kind: string, [cert, authority, k
     [`${kind}-key`]: publicKeyOf(read(key)) ?? '',
   };
 }
+
+export const inspectStart: Program = ([, , , , , , ...words], { machine }) => {
+  const { disk, server, login, installedVersion, etcdStartedAtMs, etcdLaunch } = machine;
+  if (login === 'unprivileged') return '';
+  const ofFiles = words.flatMap(word => {
+    const path = word.slice(word.indexOf(':') + 1);
+    const file = disk.find(path);
+    if (!file) return `${word.startsWith('read:') ? 'missing' : 'absent'}=${path}`;
+    return server && file.modifiedAtMs > etcdStartedAtMs ? `changed=${path}` : [];
+  });
+  const database = `${dataPaths(flagsOf(etcdLaunch, disk)).snap}/db`;
+  return lines([
+    server?.settings.version === installedVersion ? '' : 'program=other',
+    server?.isReady && !disk.find(database) ? `deleted=${database}` : '',
+    ...ofFiles,
+    'end=yes',
+  ]);
+};

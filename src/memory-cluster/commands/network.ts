@@ -85,3 +85,17 @@ const pages: Readonly<Record<string, (server: Server, etcd: Etcd) => string>> = 
     });
   },
 };
+
+/** The model does not verify certificates. */
+export const followPaths: Program = (words, shell) => {
+  const results = words
+    .filter((_, i) => i % 4 === 0)
+    .map(url => {
+      const { hostname, port } = new URL(url);
+      if (serverAt(url, shell)) return '0 http=200';
+      return listenerAt(hostname, port, shell)
+        ? '35 wrong version number'
+        : `7 Failed to connect to ${hostname} port ${port}`;
+    });
+  return lines(results.map((result, i) => `${i} ${result}`));
+};

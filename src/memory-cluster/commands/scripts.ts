@@ -14,6 +14,8 @@ import {
 import { CHANGED_SINCE_START } from '../../host/scripts/changed-since-start.ts';
 import { EXAMINE_NODE } from '../../host/scripts/examine-node.ts';
 import { FIND_API_SERVER } from '../../host/scripts/find-api-server.ts';
+import { FOLLOW_PATHS } from '../../host/scripts/follow-paths.ts';
+import { INSPECT_START } from '../../host/scripts/inspect-start.ts';
 import { LIST_CERTIFICATES } from '../../host/scripts/list-certificates.ts';
 import { READ_MEMBER_DATA } from '../../host/scripts/read-member-data.ts';
 import { READ_SETTINGS } from '../../host/scripts/read-settings.ts';
@@ -28,7 +30,8 @@ import { API_SERVER_UNIT } from '../api-server.ts';
 import type { Entry } from '../disk.ts';
 import { bytesOf, checksumOf, sizeOf } from './bytes.ts';
 import { changedSinceStart, trySettings } from './etcd.ts';
-import { examineNode, readMemberData, readSettings } from './examine.ts';
+import { examineNode, inspectStart, readMemberData, readSettings } from './examine.ts';
+import { followPaths } from './network.ts';
 import {
   installFile,
   listCertificates,
@@ -152,6 +155,8 @@ const scripts: readonly (readonly [text: string, Program])[] = [
   ],
   [COPY_DATABASE, copyDatabase],
   [EXAMINE_NODE, examineNode],
+  [FOLLOW_PATHS, followPaths],
+  [INSPECT_START, inspectStart],
   [READ_MEMBER_DATA, readMemberData],
   [READ_SETTINGS, readSettings],
   [FIND_PLATFORM, (_, { machine }) => (machine.pids.has(machine.etcdUnit) ? 'unit\n' : '')],

@@ -81,7 +81,7 @@ export const etcdDefragment = converge<typeof params, typeof returns, MemberData
     },
   ],
   async apply(host, p, { urls, size }) {
-    const { client } = await readCluster(host, accessOf(host, p));
+    const { client, cluster } = await readCluster(host, accessOf(host, p));
     const argv = etcdctlArgv(client, ['defrag'], { endpoints: urls.slice(0, 1), timeoutS: TIMEOUT_S });
     host.progress({ text: `${p.member} is rewriting its database of ${inMib(size)}` });
     const out = await otherHost(host, client.probe.name).run(argv, {
@@ -91,8 +91,10 @@ export const etcdDefragment = converge<typeof params, typeof returns, MemberData
     if (out.code === 0) return { size_before: size };
     const why = lastLine(`${out.stdout}\n${out.stderr}`);
     if (/timed out|deadline exceeded/.test(why)) throw new AnswerLost(client.probe.name, 'etcdctl defrag', why);
+    const member = cluster.members.find(({ clientUrls }) => clientUrls.some(url => urls.includes(url)));
+    const node = (member && nodeOf(host, member)) ?? 'HOST';
     throw new Failure('command-failed', `${p.member} was not defragmented: ${why}`, {
-      hint: `check that there is space for a second copy of its database: ssh ${p.member} df -h`,
+      hint: `check that there is space for a second copy of its database: ssh ${node} df -h`,
     });
   },
   byHand(p, { cluster, etcdHosts: [first = ''] }, { urls }) {

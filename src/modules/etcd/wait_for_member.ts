@@ -5,6 +5,7 @@ import { observe } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
 import { examineNode } from '../../diagnosis/examine.ts';
+import { whyWaitIsHopeless } from '../../diagnosis/hopeless-wait.ts';
 import { accessOf, clusterAt } from '../../etcd/client/access.ts';
 import { describeFailure, otherHost } from '../../etcd/client/client.ts';
 import { findMemberOrNode, nodeOf } from '../../etcd/client/find-member.ts';
@@ -52,6 +53,8 @@ const returns = Type.Object({
 type Params = Static<typeof params>;
 
 const POLL_MS = 1000;
+/** The wait ends early if two examinations that are this far apart both find a cause that will not pass. */
+const EXAMINE_EVERY_MS = 10_000;
 
 export const waitForMember = observe<typeof params, typeof returns>({
   name: 'wait_for_member',
@@ -77,8 +80,9 @@ export const waitForMember = observe<typeof params, typeof returns>({
     let healthySinceMs: number | undefined;
     let runsAtMs = startMs;
     const arrival = new Arrival();
+    const checkProspects = prospectsOf(probe, p.name);
     return await poll(probe, POLL_MS, async () => {
-      const { member, dbSize = 0 } = await readMember(probe, p);
+      const { member, members = [], dbSize = 0 } = await readMember(probe, p);
       const nowMs = probe.clock.now();
       if (member?.health === 'healthy') {
         healthySinceMs ??= nowMs;
@@ -86,7 +90,9 @@ export const waitForMember = observe<typeof params, typeof returns>({
         // In check mode no change follows, so there is no need to wait for stability.
         if (nowMs - healthySinceMs >= p.stable_for * 1000 || probe.check)
           return { healthy: true, role: member.role, stopped: [] };
-        probe.progress({ text: `${p.name} is healthy` });
+        probe.progress({
+          text: `${p.name} has been healthy for ${Math.round((nowMs - healthySinceMs) / 1000)} of ${p.stable_for} s`,
+        });
       } else {
         healthySinceMs = undefined;
         const runs = await etcdRuns(probe, p.name);
@@ -97,6 +103,7 @@ export const waitForMember = observe<typeof params, typeof returns>({
         const isOver =
           nowMs - Math.max(startMs, arrival.movedMs) >= p.timeout * 1000 || nowMs - runsAtMs >= p.tolerate_for * 1000;
         if (isOver) throw await failure(probe, p, runs);
+        if (!arriving) await checkProspects(members);
         probe.progress(
           arriving || { text: runs ? `${p.name} runs, but is not healthy yet` : `etcd does not run on ${p.name}` },
         );
@@ -106,11 +113,31 @@ export const waitForMember = observe<typeof params, typeof returns>({
   },
 });
 
+/** Returns a check that throws Failure `task-failed` once further waiting is in vain. */
+function prospectsOf(probe: Probe, name: string): (members: readonly ObservedMember[]) => Promise<void> {
+  let examinedMs = probe.clock.now();
+  let wasHopeless = false;
+  return async members => {
+    if (probe.clock.now() - examinedMs < EXAMINE_EVERY_MS) return;
+    examinedMs = probe.clock.now();
+    const why = await whyWaitIsHopeless(otherHost(probe, name), members);
+    if (why !== undefined && wasHopeless)
+      throw new Failure('task-failed', `${name} cannot become healthy: ${why}`, {
+        hint: 'to see the cause and what to do: quorate status',
+      });
+    wasHopeless = why !== undefined;
+  };
+}
+
 /** The member, and the bytes of the leader's database; neither without quorum. Throws Failure `task-failed` if the host has no member. */
 async function readMember(
   probe: Probe,
   p: Params,
-): Promise<{ readonly member?: ObservedMember; readonly dbSize?: number }> {
+): Promise<{
+  readonly member?: ObservedMember;
+  readonly members?: readonly ObservedMember[];
+  readonly dbSize?: number;
+}> {
   try {
     const { cluster } = await readCluster(probe, accessOf(probe, p));
     // Of several members with one name, the one on the host with that name is meant.
@@ -120,7 +147,7 @@ async function readMember(
       throw new Failure('task-failed', `${p.name} is not a member`, {
         hint: `to add it: ${addCommand(probe, p)}`,
       });
-    return cluster.linearizable && member ? { member, dbSize: leaderBytes(cluster) } : {};
+    return cluster.linearizable && member ? { member, members: cluster.members, dbSize: leaderBytes(cluster) } : {};
   } catch (error) {
     if (error instanceof Failure && ['no-quorum', 'unreachable'].includes(error.code)) return {};
     throw error;

@@ -11,6 +11,9 @@ import { serviceNamed } from '../services.ts';
 /** In addition to the article's `-r`, which `-a` implies: hard links, ACLs and extended attributes. */
 export const COPY_FLAGS = ['--archive', '--hard-links', '--acls', '--xattrs'] as const;
 
+/** The exit status of rsync if its only trouble was that files of the source vanished. */
+export const FILES_VANISHED = 24;
+
 /** The relative paths of everything in a directory. Subdirectories end with a slash. */
 export interface Listing {
   readonly exists: boolean;
@@ -19,7 +22,15 @@ export interface Listing {
 
 export async function list(probe: Probe, path: string): Promise<Listing> {
   const out = await probe.read(readCommand(['ls', '-A', '-1', '-R', '-p', '--', `${path}/`]));
-  if (out.code !== 0) {
+  // Status 1 is about an entry below the directory.
+  const onlyVanished =
+    out.code === 1 &&
+    out.stdout !== '' &&
+    out.stderr
+      .trim()
+      .split('\n')
+      .every(line => line.includes('No such file'));
+  if (out.code !== 0 && !onlyVanished) {
     if (/No such file/.test(out.stderr) && out.stdout === '') return { exists: false, entries: [] };
     throw new Failure('unknown-state', `${path} on ${probe.name} cannot be listed: ${out.stderr.trim()}`);
   }
@@ -101,6 +112,7 @@ async function compare(probe: Probe, transfer: Transfer, exact: boolean): Promis
     ...['--checksum', '--dry-run', '--itemize-changes', '--', `${from}/`, `${to}/`],
   ];
   const out = await probe.read(readCommand(argv));
+  if (out.code === FILES_VANISHED) return [`files vanished from ${from}`];
   if (out.code !== 0) {
     throw new Failure(
       'unknown-state',

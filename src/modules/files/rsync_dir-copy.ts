@@ -4,7 +4,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Host } from '../../core/host.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { transferProgress } from '../../host/transfer.ts';
-import { COPY_FLAGS, exceptFlags, type Transfer } from './rsync_dir-compare.ts';
+import { COPY_FLAGS, exceptFlags, FILES_VANISHED, type Transfer } from './rsync_dir-compare.ts';
 
 const POLL_MS = 1000;
 
@@ -18,7 +18,7 @@ const PROGRESS = /(?<![\d,])([\d,]+)\s+(\d+)%/g;
 export async function copy(
   host: Host,
   transfer: Transfer,
-  o: { readonly exact: boolean; readonly sparse: boolean },
+  o: { readonly exact: boolean; readonly sparse: boolean; readonly mayVanish?: boolean },
 ): Promise<void> {
   const { from, to } = transfer;
   const progressFile = `${to}.progress`;
@@ -49,7 +49,7 @@ export async function copy(
     }
   }
   const out = await copying;
-  if (out.code === 0) return;
+  if (out.code === 0 || (o.mayVanish && out.code === FILES_VANISHED)) return;
   const why = out.stderr.trim().split('\n').at(-1) || `status ${out.code}`;
   throw new Failure('command-failed', `rsync on ${host.name} from ${from} to ${to}: ${why}`, {
     hint: `check that there is enough disk space, and that the file system supports ACLs and extended attributes: ssh ${host.name} df -h ${to}`,

@@ -103,6 +103,8 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
     'the database), if one directory is inside the other, for system directories, and if `dest` contains something unexpected: with `write`, anything but a copy',
     'or a member; with `check`, anything but a member; with `none`, nothing that `src` has too.',
     '',
+    'With `marker: none`, the source may be in use: files that vanish or change during the copy do not fail the task.',
+    '',
     'The guards treat restoring data as wiping a member. If the source has ACLs or extended attributes, both file systems must support them.',
   ].join('\n'),
   params,
@@ -137,7 +139,7 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
     const wrong = wrongPaths(plainPath(src), plainPath(dest));
     return wrong === undefined ? [] : [{ at: ['dest'], severity: 'error', message: wrong }];
   },
-  async observe(probe, given) {
+  async observe(probe, given, applied) {
     const [src, dest] = await resolvePaths(probe, given);
     const [source, target] = await Promise.all([list(probe, src), list(probe, dest)]);
     const walDir = await walDirOf(probe, given);
@@ -150,7 +152,10 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
     if (stale !== undefined && given.on_stale === 'fail') throw staleCopy(probe, src, stale);
     const hasLog = !log || (given.marker === 'write' ? isMemberData(target) : log.exists);
     const isComparable = target.exists && hasLog && stale === undefined;
-    const lines = isComparable ? await differences(probe, transfersOf(given, { src, dest, walDir }), given.delete) : [];
+    // A source that is in use may have changed again since it was copied.
+    const isDone = applied !== undefined && copiedStates.has(applied);
+    const lines =
+      isComparable && !isDone ? await differences(probe, transfersOf(given, { src, dest, walDir }), given.delete) : [];
     const copied = isComparable && lines.length === 0;
     const state: State = { host: probe.name, src, dest, walDir, copied, stale: stale ?? '' };
     const marker = given.marker === 'write' ? await validMarker(probe, dest, target, copied) : undefined;
@@ -198,11 +203,16 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
     }
     const transfers = transfersOf(given, state);
     await runChecked(host, ['mkdir', '-p', '--', ...transfers.map(({ to }) => to)]);
-    for (const transfer of transfers) await copy(host, transfer, { exact: given.delete, sparse: false });
+    for (const transfer of transfers)
+      await copy(host, transfer, { exact: given.delete, sparse: false, mayVanish: given.marker === 'none' });
+    if (given.marker === 'none') copiedStates.add(state);
     return undefined;
   },
   settleMs: () => 0,
 });
+
+/** The states from which rsync is known to have completed a copy without a marker. After a lost answer, that is not known. */
+const copiedStates = new WeakSet<State>();
 
 const LOG = 'member/wal';
 

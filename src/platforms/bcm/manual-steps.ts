@@ -6,6 +6,12 @@ const cmsh = (commands: string): string => shellCommand(['cmsh', '-c', commands]
 export function bcmSteps(overlay = 'OVERLAY'): ManualSteps {
   const role = `configurationoverlay; use ${overlay}; roles; use etcd::host`;
   return {
+    notConfigured: 'no configuration overlay makes BCM run etcd',
+    daemon: {
+      name: 'CMDaemon',
+      command: 'systemctl restart cmd',
+      hint: 'Restart it. If it does not start: journalctl -u cmd -n 50',
+    },
     stop: node =>
       node.role?.from === 'overlay'
         ? cmsh(`configurationoverlay; use ${node.role.name}; removefrom nodes ${node.name}; commit`)
@@ -16,7 +22,9 @@ export function bcmSteps(overlay = 'OVERLAY'): ManualSteps {
           ? `No overlay makes BCM run etcd there. To change that: ${cmsh(`configurationoverlay; use ${overlay}; append nodes ${node.name}; commit`)}`
           : `To have BCM write it again: ${onNode(node, 'systemctl restart cmd')}. If that doesn't help: ${cmsh(`device; use ${node.name}; reboot`)}`,
     }),
-    correctOptions: () => ({ hint: `Correct the options of its role in cmsh: ${role}` }),
+    correctOptions: node => ({
+      hint: `Its settings come from its role, and from any drop-ins: ${cmsh(`${role}; show`)}; ${onNode(node, 'systemctl cat etcd')}`,
+    }),
     correctDataDirectory: directory => ({ hint: `Change it back in cmsh: ${role}; set spool ${directory}; commit` }),
     join: node => {
       const learners = `${overlay}-learners`;

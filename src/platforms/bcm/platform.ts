@@ -13,6 +13,7 @@ import { readBcmSite } from './site.ts';
 /** Bright Cluster Manager writes the unit `etcd` on the nodes that have the role Etcd::Host, and starts it. */
 export const bcm: Platform = {
   ...etcdAsUnit,
+  starter: 'BCM',
   steps: 'bcm',
   procedures: procedureNames,
   traits: {

@@ -8,6 +8,8 @@ export const external: Platform = {
   ...systemd,
   // A unit `etcd` on the host, such as Debian's, says nothing about the member.
   readSettings: (host, unit) => readUnitSettings(host, unit, false),
+  starter: 'the platform',
+  bootUnit: undefined,
   steps: '',
   procedures: API_ONLY_PROCEDURES,
   traits: { ...systemd.traits, starts_members: false },

@@ -19,6 +19,8 @@ export interface Mount {
 export interface Pod {
   readonly image: string;
   readonly launch: Launch;
+  /** Its image, limits, probes and volumes, as texts in which pods can be compared. */
+  readonly properties: ReadonlyMap<string, string>;
   /** The innermost come first. */
   readonly mounts: readonly Mount[];
 }
@@ -42,8 +44,31 @@ export function parsePod({ path, text }: Manifest): Pod | undefined {
   return {
     image: String(fieldOf(container, 'image') ?? ''),
     launch: { words, environment: new Map(variables), workingDirectory: '/' },
+    properties: propertiesOf(spec, container, mounts),
     mounts: mounts.toSorted((a, b) => b.inContainer.length - a.inContainer.length),
   };
+}
+
+function propertiesOf(spec: unknown, container: unknown, mounts: readonly Mount[]): ReadonlyMap<string, string> {
+  const fields = ['image', 'imagePullPolicy', 'resources', 'securityContext', 'livenessProbe', 'startupProbe'];
+  return new Map([
+    ...fields.flatMap(name => leavesOf(name, fieldOf(container, name))),
+    ...['hostNetwork', 'securityContext'].flatMap(name => leavesOf(name, fieldOf(spec, name))),
+    ...mounts.map(({ inContainer, onHost }): [string, string] => [`the volume at ${inContainer}`, onHost]),
+  ]);
+}
+
+function leavesOf(path: string, value: unknown): readonly [string, string][] {
+  if (value === undefined || value === null) return [];
+  if (typeof value !== 'object') return [[path, String(value)]];
+  return Object.entries(value).flatMap(([key, inner]) => leavesOf(`${path}.${key}`, inner));
+}
+
+/** Explains why `parsePod` does not accept a manifest. */
+export function whyMalformed({ path, text }: Manifest): string {
+  const [error] = parseDocument(text).errors;
+  if (error) return `${path} is not valid YAML (line ${error.linePos?.[0].line})`;
+  return `${path} does not describe a pod with a command`;
 }
 
 /**

@@ -3,12 +3,13 @@ import { ETCD_MANIFEST, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-
 import type { ManualSteps } from '../manual-steps.ts';
 
 export const kubeadmSteps: ManualSteps = {
+  notConfigured: 'no manifest makes the kubelet run etcd',
   stop: node => onNode(node, `mv ${ETCD_MANIFEST} ${STOPPED_ETCD_MANIFEST}`),
   restoreUnit: ({ name }) => ({
     hint: `Move its manifest back to ${ETCD_MANIFEST} on ${name}. If it is lost, copy that of another member, and replace the name and the address`,
   }),
   correctOptions: ({ name }) => ({
-    hint: `Correct ${ETCD_MANIFEST} on ${name}. Keep no copy in that folder: the kubelet runs every file there`,
+    hint: `Its settings are in ${ETCD_MANIFEST} on ${name}. Keep no copy in that folder: the kubelet runs every file there`,
   }),
   correctDataDirectory: directory => ({
     hint: `Set the path of the volume etcd-data in ${ETCD_MANIFEST} back to ${directory}`,

@@ -26,6 +26,8 @@ const INSTEAD: Platform['instead'] = {
 
 /** The kubelet runs each member as a static pod, beside the API server that uses it. */
 export const kubeadm: Platform = {
+  starter: 'the kubelet',
+  bootUnit: 'kubelet',
   steps: 'kubeadm',
   procedures: procedureNames.filter((name: Procedure) => !(name in INSTEAD)),
   instead: INSTEAD,

@@ -1,13 +1,15 @@
 // Reads the state of etcd's static pod on a host.
+
 import { posix } from 'node:path';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import type { StartConditions } from '../../core/platform/settings.ts';
 import type { EtcdSettings, HostSettings, Launch } from '../../etcd/model/settings.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { ETCD_MANIFEST, READ_STATIC_POD } from '../../host/scripts/static-pod.ts';
 import { parseSections, processStartMs } from '../../host/sections.ts';
 import { assignments } from '../systemd/unit-syntax.ts';
-import { type Manifest, type Pod, parsePod, settingsOnHost } from './manifest.ts';
+import { type Manifest, type Pod, parsePod, settingsOnHost, whyMalformed } from './manifest.ts';
 
 export interface EtcdProcess {
   readonly pid: number;
@@ -107,7 +109,21 @@ export function hostSettingsOf(state: PodState): HostSettings {
     others: others.map(({ settings }) => settings),
     nextStart,
     afterReload: nextStart,
+    conditions: startConditionsOf(state),
     files: manifest ? [{ kind: 'unit', path: manifest.path }] : [],
     unreadable,
+  };
+}
+
+function startConditionsOf({ manifest, pod, running, hasKubelet }: PodState): StartConditions {
+  return {
+    pid: running?.pid ?? 0,
+    user: '',
+    group: '',
+    usesFilesAsTheyAre: true,
+    properties: pod?.properties ?? new Map(),
+    settingsFiles: manifest ? [manifest.path] : [],
+    defect: manifest && !pod ? whyMalformed(manifest) : undefined,
+    stoppedStarter: hasKubelet || !manifest ? undefined : 'kubelet',
   };
 }

@@ -2,10 +2,11 @@ import { onNode } from '../../core/manual-steps.ts';
 import type { ManualSteps } from '../manual-steps.ts';
 
 export const systemdSteps: ManualSteps = {
+  notConfigured: 'no unit runs etcd',
   stop: node => onNode(node, 'systemctl disable --now etcd'),
   restoreUnit: () => ({ hint: 'Put etcd.service back, as it is on the other members' }),
   correctOptions: node => ({
-    hint: `Correct its settings. To see where they are: ${onNode(node, 'systemctl cat etcd')}`,
+    hint: `To see where its settings are: ${onNode(node, 'systemctl cat etcd')}`,
   }),
   correctDataDirectory: directory => ({ hint: `Set its data directory back to ${directory}` }),
   join: node => ({

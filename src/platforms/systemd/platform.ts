@@ -12,6 +12,8 @@ const UNAVAILABLE: readonly Procedure[] = ['replace-online-member', 'update-api-
 /** The unit `etcd` runs each member, with nothing above systemd. */
 export const systemd: Platform = {
   ...etcdAsUnit,
+  starter: 'systemd',
+  bootUnit: 'etcd',
   steps: 'systemd',
   procedures: procedureNames.filter(name => !UNAVAILABLE.includes(name)),
   traits: {

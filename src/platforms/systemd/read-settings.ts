@@ -10,6 +10,7 @@ import {
 import { readCommand } from '../../host/read-command.ts';
 import { READ_SETTINGS } from '../../host/scripts/read-settings.ts';
 import { parseSections, type Section } from '../../host/sections.ts';
+import { startConditionsIn } from './start-conditions.ts';
 import { assignments, launchOf, loadedService, orderDropIns, specifiersOf, writtenService } from './unit-syntax.ts';
 
 const TIMEOUT_MS = 10_000;
@@ -65,6 +66,7 @@ export function parseSettings(output: string, unit = 'etcd', isStartedByUnit = t
     unit: { load, state: property('ActiveState') ?? 'unknown', file: unitFiles[0]?.[0] },
     running: own && resolve(withFiles(own.launch, written)),
     others: processes.filter(other => other !== own).map(({ launch }) => resolve(launch)),
+    conditions: startConditionsIn(sections, Number(own?.pid ?? 0), afterReload ?? nextStart),
     machineId,
     containerLauncher: text('container'),
     nextStart,

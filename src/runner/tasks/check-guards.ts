@@ -127,7 +127,8 @@ async function assessRisks(risks: readonly Risk[], attempt: AttemptContext): Pro
     });
     const hasSkippedChanges = (host: string): boolean => runState.assumedAt.some(({ on }) => on === host);
     const { evidence, restoredClusters } = runState;
-    const context = { probe, evidence, nowMs: clock.now(), hasSkippedChanges, restoredClusters };
+    const isReboot = attempt.task.module.name === 'reboot';
+    const context = { probe, evidence, isReboot, nowMs: clock.now(), hasSkippedChanges, restoredClusters };
     const verdict = affectsCluster(risk)
       ? await judgeAndRecord(risk, context, runState)
       : (await guard.judge(risk, context)).verdict;

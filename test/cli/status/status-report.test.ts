@@ -26,8 +26,9 @@ test('the impact first, and the command to type next at the very end', () => {
     'node002  voter  healthy              0  10cee25dc156ff4a  https://10.141.0.2:2380',
     'node003  voter  unhealthy            -  bd786940e5446229  https://10.141.0.3:2380',
     '3 voters (2 healthy), 0 learners; quorum 2; fault tolerance 0',
-    'error: etcd on node003 is stopped (signal 9); its data are there, and nothing prevents it from starting',
+    'error: etcd on node003 is stopped (signal 9); its data are there, and no obstacle to a start was found',
     'not fully checked (data): only the healthy voters were compared',
+    'not fully checked (links, clients): no connection to node003 was proven',
     'type next: quorate run start-member -e node=node003',
     '',
   ]);
@@ -58,7 +59,7 @@ test('nodes that never ran etcd have lost nothing', () => {
 
 test('where all is well it says so, and what it has checked', () => {
   expect(renderStatus(reportOn(healthySite(3)))).toMatch(
-    /\nall is well: 3 healthy voters, of which 1 may fail\nchecked: members, alarms, other-clusters, identity, .*backups, runs\nnothing to do\n$/,
+    /\nall is well: 3 healthy voters, of which 1 may fail\nchecked: members, restart, settings, alarms, other-clusters, identity, .*backups, runs\nnothing to do\n$/,
   );
 });
 
@@ -144,7 +145,7 @@ test.each([[['node003']], [['node002', 'node003']]])('while %j are off, the last
   });
   const lines = renderStatus(reportOn(site)).trimEnd().split('\n');
   expect(lines).toContainEqual(expect.stringMatching(/^Only if .* never comes? back:$/));
-  expect(lines.at(-1)).toMatch(/^do next: .* off\. Switch (it|them) on$/);
+  expect(lines.at(-1)).toBe(`do next: switch ${names.join(', ')} on`);
 });
 
 test('the command for another cluster has the inventory and the login', () => {

@@ -71,7 +71,8 @@ async function judge({ risk, phases, others, evidence = [], assumed = [], check 
     params: {},
     hosts: {
       headnode: { answers: NAMES },
-      node001: { answers },
+      // comes-back.test.ts is about the settings of members.
+      node001: { answers: { ...answers, ...withoutEtcd.answers } },
       node002: withoutEtcd,
       node003: withoutEtcd,
       ...others,

@@ -62,14 +62,6 @@ test.each<[string, Risk, ScriptedHost, string]>([
   ]);
 });
 
-test('a running member is not restarted with a setting that is both a flag and a variable', async () => {
-  const etcd = { flags: [ALL, '--name=three', '--data-dir=/data'], variables: ['ETCD_NAME='] };
-  expect(await refusalsOn(restart, host(etcd))).toMatchObject([
-    { name: 'cannot-start', reason: expect.stringContaining('both --name and ETCD_NAME are set') },
-  ]);
-  expect(await refusalsOn(start, host({ ...etcd, state: 'inactive' }))).toEqual([]);
-});
-
 test.each<[string, Risk, ScriptedHost, ScriptedHost?]>([
   ['the setting is false', start, inDropIn('false')],
   ['a stop', { ...restart, effect: 'stop' }, inUnit],

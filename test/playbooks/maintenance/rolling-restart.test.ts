@@ -77,7 +77,7 @@ test('the run stops at the first member that does not come back', async () => {
   cluster.machine('node002').isFull = true;
   const watched = watch(cluster);
   expect(said(await runOn(cluster, 'rolling-restart', { reboot: true }, watched))).toContain(
-    'node002 runs, but is not healthy after 120 s: no space left on device',
+    'node002 cannot become healthy: no space left on device',
   );
   expect(watched).toMatchObject({ starts: [], fewestVoters: 2 });
 });

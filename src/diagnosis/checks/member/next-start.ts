@@ -1,0 +1,121 @@
+// Whether each member would come back from a restart or a reboot.
+
+import { onNode, shellCommand } from '../../../core/manual-steps.ts';
+import { certainSettings, type StartObstacle } from '../../../etcd/model/restart/obstacles.ts';
+import { platformOf } from '../../../platforms/registry.ts';
+import { etcdCommands, manualSteps, runCommand } from '../../commands.ts';
+import type { Finding, FindingKind } from '../../finding.ts';
+import { OWN_SETTING } from '../../node-report.ts';
+import type { PlacedMember } from '../../situation.ts';
+import { sentence } from '../../words.ts';
+import { certificateObstacles } from '../certificates.ts';
+import { about, type Check, type Evidence, type ExaminedNode, examinedMembers, unexamined } from '../check.ts';
+
+const KIND_OF_OBSTACLE = {
+  data: 'data-deleted',
+  settings: 'option-wrong',
+  file: 'cannot-start',
+  limit: 'cannot-start',
+  starter: 'need-failed',
+  version: 'version-refused',
+} as const satisfies Record<StartObstacle['kind'], FindingKind>;
+
+/** For members that are down, the check `members` reports the same obstacles as the cause. */
+export const checkRestart: Check = evidence => {
+  const members = examinedMembers(evidence).filter(({ member }) => member.role === 'voter');
+  const serving = members.filter(({ member }) => member.health === 'healthy');
+  const unproven = members.filter(({ node }) => !node.nextStart).map(({ node }) => node.name);
+  const gaps =
+    unproven.length > 0
+      ? [`the files on ${unproven.toSorted().join(', ')} could not be inspected, which needs root`]
+      : [];
+  return {
+    findings: serving.flatMap(({ member, node }) =>
+      [...startFindings(node, evidence), ...bootFindings(node, evidence)].map(one => ({ ...one, ...about(member) })),
+    ),
+    remarks: serving.flatMap(({ member, node }) => changesAtRestart(member, node)),
+    gaps: [...unexamined(evidence), ...gaps],
+    proof: 'nothing in the files, settings and limits of a serving voter would keep it from starting again',
+  };
+};
+
+export function startFindings(node: ExaminedNode, evidence: Evidence): readonly Finding[] {
+  const { name, report, nextStart } = node;
+  const { site, overlay } = evidence;
+  const state = report.unit.state === 'active' ? 'would not start again' : "can't start";
+  const obstacles = nextStart?.obstacles.filter(one => !isReportedElsewhere(one, node, evidence)) ?? [];
+  return obstacles.map(({ kind, why, fix, command }) => {
+    const hints = [sentence(fix)];
+    if (kind === 'settings') hints.push(manualSteps(site, overlay).correctOptions(node).hint ?? '');
+    if (kind === 'limit') hints.push(`To see where it is set: ${onNode(node, etcdCommands(site).settings)}`);
+    const saveData = `Don't stop it. Save its data: ${runCommand(site, 'snapshot')}. Then restore the cluster from that snapshot`;
+    return {
+      kind: KIND_OF_OBSTACLE[kind],
+      text: `etcd on ${name} ${kind === 'version' ? 'must not be started' : state}, because ${why}`,
+      command: command && onNode(node, command),
+      hint: kind === 'data' ? saveData : hints.join('. '),
+    };
+  });
+}
+
+/** A read-only disk and a missing certificate have findings with better remedies. A node without data is set up anew. */
+function isReportedElsewhere({ path }: StartObstacle, node: ExaminedNode, evidence: Evidence): boolean {
+  const { data, host } = node.report;
+  if (path === undefined || path === host?.nextStart?.program) return false;
+  if (path.startsWith(data.directory)) return !data.writable;
+  return !data.owner || certificateObstacles(node, evidence).length > 0;
+}
+
+function bootFindings(node: ExaminedNode, { site }: Evidence): readonly Finding[] {
+  const { name, report } = node;
+  const { unit, data, disk } = report;
+  const { bootUnit } = platformOf(site.cluster);
+  const found: Finding[] = [];
+  if (bootUnit !== undefined && (unit.atBoot === 'disabled' || unit.atBoot === 'enabled-runtime'))
+    found.push({
+      kind: 'not-enabled',
+      text: `etcd on ${name} would not start after a reboot, because the unit ${bootUnit} is not enabled`,
+      command: onNode(node, shellCommand(['systemctl', 'enable', bootUnit])),
+    });
+  if (data.unmounted !== undefined)
+    found.push({
+      kind: 'data-not-durable',
+      text: `etcd on ${name} would not find its present data after a reboot: /etc/fstab has ${data.unmounted}, which is not mounted now`,
+      hint: 'Remove that entry, or stop etcd and move its data to that file system. Do not mount it while etcd runs',
+    });
+  else if (bootUnit !== undefined && disk.type === 'tmpfs')
+    found.push({
+      kind: 'data-not-durable',
+      text: `etcd on ${name} would lose its data in a reboot, because ${disk.mountPoint} is a file system in memory`,
+      hint: 'Stop etcd and move its data to a disk, on one member at a time',
+    });
+  return found;
+}
+
+function changesAtRestart({ status }: PlacedMember, node: ExaminedNode): readonly string[] {
+  const { name, installedVersion = status?.version } = node;
+  const update =
+    installedVersion === status?.version ? [] : [`version ${installedVersion} instead of ${status?.version}`];
+  const changes = [...update, ...pendingSettings(node)];
+  if (changes.length === 0 || node.nextStart?.obstacles.length) return [];
+  return [`at its next start, etcd on ${name} gets ${changes.join(', ')}`];
+}
+
+/** Describes the settings on disk that the running process does not have yet. */
+export function pendingSettings({ report: { host }, nextStart }: ExaminedNode): readonly string[] {
+  const written = host && nextStart && certainSettings(host, nextStart.facts);
+  if (!written || !host.running) return [];
+  const { values } = host.running;
+  const names = [...new Set([...values.keys(), ...written.values.keys()])].filter(name => !OWN_SETTING.test(name));
+  const flags = names
+    .filter(name => values.get(name)?.value !== written.values.get(name)?.value)
+    .map(name => (written.values.has(name) ? `--${name}=${written.values.get(name)?.value}` : `no --${name}`));
+  // etcd reads these only at its start, unlike its certificates.
+  const readOnce = [
+    written.values.get('config-file')?.value,
+    written.serverCertificate.authority,
+    written.peerCertificate.authority,
+  ];
+  const files = new Set(nextStart.facts.changed.filter(path => readOnce.includes(path)));
+  return [...flags, ...[...files].map(path => `the changed ${path}`)];
+}

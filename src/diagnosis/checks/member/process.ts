@@ -1,0 +1,48 @@
+// Faults that only the present process of a member has.
+
+import { onNode } from '../../../core/manual-steps.ts';
+import { RESERVED_FILES } from '../../../etcd/model/restart/obstacles.ts';
+import { etcdCommands, type SiteInputs } from '../../commands.ts';
+import type { Finding } from '../../finding.ts';
+import { explainPath, type PathFault } from '../../paths/explain.ts';
+import { isBroken } from '../../paths/follow.ts';
+import type { PlacedMember } from '../../situation.ts';
+import { certificateObstacles } from '../certificates.ts';
+import type { Evidence, ExaminedNode } from '../check.ts';
+import { pendingSettings } from './next-start.ts';
+
+/** Set if the repair has been made on disk, and only the process still has the old settings. */
+export function pendingRestart(member: PlacedMember, node: ExaminedNode, evidence: Evidence): Finding | undefined {
+  const { cluster, paths = [], site } = evidence;
+  const pending = pendingSettings(node);
+  if (pending.length === 0 || node.nextStart?.obstacles.length || certificateObstacles(node, evidence).length > 0)
+    return undefined;
+  const broken = paths.filter(path => path.memberId === member.id && isBroken(path) && path.end !== 'answer');
+  const layers = broken.map(path => explainPath(path, node, evidence).layer);
+  const isHealthy = member.health === 'healthy';
+  const mayHelp = layers.length > 0 ? !layers.some(isOutsideEtcd) : cluster.linearizable && !isHealthy;
+  if (!mayHelp) return undefined;
+  return {
+    kind: 'restart-pending',
+    text: `etcd on ${node.name} still runs with its former settings; a restart gives it ${pending.slice(0, 4).join(', ')}`,
+    command: isHealthy && cluster.linearizable ? { playbook: 'rolling-restart' } : restartCommand(node, site),
+  };
+}
+
+const isOutsideEtcd = (layer: PathFault['layer']): boolean => layer === 'connection' || layer === 'name';
+
+export function restartCommand(node: ExaminedNode, site: SiteInputs): string {
+  const { restart } = etcdCommands(site);
+  return onNode(node, node.report.unit.needsReload ? `systemctl daemon-reload; ${restart}` : restart);
+}
+
+/** Set if the process accepts no more clients. */
+export function outOfFiles(node: ExaminedNode): Finding | undefined {
+  const { openFiles = 0, openFilesLimit = Number.NaN } = node.nextStart?.facts ?? {};
+  if (!(openFiles >= openFilesLimit - RESERVED_FILES)) return undefined;
+  return {
+    kind: 'limit-reached',
+    text: `etcd on ${node.name} is out of file descriptors: ${openFiles} are open, its limit is ${openFilesLimit}, and it reserves ${RESERVED_FILES}`,
+    hint: `Raise the limit (LimitNOFILE) and restart etcd, or stop the client that holds the connections: ${onNode(node, 'ss -tnp')}`,
+  };
+}

@@ -1,0 +1,25 @@
+// The lines of the logs that say why a member does not take part.
+
+import type { PlacedMember } from '../../situation.ts';
+import { type Evidence, type ExaminedNode, examinedMembers } from '../check.ts';
+
+const MOST_QUOTES = 3;
+
+/** Returns the recent complaints of a member, one for each message. */
+export function quotesFrom(
+  { name, report }: ExaminedNode,
+  isWanted: (line: string) => boolean = () => true,
+): readonly string[] {
+  const byMessage = Map.groupBy(report.complaints.filter(isWanted), line => line.replace(/[\da-f]{8,}|\d+/g, ''));
+  return [...byMessage.values()].slice(0, MOST_QUOTES).map(([line]) => `${name} logs: ${line}`);
+}
+
+/** Returns the member's own complaints, and the latest of each peer about it. */
+export function quotesAbout(member: PlacedMember, node: ExaminedNode, evidence: Evidence): readonly string[] {
+  const marks = [member.id, ...node.report.addresses];
+  const isAboutIt = (line: string): boolean => line.split(/[^\w.]+/).some(word => word !== '' && marks.includes(word));
+  const peers = examinedMembers(evidence)
+    .filter(other => other.node !== node)
+    .slice(0, 2);
+  return [...quotesFrom(node), ...peers.flatMap(peer => quotesFrom(peer.node, isAboutIt).slice(0, 1))];
+}

@@ -1,0 +1,75 @@
+// Why a member does not take part although its etcd runs.
+
+import { onNode } from '../../../core/manual-steps.ts';
+import { platformOf } from '../../../platforms/registry.ts';
+import { etcdCommands } from '../../commands.ts';
+import type { Finding } from '../../finding.ts';
+import { endsOf, faultsOf } from '../../paths/faults.ts';
+import type { PlacedMember } from '../../situation.ts';
+import type { Evidence, ExaminedNode } from '../check.ts';
+import { differencesOf } from '../compare.ts';
+import { whyUnreachable } from '../network/clients.ts';
+import { cutFromLeader } from '../network/links.ts';
+import { wrongPeerUrl } from '../peer-url.ts';
+import { MANY_FAILURES } from '../threats.ts';
+import { restartCommand } from './process.ts';
+import { quotesAbout, quotesFrom } from './quotes.ts';
+
+/** How long a start may take before etcd that does not answer counts as hanging. */
+const STARTING_MS = 30_000;
+
+/** For a member on whose node nothing is wrong. */
+export function whySilent(member: PlacedMember, node: ExaminedNode, evidence: Evidence): readonly Finding[] {
+  const { name, report } = node;
+  const { unit, clockMs, recentFailures } = report;
+  const { cluster, site } = evidence;
+  const cause = wrongPeerUrl(member, node) ?? cutFromLeader(member, evidence);
+  if (cause) return [cause];
+  // The checks of the paths report these, and a restart would not help.
+  const isCutOff = faultsOf('peer', evidence).some(({ path }) => endsOf(path, evidence).includes(name));
+  if (isCutOff || whyUnreachable(member, evidence)) return [];
+  const isStarting = clockMs - unit.sinceMs < STARTING_MS;
+  // Started again and again, it always seems to have just started.
+  if (isStarting && recentFailures > MANY_FAILURES && cluster.linearizable) return [crashes(node, evidence)];
+  // Until it has found a leader once, it answers nobody.
+  if (!cluster.linearizable && (isStarting || unit.state !== 'active' || evidence.cannotAsk)) return [];
+  if (isStarting)
+    return [{ kind: 'etcd-starting', text: `etcd on ${name} has just started`, hint: 'Wait until it answers' }];
+
+  const lines = [...quotesAbout(member, node, evidence), ...differencesOf(node, evidence)];
+  const isSuspended = node.nextStart?.facts.isSuspended === true;
+  const answersPeers = evidence.paths?.some(
+    path => path.user === 'peer' && path.memberId === member.id && path.end === 'open',
+  );
+  if (!isSuspended && (unit.state === 'activating' || (answersPeers && report.complaints.length > 0)))
+    return [
+      {
+        kind: 'etcd-stalled',
+        text: `etcd on ${name} runs, but does not take part in the cluster`,
+        evidence: lines,
+        hint: `A restart alone is unlikely to help. Remove the cause that its log shows: ${onNode(node, etcdCommands(site).log)}. Then: ${restartCommand(node, site)}`,
+      },
+    ];
+  // start-member restarts only what the others list as unhealthy.
+  const command = evidence.isPresumed ? restartCommand(node, site) : undefined;
+  const text = `etcd on ${name} runs, but does not answer${isSuspended ? ': a signal has suspended its process' : ''}`;
+  return [{ kind: 'etcd-hangs', text, evidence: lines, command }];
+}
+
+/** A failure that no check explains: the log and the comparison with the other members lead a person to it. */
+export function crashes(node: ExaminedNode, evidence: Evidence): Finding {
+  const { name, report } = node;
+  const { site } = evidence;
+  const { recentFailures, lastFailure, lastWords, unit } = report;
+  const how = recentFailures > 1 ? 'keeps failing' : 'failed at its last start';
+  const own = unit.hasProcess ? lastFailure : (lastWords ?? lastFailure);
+  const reported = unit.starterSays && `${platformOf(site.cluster).starter} reports ${unit.starterSays}`;
+  const words = reported ?? own ?? 'its log does not say why';
+  const ended = unit.lastExit === undefined ? [] : [`the process on ${name} ended: ${unit.lastExit}`];
+  return {
+    kind: 'etcd-crashes',
+    text: `etcd on ${name} ${how}: ${words}`,
+    evidence: [...ended, ...quotesFrom(node, line => line !== words).slice(0, 2), ...differencesOf(node, evidence)],
+    hint: `Remove the cause, then start it. Its log has more: ${onNode(node, etcdCommands(site).log)}`,
+  };
+}

@@ -1,0 +1,110 @@
+// Whether clients on other hosts reach the members.
+
+import { onNode } from '../../../core/manual-steps.ts';
+import { votersOf } from '../../../etcd/model/cluster.ts';
+import { certificateFault } from '../../certificate.ts';
+import { etcdCommands } from '../../commands.ts';
+import type { Finding } from '../../finding.ts';
+import { NETWORK_RULES } from '../../paths/explain.ts';
+import { endsOf, faultsOf, pathEvidence, pathGaps, targetOfPath } from '../../paths/faults.ts';
+import { isBroken, type Path } from '../../paths/follow.ts';
+import type { PlacedMember } from '../../situation.ts';
+import { about, type Check, type Evidence, isExamined, labelOf, nodeOfMember } from '../check.ts';
+import { differencesOf } from '../compare.ts';
+
+const clientPaths = ({ paths = [] }: Evidence): readonly Path[] => paths.filter(({ user }) => user !== 'peer');
+
+const isReached = (memberId: string | undefined, evidence: Evidence): boolean =>
+  clientPaths(evidence).some(path => path.memberId === memberId && path.end === 'open');
+
+export const checkClients: Check = evidence => {
+  const voters = votersOf(evidence.cluster.members);
+  const unproven = voters.filter(({ id }) => !isReached(id, evidence));
+  return {
+    findings: [...voters.flatMap(member => whyUnreachable(member, evidence) ?? []), ...aboutApiServers(evidence)],
+    gaps: pathGaps('client', unproven, evidence),
+    proof:
+      voters.length > 1
+        ? 'every voter answers at its client URL, from another host'
+        : 'the voter answers at its client URL',
+  };
+};
+
+export function whyUnreachable(member: PlacedMember, evidence: Evidence): Finding | undefined {
+  const node = nodeOfMember(evidence, member);
+  if (!isExamined(node)) return undefined;
+  const other = evidence.cluster.members.find(({ id }) => id !== member.id && id === member.status?.memberId);
+  if (other)
+    return {
+      kind: 'clients-blocked',
+      ...about(member),
+      text: `etcd on ${node.name} advertises ${member.clientUrls.join(', ')} to clients, but ${labelOf(other)} answers there`,
+      hint: `Set its --advertise-client-urls to its own address. To see the settings: ${onNode(node, etcdCommands(evidence.site).settings)}`,
+    };
+  const fault = faultsOf('client', evidence).find(({ path }) => path.memberId === member.id);
+  if (!fault || (member.health === 'healthy' && isReached(member.id, evidence))) return undefined;
+  const { path, layer, why, hint } = fault;
+  // The peers of one of the two hosts have the same trouble, which is reported there.
+  const hosts = faultsOf('peer', evidence)
+    .filter(peer => peer.layer === layer)
+    .map(peer => endsOf(peer.path, evidence));
+  if (hosts.some(ends => ends.includes(node.name) && ends.includes(path.from)) || hasWrongCertificate(path, evidence))
+    return undefined;
+  return {
+    kind: 'clients-blocked',
+    ...about(member),
+    text: `clients on other hosts can't reach etcd on ${node.name}: ${why}`,
+    evidence: [...pathEvidence([fault], evidence), ...differencesOf(node, evidence)],
+    hint: layer === 'connection' ? `${hint}. To see the rules: ${onNode(node, NETWORK_RULES)}` : hint,
+  };
+}
+
+/** The check of certificates reports these. */
+function hasWrongCertificate({ from, files }: Path, { clientCertificates = [], nowMs }: Evidence): boolean {
+  return clientCertificates.some(
+    ({ node, certificate }) =>
+      node === from && certificate.file === files?.cert && certificateFault(certificate, [], nowMs),
+  );
+}
+
+/** The hosts whose API server reaches none of its etcd servers. */
+export function cutOffApiServers(evidence: Evidence): readonly string[] {
+  const byHost = Map.groupBy(
+    clientPaths(evidence).filter(({ user }) => user === 'api-server'),
+    ({ from }) => from,
+  );
+  return [...byHost].filter(([, paths]) => paths.every(isBroken)).map(([host]) => host);
+}
+
+function aboutApiServers(evidence: Evidence): readonly Finding[] {
+  const urls = votersOf(evidence.cluster.members).flatMap(({ clientUrls }) => clientUrls);
+  return cutOffApiServers(evidence).flatMap((host): readonly Finding[] => {
+    const faults = faultsOf('api-server', evidence).filter(({ path }) => path.from === host);
+    const [first] = faults;
+    if (!first || hasWrongCertificate(first.path, evidence)) return [];
+    const target = targetOfPath(first.path, evidence);
+    if (target && whyUnreachable(target.member, evidence)) return [];
+    const rules = [...new Set(endsOf(first.path, evidence))].map(name => onNode({ name }, NETWORK_RULES));
+    const more =
+      first.layer === 'connection'
+        ? `To see the rules: ${rules.join('; ')}`
+        : `The API server has its URLs in --etcd-servers; the members are at ${urls.join(',')}`;
+    return [
+      {
+        kind: 'api-server-cut-off',
+        node: host,
+        text: `the API server on ${host} reaches none of its etcd servers: ${first.why}`,
+        evidence: pathEvidence(faults, evidence),
+        hint: `${first.hint}. ${more}`,
+      },
+    ];
+  });
+}
+
+/** Says who is locked out if the members have a quorum, but all paths of clients, or all those of API servers, are broken. */
+export function whoIsLockedOut(paths: readonly Path[]): string | undefined {
+  const areBroken = (some: readonly Path[]): boolean =>
+    some.length > 0 && some.every(path => isBroken(path) && path.end !== 'answer');
+  if (areBroken(paths.filter(({ user }) => user !== 'peer'))) return 'clients';
+  return areBroken(paths.filter(({ user }) => user === 'api-server')) ? 'the API servers' : undefined;
+}

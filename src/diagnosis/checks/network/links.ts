@@ -1,0 +1,103 @@
+// The connections between the members: new ones as quorate has tried them, and existing ones as the metrics report them.
+
+import { onNode } from '../../../core/manual-steps.ts';
+import { etcdCommands } from '../../commands.ts';
+import type { Finding } from '../../finding.ts';
+import { NETWORK_RULES, type PathFault } from '../../paths/explain.ts';
+import { commonEnd, endsOf, faultsOf, pathEvidence, pathGaps } from '../../paths/faults.ts';
+import type { PlacedMember } from '../../situation.ts';
+import { about, type Check, type Evidence, examinedMembers, isExamined, labelOf, nodeOfMember } from '../check.ts';
+import { differencesOf } from '../compare.ts';
+import { quotesFrom } from '../member/quotes.ts';
+
+/** After a start, connections take a moment, and the peers may not have noticed yet that the old ones are gone. */
+const CONNECTING_MS = 10_000;
+
+/** True if either says that it has no connection with the other. */
+export function isLinkDown({ metrics }: Pick<Evidence, 'metrics'>, a: PlacedMember, b: PlacedMember): boolean {
+  return metrics?.get(a.id)?.links.get(b.id) === false || metrics?.get(b.id)?.links.get(a.id) === false;
+}
+
+function isSettled(member: PlacedMember, evidence: Evidence): boolean {
+  const report = nodeOfMember(evidence, member)?.report;
+  return member.status !== undefined && (!report || report.clockMs - report.unit.sinceMs > CONNECTING_MS);
+}
+
+/** Set if a member has lost the leader but not all other members, so that another leader would bring it back. */
+export function cutFromLeader(member: PlacedMember, evidence: Evidence): Finding | undefined {
+  const peers = evidence.cluster.members.filter(other => other !== member && isSettled(other, evidence));
+  const lost = peers.filter(peer => isLinkDown(evidence, member, peer));
+  const leader = lost.find(({ id }) => id === evidence.cluster.leaderId);
+  if (!leader || !isSettled(member, evidence) || lost.length === peers.length) return undefined;
+  return {
+    kind: 'cut-from-leader',
+    text: `etcd on ${labelOf(member)} serves no client, because it can't reach the leader, ${labelOf(leader)}`,
+    hint: 'Repair the network between them',
+  };
+}
+
+export const checkLinks: Check = evidence => {
+  const { cluster, paths = [] } = evidence;
+  const faults = faultsOf('peer', evidence);
+  const groups = Map.groupBy(faults, fault => `${fault.layer} ${commonEnd(fault, faults, evidence)}`);
+  const findings = [...groups.values()].flatMap(group => aboutPeers(group, faults, evidence));
+  const isReached = ({ id }: PlacedMember): boolean =>
+    paths.filter(({ user, memberId, end }) => user === 'peer' && memberId === id && end === 'open').length > 0;
+  const unproven = cluster.members.length > 1 ? cluster.members.filter(member => !isReached(member)) : [];
+  return {
+    findings: findings.length > 0 ? findings : lostLinks(evidence),
+    gaps: pathGaps('peer', unproven, evidence),
+    proof: 'every member can connect to every other',
+  };
+};
+
+function aboutPeers(group: readonly PathFault[], all: readonly PathFault[], evidence: Evidence): readonly Finding[] {
+  const [first] = group;
+  if (!first) return [];
+  const hosts = [...new Set(group.flatMap(({ path }) => endsOf(path, evidence)))].toSorted();
+  const members = examinedMembers(evidence).filter(({ node }) => hosts.includes(node.name));
+  const odd = members.find(({ node }) => node.name === commonEnd(first, all, evidence));
+  const { layer, why, hint } = group.find(({ path }) => path.memberId === odd?.member.id) ?? first;
+  const lines = pathEvidence(group, evidence);
+  const suspects = odd ? [odd] : members;
+  const rules = suspects.map(({ node }) => onNode(node, NETWORK_RULES)).join('; ');
+  const advice = layer === 'connection' ? `${hint}. To see the rules: ${rules}` : hint;
+  if (!odd)
+    return [
+      {
+        kind: 'link-down',
+        text: `${hosts.join(' and ')} can't reach each other: ${why}`,
+        evidence: lines,
+        hint: advice,
+      },
+    ];
+  const { member, node } = odd;
+  const text = `connections between ${node.name} and ${hosts.filter(host => host !== node.name).join(', ')} fail: ${why}`;
+  if (layer === 'connection') return [{ kind: 'port-blocked', ...about(member), text, evidence: lines, hint: advice }];
+  return [
+    { kind: 'path-broken', ...about(member), text, evidence: [...lines, ...differencesOf(node, evidence)], hint },
+  ];
+}
+
+/** The links between serving members that etcd reports as down, although no path is seen to be broken. */
+function lostLinks(evidence: Evidence): readonly Finding[] {
+  const running = evidence.cluster.members.filter(
+    member => isSettled(member, evidence) && (member.health === 'healthy' || cutFromLeader(member, evidence)),
+  );
+  const pairs = running.flatMap((a, i) =>
+    running
+      .slice(i + 1)
+      .filter(b => isLinkDown(evidence, a, b))
+      .map(b => [a, b]),
+  );
+  return pairs.map(pair => {
+    const nodes = pair.map(member => nodeOfMember(evidence, member)).filter(isExamined);
+    const logs = nodes.map(node => onNode(node, etcdCommands(evidence.site).log));
+    return {
+      kind: 'link-down',
+      text: `${pair.map(labelOf).toSorted().join(' and ')} can't reach each other, according to their metrics`,
+      evidence: nodes.flatMap(node => [...quotesFrom(node), ...differencesOf(node, evidence)]),
+      hint: `The cause was not found. A proxy in etcd's environment or lost packets are guesses, which their logs would confirm: ${logs.join('; ')}`,
+    };
+  });
+}

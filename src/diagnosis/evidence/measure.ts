@@ -1,0 +1,93 @@
+// The measurements that need both the list of members and the examination of their nodes. They all run at once.
+
+import type { Probe } from '../../core/host.ts';
+import { otherHost } from '../../etcd/client/client.ts';
+import { attempt } from '../../etcd/client/reads.ts';
+import { readNextStart } from '../../etcd/client/restart/next-start.ts';
+import { readInstalledVersion, versionObstacles } from '../../etcd/client/restart/version-change.ts';
+import { databaseIn } from '../../etcd/client/stored-database.ts';
+import { valueIfRead } from '../../etcd/model/answer.ts';
+import { readDatabase } from '../../etcd/model/database/database.ts';
+import { findDamage } from '../../etcd/model/restart/wal-damage.ts';
+import { readBytes, readerOn } from '../../host/read-bytes.ts';
+import { authorityPlaces } from '../../platforms/pki/authority.ts';
+import { listCertificates } from '../../platforms/pki/holders.ts';
+import { recordOf } from '../../platforms/pki/rotation.ts';
+import type { NodeReport } from '../node-report.ts';
+import type { Path } from '../paths/follow.ts';
+import { readApiServerPaths, readMemberPaths } from '../paths/read-paths.ts';
+import type { NodeState, PlacedCluster, PlacedMember, Situation } from '../situation.ts';
+import type { PlacedApiServer } from './clients.ts';
+import { inBackground, orNothing } from './or-nothing.ts';
+/** Follows the paths between the members, and from their clients. */
+export async function readPaths(
+  probe: Probe,
+  cluster: PlacedCluster,
+  nodes: readonly NodeState[],
+  apiServers: Promise<readonly PlacedApiServer[]>,
+): Promise<readonly Path[]> {
+  const silent = nodes.filter(({ report }) => !report?.unit.hasProcess).map(({ name }) => name);
+  const ofMembers = inBackground(readMemberPaths(probe, cluster, nodes));
+  const servers = cluster.linearizable ? await apiServers : [];
+  const ofServers = servers.map(({ host, server }) => readApiServerPaths(host, server, cluster, silent));
+  return (await Promise.all([ofMembers, ...ofServers])).flat();
+}
+
+/** Adds whether the etcd of a node would start, and with which version. */
+export async function withNextStart(
+  probe: Probe,
+  node: NodeState,
+  members: readonly PlacedMember[],
+): Promise<NodeState> {
+  const { name, report } = node;
+  if (!report?.host) return node;
+  const { host } = report;
+  const there = otherHost(probe, name);
+  const [answer, damage] = await Promise.all([
+    attempt(() => readNextStart(there, host)),
+    orNothing(() => readDamage(there, report)),
+  ]);
+  const nextStart = valueIfRead(answer);
+  const installed = nextStart?.facts.hasOtherProgram ? await readInstalledVersion(there, host) : undefined;
+  if (!nextStart || installed === undefined) return { ...node, nextStart, damage };
+  const running = members.find(member => member.node === name)?.status?.version;
+  const ofVersion = await orNothing(() =>
+    versionObstacles(there, host, { installed, running, readMembers: async () => members }),
+  );
+  const obstacles = [...(ofVersion ?? []), ...nextStart.obstacles];
+  return { ...node, nextStart: { ...nextStart, obstacles }, installedVersion: installed, damage };
+}
+
+/** etcd has many messages for damaged data, so the files themselves are verified if it has failed with an unknown one. */
+async function readDamage(
+  host: Probe,
+  { data, unit, signs, recentFailures, failedMs }: NodeReport,
+): Promise<string | undefined> {
+  const { segment } = data;
+  const hasFailed = failedMs !== undefined || (recentFailures > 0 && unit.state !== 'active');
+  if (segment === undefined || !hasFailed || signs.has('corrupt')) return undefined;
+  const offset = await findDamage((position, length) => readBytes(host, segment, position, length));
+  if (offset !== undefined) return `the record at byte ${offset} of ${segment} is invalid`;
+  if (!signs.has('crash') || unit.hasProcess || data.writtenMs === 0) return undefined;
+  const database = databaseIn(data.directory);
+  try {
+    await readDatabase(readerOn(host, database));
+    return undefined;
+  } catch (error) {
+    if (error instanceof RangeError) return `etcd crashes, and ${database} cannot be read: ${error.message}`;
+    throw error;
+  }
+}
+
+/** Looks for the record that `rotate-authority` keeps beside the authority's key until it has finished. */
+export async function findRotation(probe: Probe, nodes: readonly NodeState[]): Promise<Situation['rotation']> {
+  const authority = nodes.map(({ report }) => report?.certificate?.authorityFile).find(Boolean);
+  if (authority === undefined) return undefined;
+  const { hosts, keys } = authorityPlaces(probe, authority);
+  const answering = hosts.filter(host => !nodes.some(({ name, report }) => name === host && !report));
+  const records = answering.map(async host => {
+    const found = await orNothing(() => listCertificates(otherHost(probe, host), keys.map(recordOf)));
+    return (found ?? []).filter(({ certificates }) => certificates.length === 2).map(({ path }) => ({ host, path }));
+  });
+  return (await Promise.all(records)).flat()[0];
+}

@@ -1,0 +1,120 @@
+// Names the first layer of a path that fails, and the side on which it does.
+
+import { onNode, shellCommand } from '../../core/manual-steps.ts';
+import type { Evidence, ExaminedNode } from '../checks/check.ts';
+import { etcdCommands } from '../commands.ts';
+import type { Path, PathEnd } from './follow.ts';
+import { listensAt } from './listeners.ts';
+export interface PathFault {
+  readonly path: Path;
+  readonly layer: PathEnd | 'address' | 'listener';
+  /** The host on which the cause lies, if this path alone shows that. */
+  readonly side?: string | undefined;
+  /** A clause that can follow a colon. */
+  readonly why: string;
+  readonly hint: string;
+}
+
+export const NETWORK_RULES = 'nft list ruleset || iptables -S; ip rule; ip route';
+
+/** `target` is undefined if the URL is not that of an examined member. */
+export function explainPath(path: Path, target: ExaminedNode | undefined, evidence: Evidence): PathFault {
+  const { from, url, end, files } = path;
+  const { hostname, protocol, host } = new URL(url);
+  const to = target?.name ?? host;
+  const fault = { path, layer: end };
+  switch (end) {
+    case 'name':
+      return { ...fault, side: from, why: `the name ${hostname} does not resolve on ${from}`, hint: correctName(path) };
+    case 'scheme':
+      return {
+        ...fault,
+        side: target?.name,
+        why: `${to} does not speak ${protocol.slice(0, -1)} at ${host}`,
+        hint: `Use the same scheme in that URL and in the URLs on which ${to} listens${settingsOn(target, evidence)}`,
+      };
+    case 'server-rejected':
+      return (
+        misdirected(path, target) ?? {
+          ...fault,
+          why: `${from} rejects the certificate of ${to}`,
+          hint: `The certificate of ${to} must be valid for a server at ${hostname}, and issued by an authority in ${files?.authority} on ${from}. Replace the file that is wrong`,
+        }
+      );
+    case 'client-rejected':
+      return {
+        ...fault,
+        why: `${to} refuses the TLS connection from ${from}, which presents ${files?.cert ?? 'no certificate'}`,
+        hint: `That certificate must be valid for a client, and ${to} must accept its authority, its names and the cipher. Correct the certificate or the TLS settings${settingsOn(target, evidence)}`,
+      };
+    case 'connection':
+      return misdirected(path, target) ?? whyNotConnected(path, target, evidence);
+    default:
+      return {
+        ...fault,
+        side: target?.name,
+        why: `${host} accepts the connection, but does not answer`,
+        hint: 'Find out which program listens there',
+      };
+  }
+}
+
+function correctName({ from, url }: Path): string {
+  const lookup = onNode({ name: from }, shellCommand(['getent', 'ahosts', new URL(url).hostname]));
+  return `Correct that name in DNS or in /etc/hosts. To check it: ${lookup}`;
+}
+
+const settingsOn = (node: ExaminedNode | undefined, { site }: Evidence): string =>
+  node ? `. To see the settings: ${onNode(node, etcdCommands(site).settings)}` : '';
+
+function misdirected(path: Path, target: ExaminedNode | undefined): PathFault | undefined {
+  const { from, url, address } = path;
+  if (!target || address === undefined || from === target.name) return undefined;
+  const { name, report } = target;
+  if ([target.address, ...report.addresses].includes(address)) return undefined;
+  const { hostname } = new URL(url);
+  const actual = `${name} has ${report.addresses.join(', ')}`;
+  if (!hostname.includes(address))
+    return {
+      path,
+      layer: 'name',
+      side: from,
+      why: `${hostname} resolves to ${address} on ${from}, but ${actual}`,
+      hint: correctName(path),
+    };
+  return {
+    path,
+    layer: 'address',
+    side: name,
+    why: `its URL is ${url}, but ${actual}`,
+    hint: `Give ${name} that address back, or correct the URLs that its etcd advertises`,
+  };
+}
+
+function whyNotConnected(path: Path, target: ExaminedNode | undefined, evidence: Evidence): PathFault {
+  const { host, hostname, port } = new URL(path.url);
+  if (!target)
+    return {
+      path,
+      layer: 'address',
+      side: path.from,
+      why: `nothing answers at ${host}, which is not the address of a member`,
+      hint: 'Correct that URL',
+    };
+  const { name, report } = target;
+  if (listensAt(report.listeners, Number(port), path.address ?? hostname))
+    return {
+      path,
+      layer: 'connection',
+      why: `etcd listens on port ${port}, but the connections do not arrive`,
+      hint: `A firewall or a route is in the way; a restart would not help. Open port ${port}`,
+    };
+  const flag = path.user === 'peer' ? 'listen-peer-urls' : 'listen-client-urls';
+  return {
+    path,
+    layer: 'listener',
+    side: name,
+    why: `nothing listens at ${host} on ${name}, whose --${flag} is ${report.settings.get(flag) ?? 'not set'}`,
+    hint: `Correct whichever of the two is wrong${settingsOn(target, evidence)}`,
+  };
+}

@@ -1,0 +1,91 @@
+// Selects the broken paths that no other finding explains, and finds the host that they have in common.
+
+import { isStarted } from '../../etcd/model/cluster.ts';
+import { certificateObstacles } from '../checks/certificates.ts';
+import { type Evidence, type ExaminedNode, examinedMembers, labelOf, unexamined } from '../checks/check.ts';
+import { startFindings } from '../checks/member/next-start.ts';
+import { pendingRestart } from '../checks/member/process.ts';
+import { quotesFrom } from '../checks/member/quotes.ts';
+import { lostSettings } from '../checks/obstacles.ts';
+import { wrongPeerUrl } from '../checks/peer-url.ts';
+import type { PlacedMember } from '../situation.ts';
+import { explainPath, type PathFault } from './explain.ts';
+import { isBroken, type Path } from './follow.ts';
+
+/** A process that is younger may not have opened its ports yet. */
+const OPENING_MS = 5000;
+
+export function targetOfPath(
+  { memberId }: Path,
+  evidence: Evidence,
+): { member: PlacedMember; node: ExaminedNode } | undefined {
+  return examinedMembers(evidence).find(({ member }) => member.id === memberId);
+}
+
+export const endsOf = (path: Path, evidence: Evidence): readonly string[] =>
+  [targetOfPath(path, evidence)?.node.name ?? [], path.from].flat();
+
+export function faultsOf(user: Path['user'], evidence: Evidence): readonly PathFault[] {
+  const broken = (evidence.paths ?? []).filter(
+    path => path.user === user && isBroken(path) && !isExplained(path, evidence),
+  );
+  return broken.map(path => explainPath(path, targetOfPath(path, evidence)?.node, evidence));
+}
+
+function isExplained(path: Path, evidence: Evidence): boolean {
+  const target = targetOfPath(path, evidence);
+  if (!target) return path.memberId !== undefined;
+  const { member, node } = target;
+  const { unit, clockMs } = node.report;
+  // A member that waits for a quorum, or hangs, accepts connections and does not answer.
+  if (!unit.hasProcess || path.end === 'answer' || (!member.status && clockMs - unit.sinceMs < OPENING_MS)) return true;
+  if (path.user === 'peer' && wrongPeerUrl(member, node)) return true;
+  if (pendingRestart(member, node, evidence) || lostSettings(member, node, evidence)) return true;
+  // Another cluster on its host, or data that are not its own, explain everything else.
+  if (member.health !== 'healthy' && node.report.data.owner?.memberId !== member.id && isStarted(member)) return true;
+  const isAboutTls = path.end === 'server-rejected' || path.end === 'client-rejected';
+  const involved = examinedMembers(evidence).filter(
+    one => one.node === node || (one.node.name === path.from && path.user !== 'api-server'),
+  );
+  return involved.some(
+    one =>
+      (isAboutTls && certificateObstacles(one.node, evidence).length > 0) ||
+      (isAboutTls && (startFindings(one.node, evidence).length > 0 || lostSettings(one.member, one.node, evidence))),
+  );
+}
+
+/** Returns the end of a path that more broken paths share; undefined if both have equally many. */
+export function commonEnd(
+  { path, side }: PathFault,
+  all: readonly PathFault[],
+  evidence: Evidence,
+): string | undefined {
+  if (side !== undefined) return side;
+  const ends = endsOf(path, evidence);
+  const [first = 0, second = 0] = ends.map(
+    end => all.filter(other => endsOf(other.path, evidence).includes(end)).length,
+  );
+  if (first === second) return undefined;
+  return first > second ? ends[0] : ends[1];
+}
+
+/** The errors of the connections. For TLS, the log of the side that refuses has the reason. */
+export function pathEvidence(faults: readonly PathFault[], evidence: Evidence): readonly string[] {
+  const errors = faults.slice(0, 4).map(({ path }) => `from ${path.from} to ${path.url}: ${path.message}`);
+  const refusing = faults
+    .filter(({ layer }) => layer === 'client-rejected')
+    .flatMap(({ path }) => targetOfPath(path, evidence)?.node ?? []);
+  return [
+    ...errors,
+    ...[...new Set(refusing)].flatMap(node => quotesFrom(node, line => line.includes('rejected')).slice(0, 1)),
+  ];
+}
+
+/** The gaps of a check of paths. No path has led to the `unproven` members. */
+export function pathGaps(user: Path['user'], unproven: readonly PlacedMember[], evidence: Evidence): readonly string[] {
+  const open = evidence.paths?.find(path => path.user === user && path.end !== 'open');
+  if (open?.end === 'unknown') return [`connections from ${open.from} could not be tried: ${open.message}`];
+  if (unexamined(evidence).length > 0) return unexamined(evidence);
+  if (unproven.length > 0) return [`no connection to ${unproven.map(labelOf).toSorted().join(', ')} was proven`];
+  return open ? [`the connection from ${open.from} to ${open.url} was not proven`] : [];
+}

@@ -1,0 +1,97 @@
+// Tries the connections that members and clients make, from their own hosts and with their own certificates.
+
+import type { Probe } from '../../core/host.ts';
+import type { CertificateFiles } from '../../core/platform/settings.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { FOLLOW_PATHS } from '../../host/scripts/follow-paths.ts';
+import { orNothing } from '../evidence/or-nothing.ts';
+/** The first step of a connection that fails, as its source sees it. `unknown` means that it could not be tried. */
+export type PathEnd =
+  | 'name'
+  | 'connection'
+  | 'scheme'
+  | 'server-rejected'
+  | 'client-rejected'
+  | 'answer'
+  | 'unknown'
+  | 'open';
+
+export interface Route {
+  /** `client` is the path of etcdctl on the host of a member. `outside` only connects, from a host without certificates. */
+  readonly user: 'peer' | 'client' | 'api-server' | 'outside';
+  readonly url: string;
+  /** The member that should answer; undefined if the URL is not that of a member. */
+  readonly memberId?: string | undefined;
+  readonly files?: Partial<CertificateFiles> | undefined;
+}
+
+export interface Path extends Route {
+  readonly from: string;
+  readonly end: PathEnd;
+  /** The error, in the words of curl and of the kernel. */
+  readonly message: string;
+  /** The address for which the host of the URL stands at the source. */
+  readonly address?: string | undefined;
+}
+
+export const isBroken = ({ end }: Path): boolean => end !== 'open' && end !== 'unknown';
+
+/** Follows all routes from one host with one command. */
+export async function followRoutes(host: Probe, given: readonly Route[]): Promise<readonly Path[]> {
+  const routes = given.filter(({ url }) => /^https?:$/.test(URL.parse(url)?.protocol ?? ''));
+  if (routes.length === 0) return [];
+  const words = routes.flatMap(({ url, files }) => [
+    new URL(url).origin,
+    files?.authority ?? '',
+    files?.cert ?? '',
+    files?.key ?? '',
+  ]);
+  const command = readCommand(['sh', '-c', FOLLOW_PATHS, 'paths', ...words], { timeoutMs: 10_000 });
+  const lines = (await orNothing(() => host.read(command)))?.stdout.split('\n') ?? [];
+  return routes.map((route, i) => ({
+    ...route,
+    from: host.name,
+    ...parseAttempt(lines.find(line => line.startsWith(`${i} `)) ?? '', route.url),
+  }));
+}
+
+/** Parses one line of the output of `FOLLOW_PATHS`. */
+export function parseAttempt(line: string, url: string): Pick<Path, 'end' | 'message' | 'address'> {
+  const [, status, ...words] = line.split(' ');
+  const [error = ''] = words.join(' ').split(/ More details here| ?http=/);
+  const refusal = /route=RTNETLINK answers: (.*)/.exec(line)?.[1];
+  const message = error.replace(/^curl: \(\d+\) /, '').replace(/ after \d+ m\w+/, '') || 'no result';
+  return {
+    end: endOf(Number(status), line, url),
+    message: refusal === undefined ? message : `${message}; the host has no usable route there (${refusal})`,
+    address: /(?:address|resolved)=([\da-f.:]+)/.exec(line)?.[1],
+  };
+}
+
+/** `status` is the exit status of curl. */
+function endOf(status: number, line: string, url: string): PathEnd {
+  const isPlain = url.startsWith('http:');
+  switch (status) {
+    case 0:
+      return isPlain && line.includes('http=400') ? 'scheme' : 'open';
+    case 6:
+      return 'name';
+    case 7:
+      return 'connection';
+    case 28:
+      if (line.includes('Resolving timed out')) return 'name';
+      return line.includes(' connects ') ? 'answer' : 'connection';
+    case 51:
+    case 60:
+      return 'server-rejected';
+    case 1:
+    case 16:
+    case 35:
+    case 52:
+    case 55:
+    case 56:
+      return isPlain || /wrong version number|packet length too long/.test(line) ? 'scheme' : 'client-rejected';
+    default:
+      return 'unknown';
+  }
+}

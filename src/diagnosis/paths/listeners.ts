@@ -1,0 +1,24 @@
+/** A TCP socket that listens. */
+export interface Listener {
+  readonly port: number;
+  /** Its IPv4 address. Absent if it listens on all addresses, or with IPv6. */
+  readonly address?: string;
+}
+
+/** Parses local addresses as /proc/net/tcp has them, one on each line. */
+export function parseListeners(text: string): readonly Listener[] {
+  return text
+    .split('\n')
+    .filter(Boolean)
+    .map(line => {
+      const port = Number.parseInt(line.slice(-4), 16);
+      const bytes = [...Buffer.from(line.slice(0, -5), 'hex')];
+      return bytes.length === 4 && bytes.some(Boolean) ? { port, address: bytes.toReversed().join('.') } : { port };
+    });
+}
+
+/** Without an IPv4 address, any listener on the port counts. */
+export function listensAt(listeners: readonly Listener[], port: number, address = ''): boolean {
+  const isSpecific = /^[1-9][\d.]+$/.test(address);
+  return listeners.some(one => one.port === port && (!isSpecific || (one.address ?? address) === address));
+}

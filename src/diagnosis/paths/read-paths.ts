@@ -1,0 +1,100 @@
+// Chooses the paths to follow. Those to a member that does not run would only take time.
+
+import type { Probe } from '../../core/host.ts';
+import { openClient, otherHost } from '../../etcd/client/client.ts';
+import { type ApiServer, etcdServersOf } from '../../platforms/kubernetes/api-server.ts';
+import { platformOf } from '../../platforms/registry.ts';
+import { type ExaminedNode, isExamined } from '../checks/check.ts';
+import { orNothing } from '../evidence/or-nothing.ts';
+import type { NodeState, PlacedCluster, PlacedMember } from '../situation.ts';
+import { followRoutes, type Path, type Route } from './follow.ts';
+
+interface Running {
+  readonly member: PlacedMember;
+  readonly node: ExaminedNode;
+}
+
+/** Follows the paths from each running member to each other one, and to each client URL from the host of the next member. */
+export async function readMemberPaths(
+  probe: Probe,
+  { members }: PlacedCluster,
+  nodes: readonly NodeState[],
+): Promise<readonly Path[]> {
+  const running = members.flatMap((member): Running[] => {
+    const node = nodes.find(({ name }) => name === member.node);
+    return isExamined(node) && node.report.unit.hasProcess ? [{ member, node }] : [];
+  });
+  const fromMembers = running.map(async (source, i) => {
+    const host = otherHost(probe, source.node.name);
+    const files = source.node.report.peerFiles;
+    const peers = running
+      .filter(other => other !== source)
+      .flatMap(({ member }) =>
+        member.peerUrls.map((url): Route => ({ user: 'peer', url, memberId: member.id, files })),
+      );
+    return await followRoutes(host, [
+      ...peers,
+      ...(await clientRoutes(host, running[(i + 1) % running.length] ?? source)),
+    ]);
+  });
+  // A member that has just answered a read is only slow, which the check of latency is for.
+  const isSlow = ({ end, memberId }: Path): boolean =>
+    end === 'answer' && members.some(({ id, health }) => id === memberId && health === 'healthy');
+  const tried = (await Promise.all(fromMembers)).flat();
+  const paths = withoutSpareUrls(tried.map(path => (isSlow(path) ? { ...path, end: 'open' } : path)));
+  return [...paths, ...(await fromOutside(probe, paths))];
+}
+
+async function clientRoutes(host: Probe, { member, node }: Running): Promise<readonly Route[]> {
+  const tls = (await orNothing(() => openClient(host, host.cluster.access)))?.tls;
+  if (!tls || member.role === 'learner') return [];
+  const configured = node.report.settings.get('advertise-client-urls')?.split(',') ?? [];
+  const urls = member.clientUrls.length > 0 ? member.clientUrls : configured;
+  return urls.map(url => ({
+    user: 'client',
+    url,
+    memberId: member.id,
+    files: { authority: tls.cacert, cert: tls.cert, key: tls.key },
+  }));
+}
+
+/** One URL that works is enough for a member that has several. */
+function withoutSpareUrls(paths: readonly Path[]): readonly Path[] {
+  const groups = Map.groupBy(paths, ({ from, user, memberId }) => `${from} ${user} ${memberId}`);
+  return [...groups.values()].flatMap(group => group.find(({ end }) => end === 'open') ?? group.slice(0, 1));
+}
+
+/** A site may close the client port between its members only. A connection from this machine shows that; a failure shows nothing. */
+async function fromOutside(probe: Probe, paths: readonly Path[]): Promise<readonly Path[]> {
+  const [control] = probe.platform.controlHosts(probe);
+  if (control === undefined || paths.some(({ from }) => from === control)) return [];
+  const closed = paths.filter(({ user, end }) => user === 'client' && end === 'connection');
+  const tried = await followRoutes(
+    otherHost(probe, control),
+    closed.map(({ url, memberId }) => ({ user: 'outside', url, memberId })),
+  );
+  return tried.filter(({ end }) => end === 'open' || end === 'client-rejected').map(path => ({ ...path, end: 'open' }));
+}
+
+/** Follows the paths from an API server to its etcd servers. Those on the `silent` hosts are left out. */
+export function readApiServerPaths(
+  host: Probe,
+  server: ApiServer,
+  { members }: PlacedCluster,
+  silent: readonly string[],
+): Promise<readonly Path[]> {
+  const [authority, cert, key] = ['cafile', 'certfile', 'keyfile'].map(name => server.options.get(`etcd-${name}`));
+  const routes = etcdServersOf(server).flatMap((url): Route[] => {
+    const name = URL.parse(url)?.hostname ?? '';
+    const node = isLoopbackHost(name) ? host.name : host.hostAt(name);
+    const member = members.find(one => one.clientUrls.includes(url) || (node !== undefined && one.node === node));
+    // An API server that uses only the member on its own node has no etcd until that node is a voter again.
+    if (isLoopbackHost(name) && member?.role !== 'voter' && platformOf(host.cluster).traits.local_api_servers) return [];
+    return silent.includes(member?.node ?? '')
+      ? []
+      : [{ user: 'api-server', url, memberId: member?.id, files: { authority, cert, key } }];
+  });
+  return followRoutes(host, routes);
+}
+
+const isLoopbackHost = (host: string): boolean => ['localhost', '127.0.0.1', '[::1]'].includes(host);

@@ -1,0 +1,94 @@
+// Finds out whether a member would come back from a restart. The guard and `status` share this.
+
+import type { Probe } from '../../../core/host.ts';
+import type { CertificateFiles, EtcdSettings, HostSettings } from '../../../core/platform/settings.ts';
+import { readCommand } from '../../../host/read-command.ts';
+import { INSPECT_START } from '../../../host/scripts/inspect-start.ts';
+import { type Answer, valueIfRead } from '../../model/answer.ts';
+import { parseStartFacts, type StartFacts } from '../../model/restart/facts.ts';
+import {
+  certainSettings,
+  findStartObstacles,
+  type StartObstacle,
+  writtenSettings,
+} from '../../model/restart/obstacles.ts';
+import { variableOf } from '../../model/settings.ts';
+import { attempt } from '../reads.ts';
+import { dataPathsIn } from '../survey/member-data.ts';
+import { startComplaint } from '../try-settings.ts';
+import { flagComplaint } from '../update-checks.ts';
+export interface StartOutlook {
+  readonly facts: StartFacts;
+  readonly obstacles: readonly StartObstacle[];
+}
+
+/**
+ * It takes one command if nothing has changed since the process started. Otherwise the installed etcd judges the settings. Throws what
+ * `read` throws.
+ */
+export async function readNextStart(probe: Probe, host: HostSettings): Promise<Answer<StartOutlook>> {
+  const inspection = await inspectStart(probe, host);
+  if ('why' in inspection) return inspection;
+  const facts = inspection.value;
+  const obstacles = findStartObstacles(host, facts);
+  const isEdited = facts.changed.some(path => host.conditions?.settingsFiles.includes(path));
+  const isProven = host.running !== undefined && !facts.hasOtherProgram && !isEdited;
+  const settings = certainSettings(host, facts);
+  if (isProven || obstacles.length > 0 || !settings) return { value: { facts, obstacles } };
+  const tried = await attempt(async () => ({ value: await rejectedSettings(probe, host, settings) }));
+  return { value: { facts, obstacles: valueIfRead(tried) ?? [] } };
+}
+
+export async function inspectStart(probe: Probe, host: HostSettings): Promise<Answer<StartFacts>> {
+  const argv = ['sh', '-c', INSPECT_START, 'inspect', ...inspectionArguments(host)];
+  const value = parseStartFacts((await probe.read(readCommand(argv, { timeoutMs: 10_000 }))).stdout);
+  return value ? { value } : { why: 'only root can inspect its files' };
+}
+
+function inspectionArguments(host: HostSettings): readonly string[] {
+  const settings = writtenSettings(host) ?? host.running;
+  const { pid = 0, user = '', group = '', settingsFiles = [] } = host.conditions ?? {};
+  const { dataDir, walDir } = dataPathsIn(settings);
+  const files = [
+    ...filesOpenedWith(settings).map(path => `read:${path}`),
+    ...settingsFiles.map(path => `settings:${path}`),
+  ];
+  const program = host.conditions?.properties.has('image') ? '' : (settings?.program ?? '');
+  return [String(pid), user, group, program, dataDir, walDir, ...new Set(files)];
+}
+
+/** etcd ignores the certificates for URLs without TLS. systemd provides credentials only while the unit runs. */
+function filesOpenedWith(settings: EtcdSettings | undefined): readonly string[] {
+  if (!settings) return [];
+  const { clientUrls, peerUrls, serverCertificate, peerCertificate, values } = settings;
+  const usedFor = (
+    urls: readonly string[],
+    { cert, key, authority }: CertificateFiles,
+  ): readonly (string | undefined)[] => (urls.some(url => url.startsWith('https:')) ? [cert, key, authority] : []);
+  const paths = [
+    ...usedFor(clientUrls, serverCertificate),
+    ...usedFor(peerUrls, peerCertificate),
+    values.get('config-file')?.value,
+  ];
+  return paths.filter(path => path !== undefined).filter(path => /^\/(?!run\/credentials\/)/.test(path));
+}
+
+/** The scratch etcd can also fail for reasons of its own. */
+const ABOUT_THE_HOST =
+  /no space|read-only|allocate|permission denied|resource|quota exceeded|no such file|no output|"level":"info"| [IN] \| /i;
+
+async function rejectedSettings(
+  probe: Probe,
+  host: HostSettings,
+  settings: EtcdSettings,
+): Promise<readonly StartObstacle[]> {
+  const program = await probe.platform.findEtcd(probe, host);
+  if (program === undefined) return [];
+  const complaint = (await flagComplaint(probe, program, settings)) ?? (await startComplaint(probe, program, settings));
+  if (complaint === undefined || ABOUT_THE_HOST.test(complaint)) return [];
+  const words = complaint.split(/[^\w-]+/).map(word => word.replace(/^-+/, ''));
+  const [, named] =
+    [...settings.values].find(([name]) => words.includes(name) || words.includes(variableOf(name))) ?? [];
+  const place = probe.platform.placeOfSetting(named?.file ?? host.files.at(-1)?.path);
+  return [{ kind: 'settings', why: `the installed etcd fails with: ${complaint}`, fix: `correct that in ${place}` }];
+}

@@ -1,0 +1,75 @@
+// A start with another version of etcd is an update, whoever makes it.
+
+import type { Probe } from '../../../core/host.ts';
+import type { HostSettings } from '../../../core/platform/settings.ts';
+import { readerOn } from '../../../host/read-bytes.ts';
+import { readCommand } from '../../../host/read-command.ts';
+import { valueIfRead } from '../../model/answer.ts';
+import type { ObservedMember } from '../../model/cluster.ts';
+import { openBolt } from '../../model/database/bolt.ts';
+import { type StartObstacle, writtenSettings } from '../../model/restart/obstacles.ts';
+import { isSameSeries, updateProblem } from '../../model/version.ts';
+import { attempt } from '../reads.ts';
+import { databaseIn } from '../stored-database.ts';
+import { dataPathsIn } from '../survey/member-data.ts';
+import { dataProblemFor36 } from '../update-checks.ts';
+/** Returns the version that the next start would run; undefined if that cannot be found out. */
+export async function readInstalledVersion(probe: Probe, host: HostSettings): Promise<string | undefined> {
+  const answer = await attempt(async () => {
+    const program = await probe.platform.findEtcd(probe, host);
+    if (program === undefined) return { why: 'no etcd is set up' };
+    const { stdout } = await probe.read(readCommand([program, '--version'], { timeoutMs: 10_000 }));
+    return { value: /^etcd Version: (\S+)/m.exec(stdout)?.[1] };
+  });
+  return valueIfRead(answer);
+}
+
+interface VersionChange {
+  readonly installed: string;
+  /** Undefined if the member is stopped, or does not answer. */
+  readonly running: string | undefined;
+  /** It is called only if the versions differ. */
+  readMembers(): Promise<readonly ObservedMember[]>;
+}
+
+/** Applies the rules of `update-etcd`. The data of a stopped member record only the minor version that they are for. */
+export async function versionObstacles(
+  probe: Probe,
+  host: HostSettings,
+  { installed, running, readMembers }: VersionChange,
+): Promise<readonly StartObstacle[]> {
+  const paths = dataPathsIn(writtenSettings(host));
+  const last = running ?? (await readStoredVersion(probe, databaseIn(paths.dataDir)));
+  if (last === undefined || last === installed || (running === undefined && isSameSeries(last, installed))) return [];
+  const members = await readMembers();
+  const others = members.flatMap(({ status }) => status?.version ?? []);
+  const from = running ?? others.find(version => isSameSeries(version, last)) ?? last;
+  const entersV3Only = isSameSeries(from, '3.5') && isSameSeries(installed, '3.6');
+  const problem =
+    updateProblem(from, installed, others) ??
+    (entersV3Only ? await dataProblemFor36(probe, paths, members) : undefined);
+  if (problem === undefined) return [];
+  return [
+    {
+      kind: 'version',
+      why: `etcd ${installed} is installed there: ${problem}`,
+      fix: `install etcd ${from} there again`,
+    },
+  ];
+}
+
+/** Returns the minor version, such as `3.5`, that a member's database is for. */
+async function readStoredVersion(probe: Probe, path: string): Promise<string | undefined> {
+  const answer = await attempt(async () => {
+    try {
+      const openBucket = await openBolt(readerOn(probe, path));
+      return { value: await (await openBucket('cluster')).entries() };
+    } catch (error) {
+      if (error instanceof RangeError) return { why: error.message };
+      throw error;
+    }
+  });
+  const stored = valueIfRead(answer)?.find(({ key }) => key.toString() === 'clusterVersion');
+  // A new cluster has the version 3.0 until all of its members have reported theirs.
+  return /^3\.[1-9]\d*/.exec(stored?.value.toString() ?? '')?.[0];
+}

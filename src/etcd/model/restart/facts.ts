@@ -1,0 +1,58 @@
+/** The state of everything on a host that the next start of etcd depends on. Lists hold paths, unless they say otherwise. */
+export interface StartFacts {
+  /** True if the installed program is not the one that runs. */
+  readonly hasOtherProgram: boolean;
+  /** True if a script starts etcd, and so may add settings. */
+  readonly hasWrapper: boolean;
+  readonly missing: readonly string[];
+  readonly empty: readonly string[];
+  readonly unexecutable: readonly string[];
+  /** etcd's user may not read or write these. */
+  readonly unreadable: readonly string[];
+  readonly unwritable: readonly string[];
+  /** Not even root can write these. */
+  readonly frozen: readonly string[];
+  /** The process has these data files open, but they were deleted, or are not where the next start would look. */
+  readonly deleted: readonly string[];
+  readonly displaced: readonly string[];
+  /** Settings and certificates that were changed after the process had started. */
+  readonly changed: readonly string[];
+  /** Settings and certificates that do not exist, whether they are optional or not. */
+  readonly absent: readonly string[];
+  readonly unknownUser: string | undefined;
+  /** The IPv4 addresses on which a process can listen; empty if they are not known. */
+  readonly addresses: readonly string[];
+  /** These numbers describe the running process, and are NaN without one. */
+  readonly openFiles: number;
+  readonly openFilesLimit: number;
+  readonly memoryBytes: number;
+  readonly isSuspended: boolean;
+}
+
+/** Parses the output of `INSPECT_START`; undefined if it is incomplete. */
+export function parseStartFacts(output: string): StartFacts | undefined {
+  const lines = output.split('\n');
+  const all = (name: string): readonly string[] =>
+    lines.filter(line => line.startsWith(`${name}=`)).map(line => line.slice(name.length + 1));
+  if (!lines.includes('end=yes')) return undefined;
+  return {
+    hasOtherProgram: lines.includes('program=other'),
+    hasWrapper: lines.includes('program=script'),
+    missing: all('missing'),
+    empty: all('empty'),
+    unexecutable: all('unexecutable'),
+    unreadable: all('denied-r'),
+    unwritable: all('denied-w'),
+    frozen: all('frozen'),
+    deleted: all('deleted'),
+    displaced: all('displaced'),
+    changed: all('changed'),
+    absent: all('absent'),
+    unknownUser: all('unknown-user')[0],
+    addresses: all('address'),
+    openFiles: Number(all('open-files')[0]),
+    openFilesLimit: Number(all('open-limit')[0]),
+    memoryBytes: Number(all('memory-kib')[0]) * 1024,
+    isSuspended: lines.includes('state=T'),
+  };
+}

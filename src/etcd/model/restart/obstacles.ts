@@ -1,0 +1,192 @@
+// Decides whether etcd would start on a host. Only positive evidence counts, because the guard refuses restarts for it.
+
+import { posix } from 'node:path';
+import { shellCommand } from '../../../core/manual-steps.ts';
+import type { EtcdSettings, HostSettings, StartConditions } from '../../../core/platform/settings.ts';
+import { describeShadowing } from '../settings.ts';
+import type { StartFacts } from './facts.ts';
+export interface StartObstacle {
+  readonly kind: 'data' | 'settings' | 'file' | 'limit' | 'version' | 'starter';
+  /** A clause that can follow "because". */
+  readonly why: string;
+  /** The repair, in the imperative. */
+  readonly fix: string;
+  /** A line for a shell on the host that makes the repair. */
+  readonly command?: string;
+  /** The file that is missing or unusable. */
+  readonly path?: string;
+}
+
+/** The settings on disk, which count at the latest after a reboot. */
+export const writtenSettings = ({ afterReload, nextStart }: HostSettings): EtcdSettings | undefined =>
+  afterReload ?? nextStart;
+
+/** Returns the written settings, unless a script or a shell may start etcd with others. */
+export function certainSettings(host: HostSettings, facts: StartFacts): EtcdSettings | undefined {
+  const settings = writtenSettings(host);
+  if (settings?.program === undefined || facts.hasWrapper || host.containerLauncher !== undefined) return undefined;
+  const isComputed = [...settings.flags.values()].some(({ value }) => /[$`%]/.test(value));
+  return isComputed || host.unreadable.length > 0 ? undefined : settings;
+}
+
+export function findStartObstacles(host: HostSettings, facts: StartFacts): readonly StartObstacle[] {
+  const { conditions } = host;
+  const settings = certainSettings(host, facts);
+  const defects = settingsDefects(host, facts);
+  const found = [...deletedData(facts), ...stoppedStarter(conditions), ...defects];
+  // Settings that are broken name the wrong files.
+  if (!settings || !conditions || defects.length > 0) return found;
+  if (conditions.usesFilesAsTheyAre)
+    found.push(...unusableFiles(facts, conditions, settings), ...foreignAddresses(facts, settings));
+  return [...found, ...tightLimits(facts, conditions)];
+}
+
+function deletedData({ deleted }: StartFacts): readonly StartObstacle[] {
+  const [path] = deleted;
+  if (path === undefined) return [];
+  const what = path.endsWith('.wal') ? 'write-ahead log' : 'database';
+  const why = `its ${what} in ${posix.dirname(path)} was deleted while it runs`;
+  return [{ kind: 'data', why, fix: 'replace the member while it still runs' }];
+}
+
+function stoppedStarter(conditions: StartConditions | undefined): readonly StartObstacle[] {
+  const unit = conditions?.stoppedStarter;
+  if (unit === undefined) return [];
+  const fix = `start ${unit}. If it does not stay up, \`journalctl -u ${unit} -n 30\` shows why`;
+  return [{ kind: 'starter', why: `${unit} does not run`, fix, command: `systemctl start ${unit}` }];
+}
+
+/** A member cannot do without any of these that it runs with. */
+const ESSENTIAL = [
+  'data-dir',
+  'listen-peer-urls',
+  'listen-client-urls',
+  'cert-file',
+  'key-file',
+  'peer-cert-file',
+  'peer-key-file',
+];
+
+function settingsDefects(host: HostSettings, facts: StartFacts): readonly StartObstacle[] {
+  const defect = host.conditions?.defect;
+  if (defect !== undefined)
+    return [
+      { kind: 'settings', why: defect, fix: 'repair that file; those of the other members can serve as a model' },
+    ];
+  const shadowing = describeShadowing(host);
+  if (shadowing !== undefined) return [{ kind: 'settings', why: shadowing, fix: 'remove one of the two' }];
+  const settings = certainSettings(host, facts);
+  const edited = [...facts.changed, ...facts.absent].filter(path => host.conditions?.settingsFiles.includes(path));
+  if (!settings || edited.length === 0) return [];
+  const usesTls = [...settings.peerUrls, ...settings.clientUrls].every(url => url.startsWith('https:'));
+  const needed = ESSENTIAL.filter(name => usesTls || !name.endsWith('-file'));
+  const lost = needed.filter(name => host.running?.values.has(name) && !settings.values.has(name));
+  if (lost.length === 0) return [];
+  const why = `its settings in ${edited.join(', ')} no longer have --${lost.join(', --')}`;
+  return [
+    {
+      kind: 'settings',
+      why,
+      fix: `put them back; the process still has them in /proc/${host.conditions?.pid}/environ and cmdline`,
+    },
+  ];
+}
+
+function unusableFiles(
+  facts: StartFacts,
+  { user }: StartConditions,
+  { dataDir, walDir, values }: EtcdSettings,
+): readonly StartObstacle[] {
+  const found: StartObstacle[] = [];
+  const label = (path: string): string => {
+    const [name] = [...values].find(([, { value }]) => value === path) ?? [];
+    return name === undefined ? path : `${path} (--${name})`;
+  };
+  const fix = 'put that file back, or correct the setting that names it';
+  for (const path of facts.missing) found.push({ kind: 'file', path, why: `${label(path)} is missing`, fix });
+  for (const path of facts.empty) found.push({ kind: 'file', path, why: `${label(path)} is empty`, fix });
+  for (const path of facts.unexecutable)
+    found.push({
+      kind: 'file',
+      why: `${path} is not executable`,
+      fix: 'make it executable, on a file system without noexec',
+      command: shellCommand(['chmod', 'a+x', path]),
+    });
+  if (facts.unknownUser !== undefined)
+    found.push({
+      kind: 'file',
+      why: `its user, ${user}, does not exist`,
+      fix: 'create that user, or correct User= in the unit',
+    });
+  if (facts.unreadable.length > 0)
+    found.push({
+      kind: 'file',
+      why: `its user, ${user}, may not read ${facts.unreadable.join(', ')}`,
+      fix: `give ${user} access; \`${shellCommand(['namei', '-l', ...facts.unreadable])}\` shows the owners and modes`,
+    });
+  const [unwritable] = facts.unwritable;
+  if (unwritable !== undefined)
+    found.push({
+      kind: 'file',
+      why: `its user, ${user}, may not write to ${unwritable}`,
+      fix: `give the data back to ${user}. If that is not enough, \`${shellCommand(['namei', '-l', unwritable])}\` shows the modes`,
+      command: shellCommand(['chown', '-R', `${user}:`, `${unwritable.startsWith(dataDir) ? dataDir : walDir}/`]),
+    });
+  const [frozen] = facts.frozen;
+  if (frozen !== undefined)
+    found.push({
+      kind: 'file',
+      path: frozen,
+      why: `${frozen} is immutable or on a read-only file system`,
+      fix: 'make it writable, with `chattr -i` or by mounting it again',
+    });
+  const [displaced] = facts.displaced;
+  if (displaced !== undefined && facts.deleted.length === 0)
+    found.push({
+      kind: 'file',
+      why: `it has ${displaced} open, and would not find that file under ${displaced.endsWith('.wal') ? walDir : dataDir}`,
+      fix: 'undo the move, the mount or the change of the data directory',
+    });
+  return found;
+}
+
+function foreignAddresses({ addresses }: StartFacts, { values }: EtcdSettings): readonly StartObstacle[] {
+  if (addresses.length === 0) return [];
+  const isForeign = (host: string): boolean => /^(?!127\.|0\.)[\d.]+$/.test(host) && !addresses.includes(host);
+  for (const [name, { value, file = 'its settings' }] of values) {
+    if (!/^listen-.*-urls$/.test(name)) continue;
+    const foreign = value
+      .split(',')
+      .map(url => URL.parse(url)?.hostname ?? '')
+      .find(isForeign);
+    if (foreign === undefined) continue;
+    const why = `--${name} has ${foreign}, but the addresses of the host are ${addresses.join(', ')}`;
+    return [{ kind: 'settings', why, fix: `give the host that address back, or correct the URLs in ${file}` }];
+  }
+  return [];
+}
+
+/** etcd keeps this many file descriptors for itself, and accepts clients only with the rest. */
+export const RESERVED_FILES = 150;
+const LOG_SEGMENT_BYTES = 64_000_000;
+/** Even an empty etcd needs more memory than this. */
+const LEAST_MEMORY_BYTES = 8 * 1024 ** 2;
+
+function tightLimits({ memoryBytes }: StartFacts, { properties }: StartConditions): readonly StartObstacle[] {
+  const memory = memoryBytes || LEAST_MEMORY_BYTES;
+  const needs = {
+    LimitNOFILE: RESERVED_FILES + 1,
+    LimitFSIZE: LOG_SEGMENT_BYTES,
+    LimitAS: 1024 ** 3,
+    LimitDATA: memory,
+    MemoryMax: memory,
+    MemoryLimit: memory,
+  };
+  return Object.entries(needs)
+    .filter(([name, least]) => Number(properties.get(name)) < least)
+    .map(([name, least]) => ({
+      kind: 'limit',
+      why: `its unit has ${name}=${properties.get(name)}, and etcd needs at least ${least}`,
+      fix: 'raise or remove that limit',
+    }));
+}

@@ -1,0 +1,41 @@
+/**
+ * Asks for the page `/version` at several URLs at once. Each path takes four arguments: the URL, the authority to trust, and the
+ * certificate and key to present, of which the last three may be empty. For each it prints one line: its number, curl's exit status and
+ * curl's output. If no connection was made, the address of the host and the route to it follow.
+ */
+export const FOLLOW_PATHS = String.raw`
+LC_ALL=C; export LC_ALL
+get() {
+  curl --disable --silent --show-error --globoff --noproxy '*' --proto =http,https --max-time 2 --output /dev/null \
+    --write-out ' http=%{http_code} address=%{remote_ip}' "$@" --url "$url/version" 2>&1
+}
+follow() {
+  number=$1 url=$2 authority=$3 cert=$4 key=$5
+  if [ -n "$authority" ]; then set -- --cacert "$authority"; else set -- --insecure; fi
+  [ -z "$cert" ] || set -- "$@" --cert "$cert" --key "$key"
+  said=$(get --http1.1 "$@")
+  code=$?
+  # The port for peers speaks only HTTP/1, and one for gRPC alone only HTTP/2. A curl before 7.33 does not know the option.
+  case $code in
+    2) said=$(get "$@"); code=$? ;;
+    1 | 35 | 52 | 55 | 56) again=$(get "$@") && said=$again code=0 ;;
+  esac
+  case $code in 7 | 28)
+    host=${'$'}{url#*://}; host=${'$'}{host%:*}; host=${'$'}{host#"["}; host=${'$'}{host%]}
+    address=$(timeout 1 getent ahosts -- "$host" | awk '{ print $1; exit }')
+    # curl reports a handshake that gets no answer like a connection that gets none.
+    [ "$code" = 28 ] && timeout 1.5 bash -c 'exec 3<>"/dev/tcp/$1/$2"' port "$host" "${'$'}{url##*:}" 2>/dev/null && said="$said connects"
+    said="$said resolved=$address route=$(ip route get "$address" 2>&1 | head -n 1)"
+  esac
+  set -f
+  set -- $said
+  printf '%s %s %.900s\n' "$number" "$code" "$*"
+}
+count=0
+while [ $# -ge 4 ]; do
+  follow "$count" "$1" "$2" "$3" "$4" &
+  count=$((count + 1))
+  shift 4
+done
+wait
+`;

@@ -1,0 +1,66 @@
+/**
+ * Prints `NAME=VALUE` lines about everything on a host that the next start of etcd depends on. The arguments are the ID of the running
+ * process or 0, its user and group, its program, its data directory and the directory of its log. Further ones are `read:PATH` for a
+ * file that etcd opens, and `settings:PATH` for one that its platform reads. `etcd/model/restart/facts.ts` parses the output.
+ */
+export const INSPECT_START = String.raw`
+LC_ALL=C; export LC_ALL
+pid=$1 user=$2 group=$3 program=$4 data=$5 wal=$6
+shift 6
+db=$data/member/snap/db
+# Another user would take a file that is hidden from it for a missing one.
+[ -O / ] || [ -n "$QUORATE_FOLDER" ] || exit 0
+
+case $program in /*)
+  if [ ! -e "$program" ]; then echo "missing=$program"
+  elif [ ! -x "$program" ]; then echo "unexecutable=$program"
+  elif [ "$program" -ef "/proc/$pid/exe" ]; then :
+  elif [ "$(head -c 2 -- "$program" | tr -d '\0')" = '#!' ]; then echo program=script
+  else echo program=other; fi
+esac
+
+open_files() { find "/proc/$pid/fd" -mindepth 1 \( -lname '*/snap/db' -o -lname '*/snap/db (deleted)' -o -lname '*.wal' -o -lname '*.wal (deleted)' \) -printf '%p %l\n' 2>/dev/null; }
+lost_files() {
+  open_files | while read -r open path; do
+    case $path in
+      *' (deleted)') echo "deleted=${'$'}{path% *}" ;;
+      *.wal) [ "$open" -ef "$wal/${'$'}{path##*/}" ] || echo "displaced=$path" ;;
+      *) [ "$open" -ef "$db" ] || echo "displaced=$path" ;;
+    esac
+  done
+}
+started=
+if [ -d "/proc/$pid" ]; then
+  # etcd replaces and deletes these files itself, and closes them a moment later.
+  [ -z "$(lost_files)" ] || { sleep 0.5; lost_files; }
+  count() { echo "open-files=$#"; }
+  count "/proc/$pid/fd"/*
+  awk '/^Max open files/ { print "open-limit=" $4 } /^RssAnon:/ { print "memory-kib=" $2 } /^State:/ { print "state=" $2 }' "/proc/$pid/limits" "/proc/$pid/status"
+  started=$(awk -v now="$(date +%s.%N)" 'NR == 1 { up = $1 } NR == 2 { printf "%.2f", now - up + $22 / 100 + 0.05 }' /proc/uptime "/proc/$pid/stat")
+fi 2>/dev/null
+
+readable= watched=
+for word; do
+  path=${'$'}{word#*:}
+  case $word in read:*) if [ -s "$path" ]; then readable="$readable$path
+"; elif [ -e "$path" ]; then echo "empty=$path"; else echo "missing=$path"; fi; esac
+  if [ -e "$path" ]; then watched="$watched$path
+"; else echo "absent=$path"; fi
+done
+set -- "$data" "$data/member" "$data/member/snap" "$db" "$wal" "$wal"/*.wal
+set -f; IFS='
+'
+[ -z "$started" ] || [ -z "$watched" ] || find -L $watched -maxdepth 0 -newerct "@$started" -printf 'changed=%p\n'
+writable=
+for path; do [ ! -e "$path" ] || { [ -w "$path" ] && writable="$writable$path
+"; } || echo "frozen=$path"; done
+if [ -n "$user" ] && [ "$user" != root ]; then
+  if uid=$(id -u -- "$user" 2>/dev/null); then
+    setpriv --reuid="$uid" --regid="${'$'}{group:-$(id -g -- "$user")}" --init-groups sh -c '
+      for path; do case $path in -?) right=$path ;; *) test "$right" "$path" || echo "denied$right=$path" ;; esac; done' sh -r $readable -w $writable 2>/dev/null
+  else case $user in *[!0-9]*) echo "unknown-user=$user"; esac; fi
+fi
+read -r anywhere </proc/sys/net/ipv4/ip_nonlocal_bind
+[ "$anywhere" != 0 ] || ip -o -4 address 2>/dev/null | while IFS=' /' read -r _ _ _ address _; do echo "address=$address"; done
+echo end=yes
+`;

@@ -1,0 +1,49 @@
+import { parseDocument } from 'yaml';
+import type { EtcdSettings, StartConditions } from '../../core/platform/settings.ts';
+import { parseFields } from '../../etcd/client/survey/member-data.ts';
+import { LIMITING_PROPERTIES, PREPARING_PROPERTIES } from '../../host/scripts/read-settings.ts';
+import type { Section } from '../../host/sections.ts';
+
+/** Interprets the output of `READ_SETTINGS`. `settings` are those of the next start. */
+export function startConditionsIn(
+  sections: readonly Section[],
+  pid: number,
+  settings: EtcdSettings | undefined,
+): StartConditions {
+  const loaded = sections.find(({ kind }) => kind === 'loaded')?.text ?? '';
+  const fields = parseFields(loaded);
+  const isSet = (name: string): boolean => !['', 'no'].includes(fields.get(name) ?? '');
+  const named = [...loaded.matchAll(/^EnvironmentFiles?=(\/[^\s*?[]*) \(ignore_errors=(yes|no)\)$/gm)];
+  const environmentFiles = named.map(([, path = '', isOptional]) => ({ path, isRequired: isOptional === 'no' }));
+  const required = environmentFiles.filter(({ isRequired }) => isRequired).map(({ path }) => path);
+  const found = sections.filter(({ kind }) => ['unit', 'drop-in', 'config-file'].includes(kind));
+  const usesFilesAsTheyAre = !PREPARING_PROPERTIES.some(isSet) && !sections.some(({ kind }) => kind === 'container');
+  return {
+    pid,
+    user: fields.get('User') ?? '',
+    group: fields.get('Group') ?? '',
+    usesFilesAsTheyAre,
+    properties: new Map([...fields].filter(([name, value]) => LIMITING_PROPERTIES.includes(name) && value !== '')),
+    settingsFiles: [...found.map(({ name }) => name), ...environmentFiles.map(({ path }) => path)],
+    defect: loadDefect(fields) ?? (usesFilesAsTheyAre ? fileDefect(sections, required, settings) : undefined),
+  };
+}
+
+function loadDefect(fields: ReadonlyMap<string, string>): string | undefined {
+  if (!['bad-setting', 'error'].includes(fields.get('LoadState') ?? '')) return undefined;
+  return 'systemd rejects its unit (`systemd-analyze verify etcd.service` shows why)';
+}
+
+function fileDefect(
+  sections: readonly Section[],
+  required: readonly string[],
+  settings: EtcdSettings | undefined,
+): string | undefined {
+  const configFile = settings?.values.get('config-file')?.value ?? '';
+  const paths = /^\/[\w./-]+$/.test(configFile) ? [...required, configFile] : required;
+  const missing = paths.find(path => !sections.some(({ name }) => name === path));
+  if (missing !== undefined) return `its settings file ${missing} is missing`;
+  const config = sections.find(({ kind, name }) => kind === 'config-file' && name === configFile);
+  const [error] = config ? parseDocument(config.text, { version: '1.1', uniqueKeys: false }).errors : [];
+  return error && `${configFile} is not valid YAML (line ${error.linePos?.[0].line})`;
+}

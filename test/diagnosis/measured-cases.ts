@@ -1,0 +1,171 @@
+// Findings that follow from measurements, each as a change of the evidence about node003 of a healthy cluster.
+import type { FindingKind } from '../../src/diagnosis/finding.ts';
+import type { NodeReport } from '../../src/diagnosis/node-report.ts';
+import type { Path } from '../../src/diagnosis/paths/follow.ts';
+import type { NodeState, Situation } from '../../src/diagnosis/situation.ts';
+import { parseStartFacts } from '../../src/etcd/model/restart/facts.ts';
+import { findStartObstacles } from '../../src/etcd/model/restart/obstacles.ts';
+import { parseSettings } from '../../src/platforms/systemd/read-settings.ts';
+import { settingsPrinted } from '../support/settings-printed.ts';
+import { idOf } from './world.ts';
+
+export type Edit = (situation: Situation) => Situation;
+
+const NODE = 'node003';
+const FLAGS = ['--data-dir=/var/lib/etcd', '--listen-peer-urls=https://10.141.0.3:2380'];
+
+const node =
+  (change: (state: NodeState) => Partial<NodeState>): Edit =>
+  situation => ({
+    ...situation,
+    nodes: situation.nodes.map(one => (one.name === NODE ? { ...one, ...change(one) } : one)),
+  });
+export const report = (change: (old: NodeReport) => Partial<NodeReport>): Edit =>
+  node(({ report: old }) => ({ report: old && { ...old, ...change(old) } }));
+const unit = (fields: Partial<NodeReport['unit']>): Edit => report(old => ({ unit: { ...old.unit, ...fields } }));
+const member =
+  (change: (old: { status?: object }) => object): Edit =>
+  ({ cluster, ...rest }) => ({
+    ...rest,
+    cluster: cluster && {
+      ...cluster,
+      members: cluster.members.map(one => (one.node === NODE ? { ...one, ...change(one) } : one)),
+    },
+  });
+const silent = member(() => ({ health: 'unhealthy', status: undefined }));
+
+export const paths =
+  (isMeant: (path: Path) => boolean, fields: Partial<Path>): Edit =>
+  situation => ({
+    ...situation,
+    paths: situation.paths?.map(path => (isMeant(path) ? { ...path, ...fields } : path)),
+  });
+export const added =
+  (...more: Path[]): Edit =>
+  situation => ({ ...situation, paths: [...(situation.paths ?? []), ...more] });
+const toPeer = ({ user, memberId }: Path): boolean => user === 'peer' && memberId === idOf(NODE);
+const fromPeer = ({ user, from }: Path): boolean => user === 'peer' && from === NODE;
+
+/** The process runs with `FLAGS`, the unit has `flags`, and the inspection prints `lines`. */
+function inspected(lines: string, flags = FLAGS): Edit {
+  const [running, written] = [FLAGS, flags].map(one => parseSettings(settingsPrinted({ flags: one })));
+  const facts = parseStartFacts(`${lines}\nend=yes`);
+  if (!written || !facts) throw new Error('the evidence is malformed');
+  const host = { ...written, running: running?.running };
+  return node(old => ({
+    report: old.report && { ...old.report, host },
+    nextStart: { facts, obstacles: findStartObstacles(host, facts) },
+  }));
+}
+
+const trusting: Edit = situation => ({
+  ...situation,
+  nodes: situation.nodes.map(one => {
+    const trusted = [one.name === NODE ? 'CN=ca (key 2)' : 'CN=ca (key 1)'];
+    return one.report?.certificate
+      ? { ...one, report: { ...one.report, certificate: { ...one.report.certificate, trusted } } }
+      : one;
+  }),
+});
+
+export const measuredCases: readonly { cause: FindingKind; says: string; edits: readonly Edit[] }[] = [
+  { cause: 'path-broken', says: 'does not resolve on node003', edits: [silent, paths(fromPeer, { end: 'name' })] },
+  {
+    cause: 'path-broken',
+    says: 'nothing listens at 10.141.0.3:2380 on node003',
+    edits: [
+      silent,
+      paths(toPeer, { end: 'connection' }),
+      report(() => ({ listeners: [{ port: 2380, address: '127.0.0.1' }] })),
+    ],
+  },
+  {
+    cause: 'port-blocked',
+    says: 'etcd listens on port 2380, but the connections do not arrive',
+    edits: [silent, paths(toPeer, { end: 'connection' })],
+  },
+  {
+    cause: 'path-broken',
+    says: 'rejects the certificate of node003',
+    edits: [silent, paths(toPeer, { end: 'server-rejected' })],
+  },
+  {
+    cause: 'path-broken',
+    says: 'refuses the TLS connection from node003',
+    edits: [silent, paths(fromPeer, { end: 'client-rejected' })],
+  },
+  {
+    cause: 'clients-blocked',
+    says: 'clients can neither read nor write: there is a quorum',
+    edits: [paths(({ user }) => user === 'client', { end: 'connection' })],
+  },
+  {
+    cause: 'api-server-cut-off',
+    says: 'nothing answers at 10.141.0.9:2379',
+    edits: [
+      added({ user: 'api-server', from: 'node001', url: 'https://10.141.0.9:2379', end: 'connection', message: '' }),
+    ],
+  },
+  { cause: 'authority-differs', says: 'node003 trusts CN=ca (key 2)', edits: [silent, trusting] },
+  {
+    cause: 'etcd-stalled',
+    says: 'node003 logs: proxyconnect failed',
+    edits: [silent, report(() => ({ complaints: ['proxyconnect failed'] }))],
+  },
+  {
+    cause: 'cannot-start',
+    says: 'would not start again, because /usr/bin/etcd is not executable',
+    edits: [inspected('unexecutable=/usr/bin/etcd')],
+  },
+  { cause: 'option-wrong', says: '--listen-peer-urls has 10.141.0.3, but', edits: [inspected('address=10.141.0.33')] },
+  { cause: 'data-deleted', says: 'its write-ahead log in /wal was deleted', edits: [inspected('deleted=/wal/0.wal')] },
+  {
+    cause: 'limit-reached',
+    says: '900 are open, its limit is 1024',
+    edits: [inspected('open-files=900\nopen-limit=1024')],
+  },
+  { cause: 'settings-lost', says: 'its data are still in /var/lib/etcd', edits: [silent, inspected('', [])] },
+  {
+    cause: 'restart-pending',
+    says: 'a restart gives it --metrics=basic',
+    edits: [silent, inspected('', [...FLAGS, '--metrics=basic'])],
+  },
+  {
+    cause: 'reload-pending',
+    says: 'type next: ssh node003 systemctl daemon-reload',
+    edits: [silent, unit({ hasProcess: false, state: 'failed', needsReload: true })],
+  },
+  { cause: 'not-enabled', says: 'type next: ssh node003 systemctl enable etcd', edits: [unit({ atBoot: 'disabled' })] },
+  {
+    cause: 'data-not-durable',
+    says: '/etc/fstab has /var/lib',
+    edits: [report(({ data }) => ({ data: { ...data, unmounted: '/var/lib' } }))],
+  },
+  {
+    cause: 'settings-differ',
+    says: '--election-timeout: 500 on node003, 1000 on node001, node002',
+    edits: [report(() => ({ traits: new Map([['--election-timeout', '500']]) }))],
+  },
+  {
+    cause: 'versions-differ',
+    says: '3.5.31 on node001, node002; 3.6.14 on node003',
+    edits: [member(({ status }) => ({ status: { ...status, version: '3.6.14' } }))],
+  },
+  {
+    cause: 'version-refused',
+    says: 'must not be started, because 3.7 is installed',
+    edits: [
+      node(({ nextStart }) => ({
+        nextStart: nextStart && {
+          ...nextStart,
+          obstacles: [{ kind: 'version', why: '3.7 is installed', fix: 'go back' }],
+        },
+      })),
+    ],
+  },
+  {
+    cause: 'rotation-unfinished',
+    says: 'type next: quorate run rotate-authority',
+    edits: [situation => ({ ...situation, rotation: { host: NODE, path: '/ca.key.rotation' } })],
+  },
+];

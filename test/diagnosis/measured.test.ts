@@ -1,0 +1,57 @@
+import { expect, test } from 'vitest';
+import { renderStatus } from '../../src/cli/status/status-report.ts';
+import { parseAttempt } from '../../src/diagnosis/paths/follow.ts';
+import { statusReport } from '../../src/diagnosis/report.ts';
+import { bcmCluster } from '../../src/platforms/bcm/cluster.ts';
+import { added, type Edit, measuredCases, paths, report } from './measured-cases.ts';
+import { healthySite, idOf, NOW_MS, situationOf } from './world.ts';
+
+function statusAfter(...edits: readonly Edit[]) {
+  const situation = edits.reduce((before, edit) => edit(before), situationOf(healthySite(3)));
+  return statusReport(situation, { cluster: { ...bcmCluster('kube-default'), platform: 'systemd' } }, NOW_MS);
+}
+
+test.each(measuredCases)('$cause: $says', ({ cause, says, edits }) => {
+  const status = statusAfter(...edits);
+  expect(status.causes.map(({ kind }) => kind)).toEqual([cause]);
+  expect(renderStatus(status)).toContain(says);
+  expect(renderStatus(status)).not.toMatch(/cmsh|BCM/);
+  expect(status.advice.command ?? '').not.toContain('start-member');
+});
+
+test('a path that could not be tried is neither passed nor a fault', () => {
+  const { causes, checks } = statusAfter(paths(({ from }) => from === 'node001', { end: 'unknown' }));
+  expect(causes).toEqual([]);
+  expect(checks.filter(({ outcome }) => outcome !== 'passed').map(({ name }) => name)).toEqual(['links', 'clients']);
+});
+
+test('a client port that is closed only between the members is no fault', () => {
+  const open = { user: 'api-server', from: 'headnode', url: 'https://etcd:2379', end: 'open', message: '' } as const;
+  const ofServer = ['node001', 'node002', 'node003'].map(node => ({ ...open, memberId: idOf(node) }));
+  const closed = paths(({ user }) => user === 'client', { end: 'connection' });
+  expect(statusAfter(closed, added(...ofServer))).toMatchObject({ causes: [], impact: { service: 'read-write' } });
+});
+
+test('harmless differences and past failures are notes, and all is well', () => {
+  const { advice, remarks } = statusAfter(
+    report(() => ({ recentFailures: 11, traits: new Map([['--log-level', 'warn']]) })),
+  );
+  expect(advice.reason).toMatch(/^all is well/);
+  expect(remarks).toEqual([
+    expect.stringMatching(/failed 11 times .* will be gone by/),
+    'node003 has --log-level, unlike node001, node002: warn',
+  ]);
+});
+
+test.each([
+  ['0 0 http=200 address=10.0.0.1', 'open'],
+  ['0 6 curl: (6) Could not resolve host: etcd', 'name'],
+  ['0 28 curl: (28) Connection timed out http=000 address= resolved=10.0.0.1', 'connection'],
+  ['0 28 curl: (28) Connection timed out http=000 address= connects resolved=10.0.0.1', 'answer'],
+  ['0 35 curl: (35) SSL routines::wrong version number', 'scheme'],
+  ['0 56 curl: (56) sslv3 alert bad certificate', 'client-rejected'],
+  ['0 127 sh: curl: not found', 'unknown'],
+  ['', 'unknown'],
+])('%j ends at: %s', (line, end) => {
+  expect(parseAttempt(line, 'https://etcd:2380').end).toBe(end);
+});

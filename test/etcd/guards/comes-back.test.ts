@@ -1,0 +1,46 @@
+import { expect, test } from 'vitest';
+import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import type { Machine } from '../../../src/memory-cluster/machine.ts';
+import { statusOn } from '../../../src/memory-cluster/status.ts';
+import { runOn } from '../../support/memory-cluster/runs.ts';
+
+const RESTART = 'systemd_service: { name: etcd, state: restarted }';
+const STOP = 'systemd_service: { name: etcd, state: stopped }';
+
+async function clusterAfter(change: (machine: Machine) => unknown): Promise<MemoryCluster> {
+  const cluster = await memoryCluster({ voters: 3, platform: 'systemd' });
+  await cluster.pass(1);
+  change(cluster.machine('node003'));
+  return cluster;
+}
+
+const run = (cluster: MemoryCluster, task: string) => runOn(cluster, `- hosts: node003\n  tasks:\n    - ${task}\n`);
+
+const dropIn = (text: string) => (machine: Machine) => {
+  machine.disk.writeText('/etc/systemd/system/etcd.service.d/site.conf', `[Service]\n${text}\n`);
+  machine.reloadUnits();
+};
+
+test.each<[string, string, (machine: Machine) => unknown]>([
+  ['was deleted while it runs', STOP, ({ disk }) => disk.remove('/var/lib/etcd/member')],
+  ['both --name and ETCD_NAME are set', RESTART, dropIn('ExecStart=\nExecStart=/usr/bin/etcd --name=etcd3')],
+  ['the installed etcd fails with', RESTART, dropIn('Environment=ETCD_SNAPSHOT_COUNT=many')],
+  ['one minor version at a time', RESTART, machine => Object.assign(machine, { installedVersion: '3.7.1' })],
+  ['the unit etcd is not enabled', 'reboot:', ({ enabledUnits }) => enabledUnits.clear()],
+])('the guard and status both say: %s', async (why, task, change) => {
+  const cluster = await clusterAfter(change);
+  const { server } = cluster.machine('node003');
+  expect((await run(cluster, task)).error?.message).toContain(why);
+  expect(cluster.machine('node003').server).toBe(server);
+  expect(await statusOn(cluster)).toMatchObject({
+    advice: { reason: expect.stringContaining(why) },
+    faultTolerance: 1,
+  });
+});
+
+test.each<[string, (machine: Machine) => unknown]>([
+  ['is not started at boot', ({ enabledUnits }) => enabledUnits.clear()],
+  ['has a new, valid setting', dropIn('Environment=ETCD_SNAPSHOT_COUNT=5000')],
+])('a member that %s is restarted', async (_, change) => {
+  expect((await run(await clusterAfter(change), RESTART)).error).toBeUndefined();
+});
