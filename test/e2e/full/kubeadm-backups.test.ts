@@ -49,13 +49,9 @@ describeWithKubernetes('backups and restores under kubeadm', () => {
     const install = 'cp /cm/shared/{age,age-keygen,rclone} /usr/local/bin';
     for (const host of ['headnode', ...NODES])
       await type(`${install}; rclone config create offsite alias remote=/cm/shared/offsite`, host);
-    const [prepare = '', schedule = ''] = (await written('backups', 'age-keygen')).split(/^(?=quorate run)/m);
-    await type(prepare);
-    await type(await written('kubeadm', 'etcd-offsite'));
-    await type(schedule);
+    for (const word of ['age-keygen', 'scp', '-e command=']) await type(await written('backups', word));
     for (const node of NODES) await type(`rm ${FOLDER}/etcd-*[0-9]`, node);
-    const wayBack = (await written('backups', 'rclone cat')).replaceAll('/cm/shared/backup/etcd', FOLDER);
-    expect(await type(wayBack)).toContain('can be restored');
+    expect(await type(await written('backups', 'rclone cat'))).toContain('can be restored');
   });
 
   test('two nodes are lost, and the runbook restores the cluster with all objects', async () => {
@@ -66,15 +62,15 @@ describeWithKubernetes('backups and restores under kubeadm', () => {
 
     const saved = await confirm(await written('lost-quorum', 'snapshot-without-quorum'));
     const [snapshot = ''] = /\/\S+\/etcd-\S+-\d{14}/.exec(saved) ?? [];
-    const restore = async (page: string) => confirm((await written(page, 'snapshot=FILE')).replace('FILE', snapshot));
-    await expect(restore('lost-quorum')).rejects.toThrow('node004 is not a control-plane node');
-    await restore('kubeadm');
+    const restore = async (nodes: string) => confirm((await written('lost-quorum', `${nodes} -e`)).replace('FILE', snapshot));
+    await expect(restore('node005')).rejects.toThrow('node004 is not a control-plane node');
+    await restore('node001');
     expect(await votersAt(lab, 'node001')).toEqual(['node001']);
     expect(await configMapsAt(lab, 'node001')).toEqual(before);
   });
 
   test('new nodes join the restored cluster', async () => {
-    const extend = await written('kubeadm', 'extend-to-three');
+    const extend = await written('lost-quorum', 'extend-to-three');
     await whileCreating(lab, ['node001', 'node004', 'node005'], () => confirm(extend));
   });
 });

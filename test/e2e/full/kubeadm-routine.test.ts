@@ -79,7 +79,10 @@ mv expired $name.crt; done`;
   }, 1_200_000);
 
   test('defragment frees space, but not on a disk that lacks room', async () => {
-    const sizes = async () => (await onAll('stat -c %s /var/lib/etcd/member/snap/db')).map(Number);
+    const sizes = async (): Promise<number[]> => {
+      const json = await etcdctlAt(lab, 'node001', 'endpoint', 'status', '--cluster', '--write-out=json');
+      return JSON.parse(json).map(({ Status }: { Status: { dbSize: number } }) => Status.dbSize);
+    };
     await sh('headnode', 'head -c 1000000 /dev/urandom > /root/large');
     for (let i = 0; i < 20; i += 1)
       await kubectlAt(lab, 'node001', 'create', 'secret', 'generic', `large-${i}`, '--from-file=/root/large');

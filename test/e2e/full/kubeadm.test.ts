@@ -17,7 +17,7 @@ const inputs = (...assignments: string[]) => assignments.flatMap(one => ['-e', o
 describeWithKubernetes('the members of a control plane of kubeadm', () => {
   const lab = withLab('e2e-kubeadm', '--platform', 'kubeadm', '--nodes', '4', '--members', '1');
   const status = async () => (await lab.exec('headnode', ['quorate', 'status'])).stdout;
-  const killRun = () => lab.must('headnode', ['pkill', '-KILL', '-f', 'quorate.js run']);
+  const killRun = () => lab.must('headnode', ['pkill', '-KILL', '-f', '^quorate run ']);
   const resume = () => lab.must('headnode', ['quorate', 'resume', '--yes']);
   /** Returns the tokens, and the certificates that `kubeadm init` has uploaded, with the token that they belong to. */
   const secrets = (node: string) => {
