@@ -16,6 +16,7 @@
       loop: "{{ old_files }}"
       loop_control: { label: "{{ item[0].item }}: {{ item[1] }}" }
       when: not check_mode
+      register: issued
   rescue:
     - name: Put the old certificate and its key back
       command: { argv: [mv, --, "{{ item[1] }}.old", "{{ item[1] }}"], creates: "{{ item[1] }}", repeatable: true }
@@ -26,9 +27,12 @@
       systemd_service: { name: etcd, state: started, no_block: true }
       delegate_to: "{{ item }}"
       loop: "{{ wrong }}"
-    - name: Report why no certificate was renewed
+    - name: Report that BCM has issued no certificate
       fail:
         msg: >-
-          {{ wrong | join(', ') }}: the old certificate is back, because
-          {{ "BCM issued no new one within " ~ start_timeout ~ " s. For the cause, see BCM's events: cmsh -c 'events 50'"
-          if ansible_failed_task.name.startswith('Wait until BCM') else 'this failed: ' ~ ansible_failed_task.name ~ ': ' ~ ansible_failed_result.msg }}
+          {{ wrong | join(', ') }}: the old certificate is back, because BCM issued no new one within {{ start_timeout }} s.
+          For the cause, see BCM's events: cmsh -c 'events 50'
+      when: issued is defined and issued is failed
+    - name: Report why no certificate was renewed
+      fail:
+        msg: "{{ wrong | join(', ') }}: the old certificate is back, because this failed: {{ ansible_failed_task.name }}: {{ ansible_failed_result.msg }}"

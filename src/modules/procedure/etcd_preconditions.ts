@@ -21,9 +21,9 @@ import { describeCluster } from '../../platforms/describe.ts';
 import { clusterDescription, repeatedInputs } from '../../platforms/description.ts';
 import { platformOf, whyUnsupported } from '../../platforms/registry.ts';
 import { type ClusterStatus, NO_MEMBERS, readStatus, statusProperties } from '../etcd/etcd_status.ts';
-import { hostsWithData } from '../etcd/restore/hosts-with-data.ts';
 import { recordSchema } from '../etcd/restore/restore-record.ts';
-import { failureOf, findings, findingsOf, nodeList, type Site, siteSchema, situationOf } from './situation.ts';
+import { answeringNodes, findHostsToRead } from './hosts-to-read.ts';
+import { failureOf, findings, findingsOf, nodeList, type SiteParameter, siteSchema, situationOf } from './situation.ts';
 
 const input = (of: string) => Type.String({ default: '', description: `The input of ${of}.` });
 const flag = (description: string) => Type.Boolean({ default: false, description });
@@ -143,16 +143,8 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
           hint: 'use the shipped playbook, or copy it again: quorate run schedule-snapshots',
         },
       );
-    const stopped = given.of === 'restore-cluster' && site.nodes.length === 0 ? await hostsWithData(probe) : [];
-    const asked = nodesToAsk(probe, { ...given, former_nodes: [...given.former_nodes, ...stopped] }, site);
-    // Without a cluster, only the nodes that answer can tell what is left of it.
-    const early = given.of === 'restore-cluster' ? await readBootIds(probe, asked) : undefined;
-    const without_quorum = beginsWithoutQuorum(given.of) ? 'tell' : 'fail';
-    const status = readsMembers(given.of)
-      ? await readStatus(probe, { without_quorum, ...hostsToRead(given, site, answeringIn(early ?? {})) })
-      : unread(probe);
-    const bootIds = early ?? (await readBootIds(probe, asked));
-    const answering = answeringIn(bootIds);
+    const { bootIds = {}, via } = await findHostsToRead(given.of, given, probe, site);
+    const status = await readMembers(probe, given.of, via);
     const situation: Situation = {
       ...situationOf(status, site),
       bootIds,
@@ -171,8 +163,8 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
       db_size: Math.max(0, ...status.members.map(({ db_size }) => db_size)),
       revision: Math.max(0, ...status.members.map(({ revision }) => revision)),
       boot_id: bootIds[given.node] ?? '',
-      answering,
-      silent: asked.filter(node => !answering.includes(node)),
+      answering: answeringNodes(bootIds),
+      silent: Object.keys(bootIds).filter(node => bootIds[node] === ''),
       etcd_cluster: probe.cluster.name,
       platform: site.platform,
       steps,
@@ -198,13 +190,15 @@ async function compareVoters(probe: Probe, { of }: Params): Promise<readonly Mem
   return hashes || compares === 'if possible' ? hashes : (await comparableHashes(client, healthy)).hashes;
 }
 
-function unread(probe: Probe): ClusterStatus {
+async function readMembers(probe: Probe, of: Procedure, via: readonly string[] | undefined): Promise<ClusterStatus> {
+  const without_quorum = beginsWithoutQuorum(of) ? 'tell' : 'fail';
+  if (readsMembers(of)) return await readStatus(probe, via ? { without_quorum, via: [...via] } : { without_quorum });
   if (probe.cluster.name === '') throw undecidedCluster(probe);
   return { ...NO_MEMBERS, unseen: 'the members were not asked' };
 }
 
 /** Enough for the procedures that work without asking the head node: the cluster's group has exactly the nodes on which it runs etcd. */
-function siteFromInventory(probe: Probe): Site {
+function siteFromInventory(probe: Probe): SiteParameter {
   const { cluster } = probe;
   const hosts = [...probe.group(cluster.group)];
   return {
@@ -219,46 +213,6 @@ function siteFromInventory(probe: Probe): Site {
       bound_nodes: [],
     },
   };
-}
-
-/** The nodes of which it matters whether they answer. */
-function nodesToAsk(
-  probe: Probe,
-  { of, node, nodes: wanted, replacement, former_nodes }: Params,
-  site: Site,
-): readonly string[] {
-  if (of === 'replace-online-member') return [node];
-  if (of === 'replace-failed-member') return [replacement || node];
-  if (of !== 'restore-cluster') return [];
-  const all = new Set([...wanted, ...site.nodes, ...site.joining_nodes, ...former_nodes]);
-  return [...all].filter(one => probe.group('all').includes(one));
-}
-
-type BootIds = Readonly<Record<string, string>>;
-
-const answeringIn = (bootIds: BootIds): string[] => Object.keys(bootIds).filter(node => bootIds[node] !== '');
-
-/** The ID of each node's current boot; empty for one that does not answer. */
-async function readBootIds(probe: Probe, asked: readonly string[]): Promise<BootIds> {
-  const read = async (node: string): Promise<string> => {
-    try {
-      const host = node === probe.name ? probe : probe.peer(node);
-      return new TextDecoder().decode(await host.readFile('/proc/sys/kernel/random/boot_id')).trim();
-    } catch (error) {
-      if (error instanceof Failure && ['unreachable', 'timed-out', 'answer-lost'].includes(error.code)) return '';
-      throw error;
-    }
-  };
-  return Object.fromEntries(await Promise.all(asked.map(async node => [node, await read(node)] as const)));
-}
-
-/** A cluster that is stopped has no hosts by which the inventory would know it. */
-function hostsToRead({ of, nodes: wanted }: Params, site: Site, answering: string[]): { readonly via?: string[] } {
-  if (of === 'restore-cluster') return { via: answering.length > 0 ? answering : wanted };
-  if (of === 'start-cluster') return { via: wanted };
-  if (of === 'start-member' && wanted.some(node => !site.nodes.includes(node)))
-    return { via: [...new Set([...site.nodes, ...wanted])] };
-  return {};
 }
 
 function storedData({
@@ -284,7 +238,11 @@ function workResult(of: Procedure, given: Inputs, situation: Situation) {
   };
 }
 
-function leaderLast({ of, nodes: wanted }: Params, { members, member_nodes }: ClusterStatus, site: Site): string[] {
+function leaderLast(
+  { of, nodes: wanted }: Params,
+  { members, member_nodes }: ClusterStatus,
+  site: SiteParameter,
+): string[] {
   const all = of === 'renew-certificate' ? site.nodes : member_nodes.toSorted();
   const leader = members.find(member => member.leader)?.node;
   return (wanted.length > 0 ? wanted : all).toSorted((a, b) => Number(a === leader) - Number(b === leader));

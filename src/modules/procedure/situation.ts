@@ -37,11 +37,11 @@ export const siteSchema = Type.Object(
   { additionalProperties: true, description: 'The result of `etcd_site`.' },
 );
 
-export type Site = Static<typeof siteSchema>;
+export type SiteParameter = Static<typeof siteSchema>;
 
 export const nodeList = (description: string) => Type.Array(Type.String(), { default: [], description });
 
-export function situationOf(status: ClusterStatus, site: Site): Situation {
+export function situationOf(status: ClusterStatus, site: SiteParameter): Situation {
   return {
     site,
     members: status.members.map(member => ({ ...member, peerUrls: member.peer_urls, clientUrls: member.client_urls })),
@@ -60,7 +60,7 @@ export const findings = {
   alarm_advice: Type.String({ description: 'The alarms that are raised, and the next command; empty without alarms.' }),
 };
 
-export function findingsOf(probe: Probe, { quorum_status, alarms, members }: ClusterStatus, site: Site) {
+export function findingsOf(probe: Probe, { quorum_status, alarms, members }: ClusterStatus, site: SiteParameter) {
   const kinds = [...new Set(alarms.map(({ alarm }) => alarm))];
   const placed = members.filter(({ node }) => node !== '');
   const next = commandFor(
@@ -78,7 +78,7 @@ export function findingsOf(probe: Probe, { quorum_status, alarms, members }: Clu
 }
 
 /** The failure of the task, with complete commands as its hint. */
-export function failureOf(probe: Probe, { reason, remedies }: UnmetPrecondition, site: Site): Failure {
+export function failureOf(probe: Probe, { reason, remedies }: UnmetPrecondition, site: SiteParameter): Failure {
   const hints = remedies.map(({ purpose, command }) => `${purpose}: ${commandFor(probe, nextCommand(command, site))}`);
   const next = remedies.map(({ command }) => nextCommand(command, site));
   return new Failure('condition-not-met', reason, remedies.length === 0 ? {} : { hint: hints.join('. '), next });
@@ -87,7 +87,7 @@ export function failureOf(probe: Probe, { reason, remedies }: UnmetPrecondition,
 /** These playbooks call their list of nodes `node`. */
 const LIST_IN_NODE: readonly string[] = ['start-member', 'renew-certificate'];
 
-function nextCommand(command: SuggestedAction['command'], { given_inputs: site }: Site): NextCommand {
+function nextCommand(command: SuggestedAction['command'], { given_inputs: site }: SiteParameter): NextCommand {
   if (command === 'status') return { ...STATUS, site };
   const { playbook } = command;
   const inputs = Object.entries(command.inputs)

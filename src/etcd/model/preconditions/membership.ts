@@ -33,6 +33,9 @@ import {
   spareNodes,
 } from './situation.ts';
 
+/** The inputs that name a member by its node or by its ID. */
+type MemberInputs = Pick<Inputs, 'node' | 'id'>;
+
 function* needsSoundCluster(nodes: readonly string[], situation: Situation): Refusals {
   yield* needsFreeNodes(nodes, situation);
   yield* needsQuorum(situation);
@@ -41,7 +44,7 @@ function* needsSoundCluster(nodes: readonly string[], situation: Situation): Ref
   yield* needsEqualData(situation);
 }
 
-export function* addMember({ node, even }: Inputs, situation: Situation): Refusals {
+export function* addMember({ node, even }: Pick<Inputs, 'node' | 'even'>, situation: Situation): Refusals {
   yield* needsSoundCluster([node], situation);
   const voters = votersOf(situation.members).length;
   if (!even && !isVoter(node, situation) && voters % 2 === 1) {
@@ -57,7 +60,7 @@ export function* addMember({ node, even }: Inputs, situation: Situation): Refusa
   yield* needsRoomFor([node], situation);
 }
 
-export function* extendCluster({ nodes }: Inputs, situation: Situation): Refusals {
+export function* extendCluster({ nodes }: Pick<Inputs, 'nodes'>, situation: Situation): Refusals {
   yield* needsSoundCluster(nodes, situation);
   const started = situation.members.filter(({ name }) => name !== '');
   const others = started.map(member => labelOf(member, situation)).filter(label => !nodes.includes(label));
@@ -73,19 +76,19 @@ export function* extendCluster({ nodes }: Inputs, situation: Situation): Refusal
 }
 
 /** The members that `node` or `id` may mean. */
-export function membersMeant({ node, id }: Inputs, situation: Situation): readonly PlacedMember[] {
+export function membersMeant({ node, id }: MemberInputs, situation: Situation): readonly PlacedMember[] {
   return situation.members.filter(member =>
     id === '' ? member.name === node || nodeOfMember(member, situation) === node : member.id === id.toLowerCase(),
   );
 }
 
 /** The node to take etcd off, also if its member is gone already. Undefined for a member on a host that the inventory lacks. */
-export function nodeMeant(inputs: Inputs, situation: Situation): string | undefined {
+export function nodeMeant(inputs: MemberInputs, situation: Situation): string | undefined {
   const [member] = membersMeant(inputs, situation);
   return inputs.node || (member && nodeOfMember(member, situation));
 }
 
-function* needsOneMember(playbook: string, inputs: Inputs, situation: Situation): Refusals {
+function* needsOneMember(playbook: string, inputs: MemberInputs, situation: Situation): Refusals {
   const { node, id } = inputs;
   if ((node === '') === (id === ''))
     yield refusal('name the member with -e node=NODE, or with -e id=ID if its host is unknown', {
@@ -108,13 +111,13 @@ function* needsOneMember(playbook: string, inputs: Inputs, situation: Situation)
     );
 }
 
-export function* removeMember(inputs: Inputs, situation: Situation): Refusals {
+export function* removeMember(inputs: MemberInputs, situation: Situation): Refusals {
   yield* needsOneMember('remove-member', inputs, situation);
   yield* needsAnotherVoter(membersMeant(inputs, situation)[0], situation);
   yield* needsNamedNode(nodeMeant(inputs, situation) ?? '', situation);
 }
 
-export function* cancelAdd(inputs: Inputs, situation: Situation): Refusals {
+export function* cancelAdd(inputs: MemberInputs, situation: Situation): Refusals {
   yield* needsOneMember('cancel-add', inputs, situation);
   const [voter] = votersOf(membersMeant(inputs, situation));
   const { node, id } = inputs;
@@ -126,7 +129,10 @@ export function* cancelAdd(inputs: Inputs, situation: Situation): Refusals {
   yield* needsNamedNode(nodeMeant(inputs, situation) ?? '', situation);
 }
 
-export function* replaceFailedMember(inputs: Inputs, situation: Situation): Refusals {
+export function* replaceFailedMember(
+  inputs: Pick<Inputs, 'node' | 'replacement' | 'despite_data'>,
+  situation: Situation,
+): Refusals {
   const { node, despite_data } = inputs;
   const replacement = inputs.replacement || node;
   const isSameNode = replacement === node;
@@ -166,7 +172,7 @@ export function* replaceFailedMember(inputs: Inputs, situation: Situation): Refu
     );
 }
 
-export function* migrateMember({ from, to }: Inputs, situation: Situation): Refusals {
+export function* migrateMember({ from, to }: Pick<Inputs, 'from' | 'to'>, situation: Situation): Refusals {
   if (from === to)
     yield refusal(
       `\`from\` and \`to\` are both ${from}`,
@@ -193,7 +199,10 @@ const BOOT_ID_LENGTH = 36;
 export const isStoppedVoter = (node: string, situation: Situation): boolean =>
   isVoter(node, situation) && !isRegularVoter(node, situation);
 
-export function* replaceOnlineMember({ node, boot, way }: Inputs, situation: Situation): Refusals {
+export function* replaceOnlineMember(
+  { node, boot, way }: Pick<Inputs, 'node' | 'boot' | 'way'>,
+  situation: Situation,
+): Refusals {
   const current = situation.bootIds?.[node] ?? boot;
   const again = (purpose: string) => run(purpose, 'replace-online-member', { node, boot: current, way });
   yield* needsNamedNode(node, situation);

@@ -15,7 +15,7 @@ interface Preconditions {
   readonly comparesData?: 'always' | 'if possible';
 }
 
-const quorum: Preconditions['rules'] = (_inputs, situation) => needsQuorum(situation);
+const quorum = (_inputs: object, situation: Situation): Refusals => needsQuorum(situation);
 
 const procedures = {
   'add-member': { rules: membership.addMember, comparesData: 'always' },
@@ -37,7 +37,7 @@ const procedures = {
   'restore-member': { rules: maintenance.restoreMember },
   'rolling-restart': { rules: maintenance.restartMembers },
   'rotate-authority': { rules: maintenance.restartMembers },
-  'schedule-snapshots': { rules: () => [], withoutQuorum: true, withoutMembers: true },
+  'schedule-snapshots': { rules: (_inputs: object) => [], withoutQuorum: true, withoutMembers: true },
   'set-options': { rules: maintenance.restartMembers },
   snapshot: { rules: quorum, apiOnly: true },
   'start-api-servers': { rules: quorum, apiOnly: true },
@@ -50,6 +50,9 @@ const procedures = {
 
 /** A shipped playbook that has preconditions. */
 export type Procedure = keyof typeof procedures;
+
+/** The inputs on which the preconditions of one procedure depend. */
+export type ProcedureInputs<Name extends Procedure> = Parameters<(typeof procedures)[Name]['rules']>[0];
 
 export const isProcedure = (name: string): name is Procedure => Object.hasOwn(procedures, name);
 
@@ -67,9 +70,9 @@ export function comparesData(procedure: Procedure): Preconditions['comparesData'
 }
 
 /** Why a procedure with these inputs must not begin in this situation; undefined if it may. */
-export function refusalOf(
-  procedure: Procedure,
-  inputs: Partial<Inputs>,
+export function refusalOf<Name extends Procedure>(
+  procedure: Name,
+  inputs: Partial<ProcedureInputs<Name>>,
   situation: Situation,
 ): UnmetPrecondition | undefined {
   const { rules }: Preconditions = procedures[procedure];

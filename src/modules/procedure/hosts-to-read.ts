@@ -1,0 +1,71 @@
+// Most procedures read the cluster through its usual hosts. This table has those that need other hosts, each with its own inputs.
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
+import type { Procedure, ProcedureInputs } from '../../etcd/model/preconditions/procedures.ts';
+import type { Inputs } from '../../etcd/model/preconditions/situation.ts';
+import { hostsWithData } from '../etcd/restore/hosts-with-data.ts';
+import type { SiteParameter } from './situation.ts';
+
+/** The ID of each node's current boot. It is empty for a node that does not answer. */
+type BootIds = Readonly<Record<string, string>>;
+
+export interface HostsToRead {
+  /** The nodes for which it matters whether they answer. */
+  readonly bootIds?: BootIds;
+  /** The hosts through which the cluster is read. The inventory may not list those of members that are stopped. */
+  readonly via?: readonly string[];
+}
+
+interface FormerNodes {
+  readonly former_nodes: readonly string[];
+}
+
+type GivenInputs = Omit<Inputs, 'snapshot'> & FormerNodes;
+
+type Finder<Given> = (given: Given, probe: Probe, site: SiteParameter) => HostsToRead | Promise<HostsToRead>;
+
+export const answeringNodes = (bootIds: BootIds): string[] => Object.keys(bootIds).filter(node => bootIds[node] !== '');
+
+/** Without a cluster, only the nodes that answer can show what is left of it. */
+const forRestore: Finder<ProcedureInputs<'restore-cluster'> & FormerNodes> = async (given, probe, site) => {
+  const stopped = site.nodes.length === 0 ? await hostsWithData(probe) : [];
+  const all = new Set([...given.nodes, ...site.nodes, ...site.joining_nodes, ...given.former_nodes, ...stopped]);
+  const listed = [...all].filter(node => probe.group('all').includes(node));
+  const bootIds = await readBootIds(probe, listed);
+  const answering = answeringNodes(bootIds);
+  return { bootIds, via: answering.length > 0 ? answering : given.nodes };
+};
+
+const finders = {
+  'replace-failed-member': async ({ node, replacement }, probe) => ({
+    bootIds: await readBootIds(probe, [replacement || node]),
+  }),
+  'replace-online-member': async ({ node }, probe) => ({ bootIds: await readBootIds(probe, [node]) }),
+  'restore-cluster': forRestore,
+  'start-cluster': ({ nodes }) => ({ via: nodes }),
+  'start-member': ({ nodes }, _probe, site) =>
+    nodes.every(node => site.nodes.includes(node)) ? {} : { via: [...new Set([...site.nodes, ...nodes])] },
+} satisfies { readonly [Name in Procedure]?: Finder<ProcedureInputs<Name> & FormerNodes> };
+
+export async function findHostsToRead(
+  of: Procedure,
+  given: GivenInputs,
+  probe: Probe,
+  site: SiteParameter,
+): Promise<HostsToRead> {
+  const byProcedure: Partial<Record<Procedure, Finder<GivenInputs>>> = finders;
+  return (await byProcedure[of]?.(given, probe, site)) ?? {};
+}
+
+async function readBootIds(probe: Probe, nodes: readonly string[]): Promise<BootIds> {
+  const read = async (node: string): Promise<string> => {
+    try {
+      const host = node === probe.name ? probe : probe.peer(node);
+      return new TextDecoder().decode(await host.readFile('/proc/sys/kernel/random/boot_id')).trim();
+    } catch (error) {
+      if (error instanceof Failure && ['unreachable', 'timed-out', 'answer-lost'].includes(error.code)) return '';
+      throw error;
+    }
+  };
+  return Object.fromEntries(await Promise.all(nodes.map(async node => [node, await read(node)] as const)));
+}
