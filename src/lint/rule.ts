@@ -18,10 +18,10 @@ export interface Rule {
   readonly severity: Diagnostic['severity'];
   /** Skips tasks that have findings of other rules. */
   readonly afterOthers?: true;
-  check(tasks: LintedTasks): Iterable<Finding>;
+  check(tasks: LintedTasks): Iterable<RuleFinding>;
 }
 
-export interface Finding {
+export interface RuleFinding {
   readonly occurrence: TaskOccurrence;
   readonly message: string;
   readonly hint: string;
@@ -41,7 +41,7 @@ export function* occurrencesOf({ sequences }: LintedTasks): Generator<TaskOccurr
 /** A finding as it is shown: at the user's own line, with the way that leads there. */
 export function diagnosticOf(
   rule: Pick<Rule, 'code' | 'severity'>,
-  { occurrence, message, hint, span, related, severity = rule.severity }: Finding,
+  { occurrence, message, hint, span, related, severity = rule.severity }: RuleFinding,
 ): Diagnostic {
   const { code } = rule;
   const at = span ?? firstLine(occurrence.task.span);

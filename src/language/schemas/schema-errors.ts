@@ -10,7 +10,7 @@ import { describe as describeType, union } from '../types/types.ts';
 import { alternativesOf, at, keysOf, type Schema } from './schema-walk.ts';
 
 /** A fault of a value against a schema, in the words of who wrote it. */
-export interface Finding {
+export interface SchemaViolation {
   readonly kind: 'unknown' | 'missing' | 'invalid';
   readonly span: Span;
   readonly message: string;
@@ -40,7 +40,7 @@ export function explain(
   errors: readonly SchemaError[],
   holes: readonly (readonly string[])[],
   wording: Wording,
-): readonly Finding[] {
+): readonly SchemaViolation[] {
   const known = errors.filter(e => !holes.some(hole => startsWith(e.path, hole)));
   const inner = known.filter(e => {
     const choice = known.find(o => isChoice(o) && samePath(o, e));
@@ -68,7 +68,7 @@ const startsWith = (path: readonly string[], start: readonly string[]) => start.
 const samePath = (a: SchemaError, b: SchemaError) => a.path.length === b.path.length && startsWith(a.path, b.path);
 const deeper = (e: SchemaError, path: readonly string[]) => e.path.length > path.length && startsWith(e.path, path);
 
-function finding(root: Node, schema: unknown, group: readonly SchemaError[], wording: Wording): Finding {
+function finding(root: Node, schema: unknown, group: readonly SchemaError[], wording: Wording): SchemaViolation {
   const e = group.find(isChoice) ?? group[0];
   if (!e) return { kind: 'invalid', span: root.span, message: `${wording.what} is not as it must be` };
   const node = nodeAt(root, e.path);
@@ -117,7 +117,7 @@ function invalid(
   node: Node,
   where: string,
   schemas: readonly Schema[],
-): Pick<Finding, 'message' | 'hint' | 'fix'> {
+): Pick<SchemaViolation, 'message' | 'hint' | 'fix'> {
   const written = sourceText(node.span);
   const { limit, allowedValues, pattern } = e.params;
   switch (e.keyword) {

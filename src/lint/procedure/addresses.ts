@@ -5,9 +5,9 @@ import { textIfKnown } from '../../language/analysis/occurrences/static-values.t
 import { sameText, withExpressions } from '../task-effects.ts';
 import { advice, type Findings } from './findings.ts';
 import { mayBeSame } from './nodes.ts';
-import { isChange, nodesOf, type Step } from './steps.ts';
+import { isChange, nodesOf, type ProcedureStep } from './steps.ts';
 
-const ON_HOST: readonly Step['kind'][] = [
+const ON_HOST: readonly ProcedureStep['kind'][] = [
   'stop',
   'start',
   'restart',
@@ -19,15 +19,15 @@ const ON_HOST: readonly Step['kind'][] = [
 ];
 
 /** True for a step that lands on the head node because `delegate_to` is missing, while the playbook is about other nodes. */
-export function lacksDelegation(step: Step, steps: readonly Step[]): boolean {
-  const isImplicit = (one: Step): boolean =>
+export function lacksDelegation(step: ProcedureStep, steps: readonly ProcedureStep[]): boolean {
+  const isImplicit = (one: ProcedureStep): boolean =>
     ON_HOST.includes(one.kind) && !one.at.task.delegateTo && nodesOf(one).every(({ name }) => name === 'headnode');
   if (!isImplicit(step)) return false;
   const named = steps.filter(other => !isImplicit(other)).flatMap(nodesOf);
   return named.length > 0 && !named.some(({ name }) => name === 'headnode');
 }
 
-export function* checkAddresses(steps: readonly Step[]): Findings {
+export function* checkAddresses(steps: readonly ProcedureStep[]): Findings {
   const reported = new Set<Json | undefined>();
   for (const step of steps) {
     yield* checkHost(step, steps);
@@ -43,7 +43,7 @@ export function* checkAddresses(steps: readonly Step[]): Findings {
   }
 }
 
-function* checkHost(step: Step, steps: readonly Step[]): Findings {
+function* checkHost(step: ProcedureStep, steps: readonly ProcedureStep[]): Findings {
   const found = { code: 'wrong-node', occurrence: step.at } as const;
   const changed = steps
     .filter(({ kind }) => ['membership', 'commit', 'stop', 'start', 'restart'].includes(kind))
@@ -77,11 +77,11 @@ function* checkHost(step: Step, steps: readonly Step[]): Findings {
   };
 }
 
-function urlOf(step: Step): Json | undefined {
+function urlOf(step: ProcedureStep): Json | undefined {
   return (step.kind === 'membership' ? step.risk.member.peerUrl : undefined) ?? step.at.params.peer_url;
 }
 
-function peerUrlProblem(step: Step, steps: readonly Step[]): string | undefined {
+function peerUrlProblem(step: ProcedureStep, steps: readonly ProcedureStep[]): string | undefined {
   const url = urlOf(step);
   const [node] = nodesOf(step);
   if (typeof url !== 'string' || !node) return undefined;
@@ -105,7 +105,7 @@ function peerUrlProblem(step: Step, steps: readonly Step[]): string | undefined 
   return undefined;
 }
 
-function problemOfUrl(url: string, step: Step): string | undefined {
+function problemOfUrl(url: string, step: ProcedureStep): string | undefined {
   const [, scheme, host = '', port] = /^(https?):\/\/(.+?)(?::(\d+))?\/?$/u.exec(url) ?? [];
   if (port === '2379') return 'has the port for clients; members reach each other on port 2380';
   if (scheme === undefined) return undefined;

@@ -1,7 +1,7 @@
 import type { Role } from '../../etcd/model/cluster.ts';
 import type { TaskOccurrence } from '../../language/analysis/occurrences/task-occurrence.ts';
 import { mayBeSame, type Node } from './nodes.ts';
-import { isChange, nodesOf, type Procedure, type Step } from './steps.ts';
+import { isChange, nodesOf, type Procedure, type ProcedureStep } from './steps.ts';
 
 /** What is followed for each node. */
 export interface NodeState {
@@ -55,14 +55,14 @@ class Facts<State> {
 }
 
 /** True if the steps of one task are about other nodes in another iteration. */
-function isRepeatedForOthers([first, ...others]: readonly Step[]): boolean {
+function isRepeatedForOthers([first, ...others]: readonly ProcedureStep[]): boolean {
   const named = first ? nodesOf(first) : [];
   return others.some(step => step.at !== first?.at && nodesOf(step).some(node => !named.includes(node)));
 }
 
 /** What is known about the cluster between two steps. */
 export class ClusterState {
-  readonly steps: readonly Step[];
+  readonly steps: readonly ProcedureStep[];
   readonly nodes: readonly Node[];
   /** False if other tasks may run before and after these. */
   readonly isComplete: boolean;
@@ -93,12 +93,17 @@ export class ClusterState {
   }
 
   /** The value whenever the step runs; undefined if it is unknown. */
-  get<Name extends keyof NodeState>(node: Node, name: Name, { at }: Step): NodeState[Name] | undefined {
+  get<Name extends keyof NodeState>(node: Node, name: Name, { at }: ProcedureStep): NodeState[Name] | undefined {
     return this.of(node).at(name, at)?.value;
   }
 
   /** Records what a step does. Nodes that it may also mean lose what was known to differ. */
-  set<Name extends keyof NodeState>(node: Node, name: Name, value: NodeState[Name] | undefined, { at }: Step): void {
+  set<Name extends keyof NodeState>(
+    node: Node,
+    name: Name,
+    value: NodeState[Name] | undefined,
+    { at }: ProcedureStep,
+  ): void {
     for (const other of this.nodes) {
       const mayBeMeant = mayBeSame(node, other) || (this.isLooped(at) && !this.#namedInLoops.has(other));
       if (other === node) this.of(node).set(name, value, at);
@@ -121,24 +126,24 @@ export class ClusterState {
     );
   }
 
-  isDown(node: Node, step: Step): boolean {
+  isDown(node: Node, step: ProcedureStep): boolean {
     const service = this.get(node, 'service', step);
     return service === 'stopped' || service === 'stopping';
   }
 
   /** Whether an overlay gives the node the etcd role. */
-  hasRole(node: Node, step: Step): boolean | undefined {
+  hasRole(node: Node, step: ProcedureStep): boolean | undefined {
     const overlays = [this.get(node, 'voters', step), this.get(node, 'learners', step)];
     if (overlays.includes(true)) return true;
     return overlays.includes(undefined) ? undefined : false;
   }
 
   /** The steps after this one. */
-  after(step: Step): readonly Step[] {
+  after(step: ProcedureStep): readonly ProcedureStep[] {
     return this.steps.slice(this.steps.indexOf(step) + 1);
   }
 
-  before(step: Step): readonly Step[] {
+  before(step: ProcedureStep): readonly ProcedureStep[] {
     return this.steps.slice(0, this.steps.indexOf(step));
   }
 }

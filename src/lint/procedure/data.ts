@@ -5,10 +5,10 @@ import { alwaysTogether, sameText, savesSnapshot, withExpressions } from '../tas
 import type { ClusterState } from './cluster-state.ts';
 import { advice, because, type Findings } from './findings.ts';
 import type { Node } from './nodes.ts';
-import type { Step } from './steps.ts';
+import type { ProcedureStep } from './steps.ts';
 import { checkLearner } from './waits.ts';
 
-export function* snapshot(state: ClusterState, step: Step<'snapshot'>): Findings {
+export function* snapshot(state: ClusterState, step: ProcedureStep<'snapshot'>): Findings {
   const { node, at: occurrence } = step;
   const earlier = state.before(step);
   const isFirst = state.isComplete && !earlier.some(({ kind }) => kind === 'snapshot');
@@ -38,7 +38,7 @@ export function* snapshot(state: ClusterState, step: Step<'snapshot'>): Findings
   state.shared.set('snapshot', savesSnapshot(occurrence) ? 'stale' : 'fresh', occurrence);
 }
 
-function* checkLasts({ at: occurrence }: Step, path: string | undefined, what: string): Findings {
+function* checkLasts({ at: occurrence }: ProcedureStep, path: string | undefined, what: string): Findings {
   if (path === undefined || !(/^\/(?:tmp|run|dev\/shm)(?:\/|$)/.test(path) || touchesDataDirectory(path))) return;
   yield {
     code: 'unusable-copy',
@@ -48,7 +48,7 @@ function* checkLasts({ at: occurrence }: Step, path: string | undefined, what: s
   };
 }
 
-function* checkStopped(state: ClusterState, step: Step, node: Node, what: string): Findings {
+function* checkStopped(state: ClusterState, step: ProcedureStep, node: Node, what: string): Findings {
   const service = state.of(node).at('service', step.at);
   const isRestarted =
     state.get(node, 'membership', step) === 'none' && service === undefined && state.hasRole(node, step);
@@ -71,19 +71,19 @@ function* checkStopped(state: ClusterState, step: Step, node: Node, what: string
   };
 }
 
-const playbookFor: Partial<Record<Step['kind'], 'backup-member' | 'restore-member'>> = {
+const playbookFor: Partial<Record<ProcedureStep['kind'], 'backup-member' | 'restore-member'>> = {
   copy: 'backup-member',
   restore: 'restore-member',
 };
 
-export function* wipe(state: ClusterState, step: Step<'wipe'>): Findings {
+export function* wipe(state: ClusterState, step: ProcedureStep<'wipe'>): Findings {
   const { node } = step;
   yield* checkStopped(state, step, node, 'removed');
   const isLost = state.get(node, 'data', step) === 'own' && state.get(node, 'membership', step) !== 'none';
   state.set(node, 'data', isLost ? 'lost' : 'empty', step);
 }
 
-export function* copy(state: ClusterState, step: Step<'copy'>): Findings {
+export function* copy(state: ClusterState, step: ProcedureStep<'copy'>): Findings {
   const { node, at: occurrence } = step;
   yield* checkStopped(state, step, node, 'copied');
   yield* checkLasts(step, textIfKnown(step.path), 'copy');
@@ -101,7 +101,7 @@ export function* copy(state: ClusterState, step: Step<'copy'>): Findings {
   state.set(node, 'isCopyCurrent', true, step);
 }
 
-export function* restore(state: ClusterState, step: Step<'restore'>): Findings {
+export function* restore(state: ClusterState, step: ProcedureStep<'restore'>): Findings {
   const { node, at: occurrence } = step;
   yield* checkStopped(state, step, node, 'replaced');
   const problem = restoreProblem(state, step);
@@ -109,7 +109,7 @@ export function* restore(state: ClusterState, step: Step<'restore'>): Findings {
   state.set(node, 'data', 'own', step);
 }
 
-function restoreProblem(state: ClusterState, step: Step<'restore'>) {
+function restoreProblem(state: ClusterState, step: ProcedureStep<'restore'>) {
   const { node, at } = step;
   const rejoin = advice('let the member join with an empty data directory instead', 'replace-online-member', node);
   const membership = state.get(node, 'membership', step);

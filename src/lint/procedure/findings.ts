@@ -1,6 +1,6 @@
 import type { Code } from '../../core/codes.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
-import type { Finding } from '../rule.ts';
+import type { RuleFinding } from '../rule.ts';
 import type { Fact } from './cluster-state.ts';
 import { commandName, type Node } from './nodes.ts';
 
@@ -30,7 +30,7 @@ export const procedureCodes = [
   'unfinished-procedure',
 ] as const satisfies readonly Code[];
 
-export interface ProcedureFinding extends Finding {
+export interface ProcedureFinding extends RuleFinding {
   readonly code: (typeof procedureCodes)[number];
   /** True if it holds on any cluster on which the playbook has something to do. */
   readonly isError?: boolean;
@@ -57,6 +57,6 @@ export function advice(step: string, playbook: Shipped, node: Node | undefined):
 }
 
 /** Points at the task that brought about a fact. */
-export function because(fact: Fact<unknown> | undefined, message: string): Finding['related'] {
+export function because(fact: Fact<unknown> | undefined, message: string): RuleFinding['related'] {
   return fact?.by && { occurrence: fact.by, message };
 }

@@ -14,7 +14,7 @@ import type { Node } from './nodes.ts';
 import { commit } from './overlays.ts';
 import { presume } from './presume.ts';
 import { restart, start, stop } from './services.ts';
-import { procedureOf, type Step } from './steps.ts';
+import { type ProcedureStep, procedureOf } from './steps.ts';
 import { awaitHealth, awaitMember, awaitUnit, moveLeader } from './waits.ts';
 
 /** Modules that only a playbook for changing etcd uses. */
@@ -50,7 +50,7 @@ function* follow({ occurrences, isComplete }: TaskSequence, isCertain: boolean):
   yield* checkIgnoredFailures(all);
   // A step on the wrong host is followed as one that may have been meant for any.
   const steps = all.map(
-    (step): Step => (lacksDelegation(step, all) ? { kind: 'unknown', aboutEtcd: true, at: step.at } : step),
+    (step): ProcedureStep => (lacksDelegation(step, all) ? { kind: 'unknown', aboutEtcd: true, at: step.at } : step),
   );
   // The restore of a cluster stops all members on purpose, and replaces them.
   const restoresCluster = occurrences.some(({ task }) => task.module.name === 'etcd_restore');
@@ -67,7 +67,7 @@ function* follow({ occurrences, isComplete }: TaskSequence, isCertain: boolean):
   if (isComplete && steps.length === procedure.steps.length) yield* checkEndState(state);
 }
 
-function take(state: ClusterState, step: Step): Findings {
+function take(state: ClusterState, step: ProcedureStep): Findings {
   switch (step.kind) {
     case 'membership':
       return changeMembership(state, step);
@@ -108,7 +108,7 @@ function take(state: ClusterState, step: Step): Findings {
 }
 
 /** The steps that follow assume that a change was made, or that a check has passed. A registered result may be looked at later. */
-function* checkIgnoredFailures(steps: readonly Step[]): Findings {
+function* checkIgnoredFailures(steps: readonly ProcedureStep[]): Findings {
   const lastChange = steps.findLastIndex(({ kind }) =>
     ['membership', 'commit', 'stop', 'restart', 'wipe', 'copy', 'restore'].includes(kind),
   );

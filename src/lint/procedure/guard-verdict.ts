@@ -3,7 +3,7 @@ import type { MemberState } from '../../etcd/model/quorum-status.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { advice, because, type Findings } from './findings.ts';
 import { isItem, type Node } from './nodes.ts';
-import type { Step } from './steps.ts';
+import type { ProcedureStep } from './steps.ts';
 
 /** etcd recommends no more voters. */
 const SIZES = [7, 6, 5, 4, 3, 2, 1];
@@ -12,7 +12,12 @@ const SIZES = [7, 6, 5, 4, 3, 2, 1];
 type Change = (id: string, others: readonly string[]) => MemberChange;
 
 /** Asks the guard's own rules about clusters of every size that fits the playbook, with all other voters healthy. Risks in the task's `allow` do not count. */
-function reasonToRefuse(state: ClusterState, step: Step, subject: Node, change: Change): RefusalReason | undefined {
+function reasonToRefuse(
+  state: ClusterState,
+  step: ProcedureStep,
+  subject: Node,
+  change: Change,
+): RefusalReason | undefined {
   const named = state.nodes.flatMap((node, index): MemberState | [] => {
     const role = state.get(node, 'membership', step);
     if (role === undefined || role === 'none') return [];
@@ -39,7 +44,13 @@ function reasonToRefuse(state: ClusterState, step: Step, subject: Node, change: 
 }
 
 /** Reports a change that the guard would refuse. `what` says what the step does. */
-export function* checkWithGuard(state: ClusterState, step: Step, node: Node, what: string, change: Change): Findings {
+export function* checkWithGuard(
+  state: ClusterState,
+  step: ProcedureStep,
+  node: Node,
+  what: string,
+  change: Change,
+): Findings {
   const reason = reasonToRefuse(state, step, node, change);
   if (reason === undefined) return;
   const occurrence = step.at;

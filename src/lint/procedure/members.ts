@@ -5,10 +5,10 @@ import type { ClusterState } from './cluster-state.ts';
 import { advice, because, type Findings } from './findings.ts';
 import { checkWithGuard } from './guard-verdict.ts';
 import { commandName, isItem, type Node } from './nodes.ts';
-import { isChange, nodesOf, type Step } from './steps.ts';
+import { isChange, nodesOf, type ProcedureStep } from './steps.ts';
 import { checkLearner } from './waits.ts';
 
-type Change = Step<'membership'>;
+type Change = ProcedureStep<'membership'>;
 
 export function* changeMembership(state: ClusterState, step: Change): Findings {
   yield* checkVerified(state, step);
@@ -114,7 +114,7 @@ function* remove(state: ClusterState, step: Change): Findings {
   if (data === 'own' || data === 'lost') state.set(node, 'data', data === 'own' ? 'obsolete' : 'empty', step);
 }
 
-function countVoters(state: ClusterState, { at }: Step, difference: number | undefined): void {
+function countVoters(state: ClusterState, { at }: ProcedureStep, difference: number | undefined): void {
   const count = state.shared.at('voterCount', at)?.value;
   const isKnown = count !== undefined && difference !== undefined && !state.isLooped(at);
   state.shared.set('voterCount', isKnown ? count + difference : undefined, at);
@@ -135,8 +135,8 @@ function* checkHasSnapshot(state: ClusterState, step: Change): Findings {
 /** While all members are healthy, adding first preserves the fault tolerance. Only a dead member must be removed first. */
 function* checkReplacedFirst(state: ClusterState, step: Change): Findings {
   const { at: occurrence, node } = step;
-  const inPlay = (other: Step): boolean => other.at.play === occurrence.play;
-  const isAdd = (other: Step): boolean => isChange(other, 'add-learner', 'add-voter');
+  const inPlay = (other: ProcedureStep): boolean => other.at.play === occurrence.play;
+  const isAdd = (other: ProcedureStep): boolean => isChange(other, 'add-learner', 'add-voter');
   const earlier = state.before(step).filter(inPlay);
   const next = state.after(step).filter(other => inPlay(other) && other.kind === 'membership');
   const hint = (replacement: Node): string =>
@@ -157,7 +157,7 @@ function* checkReplacedFirst(state: ClusterState, step: Change): Findings {
   const addition = next.find(isAdd);
   if (addition?.kind !== 'membership' || earlier.some(other => isAdd(other) || isChange(other, 'remove'))) return;
   if (sameness(step.risk.member, addition.risk.member) === 'same') return;
-  const provesHealth = ({ kind, at }: Step): boolean =>
+  const provesHealth = ({ kind, at }: ProcedureStep): boolean =>
     kind === 'await-health' && !isIgnored(at) && at.conditions.isSubsetOf(occurrence.conditions);
   // The removal of a failed member has a condition about its health.
   if (!earlier.some(provesHealth) || [...occurrence.conditions].some(text => /health|fail|dead|down/i.test(text)))

@@ -6,9 +6,9 @@ import { checkWithGuard } from './guard-verdict.ts';
 import { mayBeSame, type Node } from './nodes.ts';
 import { JOIN_OPTION, type OverlayEdit, optionsOf } from './overlay-edits.ts';
 import { restart, start, stop } from './services.ts';
-import { isChange, nodesOf, type Step } from './steps.ts';
+import { isChange, nodesOf, type ProcedureStep } from './steps.ts';
 
-type Commit = Step<'commit'>;
+type Commit = ProcedureStep<'commit'>;
 
 /** That of the overlay that BCM creates for etcd. */
 const DEFAULT_PRIORITY = 500;
@@ -81,7 +81,7 @@ function* checkJoins(state: ClusterState, step: Commit, node: Node): Findings {
 }
 
 function* loseRole(state: ClusterState, step: Commit, node: Node, wasLearning: boolean): Findings {
-  const returns = (other: Step): boolean =>
+  const returns = (other: ProcedureStep): boolean =>
     other.kind === 'commit' &&
     other.edits.some(({ purpose, present }) => purpose === 'voters' && present.includes(node));
   const next = state

@@ -1,7 +1,7 @@
 import type { ClusterState, NodeState } from './cluster-state.ts';
 import { mayBeSame, type Node } from './nodes.ts';
 import type { OverlayEdit } from './overlay-edits.ts';
-import { isChange, nodesOf, type Step } from './steps.ts';
+import { isChange, nodesOf, type ProcedureStep } from './steps.ts';
 
 const OUTSIDE: Partial<NodeState> = { membership: 'none', service: 'stopped', voters: false, learners: false };
 const VOTER: Partial<NodeState> = {
@@ -28,16 +28,16 @@ export function presume(state: ClusterState): void {
   }
 }
 
-function presumedState(node: Node, own: readonly Step[], state: ClusterState): Partial<NodeState> {
-  const edits = (step: Step, purpose: OverlayEdit['purpose'], list: 'present' | 'absent'): boolean =>
+function presumedState(node: Node, own: readonly ProcedureStep[], state: ClusterState): Partial<NodeState> {
+  const edits = (step: ProcedureStep, purpose: OverlayEdit['purpose'], list: 'present' | 'absent'): boolean =>
     step.kind === 'commit' && step.edits.some(edit => edit.purpose === purpose && edit[list].includes(node));
-  const isAdd = (step: Step): boolean => isChange(step, 'add-learner', 'add-voter');
-  const leaves = (step: Step): boolean =>
+  const isAdd = (step: ProcedureStep): boolean => isChange(step, 'add-learner', 'add-voter');
+  const leaves = (step: ProcedureStep): boolean =>
     isChange(step, 'remove') || step.kind === 'copy' || edits(step, 'voters', 'absent');
   const first = own.find(step => isAdd(step) || leaves(step));
   if (first && isAdd(first)) return OUTSIDE;
   if (state.mayBeAddedInLoop(node)) return {};
-  const awaitsLearner = (step: Step): boolean => step.kind === 'await-learner' || isChange(step, 'promote');
+  const awaitsLearner = (step: ProcedureStep): boolean => step.kind === 'await-learner' || isChange(step, 'promote');
   const earlier = first ? own.slice(0, own.indexOf(first)) : own;
   const starts = earlier.find(step => edits(step, 'learners', 'present'));
   if (starts) {

@@ -3,9 +3,9 @@ import type { ClusterState } from './cluster-state.ts';
 import { advice, because, type Findings } from './findings.ts';
 import { checkWithGuard } from './guard-verdict.ts';
 import type { Node } from './nodes.ts';
-import { isChange, nodesOf, type Step } from './steps.ts';
+import { isChange, nodesOf, type ProcedureStep } from './steps.ts';
 
-export function* stop(state: ClusterState, step: Step, node: Node): Findings {
+export function* stop(state: ClusterState, step: ProcedureStep, node: Node): Findings {
   if (!state.isDown(node, step)) yield* checkStop(state, step, node, 'stop');
   if (state.get(node, 'service', step) === 'stopped') return;
   const isMember = state.get(node, 'membership', step) !== 'none';
@@ -14,7 +14,7 @@ export function* stop(state: ClusterState, step: Step, node: Node): Findings {
 }
 
 /** After a restart by systemd, the run itself waits until the member is healthy. */
-export function* restart(state: ClusterState, step: Step, node: Node): Findings {
+export function* restart(state: ClusterState, step: ProcedureStep, node: Node): Findings {
   if (state.isDown(node, step) || state.get(node, 'membership', step) === 'none') {
     yield* start(state, step, node);
     return;
@@ -24,7 +24,7 @@ export function* restart(state: ClusterState, step: Step, node: Node): Findings 
   if (state.get(node, 'membership', step) === 'learner') state.set(node, 'isSynced', false, step);
 }
 
-function* checkStop(state: ClusterState, step: Step, node: Node, kind: 'stop' | 'restart'): Findings {
+function* checkStop(state: ClusterState, step: ProcedureStep, node: Node, kind: 'stop' | 'restart'): Findings {
   if (state.get(node, 'membership', step) !== 'voter') return;
   const what = `etcd on ${node.label} is ${kind === 'stop' ? 'stopped' : 'restarted'}`;
   yield* checkWithGuard(state, step, node, what, id => ({ kind, ids: [id], together: false }));
@@ -40,7 +40,7 @@ function* checkStop(state: ClusterState, step: Step, node: Node, kind: 'stop' | 
   };
 }
 
-export function* start(state: ClusterState, step: Step, node: Node): Findings {
+export function* start(state: ClusterState, step: ProcedureStep, node: Node): Findings {
   const service = state.get(node, 'service', step);
   if (service === 'running') return;
   yield* checkPrepared(state, step, node);
@@ -50,7 +50,7 @@ export function* start(state: ClusterState, step: Step, node: Node): Findings {
   if (state.get(node, 'isCopyCurrent', step)) state.set(node, 'isCopyCurrent', false, step);
 }
 
-function* checkPrepared(state: ClusterState, step: Step, node: Node): Findings {
+function* checkPrepared(state: ClusterState, step: ProcedureStep, node: Node): Findings {
   const found = { code: 'unprepared-start', occurrence: step.at, node } as const;
   const membership = state.of(node).at('membership', step.at);
   const data = state.of(node).at('data', step.at);

@@ -27,13 +27,13 @@ type ByKind<A extends Action> = A extends Action
   ? { [Kind in A['kind']]: A & { readonly kind: Kind } }[A['kind']]
   : never;
 
-export type Step<Kind = Action['kind']> = Extract<ByKind<Action>, { readonly kind: Kind }> & {
+export type ProcedureStep<Kind = Action['kind']> = Extract<ByKind<Action>, { readonly kind: Kind }> & {
   readonly at: TaskOccurrence;
 };
 
 /** The steps of a sequence of tasks, and the nodes that they name. */
 export interface Procedure {
-  readonly steps: readonly Step[];
+  readonly steps: readonly ProcedureStep[];
   readonly nodes: readonly Node[];
 }
 
@@ -42,7 +42,7 @@ export function procedureOf(occurrences: readonly TaskOccurrence[]): Procedure {
   const own = done.filter(({ isCalled }) => !isCalled);
   const nodes = new Nodes(own);
   const overlays = new OverlayReader(own, nodes);
-  const steps = done.flatMap((at): readonly Step[] => {
+  const steps = done.flatMap((at): readonly ProcedureStep[] => {
     if (at.isCalled) return [{ kind: 'unknown', aboutEtcd: true, at }];
     const actions = [...actionsOf(at, nodes, overlays)];
     if (at.task.notify.length > 0) actions.push({ kind: 'unknown', aboutEtcd: true });
@@ -58,12 +58,12 @@ function isDone({ task, conditions, names }: TaskOccurrence): boolean {
 }
 
 /** The nodes that a step names. */
-export function nodesOf(step: Step): readonly Node[] {
+export function nodesOf(step: ProcedureStep): readonly Node[] {
   if (step.kind === 'commit') return step.edits.flatMap(({ present, absent }) => [...present, ...absent]);
   return 'node' in step && step.node ? [step.node] : [];
 }
 
-export const isChange = (step: Step, ...changes: readonly MembershipRisk['change'][]): boolean =>
+export const isChange = (step: ProcedureStep, ...changes: readonly MembershipRisk['change'][]): boolean =>
   step.kind === 'membership' && changes.includes(step.risk.change);
 
 const text = (value: Json | undefined): string | undefined => (typeof value === 'string' ? value : undefined);

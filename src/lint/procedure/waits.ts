@@ -3,10 +3,10 @@ import { isIgnored } from '../task-effects.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { advice, because, type Findings } from './findings.ts';
 import type { Node } from './nodes.ts';
-import { isChange, nodesOf, type Step } from './steps.ts';
+import { isChange, nodesOf, type ProcedureStep } from './steps.ts';
 
 /** Reports a step that needs the node to be a member when it is none. `what` says what the step does. */
-export function* checkIsMember(state: ClusterState, step: Step, node: Node, what: string): Findings {
+export function* checkIsMember(state: ClusterState, step: ProcedureStep, node: Node, what: string): Findings {
   const membership = state.of(node).at('membership', step.at);
   if (membership?.value !== 'none') return;
   const addsLater = state.after(step).some(other => isChange(other, 'add-learner') && nodesOf(other).includes(node));
@@ -22,10 +22,10 @@ export function* checkIsMember(state: ClusterState, step: Step, node: Node, what
 }
 
 /** Reports a step that needs etcd to run on the node when nothing has started it. */
-export function* checkRuns(state: ClusterState, step: Step, node: Node, what: string): Findings {
+export function* checkRuns(state: ClusterState, step: ProcedureStep, node: Node, what: string): Findings {
   if (!state.isDown(node, step)) return;
   const service = state.of(node).last('service');
-  const starts = (other: Step): boolean =>
+  const starts = (other: ProcedureStep): boolean =>
     other.kind === 'commit'
       ? other.edits.some(({ present }) => present.includes(node))
       : other.kind === 'start' && other.node === node;
@@ -44,12 +44,12 @@ export function* checkRuns(state: ClusterState, step: Step, node: Node, what: st
   };
 }
 
-export function* checkLearner(state: ClusterState, step: Step, node: Node, what: string): Findings {
+export function* checkLearner(state: ClusterState, step: ProcedureStep, node: Node, what: string): Findings {
   if (state.get(node, 'membership', step) === 'none') yield* checkIsMember(state, step, node, what);
   else yield* checkRuns(state, step, node, what);
 }
 
-export function* awaitMember(state: ClusterState, step: Step<'await-learner' | 'await-member'>): Findings {
+export function* awaitMember(state: ClusterState, step: ProcedureStep<'await-learner' | 'await-member'>): Findings {
   const { node } = step;
   if (!isIgnored(step.at)) yield* checkLearner(state, step, node, `this waits for ${node.label}`);
   state.set(node, 'service', 'running', step);
@@ -57,7 +57,7 @@ export function* awaitMember(state: ClusterState, step: Step<'await-learner' | '
     state.set(node, 'isSynced', true, step);
 }
 
-export function* awaitUnit(state: ClusterState, step: Step<'await-active' | 'await-inactive'>): Findings {
+export function* awaitUnit(state: ClusterState, step: ProcedureStep<'await-active' | 'await-inactive'>): Findings {
   const { node, at: occurrence } = step;
   const isActive = step.kind === 'await-active';
   if (isIgnored(occurrence)) {
@@ -90,7 +90,7 @@ export function* awaitUnit(state: ClusterState, step: Step<'await-active' | 'awa
   state.set(node, 'service', isActive ? 'running' : 'stopped', step);
 }
 
-export function* awaitHealth(state: ClusterState, step: Step<'await-health'>): Findings {
+export function* awaitHealth(state: ClusterState, step: ProcedureStep<'await-health'>): Findings {
   const { at: occurrence } = step;
   if (isIgnored(occurrence)) return;
   const withRole = (role: string) => state.nodes.filter(node => state.get(node, 'membership', step) === role);
@@ -124,7 +124,7 @@ export function* awaitHealth(state: ClusterState, step: Step<'await-health'>): F
   state.shared.set('voterCount', voters, occurrence);
 }
 
-export function* moveLeader(state: ClusterState, step: Step<'move-leader'>): Findings {
+export function* moveLeader(state: ClusterState, step: ProcedureStep<'move-leader'>): Findings {
   const { node, at: occurrence } = step;
   const isLearner = node !== undefined && state.get(node, 'membership', step) === 'learner';
   state.shared.set('leader', isLearner ? undefined : node, occurrence);

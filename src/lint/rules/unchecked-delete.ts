@@ -2,7 +2,7 @@ import { touchesDataDirectory } from '../../host/shell-analysis/data-directory.t
 import { textIfKnown } from '../../language/analysis/occurrences/static-values.ts';
 import type { TaskOccurrence } from '../../language/analysis/occurrences/task-occurrence.ts';
 import type { TaskSequence } from '../../language/analysis/occurrences/task-order.ts';
-import type { Finding, Rule } from '../rule.ts';
+import type { Rule, RuleFinding } from '../rule.ts';
 import { programOf, withExpressions } from '../task-effects.ts';
 
 /** If the source is empty or wrong, `--delete` erases what may be the only copy. */
@@ -14,7 +14,7 @@ export const uncheckedDelete: Rule = {
   },
 };
 
-function* findings({ occurrences, isComplete }: TaskSequence): Generator<Finding> {
+function* findings({ occurrences, isComplete }: TaskSequence): Generator<RuleFinding> {
   for (const [at, occurrence] of occurrences.entries()) {
     if (occurrence.task.module.name === 'rsync_dir') yield* markerFindings(occurrence);
     if (occurrence.conditions.size > 0 || occurrence.params.removes !== undefined) continue;
@@ -32,7 +32,7 @@ function* findings({ occurrences, isComplete }: TaskSequence): Generator<Finding
 }
 
 /** Without the right marker, nothing shows whether a copy of a member's data is stale or of another member. */
-function* markerFindings(occurrence: TaskOccurrence): Generator<Finding> {
+function* markerFindings(occurrence: TaskOccurrence): Generator<RuleFinding> {
   const { src, dest, delete: deletes, marker } = occurrence.params;
   if (deletes !== true || typeof marker !== 'string') return;
   const [from, to] = [src, dest].map(path => touchesDataDirectory(textIfKnown(path) ?? ''));

@@ -1,6 +1,6 @@
 import type { Doubt } from '../../../core/diagnostic.ts';
 import type { Module } from '../../../core/module.ts';
-import type { Finding } from '../../schemas/schema-errors.ts';
+import type { SchemaViolation } from '../../schemas/schema-errors.ts';
 import { withoutPrefix } from '../../syntax/prefix.ts';
 import type { Analysis } from '../analysis.ts';
 import { isAnsibleModule } from './ansible-modules.ts';
@@ -45,7 +45,7 @@ export function doubtOfCall(analysis: Analysis, module: Module): Doubt | undefin
 }
 
 /** Why a parameter that does not fit the schema of its module may be right all the same. */
-export function doubtOfParameter(analysis: Analysis, module: Module, finding: Finding): Doubt | undefined {
+export function doubtOfParameter(analysis: Analysis, module: Module, finding: SchemaViolation): Doubt | undefined {
   const { kind, key, span, hint } = finding;
   const value = span.source.text.slice(span.start, span.end).replaceAll(/['"]/g, '');
   const written = kind === 'invalid' ? `${key}=${value}` : key;
