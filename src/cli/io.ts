@@ -1,6 +1,6 @@
 import type { Clock } from '../core/host.ts';
 import type { Machine } from '../core/template.ts';
-import type { Conventions, Reading, Vault } from './load/io-parts.ts';
+import type { Conventions, Reading, Vault } from './io-parts.ts';
 
 /** A stream that a command writes to. */
 export interface Terminal {

@@ -1,7 +1,7 @@
 import { switchOf } from '../core/ansible/connection-vars.ts';
 import { ask } from './ask.ts';
 import type { Io } from './io.ts';
-import type { Conventions } from './load/io-parts.ts';
+import type { Conventions } from './io-parts.ts';
 import { passwordIn } from './load/vault.ts';
 import { printDiagnostics } from './print-diagnostics.ts';
 

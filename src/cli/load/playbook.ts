@@ -19,11 +19,11 @@ import type { FindModule } from '../../language/analysis/modules/own-modules.ts'
 import { hidesNames } from '../../language/syntax/vault.ts';
 import { modules } from '../../modules/index.ts';
 import type { Io } from '../io.ts';
+import type { Reading } from '../io-parts.ts';
 import { ansibleConfig } from './ansible-config.ts';
 import { withAnsibleFacts } from './ansible-facts.ts';
 import { withRunnableModules } from './ansible-modules.ts';
 import { playDefaultsOf } from './conventions.ts';
-import type { Reading } from './io-parts.ts';
 import { kindOfLocal } from './local-file.ts';
 import { machineOf } from './machine.ts';
 import { findModules, missingFolders } from './own-modules.ts';

@@ -8,9 +8,9 @@ import { Fault } from '../../language/runtime/fault.ts';
 import { decryptVaultBytes, encryptVault, isVaulted } from '../../language/runtime/vault.ts';
 import { ask, canAsk } from '../ask.ts';
 import type { Io } from '../io.ts';
+import type { Vault } from '../io-parts.ts';
 import { readText } from '../text-file.ts';
 import { ansibleConfig } from './ansible-config.ts';
-import type { Vault } from './io-parts.ts';
 
 /** Adds the vault to what a command can use. Reads the passwords, from their files or the terminal. Throws Failure `encrypted-value`. */
 export async function withVault(

@@ -2,7 +2,7 @@ import { isSchema, type Schema } from '../../language/schemas/schema-walk.ts';
 import { mapSubschemas } from './schema-dialects.ts';
 
 /** A reference to a shorter schema saves nothing. */
-const MIN_LENGTH = 60;
+const MIN_LENGTH = 36;
 
 /** Moves each schema that occurs several times into `$defs`, under the name of the first property that has it. */
 export function withSharedDefinitions(root: Schema): Schema {
@@ -18,7 +18,8 @@ export function withSharedDefinitions(root: Schema): Schema {
   const shared: Record<string, Schema> = {};
   const share = (schema: Schema, property: string): Schema => {
     const text = JSON.stringify(schema);
-    if (text.length < MIN_LENGTH || counts.get(text) === 1) return mapSubschemas(schema, share);
+    const isReference = Object.keys(schema).join() === '$ref';
+    if (isReference || text.length < MIN_LENGTH || counts.get(text) === 1) return mapSubschemas(schema, share);
     const known = names.get(text);
     if (known !== undefined) return { $ref: `#/$defs/${known}` };
     const word = property.replaceAll(/\W/g, '');

@@ -9,8 +9,8 @@ import type { FindModule } from '../../language/analysis/modules/own-modules.ts'
 import type { Answers } from '../../playbook-tests/memory/answers.ts';
 import { answeredModule, COMMAND_MODULES, withTypedCommands } from '../../playbook-tests/memory/modules.ts';
 import type { Io } from '../io.ts';
+import type { Reading } from '../io-parts.ts';
 import { withAnsibleModules } from '../load/ansible-modules.ts';
-import type { Reading } from '../load/io-parts.ts';
 
 /** The commands with which a template describes its own file. */
 const ABOUT_TEMPLATES = [
