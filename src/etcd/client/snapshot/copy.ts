@@ -41,7 +41,9 @@ export async function fetchSnapshot(host: Host, path: string, size: number): Pro
       },
     );
   };
-  const hidden = (ending: string): string => posix.join(posix.dirname(path), `.${posix.basename(path)}.${ending}`);
+  // Several hosts fetch the file at the same time, so each needs temporary files of its own, also on the holder.
+  const stem = `.${posix.basename(path)}.${encodeURIComponent(host.name)}`;
+  const hidden = (ending: string): string => posix.join(posix.dirname(path), `${stem}.${ending}`);
   const [sent, received, whole] = [hidden('sent'), hidden('received'), hidden('partial')];
   await run(host, 'mkdir -p -- "${1%/*}"; : > "$1"', whole);
   for (let part = 0; part * PART_BYTES < size; part += 1) {
