@@ -42,6 +42,13 @@
       when: plan.has_quorum and 'newer-data' not in allowed_risks and not check_mode
     - include_tasks: give-up-restore.yml
       when: compared is not skipped and compared.newer_node != ''
+    # `--allow newer-data` covers the writes up to this stop, so a resumed run must not take them for a change by somebody else.
+    - name: Note the last revision on {{ item }}
+      etcd_data_check: { data_dir: "{{ site.data_dirs[item] }}" }
+      delegate_to: "{{ item }}"
+      loop: "{{ plan.answering }}"
+      loop_control: { parallel: true }
+      when: plan.has_quorum and 'newer-data' in allowed_risks and not check_mode
     - name: Report old members that may come back with old data
       debug:
         msg: >-

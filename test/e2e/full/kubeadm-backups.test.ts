@@ -62,7 +62,8 @@ describeWithKubernetes('backups and restores under kubeadm', () => {
 
     const saved = await confirm(await written('lost-quorum', 'snapshot-without-quorum'));
     const [snapshot = ''] = /\/\S+\/etcd-\S+-\d{14}/.exec(saved) ?? [];
-    const restore = async (nodes: string) => confirm((await written('lost-quorum', `${nodes} -e`)).replace('FILE', snapshot));
+    const restore = async (nodes: string) =>
+      confirm((await written('lost-quorum', `${nodes} -e`)).replace('FILE', snapshot));
     await expect(restore('node005')).rejects.toThrow('node004 is not a control-plane node');
     await restore('node001');
     expect(await votersAt(lab, 'node001')).toEqual(['node001']);

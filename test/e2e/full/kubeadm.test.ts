@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { configMapsAt, describeWithKubernetes, kubectlAt, whileCreating } from '../../support/kubeadm-lab.ts';
 import { succeeded, withLab } from '../../support/lab.ts';
-import { runPlaybook, runPlaybookUntil, until } from '../../support/runs.ts';
+import { newestRun, runPlaybook, runPlaybookUntil, until } from '../../support/runs.ts';
 import { mustRun, newestSnapshot, votersAt } from '../../support/systemd-lab.ts';
 
 const MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';
@@ -18,7 +18,7 @@ describeWithKubernetes('the members of a control plane of kubeadm', () => {
   const lab = withLab('e2e-kubeadm', '--platform', 'kubeadm', '--nodes', '4', '--members', '1');
   const status = async () => (await lab.exec('headnode', ['quorate', 'status'])).stdout;
   const killRun = () => lab.must('headnode', ['pkill', '-KILL', '-f', '^quorate run ']);
-  const resume = () => lab.must('headnode', ['quorate', 'resume', '--yes']);
+  const resume = async () => lab.must('headnode', ['quorate', 'resume', (await newestRun(lab)).run, '--yes']);
   /** Returns the tokens, and the certificates that `kubeadm init` has uploaded, with the token that they belong to. */
   const secrets = (node: string) => {
     const columns = 'NAME:.metadata.name,OWNER:.metadata.ownerReferences[*].name,KEY:.data.sa\\.pub';
