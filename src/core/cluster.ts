@@ -1,4 +1,4 @@
-/** What starts and stops the members of a cluster. `external`: something that quorate cannot ask to. */
+/** The platforms that start and stop the members of a cluster. `external` is one that quorate cannot control. */
 export const PLATFORM_NAMES = ['bcm', 'systemd', 'kubeadm', 'local', 'external'] as const;
 export type PlatformName = (typeof PLATFORM_NAMES)[number];
 
@@ -28,7 +28,7 @@ export const ETCD_VARIABLES = [
 export interface ClusterAccess {
   /** The environment module: `etcd/NAME` (its newest version) or `etcd/NAME/3.4.13`. */
   readonly module?: string;
-  /** Each host of this inventory group reaches its own member as the settings of its etcd say. */
+  /** An inventory group in which each host reaches its own member, using that member's etcd settings. */
   readonly group?: string;
   readonly endpoints?: readonly string[];
   readonly cacert?: string;
@@ -42,7 +42,7 @@ export interface ClusterAccess {
 
 /** An etcd cluster of the site, as its platform or the inventory has it. */
 export interface EtcdCluster {
-  /** Empty if the site has several, and nothing tells which one is meant. */
+  /** Empty if the site has several clusters and none of them was selected. */
   readonly name: string;
   readonly platform: PlatformName;
   /** The inventory group of the hosts that run its members. */
@@ -54,7 +54,7 @@ export interface EtcdCluster {
   readonly isDefault: boolean;
   /** Set if no platform has confirmed the name. */
   readonly isAssumed?: true;
-  /** Set if only the lack of a head node in the inventory tells the platform. */
+  /** Set if the platform was inferred only from the lack of a head node in the inventory. */
   readonly isPlatformAssumed?: true;
 }
 
@@ -73,10 +73,10 @@ export const ETCD_GROUP = 'etcd';
 /** The group in which kubespray and others list the hosts of the API servers. */
 export const CONTROL_PLANE_GROUP = 'kube_control_plane';
 
-/** With the name of a cluster: the group of its hosts, where a site has several. */
+/** If a site has several clusters, this prefix plus a cluster's name is the group of its hosts. */
 export const CLUSTER_GROUP_PREFIX = 'etcd_';
 
-/** True if an access says by itself which cluster it leads to. */
+/** True if the access settings alone identify a cluster. */
 export const namesCluster = ({ module, group, endpoints }: ClusterAccess): boolean =>
   module !== undefined || group !== undefined || endpoints !== undefined;
 

@@ -26,7 +26,7 @@ export interface Diagnostic {
 }
 
 /**
- * Why a finding is no proof of a mistake.
+ * The reason why a finding does not prove a mistake.
  *
  * - `unsupported`: Ansible accepts this, but quorate cannot run it.
  * - `not-checked`: something could not be found, read or followed.
@@ -36,7 +36,7 @@ export type Doubt = 'unsupported' | 'not-checked' | 'unproven';
 
 export interface Absent {
   readonly kind: 'role' | 'file' | 'module' | 'variable' | 'setting';
-  /** As the playbook writes it. */
+  /** The name as it is written in the playbook. */
   readonly name: string;
 }
 
@@ -45,7 +45,9 @@ export function withDoubt(finding: Diagnostic, doubt: Doubt): Diagnostic {
   return finding.severity === 'error' && finding.doubt === undefined ? { ...finding, doubt } : finding;
 }
 
-/** Orders findings with the same place and message: a proven error outweighs one in doubt, and that a warning. */
+/**
+ * Ranks findings with the same location and message: a proven error is highest, then a doubtful error, then a warning.
+ */
 export function weightOf({ severity, doubt }: Diagnostic): number {
   if (severity === 'warning') return 0;
   return doubt === undefined ? 2 : 1;

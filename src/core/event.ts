@@ -28,7 +28,7 @@ export type StampedEvent = RunEvent & { readonly sequence: number; readonly atMs
 /** Shows or records a run. A view that throws gets no further events; the run continues. */
 export interface View {
   event(event: StampedEvent): void;
-  /** After the last event. */
+  /** Called after the last event. */
   close?(): Promise<void>;
 }
 

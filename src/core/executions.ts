@@ -1,12 +1,15 @@
 import { executionKey, type Where } from './event.ts';
 
-/** For executions of which only the number and the last ones matter: a long run must not keep them all. */
+/** How many executions to keep if only their count and the latest ones matter. A long run must not keep them all. */
 export const RECENT = 10_000;
 
-/** Values of executions of tasks, in the order in which they were added. Of a loop, the items count, and not the loop itself. */
+/**
+ * Stores a value for each task execution, in insertion order. For a loop, the items count, but the loop itself does
+ * not.
+ */
 export class Executions<T = Where> {
   readonly #values = new Map<string, T>();
-  /** The loops of which there is an item. */
+  /** The loops for which an item has been added. */
   readonly #loops = new Set<string>();
   readonly #mostKept: number;
   #dropped = 0;

@@ -11,7 +11,7 @@ export class Failure extends Error {
   readonly code: Code;
   readonly hint: string | undefined;
   readonly span: Span | undefined;
-  /** What is known in spite of the failure; becomes part of the registered result. */
+  /** The data that is available despite the failure. It becomes part of the registered result. */
   readonly result: { readonly [key: string]: Json };
   /** The commands to type next, if neither a resume nor the same run again would help. A string is a line for a shell. */
   readonly next: readonly (NextCommand | string)[] | undefined;
@@ -41,12 +41,14 @@ export class Failure extends Error {
   }
 }
 
-/** An expression uses what is undefined. `default(…)` and `is defined` handle that, also where a variable leads there. */
+/**
+ * An expression uses an undefined value. `default(…)` and `is defined` catch this, even if it occurs inside a variable.
+ */
 export class Undefined extends Failure {}
 
 /**
- * What a failed connection tells of the host: `busy`, it is there and answers too slowly; `locked`, it may be there, and something
- * else than its absence keeps ssh out, such as its key.
+ * Classifies a host after a failed connection. `busy` means that it is up but answers too slowly. `locked` means that
+ * it may be up, but something such as its host key keeps ssh out.
  */
 export type Presence = 'unknown' | 'busy' | 'locked';
 

@@ -53,7 +53,7 @@ export const VARIABLE_NAME = /^[A-Za-z_][A-Za-z0-9_]*$/;
 export const INPUT_FILE = '\u0001input-file';
 
 export interface Clock {
-  /** Set if its time is that of the process, so that libraries may wait with their own timers. */
+  /** Set if the clock follows real time, so that libraries may wait with their own timers. */
   readonly isReal?: true;
   /** Milliseconds since the epoch. */
   now(): number;
@@ -74,7 +74,7 @@ export interface LocalFile {
   readonly path: string;
   /** Empty for a directory. */
   readonly bytes: Uint8Array;
-  /** Only for a directory: the files and directories in it, at any depth, with paths that begin in it. */
+  /** For a directory, all files and directories below it, with paths relative to it. */
   readonly entries?: readonly LocalFile[];
   /** Its permissions in octal. */
   readonly mode?: string;
@@ -101,7 +101,7 @@ export interface DataPaths {
 
 /** What a run remembers from reading clusters, so that later reads are faster. Shared by all hosts. */
 export interface ClusterCache {
-  /** By `ClusterAccess`. */
+  /** The members last seen for each `ClusterAccess`. */
   readonly members: Map<string, SeenMembers>;
   /** The hosts on which another cluster was seen to serve, by `ClusterAccess`. */
   readonly rivalHosts: Map<string, ReadonlySet<string>>;
@@ -115,7 +115,7 @@ export interface ClusterCache {
   readonly lastClient: Map<string, string>;
   /** The ID of the cluster last read, by `ClusterAccess`: several of these may lead to one cluster. */
   readonly clusterIds: Map<string, string>;
-  /** The hosts by the addresses that their etcd advertises, where the inventory may have others. */
+  /** Maps the addresses that etcd advertises to hosts. The inventory may list different addresses. */
   readonly addresses: Map<string, string>;
 }
 
@@ -134,7 +134,7 @@ export function newClusterCache(memory?: ClusterMemory): ClusterCache {
 
 /** The host that a task is for, and how it is reached. */
 export interface TaskHost extends InventoryHost {
-  /** Set if the task has `delegate_to`, be it with the name of this host. */
+  /** Set if the task has `delegate_to`, even if that names this same host. */
   readonly isDelegated?: true;
 }
 
@@ -151,9 +151,11 @@ export interface Probe {
   readonly name: string;
   readonly signal: AbortSignal;
   readonly clock: Clock;
-  /** With `delegate_to`, it is usually another one than this. Only absent in tests. */
+  /**
+   * The host that the task is for. With `delegate_to`, it usually differs from the probed host. Absent only in tests.
+   */
   readonly taskHost?: TaskHost;
-  /** What JSON has lost of the task's parameters, such as the point of `8.0`. */
+  /** The information that the task's parameters lose as JSON, such as the decimal point of `8.0`. */
   readonly paramsForm?: Form;
   /** True in check mode and in the dry run before a run: nothing changes, so there is no need to wait for effects. */
   readonly check: boolean;
@@ -163,7 +165,7 @@ export interface Probe {
   readonly frozen?: true;
   /** In check mode: the risks of all earlier changes that a real run would have made, in order. Empty in a real run. */
   readonly assumed: readonly Risk[];
-  /** What earlier tasks of the run have proved. */
+  /** The facts that earlier tasks of the run have proved. */
   readonly evidence?: readonly Evidence[];
   read(command: ReadCommand): Promise<Out>;
   /** `undefined` if the file does not exist. */
@@ -179,28 +181,31 @@ export interface Probe {
   /** Returns the directories in which a member on `host` would keep its data, or undefined if they are unknown. */
   dataPathsOn?(host: string): Promise<DataPaths | undefined>;
   progress(progress: Progress): void;
-  /** True if a text contains a value that is masked in the output. Absent: nothing is masked. */
+  /**
+   * Returns true if a string contains a value that is masked in the output. If this method is absent, nothing is
+   * masked.
+   */
   holdsSecret?(text: string): boolean;
   /** Caches, for each host, a value that cannot change during the run (the environment of a module, a version). */
   memo<T>(key: string, compute: () => Promise<T>): Promise<T>;
   /** The etcd cluster that the command is about. */
   readonly cluster: EtcdCluster;
-  /** That one, and the others of the site. */
+  /** All clusters of the site, including `cluster`. */
   readonly clusters: Clusters;
-  /** The platform of that cluster. */
+  /** The platform that runs `cluster`. */
   readonly platform: MemberPlatform;
   /** How the user called quorate, for the commands that a module suggests. */
   readonly caller?: Caller | undefined;
   readonly clusterCache: ClusterCache;
   readonly files: LocalFiles;
   /**
-   * The absolute path of something on the machine that runs quorate. A relative one begins in the first folder of the task that
-   * has it (`files/` of its role …), or else beside the playbook.
+   * Resolves a path on the machine that runs quorate. A relative path is resolved against the first of the task's
+   * folders that contains it (such as its role's `files/`), or else against the playbook's folder.
    */
   localPath(path: string): string;
   /**
-   * A variable with which playbooks and inventories configure Ansible's modules, such as `ansible_python_interpreter`, if it is a
-   * text.
+   * Returns a variable that configures Ansible's modules, such as `ansible_python_interpreter`, if its value is a
+   * string.
    */
   setting(name: string): string | undefined;
 }

@@ -9,11 +9,13 @@ export interface Become {
   readonly flags: readonly string[];
 }
 
-/** What can hold the connections to many hosts: ClusterShell, through the gateways of its topology. */
+/**
+ * The tools that can carry the connections to many hosts. ClusterShell does so through the gateways of its topology.
+ */
 export const carriers = ['clustershell'] as const;
 export type Carrier = (typeof carriers)[number];
 
-/** What Ansible's settings and variables say of ssh, besides the target. */
+/** The ssh options from Ansible's settings and variables, apart from the target. */
 export interface SshSettings {
   /** Options that win over user, port and key. */
   readonly sshArgs?: readonly string[];
@@ -33,7 +35,7 @@ export interface Login extends SshSettings {
   readonly user?: string;
   readonly port?: number;
   readonly become?: Become;
-  /** For changes of members and overlays: by ssh without `via`. */
+  /** Connects by ssh directly, ignoring `via`. This is used for changes to members and overlays. */
   readonly isDirect?: true;
 }
 
@@ -47,23 +49,25 @@ export interface InventoryHost extends SshSettings {
   readonly port?: number;
   /** A private key for ssh, besides its default ones. */
   readonly identityFile?: string;
-  /** Absent: ssh connects from this machine. */
+  /** If absent, ssh connects from this machine. */
   readonly via?: Carrier;
   /** Set by tasks only, never by an inventory. */
   readonly become?: Become | undefined;
-  /** For sudo. A secret: it is sent only on the stdin of a shell. */
+  /** The password for sudo. It is a secret, and is sent only on the stdin of a shell. */
   readonly becomePassword?: string;
   /** Set for a host of etcd with `ansible_become`: guards, and modules that run on other hosts, reach it as root too. */
   readonly becomesRoot?: true;
-  /** Those of `ETCD_VARIABLES` that it has, with their expressions worked out. `etcdctl_password` is a secret. */
+  /** The host's `ETCD_VARIABLES`, with their expressions evaluated. `etcdctl_password` is a secret. */
   readonly etcdVars?: Readonly<Record<string, string>>;
-  /** As written, with expressions as text. */
+  /** The variables as written, with their expressions not yet evaluated. */
   readonly vars: Readonly<Record<string, Json>>;
   /** The vars that contain expressions: rendered at each use. */
   readonly templates?: ReadonlyMap<string, Template>;
-  /** What the inventory says instead of `ssh` or `local`, such as `docker`: the host cannot be reached. */
+  /** A connection type other than `ssh` or `local`, such as `docker`. If it is set, the host cannot be reached. */
   readonly unsupportedConnection?: string;
-  /** True for this machine where the inventory does not list it: it can be named, and belongs to no group. */
+  /**
+   * True for the local machine if the inventory does not list it. A playbook can name it, but it belongs to no group.
+   */
   readonly isImplicit?: true;
 }
 
@@ -74,26 +78,29 @@ export interface Inventory {
   readonly hosts: ReadonlyMap<string, InventoryHost>;
   /** Host names in order. `all` is always present. */
   readonly groups: ReadonlyMap<string, readonly string[]>;
-  /** The etcd clusters that a platform has reported. Absent: only the groups tell. */
+  /** The etcd clusters that a platform has reported. If absent, the clusters are derived from the groups. */
   readonly clusters?: readonly EtcdCluster[];
   /** The variables of a group, also of one without hosts: a run can add hosts to it. */
   readonly varsOfGroup?: (group: string) => Pick<InventoryHost, 'vars' | 'templates'>;
   /** The groups that a group is directly below. */
   readonly parentsOf?: (group: string) => readonly string[];
-  /** A host, known or new, with what a run has added: groups bring variables, also those that say how it is reached. Throws Failure `invalid-inventory`. */
+  /**
+   * Returns an existing or new host with a run's additions applied. Its groups contribute variables, including
+   * connection variables. Throws Failure `invalid-inventory`.
+   */
   readonly grownHost?: (name: string, growth: HostGrowth) => InventoryHost;
 }
 
-/** What a run has added to a host. */
+/** The variables and groups that a run has added to a host. */
 export interface HostGrowth {
   readonly vars: Readonly<Record<string, Json>>;
   /** All groups that it is in. */
   readonly groups: readonly string[];
-  /** The groups above those that the run has made. */
+  /** Returns the parents of a group that the run has created. */
   readonly parentsOf: (group: string) => readonly string[];
 }
 
-/** What an inventory may say of how a host is reached. */
+/** The connection settings that an inventory can give a host. */
 export type ConnectionVars = Partial<
   Pick<
     InventoryHost,

@@ -19,7 +19,7 @@ export interface ManualStepContext {
   readonly unknown: readonly string[];
 }
 
-/** A text as one word of a POSIX shell, quoted if necessary. `newline` stands for a newline inside the quotes. */
+/** Quotes a string, if necessary, as one word for a POSIX shell. `newline` replaces each newline inside the quotes. */
 export function shellQuote(word: string, newline = '\n'): string {
   if (/^[\w@%+=:,./-]+$/.test(word)) return word;
   return `'${word.replaceAll("'", String.raw`'\''`).replaceAll('\n', () => newline)}'`;

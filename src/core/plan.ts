@@ -6,7 +6,10 @@ import type { Source, Span } from './source.ts';
 import type { Scope, Template } from './template.ts';
 import type { Json, Unknown, Value } from './value.ts';
 
-/** Among a host's names: whether its facts were gathered, and nothing has changed on it since. Called as in Ansible's cache. */
+/**
+ * The host variable that records that facts were gathered and nothing has changed on the host since. The name comes
+ * from Ansible's cache.
+ */
 export const CURRENT_FACTS = '_ansible_facts_gathered';
 
 /** A fully checked playbook: names are resolved, hosts selected, inputs set. No host has been contacted yet. */
@@ -22,20 +25,22 @@ export interface Play {
   readonly span: Span;
   /** Inventory hosts, in its order, after `--limit`. Empty only with `begin`. */
   readonly hosts: readonly string[];
-  /** With `order`: the hosts before it, which is how `ansible_play_hosts` has them. */
+  /** If `order` is set, the hosts in their original order, which `ansible_play_hosts` uses. */
   readonly unordered?: readonly string[];
-  /** If Ansible would take other hosts, or take them in another order: these, and the place of the pattern. */
+  /**
+   * Set if Ansible would select other hosts or another order. It holds Ansible's list and the location of the pattern.
+   */
   readonly otherHosts?: { readonly hosts: readonly string[]; readonly span: Span };
   /**
-   * If the playbook adds hosts to the inventory, or the play's keywords use `hostvars`: the play with the hosts that there are when it
-   * begins. Undefined if there are none. Throws Failure.
+   * Resolves the play against the hosts that exist when it begins, or returns undefined if there are none. Present if
+   * the playbook adds hosts or the play's keywords use `hostvars`. Throws Failure.
    */
   readonly begin?: (inventory: Inventory, hostvars: Value, members?: readonly string[]) => Play | undefined | Unknown;
   /** True if `begin` needs `members`: the hosts of the present members, the leader last. */
   readonly needsMembers?: boolean;
   /** The first play of another playbook of the command line, which does not begin after a failure. */
   readonly beginsPlaybook?: true;
-  /** Absent: quorate's. */
+  /** Defaults to quorate's semantics. */
   readonly semantics?: Semantics;
   /** Ansible's `hash_behaviour = merge`: a map is merged with those of the same name at lower levels. */
   readonly mergesMaps?: true;
@@ -46,7 +51,7 @@ export interface Play {
   readonly extraVars?: Readonly<Record<string, Json>>;
   /** Those of `extraVars` that are evaluated at each use. */
   readonly extraTemplates?: ReadonlyMap<string, Template>;
-  /** The play's own keywords of this kind. Its tasks have inherited them. */
+  /** The play's own login keywords, which its tasks have already inherited. */
   readonly login?: LoginTemplates;
   /** The typed inputs, from `-e` and defaults; defaults may be expressions over earlier params. */
   readonly params: Readonly<Record<string, Json>>;
@@ -188,7 +193,7 @@ export interface LateNotification {
 /** A task, or a file of tasks, that runs where a changed task notified it. */
 export type Handler = Task | Include;
 
-/** What a task such as `include_vars` sets. */
+/** The variables that a task such as `include_vars` sets. */
 export interface IncludedVars {
   /** The variables from the file that the task has named; its other parameters are worked out in `scope`. Throws `Failure`. */
   from(file: string, scope: Scope): ReadonlyMap<string, Template>;
@@ -254,13 +259,13 @@ export interface Include extends StepBase {
    */
   readonly mode: 'import' | 'include';
   readonly file: string;
-  /** Of an import: its `vars` have the precedence of those of an include. */
+  /** Set for an import whose `vars` have the same precedence as an include's. */
   readonly passesVars?: true;
   /** For a role: the variables of its tasks. Absent for a tasks file. */
   readonly role?: RoleScope;
-  /** Of an include: it is entered on one host, the first whose conditions are true. */
+  /** If true, the include is entered only on the first host whose conditions are true. */
   readonly runOnce?: Template;
-  /** Of an include: hosts go on if it cannot be entered. */
+  /** If true, hosts continue when the include cannot be entered. */
   readonly ignoreErrors?: Template;
   /** For a role that runs only once per play and host: the key that identifies it. */
   readonly once?: string;
@@ -317,8 +322,8 @@ export interface End extends StepBase {
 }
 
 /**
- * Forgets the gathered facts of the hosts, that hosts have failed, so that later plays run on these again, or the inventory, which
- * is read again.
+ * Clears the gathered facts, the host failures (so that later plays use those hosts again), or the inventory (which is
+ * then reloaded).
  */
 export interface Clear extends StepBase {
   readonly kind: 'clear';

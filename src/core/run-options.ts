@@ -1,6 +1,6 @@
 import { carriers } from './inventory.ts';
 
-/** What an option's words on the command line become. */
+/** The types into which command-line options are parsed. */
 interface ValueTypes {
   /** Given or not: `--check`. */
   readonly flag: boolean;
@@ -20,9 +20,9 @@ export interface RunOption {
   readonly flags: string;
   readonly help: string;
   readonly type: keyof ValueTypes;
-  /** The only values of a text. */
+  /** The allowed values of a `text` option. */
   readonly choices?: readonly string[];
-  /** What joins the values if it is given several times. */
+  /** The separator that joins the values of a repeated option. */
   readonly joined?: string;
   /** True if the journal keeps it, so that a resume uses it again. */
   readonly recorded: boolean;
@@ -332,7 +332,7 @@ export const resumeOptions = {
     help: 'treat this interrupted task as completed',
     type: 'texts',
     recorded: false,
-    // An answer about one interrupted task, as is the next one.
+    // This option and the next each apply to only one interrupted task.
     suggested: 'never',
   },
   repeat: {

@@ -50,11 +50,11 @@ export interface SimulationReport {
   readonly failed: number;
   /** The differences that were found. */
   readonly findings: readonly SimulationFinding[];
-  /** The same for a new run of the playbook instead of a resume. */
+  /** The differences found when the playbook is run anew instead of resumed. */
   readonly anew: readonly SimulationFinding[];
   /** The number of resumes whose end cannot be compared, because it depends on data that only the hosts have. */
   readonly undecided: number;
-  /** The same for new runs of the playbook. */
+  /** The number of new runs whose end cannot be compared. */
   readonly undecidedAnew: number;
   /** The duration of the simulation, without reading the hosts. */
   readonly durationMs: number;

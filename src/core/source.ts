@@ -2,7 +2,7 @@
 export interface Source {
   readonly name: string;
   readonly text: string;
-  /** Of a template or a file of variables: where a task names it. */
+  /** For a template or a variables file, the location at which a task names it. */
   readonly namedAt?: Span;
 }
 

@@ -8,7 +8,7 @@ import { mergedMaps, type Value, type ValueMap } from './value.ts';
  */
 export interface Scope {
   get(name: string): Value | undefined;
-  /** The names of variables, for those who look for some. */
+  /** Lists the variable names, for callers that search among them. */
   names?(): Iterable<string>;
   /** Gives lookups access to this machine. Absent: they find nothing. */
   readonly machine?: Machine | undefined;
@@ -26,7 +26,7 @@ export type Derived = (from: Value, to: Value) => void;
  * directory. Lint has none: it reads nothing for an expression and runs no command.
  */
 export interface Machine {
-  /** Absent: quorate's. */
+  /** Defaults to quorate's semantics. */
   readonly semantics?: Semantics | undefined;
   /** Ansible's setting `ansible_managed`. */
   readonly managedText?: string | undefined;
@@ -36,7 +36,7 @@ export interface Machine {
   env(name: string): string | undefined;
   /** The text of the first path that is a file; undefined if none is. Throws Failure `invalid-value`. */
   text(paths: readonly string[]): string | undefined;
-  /** What lies at a path; undefined if nothing does. */
+  /** Describes the file at a path, or returns undefined if there is none. */
   look(path: string): FoundFile | undefined;
   /** The files that a pattern such as `conf.d/*.yml` names, sorted. */
   glob(pattern: string): readonly string[];
@@ -46,11 +46,13 @@ export interface Machine {
   fetch(url: string, headers: Readonly<Record<string, string>>): string;
   /** Milliseconds since 1970. */
   now(): number;
-  /** The same in all of a run and its resumes, and another in each run: what unseeded random values are made from. */
+  /**
+   * The seed for random values that have none of their own. It is unique to a run, and stays the same across resumes.
+   */
   readonly seed: string;
-  /** Opens what Ansible Vault encrypted; undefined if no password opens it. */
+  /** Decrypts an Ansible Vault string. Returns undefined if no password fits. */
   openVault(text: string): string | undefined;
-  /** True for a text that was opened so. */
+  /** Returns true for a string that `openVault` has decrypted. */
   wasEncrypted(text: string): boolean;
   /** Random bytes that nobody can guess, for salts and passwords. */
   secretBytes(count: number): Uint8Array;
@@ -75,11 +77,11 @@ export interface PluginCall {
 export interface FoundFile {
   /** Absolute. */
   readonly path: string;
-  /** Of what a link leads to; undefined if that does not exist. */
+  /** The file type after following links. Undefined for a dangling link. */
   readonly kind: 'file' | 'directory' | 'other' | undefined;
   readonly isLink: boolean;
   readonly isMount: boolean;
-  /** Without links. */
+  /** The path with all links resolved. */
   readonly realPath: string;
 }
 
@@ -103,9 +105,9 @@ export interface Template {
   uses(): readonly NameUse[];
   /** Returns the native value. Throws `Failure` with code `evaluation-failed` or `undefined-name`, and the span. */
   render(scope: Scope): Value;
-  /** Of a list: its items. */
+  /** The items, if the value is a list. */
   readonly items?: readonly Template[];
-  /** Of a map: its values. */
+  /** The entries, if the value is a map. */
   readonly entries?: readonly (readonly [string, Template])[];
   /** Renders the value with `part` in place of each expression. Absent if the whole value is a single expression. */
   outline?(part: (expression: Template) => Value): Value;

@@ -43,7 +43,7 @@ export function paramsValidator(
   };
 }
 
-/** The validator's own message quotes the regular expression. */
+/** Rewords a pattern error, because the validator's own message quotes the regular expression. */
 function inWords(error: SchemaError, root: unknown): SchemaError {
   if (error.keyword !== 'pattern') return error;
   const text = error.path.reduce((outer, key): unknown => Reflect.get(Object(outer), key), root);

@@ -82,7 +82,10 @@ export function entriesOf(map: ValueMap): [string | number, Value][] {
   return Object.entries(map).map(([key, value]) => [numbers?.has(key) ? Number(key) : key, value]);
 }
 
-/** The same for its keys, without reading the values, which may be evaluated only then. */
+/**
+ * Returns the keys of a map, with numeric keys as numbers. It does not read the values, because that could evaluate
+ * them.
+ */
 export function keysOfMap(map: ValueMap): readonly (string | number)[] {
   const numbers = numberKeys.get(map);
   return Object.keys(map).map(key => (numbers?.has(key) ? Number(key) : key));

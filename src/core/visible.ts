@@ -41,7 +41,7 @@ export function visibleText(text: string): string {
   return PLAIN.test(text) ? text : text.replaceAll(SEQUENCES, '').replaceAll(IGNORABLE, escapeUnits);
 }
 
-/** The same on a single line, so that it cannot be mistaken for output of quorate. */
+/** Like `visibleText`, but joins the text into one line, so that it cannot be mistaken for quorate's own output. */
 export function visibleLine(text: string): string {
   if (!NOT_PLAIN_LINE.test(text)) return text;
   return visibleText(text.replaceAll(/[\u0085\u2028\u2029]/g, '\n'))

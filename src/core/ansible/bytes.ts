@@ -1,8 +1,9 @@
-// As in Python's `surrogateescape`, a text holds a byte that is not UTF-8 as a lone surrogate, from U+DC80 on.
+// As in Python's `surrogateescape`, a string stores a byte that is not valid UTF-8 as a lone surrogate, starting at
+// U+DC80.
 
 const FIRST = 0xdc00;
 
-/** The text of bytes, which `bytesOfText` turns into the same bytes again. */
+/** Decodes bytes without loss, so that `bytesOfText` can restore them. */
 export function textOfBytes(bytes: Buffer): string {
   const text = bytes.toString();
   if (Buffer.from(text).equals(bytes)) return text;

@@ -2,7 +2,10 @@ import { type ConnectionVars, carriers } from '../inventory.ts';
 import type { Value } from '../value.ts';
 import { shellWords } from './shell-words.ts';
 
-/** The variables that say how a host is reached, all but one of them Ansible's, and what each sets. As there, the later one counts. */
+/**
+ * Maps each connection variable to the property that it sets. All but one come from Ansible. As in Ansible, the later
+ * one wins.
+ */
 export const connectionVarNames: Readonly<Record<string, Exclude<keyof ConnectionVars, 'unsupportedConnection'>>> = {
   ansible_host: 'address',
   ansible_ssh_host: 'address',
@@ -30,7 +33,7 @@ export function isLoginVariable(name: string): boolean {
   return Object.hasOwn(connectionVarNames, name) || /^ansible_(?:become|sudo)(?:_|$)/.test(name);
 }
 
-/** Why a value cannot be used: what it must be, and what helps. */
+/** Describes an invalid value: what was expected, and a hint. */
 export interface WrongValue {
   readonly wanted: string;
   readonly hint: string;
@@ -42,7 +45,7 @@ export function switchOf(value: Value): boolean | undefined {
   return /^(?:n|no|f|false|off|0)$/i.test(String(value)) ? false : undefined;
 }
 
-/** What the value of a connection variable says. None says nothing. */
+/** Parses the value of a connection variable. A null value sets nothing. */
 export function readConnectionVar(name: string, value: Value): ConnectionVars | WrongValue {
   const property = connectionVarNames[name];
   if (property === undefined || value === null) return {};

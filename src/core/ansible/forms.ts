@@ -2,7 +2,10 @@
 // A form travels beside such JSON, and gives back the value that it was made from.
 import { ExactNumber, entriesOf, isList, isMap, mapFrom, type Value, type ValueMap } from '../value.ts';
 
-/** What JSON loses of a value: that a text is an exact number, or the keys of a list or map, in order, with their own forms. */
+/**
+ * The information that a value loses as JSON: that a string is an exact number, or the ordered keys of a list or map
+ * with their own forms.
+ */
 export type Form = 'number' | readonly (readonly [key: string | number, Form | null])[];
 
 /** Null if JSON loses nothing. */

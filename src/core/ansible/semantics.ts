@@ -2,13 +2,13 @@ import type { Diagnostic } from '../diagnostic.ts';
 import type { Probe } from '../host.ts';
 import type { Span } from '../source.ts';
 
-/** Whose meaning holds where quorate and Ansible differ on purpose. */
+/** The choices of behaviour for the cases in which quorate deliberately differs from Ansible. */
 export const semanticsNames = ['quorate', 'ansible'] as const;
 export type Semantics = (typeof semanticsNames)[number];
 
 interface Meaning extends Readonly<Record<Semantics, string>> {
   readonly subject: string;
-  /** Find it in the text of a file, where the plan does not show that it matters. */
+  /** Patterns that detect a use in the source text, for cases that the plan does not reveal. */
   readonly signs?: readonly RegExp[];
 }
 

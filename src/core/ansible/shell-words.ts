@@ -31,7 +31,7 @@ export function splitLine(
   return { words };
 }
 
-/** A character or a quotation. White space has no text. */
+/** Reads one character or one quoted string. For white space, the result has no `text`. */
 function pieceAt(
   line: string,
   at: number,

@@ -67,7 +67,7 @@ export const SITE_INPUTS: Readonly<Record<string, readonly string[]>> = {
 /** Returns the name by which a command selects a cluster; empty for the default cluster. */
 export const nameToRepeat = (cluster: Caller['cluster']): string => (cluster?.isDefault === false ? cluster.name : '');
 
-/** Returns the words that lead a command to the caller's hosts. */
+/** Returns the inventory and login options that a command needs to reach the caller's hosts. */
 export function hostOptions({ inventory, login = [] }: Caller): readonly string[] {
   return inventory === undefined ? login : ['-i', inventory, ...login];
 }

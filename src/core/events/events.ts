@@ -71,7 +71,10 @@ export const events = {
   },
   /** A resume has found differences that the run did not cause. The `--allow` that the run began with no longer counts. */
   'cluster-changed': { differences: texts() },
-  /** After such differences the resume goes on: its checks hold again, or else `--allow cluster-changed` was given. */
+  /**
+   * A resume continues although the cluster has changed, because its checks pass again or `--allow cluster-changed` was
+   * given.
+   */
   rechecked: {
     holds: Type.Boolean(),
     revision: optional(integer('If a restore is still to come: the highest revision that was found.')),

@@ -4,16 +4,19 @@ import type { Source } from '../source.ts';
 /** Largest text that is read, in characters. Files written by people, and inventories of thousands of hosts, are far below it. */
 const MOST_CHARACTERS = 2 * 2 ** 20;
 
-/** What YAML allows in no text, and U+FFFD, which stands where bytes were no UTF-8. */
+/** Characters that YAML forbids, plus U+FFFD, which replaces invalid UTF-8. */
 const NO_TEXT = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f\ufffd-\uffff]/;
 
-/** More brackets within each other than are parsed: the parser would need seconds to end at its own limit. */
+/** The limit on nested brackets. Without it, the parser would take seconds to reach its own limit. */
 const MOST_BRACKETS = 10_000;
 
-/** More lines, commas and marks of items, keys and flows than any file has that is written by hand: the parser would need seconds. */
+/**
+ * The limit on lines, commas and YAML indicators. No hand-written file has this many, and parsing them would take
+ * seconds.
+ */
 const MOST_MARKS = 100_000;
 
-/** Why a file is not read at all: it is too large, or no text in UTF-8. Undefined where it can be read. */
+/** Returns an error if a file is too large or is not UTF-8 text, and undefined if it can be read. */
 export function whyUnreadable(source: Source): Diagnostic | undefined {
   const { text } = source;
   const fault = (at: number, message: string, hint: string): Diagnostic => {
@@ -36,7 +39,7 @@ export function whyUnreadable(source: Source): Diagnostic | undefined {
   return fault(at, `the character U+${code} cannot stand in a text`, 'remove it; in double quotes YAML has \\x1b');
 }
 
-/** The place of the bracket that is one too many within others. Those in quotes and texts count too, so that this is quick. */
+/** Returns the offset of the first bracket that is nested too deeply. For speed, brackets inside strings count too. */
 function tooManyOpen(text: string): number | undefined {
   let open = 0;
   for (const { 0: bracket, index } of text.matchAll(/[[\]{}]/g)) {
@@ -46,7 +49,7 @@ function tooManyOpen(text: string): number | undefined {
   return undefined;
 }
 
-/** The place of the first that is one too many. Those in texts count too, so that this is quick. */
+/** Returns the offset of the first mark beyond the limit. For speed, marks inside strings count too. */
 function tooManyMarks(text: string): number | undefined {
   if (text.length <= MOST_MARKS) return undefined;
   let marks = 0;

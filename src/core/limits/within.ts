@@ -1,8 +1,8 @@
 import type { Probe } from '../host.ts';
 
 /**
- * Returns the values that have arrived once those with the keys `awaited` have, or at the latest after `limitMs`. The
- * other work goes on in the background.
+ * Waits for the promises with the keys `awaited`, for at most `limitMs`, and returns all values that have arrived by
+ * then. The remaining work continues in the background.
  */
 export async function valuesWithin<T>(
   { clock, signal }: Pick<Probe, 'clock' | 'signal'>,

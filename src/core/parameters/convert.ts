@@ -40,7 +40,7 @@ export const MANAGER_DEFAULTS = '_defaults_of_managers';
 
 type ModuleParams = Pick<Module, 'params'>;
 
-/** The parameters of a module by name, with what their schemas say. */
+/** Returns the schema of each parameter of a module. */
 export function parametersOf({ params }: ModuleParams): Readonly<Record<string, ParameterSchema>> {
   return params.properties ?? {};
 }
@@ -54,9 +54,9 @@ export function parameterName(module: ModuleParams, name: string): string {
 }
 
 /**
- * Converts parameters to the types of the module's schema, in place and like Ansible: a number is a text where a text is
- * wanted, `yes` is true, a text with commas is a list, and null means that the parameter is not set. A value that cannot be
- * converted stays, for the validator to report.
+ * Converts parameters in place to the types of the module's schema, as Ansible does: a number becomes a string if a
+ * string is expected, `yes` is true, a comma-separated string is a list, and null means unset. A value that cannot be
+ * converted is left for the validator to report.
  */
 export function convertParameters(module: ModuleParams, given: unknown): void {
   if (!isRecord(given)) return;
@@ -100,7 +100,7 @@ function convert(value: Json, schema: ParameterSchema): Json {
   return value;
 }
 
-/** True if the value has the type that the schema names; whether it is allowed otherwise is not asked. */
+/** True if the value has the schema's type. Other constraints are not checked. */
 function accepts(schema: ParameterSchema, value: Json): boolean {
   if (schema.anyOf) return schema.anyOf.some(one => accepts(one, value));
   if (schema.enum) return schema.enum.some(one => typeof one === typeof value);
@@ -160,8 +160,8 @@ function numberIn(value: Json, isWhole: boolean): number | undefined {
 }
 
 /**
- * The permissions that a number stands for. YAML 1.2 reads `0644` as the number 644, so its digits are the permissions.
- * Where they cannot be, because they give others more than the owner, the number itself is: `0o644` is 420.
+ * Converts a number to file permissions. YAML 1.2 reads `0644` as 644, so the decimal digits are normally the mode. If
+ * they would give others more rights than the owner, the numeric value is the mode instead: `0o644` is 420.
  */
 export function octalDigits(number: number): string {
   const digits = String(number).padStart(4, '0');

@@ -5,7 +5,10 @@ import { parametersOf } from './convert.ts';
 
 type Params = Readonly<Record<string, Json>>;
 
-/** Makes relative paths of `x-quorate-beside-playbook` begin in the folder of the playbook. `~/x` stays. */
+/**
+ * Resolves the relative paths in `x-quorate-beside-playbook` parameters against the playbook's folder. `~/x` is left
+ * unchanged.
+ */
 export function withPathsBeside(folder: string, module: Pick<Module, 'params'>, params: Params): Params {
   const parameters = parametersOf(module);
   const entries = Object.entries(params).map(([name, value]): [string, Json] => {

@@ -1,4 +1,4 @@
-/** Longer texts are not tried in other spellings: a pattern may be slow. */
+/** No variants of longer strings are tried, because a pattern may be slow. */
 const LONGEST = 200;
 
 const characterNames: Readonly<Record<string, string>> = {
@@ -10,8 +10,8 @@ const characterNames: Readonly<Record<string, string>> = {
 };
 
 /**
- * Says why a text does not match the `pattern` of a schema, in words that go on from its name: `must be an absolute path`. The
- * pattern explains nothing to most readers, so this looks for the small change with which the text would match.
+ * Explains why a string does not match a schema's `pattern`, as a phrase such as `must be an absolute path`. The
+ * pattern means nothing to most readers, so this searches for a small change that would make the string match.
  */
 export function patternFault(pattern: string, text: string): string {
   if (text === '') return 'must not be empty';

@@ -3,7 +3,7 @@ import type { Probe } from '../host.ts';
 /** Finds the inventory hosts of addresses and members. A probe is one. */
 export type HostLocator = Pick<Probe, 'hostAt' | 'clusterCache'>;
 
-/** These addresses mean another host on each host. */
+/** Each of these addresses refers to the local machine, so none identifies a host. */
 const LOOPBACK: ReadonlySet<string> = new Set(['', 'localhost', '127.0.0.1', '::1']);
 
 /** The host names or addresses in these URLs that can identify a host. */
