@@ -3,7 +3,7 @@ import { Failure } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
 import { readCommand } from './read-command.ts';
 
-/** Sizes are only for information, so nobody waits for them any longer. */
+/** Sizes are only informational, so measuring them has a short time limit. */
 const MEASURE_MS = 5_000;
 
 /** The bytes that each of `paths` takes on the disk. A path that does not exist is left out. */

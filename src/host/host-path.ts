@@ -6,7 +6,7 @@ import { readCommand } from './read-command.ts';
 
 type Params = Readonly<Record<string, Json>>;
 
-/** Makes the parameters absolute that are paths on the host (`x-quorate-path`), as `absolutePath` does. */
+/** Applies `absolutePath` to each parameter that is a path on the host (`x-quorate-path`). */
 export async function withAbsolutePaths(module: Pick<Module, 'params'>, params: Params, probe: Probe): Promise<Params> {
   const parameters = parametersOf(module);
   const absolute: Record<string, Json> = { ...params };
@@ -31,7 +31,7 @@ export async function absolutePath(path: string, probe: Probe): Promise<string> 
 const VARIABLE = /\$(?:\{(\w+)\}|(\w+))/g;
 
 /**
- * Expands `~` at the beginning of a word and `$NAME` in it. What has no value stays as it is. `variables` are added to the
+ * Expands a leading `~` and each `$NAME` in a word. Unset variables are left unchanged. `variables` are added to the
  * environment.
  */
 export async function expandWord(
@@ -66,7 +66,7 @@ async function withoutParents(path: string, probe: Probe): Promise<string> {
   return `${real === '/' ? '' : (real ?? head)}${path.slice(head.length)}` || '/';
 }
 
-/** What a command prints, without the newline at the end; undefined if it fails. */
+/** Returns a command's output without the final newline, or undefined if it fails. */
 async function answerOf(argv: readonly string[], probe: Probe): Promise<string | undefined> {
   const read = async (): Promise<string | undefined> => {
     const { code, stdout } = await probe.read(readCommand(argv));

@@ -6,7 +6,7 @@ const NAME = /^[A-Za-z0-9_.-]+$/;
 export interface NodeList {
   /** Node names in the order written, each once. */
   readonly nodes: readonly string[];
-  /** What is neither a name nor a range that can be expanded, as written. */
+  /** The entries that are neither a name nor a valid range, as written. */
   readonly malformed: readonly string[];
 }
 

@@ -1,4 +1,4 @@
-// Repeating what fails and waiting for what takes time, both with p-retry.
+// Helpers for retrying and polling, both built on p-retry.
 import pRetry from 'p-retry';
 import { Cancelled } from '../core/failure.ts';
 import type { Clock } from '../core/host.ts';
@@ -48,12 +48,15 @@ export async function retry<T>(
   });
 }
 
-/** What a look of `poll` returns if it has to be repeated. */
+/** The callback of `poll` returns this to be called again. */
 export const AGAIN = Symbol('again');
 
 const NOT_YET = new Error('the awaited state is not reached yet');
 
-/** Looks every `everyMs` until `look` returns something other than `AGAIN`, or throws, as it must when its time is over. */
+/**
+ * Calls `look` every `everyMs` until it throws or returns something other than `AGAIN`. It must enforce its own time
+ * limit by throwing.
+ */
 export async function poll<T>(waiter: Waiter, everyMs: number, look: () => Promise<T | typeof AGAIN>): Promise<T> {
   const options = { retries: Infinity, delayMs: everyMs, shouldRetry: (error: Error) => error === NOT_YET };
   return await retry(waiter, options, async () => {
@@ -63,7 +66,7 @@ export async function poll<T>(waiter: Waiter, everyMs: number, look: () => Promi
   });
 }
 
-/** Asks up to `times` times what stands in the way. Returns the last answer, or undefined as soon as there is none. */
+/** Calls `ask` up to `times` times. Returns undefined as soon as it has no objection, or else its last objection. */
 export async function lastObjection(
   waiter: Waiter,
   { times, everyMs }: { readonly times: number; readonly everyMs: number },

@@ -24,7 +24,7 @@ export async function sharedRead<T>(probe: Probe, key: string, maxAgeMs: number,
   return value;
 }
 
-/** For whatever changes a host. */
+/** Call this whenever a host is changed. */
 export function forgetSharedReads(cache: ClusterCache): void {
   readsOfRuns.delete(cache);
 }

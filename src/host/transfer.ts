@@ -64,7 +64,7 @@ async function untilStalled({ clock, progress }: Probe, transfer: Transfer, ende
     await clock.sleep(waitMs, ended);
     const bytes = await transfer.measure();
     ended.throwIfAborted();
-    // What follows the last byte, such as a checksum, shows no progress.
+    // Work after the last byte, such as computing a checksum, shows no progress.
     if (bytes > most || most >= transfer.total) movedMs = clock.now();
     most = Math.max(most, bytes);
     progress(transferProgress(transfer, most, clock.now() - startMs));

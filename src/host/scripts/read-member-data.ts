@@ -29,7 +29,10 @@ findmnt --fstab --noheadings --raw --output TARGET,OPTIONS 2>/dev/null | while r
 done
 `;
 
-/** Prints the same for the data directory `$1` and the log directory `$2`, with the host's clock and addresses. */
+/**
+ * Runs `memberData` for the data directory `$1` and the log directory `$2`, and also prints the host's clock and
+ * addresses.
+ */
 export const memberDataScript = (firstStart: string): string => `
 LC_ALL=C; export LC_ALL
 data=$1 wal=$2

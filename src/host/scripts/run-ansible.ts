@@ -7,13 +7,13 @@ export const NO_PYTHON = 98;
 export const PYTHON_PATH = /^\/\S*python[\d.]*$/;
 
 /**
- * Runs a module. The file at `path` has its ID, a line with its parameters, and the program itself, which may be missing after the
- * first time: it is kept beside the records of the run, and removed with them.
+ * Runs a module. The file at `path` holds its ID, a line of parameters, and the program. The program may be omitted
+ * after the first time, because it is stored and removed with the run's records.
  *
- * To start Python and to import what all modules use takes longer than most modules run. So a program calls `ansible_ready` once it
- * has imported that: then a copy of the process stays and forks for each later module of this channel. The copies take the place of
- * the shell that asked: its process group, by which it is ended, its output, folder and umask. Where the environment is another,
- * Python starts anew. The process ends with the channel, or when the records are removed.
+ * Starting Python and loading the common imports takes longer than most modules run. So after those imports, a program
+ * calls `ansible_ready`, which leaves a process behind that forks for each later module on this channel. Each fork
+ * adopts the requesting shell's output, directory, umask and process group, through which it can be killed. If the
+ * environment differs, a new Python starts. The process ends with the channel, or when the records are removed.
  */
 const PYTHON = `
 import os, sys
@@ -104,9 +104,9 @@ run(path)
 `;
 
 /**
- * Runs the module in the file `$1`. `$2` is the Python to use; it may be empty. Works with every Python that Ansible's modules
- * support. A process that forks for modules is asked, if there is one, for as long as it lives; whatever it had begun when it died
- * is ended. The module writes to what this shell has as 8 and 9, because a redirection changes 1 and 2 for a moment.
+ * Runs the module in the file `$1` with the Python `$2`, which may be empty. It works with every Python that Ansible's
+ * modules support. If a fork server is alive, it runs the module; if that server dies, its unfinished work is killed.
+ * The module writes to this shell's descriptors 8 and 9, because a redirection briefly changes 1 and 2.
  */
 export const RUN_ANSIBLE = `
 path=$1 wanted=$2

@@ -1,12 +1,12 @@
 /** Where etcd keeps its data unless BCM was told otherwise (article, section 7). */
 export const DEFAULT_DATA_DIRECTORY = '/var/lib/etcd';
 
-/** True where removing `path` takes the spool, a part of it, or a directory around it. */
+/** True if `path` is the default data directory, lies inside it, or contains it. */
 export function touchesDataDirectory(path: string): boolean {
   return overlapsDirectory(path, DEFAULT_DATA_DIRECTORY);
 }
 
-/** True where `path`, absolute and perhaps a pattern, is `directory`, in it or around it. */
+/** True if an absolute path or glob pattern equals `directory`, lies inside it, or contains it. */
 export function overlapsDirectory(path: string, directory: string): boolean {
   if (!path.startsWith('/')) return false;
   const plain = normalizePath(path);
@@ -15,7 +15,7 @@ export function overlapsDirectory(path: string, directory: string): boolean {
   return fixed === directory || fixed.startsWith(`${directory}/`) || `${directory}/`.startsWith(around);
 }
 
-/** An absolute path without `.`, `..` and more slashes than it needs, also by way of a process's root. */
+/** Removes `.`, `..`, repeated slashes and any `/proc/PID/root` prefix from an absolute path. */
 export function normalizePath(path: string): string {
   const parts: string[] = [];
   for (const part of path.split('/')) {

@@ -11,7 +11,7 @@ export function readHosts(words: readonly string[]): Hosts {
   return { names: known ? names : [words.join(',') || 'hosts that are not named'], known };
 }
 
-/** True where they are the host that the command runs on itself. */
+/** True if all the names refer to the local host. */
 export function isHere({ names, known }: Hosts): boolean {
   return known && names.every(name => /^(localhost|127\.\d+\.\d+\.\d+|::1)$/.test(name));
 }

@@ -8,7 +8,7 @@ export interface Options {
   /** The values by option, in the order given; empty for one without a value. */
   readonly given: ReadonlyMap<string, readonly string[]>;
   readonly operands: readonly string[];
-  /** False where an option is not in the table: then which words are operands is a guess. */
+  /** False if an option is not in the table, in which case the operands are a guess. */
   readonly understood: boolean;
 }
 
@@ -61,7 +61,9 @@ interface Option {
   readonly value?: string;
 }
 
-/** What one word stands for. A program's own long option with one dash (`-exec`) is taken before letters that are combined. */
+/**
+ * Parses the options in one word. A known long option with one dash (`-exec`) takes precedence over combined letters.
+ */
 function optionsIn(word: string, known: ReadonlyMap<string, Arity>): readonly Option[] {
   const equals = word.indexOf('=');
   const name = equals < 0 ? word : word.slice(0, equals);

@@ -16,7 +16,10 @@ const OWN_VARIABLE = /\$\{?ETCD_(DATA|WAL)_DIR/;
 
 export type Holding = 'data' | 'certificates';
 
-/** What of etcd's is lost with a path: one in it, or around it. */
+/**
+ * Returns whether removing a path would destroy etcd's data or certificates, because it contains them or is part of
+ * them.
+ */
 export function heldBy(word: string, folder: string | undefined): Holding | undefined {
   if (OWN_VARIABLE.test(word)) return 'data';
   const paths = pathsIn(word, folder);
@@ -30,7 +33,10 @@ export function heldBy(word: string, folder: string | undefined): Holding | unde
   return CERTIFICATES.some(isHeld) ? 'certificates' : undefined;
 }
 
-/** What of etcd's is written over by writing to a path: what lies around it stays as it is. */
+/**
+ * Returns whether writing to a path would overwrite etcd's data or certificates. Writing to a parent directory does
+ * not.
+ */
 export function writtenAt(word: string, folder: string | undefined): Holding | undefined {
   const held = heldBy(word, folder);
   const isInside = (path: string) =>
@@ -43,7 +49,9 @@ export function writtenAt(word: string, folder: string | undefined): Holding | u
 /** The data of a member have this shape wherever they are. */
 const isMemberData = (path: string): boolean => /\/member\/(wal|snap)(\/|$)/.test(path);
 
-/** The absolute paths that a word stands for; of one that is not known whole, those that can be read in it. */
+/**
+ * Returns the absolute paths that a word expands to. If the word is only partly known, returns the paths visible in it.
+ */
 function pathsIn(word: string, folder: string | undefined): readonly string[] {
   if (isOpen(word) && !/^\/[^$`\u{E000}]*etcd(\/|$)/u.test(word)) {
     const runs = (word.match(/[\w./-]+/g) ?? []).filter(run => run.includes('/'));
@@ -57,7 +65,10 @@ function pathsIn(word: string, folder: string | undefined): readonly string[] {
   });
 }
 
-/** A path whose patterns are taken for the parts of `directory` that they match: `/var/l?b/e*` for `/var/lib/etcd`. */
+/**
+ * Replaces each glob in a path with the component of `directory` that it matches: `/var/l?b/e*` becomes
+ * `/var/lib/etcd`.
+ */
 function towards(path: string, directory: string): string {
   const wanted = directory.split('/');
   const parts = path.split('/').map((part, at) => {

@@ -4,7 +4,7 @@ import { unescaped } from './shell-words.ts';
 /** How far a text is followed through `cat` and the like. */
 const LONGEST_PIPE = 10;
 
-/** What a command is given to read, as far as the text says. */
+/** Returns a command's stdin, if the script reveals it. */
 export function inputOf({ input, pipedFrom }: SimpleCommand): string | undefined {
   let from = pipedFrom;
   for (let at = 0; input === undefined && from && at < LONGEST_PIPE; at += 1) {
@@ -17,7 +17,7 @@ export function inputOf({ input, pipedFrom }: SimpleCommand): string | undefined
   return input;
 }
 
-/** The commands before it in the pipe as a substitution, in which names and paths can still be read. */
+/** Formats the earlier commands of a pipeline as a command substitution, so that their names and paths stay visible. */
 export function pipeOf({ pipedFrom }: SimpleCommand): string {
   const commands: string[] = [];
   for (let from = pipedFrom; from && commands.length < LONGEST_PIPE; from = from.pipedFrom)

@@ -8,7 +8,10 @@ import { ALWAYS_LOOKS, HARMLESS, reader } from './programs/looks.ts';
 import { containers, ctr, fuser, ipmitool, kill, power, service, systemctl } from './programs/services.ts';
 import { isHarmlessVariable } from './shell-words.ts';
 
-/** Programs that can cost a cluster something, by who knows what they do. All others are in `programs/looks.ts`, or not known. */
+/**
+ * The programs that can harm a cluster, each with the function that analyses it. All others are in `programs/looks.ts`,
+ * or unknown.
+ */
 const JUDGES: readonly (readonly [programs: string, judge: Judge])[] = [
   ['etcdctl etcdutl', etcdctl],
   ['kubeadm', kubeadm],
@@ -39,15 +42,18 @@ const JUDGES: readonly (readonly [programs: string, judge: Judge])[] = [
 
 const judges = new Map(JUDGES.flatMap(([programs, judge]) => programs.split(' ').map(name => [name, judge] as const)));
 
-/** Where the system's own programs lie, and BCM's. */
+/** Matches programs in the standard directories of the system and of BCM. */
 const OWN = /^(\/usr(\/local)?)?\/s?bin\/[^/]+$|^\/cm\/local\/apps\/(([^/]+\/){1,3}s?bin|cmd\/scripts)\/[^/]+$/;
 
-/** True for a program that is what its name says: a bare name, or one where the system has its own. One elsewhere may do anything. */
+/**
+ * True if a program can be identified by its name, because it has no directory or is in a system directory. Any other
+ * program may do anything.
+ */
 export function isSystems(path: string): boolean {
   return !path.includes('/') || (OWN.test(path) && !path.includes('/../'));
 }
 
-/** What a call of a program comes to, going by its name alone. */
+/** Classifies a call, identifying the program by its name alone. */
 export function meaningOf(path: string, call: Omit<Call, 'program'>): Meaning {
   const program = nameOf(path);
   if (path.startsWith('/etc/init.d/')) return service({ ...call, program, args: [program, ...call.args] });
@@ -55,7 +61,7 @@ export function meaningOf(path: string, call: Omit<Call, 'program'>): Meaning {
   return judges.get(program)?.(given) ?? listed(given);
 }
 
-/** Shell words that give variables a value: with another PATH, whatever follows is another program. */
+/** Shell builtins that can set variables. A changed PATH would make later commands run different programs. */
 const SETS = /^(read|unset|getopts|printf)$/;
 
 function listed(call: Call): Meaning {

@@ -7,17 +7,17 @@ import { readScript, type SimpleCommand } from './shell.ts';
 import { isHarmlessVariable } from './shell-words.ts';
 import { type Inner, unwrap } from './unwrap.ts';
 
-/** What a command line comes to, as far as its text says. */
+/** The result of analysing a command line without running it. */
 export interface CommandLine {
-  /** The commands that are run in the end, without what only runs them: of `sudo sh -c 'a; b'` it is `a` and `b`. */
+  /** The commands that finally run, without their wrappers. For `sudo sh -c 'a; b'`, they are `a` and `b`. */
   readonly commands: readonly (readonly string[])[];
-  /** What it does to an etcd cluster, in this order. */
+  /** The effects on an etcd cluster, in order. */
   readonly effects: readonly Effect[];
-  /** All of it is understood, and changes nothing. */
+  /** True if the whole line is understood and is read-only. */
   readonly looks: boolean;
-  /** Something in it is known to change something. */
+  /** True if part of the line is known to make a change. */
   readonly changes: boolean;
-  /** Something in it may do to a cluster what its text does not say. */
+  /** True if the line may affect a cluster in ways that its text does not reveal. */
   readonly opaque: boolean;
 }
 
@@ -25,11 +25,11 @@ interface Context {
   readonly folder?: string | undefined;
   readonly hosts?: Hosts;
   readonly input?: string | undefined;
-  /** Where it stands behind others in a pipe. */
+  /** Set if the command follows others in a pipeline. */
   readonly pipe?: SimpleCommand;
-  /** It stands in the words of a program that nobody knows. */
+  /** Set if the command appears in the arguments of an unknown program. */
   readonly mentioned?: true;
-  /** How many programs and texts are around it. */
+  /** The number of wrappers and scripts that enclose the command. */
   readonly depth: number;
 }
 
@@ -38,7 +38,7 @@ const DEEPEST = 12;
 
 const NOTHING: CommandLine = { commands: [], effects: [], looks: true, changes: false, opaque: false };
 
-/** Reads a command in its words. What cannot be read is a possible change, never a look. */
+/** Analyses an argv. Anything that cannot be understood counts as a possible change, never as read-only. */
 export function readCommandLine(
   argv: readonly string[],
   place: Pick<Context, 'folder' | 'input'> & {
@@ -72,7 +72,7 @@ function readProgram(words: readonly string[], context: Context): CommandLine {
   return isSystems(path) ? line : { ...line, looks: false, opaque: true };
 }
 
-/** What a program runs that only runs others. */
+/** Analyses the commands that a wrapper program runs. */
 function readWrapped(words: readonly string[], context: Context): CommandLine | undefined {
   const [path = '', ...args] = words;
   if (SHELLS.test(nameOf(path))) return readShell(args, context);
@@ -81,7 +81,7 @@ function readWrapped(words: readonly string[], context: Context): CommandLine | 
   const inner = unwrap(words, given);
   if (!inner) return undefined;
   const line = together(inner.map(one => readInner(one, context)));
-  // What runs elsewhere is no command of this host.
+  // Remote commands are not listed as commands of this host.
   return inner.some(isAway) ? { ...line, commands: [words] } : line;
 }
 
@@ -101,7 +101,7 @@ function readInner({ words, text, hosts, folder, transparent }: Inner, context: 
   const inside: Context = {
     ...context,
     ...(away && hosts ? { hosts } : {}),
-    // On another host it begins in the home of its user.
+    // A remote command starts in its user's home directory.
     ...(folder === undefined ? (away ? { folder: '/root' } : {}) : { folder }),
   };
   const line = words ? readWords(words, inside) : readText(text ?? '', inside);
@@ -110,7 +110,7 @@ function readInner({ words, text, hosts, folder, transparent }: Inner, context: 
 
 const isAway = ({ hosts }: { readonly hosts?: Hosts | undefined }): boolean => hosts !== undefined && !isHere(hosts);
 
-/** A shell's text after `-c`, or what it is given to read. Undefined where that is not known. */
+/** Analyses the script that a shell gets after `-c` or on stdin. Returns undefined if the script is unknown. */
 function readShell(args: readonly string[], context: Context): CommandLine | undefined {
   const at = args.findIndex(word => /^-(?=\w*c)\w+$/.test(word));
   const others = args.slice(at + 1);
@@ -167,11 +167,14 @@ function known(words: readonly string[], meaning: NonNullable<Meaning>, { hosts 
   return { commands, effects: [], looks, changes: !looks, opaque: meaning === 'changes' };
 }
 
-/** Nothing waits for one host before the next one has its turn. */
+/** Several hosts count as affected together, because nothing waits between them. */
 const at = (hosts: Hosts): Pick<ServiceEffect, 'hosts' | 'together'> =>
   hosts.known && hosts.names.length === 1 ? { hosts } : { hosts, together: true };
 
-/** A program that nobody knows may run what stands in its words or its input: `firejail systemctl stop etcd`. That is named, as far as it is about etcd. */
+/**
+ * An unknown program may run commands from its arguments or stdin, as in `firejail systemctl stop etcd`. Their effects
+ * are reported if they concern etcd.
+ */
 function opaque(words: readonly string[], context: Context): CommandLine {
   const { input } = context;
   const said = [...words.slice(1), ...(input === undefined ? [] : [`${input}\n`])];

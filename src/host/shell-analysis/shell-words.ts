@@ -1,12 +1,12 @@
 /** Characters of a value that is known only in a run: a variable, a substitution, an expression of a playbook. */
 const OPEN = /[$`\u{E000}]/u;
 
-/** True for a word that is not known whole. */
+/** True if part of a word is known only at run time. */
 export function isOpen(word: string): boolean {
   return OPEN.test(word);
 }
 
-/** Others can make a program of the system run something else: PATH, LD_PRELOAD, PAGER, BASH_ENV. */
+/** False for variables that can make a system program run other code, such as PATH, LD_PRELOAD, PAGER and BASH_ENV. */
 export function isHarmlessVariable(name: string): boolean {
   return !/^(PATH|IFS|ENV|HOME|SHELL|.*(PAGER|EDITOR|PRELOAD|_ENV|OPTS|OPTIONS|COMMAND|_SSH|_SHELL)|(LD|BASH|GLIBC|GCONV|PYTHON|PERL).*)$/.test(
     name,
@@ -15,7 +15,7 @@ export function isHarmlessVariable(name: string): boolean {
 
 const MOST_ALTERNATIVES = 64;
 
-/** What a word with braces stands for: `node00{1,2}` for two words. Where it stands for too many, a `*` stands for what the braces hold. */
+/** Expands braces, so that `node00{1,2}` gives two words. If there would be too many, `*` replaces the braces. */
 export function alternatives(word: string): readonly string[] {
   const found: string[] = [];
   const left = [word];
@@ -33,7 +33,7 @@ export function alternatives(word: string): readonly string[] {
   return found;
 }
 
-/** True where a word could stand for `name`, going by its braces and patterns. One that is not known at all could not. */
+/** True if a word's braces and globs could expand to `name`. A completely unknown word does not match. */
 export function couldBe(word: string, name: string): boolean {
   return alternatives(word).some(one => one === name || (/[*?[]/.test(one) && matches(one, name)));
 }
@@ -53,7 +53,10 @@ function matches(pattern: string, text: string): boolean {
   return reached.has(text.length);
 }
 
-/** With `?` in the place of each set: `[a-z]`, `[!0-9]`, and `[[e]`, which begins no second one. */
+/**
+ * Replaces each bracket set, such as `[a-z]` or `[!0-9]`, with `?`. In `[[e]`, the second bracket does not open another
+ * set.
+ */
 function withoutSets(pattern: string): string {
   let plain = '';
   let at = 0;

@@ -1,14 +1,17 @@
 // Longer than most files, because it is one thing: a recursive-descent reader whose functions call each other.
 import { isHarmlessVariable, isOpen, unescaped } from './shell-words.ts';
 
-/** One command of a shell's text, without quotes; variables whose values the text itself gives are replaced by these. */
+/**
+ * One command of a shell script, with quotes removed. Variables that the script itself sets are replaced by their
+ * values.
+ */
 export interface SimpleCommand {
   readonly words: readonly string[];
   /** The directory that it runs in, where that is known. */
   readonly folder?: string;
   /** The files that its output goes to. */
   readonly writes: readonly string[];
-  /** What a here-document or a here-string gives it to read. */
+  /** The input from a here-document or a here-string. */
   readonly input?: string;
   /** The command before it in the pipe, whose output it reads. */
   readonly pipedFrom?: SimpleCommand;
@@ -17,14 +20,16 @@ export interface SimpleCommand {
 export interface Script {
   /** In the order of the text; those within a word (`$(…)`) come before the command that has the word. */
   readonly commands: readonly SimpleCommand[];
-  /** False where something could not be read: functions, `case`, a quote that is not closed. */
+  /** False if something could not be parsed, such as a function, `case` or an unclosed quote. */
   readonly understood: boolean;
 }
 
-/** Deeper than people nest substitutions; what lies below is read as plain words. */
+/**
+ * The nesting limit for substitutions, which is deeper than people write. Anything beyond it is read as plain words.
+ */
 const DEEPEST = 10;
 
-/** A variable can be made of itself, and grow. */
+/** Values need a limit, because a variable that refers to itself can keep growing. */
 const LONGEST_VALUE = 200;
 
 const OPERATOR = /&>>|<<<|<<-|;;|&&|\|\||\|&|&>|<<|>>|>&|<&|>\||<>|[;&|\n()<>]/y;
@@ -50,7 +55,7 @@ interface Surroundings {
   readonly depth: number;
 }
 
-/** Its input is read after it has ended. */
+/** A command that is still being parsed. Its here-document is read only after the command has ended. */
 interface Draft extends SimpleCommand {
   readonly words: string[];
   readonly writes: string[];
@@ -128,7 +133,7 @@ class Reader {
     end(false);
   }
 
-  /** What follows `[[`: there, operators compare. */
+  /** Reads the words after `[[`, where operators are comparisons. */
   #test(): readonly string[] {
     const words: string[] = [];
     while (this.#at < this.#text.length && words.at(-1) !== ']]') {
@@ -168,7 +173,7 @@ class Reader {
     return this.#folder === undefined ? undefined : `${this.#folder}/${target}`;
   }
 
-  /** Which of its values a variable has at a place is not followed: it stands for all of them. */
+  /** Control flow is not tracked, so a variable stands for all the values that were assigned to it. */
   #set(name: string, values: readonly string[]): void {
     if (!isHarmlessVariable(name)) this.#understood = false;
     const before = this.#variables.get(name);
@@ -202,7 +207,7 @@ class Reader {
         lines.push(line);
       }
       of.input = lines.join('\n');
-      // Of what stands in it, substitutions are run too.
+      // Command substitutions inside a here-document run too.
       if (/\$\(|`/.test(of.input)) this.#within(`: "${of.input.replaceAll('"', '')}"`);
     }
   }
@@ -262,7 +267,7 @@ class Reader {
     return words;
   }
 
-  /** What stands between here and the next `quote`. */
+  /** Reads the text up to the next `quote`. */
   #upTo(quote: string): string {
     const end = this.#text.indexOf(quote, this.#at + 1);
     if (end < 0) return this.#giveUp(this.#at + 1);
@@ -292,7 +297,7 @@ class Reader {
     return this.#giveUp(from);
   }
 
-  /** A variable or a substitution: its value where the text gives it, else as it is written. */
+  /** Reads a variable or a substitution. Returns its value if the script sets it, or else its source text. */
   #expansion(): string {
     if (this.#text[this.#at] === '`') {
       const script = this.#upTo('`').replace(/\\([\\$`])/g, '$1');
@@ -314,7 +319,7 @@ class Reader {
     return '$';
   }
 
-  /** `${name}`, also with a value for where it has none. Other changes of the value are not followed. */
+  /** Expands `${name}`, with an optional default. Other modifiers are not evaluated. */
   #parameter(written: string): string {
     const inside = written.slice(2, -1);
     if (/`|\$\(/.test(inside)) this.#within(`: "${inside}"`);
@@ -337,7 +342,7 @@ class Reader {
     return this.#text.slice(from, this.#at);
   }
 
-  /** Commands in a text that was taken out of this one. */
+  /** Parses the commands of an embedded script. */
   #within(script: string): void {
     const inner = this.#inner(script);
     inner.read();
@@ -369,7 +374,7 @@ class Reader {
   }
 }
 
-/** What a sticky expression finds at this place; empty where it finds nothing. */
+/** Returns the match of a sticky regular expression at an offset, or an empty string. */
 function matchAt(pattern: RegExp, text: string, at: number): string {
   pattern.lastIndex = at;
   return pattern.exec(text)?.[0] ?? '';

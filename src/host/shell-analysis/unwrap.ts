@@ -4,7 +4,7 @@ import { type Options, readOptions } from './options.ts';
 import { nameOf } from './programs.ts';
 import { OPTIONS_BEFORE, WRAPPERS, type Wrapper } from './wrappers.ts';
 
-/** What a program runs: a command in its words, or a shell's text. */
+/** The command that a wrapper runs, as an argv or a shell script. */
 export interface Inner {
   readonly words?: readonly string[];
   readonly text?: string;
@@ -14,7 +14,10 @@ export interface Inner {
   readonly transparent: boolean;
 }
 
-/** Takes away the program that only runs others. `given` is what it reads, in words, for those that make arguments of it. Undefined: it is none, or its options are not understood. */
+/**
+ * Returns the commands that a wrapper runs, or undefined if the program is not a wrapper or its options are not
+ * understood. `given` returns the words on stdin, for programs such as xargs.
+ */
 export function unwrap(words: readonly string[], given: () => readonly string[]): readonly Inner[] | undefined {
   const [path = '', ...args] = words;
   const program = nameOf(path);
@@ -78,7 +81,7 @@ function lastValue({ given }: Options, names: readonly string[]): string | undef
   return names.flatMap(name => given.get(name) ?? []).at(-1);
 }
 
-/** What find runs, and deletes, is what lies below the paths that it begins with. */
+/** Treats the actions of `find` as applying to everything below its starting paths. */
 function ofFind(args: readonly string[]): readonly Inner[] | undefined {
   const first = args.findIndex(word => /^[-(!]/.test(word) && !/^-[HLP]$/.test(word));
   const roots = args.slice(0, first < 0 ? undefined : first).filter(word => !word.startsWith('-'));
@@ -94,11 +97,14 @@ function ofFind(args: readonly string[]): readonly Inner[] | undefined {
     const command = rest.slice(0, end < 0 ? undefined : end);
     found.push({ words: withArguments(command, below), transparent: true });
   }
-  // Its other tests only look.
+  // All other expressions of `find` are read-only.
   return found.length > 0 ? found : [{ words: ['ls', ...below], transparent: true }];
 }
 
-/** What a script of cmsh runs in a shell: lines that begin with `!`. Undefined where it has none. */
+/**
+ * Extracts the shell commands of a cmsh script, which are the lines that begin with `!`. Returns undefined if there are
+ * none.
+ */
 function ofCmsh(path: string, args: readonly string[]): readonly Inner[] | undefined {
   const shell = /^\s*!(.*)$/;
   const lines = args.flatMap(word => word.split(/[;\n]/)).flatMap(line => shell.exec(line)?.[1] ?? []);
@@ -138,7 +144,7 @@ function ofParallel(args: readonly string[], given: () => readonly string[]): re
   return [{ text: withArguments(command, values).join(' '), transparent: false }];
 }
 
-/** A command with arguments from elsewhere: in the places of `{}`, else behind its own. */
+/** Substitutes the values for each `{}` in a command, or else appends them. */
 function withArguments(command: readonly string[], values: readonly string[]): readonly string[] {
   const all = values.length === 1 ? (values[0] ?? '') : `{${values.join(',')}}`;
   return command.some(word => word.includes('{}'))

@@ -5,11 +5,14 @@ export interface Wrapper {
   readonly options: OptionTable;
   /** How many words stand between its options and the command: the seconds of `timeout`, the container of `docker exec`. */
   readonly before?: number;
-  /** `text`: what follows is put together and read by a shell. `arguments`: it is the arguments of a shell. Default: a command in its words. */
+  /**
+   * With `text`, the remaining words are joined into a shell script. With `arguments`, they are a shell's arguments. By
+   * default they are an argv.
+   */
   readonly gives?: 'text' | 'arguments';
   /** The options whose value is the command, as a shell's text. */
   readonly command?: readonly string[];
-  /** Where the hosts are named on which it runs: in the first word after the options, or in one of these. */
+  /** The target hosts are named either by the first operand or by one of the listed options. */
   readonly hosts?: 'first' | readonly string[];
   /** The options that name the directory to run in. */
   readonly folder?: readonly string[];
@@ -17,7 +20,7 @@ export interface Wrapper {
   readonly isShell?: true;
   /** It changes nothing itself, and what it runs is the system's own program of that name. */
   readonly transparent?: true;
-  /** Options with which it is not so: they write a file, or find programs elsewhere. */
+  /** The options that cancel `transparent`, because they write a file or look for programs elsewhere. */
   readonly writes?: readonly string[];
 }
 
@@ -34,7 +37,7 @@ const NAMESPACES = `-m? --mount? -u? --uts? -i? --ipc? -n? --net? -p? --pid? -C?
 const TRACE = `-a: -b: -c -C -d -D -e: -E: -f -ff -F -h -i -I: -k -l: -n -N -o: -O: -p: -P: -q -qq -r -s: -S -t -tt -ttt -T -u: -U: -v -V -w
   -x: -xx -X: -y -yy -Y -z -Z`;
 
-/** By the program, for some with the words that must follow: `docker exec`. */
+/** The wrappers, keyed by program name and, for some, a subcommand such as `docker exec`. */
 export const WRAPPERS: Readonly<Record<string, Wrapper>> = {
   sudo: {
     options: `-A -b -B -E -e -H -i -K -k -l -n -N -P -S -s -V -v -C: -D: -g: -h: -p: -R: -r: -T: -t: -U: -u: --askpass --background --bell

@@ -29,7 +29,7 @@ export function sudoCommand({ user, flags }: Become, hasPassword: boolean, argv:
   return text(['sh', '-c', script.join('; ')]);
 }
 
-/** What `sudoCommand` reads from stdin before the program does. */
+/** Returns the password lines that `sudoCommand` consumes from stdin before the program starts. */
 export function passwordLines({ become, becomePassword }: Becoming): string {
   return become && becomePassword !== undefined ? `${becomePassword}\n`.repeat(2) : '';
 }
@@ -41,7 +41,10 @@ export function withPassword(host: Becoming, child: Child): Child {
   return child;
 }
 
-/** Shell text that runs `command` (shell text without single quotes), as somebody else where that is asked for, from their home. */
+/**
+ * Returns shell code that runs `command`, which must not contain single quotes. With `become`, it runs as that user, in
+ * their home directory.
+ */
 export function shellAs({ become, becomePassword }: Becoming, command: string): string {
   if (!become) return `exec sh -c '${command}'`;
   const argv = ['sh', '-c', `cd 2>/dev/null || cd /; ${command}`];
@@ -79,7 +82,7 @@ const known: readonly Known[] = [
   },
 ];
 
-/** Why nobody could become whom they were to; undefined where sudo had no part in it. */
+/** Explains why switching users failed. Returns undefined if sudo was not the cause. */
 export function becomeFailure(
   { name, become }: Pick<InventoryHost, 'name' | 'become'>,
   { stderr }: NoDriver,

@@ -4,7 +4,7 @@ import { NOT_NEEDED } from '../../core/timer.ts';
 import type { Child } from './child.ts';
 import { driver, type RecordsOf, recordName } from './driver.ts';
 
-/** What the driver answers; the protocol is described in `driver.ts`. */
+/** A reply from the driver. The protocol is described in `driver.sh`. */
 export type Reply =
   | { readonly state: 'done'; readonly code: number; readonly stdout: Buffer; readonly stderr: Buffer }
   | { readonly state: 'never' | 'vanished' | 'ended' };
@@ -12,7 +12,7 @@ export type Reply =
 /** The channel broke before the answer came. */
 export class ChannelLost extends Error {}
 
-/** No driver came up: how the process ended that should have carried it, or why the driver refused. */
+/** The driver did not start. The error describes how its process ended, or why the driver refused. */
 export class NoDriver extends Error {
   readonly code: number | undefined;
   readonly stderr: string;
@@ -24,18 +24,20 @@ export class NoDriver extends Error {
 }
 
 const HELLO_LIMIT_MS = 30_000;
-/** A profile prints less than this before the driver speaks. */
+/** The most output that a login profile may print before the driver's greeting. */
 const HELLO_BYTES = 2 ** 20;
-/** Of the first line of an answer. */
+/** The size limit for the first line of a reply. */
 const HEAD_BYTES = 1024;
-/** Of the name of the records, which goes into the journal. */
+/** The size limit for the name of the records directory, which goes into the journal. */
 const NAME_BYTES = 100;
-/** More runs than this are not cleared away at once. */
+/** The maximum number of other runs whose records are removed at once. */
 const MOST_OTHERS = 1000;
 
 /** One shell at the far end. It answers requests in the order in which they were sent. */
 export class Channel {
-  /** Names the place of the records: another one means that the host was booted, or the place removed, since. */
+  /**
+   * Identifies the records directory. A different value means that the host has rebooted or the directory was removed.
+   */
   readonly records: string;
   /** Other runs that have records there, finished or not. */
   readonly others: readonly string[];
@@ -115,7 +117,7 @@ export class Channel {
     return this.#usable;
   }
 
-  /** Throws `ChannelLost`; `Failure` where a command printed too much to be taken. */
+  /** Throws `ChannelLost`, or `Failure` if a command's output is too large. */
   async request(line: string, input?: Buffer): Promise<Reply> {
     this.#child.stdin.write(line + '\n');
     if (input !== undefined && input.length > 0) this.#child.stdin.write(input);
@@ -162,7 +164,10 @@ export class Channel {
     return this.#unanswered > 0;
   }
 
-  /** Waits for the driver's end, at most `limitMs`. `forget`: it removes all records first, the unheard ones too. */
+  /**
+   * Waits at most `limitMs` for the driver to exit. With `forget`, it first removes all records, including those whose
+   * results were never received.
+   */
   async close(clock: Clock, limitMs: number, { forget }: { readonly forget: boolean }): Promise<void> {
     this.#usable = false;
     this.#child.stdin.end(forget ? 'bye\n' : '');
@@ -174,7 +179,7 @@ export class Channel {
     this.#child.kill();
   }
 
-  /** `newlines`: as many as the output has, or `-` where it is in base64. */
+  /** Reads one output stream. `newlines` is its number of newlines, or `-` if it is in base64. */
   async #output(newlines: string): Promise<Buffer> {
     const first = await this.#line();
     if (newlines === '-') return Buffer.from(first.toString('latin1'), 'base64');
@@ -211,7 +216,10 @@ const LONGEST_LINE = 2 ** 27;
 
 class TooLong extends Error {}
 
-/** As `commands/run` names runs: what else a host says goes no further, as it would into paths and back to hosts. */
+/**
+ * Accepts only run names in the format of `commands/run`. Anything else from a host is dropped, because it would end up
+ * in paths and be sent back to hosts.
+ */
 const isRun = (name: string): boolean => /^\w[\w.-]{0,100}$/.test(name);
 
 /** The lines of stdout, without their ends; an unfinished last one is dropped. Ends with the process. */
@@ -243,12 +251,15 @@ async function* linesOf(
       if (kept > most.lineBytes) throw new TooLong();
     }
   } catch (error) {
-    // Destroyed before its end: the same as an end.
+    // A stream that is destroyed early counts as ended.
     if (error instanceof TooLong) throw error;
   }
 }
 
-/** Text is kept several times over, by lines too, and a host may send what it likes. */
+/**
+ * Output needs a limit, because a host can send any amount and it is kept in several copies, including one split into
+ * lines.
+ */
 export const MOST_OUTPUT_MIB = 16;
 
 export function tooMuchOutput(): Failure {

@@ -5,7 +5,7 @@ import { execa } from 'execa';
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 export interface Ending {
-  /** Absent where a signal ended it, or where it could not be started. */
+  /** Undefined if a signal ended the process, or if it could not be started. */
   readonly code: number | undefined;
   /** The end of what it wrote to stderr. */
   readonly stderr: string;
@@ -31,8 +31,8 @@ interface ChildOptions {
 const KEPT_STDERR = 8192;
 
 /**
- * Starts a process in a session of its own, so that Ctrl-C in the terminal does not end it: what it does is ended in
- * order, by us. When this program dies, it sees the end of its stdin.
+ * Starts a process in its own session, so that Ctrl-C does not kill it and quorate can stop its work cleanly. If
+ * quorate dies, the process sees the end of its stdin.
  */
 export function startChild(
   program: string,

@@ -3,10 +3,13 @@ import { Failure } from '../../core/failure.ts';
 import { INPUT_FILE, type RunOptions, VARIABLE_NAME } from '../../core/host.ts';
 import { quote, quoteArgument } from './quote.ts';
 
-/** The program that answers at the far end of a channel. Its protocol is described in `driver.sh`. Comments stay here. */
+/**
+ * The program that answers at the remote end of a channel, with its comments stripped. Its protocol is described in
+ * `driver.sh`.
+ */
 const DRIVER = readFileSync(new URL('./driver.sh', import.meta.url), 'utf8').replace(/^ *#.*\n/gm, '');
 
-/** Whose records the driver keeps. */
+/** Identifies the run and the host for which the driver keeps records. */
 export interface RecordsOf {
   /** The run: safe as a file name. */
   readonly run: string;
@@ -15,7 +18,7 @@ export interface RecordsOf {
 }
 
 export interface Driver {
-  /** Free of newlines: loads the program from stdin into whatever shell logs in there. */
+  /** A one-line command that makes the remote login shell load the program from stdin. */
   readonly command: string;
   /** The program, the same for all hosts of a run. */
   readonly text: string;
@@ -38,7 +41,7 @@ export const recordName = (host: string): string => host.replaceAll(/[^\w.-]/g, 
 /** How long after a job's time limit the host ends the job itself, in case quorate no longer can. */
 const UNATTENDED_MS = 30_000;
 
-/** What shapes the command itself; its input travels beside it. */
+/** The options that affect the command line. The input is sent separately. */
 export type CommandOptions = Pick<RunOptions, 'cwd' | 'environment' | 'sharesSession' | 'timeoutMs'>;
 
 /** Shell text that sets variables. Never on a command line: everybody on a host can read those. Throws Failure `invalid-value`. */
@@ -64,8 +67,9 @@ export function commandText(argv: readonly string[], options: CommandOptions, ha
 }
 
 /**
- * What starts a command in a process group of its own. If there is no such command, `timeout` says so, in the words that
- * `command-result` knows: old versions of `setsid` do not tell it by their status.
+ * Returns shell code that starts a command in its own process group. A missing command is left for `timeout` to report,
+ * with a message that `command-result` recognizes, because old versions of `setsid` have no distinct exit status for
+ * it.
  */
 function inGroup(command: string, { timeoutMs, sharesSession }: CommandOptions): string {
   const seconds = timeoutMs === undefined ? 0 : Math.ceil((timeoutMs + UNATTENDED_MS) / 1000);

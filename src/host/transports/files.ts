@@ -2,11 +2,11 @@ import { Failure } from '../../core/failure.ts';
 import type { ByteJob, ByteOut } from './byte-job.ts';
 
 const NO_FILE = 44;
-/** The log of a member has 64 MiB and more. */
+/** A member's log can be 64 MiB or larger. */
 const MOST_BYTES = 256 * 2 ** 20;
 /**
- * A line that says how it comes, then the file. A large one is packed: the log of a member is 64 MiB, most of it zeros, and what a command prints
- * lies in the host's memory and comes in base64.
+ * Prints a line that names the encoding, then the file. Large files are compressed, because output is held in the
+ * host's memory and sent in base64, and a member's log is 64 MiB of mostly zeros.
  */
 const READ = `
 [ -e "$1" ] || exit ${NO_FILE}
@@ -17,7 +17,10 @@ if [ "\${size:-0}" -gt ${1024 * 1024} ] && command -v gzip > /dev/null; then
 fi
 echo plain
 exec cat -- "$1"`;
-/** Beside the target, so that the rename stays in one file system; flushed before it, so that a crash leaves one or the other. */
+/**
+ * Writes a temporary file beside the target, so that the rename stays in one file system. It is flushed first, so that
+ * a crash leaves either the old file or the new one.
+ */
 const WRITE = `
 umask 077
 part=$(mktemp -- "\${1%/*}/.\${1##*/}.XXXXXX") &&
@@ -54,7 +57,10 @@ export class Files {
     if (out.code !== 0) throw this.#failure('write', path, out);
   }
 
-  /** Into one buffer of the size that it had, and somewhat more where it grows. A small answer may unpack to terabytes. */
+  /**
+   * Decompresses into one buffer of the reported size, with room for a file that has grown. The output is limited,
+   * because a small reply could expand to terabytes.
+   */
   async #unpack(path: string, bytes: Uint8Array, size: number): Promise<Uint8Array> {
     const { gunzipSync } = await import('node:zlib');
     const chunkSize = 65_536 + (size > 0 && size < MOST_BYTES ? size : 0);

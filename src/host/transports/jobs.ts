@@ -19,13 +19,13 @@ export interface JobsOptions {
   readonly reconnectMs: number;
   /** True if a second channel is too expensive just to show the output of long jobs. */
   readonly hasNoLiveOutput?: boolean;
-  /** After the channels are closed. Must not throw. */
+  /** Called after the channels are closed. It must not throw. */
   readonly closed?: () => Promise<void>;
 }
 
 /**
- * Of these runs, those that nobody is at any more. What they left on a host where nobody could remove it, as on one that was cut off
- * at their end, is removed then.
+ * Returns the runs that are no longer active. Their leftover records are then removed, such as those on a host that was
+ * unreachable when the run ended.
  */
 export type FindInactiveRuns = (runs: readonly string[]) => Promise<readonly string[]>;
 
@@ -34,15 +34,17 @@ const RECONNECT_EVERY_MS = 500;
 const MOST_LOSSES = 10;
 /** A process that not even KILL ends (waiting for a dead disk, say) is left alone after this time. */
 const STUBBORN_MS = 5_000;
-/** How long the end of looks is waited for when the connection is closed. */
+/** How long closing a connection waits for read-only jobs to end. */
 const LOOKS_END_MS = 3_000;
-/** As the driver tells them: a change says so in its name, and a file may be written. */
+/**
+ * True for a read-only job, by the same rule as in the driver: a change is marked in its ID, and a file job may write.
+ */
 const onlyLooks = (id: string): boolean => !/\.do-|^file-/.test(id);
 /** A job that never began is sent once more, under another name. */
 const attemptIds = (id: string): readonly string[] => [id, `${id}~2`];
 const JOB_ID = /^[\w.~-]+$/;
 
-/** A connection over channels: every command a job with a record, and a lost answer looked up there. */
+/** A connection that runs each command as a recorded job over a channel, so that a lost answer can be looked up. */
 export class Jobs implements Connection {
   directory = '';
   readonly #host: string;
@@ -52,7 +54,7 @@ export class Jobs implements Connection {
   readonly #hasLiveOutput: boolean;
   readonly #files: Files;
   readonly #closed: (() => Promise<void>) | undefined;
-  /** What is under way and changes nothing. */
+  /** The read-only jobs that are running. */
   readonly #looks = new Set<{ readonly stop: () => void; readonly ended: Promise<unknown> }>();
 
   constructor(options: JobsOptions) {
@@ -62,7 +64,7 @@ export class Jobs implements Connection {
     this.#pool = new Pool(options.host, options.open, options.clock);
     this.#hasLiveOutput = !options.hasNoLiveOutput;
     this.#closed = options.closed;
-    // Its jobs bear the time, because an earlier process of the same run may have left records.
+    // The IDs of file jobs include the time, because an earlier process of the same run may have left records.
     const unique = `${options.host.replaceAll(/[^\w.-]/g, '_')}-${options.clock.now().toString(36)}`;
     this.#files = new Files(options.host, unique, job => this.run(job));
   }
@@ -119,7 +121,10 @@ export class Jobs implements Connection {
     return this.#files.write(path, bytes, mode, signal);
   }
 
-  /** Looks that nobody waits for any more (another host answered first) are ended before; else their records would stay. */
+  /**
+   * First stops the reads that nobody waits for any more, such as when another host answered first. Otherwise their
+   * records would remain.
+   */
   async close(options?: { readonly keepsRecords: boolean }): Promise<void> {
     const looks = [...this.#looks];
     for (const { stop } of looks) stop();
@@ -160,7 +165,7 @@ export class Jobs implements Connection {
     }
   }
 
-  /** Over a channel of its own, because that of the job is busy. */
+  /** Follows a job's output over a separate channel, because the job's own channel is busy. */
   #follow(id: string, tell: (line: string) => void, over: AbortSignal): void {
     let asked = 0;
     const read = async () => {
@@ -179,7 +184,7 @@ export class Jobs implements Connection {
     void following.ended.then(() => this.#looks.delete(following));
   }
 
-  /** Sends it, and once more where the host says that the first one never began. */
+  /** Sends a job, and sends it once more if the host reports that it never started. */
   async #finish(job: ByteJob, stopping: AbortSignal): Promise<Reply & { state: 'done' }> {
     for (const id of attemptIds(job.id)) {
       const reply = await this.#try(id, job, stopping);
@@ -240,7 +245,7 @@ export class Jobs implements Connection {
       try {
         channel = await (job.isPipelined ? this.#pool.acquireShared('settle') : this.#pool.acquireAtOnce());
         const reply = await channel.request(`settle ${id}`);
-        // Where the records are others, as after a boot, the absence of one shows nothing.
+        // If the records directory has changed, as after a reboot, a missing record proves nothing.
         if (reply.state === 'never' && channel.records !== records)
           throw this.#lost(job, 'its record is gone, as after a boot');
         return reply;
@@ -275,7 +280,7 @@ export class Jobs implements Connection {
   }
 }
 
-/** What a command printed, as text. Throws Failure `command-failed` where it is more than 16 MiB. */
+/** Decodes a command's output. Throws Failure `command-failed` if it exceeds 16 MiB. */
 export function textOf({ stdout, stderr, ...out }: ByteOut): Out {
   if (stdout.length + stderr.length > MOST_OUTPUT_MIB * 2 ** 20) throw tooMuchOutput();
   return { ...out, stdout: stdout.toString(), stderr: stderr.toString() };

@@ -1,8 +1,8 @@
 import type { Clock } from '../../core/host.ts';
 
-/** What takes less is shown when it is over. */
+/** The output of a job that is shorter than this interval is shown only when it ends. */
 const EVERY_MS = 2_000;
-/** So much of the end of each stream is looked at. */
+/** How many bytes are read from the end of each stream. */
 const TAIL_BYTES = 2_000;
 
 /** The shell text of a job that reads the end of what another job has printed so far; `$base` is the driver's. */
@@ -17,7 +17,7 @@ export function lastWholeLine(tail: string): string | undefined {
   return lines.slice(from, -1).findLast(line => line.trim() !== '');
 }
 
-/** Tells the last line that a long job has printed, as often as it is another one, until `over` fires. Never throws. */
+/** Reports the last output line of a long job whenever it changes, until `over` fires. Never throws. */
 export async function followOutput(
   read: () => Promise<string>,
   tell: (line: string) => void,

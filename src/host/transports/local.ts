@@ -14,11 +14,11 @@ export interface OpenOptions {
   readonly environment: Environment;
   /** Cancels the opening of the connection. An open connection stays open. */
   readonly signal?: AbortSignal;
-  /** Between TERM and KILL. Default 5 s. */
+  /** The delay between TERM and KILL. The default is 5 s. */
   readonly graceMs?: number;
   /** How long a host may be unreachable, with an answer due, until the answer counts as lost. Default 30 s. */
   readonly reconnectMs?: number;
-  /** In a resume. */
+  /** Set when a run is resumed. */
   readonly earlier?: EarlierJobs;
   /** Absent: the records of other runs on hosts are kept. */
   readonly over?: FindInactiveRuns;
@@ -26,10 +26,10 @@ export interface OpenOptions {
 
 export const defaults = { graceMs: 5_000, reconnectMs: 30_000 };
 
-/** What of a host matters on the machine itself. */
+/** The host settings that apply to a local connection. */
 type LocalHost = Pick<InventoryHost, 'name' | 'become' | 'becomePassword'>;
 
-/** The machine the program itself runs on; the same as ssh, without ssh. Throws `Unreachable`. */
+/** Connects to the local machine, using the same driver as an ssh connection. Throws `Unreachable`. */
 export function openLocal(host: LocalHost, run: string, options: OpenOptions): Promise<Connection> {
   const { clock, environment, graceMs = defaults.graceMs, reconnectMs = defaults.reconnectMs } = options;
   const open = async () => {

@@ -3,7 +3,7 @@ import type { Connection } from '../../core/transport.ts';
 import { openLocal } from './local.ts';
 import { openSsh, type SshOptions } from './ssh.ts';
 
-/** Connects to a host of the inventory in the way that it says. Throws `Unreachable`. */
+/** Connects to an inventory host using its connection type. Throws `Unreachable`. */
 export function openConnection(host: InventoryHost, run: string, options: SshOptions): Promise<Connection> {
   switch (host.connection) {
     case 'local':

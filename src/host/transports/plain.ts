@@ -14,8 +14,8 @@ import { quote } from './quote.ts';
 const SSH_FAILED = 255;
 
 /**
- * Each command an `ssh host command`, for hosts whose shell cannot be driven. There are no records, so a broken connection
- * means that the answer is lost; ending a command ends only this side of it.
+ * Runs each command as a separate `ssh host command`, for hosts whose shell cannot run the driver. There are no
+ * records, so a broken connection loses the answer, and stopping a command ends only the local ssh.
  */
 export function openPlain(
   { name: host, ...login }: InventoryHost,

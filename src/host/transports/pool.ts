@@ -20,7 +20,7 @@ export class Pool {
   readonly #waiting: (() => void)[] = [];
   readonly #shared = new Map<SharedUse, Promise<Channel>>();
   readonly #sharers = new Map<Channel, { readonly use: SharedUse; count: number }>();
-  /** Those in use or being opened. */
+  /** The number of channels that are in use or being opened. */
   #busy = 0;
   #closed = false;
   /** Whether the records are removed at the end: no answer was still to come. */
@@ -39,7 +39,7 @@ export class Pool {
     return this.#take();
   }
 
-  /** The same without waiting for others: for what must not wait for the jobs that are running. */
+  /** Like `acquire`, but ignores the channel limit, for requests that must not wait for running jobs. */
   async acquireAtOnce(): Promise<Channel> {
     return this.#take();
   }

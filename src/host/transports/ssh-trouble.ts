@@ -2,7 +2,7 @@ import type { Presence, Trouble } from '../../core/failure.ts';
 
 interface Known {
   readonly sign: RegExp;
-  /** Or made of what the sign found. */
+  /** The reason, or a function that builds it from the matched text. */
   readonly why: string | ((found: string) => string);
   readonly hint: (target: Target) => string;
   /** Absent: the host may be off. */
@@ -12,7 +12,7 @@ interface Known {
 interface Target {
   readonly name: string;
   readonly address: string;
-  /** What to type to see it for oneself: `ssh -p 22 root@10.141.0.2 true`. */
+  /** A command that reproduces the problem, such as `ssh -p 22 root@10.141.0.2 true`. */
   readonly command: string;
 }
 

@@ -35,8 +35,8 @@ const IDLE_S = 60;
 const SSH_FAILED = 255;
 
 /**
- * A host through the machine's OpenSSH: one master connection, and over it shells that stay. Where no shell can be driven
- * there, each command is an `ssh host command` of its own, without a record. Throws `Unreachable`.
+ * Connects to a host with OpenSSH, using one master connection and persistent shells. If the host cannot run the
+ * driver, each command is a separate `ssh host command` without a record. Throws `Unreachable`.
  */
 export async function openSsh(host: InventoryHost, run: string, options: SshOptions): Promise<Connection> {
   const { clock, environment, graceMs = defaults.graceMs, reconnectMs = defaults.reconnectMs } = options;

@@ -30,7 +30,7 @@ export const etcdManage: Judge = ({ args }) => {
   }
 };
 
-/** Brings the control plane of Kubernetes up to date, as often as one likes. */
+/** Analyses the tool that updates the Kubernetes control plane. Its updates are safe to repeat. */
 export const kubeadmManage: Judge = ({ args }) => {
   const [verb] = readOptions(args, OPTIONS, 'anywhere').operands;
   if (verb === undefined || verb === 'status') return 'looks';

@@ -6,7 +6,7 @@ import { isOpen } from '../shell-words.ts';
 export interface CmshPlace {
   readonly mode: string;
   readonly object?: string;
-  /** Defined among the roles of the object; empty where none of them is chosen. */
+  /** Defined while the script is in the object's `roles` submode. Empty if no role is selected. */
   readonly role?: string;
 }
 
@@ -15,12 +15,12 @@ const ALL: Hosts = { names: ['all members'], known: false };
 const on = (effects: readonly Effect[], hosts: Hosts): readonly Effect[] =>
   effects.map(effect => ({ ...effect, hosts, together: true }));
 
-/** BCM's own overlays of etcd have it in their names; one that the text does not name may be such a one. */
+/** BCM's etcd overlays have "etcd" in their names. An overlay whose name is unknown may be one of them. */
 const isAboutEtcd = (name: string): boolean => /etcd/i.test(name) || isOpen(name);
 
 /**
- * What an edit does to etcd once it is committed: BCM stops it on nodes that lose its role, and restarts all members at the same moment where one
- * gains it, or where the role changes. Undefined: nothing.
+ * Returns the effect of a committed edit on etcd, or undefined if it has none. BCM stops etcd on nodes that lose the
+ * role, and restarts all members at once if a node gains the role or the role changes.
  */
 export function effectOfEdit(verb: string, words: readonly string[], place: CmshPlace): readonly Effect[] | undefined {
   if (!/^(set|append|removefrom|clear|remove|unassign|assign|add|clone)$/.test(verb)) return undefined;
@@ -46,6 +46,6 @@ function ofOverlay(verb: string, words: readonly string[], used: string | undefi
   if (property === 'allheadnodes') return on(/^(no|0|off|false)$/i.test(values[0] ?? 'no') ? stops : restarts, ALL);
   if (property === 'priority') return on(values[0]?.startsWith('-') ? stops : restarts, ALL);
   if (!/^(nodes|categories)$/.test(property)) return undefined;
-  // Who is in it now, and leaves, only BCM knows.
+  // Only BCM knows which nodes are in the overlay now and would leave it.
   return on(verb === 'append' ? restarts : stops, ALL);
 }

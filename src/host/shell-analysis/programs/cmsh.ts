@@ -10,7 +10,7 @@ const MODES = /^(configurationoverlay|device|category|etcd|kubernetes|partition|
 const LOOKS =
   /^(use|get|show|list|status|interfaces|validate|usedby|events|versioninfo|latesthealthdata|latestmonitoringdata|\.\.|home|exit|quit)?$/;
 
-/** Lines for cmsh: on the command line after `-c`, or as its input. */
+/** Analyses a cmsh script, given either after `-c` or on stdin. */
 export const cmsh: Judge = ({ args, input }) => {
   const { given, operands, understood } = readOptions(args, OPTIONS, 'anywhere');
   const script = given.get('-c')?.join('\n') ?? (given.has('-f') ? undefined : input);
@@ -26,11 +26,11 @@ interface Lines {
   readonly looks: boolean;
 }
 
-/** What the lines do, going by the object that they are at. */
+/** Determines the effects of a script, tracking the current object from line to line. */
 function readLines(script: string): Lines {
   const effects: Effect[] = [];
   const edits: Effect[] = [];
-  // What runs a shell, writes a file or groups commands is not followed.
+  // Shell escapes, redirections and command groups are not analysed.
   let looks = !/[!|><`()]/.test(script);
   let place: CmshPlace = { mode: '' };
   for (const line of script.split(/[;\n()]/)) {
@@ -60,7 +60,10 @@ function effectOf(verb: string, words: readonly string[], at: readonly string[])
   return verb === 'restart' ? on(restarts, nodes) : undefined;
 }
 
-/** A command, where it works, and where the next line is. A mode before a command holds for that alone, but `use` enters the object. */
+/**
+ * Parses a line into its command, its context, and the context of the next line. A mode prefix applies only to that
+ * command, but `use` enters the object.
+ */
 function readLine(line: string, place: CmshPlace) {
   const all = line.trim().split(/\s+/);
   let here = place;

@@ -4,7 +4,7 @@ import { type Options, readOptions } from '../options.ts';
 import { writtenAt } from '../paths.ts';
 import { isOpen } from '../shell-words.ts';
 
-/** Of versions 2 and 3. */
+/** The options of etcdctl versions 2 and 3. */
 const OPTIONS = `--endpoints: --cacert: --cert: --key: --user: --password: --command-timeout: --dial-timeout: --keepalive-time:
   --keepalive-timeout: -w: --write-out: -d: --discovery-srv: --discovery-srv-name: --hex? --debug? --insecure-discovery?
   --insecure-skip-tls-verify? --insecure-transport? -h --help --cluster? --peer-urls: --learner? --name: --data-dir: --wal-dir:
@@ -77,7 +77,7 @@ function memberChange(verb: string, [target, url]: readonly string[], options: O
   }
 }
 
-/** While it writes its database anew, a member answers nobody. */
+/** A member answers no requests while it rewrites its database. */
 function defragments({ given }: Options): readonly Effect[] {
   if (given.has('--cluster'))
     return [{ kind: 'service', effect: 'restart', hosts: { names: ['all members'], known: false } }];

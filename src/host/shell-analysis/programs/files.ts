@@ -3,10 +3,10 @@ import { readHosts } from '../hosts.ts';
 import { readOptions } from '../options.ts';
 import { type Holding, heldBy, writtenAt } from '../paths.ts';
 
-/** Without its certificates etcd goes on, and answers nobody new. */
+/** Without its certificates, etcd keeps running but accepts no new connections. */
 const LOST: Readonly<Record<Holding, readonly Effect[]>> = { data: wipes, certificates: stops };
 
-/** The worst that is lost with these paths; something else is changed where it is nothing of etcd's. */
+/** Returns the worst effect of losing these paths, or a plain change if none belongs to etcd. */
 function lost(held: readonly (Holding | undefined)[]): Meaning {
   if (held.includes('data')) return LOST.data;
   return held.includes('certificates') ? LOST.certificates : 'changes';
@@ -14,7 +14,7 @@ function lost(held: readonly (Holding | undefined)[]): Meaning {
 
 const plain = (args: readonly string[]): readonly string[] => args.filter(word => !word.startsWith('-'));
 
-/** rm, rmdir, unlink, shred, truncate, umount, wipefs, mkfs: what they name is lost, and what lies in it. */
+/** rm, rmdir, unlink, shred, truncate, umount, wipefs and mkfs remove the named paths and everything inside them. */
 export const remove: Judge = ({ args, folder }) => lost(plain(args).map(path => heldBy(path, folder)));
 
 export const move: Judge = ({ args, folder }) => {
@@ -30,7 +30,7 @@ export const move: Judge = ({ args, folder }) => {
   ]);
 };
 
-/** cp, install, ln, mount, scp and the like: what lies at the last path is written over. */
+/** cp, install, ln, scp and similar programs overwrite their last path. */
 export const copyTo: Judge = ({ args, folder }) => {
   const { operands, given } = readOptions(args, '-t: --target-directory: -m: --mode: -o: -g: -S: -d', 'anywhere');
   const named = given.get('-t') ?? given.get('--target-directory');
@@ -38,7 +38,7 @@ export const copyTo: Judge = ({ args, folder }) => {
   return written(targets, folder);
 };
 
-/** What lies at the last path is hidden by another file system. */
+/** A mount hides the contents of its last path. */
 export const mount: Judge = ({ args, folder }) => {
   const { operands, given } = readOptions(
     args,
@@ -51,11 +51,11 @@ export const mount: Judge = ({ args, folder }) => {
     : lost(targets.map(path => heldBy(path, folder)));
 };
 
-/** Also to another host: `rsync -a x/ node002:/var/lib/etcd/`. */
+/** The target may also be on another host: `rsync -a x/ node002:/var/lib/etcd/`. */
 export const rsync: Judge = call => {
   const options = plain(call.args);
   if (call.args.some(word => /^(--dry-run|--list-only|-[a-zA-Z]*n[a-zA-Z]*)$/.test(word))) return undefined;
-  // It deletes what lies around the data as well.
+  // With `--delete`, a target that contains the data directory destroys it too.
   const deletes = call.args.some(word => /^--del(ete.*)?$/.test(word));
   if (deletes && heldBy(options.at(-1) ?? '', call.folder) !== undefined)
     return lost([heldBy(options.at(-1) ?? '', call.folder)]);
@@ -104,10 +104,12 @@ export const tar: Judge = ({ args, folder }) => {
   return lost([...removed, ...(extracts ? into.map(path => writtenAt(path, folder)) : [])]);
 };
 
-/** What leaves etcd its own files: rights of the owner stay, or the owner is etcd. */
+/**
+ * Matches the modes and owners that keep etcd's access to its files: the owner's rights remain, or the owner is etcd.
+ */
 const KEEPS = /^(0?[67][0-7]{2}|([go]+[-+=][rwxX]*,?)+|u[+=]rwx?X?(,[go]+[-+=][rwxX]*)*|etcd([:.](etcd)?)?)$/;
 
-/** chmod, chown, chattr and setfacl: etcd stops where it can no longer read or write what is its own. */
+/** chmod, chown, chattr and setfacl stop etcd if it can no longer read or write its own files. */
 export const permissions: Judge = ({ args, folder }) => {
   // `chmod -r` takes a right away.
   const [mode = '', ...paths] = args.filter(word => !word.startsWith('-') || /^-[rwx]+$/.test(word));

@@ -1,10 +1,10 @@
 import { type Judge, stops } from '../effects.ts';
 import { isOpen } from '../shell-words.ts';
 
-/** etcd's, for clients and among members: its own defaults, and those of BCM since 10. */
+/** The client and peer ports: etcd's defaults, and those that BCM has used since version 10. */
 export const PORTS = [2379, 2380, 5001, 5002];
 
-/** True where one of the words names a port of etcd, also in a list or a range. */
+/** True if a word names one of etcd's ports, including within a list or a range. */
 function namesPort(words: readonly string[]): boolean {
   return words
     .flatMap(word => word.split(/[,{}\s]+/))
@@ -14,7 +14,7 @@ function namesPort(words: readonly string[]): boolean {
     });
 }
 
-/** iptables: a rule that drops what goes to or comes from etcd's ports, or all. */
+/** Detects iptables rules that drop traffic on etcd's ports, or all traffic. */
 export const iptables: Judge = ({ args }) => {
   const text = ` ${args.join(' ')} `;
   if (/ (-L|-S|--list|--list-rules|-C|--check)[ \w]/.test(text) && !/ -[AIDRFXPZN] /.test(text)) return 'looks';

@@ -17,7 +17,7 @@ export const ALWAYS_LOOKS: ReadonlySet<string> = new Set(
 /** Programs that change something, but neither members nor services, and may be run twice. */
 export const HARMLESS: ReadonlySet<string> = new Set(words('logger mkdir sync touch'));
 
-/** A program that changes nothing as long as it is given nothing else than this. */
+/** Describes the options and operands with which a program is read-only. */
 interface Reader {
   readonly options: OptionTable;
   /** Which operands it may have: any, none, or those that begin with one of these verbs; with `$`, the verb alone. */
@@ -126,7 +126,7 @@ const outputs = (args: readonly string[], name: string): readonly string[] =>
 
 /** Further conditions on what a program is given. */
 const ONLY: Readonly<Record<string, (args: readonly string[]) => boolean>> = {
-  // With something else it sets the time.
+  // With any other argument, `date` sets the time.
   date: args =>
     args.every((word, at) => /^[-+]/.test(word) || /^(-d|-r|--date|--reference|--rfc-3339)$/.test(args[at - 1] ?? '')),
   // Its programs can write files and run commands.
@@ -137,18 +137,18 @@ const ONLY: Readonly<Record<string, (args: readonly string[]) => boolean>> = {
     !args.some(word => word.includes('%output')),
   dpkg: args => /^(-[lsLS]|--(list|status|listfiles|search))$/.test(args[0] ?? ''),
   rpm: args => /^(-q\w*|--query|-V|--verify)$/.test(args[0] ?? ''),
-  // On this host alone: a command can be named for the other side.
+  // Only local paths are allowed, because rsync can be told to run a command on the remote side.
   rsync: args =>
     args.some(word => /^(--dry-run|--list-only|-[a-zA-Z]*n[a-zA-Z]*)$/.test(word)) &&
     !args.some(word => /^[^-/][^/]*:/.test(word)),
 };
 
-/** Whether a program of this list only looks: where all that it is given is understood. */
+/** Classifies a call of a listed program as read-only if all its arguments are understood. */
 export const reader: Judge = ({ program, args }): Meaning => {
   const known = Object.hasOwn(READERS, program) ? READERS[program] : undefined;
   if (!known) return undefined;
   const { operands, understood } = readOptions(args, known.options, 'anywhere');
-  // An open word could turn out to be an option.
+  // A word whose value is unknown could turn out to be an option.
   if (!understood || operands.some(word => isOpen(word) && /^[$`]/.test(word))) return undefined;
   if (ONLY[program]?.(args) === false) return undefined;
   if (known.operands === 'none') return operands.length === 0 ? 'looks' : undefined;

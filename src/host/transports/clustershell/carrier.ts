@@ -117,13 +117,13 @@ export class Carrier {
     if (this.#outbox.hostCount > 0) this.#clush.stdin.write(this.#outbox.takeFrames());
   }
 
-  /** `node001: text` */
+  /** Handles a line of stdout, which has the form `node001: text`. */
   #receiveOutput(line: Buffer): void {
     const colon = line.indexOf(': ');
     this.#sender(line.toString('utf8', 0, Math.max(colon, 0)))?.receiveOutput(line.subarray(colon + 2));
   }
 
-  /** The same, and `clush: node001: exited with exit code 255`. */
+  /** Handles a line of stderr, such as `node001: text` or `clush: node001: exited with exit code 255`. */
   #receiveError(line: string): void {
     const [, address = '', text = line] = /^(?:clush: )?([^\s:]+): (.*)$/.exec(line) ?? [];
     const shell = this.#sender(address);

@@ -139,7 +139,7 @@ export class Fleet {
     this.#options.warn(`the gateway ${gateway} is lost (${why}); its hosts are reached through others, or directly`);
   }
 
-  /** The same one as before, or else the one with the fewest hosts. */
+  /** Returns the host's previous gateway, or else the gateway with the fewest hosts. */
   #gatewayFor(host: InventoryHost, topology: Topology): string | undefined {
     const usable = topology.gatewaysTo(host).filter(gateway => !this.#lost.has(gateway));
     const known = this.#gatewayOf.get(host.name);

@@ -1,11 +1,11 @@
 const NEWLINE = 10;
 
 /**
- * Collects what is meant for single hosts, and turns it into frames for all of them (`relay.sh` describes these). What several hosts
- * get at the same point of their input is sent once.
+ * Collects the input for individual hosts and packs it into broadcast frames (see `relay.sh`). Data that several hosts
+ * get at the same point of their input is sent only once.
  */
 export class Outbox {
-  /** By token. */
+  /** The pending input of each host, keyed by its token. */
   readonly #queues = new Map<string, Buffer[]>();
   /** The tokens that the last `@` frame named. */
   #selected = '';

@@ -2,7 +2,10 @@ import { readFileSync } from 'node:fs';
 import { type Driver, loaderOf } from '../driver.ts';
 import { quote } from '../quote.ts';
 
-/** The program that runs on each host behind a gateway. Its protocol is described in `relay.sh`. Comments stay here. */
+/**
+ * The program that runs on each host behind a gateway, with its comments stripped. Its protocol is described in
+ * `relay.sh`.
+ */
 const RELAY = readFileSync(new URL('./relay.sh', import.meta.url), 'utf8').replace(/^ *#.*\n/gm, '');
 
 /** A relay for a driver that `command` starts: what ClusterShell runs on the hosts, and what it gives them first. */

@@ -2,11 +2,11 @@ import { PassThrough, Writable } from 'node:stream';
 import type { Child, Ending } from '../child.ts';
 
 const KEPT_STDERR = 2_000;
-/** Nobody asked for more than this. The connection is shared, so a single host cannot be told to wait. */
+/** No request produces more output than this. The connection is shared, so a single host cannot be paused. */
 const MOST_UNREAD_BYTES = 2 ** 27;
 
 export interface RemoteShellOptions {
-  /** Sends bytes to the relay with this token; none end its input. */
+  /** Sends bytes to the relay with this token. An empty buffer ends its input. */
   readonly send: (token: string, bytes: Buffer) => void;
   /** False if another host has this token already: it would get the requests for this one. */
   readonly reserve: (token: string) => boolean;
@@ -23,7 +23,7 @@ export class RemoteShell implements Child {
   readonly #resolve: (ending: Ending) => void;
   /** Names the host in frames. Unknown until its relay has started. */
   #token: string | undefined;
-  /** What was written before that. */
+  /** The input that was written before the token was known. */
   readonly #early: Buffer[] = [];
   #state: 'free' | 'taken' | 'ended' = 'free';
   #missedPings = 0;

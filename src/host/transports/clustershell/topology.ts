@@ -6,7 +6,7 @@ import { Failure } from '../../../core/failure.ts';
 import type { InventoryHost } from '../../../core/inventory.ts';
 import type { Environment } from '../child.ts';
 
-/** What quorate uses of a site's `topology.conf`. */
+/** The parts of a site's `topology.conf` that quorate uses. */
 export interface Topology {
   /** The short name of this machine, where all routes begin. */
   readonly root: string;
