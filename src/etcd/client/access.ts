@@ -15,7 +15,10 @@ export interface AccessParams {
   readonly via?: readonly string[] | undefined;
 }
 
-/** What the parameters say by themselves. For risks, which the guard directs at the cluster of the host that they affect. */
+/**
+ * Returns only the access settings that the parameters give explicitly. Risks use this, because the guard applies them
+ * to the cluster of the affected host.
+ */
 export function givenAccess(params: AccessParams): ClusterAccess {
   const { environment_module: module, endpoints, cacert, cert, key, etcdctl, via } = params;
   return {

@@ -8,13 +8,13 @@ import type { Client } from './client.ts';
 import { describeFailure, openClient, otherHost } from './client.ts';
 import { readLinearizable, readStatus } from './reads.ts';
 
-/** How long an answer is waited for where members say that they know of no quorum. */
+/** How long to wait for an answer if members report that they have no quorum. */
 const WITHOUT_ANSWER_MS = 4000;
 
-/** What etcd answers, with authentication enabled, to a client without a user or with a wrong password. */
+/** Matches etcd's errors for a missing user or a wrong password when authentication is enabled. */
 export const NEEDS_LOGIN = /user name is empty|authentication failed|invalid auth token/;
 
-/** How the question for a host's own member ended. */
+/** The result of querying a host's own member. */
 export type Attempt = { readonly host: string } & (
   | { readonly kind: 'answers'; readonly client: Client; readonly status: MemberStatus }
   /** `status` is set if etcd answers without serving reads: it is a learner, or has no quorum. */
@@ -27,10 +27,10 @@ export type Attempt = { readonly host: string } & (
   | { readonly kind: 'no-client'; readonly why: string; readonly unreachable: boolean }
 );
 
-/** By host. */
+/** The attempt for each host. */
 export type Attempts = ReadonlyMap<string, Promise<Attempt>>;
 
-/** Remembers, whenever it ends, whether the host answered: in the next look, one that did not keeps nobody waiting. */
+/** Queries a host and records whether it answered, so that the next read does not wait for a silent host. */
 export async function askHost(probe: Probe, host: string, access: ClusterAccess): Promise<Attempt> {
   const { unresponsive } = probe.clusterCache;
   const done = await attemptOn(probe, host, access);
@@ -41,7 +41,10 @@ export async function askHost(probe: Probe, host: string, access: ClusterAccess)
   return done;
 }
 
-/** In `unresponsive`, for a host that could not be reached at all. Its bare name stands there even if only its etcd did not answer. */
+/**
+ * The key in `unresponsive` for a host that could not be reached at all. The plain host name is added even if only its
+ * etcd was silent.
+ */
 export const loginTo = (host: string): string => `login to ${host}`;
 
 /** Spares later reads the wait for an election at these endpoints, for a caller that knows that there is no quorum. */
@@ -49,7 +52,10 @@ export function noteLeaderless({ probe, endpoints }: Client): void {
   probe.clusterCache.unresponsive.add(`leader of ${endpoints.join()}`);
 }
 
-/** A member that knows no leader may be in an election, so the read is waited for: once, until it has had a leader again. */
+/**
+ * A member without a leader may be in an election, so this waits for the read once. It does not wait again until the
+ * member has had a leader.
+ */
 async function readWithQuorum(client: Client, { leaderId }: MemberStatus): Promise<Answer<true>> {
   const { unresponsive } = client.probe.clusterCache;
   const key = `leader of ${client.endpoints.join()}`;
@@ -76,7 +82,7 @@ async function attemptOn(probe: Probe, host: string, access: ClusterAccess): Pro
       const read = 'value' in status ? await readWithQuorum(own, status.value) : status;
       if ('value' in status && 'value' in read) return { host, kind: 'answers', client: own, status: status.value };
       if ('why' in read) why = read.why;
-      // That says nothing about the quorum.
+      // A login error says nothing about the quorum.
       if (NEEDS_LOGIN.test(why)) return { host, kind: 'no-client', why, unreachable: false };
     }
     return { host, kind: 'no-read', client, why, status: reported };
@@ -96,8 +102,8 @@ async function attemptOn(probe: Probe, host: string, access: ClusterAccess): Pro
 export type Answering = Extract<Attempt, { kind: 'answers' }>;
 
 /**
- * The first attempt to succeed. Undefined where none does: once most hosts have said themselves that they know of no quorum, or all have
- * ended. One of them alone may be cut off from the others. `lively` are those that answered in the last look.
+ * Returns the first successful attempt, or undefined once all have failed or most hosts report no quorum. One such
+ * report is not enough, because that host may be cut off. `lively` lists the hosts that answered the last read.
  */
 export async function firstAnswer(
   attempts: Attempts,
@@ -129,12 +135,12 @@ async function mostDeny(attempts: Attempts, lively: readonly string[]): Promise<
   // A host that is not waited for may still be cancelled.
   Promise.all(ends).catch(() => undefined);
   const awaited = ends.filter((_, i) => lively.includes([...attempts.keys()][i] ?? ''));
-  // Where none answered the last time, one that does now tells enough.
+  // If no host answered last time, the first answer now is enough.
   const first = awaited.length > 0 ? Promise.all(awaited) : firstOf('no-read', attempts);
   await Promise.race([enough.promise, first]);
 }
 
-/** The first attempt to end so; undefined where none does. */
+/** Returns the first attempt that ends with the given kind, or undefined if none does. */
 function firstOf<K extends Attempt['kind']>(
   kind: K,
   attempts: Attempts,
@@ -157,7 +163,7 @@ export function reachableHosts({ clusterCache }: Probe, hosts: readonly string[]
   return hosts.filter(host => !clusterCache.unresponsive.has(loginTo(host)));
 }
 
-/** How each attempt ended, as soon as those on the hosts `waitedFor` have, and at latest after `limitMs`. */
+/** Returns the result of each attempt once the hosts in `waitedFor` have finished, or after `limitMs` at the latest. */
 export async function settleWithin(
   limitMs: number,
   attempts: Attempts,

@@ -5,13 +5,13 @@ import type { Cluster, Health, ObservedMember } from '../model/cluster.ts';
 import { quorumStatusOf } from '../model/quorum-status.ts';
 import { nodeOf, targetOf } from './find-member.ts';
 
-/** How the ID of a member begins that only check mode has added. */
+/** The ID prefix of a member that was added only in check mode. */
 export const ASSUMED_ID = 'assumed';
 
 /**
- * The cluster as it would be after changes that were not made. In check mode, learners are then taken to have been started
- * and to be in sync, because the tasks that see to that were not run either; but for one that a simulated past has added and
- * nothing has started. A restart is over. A voter that BCM starts is up.
+ * Returns the cluster as it would be after the assumed changes. In check mode, learners count as started and in sync,
+ * because the tasks that ensure this were skipped too. The exception is a learner that a simulation added and never
+ * started. Restarts count as finished, and a voter that BCM starts counts as up.
  */
 export function applyAssumedChanges(cluster: Cluster, probe: Pick<Probe, 'assumed' | 'check'> & HostLocator): Cluster {
   const { check, clusterCache } = probe;
@@ -30,7 +30,7 @@ export function applyAssumedChanges(cluster: Cluster, probe: Pick<Probe, 'assume
   return { ...cluster, members, linearizable, ...(leadership && { leaderId: leadership.to }) };
 }
 
-/** True for a change of another cluster: the way that it is made by has led there. */
+/** True if a change applies to another cluster, judging by where its access settings led earlier. */
 function isElsewhere(risk: Risk, { id }: Cluster, { clusterIds }: ClusterCache): boolean {
   if (risk.kind !== 'membership' && risk.kind !== 'service') return false;
   const reached = clusterIds.get(JSON.stringify(risk.access));
@@ -41,7 +41,7 @@ function isElsewhere(risk: Risk, { id }: Cluster, { clusterIds }: ClusterCache):
 export const startedLearner = (m: ObservedMember): ObservedMember =>
   m.role === 'learner' && !isAddedUnstarted(m) ? { ...m, health: 'healthy' } : m;
 
-/** One that a simulated past has added and nothing has started. */
+/** True for a member that was added in a simulation and never started. */
 const isAddedUnstarted = (m: ObservedMember): boolean => m.name === '' && m.id.startsWith(ASSUMED_ID);
 
 interface AssumedPast {
@@ -58,7 +58,7 @@ function membersAfter(
 ): readonly ObservedMember[] {
   const withHealth = (health: Health, hosts: readonly string[]): readonly ObservedMember[] =>
     members.map(member => (hosts.includes(nodeOf(locator, member) ?? '') ? { ...member, health } : member));
-  // A member does not start on nothing.
+  // A member cannot start without its data.
   const startable = (hosts: readonly string[]) => hosts.filter(host => dataAfter(before, host) !== false);
   switch (risk.kind) {
     case 'membership':
@@ -93,7 +93,10 @@ function dataAfter(changes: readonly Risk[], host: string): boolean | undefined 
   return last && (last.effect === 'restore' || last.replaced === true);
 }
 
-/** The same for the changes that a dry run has assumed so far. A member that they add gets its data from the others. */
+/**
+ * Returns whether a host would have its member's data after the changes assumed so far. A newly added member gets its
+ * data from the others.
+ */
 export function assumedData(probe: Pick<Probe, 'assumed'> & HostLocator, host: string): boolean | undefined {
   const addsHost = (risk: Risk): boolean =>
     risk.kind === 'membership' &&

@@ -22,13 +22,12 @@ const AFTER_REMOVE_MS = 2000;
 /** When the run last removed a member. */
 const removals = new WeakMap<ClusterCache, number>();
 
-/** How a change ended: told by the answer, or unknown (a timeout, a crash, a lost answer) until the members are listed. */
+/** The outcome of a change. After a timeout, a crash or a lost answer, it is unknown until the members are listed. */
 export type Outcome = { readonly kind: 'done' } | { readonly kind: 'refused' | 'unknown'; readonly why: string };
 
 /**
- * Adds a member as a learner. Whatever the answer was, the list of members decides: an add that timed out may have been
- * made, and "already exists" is a success where that entry is the wanted one.
- * Throws Failure `task-failed` where the server refuses.
+ * Adds a learner. The member list decides the outcome, not the response: an add that timed out may have succeeded, and
+ * "already exists" is a success if the entry is the intended one. Throws Failure `task-failed` if the server refuses.
  */
 export async function addLearner(
   host: Host,
@@ -65,8 +64,8 @@ function refusedAdd(peerUrl: string, why: string): Failure {
 }
 
 /**
- * Removes a member, through another one; where it leads, leadership is moved first (a gap of 0.1 s in writes instead of 2 s).
- * Throws Failure `task-failed` where the server refuses.
+ * Removes a member through another member. If it is the leader, leadership moves first, which pauses writes for 0.1 s
+ * instead of 2 s. Throws Failure `task-failed` if the server refuses.
  */
 export async function removeMember(host: Host, access: ClusterAccess, id: string): Promise<void> {
   const { client, cluster } = await readCluster(host, access);
@@ -90,7 +89,7 @@ export async function removeMember(host: Host, access: ClusterAccess, id: string
   removals.set(host.clusterCache, host.clock.now());
 }
 
-/** Has another member lead, where it does not lead already. Throws as `moveLeader` does. */
+/** Makes a member the leader, unless it already is. Throws the same errors as `moveLeader`. */
 export async function transferLeadership(host: Host, access: ClusterAccess, toId: string): Promise<void> {
   const { client, cluster } = await readCluster(host, access);
   const from = cluster.members.find(m => m.id === cluster.leaderId);
@@ -99,8 +98,8 @@ export async function transferLeadership(host: Host, access: ClusterAccess, toId
 }
 
 /**
- * Moves leadership through the leader itself: no other member's answer to it counts. Whatever the answer was, who leads
- * afterwards decides. Throws Failure `task-failed` where the old leader still leads.
+ * Sends `move-leader` to the leader, the only member whose answer counts. Success depends on who leads afterwards.
+ * Throws Failure `task-failed` if the old leader still leads.
  */
 export async function moveLeader(
   host: Host,
@@ -152,7 +151,10 @@ export async function membersAfter(host: Host, access: ClusterAccess): Promise<r
   return cluster.members;
 }
 
-/** The leader's URLs: what it is asked needs no forwarding, which 3.4 to 3.6 get wrong with authentication (etcd-io/etcd #20757). */
+/**
+ * Returns the leader's URLs. Requests to the leader need no forwarding, which 3.4 to 3.6 get wrong with authentication
+ * (etcd-io/etcd #20757).
+ */
 export function leaderEndpoints(cluster: Cluster): readonly string[] {
   const leader = cluster.members.find(m => m.id === cluster.leaderId);
   const healthy = votersOf(cluster.members).filter(m => m.health === 'healthy');

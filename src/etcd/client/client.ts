@@ -19,8 +19,9 @@ export interface Client {
 }
 
 /**
- * How etcdctl is called on `probe`'s host. The environment module is loaded once a host and run, in a login shell, which
- * costs about 110 ms. Throws Failure `task-failed` where the module or etcdctl is not there, and what `read` throws.
+ * Creates an etcdctl client for the probe's host. The environment module is loaded once per host and run, in a login
+ * shell, which takes about 110 ms. Throws Failure `task-failed` if the module or etcdctl is missing, and passes on
+ * errors from `read`.
  */
 export async function openClient(probe: Probe, access: ClusterAccess): Promise<Client> {
   if (access.endpoints) return clientWith(probe, access);
@@ -48,7 +49,7 @@ async function clientBySettings(probe: Probe, access: ClusterAccess): Promise<Cl
 }
 
 async function loadModule(probe: Probe, module: string): Promise<ReadonlyMap<string, string>> {
-  // Where the usual name is only assumed, the host's own module serves.
+  // If the default cluster name is only assumed, fall back to the host's own module.
   const { access, isAssumed, isDefault } = probe.cluster;
   const modules = isAssumed && isDefault && module === access.module ? [module, 'etcd'] : [module];
   const out = await probe.read(
@@ -99,7 +100,7 @@ function tlsOf({ cacert, cert, key }: Client['tls']): Client['tls'] {
   };
 }
 
-/** An argv of etcdctl. `timeoutS` is left to etcdctl where absent. */
+/** Builds an etcdctl command line. Without `timeoutS`, etcdctl's default applies. */
 export function etcdctlArgv(
   client: Client,
   words: readonly string[],
@@ -117,7 +118,10 @@ export function etcdctlArgv(
   ];
 }
 
-/** Reads with etcdctl, as JSON. A non-zero status is the caller's to judge: some commands print what is there all the same. */
+/**
+ * Runs a read-only etcdctl command with JSON output. The caller must check the exit status, because some commands print
+ * useful output even when they fail.
+ */
 export function readEtcdctl(
   client: Client,
   words: readonly string[],
@@ -125,7 +129,7 @@ export function readEtcdctl(
 ): Promise<Out> {
   const timeoutS = o.timeoutS ?? 5;
   const argv = etcdctlArgv(client, [...words, '--write-out=json'], { ...o, timeoutS });
-  // etcdctl asks several endpoints in turn; it is ended where even that should have been over.
+  // etcdctl tries the endpoints in turn, so it is killed only after all of them should have timed out.
   return client.probe.read(
     readCommand(argv, {
       environment: { ...client.login },
@@ -156,8 +160,8 @@ export function curlArgv(
 }
 
 /**
- * The hosts on which etcdctl may be run, in the order of preference. Never empty. The group `etcd` is as it was before the
- * run, which may have moved all members to other hosts since: those on which it last saw them come with it.
+ * Returns the hosts that may run etcdctl, in order of preference. The list is never empty. It includes the hosts where
+ * members were last seen, because the run may have moved them all out of the group `etcd`.
  */
 export function etcdctlHosts(probe: Probe, access: ClusterAccess): readonly string[] {
   if (access.via) return access.via;
@@ -172,11 +176,14 @@ export function seenHosts({ clusterCache }: Probe, access: ClusterAccess): reado
   return clusterCache.members.get(cacheKey(access))?.hosts ?? [];
 }
 
-/** The same for all hosts through which a cluster is read. */
+/** Returns a key for a cluster that does not depend on the host through which it is read. */
 export const cacheKey = ({ endpoints, group, module = '' }: ClusterAccess): string =>
   endpoints?.join() ?? group ?? module;
 
-/** `probe` itself for its own name: a host that is not in an inventory can still be looked at from itself. */
+/**
+ * Returns a probe for a host. For the probe's own name it returns the probe itself, so that host need not be in the
+ * inventory.
+ */
 export function otherHost(probe: Host, host: string): Host;
 export function otherHost(probe: Probe, host: string): Probe;
 export function otherHost(probe: Probe, host: string): Probe {

@@ -12,7 +12,7 @@ import { clusterResultProperties } from './schemas.ts';
 
 const pictureSchema = Type.Object(clusterResultProperties);
 
-/** A cluster as results of modules have it, and the etcdctl it was seen with. */
+/** Converts a cluster to a module result, including the version of etcdctl that read it. */
 export async function toClusterResult({ cluster, client }: ClusterView): Promise<Static<typeof pictureSchema>> {
   const etcdctl = await readEtcdctlVersion(client);
   const voters = votersOf(cluster.members);

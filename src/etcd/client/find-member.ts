@@ -4,12 +4,12 @@ import { type HostLocator, hostOfMember } from '../../core/survey/placement.ts';
 import type { Member } from '../model/cluster.ts';
 import { hasPeerUrl } from '../model/cluster.ts';
 
-/** What schemas take where a member is named: its name, or its peer URL where two members have the same name. */
+/** Matches a member's name, or its peer URL, which is needed if two members share a name. */
 export const MEMBER_PATTERN = '^([A-Za-z0-9._-]+|https?://[^\\s"\'`$;|&<>]+)$';
 
 /**
- * The member that is meant: by its ID, else its peer URL, else its name. Throws Failure `ambiguous-member` where only a name is given
- * and several members have it: etcd does not keep names unique.
+ * Finds a member by ID, else by peer URL, else by name. etcd does not keep names unique, so this throws Failure
+ * `ambiguous-member` if only a name is given and several members have it.
  */
 export function findMember<M extends Member>(
   members: readonly M[],
@@ -20,12 +20,15 @@ export function findMember<M extends Member>(
   return byUrl ?? (name === undefined ? undefined : findMemberByName(members, name, 'peer_url'));
 }
 
-/** True where nothing says which member is meant. */
+/** True if no ID, peer URL or name is given. */
 export function isUnnamed({ id, peerUrl, name }: MembershipRisk['member']): boolean {
   return id === undefined && peerUrl === undefined && name === undefined;
 }
 
-/** The member that a change is about. Of an add: one that is at its peer URL already; another may well have the same name. */
+/**
+ * Finds the member that a change targets. An addition is matched by its peer URL, because another member may have the
+ * same name.
+ */
 export function targetOf<M extends Member>(
   members: readonly M[],
   { change, member }: Pick<MembershipRisk, 'change' | 'member'>,
@@ -36,8 +39,8 @@ export function targetOf<M extends Member>(
 }
 
 /**
- * The member with this name, or at this peer URL. `parameter` is where its peer URL can be written instead of the name, for the hint.
- * Throws Failure `ambiguous-member` where several members have the name.
+ * Finds a member by name or peer URL. If several members have the name, throws Failure `ambiguous-member` with a hint
+ * to put the peer URL in `parameter`.
  */
 export function findMemberByName<M extends Member>(
   members: readonly M[],
@@ -65,7 +68,7 @@ export function findMemberOrNode<M extends Member>(
   return findMemberByName(members, wanted, parameter) ?? members.find(member => nodeOf(probe, member) === wanted);
 }
 
-/** The name of the member that `wanted` stands for: that of the member on this host, unless a member has it as its name. */
+/** Resolves a member name or a host name to a member name. A member's own name takes precedence. */
 export function memberName(probe: HostLocator, members: readonly Member[], wanted: string): string {
   if (members.some(({ name }) => name === wanted)) return wanted;
   return members.find(member => nodeOf(probe, member) === wanted)?.name || wanted;

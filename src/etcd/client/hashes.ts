@@ -5,15 +5,17 @@ import { displayName, votersOf } from '../model/cluster.ts';
 import type { Client } from './client.ts';
 import { readCommittedRevision, readHash, readStatus } from './reads.ts';
 
-/** Compactions move on while hashes are taken; so often it is tried to get them all from the same one. */
+/**
+ * A compaction can happen while the hashes are read. This many attempts are made to get them all at the same compact
+ * revision.
+ */
 const ATTEMPTS = 5;
 const PAUSE_MS = 1000;
 
 /**
- * The hash that the data of all voters have at one revision. Only this finds an acknowledged write that one of them lost:
- * term and index can be equal all the same. Learners refuse to be asked. Undefined where there is no voter yet that could be:
- * in check mode, after all that there are were left behind.
- * Throws Failure `task-failed` where the data differ, or where they can't be compared.
+ * Returns the data hash that all voters share at one revision. Only this detects a lost acknowledged write, since term
+ * and index can still match. Learners refuse the request. Returns undefined in check mode if the assumed changes leave
+ * no voter to query. Throws Failure `task-failed` if the data differ or cannot be compared.
  */
 export async function readEqualHash(
   client: Client,
@@ -36,7 +38,7 @@ export async function readHashes(
   return 'why' in looked ? undefined : looked.hashes.map(({ memberId, hash }) => ({ memberId, hash }));
 }
 
-/** Tries several times. Throws Failure `task-failed` where the data can't be compared. */
+/** Retries until the hashes are comparable. Throws Failure `task-failed` if they never are. */
 export async function comparableHashes(client: Client, voters: readonly ObservedMember[]): Promise<Hashes> {
   let why = '';
   for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
@@ -51,8 +53,8 @@ export async function comparableHashes(client: Client, voters: readonly Observed
 }
 
 /**
- * False in check mode alone, for one that would be a voter by then and is none yet, and for one that would be started by then:
- * only that makes a member healthy of which nothing is known.
+ * False only in check mode, for a member whose promotion or start is merely assumed. Only an assumed start makes a
+ * member healthy without a status.
  */
 function answersAsVoter({ clientUrls, status, health }: ObservedMember): boolean {
   const wouldBeUp = health === 'healthy' && status === undefined;

@@ -1,4 +1,5 @@
-// How a host without an environment module reaches its own member: as the settings of its etcd say, unless the inventory knows better.
+// A host without an environment module reaches its own member by using that etcd's settings, unless the inventory
+// overrides them.
 import type { ClusterAccess } from '../../core/cluster.ts';
 import { Failure } from '../../core/failure.ts';
 import type { ClusterCache, Probe } from '../../core/host.ts';
@@ -8,7 +9,10 @@ import { readSettings } from './read-settings.ts';
 /** Endpoints are empty on a host that has no etcd. */
 export type HostAccess = Omit<ClusterAccess, 'via' | 'module' | 'group'> & { readonly endpoints: readonly string[] };
 
-/** By host. Only what a running etcd has told is kept: any other host may get its settings later in the run. */
+/**
+ * Caches the access of each host. Only the settings of a running etcd are cached, because other hosts may be configured
+ * later in the run.
+ */
 const known = new WeakMap<ClusterCache, Map<string, HostAccess>>();
 
 /** Throws Failure `task-failed` if the user may not read the settings of etcd, and what `read` throws. */

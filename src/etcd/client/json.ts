@@ -3,9 +3,9 @@ import type { Json } from '../../core/value.ts';
 type JsonMap = { readonly [key: string]: Json };
 
 /**
- * etcdctl's JSON, with its IDs as hex strings. They are uint64 decimals, which JSON.parse rounds (949b2374dd5ed658 becomes
- * 949b2374dd5ed800), so they are quoted first. Undefined for what is no JSON. Keys and values of users can't be mistaken for
- * these fields: etcdctl prints them in base64.
+ * Parses etcdctl's JSON, with IDs as hex strings, or returns undefined if it is invalid. IDs are uint64 decimals that
+ * JSON.parse would round (949b2374dd5ed658 becomes 949b2374dd5ed800), so they are quoted first. User keys and values
+ * cannot be mistaken for these fields, because etcdctl prints them in base64.
  */
 export function parseEtcdJson(text: string): Json | undefined {
   const quoted = text.replace(

@@ -9,7 +9,7 @@ import { alarmsIn, isHealthy, memberIn, readStatus, statusIn } from './reads.ts'
 
 const TIMEOUT_S = 1;
 
-/** How much longer than the others a member may take that hung in the last look. */
+/** The extra time given to a member that hung during the last read. */
 const GRACE_MS = 200;
 
 /** True if the cluster has a quorum, and each member either is healthy or says nothing at all. */
@@ -17,9 +17,9 @@ export const canLookAgain = ({ linearizable, members }: Cluster): boolean =>
   linearizable && members.every(({ health, status }) => health === 'healthy' || status === undefined);
 
 /**
- * The cluster as it is now, if it still has the same members and the same ones are healthy; undefined otherwise. It asks everything at once,
- * on one host, and so takes a fraction of the time of a look that also finds out who answers, and why others don't. `outdated` is called if a
- * member that is down answers after all, even later than this returns.
+ * Quickly rereads a cluster, and returns undefined if its members or their health have changed. It sends all queries at
+ * once from one host, which is much faster than a full read. `outdated` is called if a member that was down answers,
+ * even after this returns.
  */
 export async function lookAgain(client: Client, last: Cluster, outdated: () => void): Promise<Cluster | undefined> {
   const [up, down] = [last.members.filter(isUp), last.members.filter(member => !isUp(member))];
@@ -27,7 +27,7 @@ export async function lookAgain(client: Client, last: Cluster, outdated: () => v
   const startMs = clock.now();
   const answers = await askAll(client, up);
   const list = answers.find(({ members }) => members !== undefined);
-  // Without any, etcd 3.4 prints {}.
+  // If there are no alarms, etcd 3.4 prints {}.
   const alarms = answers.find(answer => answer !== list && !answer.Status && !answer.endpoint);
   const statuses = answers.flatMap(({ Status }) => (Status === undefined ? [] : [statusIn(Status)]));
   const healthy = new Set(answers.filter(isHealthy).map(({ endpoint }) => textIn(endpoint)));

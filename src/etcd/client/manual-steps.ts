@@ -23,7 +23,9 @@ export function withModule({ module }: ClusterAccess, line: string): string {
   return module === undefined ? line : `module load ${shellCommand([module])}; ${line}`;
 }
 
-/** The same from any other machine, as one line. Holds only what is quoted or needs no quotes. */
+/**
+ * Formats an etcdctl command as one ssh command line that works from any machine. Every part is quoted if necessary.
+ */
 export function etcdctlOverSsh(client: Client, access: ClusterAccess, words: string): string {
   const {
     probe: { name: host },

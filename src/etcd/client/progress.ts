@@ -9,27 +9,34 @@ import { readStatus } from './reads.ts';
 
 /** How far a learner is behind the leader, and whether it is alive, at one moment. */
 export interface LearnerProgress {
-  /** The leader's commit index − what it knows the learner to have. Raft entries. */
+  /** The number of raft entries by which the learner trails the leader's commit index. */
   readonly lag: number;
-  /** What the learner has: a raft index. Grows while it catches up. */
+  /** The raft index that the learner has reached. It grows as the learner catches up. */
   readonly match: number;
   readonly commit: number;
   /** The leader replicates to it in the normal way: it is neither probing for it nor sending it a snapshot. */
   readonly replicating: boolean;
   /** It answered `endpoint status` just now. */
   readonly answers: boolean;
-  /** The leader has a connection to its peer URL; undefined where it does not tell, or was not asked. */
+  /**
+   * Whether the leader is connected to the learner's peer URL. Undefined if the leader does not report it, or was not
+   * asked.
+   */
   readonly connected?: boolean | undefined;
   readonly source: 'debug/vars' | 'endpoint status';
 }
 
-/** So far behind, a learner is in sync: entries under way at a moment of ordinary traffic. */
+/**
+ * A learner at most this many entries behind is in sync. This allows for the entries in flight under ordinary traffic.
+ */
 export const PROMOTE_MAX_LAG = 100;
 
 export const inSync = (progress: LearnerProgress, maxLag: number): boolean =>
   whyNotInSync(progress, maxLag) === undefined;
 
-/** What a learner lacks, as a sentence without its subject; undefined where it is alive and in sync. */
+/**
+ * Explains why a learner is not ready, as a phrase that follows its name. Returns undefined if it is alive and in sync.
+ */
 export function whyNotInSync(
   { answers, connected, replicating, lag }: LearnerProgress,
   maxLag: number,
@@ -42,9 +49,9 @@ export function whyNotInSync(
 }
 
 /**
- * The learner's progress: the leader's own account of it (`raft.status` in `/debug/vars`, with the client's certificates),
- * and where that can't be had, the indexes that both report. The server's own test when it promotes, 90 % of the leader's
- * index, says nothing about whether the learner lives.
+ * Reads a learner's progress from the leader's `raft.status` in `/debug/vars`, using the client's certificates, or else
+ * from the indexes that both report. The server's own promotion test, 90 % of the leader's index, does not show whether
+ * the learner is alive.
  */
 export async function readProgress(
   client: Client,
@@ -59,7 +66,7 @@ export async function readProgress(
   ]);
   const answers = 'value' in learnerStatus && isItself(learnerStatus.value, cluster, learner);
   if ('value' in own) {
-    // The metrics are long, so they are asked for only where all else is well.
+    // The metrics are long, so they are fetched only if the other checks pass.
     const connected = answers && own.value.replicating ? await readConnected(client, leader, learner) : undefined;
     return {
       value: { ...own.value, answers, source: 'debug/vars', connected },

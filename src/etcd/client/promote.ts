@@ -12,13 +12,16 @@ import { isVoterByLog } from './raft-log.ts';
 import { readCluster } from './read-cluster.ts';
 import { listMembers } from './reads.ts';
 
-/** Deleted to see that writes go through a member: raft commits that like any write, and a killed run leaves no key behind. */
+/**
+ * Deleting this key tests that a member accepts writes. Raft commits it like any write, and a killed run leaves no key
+ * behind.
+ */
 const WRITTEN_THROUGH = 'quorate/written-through';
 
 /**
- * Promotes a learner, through the leader, right after it was seen alive and in sync: the server itself would promote a dead
- * one, and a promotion can't be undone without quorum. Then waits until it works as a voter.
- * Throws Failure `task-failed` where it is not in sync or the server refuses, `not-settled` where it does not become one.
+ * Promotes a learner through the leader, right after checking that it is alive and in sync, and waits until it works as
+ * a voter. The server would promote a dead learner, and that cannot be undone without quorum. Throws Failure
+ * `task-failed` if it is not in sync or the server refuses, and `not-settled` if it does not become a voter.
  */
 export async function promote(host: Host, access: ClusterAccess, id: string): Promise<void> {
   const { client, cluster } = await readCluster(host, access);
@@ -39,7 +42,10 @@ export async function promote(host: Host, access: ClusterAccess, id: string): Pr
   await waitUntilVoter(host, access, learner);
 }
 
-/** Why a learner must not be promoted now; undefined if it is alive and in sync. It looks several times, because indexes move. */
+/**
+ * Returns why a learner must not be promoted now, or undefined if it is alive and in sync. It checks several times,
+ * because indexes move.
+ */
 export async function whyNotPromotable(client: Client, cluster: Cluster, learner: Member): Promise<string | undefined> {
   return await lastObjection(client.probe, { times: 3, everyMs: 500 }, async () => {
     const progress = await readProgress(client, cluster, learner);

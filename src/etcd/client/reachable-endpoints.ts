@@ -7,8 +7,8 @@ const PATIENCE_S = 1.5;
 const AGAIN_S = 0.5;
 
 /**
- * Those of these client URLs that take a TCP connection from `probe`'s host. etcdctl itself waits out its whole time limit
- * for a host that is off, and its --dial-timeout changes nothing about that (etcdctl 3.4.23). Throws what `read` throws.
+ * Returns the client URLs that accept a TCP connection from the probe's host. etcdctl 3.4.23 waits its full timeout for
+ * a host that is off, regardless of --dial-timeout. Passes on errors from `read`.
  */
 export async function reachableEndpoints(probe: Probe, urls: readonly string[]): Promise<readonly string[]> {
   const open = await Promise.all(urls.map(url => isOpen(probe, url)));

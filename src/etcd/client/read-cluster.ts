@@ -44,18 +44,18 @@ function keepNoQuorum(error: unknown): Failure {
   throw error;
 }
 
-/** In check mode, tasks that follow each other within this time share a look. */
+/** In check mode, tasks that follow each other within this time share one read. */
 const SHARED_MS = 1000;
 
-/** The last looks that a short one can confirm. */
+/** The results of the last reads, which a quick read can confirm. */
 const lastLooks = new WeakMap<ClusterCache, Map<string, ClusterView>>();
 
-/** For a caller that has seen a member stop: a short look would wait for it in vain. */
+/** Call this after seeing a member stop, because a quick read would wait for that member in vain. */
 export function forgetLastLooks({ clusterCache }: Probe): void {
   lastLooks.delete(clusterCache);
 }
 
-/** The cluster as it is now. If it is as before, a short look is enough. */
+/** Reads the current cluster. A quick read is enough if nothing has changed. */
 async function readNow(probe: Probe, access: ClusterAccess): Promise<ClusterView> {
   const looks = lastLooks.get(probe.clusterCache) ?? new Map<string, ClusterView>();
   lastLooks.set(probe.clusterCache, looks);
@@ -63,7 +63,7 @@ async function readNow(probe: Probe, access: ClusterAccess): Promise<ClusterView
   const last = probe.frozen ? undefined : looks.get(key);
   const client = last && { ...last.client, probe: otherHost(probe, last.client.probe.name) };
   const cluster = client && (await lookAgain(client, last.cluster, () => looks.delete(key)));
-  // Also if the whole look fails: each further short one would wait for members that are gone.
+  // Drop the entry even if the full read fails, or every later quick read would wait for members that are gone.
   looks.delete(key);
   const seen = cluster ? { client, cluster } : await readWhole(probe, access);
   if (canLookAgain(seen.cluster) && !seesTooFew(seen.cluster)) looks.set(key, seen);
@@ -72,8 +72,8 @@ async function readNow(probe: Probe, access: ClusterAccess): Promise<ClusterView
 }
 
 /**
- * The cluster as it is now, whatever its state. A linearizable read proves a quorum: where the host that made it sees too few voters for
- * one, it is cut off from them or does not tell the truth, and every host is asked.
+ * Reads the cluster in full, whatever its state. A linearizable read proves a quorum. If the host that made it still
+ * sees too few voters, it is cut off or wrong, so every host is queried.
  */
 async function readWhole(probe: Probe, access: ClusterAccess): Promise<ClusterView> {
   const found = await findCluster(probe, access);
@@ -85,11 +85,14 @@ async function readWhole(probe: Probe, access: ClusterAccess): Promise<ClusterVi
   return view;
 }
 
-/** True where there is a quorum, and too few voters for one are seen. */
+/** True if the cluster has a quorum, yet too few voters appear healthy to form one. */
 export const seesTooFew = ({ linearizable, members }: Cluster): boolean =>
   linearizable && quorumStatusOf(members).spareVoters < 0;
 
-/** As most hosts see it: by the list that most of them give, and with each voter healthy that answers on its own host. */
+/**
+ * Reads the cluster using the member list that most hosts report. A voter counts as healthy if it answers on its own
+ * host.
+ */
 async function readByMost(probe: Probe, access: ClusterAccess, first: ClusterView): Promise<ClusterView> {
   const hosts = etcdctlHosts(probe, access);
   const attempts = new Map(hosts.map(host => [host, askHost(probe, host, access)]));

@@ -14,7 +14,10 @@ const NO_ANSWER = 'its output is not JSON';
 /** The exit statuses with which a shell reports a program that is not executable, or missing. */
 const CANNOT_EXECUTE: readonly number[] = [126, 127];
 
-/** The version of etcdctl itself, which may be another than that of any member; empty where it does not say. Asked once a host and run. */
+/**
+ * Returns etcdctl's own version, which may differ from the members', or an empty string if it is unknown. It is read
+ * once per host and run.
+ */
 export function readEtcdctlVersion({ probe, etcdctl }: Client): Promise<string> {
   return probe.memo(`version of ${etcdctl}`, async () => {
     const out = await probe.read(readCommand([etcdctl, 'version'], { timeoutMs: 10_000 }));
@@ -23,8 +26,8 @@ export function readEtcdctlVersion({ probe, etcdctl }: Client): Promise<string> 
 }
 
 /**
- * A linearizable read: it needs a quorum. etcd itself reads this key to find out whether it is healthy; it need not exist,
- * and a refusal to this user took a quorum too. Not for learners: etcdctl asks a hundred times until it believes the refusal.
+ * Tests for quorum by reading the key that etcd's own health check uses. The key need not exist, and "permission
+ * denied" also proves a quorum. Do not use this on learners: etcdctl retries their refusal a hundred times.
  */
 export async function readLinearizable(client: Client): Promise<Answer<true>> {
   return attempt(async () => {
@@ -61,13 +64,13 @@ export function memberIn(value: Json): Member {
   };
 }
 
-/** What the member at `endpoints` (its own client URLs) says of itself. Works without quorum, and on learners. */
+/** Reads the status of the member whose client URLs are `endpoints`. This works without quorum, and on learners. */
 export async function readStatus(client: Client, endpoints: readonly string[]): Promise<Answer<MemberStatus>> {
   return attempt(async () => {
     const open = await reachableEndpoints(client.probe, endpoints);
     if (open.length === 0) return { why: `nothing listens at ${endpoints.join(', ')}`, isClosed: true };
     const out = await readEtcdctl(client, ['endpoint', 'status'], { endpoints: open, timeoutS: 3 });
-    // Where only some of its URLs answer, the status is 1 and what answered is there all the same.
+    // If only some of the URLs answer, etcdctl exits with 1 but still prints their results.
     const [first] = listIn(parseEtcdJson(out.stdout));
     if (first !== undefined) return { value: statusIn(mapIn(first).Status) };
     if (CANNOT_EXECUTE.includes(out.code)) return { why: lastLine(out.stderr), lacksProgram: true };
@@ -76,7 +79,10 @@ export async function readStatus(client: Client, endpoints: readonly string[]): 
   });
 }
 
-/** A learner takes no login. From 3.5.28 on it refuses `endpoint status` without one too, and only its HTTP pages tell. */
+/**
+ * A learner rejects logins. From 3.5.28 on, it also refuses `endpoint status` without a login, so only its HTTP pages
+ * report its status.
+ */
 async function readLearnerStatus(client: Client, urls: readonly string[]): Promise<Answer<MemberStatus> | undefined> {
   const { login: _, ...anonymous } = client;
   const told = await readStatus(anonymous, urls);

@@ -1,7 +1,7 @@
 import { CLUSTER_MODULE_DEFAULT, CLUSTER_NAME_DEFAULT } from '../../compatibility/cluster-defaults.ts';
 import { Type } from '../../core/schema.ts';
 
-/** Of all modules that reach etcd, or whose guards do. */
+/** This parameter is shared by all modules that reach etcd, directly or through their guards. */
 export const ENVIRONMENT_MODULE = Type.String({
   ...CLUSTER_MODULE_DEFAULT,
   description:
@@ -53,7 +53,7 @@ const memberProperties = {
 /** A member as `member list` has it. */
 export const listedMemberSchema = Type.Object(memberProperties);
 
-/** A member, and what it said of itself. */
+/** A member with the status that it reported. */
 export const memberSchema = Type.Object({
   ...memberProperties,
   node: Type.String({ description: 'The host of the inventory on which it runs; empty if there is none.' }),
@@ -75,7 +75,7 @@ export const alarmSchema = Type.Object({
   alarm: Type.String({ description: '`NOSPACE`, `CORRUPT`, or the number of another.' }),
 });
 
-/** What `etcd_health` and `etcd_status` both return. */
+/** The result fields that `etcd_health` and `etcd_status` share. */
 export const clusterResultProperties = {
   cluster_id: Type.String({ description: 'In hex.' }),
   leader: Type.String({ description: 'The name of the leader; empty where there is none.' }),

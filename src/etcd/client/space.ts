@@ -6,7 +6,7 @@ import { curlArgv, describeFailure, lastLine, otherHost, readEtcdctl } from './c
 import { nodeOf } from './find-member.ts';
 import { readSettings } from './read-settings.ts';
 
-/** What the database of a member takes. Bytes. */
+/** The space that a member's database uses, in bytes. */
 export interface Space {
   /** The file, which never shrinks by itself. */
   readonly size: number;
@@ -16,7 +16,7 @@ export interface Space {
   readonly quota: number;
 }
 
-/** By the member's own metrics, because `endpoint status` tells the quota only from 3.6 on. */
+/** Reads the sizes from the member's metrics, because `endpoint status` reports the quota only from 3.6 on. */
 export async function readSpace(client: Client, member: ObservedMember): Promise<Answer<Space>> {
   try {
     const out = await client.probe.read(
@@ -45,7 +45,7 @@ async function spaceBySettings({ probe }: Client, member: ObservedMember): Promi
 export const DEFAULT_QUOTA = 2 * 1024 ** 3;
 const MIB = 1024 * 1024;
 
-/** False where a defragmentation would give back less than a tenth of the file, or next to nothing. */
+/** False if a defragmentation would free less than a tenth of the file, or next to nothing. */
 export const isFragmented = ({ size, inUse }: Space): boolean => size - inUse > Math.max(size / 10, MIB);
 
 /** `1843 MiB`. */
@@ -54,7 +54,7 @@ export const inMib = (bytes: number): string => `${Math.round(bytes / MIB)} MiB`
 /** How much history a compaction may leave before another one is worth it: under the alarm revisions hardly go on, and Kubernetes compacts every five minutes. */
 const HISTORY = { nospace: 100, else: 20_000 } as const;
 
-/** True where next to no history of the keys is left before `revision`, so that what is in use are the data themselves. */
+/** True if almost no key history remains before `revision`, so that the space in use is live data. */
 export async function isCompacted(client: Client, revision: number, nospace: boolean): Promise<boolean> {
   const at = Math.max(2, revision - (nospace ? HISTORY.nospace : HISTORY.else));
   const out = await readEtcdctl(client, ['get', 'health', `--rev=${at}`]);

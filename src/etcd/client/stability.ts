@@ -1,5 +1,6 @@
-// For how long a cluster is proven to have been stable, so that a wait need not watch that time again. Between two looks that found a member
-// healthy, an unchanged raft term rules out an election, and the age of its process a restart.
+// Tracks how long a cluster is proven to have been stable, so that a wait need not observe that time again. Between two
+// reads that found a member healthy, an unchanged raft term rules out an election, and the age of its process rules out
+// a restart.
 
 import type { ClusterCache, Probe } from '../../core/host.ts';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
@@ -8,7 +9,7 @@ import { loginTo } from './ask-hosts.ts';
 import { otherHost } from './client.ts';
 import { nodeOf } from './find-member.ts';
 
-/** Since when every look has found a member healthy: in any role, and as a voter. */
+/** The times since which every read has found a member healthy: in any role, and as a voter. */
 interface Since {
   readonly connected: number;
   readonly voting: number | undefined;
@@ -19,17 +20,17 @@ interface Watch {
   readonly members: ReadonlyMap<string, Since>;
 }
 
-/** By the ID of the cluster. */
+/** The observations of each cluster, keyed by cluster ID. */
 const watches = new WeakMap<ClusterCache, Map<string, Watch>>();
 
-/** Adds a look at the live cluster to what the run has seen of it. */
+/** Records an observation of the live cluster. */
 export function noteLook({ clock, clusterCache }: Probe, cluster: Cluster): void {
   const known = watches.get(clusterCache) ?? new Map<string, Watch>();
   watches.set(clusterCache, known);
   const before = known.get(cluster.id);
   const term = termOf(cluster);
   const isSound = cluster.linearizable && term !== undefined && cluster.alarms.length === 0;
-  // A single member has no elections, so the age of its process says all about the time before the first look.
+  // A single member has no elections, so the age of its process covers the time before the first read.
   const nowMs = before === undefined && cluster.members.length === 1 ? Number.NEGATIVE_INFINITY : clock.now();
   const sinceOf = ({ id, role }: Member): [string, Since] => {
     const earlier = before?.term === term ? before?.members.get(id) : undefined;
@@ -41,8 +42,8 @@ export function noteLook({ clock, clusterCache }: Probe, cluster: Cluster): void
 }
 
 /**
- * For how long all voters of `cluster`, which was read just now, have been healthy: as voters, or, with `connected`, also as learners. 0
- * where that is not proven, as for a member whose host can't be asked.
+ * Returns how long all voters of a freshly read cluster have been healthy. With `connected`, time as a learner counts
+ * too. Returns 0 without proof, such as when a member's host cannot be queried.
  */
 export async function provenStableMs(probe: Probe, cluster: Cluster, as: keyof Since): Promise<number> {
   const nowMs = probe.clock.now();

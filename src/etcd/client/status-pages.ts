@@ -3,7 +3,10 @@ import type { MemberStatus } from '../model/cluster.ts';
 import { type Client, curlArgv } from './client.ts';
 import { mapIn, numberIn, parseEtcdJson, textIn } from './json.ts';
 
-/** What `/debug/vars` and `/metrics` say of a member. They need no login. Undefined if it does not serve them at this URL. */
+/**
+ * Reads a member's status from `/debug/vars` and `/metrics`, which need no login. Returns undefined if they are not
+ * served at this URL.
+ */
 export async function readStatusPages(
   client: Client,
   url: string,

@@ -5,7 +5,7 @@ import { AGAIN, poll } from '../../host/retry.ts';
 import { seenHosts } from './client.ts';
 import { readCluster } from './read-cluster.ts';
 
-/** A usual restart is over before the first look, and an election between two looks. */
+/** A normal restart finishes before the first check, and an election finishes between two checks. */
 const LOOK_EVERY_MS = 4000;
 
 /** With fewer members, the restart of one costs the quorum by itself. */
@@ -38,7 +38,7 @@ async function failWithoutQuorum(probe: Probe, access: ClusterAccess, signal: Ab
   });
 }
 
-/** False also if that can't be told. */
+/** Also returns false if the state of the quorum cannot be determined. */
 async function lacksQuorum(probe: Probe, access: ClusterAccess): Promise<boolean> {
   try {
     return !(await readCluster(probe, access)).cluster.linearizable;

@@ -2,8 +2,8 @@
 export type Role = 'voter' | 'learner';
 
 /**
- * Of a voter: it answers linearizable reads (without quorum, when none can: it answers at all). Of a learner: it answers
- * at all. Unknown: it was not asked, because it never started. Unknown counts as down.
+ * A voter is healthy if it answers linearizable reads or, without quorum, if it answers at all. A learner is healthy if
+ * it answers at all. A member that never started is not queried and is `unknown`, which counts as down.
  */
 export type Health = 'healthy' | 'unhealthy' | 'unknown';
 
@@ -18,17 +18,17 @@ export interface Member {
   readonly clientUrls: readonly string[];
 }
 
-/** What a member says of itself: `endpoint status`. */
+/** The status that a member reports in `endpoint status`. */
 export interface MemberStatus {
   readonly memberId: string;
   readonly clusterId: string;
-  /** As it sees itself. */
+  /** The role that the member itself reports. */
   readonly role: Role;
-  /** Absent where it knows of no leader. */
+  /** Absent if the member has no leader. */
   readonly leaderId?: string;
   readonly version: string;
   readonly dbSizeBytes: number;
-  /** The part of it that holds data; the rest is given back by a defragmentation. Absent where it does not say. */
+  /** The part of the database that holds data. A defragmentation frees the rest. Absent if it is not reported. */
   readonly dbInUseBytes?: number;
   readonly revision: number;
   readonly raftTerm: number;
@@ -39,7 +39,7 @@ export interface MemberStatus {
 
 export interface ObservedMember extends Member {
   readonly health: Health;
-  /** Absent where it did not answer. */
+  /** Absent if the member did not answer. */
   readonly status?: MemberStatus;
   /** Its client URLs took no TCP connection from where the cluster was read. */
   readonly isClosed?: true;
@@ -55,10 +55,12 @@ export interface Alarm {
 export interface Cluster {
   readonly id: string;
   readonly members: readonly ObservedMember[];
-  /** The one that all answering members name; absent where there is none, or where they disagree. */
+  /** The leader that all answering members report. Absent if there is none, or if they disagree. */
   readonly leaderId?: string;
   readonly alarms: readonly Alarm[];
-  /** False where no member answered a linearizable read: no quorum. The list of members may then be out of date. */
+  /**
+   * False if no member answered a linearizable read, which means no quorum. The member list may then be out of date.
+   */
   readonly linearizable: boolean;
 }
 
@@ -71,7 +73,7 @@ export const learnersOf = <M extends { readonly role: Role }>(members: readonly 
 /** A member gets its client URLs with its name, when it starts for the first time. */
 export const isStarted = (m: Member): boolean => m.name !== '';
 
-/** What people call a member: its name, and before it has one its peer URL. */
+/** Returns a member's name, or its peer URL if it has no name yet. */
 export const displayName = (m: Member): string => m.name || (m.peerUrls[0] ?? m.id);
 
 /** True for URLs that mean the same: scheme and host in any case, with or without a slash at the end. */
@@ -102,7 +104,7 @@ function plainUrl(url: string): string {
     .replace(/(?<!\/)\/+$/, '');
 }
 
-/** What the data of a voter hash to. */
+/** The hash of a voter's data. */
 export interface MemberHash {
   readonly memberId: string;
   readonly hash: number;

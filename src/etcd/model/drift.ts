@@ -4,7 +4,7 @@ import { displayName, hasPeerUrl } from './cluster.ts';
 /** A member as it is expected to be; of one that was only just added the ID is not known yet. */
 export type Expected = Omit<Member, 'id'> & { readonly id?: string };
 
-/** In which points the members differ from those that were expected, a clause each; empty where they don't. */
+/** Describes each difference between the expected and the actual members in a clause. */
 export function driftOf(expected: readonly Expected[], now: readonly Member[]): readonly string[] {
   const pairs = now.map(member => [member, expected.find(other => isSame(other, member))] as const);
   const kept = new Set(pairs.map(([, was]) => was));

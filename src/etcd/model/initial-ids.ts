@@ -12,13 +12,13 @@ export function initialMember(text: string): InitialMember {
 
 export interface InitialIds {
   readonly clusterId: string;
-  /** By the name of the member. */
+  /** Maps member names to IDs. */
   readonly memberIds: ReadonlyMap<string, string>;
 }
 
 /**
- * The IDs, in hex, of a cluster that begins with these members and this token: that of a member is made of its sorted URLs and the token,
- * that of the cluster of its members' (etcd, server/etcdserver/api/membership). So another token is another cluster.
+ * Computes the hex IDs of a new cluster. A member ID derives from its sorted URLs and the token, and the cluster ID
+ * from the member IDs (etcd, server/etcdserver/api/membership). So a different token gives a different cluster.
  */
 export function initialIds(members: readonly InitialMember[], token: string): InitialIds {
   const ids = [...Map.groupBy(members, ({ name }) => name)].map(([name, entries]) => {

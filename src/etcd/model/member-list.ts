@@ -1,17 +1,17 @@
 import { fingerprint, type Member, votersOf } from './cluster.ts';
 import { quorumOf } from './quorum-status.ts';
 
-/** Who the members are, as one of them tells. */
+/** The member list as one member reports it. */
 export interface MemberList {
-  /** The ID of the member that tells it. */
+  /** The ID of the reporting member. */
   readonly by: string;
   readonly clusterId: string;
   readonly members: readonly Member[];
 }
 
 /**
- * Of lists that differ, one that counts: that which a quorum of its own voters gives, else which most of them do. What one says of a
- * cluster that it is no voter of does not count. Undefined where nobody tells anything that does.
+ * Chooses among differing member lists: the one that a quorum of its own voters reports, or else the one that most
+ * report. A report counts only if its sender is a voter in it. Returns undefined if none counts.
  */
 export function agreedList<T extends MemberList>(told: readonly T[]): T | undefined {
   const credible = told.filter(({ by, members }) => votersOf(members).some(({ id }) => id === by));

@@ -20,7 +20,7 @@ export function describeForcing({ form, file }: Setting): string {
   return `${name[form]} in ${file ?? 'the unit as systemd has loaded it'}`;
 }
 
-/** How to get rid of it. */
+/** Returns instructions for removing the `--force-new-cluster` setting. */
 export function removeForcing(host: string, { file }: Setting): string {
   const reload = `ssh ${host} systemctl daemon-reload`;
   return file === undefined

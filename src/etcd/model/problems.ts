@@ -2,7 +2,10 @@ import type { Cluster, ObservedMember } from './cluster.ts';
 import { displayName, isStarted, votersOf } from './cluster.ts';
 import { quorumStatusOf } from './quorum-status.ts';
 
-/** Something that must not be while a cluster is changed (rule: linearizable reads on each voter, one leader, one cluster, no alarm). */
+/**
+ * A condition that must not exist while a cluster is changed. A change needs linearizable reads on each voter, one
+ * leader, one cluster and no alarm.
+ */
 export interface Problem {
   readonly kind: 'no-quorum' | 'voter-down' | 'wrong-cluster' | 'no-leader' | 'alarm';
   /** The member it is about. */
@@ -10,7 +13,7 @@ export interface Problem {
   readonly text: string;
 }
 
-/** What is wrong with a cluster, the worst first; nothing where all voters are healthy. */
+/** Returns the problems of a cluster, the worst first. */
 export function problemsOf(cluster: Cluster): readonly Problem[] {
   const status = quorumStatusOf(cluster.members);
   const problems: Problem[] = [];
@@ -55,13 +58,13 @@ function strangerAt(cluster: Cluster, { status, id, ...member }: ObservedMember)
   return undefined;
 }
 
-/** A problem by itself, without those that are listed beside it: of a lost quorum also whose answer is missing. */
+/** Describes a problem for display on its own. For a lost quorum, it also names the silent voters. */
 export function describeAlone({ kind, text }: Problem, cluster: Cluster): string {
   const silent = kind === 'no-quorum' ? downVoters(cluster) : [];
   return silent.length === 0 ? text : `${text}; no answer from ${silent.join(', ')}`;
 }
 
-/** All voters that are not healthy, as people call them. */
+/** Returns the display names of all voters that are not healthy. */
 export function downVoters(cluster: Cluster): readonly string[] {
   return votersOf(cluster.members)
     .filter(m => m.health !== 'healthy')

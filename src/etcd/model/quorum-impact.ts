@@ -46,7 +46,7 @@ export interface Assessment {
   readonly after: QuorumStatus;
 }
 
-/** What `members` are at the worst moment of `step`. */
+/** Returns the state of the members at the worst moment of `step`. */
 export function worstStateAfter(members: readonly MemberState[], step: MemberChange): readonly MemberState[] {
   switch (step.kind) {
     case 'add-learner':
@@ -67,7 +67,10 @@ export function worstStateAfter(members: readonly MemberState[], step: MemberCha
   }
 }
 
-/** What a step costs the quorum of `members`. `snapshotFresh`: a verified snapshot of this very membership is at hand. */
+/**
+ * Assesses how a step affects the quorum. `snapshotFresh` means that a verified snapshot of this exact membership
+ * exists.
+ */
 export function assessChange(
   members: readonly MemberState[],
   step: MemberChange,
@@ -95,7 +98,10 @@ function affectsVotes(step: MemberChange, touched: readonly MemberState[]): bool
   return touched.some(m => m.role === (step.kind === 'promote' ? 'learner' : 'voter'));
 }
 
-/** Every rule that a step breaks. A graver one stands for those that it implies: a lost quorum for voters that are down. */
+/**
+ * Returns every rule that a step breaks. A more serious one replaces those that it implies, so a lost quorum hides
+ * `voters-down`.
+ */
 function refusalsFor(
   { kind }: MemberChange,
   touched: readonly MemberState[],
@@ -136,7 +142,10 @@ function touches(step: MemberChange, id: string): boolean {
   }
 }
 
-/** One after the other, only one is ever down: a healthy voter, if there is one among them. */
+/**
+ * When members are handled in turn, only one is down at a time. This picks the worst case: a healthy voter, if there is
+ * one.
+ */
 function worstOf(members: readonly MemberState[], ids: readonly string[]): readonly string[] {
   const touched = members.filter(m => ids.includes(m.id));
   const worst = touched.find(m => m.role === 'voter' && m.health === 'healthy') ?? touched[0];

@@ -1,6 +1,6 @@
 import type { Cluster, Health, Role } from './cluster.ts';
 
-/** Where a cluster stands towards its quorum. Unknown health counts as down. */
+/** The member counts that determine a cluster's quorum. Unknown health counts as down. */
 export interface QuorumStatus {
   readonly voters: number;
   readonly healthy: number;

@@ -9,7 +9,7 @@ import { listIn, mapIn, numberIn, parseEtcdJson, textIn } from '../json.ts';
 import { reachableEndpoints } from '../reachable-endpoints.ts';
 import { type ClusterLockHolder, lockHolder } from './holder.ts';
 
-/** Away from Kubernetes' own keys, which begin with `/registry`. */
+/** This key is outside Kubernetes' own keys, which begin with `/registry`. */
 export const LOCK_KEY = 'quorate/lock';
 
 /** How long the lock of a dead holder blocks others, in seconds. */
@@ -19,14 +19,17 @@ const TIMEOUT_S = 5;
 
 /** The lock as it stands in etcd. */
 export interface LockEntry {
-  /** In hex; empty where the key has none, so that it would never expire. */
+  /** The lease ID in hex. Empty if the key has no lease and would never expire. */
   readonly lease: string;
   readonly modRevision: number;
-  /** Absent where quorate did not write it: its value is no lock, or it has no lease. */
+  /** Absent if quorate did not write the key: its value is not a valid lock, or it has no lease. */
   readonly holder?: ClusterLockHolder;
 }
 
-/** Undefined where nobody holds it. A linearizable read. Throws Failure `unknown-state` where it can't be read. */
+/**
+ * Reads the lock linearizably, or returns undefined if nobody holds it. Throws Failure `unknown-state` if the read
+ * fails.
+ */
 export async function readLock(client: Client): Promise<LockEntry | undefined> {
   const out = await readEtcdctl(client, ['get', LOCK_KEY]);
   const answer = out.code === 0 ? parseEtcdJson(out.stdout) : undefined;
@@ -39,7 +42,7 @@ export async function readLock(client: Client): Promise<LockEntry | undefined> {
   return { lease, modRevision: numberIn(mod_revision), ...(holder && lease !== '' ? { holder } : {}) };
 }
 
-/** Those that answered the last look come first, because etcdctl waits out its time limit for a member that does not. */
+/** Puts the hosts that answered the last read first, because etcdctl waits its full timeout for a silent member. */
 function hostsInTurn(probe: Probe, access: ClusterAccess): readonly string[] {
   const { unresponsive, lastClient } = probe.clusterCache;
   const rank = (host: string): number =>
@@ -47,7 +50,7 @@ function hostsInTurn(probe: Probe, access: ClusterAccess): readonly string[] {
   return etcdctlHosts(probe, access).toSorted((a, b) => rank(a) - rank(b));
 }
 
-/** What `read` gives on the first host on which it can be read; undefined where there is none. */
+/** Returns the result of `read` from the first host on which it succeeds, or undefined if it fails on all. */
 export async function readThroughAny<T>(
   probe: Probe,
   access: ClusterAccess,
@@ -73,7 +76,7 @@ function parsed(text: string): Json | undefined {
   }
 }
 
-/** Seconds until a lease expires if nobody renews it; undefined where that can't be told. */
+/** Returns the seconds until a lease expires unless it is renewed, or undefined if that is unknown. */
 export async function readTtl(client: Client, lease: string): Promise<number | undefined> {
   if (lease === '') return undefined;
   const out = await readEtcdctl(client, ['lease', 'timetolive', lease]);
@@ -81,7 +84,10 @@ export async function readTtl(client: Client, lease: string): Promise<number | u
   return typeof ttl === 'number' && ttl >= 0 ? ttl : undefined;
 }
 
-/** A new lease, in hex; undefined under an alarm, when etcd writes none. Throws Failure `unknown-state` where it gives none. */
+/**
+ * Grants a lease and returns its ID in hex, or undefined if an alarm prevents it. Any other error throws Failure
+ * `unknown-state`.
+ */
 export async function grantLease(host: Host, client: Client): Promise<string | undefined> {
   const out = await runEtcdctl(host, client, ['lease', 'grant', String(LOCK_TTL_S), '--write-out=json']);
   if (/database space exceeded|corrupt cluster/.test(out.stderr)) return undefined;
@@ -90,14 +96,17 @@ export async function grantLease(host: Host, client: Client): Promise<string | u
   return lease;
 }
 
-/** Writes the lock where its key is still at the revision `over`; 0: where there is none. Its answer proves nothing: look. */
+/**
+ * Writes the lock if its key is still at revision `over` (0 if the key must not exist). The response proves nothing, so
+ * callers must read the lock afterwards.
+ */
 export async function putLock(
   host: Host,
   client: Client,
   holder: ClusterLockHolder,
   { lease, over }: { readonly lease: string; readonly over: number },
 ): Promise<void> {
-  // etcdctl reads words in double quotes as Go does, whose escapes JSON's are among.
+  // etcdctl parses double-quoted words as Go strings, whose escapes include JSON's.
   const value = JSON.stringify(ascii(JSON.stringify(holder)));
   const input = `mod("${LOCK_KEY}") = "${over}"\n\nput ${LOCK_KEY} ${value} --lease=${lease}\n\n\n`;
   await runEtcdctl(host, client, ['txn', '--write-out=json'], input);

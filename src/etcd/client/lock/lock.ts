@@ -20,22 +20,22 @@ import {
 } from './key.ts';
 import { addLockRole, deleteLockRole, type LockRole, readLockRoles } from './role.ts';
 
-/** Four times in the lock's life, so that one outage of etcd does not cost it. */
+/** The lock is renewed four times per TTL, so that it survives one outage of etcd. */
 const RENEW_EVERY_MS = (LOCK_TTL_S * 1000) / 4;
-/** Where two runs are after the lock at the same moment, one of them looks again. */
+/** If two runs try to take the lock at the same moment, one of them checks again. */
 const TRIES = 3;
 
 /** What the lock needs to know of the run that takes it. */
 export interface LockOwner extends LockHolder {
-  /** True where that process is surely gone: it was one of this host, and is not there any more. */
+  /** Returns true if the process is certainly dead: it ran on this host and no longer exists. */
   isDead(process: string): boolean;
 }
 
 /**
- * The lock on a membership is a key in that very etcd, with a lease: it reaches every operator wherever they run, survives the
- * restart of all voters, and goes by itself two minutes after its holder has died. Where etcd takes no keys (an alarm), it is a role
- * instead (`role.ts`). A lock that another cluster's snapshot brought along is not one; nor is that of a run which is known to be
- * dead, or of this run itself before it was resumed.
+ * The membership lock is a leased key in the cluster itself. Every operator sees it, it survives a restart of all
+ * voters, and it expires two minutes after its holder dies. If an alarm blocks new keys, a role is used instead
+ * (`role.ts`). A lock is ignored if it came from another cluster's snapshot, from a run known to be dead, or from this
+ * run before a resume.
  */
 export function etcdLock(owner: LockOwner): MembershipLock {
   /** By the cluster's ID, because a playbook may reach one cluster in several ways. */
@@ -64,18 +64,18 @@ export function etcdLock(owner: LockOwner): MembershipLock {
 
 /** A lock, as shown to people. */
 export type ObservedLock = ClusterLockHolder & {
-  /** Removes it where its run is dead; absent where it goes by itself then. */
+  /** The command that removes the lock if its run is dead. Absent if the lock expires by itself. */
   readonly remove?: string;
 };
 
-/** A key in the place of the lock that is no valid lock, and blocks every run. */
+/** The lock's key exists but is not a valid lock, which blocks every run. */
 export interface BrokenLock {
   readonly remove: string;
   /** When it expires unless it is renewed. Absent if it never expires. */
   readonly expiresS?: number;
 }
 
-/** Who holds locks of a cluster, for people who only look. A linearizable read. */
+/** Reads the holders of a cluster's locks linearizably, for display. */
 export async function observeLocks(
   client: Client,
   access: ClusterAccess,
@@ -135,7 +135,7 @@ class Held implements HeldLock {
       });
   }
 
-  /** Until the release. The next `confirm` reports failures. */
+  /** Renews the lease until the lock is released. The next `confirm` reports any failure. */
   async #renew(): Promise<void> {
     const { clock } = this.#host;
     try {
@@ -163,7 +163,7 @@ async function takeOver(host: Host, access: ClusterAccess, owner: LockOwner, see
     let { entry } = before;
     for (let attempt = 0; attempt < TRIES; attempt += 1) {
       if ('lease' in kept) await putLock(host, client, holder, { lease: kept.lease, over: entry?.modRevision ?? 0 });
-      // Whatever the answer was, what is there decides. Who wrote at the same moment sees this one's lock as well.
+      // The stored state decides, not the response. A run that wrote at the same moment sees this run's lock too.
       const now = await free();
       const isOurs =
         'lease' in kept ? now.entry?.lease === kept.lease : now.roles.some(({ role }) => role === kept.role);
@@ -201,7 +201,7 @@ async function readLocks(client: Client): Promise<Locks> {
   return { entry, roles };
 }
 
-/** The locks that are there and may be taken over. Throws Failure `locked` where one may not. */
+/** Returns the existing locks if they may all be taken over. Otherwise throws Failure `locked`. */
 async function freeLocks(client: Client, clusterId: string, owner: LockOwner, access: ClusterAccess): Promise<Locks> {
   const isFree = ({ cluster, run, process }: ClusterLockHolder) =>
     cluster !== clusterId || run === owner.run || owner.isDead(process);
@@ -227,7 +227,7 @@ function locked({ run, who, sinceMs }: ClusterLockHolder, ifDead: string): Failu
   });
 }
 
-/** It would block every run forever, and its owner is unknown. */
+/** The error for an invalid lock key, which has no known owner and would block every run forever. */
 function notALock(remove: string): Failure {
   const what = `the key ${LOCK_KEY} in etcd is not a lock of quorate: it has no lease, or a value that quorate does not write`;
   return new Failure('locked', what, {

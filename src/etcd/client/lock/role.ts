@@ -17,7 +17,10 @@ export interface LockRole {
   readonly holder: ClusterLockHolder;
 }
 
-/** The locks that are kept as roles; none where roles can't be listed, as by a user who may not. Other roles mean nothing. */
+/**
+ * Returns the locks that are stored as roles, ignoring other roles. Returns none if roles cannot be listed, such as for
+ * lack of permission.
+ */
 export async function readLockRoles(client: Client): Promise<readonly LockRole[]> {
   const out = await readEtcdctl(client, ['role', 'list']);
   const names = out.code === 0 ? listIn(mapIn(parseEtcdJson(out.stdout)).roles).map(textIn) : [];
@@ -27,7 +30,7 @@ export async function readLockRoles(client: Client): Promise<readonly LockRole[]
   });
 }
 
-/** Its answer proves nothing: look. */
+/** Adds the lock role. The response proves nothing, so callers must list the roles afterwards. */
 export async function addLockRole(host: Host, client: Client, holder: ClusterLockHolder): Promise<string> {
   const role = roleNameOf(holder);
   await runEtcdctl(host, client, ['role', 'add', role]);
@@ -47,7 +50,7 @@ export function roleNameOf({ run, who, sinceMs, process, cluster }: ClusterLockH
 }
 
 function holderIn(role: string): ClusterLockHolder | undefined {
-  // Whatever can be typed unquoted, and nothing else.
+  // Accept only names that can be typed in a shell without quotes.
   if (!role.startsWith(PREFIX) || !/^[\w%=,.-]+$/.test(role)) return undefined;
   try {
     const pairs = role
@@ -57,7 +60,7 @@ function holderIn(role: string): ClusterLockHolder | undefined {
     const fields = Object.fromEntries(pairs.map(([name = '', value = '']) => [name, decodeURIComponent(value)]));
     return lockHolder({ ...fields, sinceMs: Number(fields.sinceMs) });
   } catch {
-    // It holds what is no encoded text.
+    // The name contains invalid percent-encoding.
     return undefined;
   }
 }

@@ -6,7 +6,7 @@ import type { Cluster } from '../../model/cluster.ts';
 import { describeFailure } from '../client.ts';
 
 export class Arrival {
-  /** When more had arrived than ever before: a transfer that begins again and again is no progress. */
+  /** When the received size last reached a new maximum. A transfer that keeps restarting does not count as progress. */
   movedMs = Number.NEGATIVE_INFINITY;
   #mostBytes = 0;
   #first: { readonly atMs: number; readonly bytes: number } | undefined;

@@ -1,4 +1,4 @@
-// What makes a file a whole snapshot, for the one that was just taken and for the one that is to be restored.
+// Checks that a snapshot file is complete, both after it is taken and before it is restored.
 
 import { Failure } from '../../../core/failure.ts';
 import type { Out, Probe } from '../../../core/host.ts';
@@ -10,11 +10,11 @@ import { snapshotHolder } from './copy.ts';
 export interface SnapshotSums {
   /** Bytes. */
   readonly size: number;
-  /** Of the database in it, in hex. */
+  /** The SHA-256 of the database inside the snapshot, in hex. */
   readonly sha256: string;
 }
 
-/** What SNAPSHOT_SUMS printed of the file at `path`. Throws Failure `task-failed` where it is not a complete snapshot. */
+/** Parses the output of SNAPSHOT_SUMS. Throws Failure `task-failed` if the file is not a complete snapshot. */
 export function parseSnapshotSums(path: string, sums: string, hint: string): SnapshotSums {
   const [bytes = '', sum = '', end = ''] = sums.trim().split(' ');
   const size = Number(bytes);
@@ -26,8 +26,8 @@ export function parseSnapshotSums(path: string, sums: string, hint: string): Sna
 }
 
 /**
- * Runs a command that reads the whole of a large file, once for each host and state of that file. No write leaves the time of
- * the last change as it was.
+ * Runs a command that reads a whole large file, and caches the result per host and file state. Every write changes the
+ * file's ctime.
  */
 export async function readOnce(probe: Probe, path: string, argv: readonly string[]): Promise<Out> {
   const state = await probe.read(readCommand(['stat', '-L', '--format=%d %i %s %z', '--', path]));
@@ -41,8 +41,8 @@ export interface CheckedSnapshot extends SnapshotSums {
 }
 
 /**
- * The sums of a snapshot as this host reads it. Throws Failure `task-failed` where it is not there or not whole, and for a bare copy of a
- * database unless `withoutChecksum` accepts that.
+ * Returns the size and checksum of a snapshot on this host. Throws Failure `task-failed` if it is missing or
+ * incomplete, or is a bare database copy and `withoutChecksum` is false.
  */
 export async function checkSnapshot(probe: Probe, path: string, withoutChecksum: boolean): Promise<CheckedSnapshot> {
   const read = async (argv: readonly string[]): Promise<string> => {
@@ -69,7 +69,10 @@ export async function checkSnapshot(probe: Probe, path: string, withoutChecksum:
   return { size, sha256, hasChecksum: false };
 }
 
-/** The same, for the file that this host would restore. Throws Failure `task-failed` if the file has another checksum here than where it was checked first. */
+/**
+ * Checks the snapshot that this host would restore. Throws Failure `task-failed` if its checksum differs from the one
+ * found by the first check.
+ */
 export async function checkSameSnapshot(
   probe: Probe,
   path: string,

@@ -6,23 +6,23 @@ import type { Client } from '../client.ts';
 import { etcdctlArgv, lastLine } from '../client.ts';
 import { parseSnapshotSums, snapshotContents } from './check.ts';
 
-/** What BCM's head nodes share with the nodes. It need not be in /etc/fstab. */
+/** The storage that BCM's head nodes share with the nodes. It need not be in /etc/fstab. */
 const SHARED_STORAGE = '/cm/shared';
 
 /**
- * Takes a snapshot into the directory `$1`, as the file `$2`, by the command that follows, to which a temporary name is added. Prints its
- * sums, in a second line its name, unless it is incomplete, and in a third a file system that should hold it and is not mounted.
- * All in one job, so that it completes even if quorate
- * is killed, and leaves a complete snapshot or nothing. What a host left that went down under it goes with the next
- * snapshot that is taken there, or with any after a day. Where the name is taken, because two were taken in a second, it gets
- * the next of `$2-2` … `$2-9`. coreutils before 8.24 write out everything instead of one file.
+ * Saves a snapshot as the file `$2` in the directory `$1`, by running the remaining arguments with a temporary name
+ * appended. It prints up to three lines: the sums, the final name if the snapshot is complete, and any file system that
+ * should hold it but is not mounted. This is a single job, so it finishes even if quorate is killed, and leaves a
+ * complete snapshot or nothing. Partial files of a crashed host are removed by its next snapshot, or by any snapshot
+ * after a day. If two snapshots in one second have the same name, the next of `$2-2` … `$2-9` is used. Before coreutils
+ * 8.24, `sync` flushes everything instead of one file.
  */
 export const SAVE_SNAPSHOT = [
   `sums() { ${SNAPSHOT_SUMS}; }`,
   'directory=$1/; to=$1/$2; here=$(uname -n)',
   'partial=$1/.$2.$here.$$.partial',
   'shift 2',
-  // Secrets of Kubernetes lie in it.
+  // The snapshot contains Kubernetes secrets.
   'umask 077',
   'mkdir -p -m 0700 -- "$directory" || exit',
   'for left in "$directory".etcd-*".$here".*.partial*; do',
@@ -45,8 +45,8 @@ export const SAVE_SNAPSHOT = [
 ].join('\n');
 
 /**
- * Makes a snapshot `$2` of a database `$1` that nobody writes to: its copy, and the SHA-256 of it, as etcd itself ends one. Fails where
- * the database changes meanwhile.
+ * Makes the snapshot `$2` by copying the idle database `$1` and appending its SHA-256, as etcd does. Fails if the
+ * database changes meanwhile.
  */
 export const COPY_DATABASE = [
   'cp -- "$1" "$2" && sum=$(sha256sum < "$2") && [ "$sum" = "$(sha256sum < "$1")" ] || exit',
@@ -60,18 +60,18 @@ export interface SavedSnapshot {
   readonly path: string;
   /** Bytes. */
   readonly size: number;
-  /** 0 where no tool on the host tells it. */
+  /** 0 if no tool on the host can read the revision. */
   readonly revision: number;
-  /** Of the database in it, in hex. */
+  /** The SHA-256 of the database inside the snapshot, in hex. */
   readonly sha256: string;
   /** The mount point at which nothing is mounted, so that the file is on the host's own disk; otherwise empty. */
   readonly unmounted: string;
 }
 
 /**
- * Takes a snapshot on `host` from one member and verifies it; only then it gets its name. Throws Failure `command-failed` where
- * a command fails, `stalled` where no data arrives, `task-failed` where the file is not a complete snapshot; nothing is left behind then. `bytes` is the
- * expected size, or 0.
+ * Saves a member's snapshot on `host`, and gives it its final name only after verifying it. `bytes` is the expected
+ * size, or 0. Throws Failure `command-failed` if a command fails, `stalled` if no data arrives, and `task-failed` if
+ * the file is incomplete. A failure leaves nothing behind.
  */
 export async function saveSnapshot(
   host: Host,

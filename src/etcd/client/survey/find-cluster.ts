@@ -81,7 +81,7 @@ function isContradicted({ id, members, leaderId }: Cluster, attempts: readonly A
   return isStranger || (leaderId === undefined && atUrls.every(status => status.leaderId !== undefined));
 }
 
-/** True for the cluster of the last look. Without one, true for a cluster with members on most hosts of the inventory. */
+/** True if this is the cluster that was last seen or, if none was, if it has members on most hosts of the inventory. */
 async function isKnown(probe: Probe, access: ClusterAccess, { id, members }: Cluster): Promise<boolean> {
   const [earlier, { restore }] = await Promise.all([readEarlierLook(probe, access), readKnownCluster(probe, access)]);
   if (restore && restore.clusterId !== id) return false;

@@ -14,7 +14,7 @@ import { readKnownCluster } from './evidence.ts';
 import { readInstallation, startSettings } from './member-data.ts';
 import { SURVEY_MS } from './survey.ts';
 
-/** What this machine's record says about the past of a cluster. */
+/** Extracts the history of a cluster from this machine's record. */
 function pastOf({ seen, acceptedMs, verifiedMs = 0, restore }: KnownCluster): Past {
   const restoredMs = restore?.clusterId === seen.clusterId ? restore.atMs : 0;
   return {

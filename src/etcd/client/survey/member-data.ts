@@ -25,7 +25,7 @@ export function readInstallation(probe: Probe, paths?: DataPaths): Promise<Answe
   return attempt(async () => await readInstallationWith(probe, await readSettings(probe), paths));
 }
 
-/** The same for a host whose settings were just read. */
+/** Like `readInstallation`, for a host whose settings have already been read. */
 export function readInstallationWith(
   probe: Probe,
   settings: HostSettings,
@@ -71,7 +71,7 @@ export function parseMemberData(
   return { ...owner, createdMs: timeMs('created'), writtenMs: timeMs('written'), isFounder };
 }
 
-/** For the data on a host whose clock is wrong. */
+/** Removes the timestamps, for a host whose clock is wrong. */
 export function withoutTimes(data: MemberData | undefined): MemberData | undefined {
   return data && { ...data, createdMs: undefined, writtenMs: undefined };
 }

@@ -26,7 +26,7 @@ export async function observeCluster(client: Client, own?: MemberStatus): Promis
   const { clusterId, members } = listed.value;
   const [observed, alarms] = await Promise.all([
     observeMembers(client, members, { clusterId, own }),
-    // Listing them needs a quorum.
+    // Listing the alarms needs a quorum.
     linearizable ? requireAlarms(client) : [],
   ]);
   return { client, cluster: withAgreedLeader({ id: clusterId, members: observed, alarms, linearizable }) };
@@ -52,7 +52,7 @@ async function observeMembers(
   };
   const answers = await Promise.all(members.map(ask));
   const statuses = answers.map(answer => (answer && 'value' in answer ? answer.value : undefined));
-  // One that says nothing of itself would only be waited for once more.
+  // Skip voters that returned no status, because they would only time out again.
   const voters = members.filter((m, i) => m.role === 'voter' && statuses[i] !== undefined);
   const answering = await readHealth(client, linearizable ? voters.flatMap(m => m.clientUrls) : []);
   return members.map((member, i) => {

@@ -1,5 +1,5 @@
-// What a run records of the cluster that it has read. It cannot judge whether data were lost, which takes all the checks
-// of `status`, so it never overwrites the evidence for that.
+// Records the cluster that a run has read. Detecting data loss takes all the checks of `status`, so a run never
+// overwrites the evidence for it.
 import type { ClusterAccess } from '../../../core/cluster.ts';
 import type { Probe, SeenMembers } from '../../../core/host.ts';
 import type { KnownCluster } from '../../../core/survey/cluster-memory.ts';

@@ -53,7 +53,10 @@ export async function lastWriteIn(database: Database): Promise<StoredChange | un
   return change;
 }
 
-/** For a few changes that the later database has from the time of the earlier one: whether that has them too. */
+/**
+ * Samples a few changes in the later database that date from the time of the earlier one, and returns whether the
+ * earlier one has each.
+ */
 async function compareSamples(a: Database, b: Database, identityRevision = 0): Promise<readonly boolean[]> {
   const [earlier, later] = a.revision <= b.revision ? [a, b] : [b, a];
   const end = earlier.revision;

@@ -41,7 +41,7 @@ function* differences({ voters, gone, settled }: Outcome, situation: Situation):
   }
   if (!settled) return;
   if (site.joining_nodes.length > 0) yield 'an addition is not complete';
-  // Of a cluster that is known only by its endpoints, no host tells how it is set up.
+  // If a cluster is known only by its endpoints, no host reports how it is set up.
   if (site.traits?.starts_members === false && site.configured_nodes.length === 0) return;
   if (site.configured_nodes.toSorted().join() !== memberLabels(situation).join())
     yield 'etcd is not set up on exactly the members';

@@ -11,7 +11,9 @@ interface Preconditions {
   readonly withoutQuorum?: true;
   /** True if the members are not even asked: it can begin although the cluster is gone. */
   readonly withoutMembers?: true;
-  /** Present if it matters whether the voters hold the same data. What adds a member must know it. */
+  /**
+   * Present if it matters whether the voters hold the same data. Procedures that add a member require the comparison.
+   */
   readonly comparesData?: 'always' | 'if possible';
 }
 

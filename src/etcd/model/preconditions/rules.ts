@@ -90,7 +90,10 @@ export function* needsMember(node: string, situation: Situation, instead = node)
   yield refusal(reason, memberOn(instead, situation) ? SEE_STATUS : addition(instead, situation));
 }
 
-/** With an input for an even number of voters, if it comes to that: otherwise the command would be refused too. */
+/**
+ * Suggests `add-member`, with `even` if the number of voters would become even. Otherwise that command would be refused
+ * too.
+ */
 export function addition(node: string, { members }: Situation): SuggestedAction {
   const even = votersOf(members).length % 2 === 1;
   return run(`To add ${node}`, 'add-member', { node, even });
@@ -112,7 +115,10 @@ export function* needsNewVoter(
   );
 }
 
-/** What blocks every addition: another learner, a member that never started, a peer URL that differs from the platform's. */
+/**
+ * Checks for anything that blocks an addition: another learner, a member that never started, or a peer URL that differs
+ * from the platform's.
+ */
 export function* needsRoomFor(joining: readonly string[], situation: Situation): Refusals {
   const { members, site } = situation;
   for (const member of members.filter(one => one.role === 'learner' || !isStarted(one))) {

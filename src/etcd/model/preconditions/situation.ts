@@ -1,4 +1,4 @@
-// What the preconditions of the shipped procedures are decided on, and what they answer.
+// The inputs and results of the precondition checks of the shipped procedures.
 import { type Cluster, hasPeerUrl, type MemberHash, type ObservedMember, votersOf } from '../cluster.ts';
 import { observedQuorumStatus } from '../quorum-status.ts';
 
@@ -27,15 +27,18 @@ export interface Situation extends Pick<Cluster, 'alarms' | 'linearizable'> {
   /** Empty if none of them can list the others. */
   readonly members: readonly PlacedMember[];
   readonly site: SiteNodes;
-  /** True if an earlier run of the same command has begun the work, so that a state in between is no mistake. */
+  /** True if an earlier run of the same command has begun the work, so that an intermediate state is expected. */
   readonly isRepeated?: boolean;
-  /** The current boot of nodes; empty for one that does not answer. A node that is left out counts as answering. */
+  /**
+   * Maps each node to its current boot ID, which is empty if it does not answer. A node that is not listed counts as
+   * answering.
+   */
   readonly bootIds?: Readonly<Record<string, string>>;
   /** Nodes whose member is stopped, and has intact data. */
   readonly startableNodes?: readonly string[];
-  /** By node: the ID of the cluster whose data it holds; empty if it holds none. */
+  /** Maps each node to the ID of the cluster whose data it holds, or to an empty string if it holds none. */
   readonly dataClusterIds?: Readonly<Record<string, string>>;
-  /** Of the data of the healthy voters, at one revision; absent if they were not compared. */
+  /** The data hashes of the healthy voters at one revision. Absent if they were not compared. */
   readonly hashes?: readonly MemberHash[] | undefined;
   /** A restore that was interrupted, with the ID of the cluster that it was to create. */
   readonly unfinishedRestore?: Pick<Inputs, 'nodes' | 'snapshot'> & { readonly clusterId: string };
@@ -126,7 +129,7 @@ export const isHealthyVoter = (node: string, situation: Situation): boolean =>
 export const isRegularVoter = (node: string, situation: Situation): boolean =>
   isVoter(node, situation) && situation.site.configured_nodes.includes(node);
 
-/** What people call a member: its node, or else its name or URL. */
+/** Returns a label for a member: its node, or else its name or URL. */
 export const labelOf = (member: PlacedMember, situation: Situation): string =>
   nodeOfMember(member, situation) ?? (member.name || (member.peerUrls[0] ?? member.id));
 

@@ -1,14 +1,15 @@
-// What is left to do for a procedure whose preconditions hold. An earlier run may have done a part, or everything.
+// Determines the remaining work of a procedure whose preconditions hold. An earlier run may have done some or all of
+// it.
 import { isStoppedVoter, nodeMeant } from './membership.ts';
 import type { Procedure } from './procedures.ts';
 import { type Inputs, isHealthyVoter, isRegularVoter, isVoter, memberOn, type Situation } from './situation.ts';
 
 export interface Work {
-  /** The nodes that are no regular voters yet, in order. */
+  /** The nodes that are not yet regular voters, in order. */
   readonly toAdd: readonly string[];
   /** The nodes that will get a new copy of the database. */
   readonly toFill: readonly string[];
-  /** Those of them that have no member, so that etcd must not run there. */
+  /** The nodes in `toFill` that have no member, so that etcd must not be running there. */
   readonly unlisted: readonly string[];
   readonly toRemove: readonly string[];
   /** True if an earlier run has stopped a voter on purpose, so that not all voters can be healthy. */

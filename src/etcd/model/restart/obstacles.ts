@@ -56,7 +56,7 @@ function stoppedStarter(conditions: StartConditions | undefined): readonly Start
   return [{ kind: 'starter', why: `${unit} does not run`, fix, command: `systemctl start ${unit}` }];
 }
 
-/** A member cannot do without any of these that it runs with. */
+/** If a member runs with one of these settings, it also needs that setting to restart. */
 const ESSENTIAL = [
   'data-dir',
   'listen-peer-urls',

@@ -29,7 +29,10 @@ export type Choice =
   | { readonly kind: 'none' }
   | { readonly kind: 'undecided'; readonly candidates: readonly FoundCluster[] };
 
-/** The strongest evidence comes first: the record of a restore, earlier looks, the data, and the inventory. */
+/**
+ * Weighs the evidence from strongest to weakest: the record of a restore, earlier observations, the data, and the
+ * inventory.
+ */
 export function chooseCluster(found: readonly FoundCluster[], evidence: ChoiceEvidence): Choice {
   const restored = lastRestored(found, evidence.restores);
   if (restored.length > 0) return strongestOf(restored);

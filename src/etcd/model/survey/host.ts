@@ -1,4 +1,4 @@
-// What a survey finds on one host.
+// The results of surveying one host.
 import type { Answer } from '../answer.ts';
 import type { Member, MemberStatus } from '../cluster.ts';
 import type { Database } from '../database/database.ts';

@@ -15,7 +15,7 @@ export interface HostData {
   readonly holdsNothing: boolean;
 }
 
-/** What is recorded of the cluster's past. */
+/** The recorded history of the cluster. */
 export interface Past {
   /** The times at which the cluster was seen to hold data. */
   readonly sightingsMs: readonly number[];
