@@ -9,7 +9,10 @@ interface Comparison {
   readonly withTexts: boolean;
 }
 
-/** A file that is to be written, as the lines in which it differs from its original, or else from what is there. */
+/**
+ * Describes a file to be written by the lines in which it differs from the file it derives from, or else from the
+ * existing file.
+ */
 export function describeFile(
   { path, text }: { readonly path: string; readonly text: string },
   { present, from, withTexts }: Comparison,

@@ -9,7 +9,7 @@ export const OWNER = { pattern: '^[A-Za-z0-9_.$-]+$' };
 const SYSTEM =
   /^\/$|^\/(bin|boot|cm|dev|etc|home|lib|lib32|lib64|libx32|media|mnt|opt|proc|root|run|sbin|srv|sys|tmp|usr|var)$|^\/usr\/(bin|sbin|lib|lib32|lib64|libexec|share|include|local|src)$|^\/usr\/local\/(bin|sbin|lib|share|etc)$|^\/var\/(lib|log|spool|cache|tmp|run|lock|mail|opt)$|^\/cm\/(local|shared|node-installer|images)$|^\/cm\/local\/apps$/;
 
-/** What belongs to the kernel and its start. /dev/shm is for everybody's files. */
+/** Matches kernel and boot paths, except /dev/shm, which holds ordinary files. */
 const OF_KERNEL = /^\/(?!dev\/shm\/)(proc|sys|dev|boot)\//;
 
 /** Explains why a path is refused; undefined if it is accepted. `deeply` means that its contents or permissions would change. */
@@ -29,7 +29,7 @@ export const plainPath = (path: string): string => path.replace(/\/+/g, '/').rep
 /** A mode in octal without leading zeros, as `stat` prints it. */
 export const octal = (mode: string): string => Number.parseInt(mode, 8).toString(8);
 
-/** `20260401T083000Z`. */
+/** Formats a time for a file name, such as `20260401T083000Z`. */
 export function timeName(nowMs: number): string {
   return new Date(nowMs).toISOString().replace(/\.\d+/, '').replace(/[-:]/g, '');
 }

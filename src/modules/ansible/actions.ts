@@ -54,7 +54,7 @@ const forRpm = choosesManager(module => /^(?:dnf5?|yum)$/.test(module));
 /** The action plugins of modules that have one, by the full name of the module. Others are not supported. */
 export const actions: Readonly<Record<string, Action>> = {
   'ansible.builtin.assemble': {
-    // Unlike elsewhere, the host has it by default.
+    // Unlike in other modules, `src` is on the remote host by default.
     sends: ({ remote_src, src }) =>
       remote_src === undefined || isTrue(remote_src) || src === undefined ? [] : [['src']],
   },

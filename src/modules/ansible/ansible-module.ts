@@ -15,7 +15,7 @@ import { filesAt, withSentFiles } from './sent-files.ts';
 
 /** A module of Ansible, as far as it is known. */
 export interface Foreign {
-  /** As in the playbook. */
+  /** The module's name as written in the playbook. */
   readonly name: string;
   /** Absent: only the name is known. */
   readonly traits?: ModuleTraits | undefined;
@@ -29,10 +29,10 @@ const asMap = (params: object): Params => Object.fromEntries(Object.entries(para
 /** Modules that change nothing, besides those whose names end with `_info` or `_facts`. */
 const READERS = /^(?:find|getent|setup|\w+_(?:info|facts))$/;
 
-/** Modules whose parameter can be a text, as that of `command`. */
+/** Modules that take a free-form string, as `command` does. */
 const TAKES_TEXT = /(?:^|\.)win_(?:command|shell)$/;
 
-/** Makes a module of ours of a module of Ansible. */
+/** Wraps an Ansible module as a quorate module. */
 export function ansibleModule(foreign: Foreign): Module {
   const { name, traits } = foreign;
   const parameters = parametersIn(foreign);
@@ -67,7 +67,7 @@ function parametersIn({ name, traits }: Foreign): ModuleTraits['parameters'] {
     );
   const isPackage = name.replace(/^.*\./, '') === 'package' && parameters.name !== undefined;
   if (isPackage) return { ...parameters, name: { ...parameters.name, type: 'raw' } };
-  // Its documentation says so, but `update_cache` alone is enough.
+  // The documentation marks `name` as required, but `update_cache` alone is enough.
   const isOptional = /(?:^|\.)dnf5?$/.test(name) && parameters.name !== undefined;
   return isOptional ? { ...parameters, name: { ...parameters.name, required: false } } : parameters;
 }
@@ -86,7 +86,7 @@ function reader(common: Common, foreign: Foreign): Module {
   });
 }
 
-/** What it does is unknown, so the guards compare the membership before and after it, as for a command. */
+/** The module's effect is unknown, so the guards compare the membership before and after it, as for a command. */
 function changer(common: Common, foreign: Foreign): Module {
   const { name, traits } = foreign;
   const action = actionOf(foreign);

@@ -30,7 +30,7 @@ export interface ParameterRules {
   readonly required_if?: readonly Condition[];
 }
 
-/** What the documentation and the code of a module say about it. */
+/** The properties of a module, taken from its documentation and its code. */
 export interface ModuleTraits extends ParameterRules {
   /** With its collection: `ansible.builtin.user`. */
   readonly name: string;
@@ -68,7 +68,7 @@ export interface PluginCall extends PluginName {
   readonly variables: ValueMap;
 }
 
-/** An answer that says why there is no other. */
+/** An error reply from the bridge. */
 export class BridgeError extends Error {
   /** True if there is no such module. */
   readonly isMissing: boolean;

@@ -1,7 +1,7 @@
 const wholeFile = 'write the whole file with `copy` or `template`';
 const packages = '`command: dnf install -y …` (or `apt-get`), with `creates`';
 
-/** What does the work of a module of Ansible without Ansible, by the last part of the name. */
+/** The native alternatives to Ansible's modules, keyed by the last part of the module's name. */
 export const nativeModules: Readonly<Record<string, string>> = {
   apt: packages,
   assemble: wholeFile,

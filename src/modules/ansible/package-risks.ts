@@ -6,7 +6,7 @@ const MANAGERS = /(?:^|\.)(?:apt|dnf5?|package|yum|zypper)$/;
 /** The beginnings of the names of packages whose installation restarts a member of etcd, or has BCM do so. */
 const RESTARTING = ['etcd', 'cmdaemon', 'cm-'];
 
-/** What a module for packages risks on a host: a package manager restarts the services that it updates. */
+/** Returns the risks of a package module, since a package manager restarts the services that it updates. */
 export function packageRisks(module: string, params: Readonly<Record<string, Json>>, host: string): readonly Risk[] {
   const { name, pkg, package: other, deb } = params;
   const packages = [name, pkg, other, deb].flat().flatMap(one => (typeof one === 'string' ? one.split(',') : []));

@@ -12,7 +12,7 @@ export function exclusionFindings(rules: Rules, params: Readonly<Record<string, 
   });
 }
 
-/** What is missing because of the other parameters: "needs `src` if `state` is `mounted`". */
+/** Describes missing parameters that other parameters require, such as "needs `src` if `state` is `mounted`". */
 export function missingFor(rules: Rules, given: ReadonlyMap<string, unknown>): readonly string[] {
   const isGiven = (name: string) => given.has(name);
   const together = (rules.required_together ?? []).flatMap(group => {

@@ -8,7 +8,10 @@ import { missingFor } from './parameter-rules.ts';
 
 type Parameters = Readonly<Record<string, Parameter>>;
 
-/** JSON types for Ansible's. The others, such as `raw` and `dict`, also take texts that the module reads itself. */
+/**
+ * Maps Ansible's types to JSON types. The others, such as `raw` and `dict`, also accept strings that the module parses
+ * itself.
+ */
 const TYPES: Readonly<Record<string, string>> = {
   bool: 'boolean',
   float: 'number',
@@ -17,7 +20,7 @@ const TYPES: Readonly<Record<string, string>> = {
   str: 'string',
 };
 
-/** Also modules without documentation have permissions that YAML takes for numbers. */
+/** Even undocumented modules have file modes, which YAML parses as numbers. */
 const ALWAYS: Parameters = { mode: { type: 'raw' }, directory_mode: { type: 'raw' } };
 
 /** The schema of documented parameters. The module itself checks the rest. */
@@ -67,7 +70,9 @@ export function paramsValidator(parameters: Parameters, rules: ParameterRules | 
 const isMisspelt = (name: string, names: readonly string[]): boolean =>
   !names.includes(name) && closestMatch(name, names, { maxDistance: name.length > 4 ? 2 : 1 }) !== undefined;
 
-/** Parameters that the module does not document. It surely lacks them only in this version, so they are warnings. */
+/**
+ * Reports parameters that the module does not document. They are only warnings, because another version may have them.
+ */
 export function undocumentedFindings(
   { name, parameters }: Pick<ModuleTraits, 'name' | 'parameters'>,
   given: Readonly<Record<string, unknown>>,

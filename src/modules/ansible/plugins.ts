@@ -3,7 +3,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Json } from '../../core/value.ts';
 import type { PluginCall, PluginName } from './bridge.ts';
 
-/** What a thread of `ansible-plugins.ts` is started with. */
+/** The data with which the `ansible-plugins.ts` thread is started. */
 export interface PluginsWork {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** The path of `ansible-bridge/bridge.py`. */

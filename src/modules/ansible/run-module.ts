@@ -9,12 +9,12 @@ import { hasFailed, type ModuleResult, parseResult } from './module-result.ts';
 /** The status of a program that SIGKILL ended. */
 const KILLED = 137;
 
-/** What ansible-core, or its launcher, says of a Python that it does not support. */
+/** Matches the error that ansible-core or its launcher prints for an unsupported Python. */
 const OLD_PYTHON = /^: (?:ansible-core requires a minimum of Python|Python [\d.]+ is too old)/;
 
 /** Where and how a module runs. */
 export interface Place {
-  /** As in the playbook. */
+  /** The module's name as written in the playbook. */
   readonly name: string;
   readonly host: Probe;
   /** Starts a command on the host. */

@@ -17,7 +17,7 @@ export function filesAt(params: Params, paths: readonly ParameterPath[]): Readon
   );
 }
 
-/** Runs `work` with parameters that name temporary copies on the host of the files of this machine. */
+/** Copies local files to the host temporarily, and runs `work` with parameters that point to the copies. */
 export async function withSentFiles<T>(
   host: Host,
   params: Params,

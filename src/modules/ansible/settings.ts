@@ -8,16 +8,19 @@ export interface SettingPlaces {
 }
 
 export interface HonouredSetting extends SettingPlaces {
-  /** Paths are relative to the file that gives them; `paths` has colons between them, `list` commas. A list of words has the only values. */
+  /**
+   * Paths are relative to the file that sets them. `paths` is separated by colons and `list` by commas. An array lists
+   * the allowed values.
+   */
   readonly kind: 'text' | 'switch' | 'count' | 'path' | 'paths' | 'list' | readonly string[];
-  /** It is the default of this variable of hosts. */
+  /** The host variable for which this setting is the default. */
   readonly variable?: string;
-  /** It is the default of this keyword of plays. */
+  /** The play keyword for which this setting is the default. */
   readonly keyword?: string;
 }
 
 export interface RefusedSetting extends SettingPlaces {
-  /** The values that ask for nothing else than quorate does. */
+  /** The values that match what quorate does anyway. */
   readonly accepted: RegExp;
   readonly why: string;
 }
@@ -180,7 +183,7 @@ export const refusedSettings: readonly RefusedSetting[] = [
   },
 ];
 
-/** The other settings, by why they change nothing here. */
+/** The remaining settings, grouped by the reason why they have no effect. */
 export const settingsWithoutEffect: readonly { readonly why: string; readonly keys: readonly string[] }[] = [
   {
     why: 'quorate has its own output and its journal',

@@ -19,7 +19,7 @@ export async function synchronize(
   const [here, there] = mode === 'pull' ? ['dest', 'src'] : ['src', 'dest'];
   const pathHere = (parameter: string) => {
     const path = String(given[parameter]);
-    // A colon is in paths of other machines.
+    // A colon marks a remote path.
     return { [parameter]: path.includes(':') ? path : localPath(path) };
   };
   const program = setting('ansible_rsync_path');

@@ -62,7 +62,7 @@ const returns = Type.Object({
 interface State {
   readonly kubeCluster: string;
   readonly hosts: readonly string[];
-  /** Those whose API server has another list. */
+  /** The hosts whose API server has an outdated list of members. */
   readonly outdated: readonly string[];
 }
 
@@ -149,7 +149,9 @@ export const apiServerMembers = converge<typeof params, typeof returns, State>({
 const nameOf = (url: string, members: Readonly<Record<string, string>>): string =>
   Object.entries(members).find(([name, own]) => listsAll([url], { [name]: own }))?.[0] ?? URL.parse(url)?.host ?? url;
 
-/** What the first API server that answers has stored; if none may tell, what etcd has. */
+/**
+ * Reads the etcd servers in kubeadm's configuration from the first API server that answers, or else directly from etcd.
+ */
 async function configuredServers(
   probe: Probe,
   pods: readonly (readonly [string, ApiServer])[],

@@ -56,7 +56,7 @@ export async function editManifest(head: Host, node: string, update: ManifestUpd
   await replaceList(host, before, update);
 }
 
-/** `editManifest` for a shell. */
+/** Returns the shell equivalent of `editManifest`. */
 export function editCommand(etcdServers: readonly string[]): string {
   const edit = `s|--etcd-servers=[^"' ]*|--etcd-servers=${etcdServers.join(',')}|`;
   const commands = [
@@ -105,7 +105,7 @@ function waitForApiServer(host: Host, { timeoutS }: ManifestUpdate, isDone: () =
   );
 }
 
-/** `who` is ready when `isReady` says so; `next` is the command that helps if it never is. */
+/** Polls until `isReady` returns true. The timeout error names `who`, and suggests the command `next`. */
 export async function waitUntil(
   host: Host,
   timeoutS: number,

@@ -5,7 +5,7 @@ import type { Json } from '../../core/value.ts';
 const NAME = { pattern: '^[A-Za-z0-9_.:][A-Za-z0-9_.:-]*$' };
 const name = (description: string) => Type.String({ ...NAME, description });
 const names = (description: string) => Type.Array(Type.String(NAME), { uniqueItems: true, description });
-/** Texts that can be quoted in cmsh. */
+/** A list of strings that can be quoted in cmsh. */
 const options = (description: string) =>
   Type.Array(Type.String({ minLength: 1, pattern: '^[^"`;\\n\\r\\t]*$' }), { uniqueItems: true, description });
 

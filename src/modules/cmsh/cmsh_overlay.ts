@@ -239,7 +239,7 @@ async function readNodeRoles(probe: Probe, given: Params): Promise<NodeRoles> {
   return { devices, roles: await readEffectiveRoles(probe, given.cmsh, names) };
 }
 
-/** Without a change to make, the roles can be done without. */
+/** Unreadable roles are an error only if there is a change to make. */
 function unreadable(error: unknown, isNeeded: boolean): undefined {
   if (error instanceof Unreadable && !isNeeded) return undefined;
   throw error;

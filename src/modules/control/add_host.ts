@@ -2,7 +2,7 @@ import { control } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
 
-/** Parameters that are no variables of the host. */
+/** The parameters that do not become host variables. */
 const OWN = ['name', 'groups'];
 
 export const addHost = control({

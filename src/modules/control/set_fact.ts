@@ -6,7 +6,7 @@ import type { Json } from '../../core/value.ts';
 const NAME = /^[A-Za-z_][A-Za-z0-9_]*$/;
 const HINT = 'use letters, digits and underscores, and do not begin with a digit';
 
-/** As in Ansible, the texts `yes`, `no`, `true` and `false` are booleans. */
+/** As in Ansible, the strings `yes`, `no`, `true` and `false` become booleans. */
 function factOf(value: unknown): Json {
   const word = typeof value === 'string' ? value.toLowerCase() : '';
   if (word === 'yes' || word === 'true') return true;

@@ -4,7 +4,7 @@ import { Type } from '../../core/schema.ts';
 const switches = (description: string, usual: boolean) =>
   Type.Union([Type.Boolean(), Type.String()], { default: usual, description });
 
-/** As in Ansible, another word than one for true is false. */
+/** As in Ansible, any word that does not mean true counts as false. */
 const isOn = (value: boolean | string): boolean => value === true || /^(?:true|yes|on|y|t|1)$/i.test(String(value));
 
 export const setStats = control({
@@ -39,7 +39,7 @@ export const setStats = control({
   },
 });
 
-/** Ansible's words. */
+/** Validates `data`, using Ansible's error messages. */
 function whyWrong(data: unknown): string | undefined {
   if (typeof data !== 'object' || data === null || Array.isArray(data)) {
     return "The 'data' option needs to be a dictionary/hash";

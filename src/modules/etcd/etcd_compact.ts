@@ -35,7 +35,7 @@ const returns = Type.Object({
 const TIMEOUT_S = 900;
 
 interface History {
-  /** The requested one, or the newest that every healthy voter has. */
+  /** The requested revision, or else the newest that every healthy voter has. */
   readonly revision: number;
 }
 

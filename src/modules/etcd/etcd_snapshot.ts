@@ -148,7 +148,7 @@ const results = new WeakMap<Evidence, Static<typeof returns>>();
 /** Half of the time for which the guards accept a snapshot. */
 const REUSABLE_MS = 5 * 60_000;
 
-/** The last snapshot of the run, for the present members, if it still serves. */
+/** Returns the run's last snapshot, with the current membership, if it can still be reused. */
 async function reusable(probe: Probe, p: Static<typeof params>): Promise<Static<typeof returns> | undefined> {
   const last = probe.evidence?.at(-1);
   if (last === undefined || probe.clock.now() - last.takenAtMs > REUSABLE_MS) return undefined;
@@ -310,5 +310,5 @@ async function clientFor(
   }
 }
 
-/** `20220405123713`, in UTC. */
+/** Formats a time in UTC, such as `20220405123713`. */
 const stampOf = (ms: number): string => new Date(ms).toISOString().replace(/\D/g, '').slice(0, 14);

@@ -118,7 +118,7 @@ async function newestSnapshots(probe: Probe, hosts: readonly string[], directory
   const list = (host: string) => otherHost(probe, host).read(readCommand(['ls', '-t', '-1', '--', directory]));
   const outs = await Promise.all(hosts.map(host => list(host).then(({ stdout }) => stdout, describeFailure)));
   const found = [...new Set(outs.flatMap(out => out.split('\n')).filter(name => /^etcd-.*\d$/.test(name)))];
-  // Between hosts, only the time in the name tells.
+  // Snapshots from different hosts can be ordered only by the time in their names.
   const stampOf = (name: string): string => /\d{14}/.exec(name)?.[0] ?? '';
   const names = hosts.length > 1 ? found.toSorted((a, b) => compareTexts(stampOf(b), stampOf(a))) : found;
   if (names.length === 0) return `${directory} on ${hosts.join(', ')} has no snapshots; give the path of one elsewhere`;

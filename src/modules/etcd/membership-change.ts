@@ -10,7 +10,7 @@ import { compareVersions, versionsOf } from '../../etcd/model/version.ts';
 /** With an older etcd, a promotion can cost the quorum (etcd-io/etcd #11640). The article requires this version too. */
 export const MIN_VERSION = '3.4.4';
 
-/** What a task wants of a member. */
+/** The member state that a task requests. */
 interface WantedMember {
   readonly name?: string;
   readonly peer_url?: string;

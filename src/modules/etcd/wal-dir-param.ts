@@ -1,6 +1,6 @@
 import { Type } from '../../core/schema.ts';
 
-/** For `readWalDir`. */
+/** The parameter whose value is passed to `readWalDir`. */
 export const walDirParam = Type.String({
   default: '',
   pattern: '^(/[^\\n\\r]*)?$',

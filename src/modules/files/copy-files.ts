@@ -21,7 +21,7 @@ import {
 
 type Result = Static<typeof writeResult>;
 
-/** What `copy` finds on the host: for one file, or for all in a directory. */
+/** The state that `copy` finds on the host, for one file or for a whole directory. */
 export interface CopyState {
   /** Directories that do not exist yet, outermost first. */
   readonly newDirectories: readonly { readonly path: string; readonly mode?: string }[];
@@ -51,7 +51,7 @@ export async function observeCopy(
     : { kind: 'same', state, result };
 }
 
-/** What is in a directory: its files with their content, or with their paths on the host. */
+/** An entry of the source directory. A file has either its content or its path on the host. */
 export type Entry = Pick<LocalFile, 'path' | 'mode'> & {
   /** True if not every user may read it. */
   readonly isPrivate: boolean;
@@ -65,7 +65,9 @@ export type Entry = Pick<LocalFile, 'path' | 'mode'> & {
 export const entriesOf = (files: readonly LocalFile[]): readonly Entry[] =>
   files.map(file => ({ ...file, isPrivate: file.private === true, isDirectory: file.entries !== undefined }));
 
-/** The same for a directory on the host, whose links are copied as links, as in Ansible. Throws Failure `task-failed`. */
+/**
+ * Lists the entries of a directory on the host. As in Ansible, links are copied as links. Throws Failure `task-failed`.
+ */
 export async function entriesOnHost(probe: Probe, directory: string): Promise<readonly Entry[]> {
   const argv = ['find', `${directory}/`, '-mindepth', '1', '-printf', '%y %m\\0%P\\0%l\\0'];
   const { code, stdout, stderr } = await probe.read(readCommand(argv));
@@ -134,12 +136,12 @@ export async function observeDirectory(
   return { kind: 'same', state, result: { dest: top, path: top, checksum: '', state: 'directory', ...about } };
 }
 
-/** The files are of one task, so a member that one of them wipes is named once. */
+/** All the files belong to one task, so the risk of wiping a member is reported only once. */
 export function risksOfCopy({ parts }: CopyState): readonly Risk[] {
   return parts.flatMap(({ file, found }) => risksOfWriting(file, found)).slice(0, 1);
 }
 
-/** What a task says of the directories that it creates. */
+/** The owner, group and mode of the directories that a task creates. */
 type OfDirectories = Pick<WantedPermissions, 'owner' | 'group'> & { readonly directory_mode?: string };
 
 /** The commands that create directories and links. */
@@ -171,7 +173,7 @@ export async function writeCopy(host: Host, state: CopyState, given: OfDirectori
   return written;
 }
 
-/** The same as commands; none if one of the files cannot be typed. */
+/** Returns the shell commands for a copy, or none if one of the files cannot be typed. */
 export function stepsOfCopy(host: string, state: CopyState, given: OfDirectories): readonly ManualStep[] {
   const { parts } = state;
   const steps = parts.map(({ file, found }) => stepsOfWriting(file, host, found));

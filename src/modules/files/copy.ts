@@ -122,7 +122,7 @@ function fileToWrite(given: Params, { files, paramsForm }: Probe): FileToWrite {
   const { content, src, remote_src } = given;
   const name = src?.replace(/^.*\//, '');
   if (content !== undefined) {
-    // As Python writes it, so that a file that Ansible wrote stays as it is.
+    // Format the JSON as Python does, so that a file that Ansible wrote stays unchanged.
     const text =
       typeof content === 'string' ? content : pythonJson(mapWithForm({ content }, paramsForm).content ?? null);
     return { ...given, name: undefined, bytes: bytesOfText(text), isTyped: text.isWellFormed(), isPrivate: false };
@@ -140,7 +140,7 @@ function refuseOtherChecksum({ checksum }: Params, { path, bytes }: LocalFile): 
   throw new Failure('task-failed', `${path} has the SHA-1 ${found}, not ${checksum}`);
 }
 
-/** What is in the directory to copy, if it is one. */
+/** Returns the entries of the source, or undefined if it is not a directory. */
 async function directoryToCopy(probe: Probe, hostFile: string | undefined): Promise<readonly Entry[] | undefined> {
   if (hostFile === undefined) {
     const entries = probe.files.get('src')?.entries;
@@ -153,7 +153,7 @@ async function directoryToCopy(probe: Probe, hostFile: string | undefined): Prom
   return [itself, ...(await entriesOnHost(probe, hostFile.replace(/(?<!\/)\/+$/, '')))];
 }
 
-/** For `mode: preserve`. */
+/** Returns the mode of the source file, for `mode: preserve`. */
 async function modeOfSource(probe: Probe, { src = '', remote_src }: Params): Promise<string | undefined> {
   if (!remote_src) return probe.files.get('src')?.mode;
   const status = await fileStatus(probe, await absolutePath(src, probe), true);

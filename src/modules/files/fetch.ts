@@ -53,9 +53,9 @@ const returns = Type.Object({
 });
 
 interface State {
-  /** Absolute, on this machine. */
+  /** The absolute path on the local machine. */
   readonly dest: string;
-  /** Who may not read the file on the host can't read the copy either. */
+  /** The mode of the copy, which is private if the file on the host is. */
   readonly mode: number;
 }
 

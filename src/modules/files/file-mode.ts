@@ -1,4 +1,4 @@
-/** What a permission letter stands for, of the three bits of each class of users. */
+/** The value of each permission letter within the three bits of a user class. */
 const BITS: Readonly<Record<string, number>> = { r: 4, w: 2, x: 1 };
 
 /** How far the bits of a class are shifted. */

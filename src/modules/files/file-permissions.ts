@@ -11,7 +11,7 @@ export interface WantedPermissions {
 
 type Commands = readonly (readonly string[])[];
 
-/** What a new file or directory has before its mode is set, with the usual umask. */
+/** The initial mode of a new file or directory under the usual umask. */
 const NEW = { directory: '755', file: '644' } as const;
 
 /** The mode that a file will have, in octal without leading zeros. */
@@ -20,7 +20,7 @@ export function wantedMode(mode: string, status: FileStatus | undefined, type: '
   return modeAfter(mode, { mode: status?.mode ?? NEW[type], isDirectory });
 }
 
-/** The same as an argument of chmod(1), which clears setuid and setgid of a directory only with five digits. */
+/** Formats the wanted mode for chmod(1), which needs five digits to clear the setuid and setgid bits of a directory. */
 export function modeArgument(mode: string, status: FileStatus | undefined, type: 'directory' | 'file'): string {
   const hasSetId = status?.type === 'directory' && status.mode.length > 3;
   return wantedMode(mode, status, type).padStart(hasSetId ? 5 : 4, '0');
@@ -44,7 +44,7 @@ export function permissionChanges(
   ];
 }
 
-/** The commands that set owner, group and mode of paths, without following links where `ofLink` is set. */
+/** Returns the commands that set the owner, group and mode of paths. With `ofLink`, they do not follow links. */
 export function permissionCommands(
   paths: readonly string[],
   { mode, owner, group }: WantedPermissions,

@@ -18,7 +18,7 @@ interface Wanted extends WantedPermissions {
   readonly recurse: boolean;
 }
 
-/** What `file` finds on the host. */
+/** The state that `file` finds on the host. */
 export interface PathState {
   readonly host: string;
   /** Undefined if nothing exists at the path. */
@@ -27,7 +27,7 @@ export interface PathState {
   readonly target: string;
   /** True if the path is the wanted link already. */
   readonly isLinked: boolean;
-  /** For a link that is followed: what it is to lead to, which gets mode and owner. */
+  /** If a link is followed, the status of its intended target, which gets the mode and owner. */
   readonly destination?: FileStatus | undefined;
   /** The directories that `mkdir -p` creates on the way, outermost first. */
   readonly missingParents: readonly string[];
@@ -98,7 +98,7 @@ async function refuseMissingTarget(probe: Probe, given: Wanted): Promise<void> {
   });
 }
 
-/** For a hard link. */
+/** True if the path is already a hard link to `src`. */
 async function isSameFile(
   probe: Probe,
   { path, state, src = '', force }: Wanted,

@@ -48,7 +48,7 @@ export async function fileStatus(
     numbers.map(Number);
   const type = TYPES[Number.parseInt(raw, 16) >> 12];
   if (type === undefined) return { why: `${path} on ${probe.name}: stat says ${out.stdout.trim()}` };
-  // What stat(1) says for users and groups that were deleted; chown(1) takes their numbers.
+  // stat(1) prints UNKNOWN for a deleted user or group. chown(1) accepts the numeric ID.
   const nameOr = (name: string, id: number) => (name === 'UNKNOWN' ? String(id) : name);
   const names = { owner: nameOr(owner, uid), group: nameOr(group, gid) };
   return { type, mode, ...names, uid, gid, size, inode, device, links, atime, mtime, ctime };

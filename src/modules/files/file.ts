@@ -196,7 +196,7 @@ const OF_SITE = /^\/usr\/local\/(?:bin|sbin|lib|share|etc)$/;
 function findings(given: Readonly<Record<string, Json>>): readonly ModuleFinding[] {
   const { path, state, src, recurse } = given;
   const error = (at: string, message: string): readonly ModuleFinding[] => [{ at: [at], severity: 'error', message }];
-  // What is deleted may be a plain file, or not be there: only the host can tell.
+  // Any other path may be a plain file or may not exist, which can be checked only on the host.
   if (state === 'absent' && typeof path === 'string' && isAlwaysSystemDirectory(path))
     return error('path', `${path} is a system directory`);
   if (recurse === true && typeof path === 'string' && isSystemDirectory(path) && !OF_SITE.test(plainPath(path))) {

@@ -171,7 +171,7 @@ function fields(found: FileStatus): Partial<Stat> {
   };
 }
 
-/** What needs more than stat(2): one more question to the host. */
+/** Reads the details that stat(2) does not provide, with one more command on the host. */
 async function details(probe: Probe, given: Params, { type }: FileStatus): Promise<Partial<Stat>> {
   const { path, get_checksum, checksum_algorithm, get_mime, get_attributes } = given;
   const sum = get_checksum && type === 'file' ? `${checksum_algorithm}sum` : '';

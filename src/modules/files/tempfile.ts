@@ -46,7 +46,7 @@ export const tempfile = act<typeof params, typeof returns>({
     },
   ],
   guarded: false,
-  // A second one does no harm.
+  // Creating a second temporary file does no harm.
   repeat: () => 'safe',
   risks: () => [],
   commands: given => [commandFor(given)],

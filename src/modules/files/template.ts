@@ -11,7 +11,7 @@ import {
   writeResult,
 } from './write-file.ts';
 
-/** A marker of the template language, for templates of texts that have `{{` of their own. */
+/** A configurable template delimiter, for files that contain `{{` themselves. */
 const marker = (what: string, standard: string) =>
   Type.String({ default: standard, minLength: 1, description: `The characters that ${what}.` });
 

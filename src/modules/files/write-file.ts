@@ -69,12 +69,12 @@ export const writeResult = Type.Object({
 /** The file to write. */
 export interface FileToWrite extends WantedPermissions {
   readonly dest: string;
-  /** Its name in `dest`, if that is a directory; undefined for a text, which has none. */
+  /** The file name to use if `dest` is a directory. Undefined for inline content. */
   readonly name: string | undefined;
   /** Absent: it is copied from `hostFile`. */
   readonly bytes?: Uint8Array;
   readonly hostFile?: string;
-  /** True if `bytes` are a text of the playbook, which people can type. */
+  /** True if `bytes` are text from the playbook, which a person could type. */
   readonly isTyped: boolean;
   /** True if not every user may read the source. */
   readonly isPrivate: boolean;
@@ -184,7 +184,10 @@ export async function writeFile(host: Host, given: FileToWrite, found: FileState
   return kept === '' ? {} : { backup_file: kept };
 }
 
-/** Ansible's form, with the milliseconds where it has a process ID. Programs that read a whole directory pass over names that end with `~`. */
+/**
+ * Names a backup as Ansible does, but with milliseconds in place of the process ID. Programs that read a whole
+ * directory skip names that end with `~`.
+ */
 function backupPath(path: string, nowMs: number): string {
   const time = new Date(nowMs);
   return `${path}.${time.getUTCMilliseconds()}.${time.toISOString().slice(0, 19).replace('T', '@')}~`;
@@ -193,7 +196,10 @@ function backupPath(path: string, nowMs: number): string {
 /** Content up to this number of characters is shown in the manual command. */
 const MAX_TYPED_LENGTH = 500;
 
-/** The same as commands; none if nobody could type them, as for a file of another machine or a long text. */
+/**
+ * Returns the shell commands that write the file, or none if they could not be typed, as for long content or a file
+ * from another machine.
+ */
 export function stepsOfWriting(given: FileToWrite, host: string, found: FileState): readonly ManualStep[] {
   const { path, status, same, mode, newDirectory } = found;
   const { bytes, hostFile, backup, isTyped } = given;

@@ -79,7 +79,10 @@ interface Unit {
   /** systemd's UnitFileState: enabled, disabled, static, masked … */
   readonly file: string;
   readonly pid: number;
-  /** Changes with each start. systemd has an ID for it since 232; before, the process and the time tell. */
+  /**
+   * An ID that changes with each start. systemd provides one since version 232. Older versions use the process ID and
+   * the start time.
+   */
   readonly invocation: string;
   readonly outdated: boolean;
   /** True if the unit runs etcd. */
@@ -176,7 +179,7 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
       await (unit.etcd && words[0] === 'restart' ? whileQuorumHolds(host, accessOf(host, given), done) : done);
     }
     completed.add(unit);
-    // As in Ansible, to reload systemd is no change.
+    // As in Ansible, reloading systemd does not count as a change.
     const isChange = commandsFor(unit, given).some(([verb]) => !verb?.startsWith('daemon-'));
     return { ...(isChange ? {} : { changed: false }), ...(isAsInAnsible(host) ? { status: unit.status } : {}) };
   },
@@ -193,7 +196,7 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
 /** The states to which this process has applied its commands with success. A state from the journal is never among them. */
 const completed = new WeakSet<Unit>();
 
-/** What counts as found if the task names no unit. */
+/** The placeholder state for a task that names no unit. */
 const NO_UNIT: Omit<Unit, 'host'> = {
   active: 'active',
   sub: '',
@@ -220,7 +223,7 @@ async function look(probe: Probe, name: string, given: Params): Promise<Unit> {
   if (out.code !== 0) {
     throw new Failure('command-failed', `systemctl on ${probe.name}: ${out.stderr.trim() || `status ${out.code}`}`);
   }
-  // What is left out may hold secrets.
+  // The omitted properties may hold secrets.
   const status = Object.fromEntries(
     [...out.stdout.matchAll(/^(?!Environment=|SetCredential)(\w+)=(.*)$/gm)].map(([, property = '', value = '']) => [
       property,
@@ -231,7 +234,7 @@ async function look(probe: Probe, name: string, given: Params): Promise<Unit> {
   if (shown('LoadState') === 'not-found' && (given.state ?? given.enabled ?? given.masked) !== undefined) {
     throw new Failure('task-failed', `there is no unit ${name} on ${probe.name}`, {
       hint: `on ${probe.name}: systemctl list-unit-files`,
-      // Playbooks look for Ansible's words.
+      // Playbooks match on Ansible's message.
       result: { msg: `Could not find the requested service ${name}: host` },
     });
   }

@@ -207,7 +207,7 @@ function findings({ port, path, search_regex, state }: Readonly<Record<string, J
     return [{ at: [], severity: 'error', message: '`state: drained` needs `port`' }];
   }
   if (search_regex === undefined) return [];
-  // What is missing may be an expression.
+  // The missing parameter may be an expression.
   if (port === undefined && path === undefined) {
     return [{ at: [], severity: 'error', message: '`search_regex` needs `path` or `port`' }];
   }

@@ -39,7 +39,7 @@ export const waitForConnection = observe({
   },
 });
 
-/** Repeats `look` until it returns true. That the host does not answer is no failure until the time is over. */
+/** Repeats `look` until it returns true. An unreachable host counts as a failure only after the timeout. */
 export async function untilReachable(
   probe: Probe,
   { timeoutS, sleepS }: { readonly timeoutS: number; readonly sleepS: number },

@@ -29,7 +29,7 @@ const returns = Type.Object({
 
 type Params = Static<typeof params>;
 
-/** For `remembersState`: what a restart must change. */
+/** The process ID, which a restart must change. It is recorded for `remembersState`. */
 interface State {
   readonly pid: number;
 }

@@ -1,4 +1,4 @@
-// Between the results of modules and the pure rules of src/etcd/model/preconditions.
+// Converts between module results and the pure rules in src/etcd/model/preconditions.
 
 import { commandFor, type NextCommand, STATUS } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
@@ -17,7 +17,7 @@ const { platform, overlay, learners_overlay, inputs, given_inputs, peer_urls, no
   clusterDescription.properties;
 const { configured_nodes, joining_nodes, free_nodes, taken_nodes, bound_nodes } = others;
 
-/** What is read of the result of `etcd_site`. */
+/** The fields that are read from the result of `etcd_site`. */
 export const siteSchema = Type.Object(
   {
     platform,
@@ -50,7 +50,7 @@ export function situationOf(status: ClusterStatus, site: SiteParameter): Situati
   };
 }
 
-/** What both modules add to the status of the cluster. */
+/** The fields that `etcd_preconditions` and `etcd_postconditions` add to the cluster's status. */
 export const findings = {
   all_healthy: Type.Boolean({ description: 'True if every voter is healthy.' }),
   unhealthy_nodes: Type.Array(Type.String(), {

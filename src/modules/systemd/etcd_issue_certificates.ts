@@ -66,7 +66,7 @@ interface State {
   readonly trusted: ReadonlyMap<string, string>;
   readonly issues: readonly (Faulty & { readonly authority: Authority })[];
   readonly owner: string;
-  /** Before the keys can be given to the user of the unit. */
+  /** The commands that must run before the unit's user can own the keys. */
   readonly steps: readonly SetupCommand[];
 }
 
@@ -126,7 +126,7 @@ export const etcdIssueCertificates = converge<typeof params, typeof returns, Sta
   settleMs: () => 0,
 });
 
-/** One pair if peers and clients get the same certificate. */
+/** Returns the member's certificate and key pairs. A certificate that serves both peers and clients is listed once. */
 function pairsOf(settings: EtcdSettings): readonly Pair[] {
   const urls = {
     peerCertificate: settings.peerUrls,
@@ -194,7 +194,7 @@ async function examine(
   return [{ ...pair, fault, trusted, keyAccess, request: requestLike(certificatesIn(pattern.pem ?? '')[0], member) }];
 }
 
-/** The certificate of another member, and how to make it this one's. */
+/** Returns another member's certificate as a template, with a function that adapts its names to this member. */
 async function patternOf({ host }: PlannedUnit, use: Use) {
   const template = await findTemplate(host.probe);
   const { cert, key } = template?.member?.[use] ?? {};

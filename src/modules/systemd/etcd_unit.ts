@@ -112,9 +112,9 @@ export const etcdUnit = converge<typeof params, typeof returns, State>({
       ? { kind: 'same', state, result }
       : { kind: 'differs', state, changes, foreseen: result };
   },
-  // The guard reads the files on the host, which say nothing about the start while they are still to be written. Those of
-  // `joins` and `members` found no cluster.
-  // The start is still recorded, without a host, so that a dry run does not wait for its effects.
+  // The guard reads the files on the host, so it cannot judge the start while they are still unwritten. Files written
+  // for `joins` or `members` never create a new cluster. The start is still recorded, without a host, so that a dry run
+  // does not wait for its effects.
   risks({ joins, members }, { host, starts, writes }) {
     const isUnwritten = writes.length > 0 && (joins || members.length > 0);
     return starts ? [{ kind: 'start', hosts: isUnwritten ? [] : [host] }] : [];

@@ -1,4 +1,4 @@
-// What a restore would discard: it compares the snapshot with the data on every host that answers.
+// Finds the data that a restore would discard, by comparing the snapshot with the data on every host that answers.
 import type { Probe } from '../../../core/host.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { snapshotHolder } from '../../../etcd/client/snapshot/copy.ts';
@@ -17,7 +17,7 @@ export type DataAtStake = Pick<Result, 'newer_node' | 'newer_data' | 'conflict'>
 
 export const NOTHING_AT_STAKE: DataAtStake = { newer_node: '', newer_data: '', conflict: '' };
 
-/** Of all hosts whose data the snapshot does not cover, the one with the highest revision. */
+/** Finds the host with the highest revision among those whose data the snapshot does not cover. */
 export async function findDataAtStake(probe: Probe, given: Compared, held: readonly HeldData[]): Promise<DataAtStake> {
   const { path } = given.snapshot;
   const copy = await readDatabaseOn(await snapshotHolder(probe, path), path);

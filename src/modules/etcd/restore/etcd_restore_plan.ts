@@ -140,7 +140,10 @@ function isPartlyStarted({ nodes, earlier: { record }, cluster: { quorum_status 
 const presentVoters = ({ cluster }: Params): string[] =>
   cluster.members.filter(({ role }) => role !== 'learner').flatMap(({ node }) => node || []);
 
-/** True after an interruption, if nothing was written since the restore, and if a fenced node is back with its old data. */
+/**
+ * True if a restore only needs completing: it was interrupted, nothing has been written since, or a fenced node is back
+ * with its old data.
+ */
 function isOnlyToBeCompleted(given: Params, nowMs: number): boolean {
   const { nodes, snapshot, data, despite_quorum } = given;
   const { record } = given.earlier;
@@ -164,7 +167,7 @@ function hasQuorum(probe: Probe, given: Params): Failure {
   });
 }
 
-/** What an interrupted restore leaves behind in a cluster that has recovered by itself. */
+/** Explains how to undo the leftovers of an interrupted restore in a cluster that has recovered by itself. */
 function undoHint(probe: Probe, { cluster, site, api_servers }: Params): string {
   const undo = (run: NextRun): string =>
     `as after an interrupted restore. To undo that: ${commandFor(probe, { ...run, site: site.given_inputs })}. `;
@@ -190,7 +193,7 @@ function refuseOtherRoles({ site: { other_role_nodes: nodes, overlay, role_hint 
   );
 }
 
-/** A platform that tells static pods of other members must be able to. */
+/** If the member nodes change, checks that the platform can update the API servers that run as static pods. */
 async function checkApiServers(probe: Probe, given: Params): Promise<void> {
   const { nodes, api_servers } = given;
   const isSameNodes = overlayBefore(given).old_nodes.toSorted().join() === nodes.toSorted().join();
@@ -231,7 +234,10 @@ function oldData(given: Params): Params['data'] {
   return given.data.filter(({ revision }) => !isSecondAttempt(given) || revision !== given.earlier.record.revision);
 }
 
-/** Above every revision that a client may have seen, also in a cluster that was restored before and has lost its data. */
+/**
+ * Returns a revision above any that a client may have seen, even if the cluster was restored before and has lost its
+ * data.
+ */
 function bumpedRevision(given: Params): number {
   const recorded = given.earlier.record.revision;
   const seen = Math.max(given.snapshot.revision, ...oldData(given).map(({ revision }) => revision));
@@ -240,7 +246,10 @@ function bumpedRevision(given: Params): number {
     : Math.max(recorded, seen) + REVISION_MARGIN;
 }
 
-/** If an interrupted run has emptied the overlay, only its record still has this. */
+/**
+ * Returns the overlay as it was before the restore. If an interrupted run has emptied it, this comes from that run's
+ * record.
+ */
 function overlayBefore({ overlay, site, earlier: { record } }: Params) {
   const isEmptied = site.nodes.length === 0 && !record.finished;
   const { categories, all_head_nodes } = isEmptied ? record : overlay;

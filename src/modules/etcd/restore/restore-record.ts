@@ -1,5 +1,6 @@
-// What a restore leaves beside the snapshots, so that a later run can finish or undo it. Format 1 had no `format`, and only
-// `cluster_id`, `snapshot`, `sha256`, `nodes` and `fenced`; before the data were restored, only `fenced`.
+// The record that a restore leaves beside the snapshots, so that a later run can finish or undo it. Format 1 had no
+// `format` field, only `cluster_id`, `snapshot`, `sha256`, `nodes` and `fenced`. Before the data were restored, it had
+// only `fenced`.
 import { Failure } from '../../../core/failure.ts';
 import { type Static, Type } from '../../../core/schema.ts';
 
@@ -26,7 +27,10 @@ export const recordSchema = Type.Object({
 
 export type RestoreRecord = Static<typeof recordSchema>;
 
-/** Reads a record of any format; no text is no restore. Throws Failure `task-failed` for one that is damaged or from a later version. */
+/**
+ * Parses a record of any format. An empty string means that there was no restore. Throws Failure `task-failed` if the
+ * record is damaged or from a later version.
+ */
 export function parseRecord(text: string, path: string): RestoreRecord {
   const fields = fieldsOf(text.trim() || '{}');
   const unusable = (why: string, hint: string) => new Failure('task-failed', `${path} ${why}`, { hint });

@@ -13,7 +13,7 @@ export interface RestoreTarget {
   readonly walDir: string;
   readonly data: Listing;
   readonly wal: Listing;
-  /** Those of the two directories that have contents to move aside. */
+  /** The directories, out of `dataDir` and `walDir`, whose contents must be moved aside. */
   readonly occupied: readonly string[];
 }
 

@@ -24,7 +24,10 @@ interface Choice {
   readonly node: string;
 }
 
-/** Throws Failure `task-failed` if there is none, or if the newest is visibly damaged. */
+/**
+ * Chooses a snapshot and a host. Throws Failure `task-failed` if there is no snapshot, or if the newest is visibly
+ * damaged.
+ */
 export async function chooseSnapshot(probe: Probe, { snapshot, directory, node }: Wanted): Promise<Choice> {
   if (probe.cluster.name === '') throw undecidedCluster(probe);
   const lineage = await readLineage(probe, probe.cluster);

@@ -51,7 +51,7 @@ export function memoryFacts(section: Sections): Facts {
 }
 
 export function hardwareFacts(section: Sections): Facts {
-  // As in Ansible, for what the hardware does not tell.
+  // As in Ansible, values that the hardware does not report are `NA`.
   const missing = Object.fromEntries(
     [
       'bios_date',
@@ -72,7 +72,7 @@ export function hardwareFacts(section: Sections): Facts {
   return { ...missing, ...dmi, system_vendor: sys_vendor, ...Object.fromEntries(keys) };
 }
 
-/** As in Ansible: file systems with a device or of the network, and of several at one place the last. */
+/** Like Ansible, lists only device-backed and network file systems, and only the last one at each mount point. */
 export function mountsOf(section: Sections): NonNullable<Facts['mounts']> {
   const sizes = new Map(linesOf(section('sizes')).map(sizeOf));
   const uuids = new Map(linesOf(section('uuids')).map(line => pairOf(line, ' ')));

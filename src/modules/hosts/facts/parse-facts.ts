@@ -5,7 +5,7 @@ import { hardwareFacts, memoryFacts, mountsOf, processorFacts } from './hardware
 import { networkFacts } from './network-facts.ts';
 import { linesOf, pairOf, type Sections, settings } from './sections.ts';
 
-/** Parses the output of `GATHER_FACTS`. What the host does not tell is left out. */
+/** Parses the output of `GATHER_FACTS`. Facts that the host does not report are omitted. */
 export function parseFacts(output: string, semantics: Semantics = 'quorate'): Facts {
   const sections = new Map(
     output.split(/^== /m).map(part => {

@@ -3,7 +3,7 @@ export type Sections = (name: string) => string;
 
 export const linesOf = (text: string): readonly string[] => (text === '' ? [] : text.split('\n'));
 
-/** What is before and after the separator, without white space around it. */
+/** Splits a line at the first separator, and trims both parts. */
 export function pairOf(line: string, separator: string): readonly [string, string] {
   const at = line.indexOf(separator);
   return at < 0 ? [line.trim(), ''] : [line.slice(0, at).trim(), line.slice(at + 1).trim()];
