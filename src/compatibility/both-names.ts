@@ -5,7 +5,7 @@ export type Fields = Readonly<Record<string, unknown>>;
 export const isFields = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** A copy in which each renamed field is there under both names, whichever of them `value` has. */
+/** Returns a copy of `value` in which each renamed field appears under both its current and its former name. */
 export function withBothNames<T extends object>(value: T, renames: Renames): T {
   const given = new Map<string, unknown>(Object.entries(value));
   const added: Record<string, unknown> = {};
@@ -23,7 +23,10 @@ function inField(field: unknown, renames: Renames): unknown {
   return isFields(field) ? withBothNames(field, renames) : field;
 }
 
-/** The schema of what `withBothNames` returns. A former name is as required as today's only with `isAlwaysAdded`. */
+/**
+ * Returns the schema for the result of `withBothNames`. The former name of a required field is required only with
+ * `isAlwaysAdded`.
+ */
 export function schemaWithBothNames<S extends object>(schema: S, renames: Renames, isAlwaysAdded = false): S {
   const { anyOf, items, properties, required } = Object.fromEntries(Object.entries(schema));
   const below = (part: object, inside: Renames): object => schemaWithBothNames(part, inside, isAlwaysAdded);

@@ -3,18 +3,21 @@
 import type { Code } from '../core/codes.ts';
 import type { RunEvent } from '../core/event.ts';
 
-/** Fields by today's name: what each was called, and the renamed fields inside it or inside its items. */
+/** Maps the current name of a field to its former name, and to the renames inside the field or its items. */
 export interface Renames {
   readonly [name: string]: { readonly was?: string; readonly inside?: Renames };
 }
 
-/** Accepted in `quorate.yml`, in `quorate-ignore` comments, in baselines and in journals. */
+/** Former error codes, which are still accepted in `quorate.yml`, `quorate-ignore` comments, baselines and journals. */
 export const formerCodes: ReadonlyMap<string, Code> = new Map([
   ['outside-link', 'outside-file'],
   ['consent-missing', 'not-confirmed'],
 ]);
 
-/** Accepted in journals. An event has one `type`, so `--json` prints today's. */
+/**
+ * Former event types, which are still accepted in journals. An event has only one `type`, so `--json` prints the
+ * current one.
+ */
 export const formerEvents: ReadonlyMap<string, RunEvent['type']> = new Map([
   ['rehearsing', 'dry-run'],
   ['course', 'planned-changes'],
@@ -47,7 +50,7 @@ export const jsonFields = {
   status: membership,
 } as const satisfies Readonly<Record<string, Renames>>;
 
-/** By module: its result has these fields under both names. */
+/** The result fields that each module returns under both names. */
 export const resultFields: ReadonlyMap<string, Renames> = new Map([
   ['etcd_status', { quorum_status: { was: 'standing', inside: { spare_voters: { was: 'margin' } } } }],
 ]);
@@ -81,11 +84,13 @@ export const reservedModules: ReadonlySet<string> = new Set(
   systemd_check systemd_service template validate_argument_spec wait_for wait_for_learner`.split(/\s+/),
 );
 
-/** For the path of a missing tasks file: what replaces it, if it is in the folder that installations had before 0.3.0. */
+/**
+ * Suggests a replacement for a missing tasks file, if its path is in the folder that installations had before 0.3.0.
+ */
 export const formerProcedureHint = (path: string): string | undefined =>
   path.includes('quorate') && path.includes('/playbooks/procedures/')
     ? 'quorate no longer has this folder; call a shipped playbook by its name, such as `include_procedure: add-member`'
     : undefined;
 
-/** Today's name of a code; any other text is returned as it is. */
+/** Returns the current name of an error code. Any other string is returned unchanged. */
 export const currentCode = (code: string): string => formerCodes.get(code) ?? code;

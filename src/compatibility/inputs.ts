@@ -1,7 +1,7 @@
 import type { Json } from '../core/value.ts';
 import { formerInputs } from './former-names.ts';
 
-/** The inputs of a shipped playbook without those that have no effect any more, and a notice for each of these. */
+/** Removes the inputs of a shipped playbook that no longer have an effect, and returns a notice for each. */
 export function withoutFormerInputs(
   playbook: string,
   given: Readonly<Record<string, Json>>,

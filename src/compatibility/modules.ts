@@ -33,7 +33,7 @@ export type WithFormerNames<M extends { readonly guarded: boolean }, Params> = O
     | { readonly guarded: boolean }
   );
 
-/** What the file of a custom module exports, with today's names. */
+/** Converts the export of a custom module's file to the current field names. */
 export function currentDefinition(exported: unknown): unknown {
   if (!isFields(exported)) return exported;
   const definition = withBothNames(exported, moduleFields);
