@@ -1,6 +1,6 @@
 import type { Module } from '../../core/module.ts';
 
-/** By kind: the functions and the switches that a module must have. */
+/** The functions and boolean fields that each kind of module must have. */
 const needed: Readonly<Record<Module['kind'], Readonly<Record<string, 'function' | 'boolean'>>>> = {
   observe: { observe: 'function', foresees: 'boolean' },
   converge: { observe: 'function', risks: 'function', apply: 'function', settleMs: 'function', guarded: 'boolean' },
@@ -13,7 +13,10 @@ const isKind = (kind: unknown): kind is Module['kind'] => typeof kind === 'strin
 const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** Why what a file exports is no module called `name`, in words that follow "it"; undefined where it is one. */
+/**
+ * Explains why an export is not a module called `name`, as a phrase that follows "it". Returns undefined for a valid
+ * module.
+ */
 export function whyNoModule(value: unknown, name: string): string | undefined {
   if (!isMap(value)) return 'has no default export that is a module: `export default defineModule({ … })`';
   const { kind } = value;
@@ -32,7 +35,6 @@ export function whyNoModule(value: unknown, name: string): string | undefined {
   return undefined;
 }
 
-/** True where `whyNoModule` has nothing to say. */
 export function isModule(value: unknown, name: string): value is Module {
   return whyNoModule(value, name) === undefined;
 }

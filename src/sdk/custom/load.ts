@@ -7,7 +7,7 @@ import { ownModule, placeIn } from './own.ts';
 import { compileParams } from './params.ts';
 import { resolveQuorate } from './resolve.ts';
 
-/** Why a file of the user's own gives no module. */
+/** The reason why a user's file could not be loaded as a module. */
 export interface NoModule {
   readonly why: string;
   readonly hint: string;
@@ -16,9 +16,9 @@ export interface NoModule {
 /** A file that is to define the module `name`. */
 export interface ModuleFile {
   readonly name: string;
-  /** Absolute. */
+  /** The absolute path. */
   readonly path: string;
-  /** As messages show it. */
+  /** The path as it appears in messages. */
   readonly shown: string;
 }
 

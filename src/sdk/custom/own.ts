@@ -4,8 +4,8 @@ import type { Module } from '../../core/module.ts';
 import type { Validate } from '../../core/validate.ts';
 
 /**
- * A module of the user's own as the runner takes it. What it throws is its author's mistake, not a defect of quorate; and as
- * nobody but its author knows what it does, it is opaque to guards: the membership is compared before and after it.
+ * Wraps a custom module for the runner. Its exceptions are reported as the module's errors, not as bugs in quorate. Its
+ * effects are unknown to the guards, so the membership is compared before and after it runs.
  */
 export function ownModule(module: Module, file: string, checkParams: Validate): Module {
   const sync = <A extends readonly unknown[], T>(call: (...args: A) => T) => {
@@ -55,7 +55,7 @@ export function ownModule(module: Module, file: string, checkParams: Validate): 
   }
 }
 
-/** A change of the membership that is named is looked for after it anyway. */
+/** Adds the `opaque` risk, unless the module declares a membership change, which is verified afterwards anyway. */
 function opaque(name: string, risks: readonly Risk[]): readonly Risk[] {
   return risks.some(risk => risk.kind === 'membership') ? risks : [...risks, { kind: 'opaque', command: name }];
 }
@@ -69,7 +69,7 @@ function blamed(error: unknown, file: string): unknown {
   });
 }
 
-/** " (line 12)": where in the file, by the stack; empty where it doesn't say. */
+/** Returns an error's location in the file, such as " (line 12)", or an empty string if the stack does not show it. */
 export function placeIn(error: unknown, file: string): string {
   const stack = error instanceof Error ? (error.stack ?? '') : '';
   const name = file.replace(/^.*\//, '').replace(/[.*+?^${}()|[\]\\]/g, '\\$&');

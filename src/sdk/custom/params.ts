@@ -25,7 +25,9 @@ export function writtenSchema(schema: unknown): Record<string, unknown> {
   );
 }
 
-/** What compiles every schema of quorate's, of shipped modules ahead of time and of others when they are loaded. */
+/**
+ * Creates the compiler for all schemas. Built-in modules are compiled ahead of time, and others when they are loaded.
+ */
 export function schemaCompiler(): Ajv2020 {
   return new Ajv2020({
     allErrors: true,
@@ -47,12 +49,12 @@ export function schemaCompiler(): Ajv2020 {
   });
 }
 
-/** The validator of a module's parameters, compiled now. Throws where it is no JSON Schema. */
+/** Compiles a validator for a module's parameters. Throws if the schema is not valid JSON Schema. */
 export function compileParams(schema: unknown): Validate {
   return checker(schemaCompiler().compile(plainSchema(schema)));
 }
 
-/** From ajv's errors to ours: paths as lists. */
+/** Wraps an ajv validator so that it returns quorate's errors, whose paths are lists. */
 export function checker(validate: AnyValidateFunction): Validate {
   return value => {
     if (validate(value)) return [];

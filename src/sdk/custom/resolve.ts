@@ -5,8 +5,8 @@ import { pathToFileURL } from 'node:url';
 const files: Readonly<Record<string, string>> = { quorate: 'api.js', 'quorate/testing': 'testing.js' };
 
 /**
- * From now on `quorate` and `quorate/testing` are those in `dist`, which the running program is made of, wherever a file that
- * imports them lies and whatever is installed there. Throws where Node is too old for it.
+ * Resolves all later imports of `quorate` and `quorate/testing` to the running program's `dist`, whatever is installed
+ * beside the importing file. Throws if Node is too old for this.
  */
 export function resolveQuorate(dist: string): void {
   if (!('registerHooks' in nodeModule)) throw new Error('modules of your own need Node 22.15 or newer');

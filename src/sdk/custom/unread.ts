@@ -2,8 +2,8 @@ import { act, type Module } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 
 /**
- * Stands for a module of the user's own whose code was not run: it takes any parameters, returns anything, and may do anything.
- * `file`: as messages show it.
+ * Creates a placeholder for a custom module whose code was not run. It takes any parameters, returns anything, and may
+ * do anything. `file` is the path shown in messages.
  */
 export function unreadModule(name: string, file: string): Module {
   const anything = Type.Object({}, { additionalProperties: true });

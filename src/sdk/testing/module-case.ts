@@ -4,52 +4,55 @@ import type { ManualStep } from '../../core/manual-steps.ts';
 import type { Change, ModuleFinding, RunEffect } from '../../core/module.ts';
 import type { Json } from '../../core/value.ts';
 
-/** What a host answers to one command. Left out: status 0, no output. */
+/** A host's answer to one command. The default is status 0 and no output. */
 export interface Answer extends Partial<Out> {
   /** Further answers to the same command, in order; the last one is given from then on. */
   readonly later?: readonly Partial<Out>[];
-  /** The host goes down under the command: its answer is lost. */
+  /** The host goes down during the command, so the answer is lost. */
   readonly lost?: true;
 }
 
-/** A host of a case: how it answers, by the words of the command joined by blanks (and ` <<< input` where it has input). */
+/**
+ * A host in a test case. Its answers are keyed by the command's words joined with spaces, followed by ` <<< input` if
+ * it has input.
+ */
 export interface ScriptedHost {
   readonly answers?: Readonly<Record<string, string | Answer>>;
-  /** By path; one that is not here does not exist. */
+  /** The host's files, keyed by path. Files that are not listed do not exist. */
   readonly files?: Readonly<Record<string, string | Uint8Array>>;
 }
 
-/** One case of a module, as data. A command that no answer is written for fails the case. */
+/** One test case for a module. A command without a scripted answer fails the case. */
 export interface ModuleCase {
   readonly name: string;
-  /** As in a playbook; the module's defaults are filled in. */
+  /** The parameters as written in a playbook. The module's defaults are filled in. */
   readonly params: Readonly<Record<string, Json>>;
-  /** The host it runs on is the first one. */
+  /** The module runs on the first host. */
   readonly hosts?: Readonly<Record<string, ScriptedHost>>;
   readonly groups?: Readonly<Record<string, readonly string[]>>;
   readonly assumed?: readonly Risk[];
-  /** In check mode; by default, where something is assumed. */
+  /** Runs the module in check mode. This is the default if any changes are assumed. */
   readonly check?: boolean;
-  /** With `--diff`. */
+  /** Runs the module as with `--diff`. */
   readonly diff?: true;
-  /** Texts that are masked in the output. */
+  /** Strings that are masked in the output. */
   readonly secrets?: readonly string[];
   /**
-   * Texts of files of the machine that quorate runs on, by the parameter that names each. A directory is a map of what is in
-   * it, by path; null stands for a directory there.
+   * The contents of local files, keyed by the parameter that names each. A directory is a map from paths to contents,
+   * in which null marks a subdirectory.
    */
   readonly localFiles?: Readonly<Record<string, string | Readonly<Record<string, string | null>>>>;
-  /** Milliseconds since the epoch at which it starts; time passes only while it sleeps. */
+  /** The start time in milliseconds since the epoch. Time passes only while the module sleeps. */
   readonly nowMs?: number;
   readonly expect: {
-    /** Findings of `lint`; not asked for where left out. Where given alone, nothing is run. */
+    /** The findings of `lint`, which are not checked if omitted. If nothing else is expected, the module is not run. */
     readonly lint?: readonly Partial<ModuleFinding>[];
-    /** What a control module tells the runner to do. */
+    /** The effects that a control module returns to the runner. */
     readonly effects?: readonly RunEffect[];
-    /** What `observe` finds first: the wanted state (with `result`), these changes, or that it can't tell. */
+    /** The first result of `observe`: a list of changes, `same` (with `result`) or `unknown`. */
     readonly changes?: readonly Change[] | 'same' | 'unknown';
     readonly risks?: readonly Risk[];
-    /** The same as commands; not asked for where left out. */
+    /** The equivalent manual commands, which are not checked if omitted. */
     readonly byHand?: readonly ManualStep[];
     readonly repeat?: 'safe' | 'never';
     /** Commands that `apply` runs, in order: `host: words`, as in `answers`. */
@@ -60,9 +63,9 @@ export interface ModuleCase {
     readonly result?: Readonly<Record<string, Json>>;
     readonly evidence?: readonly Partial<Evidence>[];
     readonly failure?: { readonly code: string; readonly message?: RegExp; readonly hint?: RegExp };
-    /** Texts shown while it waits; each must appear, in this order. */
+    /** The progress messages, which must all appear in this order. */
     readonly progress?: readonly RegExp[];
-    /** Milliseconds it slept in all. */
+    /** The total time that the module slept. */
     readonly sleptMs?: number;
   };
 }

@@ -13,7 +13,7 @@ import { type Recording, scriptedHost } from './scripted-host.ts';
 type Params = Readonly<Record<string, Json>>;
 type Result = Record<string, Json>;
 
-/** Fails the test that it is called in where the module does anything else than the case expects. */
+/** Runs a case, and fails the calling test if the module does not behave as expected. */
 export async function playCase(module: Module, scene: ModuleCase): Promise<void> {
   const { lint, failure, ...rest } = scene.expect;
   if (lint !== undefined) {
@@ -121,23 +121,23 @@ function placeIn({ groups = {} }: ModuleCase, { name, cluster }: Host): ManualSt
   return { host: name, cluster, etcdHosts: groups.etcd ?? [name], unknown: [] };
 }
 
-/** Fails where the schema doesn't accept the value; fills defaults in. */
+/** Fills in defaults, and fails if the value does not match the schema. */
 function accepted(schema: unknown, value: unknown): void {
   const errors = compileParams(schema)(value).map(({ path, message }) => `${path.join('.')} ${message}`);
   same(errors, [], `faults of ${JSON.stringify(value)} by its schema`);
 }
 
-/** Data as JSON has it: a field that is undefined is none. */
+/** Compares two values as JSON, so an undefined field equals a missing one. */
 function same(actual: unknown, wanted: unknown, what: string): void {
-  // Within a map of their name, because a message would take the place of the difference.
+  // The values are wrapped under their name, because an assertion message would replace the diff.
   assert.deepEqual({ [what]: plain(actual) }, { [what]: plain(wanted) });
 }
 
 const plain = (value: unknown): unknown => (value === undefined ? undefined : JSON.parse(JSON.stringify(value)));
 
 /**
- * All that is wanted is there, and there may be more fields, but not more items: `assert.partialDeepStrictEqual` is content
- * with a list that has more.
+ * Asserts a partial match that allows extra fields but no extra list items. `assert.partialDeepStrictEqual` would
+ * accept a longer list.
  */
 function includes(actual: unknown, wanted: unknown, what: string): void {
   same(narrowed(plain(actual), plain(wanted)), wanted, what);

@@ -16,7 +16,7 @@ export interface Recording {
   sleptMs: number;
 }
 
-/** The first host of a case, answering as the case says and recording what it is told to do. */
+/** Creates the first host of a case, which gives the scripted answers and records its commands. */
 export function scriptedHost(scene: ModuleCase): { host: Host; recording: Recording } {
   const recording: Recording = { runs: [], writes: {}, progress: [], sleptMs: 0 };
   const hosts = scene.hosts ?? { headnode: {} };
@@ -29,7 +29,7 @@ export function scriptedHost(scene: ModuleCase): { host: Host; recording: Record
   const clock: Clock = {
     now: () => startMs + recording.sleptMs,
     sleep: async (ms, stop) => {
-      // What is due happens first.
+      // Let pending work run first.
       await moment();
       if (stop.aborted) throw new Cancelled('stopped');
       recording.sleptMs += ms;
@@ -39,7 +39,7 @@ export function scriptedHost(scene: ModuleCase): { host: Host; recording: Record
   const answer = (host: string, text: string): Out => {
     const scripted = hosts[host]?.answers?.[text] ?? notOfEtcd(text);
     if (scripted === undefined) throw new Error(`no answer is written for ${host}: ${text}`);
-    // However long an answer is waited for, the question is the same.
+    // Commands that differ only in their timeout count as the same command.
     const key = `${host}\0${text.replace(/^timeout [\d.]+ /, '')}`;
     const times = asked.get(key) ?? 0;
     asked.set(key, times + 1);
@@ -68,7 +68,7 @@ export function scriptedHost(scene: ModuleCase): { host: Host; recording: Record
     run: async (argv, options = {}) => {
       const text = commandText(argv, options);
       recording.runs.push(`${name}: ${text}`);
-      // Long enough that others look once meanwhile.
+      // Yield long enough for concurrent watchers to poll once.
       await moment();
       return answer(name, text);
     },
@@ -121,8 +121,8 @@ const moment = (): Promise<void> => new Promise(resolve => setImmediate(resolve)
 const SILENT_SCRIPTS: readonly string[] = [CLUSTER_LOOK, FILE_BYTES, READ_SETTINGS, READ_MEMBER_DATA];
 
 /**
- * Where nothing else is written, there is no environment module, as on a host that knows nothing of etcd, the short look at a cluster
- * shows nothing, so that the long one is made, and a survey finds the host unreadable.
+ * Returns the default answers of a host without etcd. It has no environment module, the quick cluster read returns
+ * nothing so that a full read follows, and a survey finds the host unreadable.
  */
 function notOfEtcd(text: string): Answer | undefined {
   if (text.startsWith(`bash -lc ${MODULE_ENVIRONMENT} `)) return { code: 1, stderr: 'no such module' };
@@ -142,7 +142,10 @@ function nodeAt(address: string, hosts: object): string | undefined {
   return Object.keys(hosts).find(name => address === `10.141.0.${Number(name.slice(-3))}`);
 }
 
-/** As cases write a command: words joined by blanks, `@input` for its input file, then ` <<< ` and its input. */
+/**
+ * Formats a command as test cases write it: words joined with spaces, `@input` for its input file, then ` <<< ` and its
+ * input.
+ */
 export function commandText(argv: readonly string[], options: RunOptions): string {
   const words = argv.map(word => (word === INPUT_FILE ? '@input' : word)).join(' ');
   const place = options.cwd === undefined ? '' : ` (in ${options.cwd})`;
