@@ -15,7 +15,7 @@ async function answer(bridge: Bridge | undefined, question: PluginQuestion): Pro
 
 port.on('message', async (question: PluginQuestion) => {
   const found = await answer(await starting, question).catch(
-    // Also of a defect: the main thread waits for an answer.
+    // Even a bug must produce an answer, because the main thread is waiting for one.
     (error: unknown): PluginAnswer => ({ error: error instanceof Error ? error.message : String(error) }),
   );
   port.postMessage(found);

@@ -49,7 +49,7 @@ function userName(): string {
   }
 }
 
-/** From the kernel, because loading Node's cryptography takes 5 ms. */
+/** Reads random bytes from the kernel, because loading Node's crypto module takes 5 ms. */
 function random(length: number): string {
   const bytes = Buffer.alloc(length);
   const device = openSync('/dev/urandom', 'r');
@@ -63,7 +63,7 @@ let seed: string | undefined;
 const io: Io = {
   out: terminal(process.stdout),
   err: terminal(process.stderr),
-  // Opening it takes 3 ms.
+  // This is a getter because opening stdin takes 3 ms.
   get input() {
     return process.stdin;
   },

@@ -1,30 +1,37 @@
 // Loads `dist/bundle.cjs` with the compiled code that an earlier process kept. Node's own cache holds a module as it is before it
 // runs; this one also holds the functions that ran, which saves a third of the time that lint takes.
 
-// Not by `import`, which looks up every export, and so loads modules that most commands do without.
+// `import` would access every export, and so load modules that most commands do not need.
 const { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } = process.getBuiltinModule('node:fs');
 const { createRequire, Module } = process.getBuiltinModule('node:module');
 const { dirname, join } = process.getBuiltinModule('node:path');
 const { Script } = process.getBuiltinModule('node:vm');
 const { crc32 } = process.getBuiltinModule('node:zlib');
 
-/** Of the bundle that was built with this file, because V8 compares only the length of a source. */
+/**
+ * The digest of the bundle that was built with this file. It is needed because V8 compares only the length of a source.
+ */
 declare const BUNDLE_DIGEST: string;
 
 /**
- * Commands that are typed often. What each runs is kept apart, because all of it is read at the start.
- * The worker has a memory limit, and V8 takes only code that was compiled with the same flags.
+ * Frequent commands each get their own code cache, because a cache is read in full at startup. The lint worker needs
+ * one because it has a memory limit, and V8 accepts only code that was compiled with the same flags.
  */
 const frequent: readonly (string | undefined)[] = ['lint', 'lint-worker', 'run', 'status'];
 
-/** Each of so many processes with the same command adds the functions that it ran. Later ones only read. */
+/** This many processes of a command add the functions that they ran to its cache. Later ones only read it. */
 const MOST_ADDITIONS = 5;
 /** In a process that lives longer, V8 has dropped the code of functions that ran only at the start. */
 const SHORT_S = 20;
-/** In front of the compiled code, which has to be aligned: how many processes have added to it (32 bits), and its checksum. */
+/**
+ * The header holds the number of processes that have added to the cache (32 bits) and a checksum. The code after it
+ * must be aligned.
+ */
 const HEADER_BYTES = 8;
 
-/** `folder` is `dist`. Where nothing can be kept there, the code is compiled each time. */
+/**
+ * Loads the bundle from `folder`, which is `dist`. If no cache can be written there, the code is compiled each time.
+ */
 export function loadBundle(folder: string, command: string | undefined): typeof import('./bundle.ts') {
   const file = join(folder, 'bundle.cjs');
   const use = frequent.includes(command) ? command : 'other';
@@ -51,7 +58,7 @@ function asFunction(file: string): string {
   return Buffer.concat([head, readFileSync(file), Buffer.from('\n})')]).toString('latin1');
 }
 
-/** V8 itself would run damaged code. */
+/** Reads cached code and verifies its checksum, because V8 would run damaged code. */
 function readKept(path: string): { readonly code: Buffer; readonly additions: number } | undefined {
   try {
     const bytes = readFileSync(path);
@@ -62,7 +69,7 @@ function readKept(path: string): { readonly code: Buffer; readonly additions: nu
   }
 }
 
-/** Another process may do the same, or read. */
+/** Writes the cache atomically, because another process may be reading or writing it. */
 function keep(path: string, script: InstanceType<typeof Script>, additions: number): void {
   if (process.uptime() > SHORT_S) return;
   const made = `${path}.${process.pid}`;
