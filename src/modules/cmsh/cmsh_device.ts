@@ -132,7 +132,9 @@ export const cmshDevice = converge<typeof params, typeof returns, State>({
 async function isOnlyForNodes(probe: Probe, given: Params): Promise<boolean> {
   const hasOthers = (given.install_mode ?? given.next_install_mode ?? given.provision ?? given.status) !== undefined;
   if (given.data_node === undefined || hasOthers) return false;
-  return (await readDevices(probe, given.cmsh)).some(({ name, kind }) => name === given.node && kind === 'head');
+  // No node becomes a head node during a run.
+  const devices = await probe.memo(`devices of ${given.cmsh}`, () => readDevices(probe, given.cmsh));
+  return devices.some(({ name, kind }) => name === given.node && kind === 'head');
 }
 
 function unchangedHeadNode(node: string) {

@@ -2,16 +2,17 @@
 import type { ClusterAccess } from '../../../core/cluster.ts';
 import { Failure, Unreachable } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
-import type { Cluster } from '../../model/cluster.ts';
+import { valueIfRead } from '../../model/answer.ts';
+import type { Cluster, MemberStatus } from '../../model/cluster.ts';
 import { similarity } from '../../model/survey/choose.ts';
 import { describeCluster, type FoundCluster } from '../../model/survey/clusters.ts';
 import { isDefaultPeerUrl } from '../../model/survey/host.ts';
 import { type Attempt, type Attempts, askHost, firstAnswer, NEEDS_LOGIN, settleWithin } from '../ask-hosts.ts';
-import { etcdctlHosts } from '../client.ts';
+import { type Client, etcdctlHosts } from '../client.ts';
 import { nodeOf } from '../find-member.ts';
 import { listMembers } from '../reads.ts';
 import { readEarlierLook, readKnownCluster } from './evidence.ts';
-import { type ClusterView, observeCluster } from './observe.ts';
+import { type ClusterView, type MemberList, observeCluster, observeListed } from './observe.ts';
 import {
   chosenCluster,
   noteRivalHosts,
@@ -152,13 +153,21 @@ const LIST_WITHOUT_LEADER_S = 1;
 /** etcd 3.4 lists its members without a quorum too. Returns undefined if no member does. */
 async function observeWithoutQuorum(ends: readonly Attempt[]): Promise<ClusterView | undefined> {
   const answering = ends.filter(end => end.kind === 'no-read').filter(({ status }) => status !== undefined);
-  const lists = await Promise.all(
-    answering.map(({ client, status }) =>
-      listMembers(client, status?.leaderId === undefined ? { timeoutS: LIST_WITHOUT_LEADER_S } : {}),
-    ),
-  );
-  const listing = answering.find((_, i) => 'value' in (lists[i] ?? {}));
-  return listing && (await observeCluster(listing.client));
+  const lists = await Promise.all(answering.map(({ client, status }) => listWithoutQuorum(client, status)));
+  const first = lists.findIndex(list => list !== undefined);
+  const [client, list] = [answering[first]?.client, lists[first]];
+  return client && list && (await observeListed(client, list));
+}
+
+/** Later versions let the request time out. That is waited for only once, for as long as the member has no leader. */
+async function listWithoutQuorum(client: Client, status: MemberStatus | undefined): Promise<MemberList | undefined> {
+  if (status?.leaderId !== undefined) return valueIfRead(await listMembers(client));
+  const { unresponsive } = client.probe.clusterCache;
+  const key = `member list of ${client.probe.name} without a leader`;
+  if (unresponsive.has(key)) return undefined;
+  const list = valueIfRead(await listMembers(client, { timeoutS: LIST_WITHOUT_LEADER_S }));
+  if (!list && !status?.version.startsWith('3.4.')) unresponsive.add(key);
+  return list;
 }
 
 function noneAnswers(probe: Probe, attempts: readonly Attempt[], hint: string): Failure {

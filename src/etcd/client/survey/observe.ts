@@ -17,13 +17,26 @@ export interface ClusterView {
  * `no-quorum` if the members cannot be listed, and `unknown-state` if the alarms cannot.
  */
 export async function observeCluster(client: Client, own?: MemberStatus): Promise<ClusterView> {
-  const linearizable = own !== undefined;
   const listed = await listMembers(client);
   if ('why' in listed)
     throw new Failure('no-quorum', `${client.probe.name}: the members of etcd cannot be listed: ${listed.why}`, {
       hint: 'bring the voters that do not answer back first',
     });
-  const { clusterId, members } = listed.value;
+  return await observeListed(client, listed.value, own);
+}
+
+export interface MemberList {
+  readonly clusterId: string;
+  readonly members: readonly Member[];
+}
+
+/** Reads the state of members that the client has just listed. */
+export async function observeListed(
+  client: Client,
+  { clusterId, members }: MemberList,
+  own?: MemberStatus,
+): Promise<ClusterView> {
+  const linearizable = own !== undefined;
   const [observed, alarms] = await Promise.all([
     observeMembers(client, members, { clusterId, own }),
     // Listing the alarms needs a quorum.

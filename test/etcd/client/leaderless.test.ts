@@ -1,0 +1,19 @@
+// A restore reads the cluster around each of its steps, and without a quorum all of that time is an outage.
+import { expect, test } from 'vitest';
+import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { takeAway } from '../../../src/memory-cluster/events.ts';
+import { runOn } from '../../support/memory-cluster/runs.ts';
+
+const READS = 4;
+const PLAYBOOK = `- hosts: node001\n  tasks:\n${'    - etcd_status: { without_quorum: tell }\n'.repeat(READS)}`;
+
+test.each([
+  ['3.4.23', READS],
+  ['3.5.16', 1],
+])('etcd %s without a leader is asked %i times for its members', async (version, times) => {
+  const cluster = await memoryCluster({ voters: 3, platform: 'systemd', version });
+  takeAway(cluster, 'node002', 'node003');
+  const { outcome, commands } = await runOn(cluster, PLAYBOOK);
+  expect(outcome).toBe('done');
+  expect(commands.filter(command => command.includes(' member list'))).toHaveLength(times);
+});
