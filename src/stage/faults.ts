@@ -112,6 +112,11 @@ export const faults: Readonly<Record<string, Fault>> = {
     },
     advice: /^quorate run snapshot/m,
   },
+  'not started at boot': {
+    platforms: ['systemd'],
+    strike: (stage, node) => stage.exec(node, ['systemctl', 'disable', 'etcd']),
+    advice: /^ssh node002 systemctl enable etcd$/m,
+  },
   retired: { strike: (stage, node) => stage.retire(node), advice: /^quorate run (add|start)-member -e node=node002/m },
   stopped: { strike: (stage, node) => stage.stop(node), advice: /^quorate run start-member -e node=node002/m },
   'with a damaged database': { strike: (stage, node) => stage.damage(node, 'database'), advice: REPLACED },

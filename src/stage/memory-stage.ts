@@ -71,8 +71,11 @@ export function memoryStage(cluster: MemoryCluster, runOn: RunOn): Stage {
       const allow = [...command.matchAll(/--allow (\S+)/g)].map(([, risk = '']) => risk);
       return await run(playbook, Object.fromEntries(inputs), allow);
     }
-    const { exitCode, stderr } = await typeInShell(command);
-    return { exitCode, said: stderr };
+    for (const part of command.split(/ && (?=ssh |cmsh )/)) {
+      const { exitCode, stderr } = await typeInShell(part);
+      if (exitCode !== 0) return { exitCode, said: stderr };
+    }
+    return { exitCode: 0, said: '' };
   }
 
   /** The model has no shell, so it takes only the program and its plain words from the line. */

@@ -52,7 +52,7 @@ export const causeCases: readonly CauseCase[] = [
     command: null,
   },
   {
-    title: 'etcd is stopped, and nothing prevents it from starting',
+    title: 'etcd is stopped, and no obstacle to a start is found',
     breaks: (site, node) => stop(site, node),
     cause: 'etcd-stopped',
     command: 'quorate run start-member -e node=node003',

@@ -31,11 +31,16 @@ import { hostList } from './text/host-ranges.ts';
 /** The minimum time between two progress lines of the same execution. */
 const PROGRESS_EVERY_MS = 10_000;
 
+export interface PlainView extends View {
+  /** Writes nothing of its own accord while a prompt waits. */
+  quiet<T>(ask: () => Promise<T>): Promise<T>;
+}
+
 /**
  * Writes a log: one line per event with the time (UTC), a keyword to search for, the host and the subject. Details
  * follow, indented. The log ends with the same summary as at a terminal.
  */
-export function plainView(write: (text: string) => void, detail: Detail = {}): View {
+export function plainView(write: (text: string) => void, detail: Detail = {}): PlainView {
   const { patch, brief, verbose = 0 } = detail;
   const isBrief = brief !== undefined;
   const changeLines = (change: Change) => [changeLine(change), ...(patch?.(change) ?? [])];
@@ -183,6 +188,10 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): V
   });
   const folding = new HostFolding(show, print);
   return {
+    quiet(ask) {
+      life.stop();
+      return ask();
+    },
     event(event) {
       nowMs = event.atMs;
       story.update(event);

@@ -20,8 +20,7 @@ export class SignOfLife {
   event(event: StampedEvent): void {
     if (event.type === 'task-started') this.#activity = titleWithItem(event.name, event.within);
     if (event.type === 'dry-run') this.#activity = `dry run: ${oneLine(event.at ?? 'reading the cluster')}`;
-    // The confirmation prompt follows the plan, and must stay the last line.
-    if (event.type === 'run-ended' || event.type === 'planned-changes') this.stop();
+    if (event.type === 'run-ended') this.stop();
     else if (!this.#cancel) this.noteOutput(event.atMs);
   }
 

@@ -183,7 +183,7 @@ export function whatHidesData(
       kind: 'not-mounted',
       text: `etcd on ${name} can't find its data in ${data.directory}, because ${data.unmounted} is not mounted`,
       command: onNode(node, shellCommand(['mount', data.unmounted])),
-      hint: `Mount it. If that fails, have the storage of ${name} checked`,
+      hint: `If mounting it fails, have the storage of ${name} checked`,
     };
   const [found] = [...data.elsewhere].find(([, owner]) => isOwn(owner)) ?? [];
   if (found === undefined) return undefined;

@@ -92,7 +92,7 @@ export const etcdDefragment = converge<typeof params, typeof returns, MemberData
     const why = lastLine(`${out.stdout}\n${out.stderr}`);
     if (/timed out|deadline exceeded/.test(why)) throw new AnswerLost(client.probe.name, 'etcdctl defrag', why);
     const member = cluster.members.find(({ clientUrls }) => clientUrls.some(url => urls.includes(url)));
-    const node = (member && nodeOf(host, member)) ?? 'HOST';
+    const node = (member && nodeOf(host, member)) ?? p.member;
     throw new Failure('command-failed', `${p.member} was not defragmented: ${why}`, {
       hint: `check that there is space for a second copy of its database: ssh ${node} df -h`,
     });

@@ -75,6 +75,6 @@ export const cases: readonly ModuleCase[] = [
     'a file system that is not mounted',
     { data: ['unmounted=/var/lib/etcd'] },
     /because \/var\/lib\/etcd is not mounted$/,
-    /^ssh node003 mount \/var\/lib\/etcd\. If that fails/,
+    /^ssh node003 mount \/var\/lib\/etcd\. If mounting it fails/,
   ),
 ];

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { findDamage } from '../../../src/etcd/model/restart/wal-damage.ts';
 import { lastSegment, readWal } from '../../../src/etcd/model/wal.ts';
 
 const NAME = '0000000000000000-0000000000000000.wal';
@@ -67,5 +68,28 @@ describe('the log of a member', () => {
     const last = '000000000000000b-0000000000001388.wal';
     expect(lastSegment(['0.tmp', last, '000000000000000a-0000000000001000.wal', NAME, 'x.wal.broken'])).toBe(last);
     expect(lastSegment(['0.tmp'])).toBeUndefined();
+  });
+});
+
+describe('the checksums', () => {
+  const damageIn = (bytes: Uint8Array) =>
+    findDamage(async (position, length) =>
+      Buffer.from(segment(bytes).subarray(position, position + Math.min(length, 100))),
+    );
+
+  test('of a log that etcd wrote are right', async () => {
+    expect(await damageIn(written)).toBeUndefined();
+  });
+
+  test.each([
+    ['length', 84],
+    ['header', 88],
+    ['data', 150],
+  ])('show a record with a changed %s', async (_, at) => {
+    expect(await damageIn(written.with(at, 0xff))).toBe(80);
+  });
+
+  test('do not count a write that a crash has cut short', async () => {
+    expect(await damageIn(written.subarray(0, 512))).toBeUndefined();
   });
 });

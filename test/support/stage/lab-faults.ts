@@ -6,6 +6,7 @@ import type { LabStage } from '../../../src/stage/lab/lab-stage.ts';
 import { MACHINES, node as nodeNumber } from '../../../src/stage/stage.ts';
 import { cmsh } from '../runs.ts';
 import type { Repair } from './heal.ts';
+import { measuredFaults } from './measured-faults.ts';
 
 const UNIT = '/etc/systemd/system/etcd.service';
 const DATA = '/var/lib/etcd';
@@ -107,7 +108,7 @@ const onRealHosts: Readonly<Record<string, Fault<LabStage>>> = {
     platforms: MACHINES,
     isAlone: true,
     strike: (stage, node) => partFrom(stage, node, 'add'),
-    advice: /the other members can't connect to it/,
+    advice: /connections between node002 and .* do not arrive/,
     repair: (stage, node) => ({ shownAs: ['port-blocked'], apply: () => partFrom(stage, node, 'del') }),
   },
   'stopped, on a node that no longer lets ssh in': {
@@ -226,4 +227,4 @@ const onRealHosts: Readonly<Record<string, Fault<LabStage>>> = {
 };
 
 /** The whole catalogue. */
-export const labFaults: Readonly<Record<string, Fault<LabStage>>> = { ...faults, ...onRealHosts };
+export const labFaults: Readonly<Record<string, Fault<LabStage>>> = { ...faults, ...onRealHosts, ...measuredFaults };

@@ -31,12 +31,17 @@ export async function readNextStart(probe: Probe, host: HostSettings): Promise<A
   if ('why' in inspection) return inspection;
   const facts = inspection.value;
   const obstacles = findStartObstacles(host, facts);
-  const isEdited = facts.changed.some(path => host.conditions?.settingsFiles.includes(path));
-  const isProven = host.running !== undefined && !facts.hasOtherProgram && !isEdited;
   const settings = certainSettings(host, facts);
-  if (isProven || obstacles.length > 0 || !settings) return { value: { facts, obstacles } };
+  if (obstacles.length > 0 || !settings || runsWith(settings, host, facts)) return { value: { facts, obstacles } };
   const tried = await attempt(async () => ({ value: await rejectedSettings(probe, host, settings) }));
   return { value: { facts, obstacles: valueIfRead(tried) ?? [] } };
+}
+
+/** True if the running process proves that the installed etcd accepts these settings. */
+function runsWith({ values }: EtcdSettings, { running }: HostSettings, facts: StartFacts): boolean {
+  if (!running || facts.hasOtherProgram || facts.changed.includes(values.get('config-file')?.value ?? '')) return false;
+  const names = [...values.keys(), ...running.values.keys()].filter(name => !name.startsWith('initial-cluster'));
+  return names.every(name => values.get(name)?.value === running.values.get(name)?.value);
 }
 
 export async function inspectStart(probe: Probe, host: HostSettings): Promise<Answer<StartFacts>> {

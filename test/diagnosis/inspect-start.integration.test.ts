@@ -1,0 +1,43 @@
+// The script that inspects the next start, in a real shell. This process stands in for etcd.
+import { mkdir, mkdtemp, open, rename, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { expect, onTestFinished, test } from 'vitest';
+import { parseStartFacts } from '../../src/etcd/model/restart/facts.ts';
+import { INSPECT_START } from '../../src/host/scripts/inspect-start.ts';
+
+test('open files that were deleted or moved, and files that are missing, empty or changed', async () => {
+  const data = await mkdtemp(join(tmpdir(), 'quorate inspect-'));
+  const at = (path: string): string => join(data, path);
+  for (const folder of ['member/snap', 'member/wal']) await mkdir(at(folder), { recursive: true });
+  const files = await Promise.all(['member/snap/db', 'member/wal/0.wal'].map(path => open(at(path), 'w')));
+  onTestFinished(async () => {
+    await Promise.all(files.map(file => file.close()));
+    await rm(data, { recursive: true });
+  });
+  const inspect = async (...more: string[]) => {
+    const words = [String(process.pid), '', '', process.execPath, data, at('member/wal'), ...more];
+    const { stdout } = await execa('sh', ['-c', INSPECT_START, 'inspect', ...words], { env: { QUORATE_FOLDER: data } });
+    return parseStartFacts(stdout);
+  };
+  expect(await inspect('read:/bin/sh')).toMatchObject({
+    hasOtherProgram: false,
+    deleted: [],
+    displaced: [],
+    missing: [],
+    changed: [],
+    frozen: [],
+  });
+
+  await rm(at('member/wal/0.wal'));
+  await rename(at('member'), at('old'));
+  await writeFile(at('key'), '');
+  expect(await inspect(`read:${at('key')}`, `read:${at('ca')}`, `settings:${at('optional')}`)).toMatchObject({
+    deleted: [at('old/wal/0.wal')],
+    displaced: [at('old/snap/db')],
+    missing: [at('ca')],
+    empty: [at('key')],
+    changed: [at('key')],
+  });
+});

@@ -1,0 +1,36 @@
+// What an operation that was not completed leaves behind.
+import { expect, test } from 'vitest';
+import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
+import { forgetCluster } from '../../src/memory-cluster/status.ts';
+import { faults } from '../../src/stage/faults.ts';
+import { runOn, stageOn } from '../support/memory-cluster/runs.ts';
+import { heal } from '../support/stage/heal.ts';
+
+test('a removed member whose unit has failed and is still enabled', async () => {
+  const cluster = await memoryCluster({ voters: 4, platform: 'systemd' });
+  const stage = stageOn(cluster);
+  await faults.removed?.strike(stage, 'node004');
+  await cluster.pass(5);
+  Object.assign(cluster.machine('node004'), { isRestarting: false, etcdFailure: 'it was removed' });
+  expect((await heal(stage)).steps).toContain('quorate run remove-member -e node=node004');
+  expect((await stage.configured()).members).not.toContain('node004');
+});
+
+test('a change of the authority that was killed on another machine', async () => {
+  const cluster = await memoryCluster({ voters: 3, platform: 'systemd' });
+  let changes = 0;
+  await runOn(
+    cluster,
+    'rotate-authority',
+    {},
+    {
+      at(moment) {
+        if ('event' in moment && moment.event.type === 'changing') changes += 1;
+        return changes > 3 ? 'kill' : undefined;
+      },
+    },
+  );
+  forgetCluster(cluster);
+  await cluster.pass(130);
+  expect(await heal(stageOn(cluster))).toMatchObject({ steps: ['quorate run rotate-authority'], failed: [] });
+});

@@ -1,0 +1,39 @@
+// Changes on real hosts whose files are not what they were a moment ago.
+import { expect, test } from 'vitest';
+import { labStage } from '../../../src/stage/lab/lab-stage.ts';
+import { runTasks } from '../../../src/stage/lab/runs.ts';
+import { describeOnLab, withLab } from '../../support/lab.ts';
+
+describeOnLab('files that have changed', () => {
+  const lab = withLab('e2e-next-start', '--platform', 'systemd', '--nodes', '3', '--members', '3', '--etcd', '3.5');
+
+  test('a stopped member is not started with a version that its data are not for', async () => {
+    const stage = await labStage(lab);
+    await stage.stop('node003');
+    // The same program, but it reports a version that is two minor versions ahead.
+    await stage.sh(
+      'node003',
+      String.raw`sed 's/3\.5\.16/3.7.16/g' /usr/bin/etcd > /root/etcd; chmod 755 /root/etcd; mount --bind /root/etcd /usr/bin/etcd`,
+    );
+    expect((await stage.status()).causes[0]).toMatchObject({ kind: 'version-refused' });
+    expect(await stage.run('start-member', { node: 'node003' })).toMatchObject({
+      exitCode: 6,
+      said: expect.stringContaining('one minor version at a time'),
+    });
+    await stage.sh('node003', 'umount /usr/bin/etcd');
+    expect(await stage.run('start-member', { node: 'node003' })).toMatchObject({ exitCode: 0 });
+  });
+
+  test('rsync_dir without a marker copies a folder in which files come and go', async () => {
+    const stage = await labStage(lab);
+    await stage.writeFile(
+      'node001',
+      '/srv/x/churn',
+      'while :; do for i in $(seq 300); do echo > /srv/x/f$i; done; rm /srv/x/f*; done',
+    );
+    await stage.sh('node001', 'systemd-run --unit churn bash /srv/x/churn');
+    const copy = '{ rsync_dir: { src: /srv/x, dest: /srv/y, marker: none }, delegate_to: node001 }';
+    expect(await runTasks(lab, [copy])).toMatchObject({ exitCode: 0, said: '' });
+    expect(await stage.sh('node001', 'systemctl stop churn; cat /srv/y/churn')).toContain('while');
+  });
+});

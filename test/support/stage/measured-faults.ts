@@ -1,0 +1,134 @@
+// The faults of the catalogue that `status` finds by following paths, inspecting the next start, comparing members and reading logs.
+import type { FindingKind } from '../../../src/diagnosis/finding.ts';
+import type { Fault, Repair } from '../../../src/stage/faults.ts';
+import type { LabStage } from '../../../src/stage/lab/lab-stage.ts';
+
+const DATA = '/var/lib/etcd';
+const SETTINGS = '/etc/etcd.env';
+const DROP_INS = '/etc/systemd/system/etcd.service.d';
+const RESTART = 'systemctl restart --no-block etcd';
+const onSystemd = { platforms: ['systemd'], isAlone: true } as const;
+
+const onOne = (script: string) => (stage: LabStage, node: string) => stage.sh(node, script);
+const onAll = (script: string) => (stage: LabStage) => Promise.all(stage.members.map(node => stage.sh(node, script)));
+
+const repairing =
+  (kind: FindingKind, work: Fault<LabStage>['strike']) =>
+  (stage: LabStage, node: string): Repair => ({ shownAs: [kind], apply: () => work(stage, node) });
+
+const ownAuthority = (node: string): string => `cd /etc/ssl/etcd/ssl
+new='openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 3650'
+$new -keyout /root/ca.key -out ca.pem -subj /CN=etcd-ca
+$new -CA ca.pem -CAkey /root/ca.key -keyout member-${node}-key.pem -out member-${node}.pem -subj /CN=${node} -addext "subjectAltName=IP:$(hostname -I)"
+${RESTART}`;
+
+/** A bind mount stands in for a second disk. */
+const WITHOUT_DATA_DISK = `systemctl kill --signal KILL etcd; systemctl stop etcd
+mkdir -p /srv; mv ${DATA} /srv/disk; install -d -o etcd -g etcd -m 700 ${DATA}
+echo '/srv/disk ${DATA} none bind,nofail 0 0' >> /etc/fstab`;
+
+// The hosts have no packet filter. Routing rules have the same effect.
+export const measuredFaults: Readonly<Record<string, Fault<LabStage>>> = {
+  'with a closed client port, like all others': {
+    ...onSystemd,
+    strike: onAll('ip rule add sport 2379 prohibit'),
+    advice: /can't reach etcd on node001, node002, node003: etcd listens on port 2379/,
+    repair: repairing('clients-blocked', onAll('ip rule del sport 2379 prohibit')),
+  },
+  'with a closed peer port': {
+    ...onSystemd,
+    strike: onOne('ip rule add sport 2380 prohibit; ip rule add dport 2380 prohibit'),
+    advice: /^by hand: port-blocked\nconnections between node002 and .* port 2380/,
+    repair: repairing('port-blocked', onOne('ip rule del sport 2380 prohibit; ip rule del dport 2380 prohibit')),
+  },
+  'that listens for peers on loopback only': {
+    ...onSystemd,
+    strike: onOne(`echo ETCD_LISTEN_PEER_URLS=https://127.0.0.1:2380 >> ${SETTINGS}; ${RESTART}`),
+    advice: /nothing listens at 10.141.0.2:2380 on node002/,
+    repair: repairing('path-broken', onOne(`sed -i '$d' ${SETTINGS}`)),
+  },
+  'with an authority of its own': {
+    ...onSystemd,
+    strike: (stage, node) => stage.sh(node, ownAuthority(node)),
+    advice: /^ssh \w+ cat \S+ca.pem .*\nquorate run renew-certificate -e node=node002/,
+  },
+  'with a name that is both a flag and a variable, like all others': {
+    ...onSystemd,
+    strike:
+      onAll(String.raw`mkdir -p ${DROP_INS}; printf '[Service]\nExecStart=\nExecStart=/usr/bin/etcd --name etcd\n' > ${DROP_INS}/vendor.conf
+systemctl daemon-reload; ${RESTART}`),
+    advice: /both --name and ETCD_NAME are set, the variable in \/etc\/etcd.env/,
+    repair: repairing('option-wrong', onAll(`rm ${DROP_INS}/vendor.conf; systemctl daemon-reload`)),
+  },
+  'with a value that etcd rejects': {
+    ...onSystemd,
+    strike: onOne(`echo ETCD_HEARTBEAT_INTERVAL=100ms >> ${SETTINGS}; ${RESTART}`),
+    advice: /invalid value "100ms"/,
+    repair: repairing('option-wrong', onOne(`sed -i '$d' ${SETTINGS}`)),
+  },
+  'that has lost its settings': {
+    ...onSystemd,
+    strike: onOne(
+      `cp ${SETTINGS} /root/kept; echo ETCD_DATA_DIR=${DATA}/default > ${SETTINGS}; systemctl restart etcd`,
+    ),
+    advice: /node002 has lost its settings.*\/etc\/etcd.env/,
+    repair: repairing('settings-lost', onOne(`cp /root/kept ${SETTINGS}`)),
+  },
+  'whose log was deleted while it runs, like that of another': {
+    platforms: ['bcm', 'systemd'],
+    isAlone: true,
+    strike: stage => Promise.all(stage.members.slice(1, 3).map(node => stage.sh(node, `rm ${DATA}/member/wal/*.wal`))),
+    advice: /^quorate run remove-member -e node=node002\nquorate run remove-member -e node=node003/,
+  },
+  'with a malformed record in its log': {
+    ...onSystemd,
+    strike: onOne(String.raw`systemctl stop etcd
+head -c 16 /dev/zero | tr '\0' '\377' | dd of="$(ls ${DATA}/member/wal/*.wal)" bs=1 seek=88 conv=notrunc; ${RESTART}`),
+    advice: /^quorate run replace-failed-member -e node=node002/m,
+  },
+  'whose disk was read-only': {
+    ...onSystemd,
+    async strike(stage, node) {
+      await stage.sh(
+        node,
+        `mount --bind ${DATA} ${DATA}; mount -o remount,ro,bind ${DATA}; systemctl restart etcd || systemctl stop etcd`,
+      );
+      await stage.sh(node, `mount -o remount,rw,bind ${DATA}`);
+    },
+    advice: /^quorate run start-member -e node=node002$/,
+  },
+  'with a small data disk that is full': {
+    ...onSystemd,
+    strike: onOne(`systemctl stop etcd; mv ${DATA} /root/data; mkdir ${DATA}; mount -t tmpfs -o size=150m tmpfs ${DATA}
+cp -a /root/data/. ${DATA}; fallocate -l 60M ${DATA}/old.tar`),
+    advice: /du -xh .* \/var\/lib\/etcd /,
+    repair: repairing('disk-full', onOne(`umount ${DATA}; mv -T /root/data ${DATA}`)),
+  },
+  'that was restored alone from an older snapshot': {
+    ...onSystemd,
+    async strike(stage, node) {
+      await stage.status();
+      await stage.etcdctl(node, ['snapshot', 'save', '/root/old.db']);
+      const identity = `--name etcd2 --initial-cluster etcd2=${stage.peerUrl(node)} --initial-advertise-peer-urls ${stage.peerUrl(node)}`;
+      await stage.sh(
+        node,
+        `systemctl stop etcd; mv ${DATA} /root/data; etcdctl snapshot restore /root/old.db --data-dir ${DATA} ${identity}
+chown -R etcd: ${DATA}; systemctl start etcd`,
+      );
+    },
+    advice: /^ssh node002 systemctl disable --now etcd\nquorate run replace-failed-member -e node=node002/,
+    loses: true,
+  },
+  'that has started without its data disk, like another': {
+    ...onSystemd,
+    async strike(stage) {
+      const [survivor = '', ...emptied] = stage.members;
+      await stage.lab.lab('writer', 'stop');
+      await stage.status();
+      await stage.stop(survivor);
+      for (const node of emptied) await stage.sh(node, WITHOUT_DATA_DISK);
+      await Promise.all(emptied.map(node => stage.sh(node, 'systemctl start etcd')));
+    },
+    advice: /ssh node002 mount \/var\/lib\/etcd(?![\s\S]*restore-cluster)/,
+  },
+};
