@@ -31,8 +31,8 @@ export async function chooseView(
   const detail = { ...detailOf(io, options, loaded), ...patch };
   if (!io.out.isTTY) {
     const { plainView } = await import('./output/plain.ts');
-const log = plainView(text => io.out.write(text), detail);
-      return { view: withVisibleEvents(log), quiet: log.quiet };
+    const log = plainView(text => io.out.write(text), detail);
+    return { view: withVisibleEvents(log), quiet: log.quiet };
   }
   const { terminalView } = await import('./output/terminal/terminal.ts');
   const view = terminalView(io.out, {

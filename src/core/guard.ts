@@ -68,6 +68,8 @@ export interface GuardContext {
   readonly nowMs: number;
   /** The IDs of the clusters that the run has restored, or whose restore it completes. */
   readonly restoredClusters?: ReadonlySet<string>;
+  /** The hosts whose members the run is going to remove. */
+  readonly leavingHosts?: ReadonlySet<string>;
   /** True if the change is known to reboot its host. */
   readonly isReboot?: boolean;
   /** In check mode: true if an earlier change on this host was skipped, so that its files may not be what a real run finds. */

@@ -68,6 +68,8 @@ interface ModuleBase<P extends TObject, R extends TSchema> {
   readonly leaves?: (result: Static<R>, on: string) => readonly LeftFile[];
   /** For a step of a restore: the ID of the new cluster. The `--allow` of the run was given for the old one, and does not cover it. */
   readonly restoredCluster?: (result: Static<R>) => string;
+  /** The hosts whose members the run is going to remove. They may be stopped even if they would not start again. */
+  readonly leavingHosts?: (result: Static<R>) => readonly string[];
   /** Returns a warning to show after a successful change, or undefined if there is none. */
   readonly warning?: (result: Static<R>, on: string) => string | undefined;
   /** The parameter values that are secret because the parameters say so. */

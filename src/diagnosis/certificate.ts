@@ -1,4 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
+import { certificatesIn } from '../platforms/pki/authority.ts';
 
 /** Importing it takes 4 ms, and most commands load this file for other reasons. */
 const crypto = () => process.getBuiltinModule('node:crypto');
@@ -41,15 +42,6 @@ export function readCertificate(own: string, authorities: string, publicKey: str
     names: (certificate.subjectAltName ?? '').split(', ').map(name => name.replace(/^(DNS|IP Address):/, '')),
     ...(keyFits === undefined ? {} : { keyFits }),
   };
-}
-
-function certificatesIn(pem: string): readonly X509Certificate[] {
-  const blocks = pem.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? [];
-  try {
-    return blocks.map(block => new (crypto().X509Certificate)(block));
-  } catch {
-    return [];
-  }
 }
 
 function isIssuedBy(certificate: X509Certificate, authority: X509Certificate): boolean {

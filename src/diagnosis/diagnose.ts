@@ -5,10 +5,10 @@ import type { RecordedLoss } from '../core/survey/cluster-memory.ts';
 import { platformOf } from '../platforms/registry.ts';
 import { checkApiServers, checkRuns } from './checks/access.ts';
 import { checkAlarms } from './checks/alarms.ts';
-import { withoutHearsay } from './checks/apart.ts';
 import { checkBackups } from './checks/backups.ts';
+import { withoutHearsay } from './checks/breakaway.ts';
 import { checkCertificates } from './checks/certificates.ts';
-import { type Check, type Evidence, examinedMembers } from './checks/check.ts';
+import { type Check, type ClusterEvidence, examinedMembers } from './checks/check.ts';
 import { checkClocks, ownClockOffset } from './checks/clocks.ts';
 import { checkSettings, differencesOf } from './checks/compare.ts';
 import { checkData } from './checks/data.ts';
@@ -26,7 +26,7 @@ import { withoutFoundersData, withSurvivor } from './checks/started-empty.ts';
 import type { SiteInputs } from './commands.ts';
 import { effectOf, type Finding, type FindingKind, nodesOf } from './finding.ts';
 import { type Impact, impactOf } from './impact.ts';
-import { plan, type Step } from './plan/planner.ts';
+import { plan, type RepairStep } from './plan/planner.ts';
 import { memberOf, type PlanState, settled } from './plan/state.ts';
 import type { Situation } from './situation.ts';
 
@@ -65,9 +65,9 @@ export interface Diagnosis {
   readonly checks: readonly CheckResult[];
   readonly remarks: readonly string[];
   readonly findings: readonly Finding[];
-  readonly steps: readonly Step[];
+  readonly steps: readonly RepairStep[];
   /** The plan if the nodes that are away never come back. */
-  readonly fallback?: { readonly nodes: readonly string[]; readonly steps: readonly Step[] };
+  readonly fallback?: { readonly nodes: readonly string[]; readonly steps: readonly RepairStep[] };
 }
 
 export function diagnose(situation: Situation, site: SiteInputs, nowMs: number): Diagnosis {
@@ -97,7 +97,7 @@ export function diagnose(situation: Situation, site: SiteInputs, nowMs: number):
   };
 }
 
-export function evidenceOf(situation: Situation, given: SiteInputs, nowMs: number): Evidence {
+export function evidenceOf(situation: Situation, given: SiteInputs, nowMs: number): ClusterEvidence {
   const site = withActualPlatform(given, situation);
   const nodes = withoutFoundersData(withoutHearsay(situation.nodes), situation.loss);
   const cluster = situation.cluster ?? presumedCluster(nodes, situation);
@@ -122,7 +122,7 @@ const HALF_DONE: ReadonlySet<FindingKind> = new Set([
   ...(['data-gone', 'removed-member-runs', 'cluster-apart'] as const),
 ]);
 
-function startOf(found: readonly Finding[], evidence: Evidence): PlanState {
+function startOf(found: readonly Finding[], evidence: ClusterEvidence): PlanState {
   const { cluster, spares } = evidence;
   // While the data differ, a resumed run would fail at its verification, or copy corrupt data to a new member.
   const unfinishedRun = found.some(({ kind }) => kind === 'data-differ') ? undefined : evidence.unfinishedRun;
@@ -151,7 +151,7 @@ function startOf(found: readonly Finding[], evidence: Evidence): PlanState {
   return { ...state, cluster, open: isUnexplained && !isExplained ? [...present, whyNoQuorum(evidence)] : present };
 }
 
-function whyNoQuorum(evidence: Evidence): Finding {
+function whyNoQuorum(evidence: ClusterEvidence): Finding {
   const { cannotAsk, cluster } = evidence;
   if (cannotAsk !== undefined || cluster.members.length === 0)
     return {

@@ -1,6 +1,6 @@
 import { votersOf } from '../etcd/model/cluster.ts';
 import { faultTolerance, observedQuorumStatus, quorumOf } from '../etcd/model/quorum-status.ts';
-import { type Evidence, labelOf, nodeOfMember } from './checks/check.ts';
+import { type ClusterEvidence, labelOf, nodeOfMember } from './checks/check.ts';
 import { whoIsLockedOut } from './checks/network/clients.ts';
 import { isBroken } from './paths/follow.ts';
 import type { PlacedCluster, PlacedMember } from './situation.ts';
@@ -11,7 +11,7 @@ export interface Impact {
   readonly text: string;
 }
 
-export function impactOf(evidence: Evidence): Impact {
+export function impactOf(evidence: ClusterEvidence): Impact {
   const { cluster, undecided } = evidence;
   if (undecided)
     return {
@@ -51,7 +51,7 @@ export function impactWithQuorum(cluster: PlacedCluster): Impact {
 const isHealthy = ({ health }: PlacedMember): boolean => health === 'healthy';
 
 /** A member that quorate cannot reach may still serve others. */
-function mayServe(member: PlacedMember, evidence: Evidence): boolean {
+function mayServe(member: PlacedMember, evidence: ClusterEvidence): boolean {
   if (member.status || member.name === '') return false;
   const node = nodeOfMember(evidence, member);
   const isShut = evidence.paths?.some(

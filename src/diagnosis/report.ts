@@ -7,7 +7,7 @@ import { commandText, type SiteInputs } from './commands.ts';
 import { type Diagnosis, diagnose } from './diagnose.ts';
 import { effectOf, type Finding, inOrder, KINDS, merged } from './finding.ts';
 import { impactWithQuorum } from './impact.ts';
-import type { Step } from './plan/planner.ts';
+import type { RepairStep } from './plan/planner.ts';
 import type { StatusReport } from './report-schema.ts';
 import type { NodeState, PlacedCluster, PlacedMember, Situation } from './situation.ts';
 
@@ -28,7 +28,10 @@ export function reportOf(diagnosis: Diagnosis, situation: Situation, site: SiteI
   const tabulated = cluster ?? situation.storedCluster;
   const { impact, checks, steps, fallback } = diagnosis;
   const backup = backups?.newest;
-  const shown = (step: Step): StatusReport['plan'][number] => ({ action: step.action, ...instructions(step, site) });
+  const shown = (step: RepairStep): StatusReport['plan'][number] => ({
+    action: step.action,
+    ...instructions(step, site),
+  });
   return {
     cluster: site.cluster?.name ?? '',
     impact,
@@ -76,7 +79,7 @@ function listed({ findings }: Diagnosis): ReadonlyMap<Finding, readonly Finding[
 function causesOf(diagnosis: Diagnosis, site: SiteInputs): StatusReport['causes'] {
   const { steps } = diagnosis;
   const causes = [...listed(diagnosis)].map(([finding, parts]) => {
-    const isFor = (step: Step): boolean =>
+    const isFor = (step: RepairStep): boolean =>
       parts.includes(step.finding) || parts.some(part => step.cures.includes(part));
     const at = steps.findIndex(isFor);
     return { finding, step: steps[at], at: at < 0 ? steps.length : at };
@@ -109,7 +112,7 @@ function adviceOf(diagnosis: Diagnosis, cluster: PlacedCluster | undefined, site
 }
 
 /** The hint of a decision may name a command that discards data, so it is not repeated. */
-function whatToDo({ action, hint, isLast }: Step): string {
+function whatToDo({ action, hint, isLast }: RepairStep): string {
   if (isLast) return `${action}, as described above`;
   const repeatsAction = hint !== undefined && hint.length <= action.length;
   return hint === undefined || repeatsAction ? action : `${action}. ${hint}`;

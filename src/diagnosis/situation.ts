@@ -1,3 +1,4 @@
+import type { NextInputs } from '../core/commands/next-command.ts';
 import type { LockHolder } from '../core/lock.ts';
 import type { RecordedLoss } from '../core/survey/cluster-memory.ts';
 import type { StartOutlook } from '../etcd/client/restart/next-start.ts';
@@ -164,8 +165,8 @@ export interface Situation {
   /** By the ID of the member. */
   readonly metrics?: ReadonlyMap<string, MemberMetrics> | undefined;
   readonly paths?: readonly Path[] | undefined;
-  /** The record of a change of the certificate authority that was not completed. */
-  readonly rotation?: { readonly host: string; readonly path: string } | undefined;
+  /** The record of a change of the certificate authority that was not completed, and the inputs that continue it. */
+  readonly rotation?: { readonly host: string; readonly path: string; readonly inputs?: NextInputs } | undefined;
   readonly clientCertificates?: readonly ClientCertificate[] | undefined;
   /** Since the last restore. */
   readonly sightings?: readonly Sighting[] | undefined;

@@ -14,7 +14,7 @@ export interface ManualNode {
   readonly role?: EtcdRoleSource | null;
 }
 
-interface Step {
+interface ManualRepair {
   readonly command?: string;
   readonly hint?: string;
 }
@@ -24,12 +24,12 @@ export interface ManualSteps {
   /** A clause for a node on which the platform is not set up to run etcd. */
   readonly notConfigured: string;
   /** The daemon without which the platform cannot be asked, and how it is brought back. */
-  readonly daemon?: Step & { readonly name: string };
+  readonly daemon?: ManualRepair & { readonly name: string };
   /** Stops etcd so that nothing starts it again. */
   stop(node: ManualNode): string;
-  restoreUnit(node: ManualNode): Step;
-  correctOptions(node: ManualNode): Step;
-  correctDataDirectory(directory: string): Step;
+  restoreUnit(node: ManualNode): ManualRepair;
+  correctOptions(node: ManualNode): ManualRepair;
+  correctDataDirectory(directory: string): ManualRepair;
   /** Starts a member that was added and has no data yet. */
-  join(node: string): Step;
+  join(node: string): ManualRepair;
 }

@@ -79,6 +79,8 @@ export class RunState {
   allowed: readonly string[];
   /** The IDs of the clusters that the run has restored, or whose restore it completes. */
   readonly restoredClusters = new Set<string>();
+  /** The hosts whose members the run is going to remove. */
+  readonly leavingHosts = new Set<string>();
   readonly history: ClusterHistory;
   /** Only while a resume makes its checks again: the results of earlier processes, by execution. */
   readonly completed: ReadonlyMap<string, RecordedResult> | undefined;

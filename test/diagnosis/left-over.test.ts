@@ -32,5 +32,9 @@ test('a change of the authority that was killed on another machine', async () =>
   );
   forgetCluster(cluster);
   await cluster.pass(130);
-  expect(await heal(stageOn(cluster))).toMatchObject({ steps: ['quorate run rotate-authority'], failed: [] });
+  const stage = stageOn(cluster);
+  const commands = (await stage.status()).advice.reason.match(/quorate run [^.]*/g) ?? [];
+  expect(commands).toHaveLength(2);
+  for (const command of commands) expect(await stage.type(command)).toMatchObject({ exitCode: 0, said: '' });
+  expect((await stage.status()).causes).toEqual([]);
 });

@@ -165,7 +165,7 @@ export const measuredCases: readonly { cause: FindingKind; says: string; edits: 
   },
   {
     cause: 'rotation-unfinished',
-    says: 'type next: quorate run rotate-authority',
+    says: 'new certificates: quorate run rotate-authority -e drop_old=true',
     edits: [situation => ({ ...situation, rotation: { host: NODE, path: '/ca.key.rotation' } })],
   },
 ];

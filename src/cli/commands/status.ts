@@ -4,8 +4,8 @@ import { commandFor, STATUS } from '../../core/commands/next-command.ts';
 import { Cancelled, Failure, Unreachable } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { acceptClusterOn } from '../../diagnosis/evidence/accept.ts';
+import { inBackground } from '../../diagnosis/evidence/in-background.ts';
 import { acceptedAt, type Memory, readOnly } from '../../diagnosis/evidence/memory.ts';
-import { inBackground } from '../../diagnosis/evidence/or-nothing.ts';
 import type { Surroundings } from '../../diagnosis/evidence/read-situation.ts';
 import { type Look, lookAt } from '../../diagnosis/look.ts';
 import { overviewOf } from '../../diagnosis/report.ts';
@@ -27,7 +27,7 @@ import { withoutRepeatedAdvice } from '../status/failed-advice.ts';
 import { type NagiosResult, nagiosReport, nagiosResult, prometheusText } from '../status/monitoring.ts';
 import { runAsPlugin } from '../status/plugin.ts';
 import { foldersGiven, readRecords, recentRuns } from '../status/records.ts';
-import { loadSite, type Site, type Wanted, withProbe } from '../status/site.ts';
+import { loadSite, type StatusSite, type Wanted, withProbe } from '../status/site.ts';
 import { renderOverview, renderStatus } from '../status/status-report.ts';
 
 export interface StatusOptions extends Wanted {
@@ -75,7 +75,7 @@ async function reportStatus(caller: Io, options: StatusOptions, over?: AbortSign
     const accepted = options.accept === undefined ? undefined : await acceptedMemory(io, site, stop, options.accept);
     const siteToRead = accepted ? { ...site, memory: readOnly(async () => accepted) } : site;
     return await withProbe(io, siteToRead, stop, async (probe, connections) => {
-      const lookFromHere = async (from: Site, onQuorum?: Surroundings['onQuorum']): Promise<Look> => {
+      const lookFromHere = async (from: StatusSite, onQuorum?: Surroundings['onQuorum']): Promise<Look> => {
         const looked = look(io, probe, { ...from, onQuorum, accepted }, options);
         return active === undefined ? await looked : await onPassiveHead(looked, active, connections.to(active));
       };
@@ -102,7 +102,7 @@ async function reportStatus(caller: Io, options: StatusOptions, over?: AbortSign
 }
 
 /** The memory with which `--accept` replaces all that is recorded. */
-async function acceptedMemory(io: Io, site: Site, stop: AbortSignal, host: true | string): Promise<Memory> {
+async function acceptedMemory(io: Io, site: StatusSite, stop: AbortSignal, host: true | string): Promise<Memory> {
   if (host === true) return acceptedAt(io.clock.now());
   return await withProbe(io, site, stop, probe => acceptClusterOn(probe, host));
 }
@@ -110,7 +110,7 @@ async function acceptedMemory(io: Io, site: Site, stop: AbortSignal, host: true 
 async function look(
   io: Io,
   probe: Probe,
-  site: Site & Pick<Surroundings, 'onQuorum'> & { readonly accepted: Memory | undefined },
+  site: StatusSite & Pick<Surroundings, 'onQuorum'> & { readonly accepted: Memory | undefined },
   options: StatusOptions,
 ): Promise<Look> {
   const { inventory, roles, platformProblem, onQuorum } = site;

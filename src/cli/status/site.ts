@@ -24,7 +24,7 @@ import { connector } from '../load/connector.ts';
 import { withLoginDefaults } from '../load/conventions.ts';
 import { loadInventory, type Roles } from '../load/hosts.ts';
 
-export interface Site {
+export interface StatusSite {
   readonly inventory: Inventory;
   readonly clusters: Clusters;
   readonly caller?: Caller;
@@ -44,7 +44,7 @@ export async function loadSite(
   io: Io,
   wanted: Wanted,
   stop: AbortSignal,
-): Promise<{ site?: Site; diagnostics: readonly Diagnostic[] }> {
+): Promise<{ site?: StatusSite; diagnostics: readonly Diagnostic[] }> {
   const { value: hosts, diagnostics, roles } = await loadInventory(io, wanted.inventory);
   const caller = callerOf(wanted);
   const refusal = diagnostics.find(({ code }) => code === 'bcm-refused');
@@ -65,7 +65,7 @@ export async function forgetEarlierCluster(io: Io, inventory: string): Promise<v
   if (hosts) await writeMemory(io, { cluster: clustersOf(hosts)[0], inventory }, acceptedAt(io.clock.now()));
 }
 
-async function lastKnownSite(io: Io, { etcdCluster }: Wanted, stop: AbortSignal): Promise<Site | undefined> {
+async function lastKnownSite(io: Io, { etcdCluster }: Wanted, stop: AbortSignal): Promise<StatusSite | undefined> {
   const head = hostname().replace(/\..*/s, '');
   const [only, ...others] = await rememberedClusters(io);
   const alone = inventoryOfLastKnown(head, []);
@@ -82,7 +82,7 @@ async function lastKnownSite(io: Io, { etcdCluster }: Wanted, stop: AbortSignal)
 /** Any host works: from it, the readers reach the others. */
 export async function withProbe<T>(
   io: Io,
-  site: Site,
+  site: StatusSite,
   signal: AbortSignal,
   work: (probe: Probe, connections: Connections) => Promise<T>,
 ): Promise<T> {

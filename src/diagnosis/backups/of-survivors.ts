@@ -1,11 +1,11 @@
 // A cluster that was founded anew has the IDs of the old one, so only the contents distinguish their snapshots.
 import type { Probe } from '../../core/host.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { databaseIn, readDatabaseOn } from '../../etcd/client/stored-database.ts';
 import { isExamined } from '../checks/check.ts';
 import { refoundingIn } from '../checks/started-empty.ts';
 import { evidenceOf } from '../diagnose.ts';
-import { orNothing } from '../evidence/or-nothing.ts';
 import type { Situation } from '../situation.ts';
 import type { Snapshot } from './choose.ts';
 import { digestOfChange } from './describe.ts';

@@ -6,10 +6,10 @@ import { etcdCommands, manualSteps, onNode } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
 import { sentence } from '../words.ts';
-import { type Evidence, isJoining, labelOf, nodeOfMember, possibleHosts } from './check.ts';
+import { type ClusterEvidence, isJoining, labelOf, nodeOfMember, possibleHosts } from './check.ts';
 
 /** No evidence against the member: the inventory may be incomplete, or etcd uses addresses that only the host itself can tell. */
-export function hostUnknown({ name, peerUrls }: PlacedMember, evidence: Evidence): Finding {
+export function hostUnknown({ name, peerUrls }: PlacedMember, evidence: ClusterEvidence): Finding {
   const text = `the voter ${name} does not answer, and no host that answers has its address, ${peerUrls.join(', ')}`;
   const silent = possibleHosts(evidence).map(node => node.name);
   if (silent.length === 0)
@@ -25,7 +25,7 @@ export function hostUnknown({ name, peerUrls }: PlacedMember, evidence: Evidence
 export function neverStarted(
   member: PlacedMember,
   node: NodeState | undefined,
-  evidence: Evidence,
+  evidence: ClusterEvidence,
 ): readonly Finding[] {
   const { cluster, site, overlay } = evidence;
   const text = `${labelOf(member)} was added as a voter but never started`;

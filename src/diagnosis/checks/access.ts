@@ -4,7 +4,7 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { manualSteps } from '../commands.ts';
 import type { Finding } from '../finding.ts';
-import type { Check, Evidence } from './check.ts';
+import type { Check, ClusterEvidence } from './check.ts';
 import { WITHOUT_QUORUM } from './check.ts';
 import { cutOffApiServers } from './network/clients.ts';
 
@@ -41,7 +41,7 @@ export const checkRuns: Check = evidence => {
   return { findings, proof: 'none is under way or unfinished' };
 };
 
-function lockBroken({ remove, expiresS }: NonNullable<Evidence['brokenLock']>): Finding {
+function lockBroken({ remove, expiresS }: NonNullable<ClusterEvidence['brokenLock']>): Finding {
   const text = 'the key that locks the membership in etcd was not written by quorate, and blocks every run';
   if (expiresS === undefined) return { kind: 'lock-broken', text, command: remove };
   const hint = `It expires in ${expiresS} s unless somebody renews it. If it stays, find out who writes it, or remove it: ${remove}`;

@@ -4,7 +4,7 @@ import { onNode, runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import { isLate, type SnapshotSchedule } from '../snapshot-schedule.ts';
 import { ageOf, timeOf } from '../words.ts';
-import { type Check, type Evidence, isExamined } from './check.ts';
+import { type Check, type ClusterEvidence, isExamined } from './check.ts';
 
 export const checkBackups: Check = evidence => {
   const { backups, nowMs } = evidence;
@@ -27,14 +27,14 @@ export const checkBackups: Check = evidence => {
   return { findings, proof: `${newest?.path} is whole, has revision ${newest?.revision}, and is ${age} old` };
 };
 
-function howToTake({ site }: Evidence): string {
+function howToTake({ site }: ClusterEvidence): string {
   if (!platformOf(site.cluster).procedures.includes('schedule-snapshots'))
     return `To take one: ${runCommand(site, 'snapshot')}`;
   return `To take them regularly: ${runCommand(site, 'schedule-snapshots')}`;
 }
 
 /** A node that has booted without the shared storage writes its snapshots into the empty mount point. */
-function notShared({ backups, nodes }: Evidence): readonly Finding[] {
+function notShared({ backups, nodes }: ClusterEvidence): readonly Finding[] {
   const storage = backups?.sharedStorage;
   if (storage === undefined) return [];
   const isMounted = (point: string): boolean => point !== '/' && `${storage}/`.startsWith(`${point}/`);
@@ -50,7 +50,7 @@ function notShared({ backups, nodes }: Evidence): readonly Finding[] {
   ];
 }
 
-function aboutSchedule({ snapshotSchedule: schedule, nowMs, nodes }: Evidence): readonly Finding[] {
+function aboutSchedule({ snapshotSchedule: schedule, nowMs, nodes }: ClusterEvidence): readonly Finding[] {
   if (schedule === undefined) return [];
   if (schedule === 'lost')
     return [

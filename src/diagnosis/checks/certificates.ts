@@ -3,10 +3,11 @@
 import { onNode, shellCommand, shellQuote } from '../../core/manual-steps.ts';
 import { CLOCK_LIMIT_MS } from '../../etcd/client/survey/member-data.ts';
 import { type Certificate, certificateFault, dayOf, expiresWithin, expiryText } from '../certificate.ts';
+import { runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeReport } from '../node-report.ts';
 import type { ClientCertificate, NodeState } from '../situation.ts';
-import { about, type Check, type Evidence, type ExaminedNode, examinedMembers, unexamined } from './check.ts';
+import { about, type Check, type ClusterEvidence, type ExaminedNode, examinedMembers, unexamined } from './check.ts';
 
 const URGENT_DAYS = 7;
 const SOON_DAYS = 30;
@@ -41,7 +42,7 @@ function certificatesOf(node: ExaminedNode): readonly Shown[] {
 }
 
 /** Why others refuse a member, or will within days. One finding at most: a renewal replaces all of its certificates. */
-export function certificateObstacles(node: ExaminedNode, evidence: Evidence): readonly Finding[] {
+export function certificateObstacles(node: ExaminedNode, evidence: ClusterEvidence): readonly Finding[] {
   const { nowMs } = evidence;
   const { report, clockOffsetMs } = node;
   const foreign = foreignAuthority(node, evidence);
@@ -61,7 +62,7 @@ export function certificateObstacles(node: ExaminedNode, evidence: Evidence): re
 }
 
 /** Set if a member trusts none of the authorities that most members trust. */
-function foreignAuthority(node: ExaminedNode, evidence: Evidence): Finding | undefined {
+function foreignAuthority(node: ExaminedNode, evidence: ClusterEvidence): Finding | undefined {
   const nodes = examinedMembers(evidence).map(one => one.node);
   for (const use of ['certificate', 'peerCertificate'] as const) {
     const trustedOn = ({ report }: ExaminedNode): readonly string[] => report[use]?.trusted ?? [];
@@ -83,10 +84,15 @@ function foreignAuthority(node: ExaminedNode, evidence: Evidence): Finding | und
   return undefined;
 }
 
-function unfinishedRotation({ rotation, lock, unfinishedRun }: Evidence): readonly Finding[] {
+function unfinishedRotation({ rotation, lock, unfinishedRun, site }: ClusterEvidence): readonly Finding[] {
   if (!rotation || lock || unfinishedRun) return [];
   const text = `a change of the certificate authority was begun and not completed: ${rotation.host} still has ${rotation.path}`;
-  return [{ kind: 'rotation-unfinished', text, command: { playbook: 'rotate-authority' } }];
+  const { inputs } = rotation;
+  const playbook = 'rotate-authority';
+  if (inputs?.extend) return [{ kind: 'rotation-unfinished', text, command: { playbook, inputs } }];
+  // Dropping the old authority locks out the clients that quorate cannot see, so a person has to decide when.
+  const hint = `If its first run did not end, repeat it: ${runCommand(site, playbook, inputs)}. Once all other clients have new certificates: ${runCommand(site, playbook, { ...inputs, drop_old: true })}`;
+  return [{ kind: 'rotation-unfinished', text, hint }];
 }
 
 function authority(kind: 'authority-expired' | 'authority-expires', node: NodeState, of: Certificate): Finding {
@@ -116,7 +122,7 @@ export const checkCertificates: Check = evidence => {
   };
 };
 
-function expiring(node: ExaminedNode, evidence: Evidence): readonly Finding[] {
+function expiring(node: ExaminedNode, evidence: ClusterEvidence): readonly Finding[] {
   if (certificateObstacles(node, evidence).length > 0) return [];
   const { nowMs } = evidence;
   const found = certificatesOf(node).flatMap(({ label, certificate }): readonly Finding[] => {

@@ -5,7 +5,7 @@ import type { NodeReport } from '../node-report.ts';
 import type { NodeState, PlacedCluster, PlacedMember, Situation } from '../situation.ts';
 
 /** The evidence as checks get it. */
-export interface Evidence extends Situation {
+export interface ClusterEvidence extends Situation {
   /** Where no member lists the others, as it is presumed from the nodes. */
   readonly cluster: PlacedCluster;
   readonly isPresumed: boolean;
@@ -24,7 +24,7 @@ export interface Outcome {
   readonly proof: string;
 }
 
-export type Check = (evidence: Evidence) => Outcome;
+export type Check = (evidence: ClusterEvidence) => Outcome;
 
 export type ExaminedNode = NodeState & { readonly report: NodeReport };
 
@@ -37,7 +37,7 @@ export const nodeOfMember = ({ nodes }: Situation, member: PlacedMember): NodeSt
   nodes.find(({ name }) => name === member.node);
 
 /** The members whose nodes were examined, each with its node. */
-export function examinedMembers(evidence: Evidence): readonly { member: PlacedMember; node: ExaminedNode }[] {
+export function examinedMembers(evidence: ClusterEvidence): readonly { member: PlacedMember; node: ExaminedNode }[] {
   return evidence.cluster.members.flatMap(member => {
     const node = nodeOfMember(evidence, member);
     return isExamined(node) ? [{ member, node }] : [];
@@ -45,13 +45,13 @@ export function examinedMembers(evidence: Evidence): readonly { member: PlacedMe
 }
 
 /** The nodes that could not be examined, and on which a member may run whose host is unknown. */
-export function possibleHosts({ cluster: { members }, nodes }: Evidence): readonly NodeState[] {
+export function possibleHosts({ cluster: { members }, nodes }: ClusterEvidence): readonly NodeState[] {
   if (!members.some(member => isStarted(member) && member.node === undefined)) return [];
   return nodes.filter(({ name, report }) => !report && !members.some(({ node }) => node === name));
 }
 
 /** The gap of every check that needs to look at the members' nodes. */
-export function unexamined(evidence: Evidence): readonly string[] {
+export function unexamined(evidence: ClusterEvidence): readonly string[] {
   if (evidence.cluster.members.length === 0) return ['no member was found'];
   const missing = evidence.cluster.members.filter(member => !isExamined(nodeOfMember(evidence, member)));
   return missing.length === 0 ? [] : [`${missing.map(labelOf).join(', ')} could not be examined`];

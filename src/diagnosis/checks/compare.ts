@@ -4,7 +4,7 @@ import { mixedSeries, versionsOf } from '../../etcd/model/version.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { manualSteps, runCommand } from '../commands.ts';
 import { type Finding, nodesOf } from '../finding.ts';
-import { type Check, type Evidence, type ExaminedNode, examinedMembers, unexamined } from './check.ts';
+import { type Check, type ClusterEvidence, type ExaminedNode, examinedMembers, unexamined } from './check.ts';
 
 /** More would bury the one that matters. */
 const MOST_DIFFERENCES = 6;
@@ -46,7 +46,7 @@ export const checkSettings: Check = evidence => {
   };
 };
 
-function settingsDiffer(node: ExaminedNode, found: readonly Difference[], { site, overlay }: Evidence): Finding {
+function settingsDiffer(node: ExaminedNode, found: readonly Difference[], { site, overlay }: ClusterEvidence): Finding {
   return {
     kind: 'settings-differ',
     node: node.name,
@@ -55,7 +55,7 @@ function settingsDiffer(node: ExaminedNode, found: readonly Difference[], { site
   };
 }
 
-function mixedVersions({ cluster, site }: Evidence): readonly Finding[] {
+function mixedVersions({ cluster, site }: ClusterEvidence): readonly Finding[] {
   const versions = versionsOf(cluster);
   if (mixedSeries(versions) === undefined) return [];
   const running = (version: string): readonly string[] =>
@@ -72,7 +72,7 @@ function mixedVersions({ cluster, site }: Evidence): readonly Finding[] {
 }
 
 /** Describes in what a member differs from the healthy ones, or from all others if none is healthy. */
-export const differencesOf = (node: ExaminedNode, evidence: Evidence): readonly string[] =>
+export const differencesOf = (node: ExaminedNode, evidence: ClusterEvidence): readonly string[] =>
   shortened(compareWithOthers(node, evidence));
 
 function shortened(found: readonly Difference[]): readonly string[] {
@@ -82,7 +82,7 @@ function shortened(found: readonly Difference[]): readonly string[] {
 }
 
 /** A trait counts if most of the others agree in it. */
-function compareWithOthers(node: ExaminedNode, evidence: Evidence): readonly Difference[] {
+function compareWithOthers(node: ExaminedNode, evidence: ClusterEvidence): readonly Difference[] {
   const others = examinedMembers(evidence).filter(other => other.node.name !== node.name);
   const healthy = others.filter(({ member }) => member.health === 'healthy');
   const models = (healthy.length > 0 ? healthy : others).map(other => ({
@@ -111,7 +111,7 @@ function compareWithOthers(node: ExaminedNode, evidence: Evidence): readonly Dif
 /** Paths and URLs hold the name or the address of the node, which are replaced so that they can be compared. */
 function traitsOf(
   { name, address, report, installedVersion }: ExaminedNode,
-  { cluster }: Evidence,
+  { cluster }: ClusterEvidence,
 ): ReadonlyMap<string, string> {
   const addresses = [address, ...report.addresses];
   const neutral = (text: string): string =>

@@ -3,9 +3,9 @@ import { type MemberHash, votersOf } from '../../etcd/model/cluster.ts';
 import { runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { Dispute, PlacedMember } from '../situation.ts';
-import { about, type Check, type Evidence, labelOf, WITHOUT_QUORUM } from './check.ts';
+import { about, type Check, type ClusterEvidence, labelOf, WITHOUT_QUORUM } from './check.ts';
 
-type Comparison = Pick<Evidence, 'cluster' | 'hashes' | 'dispute' | 'metrics'>;
+type Comparison = Pick<ClusterEvidence, 'cluster' | 'hashes' | 'dispute' | 'metrics'>;
 
 export const checkData: Check = evidence => {
   const { cluster, hashes, site } = evidence;
@@ -59,7 +59,7 @@ function soundGroup({ cluster, hashes = [], dispute, metrics }: Comparison): rea
 function undecided(
   compared: readonly PlacedMember[],
   groups: readonly (readonly string[])[],
-  { site, dumpCommands }: Evidence,
+  { site, dumpCommands }: ClusterEvidence,
 ): Finding {
   const [one, other] = groups.flatMap(([id = '']) => dumpCommands?.get(id) ?? []);
   const how = other === undefined ? '' : `: diff -a <(${one}) <(${other})`;

@@ -8,7 +8,7 @@ import { EMPTY_REVISION } from '../../etcd/model/survey/clusters.ts';
 import { statusCommand } from '../commands.ts';
 import type { Sighting } from '../situation.ts';
 import { timeOf } from '../words.ts';
-import { type Check, type Evidence, examinedMembers, WITHOUT_QUORUM } from './check.ts';
+import { type Check, type ClusterEvidence, examinedMembers, WITHOUT_QUORUM } from './check.ts';
 import { refoundingIn } from './started-empty.ts';
 
 export const checkIdentity: Check = evidence => {
@@ -24,7 +24,7 @@ export const checkIdentity: Check = evidence => {
 };
 
 /** The loss that the evidence shows now, or else one that was recorded and is not repaired. */
-export function lossOf(evidence: Evidence): RecordedLoss | undefined {
+export function lossOf(evidence: ClusterEvidence): RecordedLoss | undefined {
   const { loss: recorded, nowMs } = evidence;
   const found = refoundingLoss(evidence) ?? (evidence.cluster.linearizable ? lossBySightings(evidence) : undefined);
   if (found) return { ...found, atMs: recorded?.atMs ?? nowMs, foundedMs: found.foundedMs ?? recorded?.foundedMs };
@@ -38,7 +38,7 @@ const describe = ({ source, revision, atMs }: Sighting): string =>
 
 const highestFirst = (a: Sighting, b: Sighting): number => b.revision - a.revision;
 
-function refoundingLoss(evidence: Evidence): Loss | undefined {
+function refoundingLoss(evidence: ClusterEvidence): Loss | undefined {
   const refounding = refoundingIn(evidence);
   if (!refounding?.isProven) return undefined;
   const { foundedMs } = refounding;
@@ -51,7 +51,7 @@ function refoundingLoss(evidence: Evidence): Loss | undefined {
   return { kind: 'replaced', text: seen ? `${gone}; ${describe(seen)}` : gone, foundedMs };
 }
 
-function lossBySightings({ cluster, sightings = [], identity }: Evidence): Loss | undefined {
+function lossBySightings({ cluster, sightings = [], identity }: ClusterEvidence): Loss | undefined {
   const revision = revisionOf(cluster);
   const [ahead] = sightings.filter(seen => seen.revision > revision).toSorted(highestFirst);
   const other = sightings.find(({ clusterId = cluster.id }) => clusterId !== cluster.id);
@@ -72,7 +72,7 @@ function lossBySightings({ cluster, sightings = [], identity }: Evidence): Loss 
 }
 
 /** A revision that has caught up repairs nothing. Data that were replaced are back if their identity or their age shows it. */
-function isRepaired({ kind, foundedMs }: RecordedLoss, evidence: Evidence): boolean {
+function isRepaired({ kind, foundedMs }: RecordedLoss, evidence: ClusterEvidence): boolean {
   if (kind === 'rolled-back') return false;
   const { cluster, identity, sightings = [] } = evidence;
   if (identity?.continuity === 'same') return true;

@@ -10,7 +10,7 @@ import { certificateObstacles } from './certificates.ts';
 import {
   about,
   type Check,
-  type Evidence,
+  type ClusterEvidence,
   type ExaminedNode,
   examinedMembers,
   isExamined,
@@ -32,13 +32,13 @@ export const checkMembers: Check = evidence => ({
   proof: 'every voter answers, and its unit, disk and data directory are in order',
 });
 
-export function findingsOf(member: PlacedMember, evidence: Evidence): readonly Finding[] {
+export function findingsOf(member: PlacedMember, evidence: ClusterEvidence): readonly Finding[] {
   const node = nodeOfMember(evidence, member);
   const found = member.health === 'healthy' ? threats(member, node, evidence) : whyDown(member, node, evidence);
   return found.map(finding => ({ ...finding, ...about(member) }));
 }
 
-function whyDown(member: PlacedMember, node: NodeState | undefined, evidence: Evidence): readonly Finding[] {
+function whyDown(member: PlacedMember, node: NodeState | undefined, evidence: ClusterEvidence): readonly Finding[] {
   if (!isStarted(member) && !node?.report?.unit.hasProcess) return neverStarted(member, node, evidence);
   if (!node) return [hostUnknown(member, evidence)];
   if (!isExamined(node)) return [whyUnexamined(node)];
@@ -74,7 +74,7 @@ function whyDown(member: PlacedMember, node: NodeState | undefined, evidence: Ev
   return cause ? [cause] : whySilent(member, node, evidence);
 }
 
-function awaitsRestore({ name, role }: ExaminedNode, evidence: Evidence): Finding | undefined {
+function awaitsRestore({ name, role }: ExaminedNode, evidence: ClusterEvidence): Finding | undefined {
   const backup = evidence.stoppedForBackup?.find(({ node }) => node === name);
   if (!backup || role !== null || !evidence.cluster.linearizable) return undefined;
   return {
@@ -90,7 +90,11 @@ function awaitsRestore({ name, role }: ExaminedNode, evidence: Evidence): Findin
 }
 
 /** Only positive evidence counts: no log where it should be, a log of somebody else, or etcd's own word. */
-function lossOf(member: PlacedMember, { name, report, damage }: ExaminedNode, evidence: Evidence): Finding | undefined {
+function lossOf(
+  member: PlacedMember,
+  { name, report, damage }: ExaminedNode,
+  evidence: ClusterEvidence,
+): Finding | undefined {
   const { directory, owner } = report.data;
   const signs = currentSigns(report);
   if (signs.has('corrupt') || damage !== undefined)
@@ -115,7 +119,7 @@ function lossOf(member: PlacedMember, { name, report, damage }: ExaminedNode, ev
   return { kind: 'data-gone', text: `etcd on ${name} ends, because it is marked as removed; its data are still there` };
 }
 
-function whyStopped(node: ExaminedNode, obstacles: readonly Finding[], evidence: Evidence): readonly Finding[] {
+function whyStopped(node: ExaminedNode, obstacles: readonly Finding[], evidence: ClusterEvidence): readonly Finding[] {
   const { name, report, role } = node;
   const { masked, lastExit } = report.unit;
   const hasFailed = lastExit !== undefined && !/^(exit status 0|signal 15)$/.test(lastExit);
@@ -146,7 +150,7 @@ const notRunning = (nodes: readonly string[]): Finding => ({
   hint: 'Look at whatever starts it there',
 });
 
-const outside = (node: string, { site }: Evidence): Finding => ({
+const outside = (node: string, { site }: ClusterEvidence): Finding => ({
   kind: 'overlay-emptied',
   text: `etcd is stopped on ${node}, because ${manualSteps(site).notConfigured} there`,
 });

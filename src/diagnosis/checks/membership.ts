@@ -7,7 +7,7 @@ import type { PlacedMember } from '../situation.ts';
 import {
   about,
   type Check,
-  type Evidence,
+  type ClusterEvidence,
   isExamined,
   labelOf,
   nodeOfMember,
@@ -42,7 +42,7 @@ export const checkMembership: Check = evidence => {
 };
 
 /** A learner is wanted where it leads to three voters, unless it would have to be set up anew. */
-function aboutLearner(learner: PlacedMember, evidence: Evidence): readonly Finding[] {
+function aboutLearner(learner: PlacedMember, evidence: ClusterEvidence): readonly Finding[] {
   const voters = votersOf(evidence.cluster.members).length;
   const faults = isStarted(learner) && learner.health !== 'healthy' ? findingsOf(learner, evidence) : [];
   const isCurable = faults.every(fault => effectOf(fault) === 'stops' && fault.kind !== 'etcd-crashes');

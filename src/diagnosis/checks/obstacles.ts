@@ -11,7 +11,7 @@ import type { Finding } from '../finding.ts';
 import type { NodeReport } from '../node-report.ts';
 import { listensAt } from '../paths/listeners.ts';
 import type { PlacedMember } from '../situation.ts';
-import type { Evidence, ExaminedNode } from './check.ts';
+import type { ClusterEvidence, ExaminedNode } from './check.ts';
 import { differencesOf } from './compare.ts';
 
 /** Below this etcd may not be able to write its next log segment, which takes 64 MB at once. */
@@ -69,7 +69,7 @@ function portTaken(node: ExaminedNode): readonly Finding[] {
 }
 
 /** Set if a member with peers has its data, but is set up with etcd's defaults. */
-export function lostSettings(member: PlacedMember, node: ExaminedNode, evidence: Evidence): Finding | undefined {
+export function lostSettings(member: PlacedMember, node: ExaminedNode, evidence: ClusterEvidence): Finding | undefined {
   const { host, data, unit } = node.report;
   const written = host && node.nextStart && certainSettings(host, node.nextStart.facts);
   const isBare = written && !['listen-peer-urls', 'initial-advertise-peer-urls'].some(name => written.values.has(name));

@@ -5,8 +5,8 @@ import { manualSteps } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState, Stranger } from '../situation.ts';
 import { sentence } from '../words.ts';
-import { nodeApart } from './apart.ts';
-import type { Check, Evidence } from './check.ts';
+import { runningBreakaway } from './breakaway.ts';
+import type { Check, ClusterEvidence } from './check.ts';
 
 export const checkOtherClusters: Check = evidence => {
   const { strangers = [], undecided, nodes, site } = evidence;
@@ -16,12 +16,12 @@ export const checkOtherClusters: Check = evidence => {
     return { findings: [{ kind: 'cluster-undecided', text: describeCandidates(undecided), hint }], proof };
   }
   const findings = strangers.flatMap(stranger => stranger.nodes.map(node => aboutStranger(node, stranger, evidence)));
-  const apart = nodeApart(nodes);
-  const isReported = findings.some(({ node }) => node === apart?.name);
-  return { findings: apart && !isReported ? [...findings, separateMember(apart, evidence)] : findings, proof };
+  const breakaway = runningBreakaway(nodes);
+  const isReported = findings.some(({ node }) => node === breakaway?.name);
+  return { findings: breakaway && !isReported ? [...findings, separateMember(breakaway, evidence)] : findings, proof };
 };
 
-function separateMember(node: NodeState, { site, overlay }: Evidence): Finding {
+function separateMember(node: NodeState, { site, overlay }: ClusterEvidence): Finding {
   return {
     kind: 'cluster-apart',
     node: node.name,
@@ -31,7 +31,7 @@ function separateMember(node: NodeState, { site, overlay }: Evidence): Finding {
   };
 }
 
-function aboutStranger(node: NodeState, { cluster }: Stranger, evidence: Evidence): Finding {
+function aboutStranger(node: NodeState, { cluster }: Stranger, evidence: ClusterEvidence): Finding {
   const common = separateMember(node, evidence);
   if (cluster.isUnconfigured)
     return {

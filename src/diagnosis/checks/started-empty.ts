@@ -11,17 +11,17 @@ import { manualSteps, onNode } from '../commands.ts';
 import { effectOf, type Finding, type FindingKind } from '../finding.ts';
 import type { NodeState } from '../situation.ts';
 import { whyUnexamined } from './absent.ts';
-import type { Evidence } from './check.ts';
+import type { ClusterEvidence } from './check.ts';
 
-const memberOn = (node: string, { cluster }: Evidence) => cluster.members.find(member => member.node === node);
+const memberOn = (node: string, { cluster }: ClusterEvidence) => cluster.members.find(member => member.node === node);
 
 /** The revision of the data on a node; 0 if it is unknown. */
-export function revisionOn(node: string, evidence: Evidence): number {
+export function revisionOn(node: string, evidence: ClusterEvidence): number {
   const stored = evidence.nodes.find(({ name }) => name === node)?.revision ?? 0;
   return memberOn(node, evidence)?.status?.revision ?? Math.max(0, stored);
 }
 
-export function refoundingIn(evidence: Evidence): Refounding | undefined {
+export function refoundingIn(evidence: ClusterEvidence): Refounding | undefined {
   const { nodes, cluster, sightings = [], settledMs = 0, loss } = evidence;
   const withData = sightings.filter(({ revision }) => revision > EMPTY_REVISION).map(({ atMs }) => atMs);
   // A recorded founding stays proven, also after the member with the old data has written again.
@@ -74,7 +74,7 @@ const LOOKS_LOST: ReadonlySet<FindingKind> = new Set<FindingKind>([
 const STARTS: ReadonlySet<FindingKind> = new Set<FindingKind>(['etcd-stopped', 'overlay-emptied', 'unit-masked']);
 
 /** Replaces the findings whose remedies would discard or overwrite the only copies of the old data. */
-export function withSurvivor(findings: readonly Finding[], evidence: Evidence): readonly Finding[] {
+export function withSurvivor(findings: readonly Finding[], evidence: ClusterEvidence): readonly Finding[] {
   const refounding = refoundingIn(evidence);
   const survivors = refounding ? intactSurvivors(refounding, evidence) : [];
   if (!refounding || !(refounding.isProven || isInTrouble(refounding, findings, evidence)))
@@ -97,7 +97,7 @@ export function withSurvivor(findings: readonly Finding[], evidence: Evidence): 
 }
 
 /** True if old and new members visibly disagree, which an unusually slow installation would not explain. */
-function isInTrouble(refounding: Refounding, findings: readonly Finding[], evidence: Evidence): boolean {
+function isInTrouble(refounding: Refounding, findings: readonly Finding[], evidence: ClusterEvidence): boolean {
   const survivors = intactSurvivors(refounding, evidence);
   const isAboutOld = ({ kind, node }: Finding): boolean => LOOKS_LOST.has(kind) && (!node || survivors.includes(node));
   const disagree = !evidence.cluster.linearizable || findings.some(isAboutOld) || isStillEmpty(refounding, evidence);
@@ -105,7 +105,7 @@ function isInTrouble(refounding: Refounding, findings: readonly Finding[], evide
 }
 
 /** True if the cluster serves under its old ID without its old data, while a member that may have them is away. */
-function isLosingData(findings: readonly Finding[], evidence: Evidence): boolean {
+function isLosingData(findings: readonly Finding[], evidence: ClusterEvidence): boolean {
   const { cluster, sightings = [] } = evidence;
   const hasOldId = sightings.every(({ clusterId = cluster.id }) => clusterId === cluster.id);
   const hasLostData = findings.some(({ kind }) => kind === 'cluster-reset');
@@ -113,7 +113,7 @@ function isLosingData(findings: readonly Finding[], evidence: Evidence): boolean
 }
 
 /** All members that serve must stop before the one that is away returns, so quorate must first reach them all. */
-function untilAllAreRead(findings: readonly Finding[], evidence: Evidence): readonly Finding[] {
+function untilAllAreRead(findings: readonly Finding[], evidence: ClusterEvidence): readonly Finding[] {
   const serving = evidence.nodes.filter(({ name }) => memberOn(name, evidence)?.health === 'healthy');
   const unread = serving.filter(({ report }) => !report);
   if (unread.length > 0) return [...unread.map(whyUnexamined), ...findings.filter(isNotAbsence)];
@@ -121,12 +121,12 @@ function untilAllAreRead(findings: readonly Finding[], evidence: Evidence): read
 }
 
 /** The nodes of members that are down and cannot be examined. */
-function awayNodes(evidence: Evidence): readonly string[] {
+function awayNodes(evidence: ClusterEvidence): readonly string[] {
   const away = evidence.nodes.filter(({ name, report }) => !report && memberOn(name, evidence)?.health !== 'healthy');
   return away.map(({ name }) => name);
 }
 
-function uselessData({ name }: NodeState, evidence: Evidence): Finding {
+function uselessData({ name }: NodeState, evidence: ClusterEvidence): Finding {
   const text = `the data on ${name} are those of the new cluster`;
   return { kind: 'data-gone', node: name, memberId: memberOn(name, evidence)?.id, text, isImplied: true };
 }
@@ -135,7 +135,7 @@ function uselessData({ name }: NodeState, evidence: Evidence): Finding {
 const isNotAbsence = (finding: Finding): boolean => effectOf(finding) !== 'away';
 
 /** The survivors that the new cluster has not overwritten yet, the one with the highest revision first. */
-function intactSurvivors(refounding: Refounding, evidence: Evidence): readonly string[] {
+function intactSurvivors(refounding: Refounding, evidence: ClusterEvidence): readonly string[] {
   const hashOn = (node: string) =>
     evidence.hashes?.find(({ memberId }) => memberId === memberOn(node, evidence)?.id)?.hash;
   const newHashes = refounding.founders.flatMap(founder => hashOn(founder) ?? []);
@@ -146,14 +146,14 @@ function intactSurvivors(refounding: Refounding, evidence: Evidence): readonly s
 }
 
 /** Compared at the revision of a new cluster to which nothing was written, the data of all members are equally empty. */
-function isStillEmpty({ founders, survivors }: Refounding, evidence: Evidence): boolean {
+function isStillEmpty({ founders, survivors }: Refounding, evidence: ClusterEvidence): boolean {
   const hasData = (node: string): boolean => revisionOn(node, evidence) > EMPTY_REVISION;
   return survivors.some(hasData) && founders.every(node => revisionOn(node, evidence) === EMPTY_REVISION);
 }
 
 const namesOf = (nodes: readonly NodeState[]): string => nodes.map(({ name }) => name).join(', ');
 
-function stopCommand(nodes: readonly NodeState[], { site, overlay }: Evidence): string | undefined {
+function stopCommand(nodes: readonly NodeState[], { site, overlay }: ClusterEvidence): string | undefined {
   const running = nodes.filter(({ report }) => report?.unit.hasProcess);
   const steps = manualSteps(site, overlay);
   return running.length === 0 ? undefined : running.map(node => steps.stop(node)).join(' && ');
@@ -163,7 +163,7 @@ function stopCommand(nodes: readonly NodeState[], { site, overlay }: Evidence): 
 function behindMounts(
   cause: string,
   { founders, hidden }: Readonly<Record<'founders' | 'hidden', readonly NodeState[]>>,
-  evidence: Evidence,
+  evidence: ClusterEvidence,
 ): Finding {
   const mounts = hidden.map(node => onNode(node, shellCommand(['mount', node.report?.data.unmounted ?? ''])));
   const points = [...new Set(hidden.map(({ report }) => report?.data.unmounted))].join(', ');
@@ -175,7 +175,7 @@ function behindMounts(
   };
 }
 
-function stopBeforeReturn(cause: string, nodes: readonly NodeState[], evidence: Evidence): readonly Finding[] {
+function stopBeforeReturn(cause: string, nodes: readonly NodeState[], evidence: ClusterEvidence): readonly Finding[] {
   const command = stopCommand(nodes, evidence);
   if (command === undefined) return [];
   const away = awayNodes(evidence).join(', ');

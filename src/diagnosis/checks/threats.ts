@@ -6,7 +6,7 @@ import { RECENT_MS } from '../node-log.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
 import { timeOf } from '../words.ts';
 import { certificateObstacles } from './certificates.ts';
-import { type Evidence, type ExaminedNode, isExamined } from './check.ts';
+import { type ClusterEvidence, type ExaminedNode, isExamined } from './check.ts';
 import { differencesOf } from './compare.ts';
 import { outOfFiles, pendingRestart } from './member/process.ts';
 import { obstaclesOn } from './obstacles.ts';
@@ -18,7 +18,11 @@ export const MANY_FAILURES = 3;
 const STEADY_MS = 60_000;
 
 /** What will keep a member that is healthy now from staying so, or from coming back after a reboot. */
-export function threats(member: PlacedMember, node: NodeState | undefined, evidence: Evidence): readonly Finding[] {
+export function threats(
+  member: PlacedMember,
+  node: NodeState | undefined,
+  evidence: ClusterEvidence,
+): readonly Finding[] {
   if (!isExamined(node)) return [];
   const { name, role, report } = node;
   const { unit, recentFailures, clockMs } = report;

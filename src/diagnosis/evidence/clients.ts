@@ -1,13 +1,13 @@
 // The clients of etcd: the API servers of Kubernetes, and etcdctl.
 import type { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
 import { openClient } from '../../etcd/client/client.ts';
 import { CERTIFICATES_IN, readCommand } from '../../host/read-command.ts';
 import { type ApiServer, askIfReady, readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { usesOtherCluster } from '../../platforms/pki/holders.ts';
 import { certificateFault, readCertificate } from '../certificate.ts';
 import type { ClientCertificate, NodeState } from '../situation.ts';
-import { orNothing } from './or-nothing.ts';
 
 /** It asks a member after the other, and waits up to two seconds for each. */
 const TRIES = 2;

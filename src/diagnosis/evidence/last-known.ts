@@ -2,10 +2,10 @@
 import { ETCD_GROUP } from '../../core/cluster.ts';
 import type { Probe } from '../../core/host.ts';
 import type { Inventory, InventoryHost } from '../../core/inventory.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { etcdServersOf, readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import type { Memory } from './memory.ts';
-import { orNothing } from './or-nothing.ts';
 
 /** The members that the API server on a head node is started with. */
 export async function hostsOfApiServer(head: Probe): Promise<Memory['hosts']> {

@@ -1,6 +1,7 @@
 // The measurements that need both the list of members and the examination of their nodes. They all run at once.
 
 import type { Probe } from '../../core/host.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { attempt } from '../../etcd/client/reads.ts';
 import { readNextStart } from '../../etcd/client/restart/next-start.ts';
@@ -18,7 +19,7 @@ import type { Path } from '../paths/follow.ts';
 import { readApiServerPaths, readMemberPaths } from '../paths/read-paths.ts';
 import type { NodeState, PlacedCluster, PlacedMember, Situation } from '../situation.ts';
 import type { PlacedApiServer } from './clients.ts';
-import { inBackground, orNothing } from './or-nothing.ts';
+import { inBackground } from './in-background.ts';
 /** Follows the paths between the members, and from their clients. */
 export async function readPaths(
   probe: Probe,
@@ -81,13 +82,30 @@ async function readDamage(
 
 /** Looks for the record that `rotate-authority` keeps beside the authority's key until it has finished. */
 export async function findRotation(probe: Probe, nodes: readonly NodeState[]): Promise<Situation['rotation']> {
-  const authority = nodes.map(({ report }) => report?.certificate?.authorityFile).find(Boolean);
-  if (authority === undefined) return undefined;
-  const { hosts, keys } = authorityPlaces(probe, authority);
-  const answering = hosts.filter(host => !nodes.some(({ name, report }) => name === host && !report));
-  const records = answering.map(async host => {
-    const found = await orNothing(() => listCertificates(otherHost(probe, host), keys.map(recordOf)));
-    return (found ?? []).filter(({ certificates }) => certificates.length === 2).map(({ path }) => ({ host, path }));
-  });
-  return (await Promise.all(records)).flat()[0];
+  const report = nodes.find(node => node.report?.certificate)?.report;
+  const clients = report?.certificate?.authorityFile;
+  const peers = report?.peerCertificate?.authorityFile ?? clients;
+  const silent = nodes.filter(node => !node.report).map(({ name }) => name);
+  for (const [authority, file] of Object.entries(peers === clients ? { '': clients } : { clients, peers })) {
+    if (file === undefined) continue;
+    const { hosts, keys } = authorityPlaces(probe, file);
+    const records = hosts
+      .filter(host => !silent.includes(host))
+      .map(async host => {
+        const found = await orNothing(() => listCertificates(otherHost(probe, host), keys.map(recordOf)));
+        return (found ?? []).map(record => ({ ...record, host }));
+      });
+    for (const {
+      host,
+      path,
+      certificates: [next, old],
+    } of (await Promise.all(records)).flat())
+      if (next && old)
+        return {
+          host,
+          path,
+          inputs: { authority: authority || undefined, extend: next.publicKey.equals(old.publicKey) },
+        };
+  }
+  return undefined;
 }

@@ -1,11 +1,11 @@
 // etcd counts since its start. A recent window comes from the difference to what an earlier look has stored, so nothing has to be watched.
 
 import type { Probe } from '../../core/host.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
 import { type Client, curlArgv, openClient, otherHost } from '../../etcd/client/client.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { LATENCY_LIMITS } from '../checks/performance.ts';
 import type { Latency, MemberMetrics, NodeState, PlacedCluster } from '../situation.ts';
-import { orNothing } from './or-nothing.ts';
 
 /** The counters of one process of etcd at one time. */
 export interface Sample {

@@ -1,5 +1,6 @@
 import type { Probe } from '../../core/host.ts';
 import type { Inventory } from '../../core/inventory.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { isStarted } from '../../etcd/model/cluster.ts';
 import type { PlatformNodes } from '../../platforms/platform.ts';
@@ -7,7 +8,6 @@ import type { Examination } from '../examine.ts';
 import { isLeftOver } from '../node-report.ts';
 import type { NodeState, PlacedCluster } from '../situation.ts';
 import { readDataRevision } from './data-revision.ts';
-import { orNothing } from './or-nothing.ts';
 
 /** Puts together what is known of a node. */
 export function nodeState(

@@ -9,8 +9,8 @@ import type { PlatformNodes } from '../../platforms/platform.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { type Examination, examineNodes } from '../examine.ts';
 import type { NodeState } from '../situation.ts';
+import { inBackground } from './in-background.ts';
 import { nodeState } from './node-states.ts';
-import { inBackground } from './or-nothing.ts';
 
 /** The number of nodes to examine if nothing says which of them run etcd. */
 const MANY_NODES = 32;

@@ -2,6 +2,7 @@
 
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
 import { type Client, openClient, otherHost, readEtcdctl } from '../../etcd/client/client.ts';
 import { nodeOf } from '../../etcd/client/find-member.ts';
 import { readHashes } from '../../etcd/client/hashes.ts';
@@ -14,7 +15,6 @@ import { type Member, revisionOf, votersOf } from '../../etcd/model/cluster.ts';
 import { isNear, spaceOf } from '../checks/alarms.ts';
 import type { NodeState, Situation } from '../situation.ts';
 import type { Records } from './history.ts';
-import { orNothing } from './or-nothing.ts';
 
 /** Computing a hash reads the whole database, so larger ones are compared only for a reason. */
 const HASHED_BYTES = 256 * 1024 * 1024;

@@ -9,15 +9,15 @@ import { listMembers, readStatus } from '../../etcd/client/reads.ts';
 import { observeCluster } from '../../etcd/client/survey/observe.ts';
 import { placeMembers } from '../../etcd/client/survey/placement.ts';
 import type { Cluster } from '../../etcd/model/cluster.ts';
-import { nodeApart } from '../checks/apart.ts';
+import { runningBreakaway } from '../checks/breakaway.ts';
 import type { NodeState, PlacedCluster } from '../situation.ts';
 import type { Memory } from './memory.ts';
 
 /** What the members tell, or why they can't be read. */
-export type Seen = ClusterView | { readonly failure: Failure };
+export type ClusterReading = ClusterView | { readonly failure: Failure };
 
 /** `via`: the hosts to ask, if not all of the probe's cluster. */
-export async function readMembers(probe: Probe, via: readonly string[] = []): Promise<Seen> {
+export async function readMembers(probe: Probe, via: readonly string[] = []): Promise<ClusterReading> {
   try {
     return await readCluster(probe, { ...probe.cluster.access, ...(via.length > 0 && { via }) });
   } catch (failure) {
@@ -33,7 +33,7 @@ const LIST_WITHOUT_LEADER_S = 1;
  * What the last members on the `hosts` tell if etcd is known to be down on most of the others. It waits for nothing that needs a quorum.
  * Returns undefined if a member knows a leader, or if none answers.
  */
-export async function readLastMembers(probe: Probe, hosts: readonly string[]): Promise<Seen | undefined> {
+export async function readLastMembers(probe: Probe, hosts: readonly string[]): Promise<ClusterReading | undefined> {
   const access = { ...probe.cluster.access, via: hosts };
   try {
     const clients = await Promise.all(hosts.map(host => openClient(otherHost(probe, host), access)));
@@ -59,22 +59,22 @@ export async function readAgreedMembers(
   probe: Probe,
   nodes: readonly NodeState[],
   listed: readonly string[],
-  early: Promise<Seen>,
-): Promise<Seen> {
+  early: Promise<ClusterReading>,
+): Promise<ClusterReading> {
   const namesOf = (isMeant: (node: NodeState) => unknown): readonly string[] =>
     nodes.filter(isMeant).map(({ name }) => name);
   // A member that forms its own cluster would answer instead of the others. If no node is set up to run etcd, those with data know the members.
-  const apart = nodeApart(nodes);
+  const breakaway = runningBreakaway(nodes);
   const mayRun = ({ report }: NodeState) =>
     listed.length > 0 ? !report || report.unit.exists || report.unit.hasProcess : report?.data.owner;
-  const via = namesOf(node => node !== apart && mayRun(node));
+  const via = namesOf(node => node !== breakaway && mayRun(node));
   const running = namesOf(({ name, report }) => via.includes(name) && report?.unit.state === 'active');
   const ended = namesOf(
     ({ name, report, isSlow, loginProblem }) =>
       via.includes(name) && (report ? !running.includes(name) : !isSlow && !loginProblem),
   );
   const last = ended.length > via.length / 2 && running.length > 0 ? await readLastMembers(probe, running) : undefined;
-  const seen = last ?? (await (apart || listed.length === 0 ? readMembers(probe, via) : early));
+  const seen = last ?? (await (breakaway || listed.length === 0 ? readMembers(probe, via) : early));
   // On a busy machine, members can take longer than the time limit.
   const isInDoubt =
     'failure' in seen

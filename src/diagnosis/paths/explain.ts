@@ -1,7 +1,7 @@
 // Names the first layer of a path that fails, and the side on which it does.
 
 import { onNode, shellCommand } from '../../core/manual-steps.ts';
-import type { Evidence, ExaminedNode } from '../checks/check.ts';
+import type { ClusterEvidence, ExaminedNode } from '../checks/check.ts';
 import { etcdCommands } from '../commands.ts';
 import type { Path, PathEnd } from './follow.ts';
 import { listensAt } from './listeners.ts';
@@ -18,7 +18,7 @@ export interface PathFault {
 export const NETWORK_RULES = 'nft list ruleset || iptables -S; ip rule; ip route';
 
 /** `target` is undefined if the URL is not that of an examined member. */
-export function explainPath(path: Path, target: ExaminedNode | undefined, evidence: Evidence): PathFault {
+export function explainPath(path: Path, target: ExaminedNode | undefined, evidence: ClusterEvidence): PathFault {
   const { from, url, end, files } = path;
   const { hostname, protocol, host } = new URL(url);
   const to = target?.name ?? host;
@@ -64,7 +64,7 @@ function correctName({ from, url }: Path): string {
   return `Correct that name in DNS or in /etc/hosts. To check it: ${lookup}`;
 }
 
-const settingsOn = (node: ExaminedNode | undefined, { site }: Evidence): string =>
+const settingsOn = (node: ExaminedNode | undefined, { site }: ClusterEvidence): string =>
   node ? `. To see the settings: ${onNode(node, etcdCommands(site).settings)}` : '';
 
 function misdirected(path: Path, target: ExaminedNode | undefined): PathFault | undefined {
@@ -91,7 +91,7 @@ function misdirected(path: Path, target: ExaminedNode | undefined): PathFault | 
   };
 }
 
-function whyNotConnected(path: Path, target: ExaminedNode | undefined, evidence: Evidence): PathFault {
+function whyNotConnected(path: Path, target: ExaminedNode | undefined, evidence: ClusterEvidence): PathFault {
   const { host, hostname, port } = new URL(path.url);
   if (!target)
     return {

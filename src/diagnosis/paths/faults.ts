@@ -2,7 +2,7 @@
 
 import { isStarted } from '../../etcd/model/cluster.ts';
 import { certificateObstacles } from '../checks/certificates.ts';
-import { type Evidence, type ExaminedNode, examinedMembers, labelOf, unexamined } from '../checks/check.ts';
+import { type ClusterEvidence, type ExaminedNode, examinedMembers, labelOf, unexamined } from '../checks/check.ts';
 import { startFindings } from '../checks/member/next-start.ts';
 import { pendingRestart } from '../checks/member/process.ts';
 import { quotesFrom } from '../checks/member/quotes.ts';
@@ -17,22 +17,22 @@ const OPENING_MS = 5000;
 
 export function targetOfPath(
   { memberId }: Path,
-  evidence: Evidence,
+  evidence: ClusterEvidence,
 ): { member: PlacedMember; node: ExaminedNode } | undefined {
   return examinedMembers(evidence).find(({ member }) => member.id === memberId);
 }
 
-export const endsOf = (path: Path, evidence: Evidence): readonly string[] =>
+export const endsOf = (path: Path, evidence: ClusterEvidence): readonly string[] =>
   [targetOfPath(path, evidence)?.node.name ?? [], path.from].flat();
 
-export function faultsOf(user: Path['user'], evidence: Evidence): readonly PathFault[] {
+export function faultsOf(user: Path['user'], evidence: ClusterEvidence): readonly PathFault[] {
   const broken = (evidence.paths ?? []).filter(
     path => path.user === user && isBroken(path) && !isExplained(path, evidence),
   );
   return broken.map(path => explainPath(path, targetOfPath(path, evidence)?.node, evidence));
 }
 
-function isExplained(path: Path, evidence: Evidence): boolean {
+function isExplained(path: Path, evidence: ClusterEvidence): boolean {
   const target = targetOfPath(path, evidence);
   if (!target) return path.memberId !== undefined;
   const { member, node } = target;
@@ -58,7 +58,7 @@ function isExplained(path: Path, evidence: Evidence): boolean {
 export function commonEnd(
   { path, side }: PathFault,
   all: readonly PathFault[],
-  evidence: Evidence,
+  evidence: ClusterEvidence,
 ): string | undefined {
   if (side !== undefined) return side;
   const ends = endsOf(path, evidence);
@@ -70,7 +70,7 @@ export function commonEnd(
 }
 
 /** The errors of the connections. For TLS, the log of the side that refuses has the reason. */
-export function pathEvidence(faults: readonly PathFault[], evidence: Evidence): readonly string[] {
+export function pathEvidence(faults: readonly PathFault[], evidence: ClusterEvidence): readonly string[] {
   const errors = faults.slice(0, 4).map(({ path }) => `from ${path.from} to ${path.url}: ${path.message}`);
   const refusing = faults
     .filter(({ layer }) => layer === 'client-rejected')
@@ -82,7 +82,11 @@ export function pathEvidence(faults: readonly PathFault[], evidence: Evidence): 
 }
 
 /** The gaps of a check of paths. No path has led to the `unproven` members. */
-export function pathGaps(user: Path['user'], unproven: readonly PlacedMember[], evidence: Evidence): readonly string[] {
+export function pathGaps(
+  user: Path['user'],
+  unproven: readonly PlacedMember[],
+  evidence: ClusterEvidence,
+): readonly string[] {
   const open = evidence.paths?.find(path => path.user === user && path.end !== 'open');
   if (open?.end === 'unknown') return [`connections from ${open.from} could not be tried: ${open.message}`];
   if (unexamined(evidence).length > 0) return unexamined(evidence);

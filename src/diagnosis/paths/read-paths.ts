@@ -1,11 +1,11 @@
 // Chooses the paths to follow. Those to a member that does not run would only take time.
 
 import type { Probe } from '../../core/host.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
 import { openClient, otherHost } from '../../etcd/client/client.ts';
 import { type ApiServer, etcdServersOf } from '../../platforms/kubernetes/api-server.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { type ExaminedNode, isExamined } from '../checks/check.ts';
-import { orNothing } from '../evidence/or-nothing.ts';
 import type { NodeState, PlacedCluster, PlacedMember } from '../situation.ts';
 import { followRoutes, type Path, type Route } from './follow.ts';
 
@@ -89,7 +89,8 @@ export function readApiServerPaths(
     const node = isLoopbackHost(name) ? host.name : host.hostAt(name);
     const member = members.find(one => one.clientUrls.includes(url) || (node !== undefined && one.node === node));
     // An API server that uses only the member on its own node has no etcd until that node is a voter again.
-    if (isLoopbackHost(name) && member?.role !== 'voter' && platformOf(host.cluster).traits.local_api_servers) return [];
+    if (isLoopbackHost(name) && member?.role !== 'voter' && platformOf(host.cluster).traits.local_api_servers)
+      return [];
     return silent.includes(member?.node ?? '')
       ? []
       : [{ user: 'api-server', url, memberId: member?.id, files: { authority, cert, key } }];

@@ -2,7 +2,7 @@
 
 import type { NextInputs } from '../../core/commands/next-command.ts';
 import { learnersOf, votersOf } from '../../etcd/model/cluster.ts';
-import { type Evidence, isExamined, labelOf, nodeOfMember } from '../checks/check.ts';
+import { type ClusterEvidence, isExamined, labelOf, nodeOfMember } from '../checks/check.ts';
 import { effectOf, type Finding, type FindingKind, nodesOf } from '../finding.ts';
 import type { PlacedMember } from '../situation.ts';
 import type { Proposal, Remedy } from './remedy.ts';
@@ -20,12 +20,17 @@ function naming({ node, id }: PlacedMember): NextInputs | undefined {
 }
 
 /** True if its node can have a new member. */
-function isReusable(member: PlacedMember, state: PlanState, evidence: Evidence): boolean {
+function isReusable(member: PlacedMember, state: PlanState, evidence: ClusterEvidence): boolean {
   const isAway = blockersOf(state, member.id).some(finding => effectOf(finding) === 'away');
   return !isAway && isExamined(nodeOfMember(evidence, member));
 }
 
-function removal(member: PlacedMember, state: PlanState, evidence: Evidence, playbook: string): Proposal | undefined {
+function removal(
+  member: PlacedMember,
+  state: PlanState,
+  evidence: ClusterEvidence,
+  playbook: string,
+): Proposal | undefined {
   const inputs = naming(member);
   if (!inputs || !state.cluster.linearizable) return undefined;
   const freed = isReusable(member, state, evidence) ? nodesOf([member]) : [];

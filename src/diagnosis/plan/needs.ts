@@ -1,19 +1,19 @@
 import { isProcedure, refusalOf } from '../../etcd/model/preconditions/procedures.ts';
-import type { Situation } from '../../etcd/model/preconditions/situation.ts';
+import type { StartingState } from '../../etcd/model/preconditions/situation.ts';
 import { assessChange } from '../../etcd/model/quorum-impact.ts';
 import { USUAL_PLATFORM, whyUnsupported } from '../../platforms/registry.ts';
-import type { Evidence } from '../checks/check.ts';
+import type { ClusterEvidence } from '../checks/check.ts';
 import { effectOf, nodesOf } from '../finding.ts';
 import type { Proposal } from './remedy.ts';
 import { memberOf, type PlanState } from './state.ts';
 
 /** Why a step would be refused in a state, by its playbook or by the guard, or would do harm there. */
-export function whyRefused(proposal: Proposal, state: PlanState, evidence: Evidence): string | undefined {
+export function whyRefused(proposal: Proposal, state: PlanState, evidence: ClusterEvidence): string | undefined {
   return byPlaybook(proposal, state, evidence) ?? byGuard(proposal, state) ?? byRestart(proposal, state);
 }
 
 /** By the very rules that the playbook checks first. */
-function byPlaybook({ run }: Proposal, state: PlanState, evidence: Evidence): string | undefined {
+function byPlaybook({ run }: Proposal, state: PlanState, evidence: ClusterEvidence): string | undefined {
   if (!run || !isProcedure(run.playbook)) return undefined;
   const unsupported = whyUnsupported(run.playbook, evidence.site.cluster?.platform ?? USUAL_PLATFORM);
   if (unsupported !== undefined) return unsupported;
@@ -29,8 +29,8 @@ function byPlaybook({ run }: Proposal, state: PlanState, evidence: Evidence): st
 /** Where the platform has not described the cluster, it is taken to run the members as they are. */
 function situationIn(
   { cluster, spares }: PlanState,
-  { description, nodes, hashes, overlay = '' }: Evidence,
-): Situation {
+  { description, nodes, hashes, overlay = '' }: ClusterEvidence,
+): StartingState {
   const members = cluster.members.map(member => {
     const planned = member.peerUrls.length === 0 ? description?.peer_urls[member.node ?? ''] : undefined;
     // A refusal may name a member, and what a member calls itself must get into no hint.

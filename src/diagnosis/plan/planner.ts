@@ -2,7 +2,7 @@
 // takes away what a cheaper one needs, so a destructive step is reached only when nothing else is left.
 
 import type { NextRun } from '../../core/commands/next-command.ts';
-import type { Evidence } from '../checks/check.ts';
+import type { ClusterEvidence } from '../checks/check.ts';
 import { commandText } from '../commands.ts';
 import { actionFor, effectOf, type Finding, inOrder, merged, nodesOf } from '../finding.ts';
 import { sentence } from '../words.ts';
@@ -13,7 +13,7 @@ import { REPAIRS } from './repairs.ts';
 import { RESTORES } from './restore.ts';
 import { isLost, memberOf, type PlanState, settled, without } from './state.ts';
 
-export interface Step {
+export interface RepairStep {
   readonly action: string;
   /** Absent if there is nothing to type, or if it depends on the result of an earlier step. */
   readonly command?: string | undefined;
@@ -30,8 +30,8 @@ export interface Step {
 const REMEDIES: readonly Remedy[] = [...REPAIRS, ...MEMBERSHIP_CHANGES, ...RESTORES];
 
 /** Ends with a step for a person for each finding that no remedy can cure. */
-export function plan(start: PlanState, evidence: Evidence): readonly Step[] {
-  const steps: Step[] = [];
+export function plan(start: PlanState, evidence: ClusterEvidence): readonly RepairStep[] {
+  const steps: RepairStep[] = [];
   let state = settled(start);
   for (let next = cheapest(state, evidence); next; next = cheapest(state, evidence)) {
     const { finding, proposal } = next;
@@ -47,7 +47,7 @@ export function plan(start: PlanState, evidence: Evidence): readonly Step[] {
   return [...steps, ...left.map(finding => unresolved(finding, state, evidence))];
 }
 
-function cheapest(state: PlanState, evidence: Evidence): { finding: Finding; proposal: Proposal } | undefined {
+function cheapest(state: PlanState, evidence: ClusterEvidence): { finding: Finding; proposal: Proposal } | undefined {
   for (const finding of inOrder(state.open)) {
     const proposal = proposalsFor(finding, state, evidence).find(one => whyRefused(one, state, evidence) === undefined);
     if (proposal) return { finding, proposal };
@@ -55,7 +55,7 @@ function cheapest(state: PlanState, evidence: Evidence): { finding: Finding; pro
   return undefined;
 }
 
-function proposalsFor(finding: Finding, state: PlanState, evidence: Evidence): readonly Proposal[] {
+function proposalsFor(finding: Finding, state: PlanState, evidence: ClusterEvidence): readonly Proposal[] {
   const member = memberOf(state, finding);
   const isGivenUp = member !== undefined && state.givesUp && isLost(state, member);
   const remedies = REMEDIES.filter(one => one.cures.includes(finding.kind) && one.isAvailable?.(evidence) !== false);
@@ -70,7 +70,7 @@ function byHand(finding: Finding, { open }: PlanState): Proposal {
   return { action: actionFor(finding.kind, nodesOf(cures)), command: whole.command, hint: whole.hint, cures };
 }
 
-function unresolved(finding: Finding, state: PlanState, evidence: Evidence): Step {
+function unresolved(finding: Finding, state: PlanState, evidence: ClusterEvidence): RepairStep {
   const [why] = proposalsFor(finding, state, evidence).flatMap(one => whyRefused(one, state, evidence) ?? []);
   const down = state.cluster.members.some(({ health }) => health !== 'healthy');
   const unmet =

@@ -1,6 +1,6 @@
 import type { NextRun } from '../../core/commands/next-command.ts';
 import type { MemberChange } from '../../etcd/model/quorum-impact.ts';
-import type { Evidence } from '../checks/check.ts';
+import type { ClusterEvidence } from '../checks/check.ts';
 import type { Finding, FindingKind } from '../finding.ts';
 import type { PlanState } from './state.ts';
 
@@ -27,7 +27,7 @@ export interface Proposal {
 export interface Remedy {
   readonly cures: readonly FindingKind[];
   /** If this is false, the findings are left to a person. Absent: true. */
-  isAvailable?(evidence: Evidence): boolean;
+  isAvailable?(evidence: ClusterEvidence): boolean;
   /** Undefined if it does not fit. */
-  propose(finding: Finding, state: PlanState, evidence: Evidence): Proposal | undefined;
+  propose(finding: Finding, state: PlanState, evidence: ClusterEvidence): Proposal | undefined;
 }

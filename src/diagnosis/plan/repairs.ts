@@ -2,7 +2,7 @@
 import { votersOf } from '../../etcd/model/cluster.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { isFullOfData, spaceOf } from '../checks/alarms.ts';
-import type { Evidence } from '../checks/check.ts';
+import type { ClusterEvidence } from '../checks/check.ts';
 import { isLinkDown } from '../checks/network/links.ts';
 import { runCommand } from '../commands.ts';
 import { effectOf, type Finding, type FindingKind, nodesOf } from '../finding.ts';
@@ -75,7 +75,7 @@ const renewAll: Remedy = {
 };
 
 /** A platform that issues the certificates itself also keeps the key of the authority. */
-function issuesCertificates({ site }: Evidence): boolean {
+function issuesCertificates({ site }: ClusterEvidence): boolean {
   const { starts_members, writes_settings } = platformOf(site.cluster).traits;
   return starts_members && !writes_settings;
 }

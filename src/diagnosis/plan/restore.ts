@@ -6,7 +6,7 @@ import { problemsOf } from '../../etcd/model/problems.ts';
 import { EMPTY_REVISION } from '../../etcd/model/survey/clusters.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import type { Snapshot } from '../backups/choose.ts';
-import { type Evidence, type ExaminedNode, isExamined } from '../checks/check.ts';
+import { type ClusterEvidence, type ExaminedNode, isExamined } from '../checks/check.ts';
 import { lossOf } from '../checks/identity.ts';
 import { refoundingIn, revisionOn } from '../checks/started-empty.ts';
 import type { Finding } from '../finding.ts';
@@ -29,7 +29,7 @@ const allowanceFor = (revision: number): readonly string[] => (revision > EMPTY_
 /** The nodes of the restored cluster, an odd number; and those that ran the old one and do not answer. */
 function nodesFor(
   state: PlanState,
-  { nodes, silentHosts = [], site }: Evidence,
+  { nodes, silentHosts = [], site }: ClusterEvidence,
 ): { nodes: readonly string[]; lost: readonly string[] } {
   const isBack = ({ name, report }: NodeState): boolean => {
     const member = state.cluster.members.find(({ node }) => node === name);
@@ -49,7 +49,7 @@ function nodesFor(
   };
 }
 
-function save(node: string, state: PlanState, evidence: Evidence): Proposal {
+function save(node: string, state: PlanState, evidence: ClusterEvidence): Proposal {
   return {
     action: `save the data of ${node}, which are the newest`,
     hint: `${node} has the newest data. Save them, then restore the cluster from them`,
@@ -62,7 +62,7 @@ function save(node: string, state: PlanState, evidence: Evidence): Proposal {
 function restoreCommand(
   snapshot: string,
   state: PlanState,
-  evidence: Evidence,
+  evidence: ClusterEvidence,
   allow: readonly string[] = [],
 ): NextRun {
   const { cluster } = evidence;
@@ -78,7 +78,7 @@ function restoreCommand(
 function restore(
   snapshot: Snapshot | undefined,
   state: PlanState,
-  evidence: Evidence,
+  evidence: ClusterEvidence,
   allow: readonly string[] = [],
 ): Proposal {
   if (!canRestore(evidence)) return restoreByHand(evidence, snapshot?.path ?? 'that snapshot');
@@ -97,9 +97,10 @@ function restore(
   };
 }
 
-const canRestore = ({ site }: Evidence): boolean => platformOf(site.cluster).procedures.includes('restore-cluster');
+const canRestore = ({ site }: ClusterEvidence): boolean =>
+  platformOf(site.cluster).procedures.includes('restore-cluster');
 
-const restoreByHand = ({ site }: Evidence, source: string): Proposal => ({
+const restoreByHand = ({ site }: ClusterEvidence, source: string): Proposal => ({
   action: 'restore the cluster by hand',
   hint: `On the platform ${site.cluster?.platform}, quorate cannot stop or start members. With whatever runs them, restore the cluster from ${source}`,
   cures: [],
@@ -113,7 +114,7 @@ const deadEnd = (finding: Finding, hint: string): Proposal => ({
   isLast: true,
 });
 
-function noSnapshot(finding: Finding, state: PlanState, evidence: Evidence): Proposal {
+function noSnapshot(finding: Finding, state: PlanState, evidence: ClusterEvidence): Proposal {
   if (!canRestore(evidence)) return restoreByHand(evidence, 'a snapshot');
   const { nodes } = nodesFor(state, evidence);
   const command = formatCommand(restoreCommand('FILE', state, evidence), evidence.site);
@@ -147,7 +148,11 @@ function newestFirst(a: ExaminedNode, b: ExaminedNode): number {
 }
 
 /** If the new cluster has outgrown the old data, both hold something of value. */
-function overNewCluster(snapshot: Snapshot, revision: number, ...context: [Finding, PlanState, Evidence]): Proposal {
+function overNewCluster(
+  snapshot: Snapshot,
+  revision: number,
+  ...context: [Finding, PlanState, ClusterEvidence]
+): Proposal {
   const [finding, state, evidence] = context;
   if (revision <= snapshot.revision || !canRestore(evidence))
     return restore(snapshot, state, evidence, allowanceFor(revision));

@@ -16,13 +16,13 @@ import { type Answer, valueIfRead } from '../model/answer.ts';
 import { type Cluster, type ObservedMember, votersOf } from '../model/cluster.ts';
 import type { StartObstacle } from '../model/restart/obstacles.ts';
 import type { AssessedChange } from './explain-verdict.ts';
-export type StartContext = Pick<GuardContext, 'probe' | 'hasSkippedChanges' | 'restoredClusters' | 'isReboot'>;
+export type StartContext = Pick<GuardContext, 'probe' | 'hasSkippedChanges' | 'restoredClusters'>;
 
 /** The refusals for the healthy members that a change stops or restarts. */
 export async function comeBackRefusals(
   risk: ServiceRisk,
   { cluster, step, assessment }: AssessedChange,
-  { probe, hasSkippedChanges, isReboot }: StartContext,
+  { probe, hasSkippedChanges, isReboot, leavingHosts }: GuardContext,
 ): Promise<readonly Refusal[]> {
   if (risk.keepsProcess || (step.kind !== 'stop' && step.kind !== 'restart')) return [];
   // Giving up the quorum is refused by itself. A restore does it to replace the members.
@@ -32,6 +32,7 @@ export async function comeBackRefusals(
     const host = nodeOf(probe, member);
     // A change that the dry run has skipped may be the repair. The real run checks again.
     if (host === undefined || hasSkippedChanges?.(host)) return [];
+    if (step.kind === 'stop' && leavingHosts?.has(host)) return [];
     const found = await attempt(() => obstaclesOf(otherHost(probe, host), member, cluster));
     const isRewritten = risk.roleOptions?.[host] !== undefined;
     const lasting = (valueIfRead(found) ?? []).filter(({ kind }) => !isRewritten || kind !== 'settings');

@@ -15,7 +15,12 @@ import {
   readsMembers,
   refusalOf,
 } from '../../etcd/model/preconditions/procedures.ts';
-import { differingVoters, type Inputs, NO_INPUTS, type Situation } from '../../etcd/model/preconditions/situation.ts';
+import {
+  differingVoters,
+  type Inputs,
+  NO_INPUTS,
+  type StartingState,
+} from '../../etcd/model/preconditions/situation.ts';
 import { workOf } from '../../etcd/model/preconditions/work.ts';
 import { describeCluster } from '../../platforms/describe.ts';
 import { clusterDescription, repeatedInputs } from '../../platforms/description.ts';
@@ -102,6 +107,7 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
   name: 'etcd_preconditions',
   foresees: true,
   members: 'judged',
+  leavingHosts: ({ to_remove }) => to_remove,
   summary: 'Checks whether a shipped procedure can begin on the cluster as it is, and finds what is left for it to do.',
   description: [
     'Reads the cluster as `etcd_status` does. If a precondition does not hold, the task fails with the reason and with the complete commands that',
@@ -145,7 +151,7 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
       );
     const { bootIds = {}, via } = await findHostsToRead(given.of, given, probe, site);
     const status = await readMembers(probe, given.of, via);
-    const situation: Situation = {
+    const situation: StartingState = {
       ...situationOf(status, site),
       bootIds,
       hashes: status.quorum_status.healthy > 1 ? await compareVoters(probe, given) : undefined,
@@ -219,13 +225,13 @@ function storedData({
   nodes: wanted,
   cluster_ids,
   restore,
-}: Params): Pick<Situation, 'dataClusterIds' | 'unfinishedRestore'> {
+}: Params): Pick<StartingState, 'dataClusterIds' | 'unfinishedRestore'> {
   const dataClusterIds = Object.fromEntries(cluster_ids.map((id, i) => [wanted[i] ?? '', id]));
   if (!restore || restore.finished) return { dataClusterIds };
   return { dataClusterIds, unfinishedRestore: { ...restore, clusterId: restore.cluster_id } };
 }
 
-function workResult(of: Procedure, given: Inputs, situation: Situation) {
+function workResult(of: Procedure, given: Inputs, situation: StartingState) {
   const { toAdd, toFill, unlisted, toRemove, hasStoppedVoter } = workOf(of, given, situation);
   const leaving = of === 'remove-member' || of === 'cancel-add' ? membersMeant(given, situation) : [];
   const unplaced = toRemove.length === 0 ? leaving[0] : undefined;

@@ -6,7 +6,7 @@ import type { Probe } from '../../core/host.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import {
   NO_INPUTS,
-  type Situation,
+  type StartingState,
   type SuggestedAction,
   type UnmetPrecondition,
 } from '../../etcd/model/preconditions/situation.ts';
@@ -41,7 +41,7 @@ export type SiteParameter = Static<typeof siteSchema>;
 
 export const nodeList = (description: string) => Type.Array(Type.String(), { default: [], description });
 
-export function situationOf(status: ClusterStatus, site: SiteParameter): Situation {
+export function situationOf(status: ClusterStatus, site: SiteParameter): StartingState {
   return {
     site,
     members: status.members.map(member => ({ ...member, peerUrls: member.peer_urls, clientUrls: member.client_urls })),

@@ -126,9 +126,17 @@ async function assessRisks(risks: readonly Risk[], attempt: AttemptContext): Pro
       assumed: [...connectionOptions.assumed, ...assessed],
     });
     const hasSkippedChanges = (host: string): boolean => runState.assumedAt.some(({ on }) => on === host);
-    const { evidence, restoredClusters } = runState;
+    const { evidence, restoredClusters, leavingHosts } = runState;
     const isReboot = attempt.task.module.name === 'reboot';
-    const context = { probe, evidence, isReboot, nowMs: clock.now(), hasSkippedChanges, restoredClusters };
+    const context = {
+      probe,
+      evidence,
+      isReboot,
+      nowMs: clock.now(),
+      hasSkippedChanges,
+      restoredClusters,
+      leavingHosts,
+    };
     const verdict = affectsCluster(risk)
       ? await judgeAndRecord(risk, context, runState)
       : (await guard.judge(risk, context)).verdict;

@@ -28,7 +28,7 @@ export async function runTaskOnHost(execution: Execution, live = isLive(executio
   const restored = restoreResult(execution, live);
   if (restored) {
     recordLeftFiles(execution, restored);
-    recordRestoredCluster(execution, restored);
+    recordIntentions(execution, restored);
     return restored;
   }
   const startMs = execution.runState.deps.clock.now();
@@ -54,14 +54,16 @@ export async function runTaskOnHost(execution: Execution, live = isLive(executio
   } catch (error) {
     result = { ...failedResult(execution, error), on };
   }
-  recordRestoredCluster(execution, result);
+  recordIntentions(execution, result);
   reportEnd(execution, result, startMs);
   return result;
 }
 
-function recordRestoredCluster({ task, runState }: Execution, { status, register }: ExecutionResult): void {
-  const isComplete = status === 'ok' || status === 'changed';
-  const id = isComplete ? task.module.restoredCluster?.(register) : undefined;
+/** Notes what the guard has to know about the purpose of the run. */
+function recordIntentions({ task, runState }: Execution, { status, register }: ExecutionResult): void {
+  if (status !== 'ok' && status !== 'changed') return;
+  for (const host of task.module.leavingHosts?.(register) ?? []) runState.leavingHosts.add(host);
+  const id = task.module.restoredCluster?.(register);
   if (id !== undefined) runState.restoredClusters.add(id);
 }
 

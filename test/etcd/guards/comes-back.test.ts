@@ -44,3 +44,13 @@ test.each<[string, (machine: Machine) => unknown]>([
 ])('a member that %s is restarted', async (_, change) => {
   expect((await run(await clusterAfter(change), RESTART)).error).toBeUndefined();
 });
+
+test.each([
+  ['bcm', 'remove-member', { node: 'node003' }],
+  ['kubeadm', 'remove-member', { node: 'node003' }],
+  ['systemd', 'migrate-member', { from: 'node003', to: 'node004' }],
+] as const)('on %s, %s may stop a member that would not start again', async (platform, playbook, inputs) => {
+  const cluster = await memoryCluster({ voters: 3, platform });
+  cluster.machine('node003').disk.remove('/var/lib/etcd/member');
+  expect((await runOn(cluster, playbook, inputs)).error?.message).toBeUndefined();
+});

@@ -9,7 +9,7 @@ import { OWN_SETTING } from '../../node-report.ts';
 import type { PlacedMember } from '../../situation.ts';
 import { sentence } from '../../words.ts';
 import { certificateObstacles } from '../certificates.ts';
-import { about, type Check, type Evidence, type ExaminedNode, examinedMembers, unexamined } from '../check.ts';
+import { about, type Check, type ClusterEvidence, type ExaminedNode, examinedMembers, unexamined } from '../check.ts';
 
 const KIND_OF_OBSTACLE = {
   data: 'data-deleted',
@@ -39,7 +39,7 @@ export const checkRestart: Check = evidence => {
   };
 };
 
-export function startFindings(node: ExaminedNode, evidence: Evidence): readonly Finding[] {
+export function startFindings(node: ExaminedNode, evidence: ClusterEvidence): readonly Finding[] {
   const { name, report, nextStart } = node;
   const { site, overlay } = evidence;
   const state = report.unit.state === 'active' ? 'would not start again' : "can't start";
@@ -59,14 +59,14 @@ export function startFindings(node: ExaminedNode, evidence: Evidence): readonly 
 }
 
 /** A read-only disk and a missing certificate have findings with better remedies. A node without data is set up anew. */
-function isReportedElsewhere({ path }: StartObstacle, node: ExaminedNode, evidence: Evidence): boolean {
+function isReportedElsewhere({ path }: StartObstacle, node: ExaminedNode, evidence: ClusterEvidence): boolean {
   const { data, host } = node.report;
   if (path === undefined || path === host?.nextStart?.program) return false;
   if (path.startsWith(data.directory)) return !data.writable;
   return !data.owner || certificateObstacles(node, evidence).length > 0;
 }
 
-function bootFindings(node: ExaminedNode, { site }: Evidence): readonly Finding[] {
+function bootFindings(node: ExaminedNode, { site }: ClusterEvidence): readonly Finding[] {
   const { name, report } = node;
   const { unit, data, disk } = report;
   const { bootUnit } = platformOf(site.cluster);

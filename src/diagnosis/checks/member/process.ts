@@ -8,11 +8,15 @@ import { explainPath, type PathFault } from '../../paths/explain.ts';
 import { isBroken } from '../../paths/follow.ts';
 import type { PlacedMember } from '../../situation.ts';
 import { certificateObstacles } from '../certificates.ts';
-import type { Evidence, ExaminedNode } from '../check.ts';
+import type { ClusterEvidence, ExaminedNode } from '../check.ts';
 import { pendingSettings } from './next-start.ts';
 
 /** Set if the repair has been made on disk, and only the process still has the old settings. */
-export function pendingRestart(member: PlacedMember, node: ExaminedNode, evidence: Evidence): Finding | undefined {
+export function pendingRestart(
+  member: PlacedMember,
+  node: ExaminedNode,
+  evidence: ClusterEvidence,
+): Finding | undefined {
   const { cluster, paths = [], site } = evidence;
   const pending = pendingSettings(node);
   if (pending.length === 0 || node.nextStart?.obstacles.length || certificateObstacles(node, evidence).length > 0)

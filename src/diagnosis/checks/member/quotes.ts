@@ -1,7 +1,7 @@
 // The lines of the logs that say why a member does not take part.
 
 import type { PlacedMember } from '../../situation.ts';
-import { type Evidence, type ExaminedNode, examinedMembers } from '../check.ts';
+import { type ClusterEvidence, type ExaminedNode, examinedMembers } from '../check.ts';
 
 const MOST_QUOTES = 3;
 
@@ -15,7 +15,7 @@ export function quotesFrom(
 }
 
 /** Returns the member's own complaints, and the latest of each peer about it. */
-export function quotesAbout(member: PlacedMember, node: ExaminedNode, evidence: Evidence): readonly string[] {
+export function quotesAbout(member: PlacedMember, node: ExaminedNode, evidence: ClusterEvidence): readonly string[] {
   const marks = [member.id, ...node.report.addresses];
   const isAboutIt = (line: string): boolean => line.split(/[^\w.]+/).some(word => word !== '' && marks.includes(word));
   const peers = examinedMembers(evidence)

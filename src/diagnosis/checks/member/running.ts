@@ -6,7 +6,7 @@ import { etcdCommands } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
 import { endsOf, faultsOf } from '../../paths/faults.ts';
 import type { PlacedMember } from '../../situation.ts';
-import type { Evidence, ExaminedNode } from '../check.ts';
+import type { ClusterEvidence, ExaminedNode } from '../check.ts';
 import { differencesOf } from '../compare.ts';
 import { whyUnreachable } from '../network/clients.ts';
 import { cutFromLeader } from '../network/links.ts';
@@ -19,7 +19,7 @@ import { quotesAbout, quotesFrom } from './quotes.ts';
 const STARTING_MS = 30_000;
 
 /** For a member on whose node nothing is wrong. */
-export function whySilent(member: PlacedMember, node: ExaminedNode, evidence: Evidence): readonly Finding[] {
+export function whySilent(member: PlacedMember, node: ExaminedNode, evidence: ClusterEvidence): readonly Finding[] {
   const { name, report } = node;
   const { unit, clockMs, recentFailures } = report;
   const { cluster, site } = evidence;
@@ -57,7 +57,7 @@ export function whySilent(member: PlacedMember, node: ExaminedNode, evidence: Ev
 }
 
 /** A failure that no check explains: the log and the comparison with the other members lead a person to it. */
-export function crashes(node: ExaminedNode, evidence: Evidence): Finding {
+export function crashes(node: ExaminedNode, evidence: ClusterEvidence): Finding {
   const { name, report } = node;
   const { site } = evidence;
   const { recentFailures, lastFailure, lastWords, unit } = report;

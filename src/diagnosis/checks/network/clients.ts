@@ -9,12 +9,12 @@ import { NETWORK_RULES } from '../../paths/explain.ts';
 import { endsOf, faultsOf, pathEvidence, pathGaps, targetOfPath } from '../../paths/faults.ts';
 import { isBroken, type Path } from '../../paths/follow.ts';
 import type { PlacedMember } from '../../situation.ts';
-import { about, type Check, type Evidence, isExamined, labelOf, nodeOfMember } from '../check.ts';
+import { about, type Check, type ClusterEvidence, isExamined, labelOf, nodeOfMember } from '../check.ts';
 import { differencesOf } from '../compare.ts';
 
-const clientPaths = ({ paths = [] }: Evidence): readonly Path[] => paths.filter(({ user }) => user !== 'peer');
+const clientPaths = ({ paths = [] }: ClusterEvidence): readonly Path[] => paths.filter(({ user }) => user !== 'peer');
 
-const isReached = (memberId: string | undefined, evidence: Evidence): boolean =>
+const isReached = (memberId: string | undefined, evidence: ClusterEvidence): boolean =>
   clientPaths(evidence).some(path => path.memberId === memberId && path.end === 'open');
 
 export const checkClients: Check = evidence => {
@@ -30,7 +30,7 @@ export const checkClients: Check = evidence => {
   };
 };
 
-export function whyUnreachable(member: PlacedMember, evidence: Evidence): Finding | undefined {
+export function whyUnreachable(member: PlacedMember, evidence: ClusterEvidence): Finding | undefined {
   const node = nodeOfMember(evidence, member);
   if (!isExamined(node)) return undefined;
   const other = evidence.cluster.members.find(({ id }) => id !== member.id && id === member.status?.memberId);
@@ -60,7 +60,7 @@ export function whyUnreachable(member: PlacedMember, evidence: Evidence): Findin
 }
 
 /** The check of certificates reports these. */
-function hasWrongCertificate({ from, files }: Path, { clientCertificates = [], nowMs }: Evidence): boolean {
+function hasWrongCertificate({ from, files }: Path, { clientCertificates = [], nowMs }: ClusterEvidence): boolean {
   return clientCertificates.some(
     ({ node, certificate }) =>
       node === from && certificate.file === files?.cert && certificateFault(certificate, [], nowMs),
@@ -68,7 +68,7 @@ function hasWrongCertificate({ from, files }: Path, { clientCertificates = [], n
 }
 
 /** The hosts whose API server reaches none of its etcd servers. */
-export function cutOffApiServers(evidence: Evidence): readonly string[] {
+export function cutOffApiServers(evidence: ClusterEvidence): readonly string[] {
   const byHost = Map.groupBy(
     clientPaths(evidence).filter(({ user }) => user === 'api-server'),
     ({ from }) => from,
@@ -76,7 +76,7 @@ export function cutOffApiServers(evidence: Evidence): readonly string[] {
   return [...byHost].filter(([, paths]) => paths.every(isBroken)).map(([host]) => host);
 }
 
-function aboutApiServers(evidence: Evidence): readonly Finding[] {
+function aboutApiServers(evidence: ClusterEvidence): readonly Finding[] {
   const urls = votersOf(evidence.cluster.members).flatMap(({ clientUrls }) => clientUrls);
   return cutOffApiServers(evidence).flatMap((host): readonly Finding[] => {
     const faults = faultsOf('api-server', evidence).filter(({ path }) => path.from === host);

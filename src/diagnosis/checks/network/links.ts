@@ -6,7 +6,15 @@ import type { Finding } from '../../finding.ts';
 import { NETWORK_RULES, type PathFault } from '../../paths/explain.ts';
 import { commonEnd, endsOf, faultsOf, pathEvidence, pathGaps } from '../../paths/faults.ts';
 import type { PlacedMember } from '../../situation.ts';
-import { about, type Check, type Evidence, examinedMembers, isExamined, labelOf, nodeOfMember } from '../check.ts';
+import {
+  about,
+  type Check,
+  type ClusterEvidence,
+  examinedMembers,
+  isExamined,
+  labelOf,
+  nodeOfMember,
+} from '../check.ts';
 import { differencesOf } from '../compare.ts';
 import { quotesFrom } from '../member/quotes.ts';
 
@@ -14,17 +22,17 @@ import { quotesFrom } from '../member/quotes.ts';
 const CONNECTING_MS = 10_000;
 
 /** True if either says that it has no connection with the other. */
-export function isLinkDown({ metrics }: Pick<Evidence, 'metrics'>, a: PlacedMember, b: PlacedMember): boolean {
+export function isLinkDown({ metrics }: Pick<ClusterEvidence, 'metrics'>, a: PlacedMember, b: PlacedMember): boolean {
   return metrics?.get(a.id)?.links.get(b.id) === false || metrics?.get(b.id)?.links.get(a.id) === false;
 }
 
-function isSettled(member: PlacedMember, evidence: Evidence): boolean {
+function isSettled(member: PlacedMember, evidence: ClusterEvidence): boolean {
   const report = nodeOfMember(evidence, member)?.report;
   return member.status !== undefined && (!report || report.clockMs - report.unit.sinceMs > CONNECTING_MS);
 }
 
 /** Set if a member has lost the leader but not all other members, so that another leader would bring it back. */
-export function cutFromLeader(member: PlacedMember, evidence: Evidence): Finding | undefined {
+export function cutFromLeader(member: PlacedMember, evidence: ClusterEvidence): Finding | undefined {
   const peers = evidence.cluster.members.filter(other => other !== member && isSettled(other, evidence));
   const lost = peers.filter(peer => isLinkDown(evidence, member, peer));
   const leader = lost.find(({ id }) => id === evidence.cluster.leaderId);
@@ -51,7 +59,11 @@ export const checkLinks: Check = evidence => {
   };
 };
 
-function aboutPeers(group: readonly PathFault[], all: readonly PathFault[], evidence: Evidence): readonly Finding[] {
+function aboutPeers(
+  group: readonly PathFault[],
+  all: readonly PathFault[],
+  evidence: ClusterEvidence,
+): readonly Finding[] {
   const [first] = group;
   if (!first) return [];
   const hosts = [...new Set(group.flatMap(({ path }) => endsOf(path, evidence)))].toSorted();
@@ -80,7 +92,7 @@ function aboutPeers(group: readonly PathFault[], all: readonly PathFault[], evid
 }
 
 /** The links between serving members that etcd reports as down, although no path is seen to be broken. */
-function lostLinks(evidence: Evidence): readonly Finding[] {
+function lostLinks(evidence: ClusterEvidence): readonly Finding[] {
   const running = evidence.cluster.members.filter(
     member => isSettled(member, evidence) && (member.health === 'healthy' || cutFromLeader(member, evidence)),
   );

@@ -22,11 +22,11 @@ import {
   refusal,
   run,
   SEE_STATUS,
-  type Situation,
+  type StartingState,
   voterLabels,
 } from './situation.ts';
 
-export function* backupMember({ node }: Pick<Inputs, 'node'>, situation: Situation): Refusals {
+export function* backupMember({ node }: Pick<Inputs, 'node'>, situation: StartingState): Refusals {
   yield* needsNamedNode(node, situation);
   if (!isVoter(node, situation))
     yield refusal(
@@ -39,22 +39,22 @@ export function* backupMember({ node }: Pick<Inputs, 'node'>, situation: Situati
     );
 }
 
-export function* restoreMember({ node }: Pick<Inputs, 'node'>, situation: Situation): Refusals {
+export function* restoreMember({ node }: Pick<Inputs, 'node'>, situation: StartingState): Refusals {
   if (!isVoter(node, situation)) yield refusal(`${node} is no longer a voter`, addition(node, situation));
 }
 
 /** Without quorum, the list of members may be unavailable. */
-export function* startMember({ nodes }: Pick<Inputs, 'nodes'>, situation: Situation): Refusals {
+export function* startMember({ nodes }: Pick<Inputs, 'nodes'>, situation: StartingState): Refusals {
   if (!hasQuorum(situation)) return;
   for (const node of nodes) yield* needsMember(node, { ...situation, isRepeated: false });
 }
 
-export function* updatePeerUrl({ node }: Pick<Inputs, 'node'>, situation: Situation): Refusals {
+export function* updatePeerUrl({ node }: Pick<Inputs, 'node'>, situation: StartingState): Refusals {
   yield* needsQuorum(situation);
   yield* needsMember(node, { ...situation, isRepeated: false });
 }
 
-export function* moveLeader({ to, away_from }: Pick<Inputs, 'to' | 'away_from'>, situation: Situation): Refusals {
+export function* moveLeader({ to, away_from }: Pick<Inputs, 'to' | 'away_from'>, situation: StartingState): Refusals {
   if (to === '' && away_from === '')
     yield refusal('name the new leader with -e to=NODE, or the node that must not lead with -e away_from=NODE');
   yield* needsQuorum(situation);
@@ -65,7 +65,7 @@ export function* moveLeader({ to, away_from }: Pick<Inputs, 'to' | 'away_from'>,
     );
 }
 
-export function* renewCertificate({ nodes }: Pick<Inputs, 'nodes'>, situation: Situation): Refusals {
+export function* renewCertificate({ nodes }: Pick<Inputs, 'nodes'>, situation: StartingState): Refusals {
   const running = situation.site.nodes;
   if (nodes.length + running.length === 0)
     yield refusal('no node runs a member of this etcd cluster, so no certificate was checked', SEE_STATUS);
@@ -75,7 +75,7 @@ export function* renewCertificate({ nodes }: Pick<Inputs, 'nodes'>, situation: S
 }
 
 /** For the procedures that restart the members on `nodes`, or else all. */
-export function* restartMembers({ nodes }: Pick<Inputs, 'nodes'>, situation: Situation): Refusals {
+export function* restartMembers({ nodes }: Pick<Inputs, 'nodes'>, situation: StartingState): Refusals {
   yield* needsQuorum(situation);
   const other = nodes.find(node => !memberOn(node, situation));
   if (other !== undefined) yield refusal(`${other} is not a member; members are ${listOf(memberLabels(situation))}`);
@@ -84,7 +84,7 @@ export function* restartMembers({ nodes }: Pick<Inputs, 'nodes'>, situation: Sit
   if (unplaced) yield refusal(`the host of the member at ${unplaced.peerUrls[0]} is not in the inventory`, SEE_STATUS);
 }
 
-export function* preflight(_inputs: object, situation: Situation): Refusals {
+export function* preflight(_inputs: object, situation: StartingState): Refusals {
   for (const learner of learnersOf(situation.members)) {
     const node = nodeOfMember(learner, situation);
     yield refusal(
@@ -96,7 +96,7 @@ export function* preflight(_inputs: object, situation: Situation): Refusals {
   yield* needsRoomFor([], situation);
 }
 
-export function* restoreCluster({ nodes }: Pick<Inputs, 'nodes'>, situation: Situation): Refusals {
+export function* restoreCluster({ nodes }: Pick<Inputs, 'nodes'>, situation: StartingState): Refusals {
   yield* needsOddNumber(nodes);
   yield* needsFreeNodes(nodes, situation);
   const silent = nodes.filter(node => isSilent(node, situation));
@@ -106,7 +106,7 @@ export function* restoreCluster({ nodes }: Pick<Inputs, 'nodes'>, situation: Sit
     );
 }
 
-export function* startCluster({ nodes }: Pick<Inputs, 'nodes'>, situation: Situation): Refusals {
+export function* startCluster({ nodes }: Pick<Inputs, 'nodes'>, situation: StartingState): Refusals {
   yield* needsFreeNodes(nodes, situation);
   const { dataClusterIds = {}, unfinishedRestore: restore } = situation;
   const ids = new Set(Object.values(dataClusterIds));

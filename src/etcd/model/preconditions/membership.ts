@@ -29,14 +29,14 @@ import {
   refusal,
   run,
   SEE_STATUS,
-  type Situation,
+  type StartingState,
   spareNodes,
 } from './situation.ts';
 
 /** The inputs that name a member by its node or by its ID. */
 type MemberInputs = Pick<Inputs, 'node' | 'id'>;
 
-function* needsSoundCluster(nodes: readonly string[], situation: Situation): Refusals {
+function* needsSoundCluster(nodes: readonly string[], situation: StartingState): Refusals {
   yield* needsFreeNodes(nodes, situation);
   yield* needsQuorum(situation);
   yield* needsNoAlarm(situation);
@@ -44,7 +44,7 @@ function* needsSoundCluster(nodes: readonly string[], situation: Situation): Ref
   yield* needsEqualData(situation);
 }
 
-export function* addMember({ node, even }: Pick<Inputs, 'node' | 'even'>, situation: Situation): Refusals {
+export function* addMember({ node, even }: Pick<Inputs, 'node' | 'even'>, situation: StartingState): Refusals {
   yield* needsSoundCluster([node], situation);
   const voters = votersOf(situation.members).length;
   if (!even && !isVoter(node, situation) && voters % 2 === 1) {
@@ -60,7 +60,7 @@ export function* addMember({ node, even }: Pick<Inputs, 'node' | 'even'>, situat
   yield* needsRoomFor([node], situation);
 }
 
-export function* extendCluster({ nodes }: Pick<Inputs, 'nodes'>, situation: Situation): Refusals {
+export function* extendCluster({ nodes }: Pick<Inputs, 'nodes'>, situation: StartingState): Refusals {
   yield* needsSoundCluster(nodes, situation);
   const started = situation.members.filter(({ name }) => name !== '');
   const others = started.map(member => labelOf(member, situation)).filter(label => !nodes.includes(label));
@@ -76,19 +76,19 @@ export function* extendCluster({ nodes }: Pick<Inputs, 'nodes'>, situation: Situ
 }
 
 /** The members that `node` or `id` may mean. */
-export function membersMeant({ node, id }: MemberInputs, situation: Situation): readonly PlacedMember[] {
+export function membersMeant({ node, id }: MemberInputs, situation: StartingState): readonly PlacedMember[] {
   return situation.members.filter(member =>
     id === '' ? member.name === node || nodeOfMember(member, situation) === node : member.id === id.toLowerCase(),
   );
 }
 
 /** The node to take etcd off, also if its member is gone already. Undefined for a member on a host that the inventory lacks. */
-export function nodeMeant(inputs: MemberInputs, situation: Situation): string | undefined {
+export function nodeMeant(inputs: MemberInputs, situation: StartingState): string | undefined {
   const [member] = membersMeant(inputs, situation);
   return inputs.node || (member && nodeOfMember(member, situation));
 }
 
-function* needsOneMember(playbook: string, inputs: MemberInputs, situation: Situation): Refusals {
+function* needsOneMember(playbook: string, inputs: MemberInputs, situation: StartingState): Refusals {
   const { node, id } = inputs;
   if ((node === '') === (id === ''))
     yield refusal('name the member with -e node=NODE, or with -e id=ID if its host is unknown', {
@@ -111,13 +111,13 @@ function* needsOneMember(playbook: string, inputs: MemberInputs, situation: Situ
     );
 }
 
-export function* removeMember(inputs: MemberInputs, situation: Situation): Refusals {
+export function* removeMember(inputs: MemberInputs, situation: StartingState): Refusals {
   yield* needsOneMember('remove-member', inputs, situation);
   yield* needsAnotherVoter(membersMeant(inputs, situation)[0], situation);
   yield* needsNamedNode(nodeMeant(inputs, situation) ?? '', situation);
 }
 
-export function* cancelAdd(inputs: MemberInputs, situation: Situation): Refusals {
+export function* cancelAdd(inputs: MemberInputs, situation: StartingState): Refusals {
   yield* needsOneMember('cancel-add', inputs, situation);
   const [voter] = votersOf(membersMeant(inputs, situation));
   const { node, id } = inputs;
@@ -131,7 +131,7 @@ export function* cancelAdd(inputs: MemberInputs, situation: Situation): Refusals
 
 export function* replaceFailedMember(
   inputs: Pick<Inputs, 'node' | 'replacement' | 'despite_data'>,
-  situation: Situation,
+  situation: StartingState,
 ): Refusals {
   const { node, despite_data } = inputs;
   const replacement = inputs.replacement || node;
@@ -172,7 +172,7 @@ export function* replaceFailedMember(
     );
 }
 
-export function* migrateMember({ from, to }: Pick<Inputs, 'from' | 'to'>, situation: Situation): Refusals {
+export function* migrateMember({ from, to }: Pick<Inputs, 'from' | 'to'>, situation: StartingState): Refusals {
   if (from === to)
     yield refusal(
       `\`from\` and \`to\` are both ${from}`,
@@ -196,12 +196,12 @@ export function* migrateMember({ from, to }: Pick<Inputs, 'from' | 'to'>, situat
 const BOOT_ID_LENGTH = 36;
 
 /** A voter that the platform does not run: an earlier run has stopped it, and copied its data. */
-export const isStoppedVoter = (node: string, situation: Situation): boolean =>
+export const isStoppedVoter = (node: string, situation: StartingState): boolean =>
   isVoter(node, situation) && !isRegularVoter(node, situation);
 
 export function* replaceOnlineMember(
   { node, boot, way }: Pick<Inputs, 'node' | 'boot' | 'way'>,
-  situation: Situation,
+  situation: StartingState,
 ): Refusals {
   const current = situation.bootIds?.[node] ?? boot;
   const again = (purpose: string) => run(purpose, 'replace-online-member', { node, boot: current, way });

@@ -6,7 +6,7 @@ import {
   memberOn,
   refusal,
   SEE_STATUS,
-  type Situation,
+  type StartingState,
   type UnmetPrecondition,
 } from './situation.ts';
 
@@ -21,7 +21,7 @@ export interface Outcome {
 }
 
 /** How the situation falls short of the outcome; undefined if it does not. */
-export function shortfallOf(outcome: Outcome, situation: Situation): UnmetPrecondition | undefined {
+export function shortfallOf(outcome: Outcome, situation: StartingState): UnmetPrecondition | undefined {
   const [withoutQuorum] = needsQuorum(situation);
   const [difference] = differences(outcome, situation);
   if (withoutQuorum || difference === undefined) return withoutQuorum;
@@ -30,7 +30,7 @@ export function shortfallOf(outcome: Outcome, situation: Situation): UnmetPrecon
   return refusal(`${difference}: members are ${listOf(memberLabels(situation))}; ${setUp}`, SEE_STATUS);
 }
 
-function* differences({ voters, gone, settled }: Outcome, situation: Situation): Iterable<string> {
+function* differences({ voters, gone, settled }: Outcome, situation: StartingState): Iterable<string> {
   const { members, site } = situation;
   for (const node of voters)
     if (!isRegularVoter(node, situation) || site.joining_nodes.includes(node)) yield `${node} is not a regular voter`;

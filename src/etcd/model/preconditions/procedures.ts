@@ -1,10 +1,10 @@
 import * as maintenance from './maintenance.ts';
 import * as membership from './membership.ts';
 import { needsQuorum } from './rules.ts';
-import { type Inputs, NO_INPUTS, type Refusals, type Situation, type UnmetPrecondition } from './situation.ts';
+import { type Inputs, NO_INPUTS, type Refusals, type StartingState, type UnmetPrecondition } from './situation.ts';
 
 interface Preconditions {
-  readonly rules: (inputs: Inputs, situation: Situation) => Refusals;
+  readonly rules: (inputs: Inputs, situation: StartingState) => Refusals;
   /** True if it needs no steps of a platform, so that every platform has it. */
   readonly apiOnly?: true;
   /** True if it can begin although no member can list the others. */
@@ -17,7 +17,7 @@ interface Preconditions {
   readonly comparesData?: 'always' | 'if possible';
 }
 
-const quorum = (_inputs: object, situation: Situation): Refusals => needsQuorum(situation);
+const quorum = (_inputs: object, situation: StartingState): Refusals => needsQuorum(situation);
 
 const procedures = {
   'add-member': { rules: membership.addMember, comparesData: 'always' },
@@ -75,7 +75,7 @@ export function comparesData(procedure: Procedure): Preconditions['comparesData'
 export function refusalOf<Name extends Procedure>(
   procedure: Name,
   inputs: Partial<ProcedureInputs<Name>>,
-  situation: Situation,
+  situation: StartingState,
 ): UnmetPrecondition | undefined {
   const { rules }: Preconditions = procedures[procedure];
   const [first] = rules({ ...NO_INPUTS, ...inputs }, situation);

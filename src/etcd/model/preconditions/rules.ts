@@ -14,31 +14,31 @@ import {
   refusal,
   run,
   SEE_STATUS,
-  type Situation,
+  type StartingState,
   type SuggestedAction,
   spareNodes,
 } from './situation.ts';
 
-export function* needsQuorum(situation: Situation): Refusals {
+export function* needsQuorum(situation: StartingState): Refusals {
   const { healthy, voters, quorum, spareVoters } = observedQuorumStatus(situation);
   if (spareVoters < 0)
     yield refusal(`there is no quorum: ${healthy} of ${voters} voters are healthy, and ${quorum} must be`, SEE_STATUS);
 }
 
-export function* needsNoAlarm({ alarms }: Situation): Refusals {
+export function* needsNoAlarm({ alarms }: StartingState): Refusals {
   const kinds = [...new Set(alarms.map(({ kind }) => kind))];
   if (kinds.length > 0)
     yield refusal(`etcd has the alarm ${listOf(kinds)}, and no member can be added until it is cleared`, SEE_STATUS);
 }
 
-export function* needsHealthyVoters(situation: Situation, except = ''): Refusals {
+export function* needsHealthyVoters(situation: StartingState, except = ''): Refusals {
   const down = votersOf(situation.members).filter(({ health }) => health !== 'healthy');
   const others = down.map(member => labelOf(member, situation)).filter(label => label !== except);
   if (others.length > 0) yield refusal(`every voter must be healthy first; not healthy: ${listOf(others)}`, SEE_STATUS);
 }
 
 /** A new member gets the data of the leader, right or wrong, and can make the wrong ones those of the majority. */
-export function* needsEqualData(situation: Situation, leaving?: PlacedMember): Refusals {
+export function* needsEqualData(situation: StartingState, leaving?: PlacedMember): Refusals {
   const labels = differingVoters(situation, leaving).map(member => labelOf(member, situation));
   if (labels.length > 0)
     yield refusal(
@@ -48,7 +48,7 @@ export function* needsEqualData(situation: Situation, leaving?: PlacedMember): R
 }
 
 /** A node can be a member of only one cluster. */
-export function* needsFreeNodes(nodes: readonly string[], situation: Situation): Refusals {
+export function* needsFreeNodes(nodes: readonly string[], situation: StartingState): Refusals {
   const taken = nodes.filter(node => situation.site.taken_nodes.includes(node));
   if (taken.length > 0)
     yield refusal(
@@ -67,14 +67,14 @@ export function* needsOddNumber(nodes: readonly string[]): Refusals {
 }
 
 /** Taking a node out of an overlay stops its etcd only if nothing else gives it the role. */
-export function* needsNamedNode(node: string, { site }: Situation): Refusals {
+export function* needsNamedNode(node: string, { site }: StartingState): Refusals {
   const { bound_nodes, other_role_nodes = [], overlay, role_hint } = site;
   if (![...bound_nodes, ...other_role_nodes].includes(node)) return;
   const reason = `${node} runs etcd because of its category, as a head node or by a role of its own, so it cannot be taken out of ${overlay} alone`;
   yield refusal(role_hint ? `${reason}; ${role_hint}` : reason);
 }
 
-export function* needsAnotherVoter(leaving: PlacedMember | undefined, situation: Situation): Refusals {
+export function* needsAnotherVoter(leaving: PlacedMember | undefined, situation: StartingState): Refusals {
   if (!leaving || votersOf(situation.members).some(({ id }) => id !== leaving.id)) return;
   const from = labelOf(leaving, situation);
   const [to] = spareNodes(situation, [from]);
@@ -84,7 +84,7 @@ export function* needsAnotherVoter(leaving: PlacedMember | undefined, situation:
 }
 
 /** An earlier run of the same command may have removed it. `instead` is the node that the user may want to add. */
-export function* needsMember(node: string, situation: Situation, instead = node): Refusals {
+export function* needsMember(node: string, situation: StartingState, instead = node): Refusals {
   if (memberOn(node, situation) || situation.isRepeated) return;
   const reason = `${node} is not a member; members are ${listOf(memberLabels(situation))}`;
   yield refusal(reason, memberOn(instead, situation) ? SEE_STATUS : addition(instead, situation));
@@ -94,7 +94,7 @@ export function* needsMember(node: string, situation: Situation, instead = node)
  * Suggests `add-member`, with `even` if the number of voters would become even. Otherwise that command would be refused
  * too.
  */
-export function addition(node: string, { members }: Situation): SuggestedAction {
+export function addition(node: string, { members }: StartingState): SuggestedAction {
   const even = votersOf(members).length % 2 === 1;
   return run(`To add ${node}`, 'add-member', { node, even });
 }
@@ -103,7 +103,7 @@ export function addition(node: string, { members }: Situation): SuggestedAction 
 export function* needsNewVoter(
   node: string,
   leaving: string,
-  situation: Situation,
+  situation: StartingState,
   withNode: (spare: string) => SuggestedAction,
 ): Refusals {
   if (!isVoter(node, situation) || situation.isRepeated) return;
@@ -119,7 +119,7 @@ export function* needsNewVoter(
  * Checks for anything that blocks an addition: another learner, a member that never started, or a peer URL that differs
  * from the platform's.
  */
-export function* needsRoomFor(joining: readonly string[], situation: Situation): Refusals {
+export function* needsRoomFor(joining: readonly string[], situation: StartingState): Refusals {
   const { members, site } = situation;
   for (const member of members.filter(one => one.role === 'learner' || !isStarted(one))) {
     if (joining.some(node => isJoiningOn(node, member, situation))) continue;
@@ -143,7 +143,7 @@ export function* needsRoomFor(joining: readonly string[], situation: Situation):
 }
 
 /** A member at the node's URL that has the name of another node was set up by somebody else. */
-function isJoiningOn(node: string, member: PlacedMember, { site }: Situation): boolean {
+function isJoiningOn(node: string, member: PlacedMember, { site }: StartingState): boolean {
   const isNamedAfterAnother = member.name !== node && Object.hasOwn(site.peer_urls, member.name);
   return hasPeerUrl(member, site.peer_urls[node] ?? '') && !isNamedAfterAnother;
 }

@@ -23,7 +23,7 @@ export interface SiteNodes {
   readonly role_hint?: string;
 }
 
-export interface Situation extends Pick<Cluster, 'alarms' | 'linearizable'> {
+export interface StartingState extends Pick<Cluster, 'alarms' | 'linearizable'> {
   /** Empty if none of them can list the others. */
   readonly members: readonly PlacedMember[];
   readonly site: SiteNodes;
@@ -110,46 +110,46 @@ export const refusal = (reason: string, ...remedies: readonly (SuggestedAction |
   remedies: remedies.filter(remedy => remedy !== undefined),
 });
 
-export const hasQuorum = (situation: Situation): boolean => observedQuorumStatus(situation).spareVoters >= 0;
+export const hasQuorum = (situation: StartingState): boolean => observedQuorumStatus(situation).spareVoters >= 0;
 
 /** The node of a member. One that never started has no name to go by, so the platform's URLs count too. */
-export function nodeOfMember(member: PlacedMember, { site }: Situation): string | undefined {
+export function nodeOfMember(member: PlacedMember, { site }: StartingState): string | undefined {
   return member.node || Object.entries(site.peer_urls).find(([, url]) => hasPeerUrl(member, url))?.[0];
 }
 
-export const memberOn = (node: string, situation: Situation): PlacedMember | undefined =>
+export const memberOn = (node: string, situation: StartingState): PlacedMember | undefined =>
   situation.members.find(member => nodeOfMember(member, situation) === node);
 
-export const isVoter = (node: string, situation: Situation): boolean => memberOn(node, situation)?.role === 'voter';
+export const isVoter = (node: string, situation: StartingState): boolean => memberOn(node, situation)?.role === 'voter';
 
-export const isHealthyVoter = (node: string, situation: Situation): boolean =>
+export const isHealthyVoter = (node: string, situation: StartingState): boolean =>
   isVoter(node, situation) && memberOn(node, situation)?.health === 'healthy';
 
 /** A voter whose addition is complete: the platform runs it as it runs the others. */
-export const isRegularVoter = (node: string, situation: Situation): boolean =>
+export const isRegularVoter = (node: string, situation: StartingState): boolean =>
   isVoter(node, situation) && situation.site.configured_nodes.includes(node);
 
 /** Returns a label for a member: its node, or else its name or URL. */
-export const labelOf = (member: PlacedMember, situation: Situation): string =>
+export const labelOf = (member: PlacedMember, situation: StartingState): string =>
   nodeOfMember(member, situation) ?? (member.name || (member.peerUrls[0] ?? member.id));
 
-export const memberLabels = (situation: Situation): readonly string[] =>
+export const memberLabels = (situation: StartingState): readonly string[] =>
   situation.members.map(member => labelOf(member, situation)).toSorted();
 
-export const voterLabels = (situation: Situation): readonly string[] =>
+export const voterLabels = (situation: StartingState): readonly string[] =>
   memberLabels({ ...situation, members: votersOf(situation.members) });
 
 /** The voters besides `leaving` that were compared, if they do not all hold the same data. */
-export function differingVoters({ members, hashes = [] }: Situation, leaving?: PlacedMember): readonly PlacedMember[] {
+export function differingVoters({ members, hashes = [] }: StartingState, leaving?: PlacedMember): readonly PlacedMember[] {
   const hashOf = ({ id }: PlacedMember) => hashes.find(({ memberId }) => memberId === id)?.hash;
   const compared = members.filter(member => member !== leaving && hashOf(member) !== undefined);
   return new Set(compared.map(hashOf)).size > 1 ? compared : [];
 }
 
-export const isSilent = (node: string, { bootIds = {} }: Situation): boolean => bootIds[node] === '';
+export const isSilent = (node: string, { bootIds = {} }: StartingState): boolean => bootIds[node] === '';
 
 /** The nodes that could get a new member. */
-export const spareNodes = (situation: Situation, except: readonly string[] = []): readonly string[] =>
+export const spareNodes = (situation: StartingState, except: readonly string[] = []): readonly string[] =>
   situation.site.free_nodes.filter(
     node => !except.includes(node) && !memberOn(node, situation) && !isSilent(node, situation),
   );

@@ -2,7 +2,7 @@
 // it.
 import { isStoppedVoter, nodeMeant } from './membership.ts';
 import type { Procedure } from './procedures.ts';
-import { type Inputs, isHealthyVoter, isRegularVoter, isVoter, memberOn, type Situation } from './situation.ts';
+import { type Inputs, isHealthyVoter, isRegularVoter, isVoter, memberOn, type StartingState } from './situation.ts';
 
 export interface Work {
   /** The nodes that are not yet regular voters, in order. */
@@ -18,7 +18,7 @@ export interface Work {
 
 const NO_WORK: Work = { toAdd: [], toFill: [], unlisted: [], toRemove: [], hasStoppedVoter: false };
 
-function adding(nodes: readonly string[], situation: Situation): Work {
+function adding(nodes: readonly string[], situation: StartingState): Work {
   // etcd takes one learner at a time, so one that is there already comes first.
   const isListed = (node: string): number => Number(memberOn(node, situation) !== undefined);
   return {
@@ -29,7 +29,7 @@ function adding(nodes: readonly string[], situation: Situation): Work {
   };
 }
 
-export function workOf(procedure: Procedure, inputs: Inputs, situation: Situation): Work {
+export function workOf(procedure: Procedure, inputs: Inputs, situation: StartingState): Work {
   const { node, nodes, from, to } = inputs;
   switch (procedure) {
     case 'add-member':
@@ -55,7 +55,7 @@ export function workOf(procedure: Procedure, inputs: Inputs, situation: Situatio
 }
 
 /** On its own node, a voter that does not answer is the failed member. A learner or a healthy voter there is its replacement. */
-function replacing(failed: string, replacement: string, situation: Situation): Work {
+function replacing(failed: string, replacement: string, situation: StartingState): Work {
   if (failed !== replacement) return { ...adding([replacement], situation), toRemove: [failed] };
   if (!isVoter(failed, situation) || isHealthyVoter(failed, situation)) return adding([failed], situation);
   return { ...NO_WORK, toRemove: [failed], toAdd: [failed], toFill: [failed] };

@@ -1,9 +1,9 @@
 import { Failure } from '../../../core/failure.ts';
 import { noRisks } from '../../../core/guard.ts';
 import type { Host } from '../../../core/host.ts';
+import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { act } from '../../../core/module.ts';
 import { type Static, Type } from '../../../core/schema.ts';
-import { orNothing } from '../../../diagnosis/evidence/or-nothing.ts';
 import { NEEDS_LOGIN } from '../../../etcd/client/ask-hosts.ts';
 import { lastLine, openClient, otherHost } from '../../../etcd/client/client.ts';
 import { loginVariables } from '../../../etcd/client/host-access.ts';

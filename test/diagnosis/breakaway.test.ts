@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { nodeApart, withoutHearsay } from '../../src/diagnosis/checks/apart.ts';
+import { runningBreakaway, withoutHearsay } from '../../src/diagnosis/checks/breakaway.ts';
 import type { NodeReport } from '../../src/diagnosis/node-report.ts';
 import type { NodeState } from '../../src/diagnosis/situation.ts';
 import { healthySite, idOf, situationOf } from './world.ts';
@@ -57,7 +57,7 @@ test.each<[string, Readonly<Record<string, Told>>, unknown]>([
     undefined,
   ],
 ])('%s', (_, told, node) => {
-  expect(nodeApart(nodesWith(told))?.name).toBe(node);
+  expect(runningBreakaway(nodesWith(told))?.name).toBe(node);
 });
 
 test('what one that is apart says of the others does not count', () => {
