@@ -19,7 +19,7 @@ import { checkMembers } from './checks/members.ts';
 import { checkMembership } from './checks/membership.ts';
 import { checkClients } from './checks/network/clients.ts';
 import { checkLinks } from './checks/network/links.ts';
-import { checkOtherClusters } from './checks/other-clusters.ts';
+import { checkOtherClusters, isHalfRestored } from './checks/other-clusters.ts';
 import { checkLatency, checkLeader, NO_LEADER } from './checks/performance.ts';
 import { presumedCluster } from './checks/presumed.ts';
 import { withoutFoundersData, withSurvivor } from './checks/started-empty.ts';
@@ -74,9 +74,10 @@ export function diagnose(situation: Situation, site: SiteInputs, nowMs: number):
   const evidence = evidenceOf(situation, site, nowMs);
   const outcomes = Object.entries(CHECKS).map(([name, check]) => ({ name, ...check(evidence) }));
   const findings = outcomes.flatMap(outcome => outcome.findings);
-  // Until it is known which cluster is meant, every other finding may be about the wrong one.
-  const undecided = findings.filter(({ kind }) => kind === 'cluster-undecided');
-  const start = startOf(undecided.length > 0 ? undecided : withSurvivor(findings, evidence), evidence);
+  const start = startOf(
+    evidence.undecided ? whileUndecided(findings, evidence) : withSurvivor(findings, evidence),
+    evidence,
+  );
   const checks = outcomes.map(({ name, findings: [first], gaps = [], proof }): CheckResult => {
     if (first) return { name, outcome: 'failed', text: first.text };
     return gaps.length > 0
@@ -95,6 +96,12 @@ export function diagnose(situation: Situation, site: SiteInputs, nowMs: number):
     steps: plan(start, evidence),
     ...(away.length > 0 && { fallback: { nodes: nodesOf(away), steps: plan({ ...start, givesUp: true }, evidence) } }),
   };
+}
+
+/** Until it is known which cluster is meant, every other finding may be about the wrong one. */
+function whileUndecided(findings: readonly Finding[], evidence: ClusterEvidence): readonly Finding[] {
+  const wanted: FindingKind = isHalfRestored(evidence) ? 'run-unfinished' : 'cluster-undecided';
+  return findings.filter(({ kind }) => kind === wanted);
 }
 
 export function evidenceOf(situation: Situation, given: SiteInputs, nowMs: number): ClusterEvidence {

@@ -2,6 +2,7 @@ import { votersOf } from '../etcd/model/cluster.ts';
 import { faultTolerance, observedQuorumStatus, quorumOf } from '../etcd/model/quorum-status.ts';
 import { type ClusterEvidence, labelOf, nodeOfMember } from './checks/check.ts';
 import { whoIsLockedOut } from './checks/network/clients.ts';
+import { isHalfRestored } from './checks/other-clusters.ts';
 import { isBroken } from './paths/follow.ts';
 import type { PlacedCluster, PlacedMember } from './situation.ts';
 
@@ -13,6 +14,8 @@ export interface Impact {
 
 export function impactOf(evidence: ClusterEvidence): Impact {
   const { cluster, undecided } = evidence;
+  if (isHalfRestored(evidence))
+    return { service: 'down', text: 'clients can neither read nor write: a restore was interrupted' };
   if (undecided)
     return {
       service: 'unknown',

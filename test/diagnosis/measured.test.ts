@@ -4,7 +4,7 @@ import { parseAttempt } from '../../src/diagnosis/paths/follow.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
 import { bcmCluster } from '../../src/platforms/bcm/cluster.ts';
 import { added, type Edit, measuredCases, paths, report } from './measured-cases.ts';
-import { healthySite, idOf, NOW_MS, situationOf } from './world.ts';
+import { clusterOn, healthySite, idOf, NOW_MS, situationOf } from './world.ts';
 
 function statusAfter(...edits: readonly Edit[]) {
   const situation = edits.reduce((before, edit) => edit(before), situationOf(healthySite(3)));
@@ -54,4 +54,13 @@ test.each([
   ['', 'unknown'],
 ])('%j ends at: %s', (line, end) => {
   expect(parseAttempt(line, 'https://etcd:2380').end).toBe(end);
+});
+
+test('a restore that was interrupted between two clusters is resumed, unless one of them serves', () => {
+  const unfinishedRun = { run: 'r1', playbook: 'restore-cluster', nodes: [] };
+  const serving = ['node001', 'node002'].map(clusterOn);
+  const commandWith = (undecided: typeof serving) =>
+    statusAfter(situation => ({ ...situation, cluster: undefined, undecided, unfinishedRun })).advice.command;
+  expect(commandWith(serving.map(one => ({ ...one, servingHosts: [] })))).toBe('quorate resume r1');
+  expect(commandWith(serving)).toBeNull();
 });

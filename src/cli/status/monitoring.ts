@@ -98,5 +98,5 @@ export function nagiosReport({ impact, causes, advice, quorumStatus, faultTolera
   if (!worst) return nagiosResult('OK', advice.reason, performance);
   const text = `${impact.text}; ${worst.text}${causes.length > 1 ? ` (and ${causes.length - 1} more)` : ''}`;
   if (impact.service === 'unknown') return nagiosResult('UNKNOWN', text, performance);
-  return nagiosResult(error ? 'CRITICAL' : 'WARNING', text, performance);
+  return nagiosResult(error || impact.service === 'down' ? 'CRITICAL' : 'WARNING', text, performance);
 }

@@ -48,3 +48,9 @@ function aboutStranger(node: NodeState, { cluster }: Stranger, evidence: Cluster
     hint: `${common.hint}. If that is the right cluster instead: ${acceptCommand(cluster, evidence.site)}`,
   };
 }
+
+/** An interrupted restore leaves the old data on some hosts and the new data on others. Its resume settles that. */
+export function isHalfRestored({ undecided, unfinishedRun }: ClusterEvidence): boolean {
+  const isStopped = undecided?.every(({ servingHosts }) => servingHosts.length === 0) === true;
+  return isStopped && unfinishedRun?.playbook === 'restore-cluster';
+}

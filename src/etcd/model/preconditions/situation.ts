@@ -140,7 +140,10 @@ export const voterLabels = (situation: StartingState): readonly string[] =>
   memberLabels({ ...situation, members: votersOf(situation.members) });
 
 /** The voters besides `leaving` that were compared, if they do not all hold the same data. */
-export function differingVoters({ members, hashes = [] }: StartingState, leaving?: PlacedMember): readonly PlacedMember[] {
+export function differingVoters(
+  { members, hashes = [] }: StartingState,
+  leaving?: PlacedMember,
+): readonly PlacedMember[] {
   const hashOf = ({ id }: PlacedMember) => hashes.find(({ memberId }) => memberId === id)?.hash;
   const compared = members.filter(member => member !== leaving && hashOf(member) !== undefined);
   return new Set(compared.map(hashOf)).size > 1 ? compared : [];
