@@ -2,6 +2,7 @@
 // that install in test/e2e/install.test.ts and test/e2e/full/release.test.ts.
 import { readdir, readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
+import { project } from '../playbook-tests/project.ts';
 
 const read = (path: string): Promise<string> => readFile(path, 'utf8');
 const readme = await read('README.md');
@@ -27,6 +28,13 @@ test('its figures of speed are those that were measured', async () => {
   const quoted = found(found(readme, /^(\|.*docs\/performance\.md#.*)$/gm).join(), /(\d+\.\d)/g);
   expect(quoted).not.toEqual([]);
   expect(measured).toEqual(expect.arrayContaining([...quoted]));
+});
+
+test('its playbook passes lint and its test', async () => {
+  const [playbook, itsTest] = found(readme, /^```yaml\n([^`]*)^```$/gm);
+  const here = await project({ 'restart.yml': playbook, 'restart.test.yml': itsTest });
+  expect((await here.quorate('lint', '.')).said).toContain('2 files checked: 0 errors, 0 warnings');
+  expect((await here.quorate('test')).said).toContain('1 passed, 0 failed');
 });
 
 test('the list of playbooks has every one', async () => {

@@ -9,7 +9,7 @@ export function leftFileRows(left: readonly LeftFile[] = []): (readonly [label: 
   const folders = Map.groupBy(left, ({ path }) => dirname(path));
   return [...folders].map(([folder, files], i) => {
     const [first, ...more] = files;
-    const what = first && more.length === 0 ? first.path : `${files.length} in ${folder}`;
+    const what = first && more.length === 0 ? first.path : `${files.length} items in ${folder}`;
     return [
       i === 0 ? 'left on disks' : '',
       `${what} on ${[...new Set(files.map(f => f.host))].join(', ')}${sized(files)}`,

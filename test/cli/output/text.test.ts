@@ -148,7 +148,7 @@ test('the end names what is left on disks: what lies side by side together', () 
   ];
   const end = { type: 'run-ended', outcome: 'done', durationMs: 9, totals: {}, next: [], left } as const;
   expect(plain(end)).toBe(`
-left on disks  2 in /backup on node001, node002 (2.5\u00a0GB)
+left on disks  2 items in /backup on node001, node002 (2.5\u00a0GB)
                /var/lib/etcd.aside/1 on node003
 
 done after 9ms: nothing was changed
