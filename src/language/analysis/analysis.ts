@@ -21,7 +21,10 @@ import { TaskOrder } from './occurrences/task-order.ts';
 /** The number of steps that a play or a role counts as: each has names, handlers and files of its own. */
 export const ENTRY_WEIGHT = 4;
 
-/** The maximum number of steps, counting those of a file each time it is entered: files that enter others twice soon stand for millions. */
+/**
+ * The maximum number of steps. A file's steps count each time it is included, because nested double includes soon
+ * expand to millions.
+ */
 const MAX_STEPS = 10_000;
 
 /** Names of variables that hold secrets. */
@@ -40,12 +43,14 @@ export function isSecretName(name: string): boolean {
 interface Missing {
   readonly absent: Absent;
   readonly hint?: string | undefined;
-  /** True if Ansible needs it as soon as it reads the file that names it, whatever the conditions are. */
+  /**
+   * True if Ansible needs the missing file as soon as it parses the file that refers to it, regardless of conditions.
+   */
   readonly isStatic?: boolean;
 }
 
 interface AnalysisOptions {
-  /** Of the playbook. */
+  /** The path of the playbook. */
   readonly path: string;
   readonly files: Files;
   readonly modules: ReadonlyMap<string, Module>;
@@ -63,9 +68,9 @@ export class Analysis extends Findings {
   readonly files: Files;
   readonly modules: ReadonlyMap<string, Module>;
   readonly validators: Validators;
-  /** Whether the variables of the hosts are known: not without an inventory, or with one that cannot be used. */
+  /** Whether host variables are known. They are not if the inventory is absent or unusable. */
   readonly hosts: 'known' | 'unknown' | 'broken';
-  /** False if tasks may notify handlers that there are not. */
+  /** False if tasks may notify handlers that do not exist. */
   readonly needsHandlers: boolean;
   /** The literal names of local files, which are checked at the end. */
   readonly localFiles: NamedFile[] = [];
@@ -73,13 +78,18 @@ export class Analysis extends Findings {
   readonly order = new TaskOrder();
   /** True once a file of variables or tasks could not be read: a name that it may define is not reported where it is used. */
   lacksNames = false;
-  /** True once a role or a file was left out, because it lies outside of what is linted: a role may have modules and plugins. */
+  /**
+   * True once a role or file was skipped because it is outside the linted paths. Such a role may provide modules and
+   * plugins.
+   */
   lacksRoles = false;
-  /** True once something is read only during the run: it may use facts. */
+  /** True if some file is read only during the run, and so may use facts that the analysis cannot see. */
   readsLater = false;
   /** True if a condition, a tag or an earlier `meta` may keep a run from reaching the place that is being analyzed. */
   mayBeSkipped = false;
-  /** True if a run may not even read the file of this place, because a dynamic include that may be skipped leads there. */
+  /**
+   * True if a run may never read the current file, because it is reached through a dynamic include that may be skipped.
+   */
   mayStayUnread = false;
   /** The names of the files and roles whose tasks are only known during the run. */
   readonly unfollowed: Span[] = [];
@@ -122,13 +132,13 @@ export class Analysis extends Findings {
     return this.#options.modules;
   }
 
-  /** The same, for something that is analyzed later. */
+  /** Returns a new analysis with the same options and no findings, for steps that are analyzed later. */
   withoutFindings(): Analysis {
     const customModules = { ...this.#options.customModules, broken: new Map(), unread: [] };
     return new Analysis({ ...this.#options, customModules });
   }
 
-  /** What the lookups in templates read. */
+  /** The machine that lookups in templates read from. */
   get machine(): Machine | undefined {
     return this.files.machine;
   }
@@ -143,7 +153,7 @@ export class Analysis extends Findings {
     super.report(...inDoubt.map(one => asHandled(one, this.#handled)));
   }
 
-  /** Also in the roles that the playbook uses, wherever they are. */
+  /** Searches for a plugin near the file and in every role that the playbook uses. */
   readonly #knowsPlugin: KnowsPlugin = (plugin, file) => {
     const files = [file, ...this.#options.customModules.roles.map(role => posix.join(role, 'tasks', 'main.yml'))];
     for (const one of files) {
@@ -153,12 +163,12 @@ export class Analysis extends Findings {
     return false;
   };
 
-  /** The doubt about a fault that shows only if the task at this place runs. */
+  /** Marks an error as unproven if it occurs only when the current task runs and that task may be skipped. */
   get doubtOfTask(): Doubt | undefined {
     return this.mayBeSkipped ? 'unproven' : undefined;
   }
 
-  /** Runs `inside`; what it finds out about reaching a place holds only there. */
+  /** Runs `inside`, then restores the flags that track whether the current step is reachable. */
   inScope<T>(inside: () => T): T {
     const { mayBeSkipped, mayStayUnread } = this;
     const result = inside();
@@ -175,12 +185,12 @@ export class Analysis extends Findings {
     });
   }
 
-  /** True where the playbook goes on after a failure. */
+  /** True if the playbook continues after a failure of the current step. */
   get isFailureHandled(): boolean {
     return this.#handled.codes.size > 0;
   }
 
-  /** Runs `inside`, where these errors are warnings. */
+  /** Runs `inside` with the `handled` errors downgraded to warnings. */
   handling<T>(handled: Handled, inside: () => T): T {
     const before = this.#handled;
     this.#handled = handled;
@@ -215,7 +225,10 @@ export class Analysis extends Findings {
     return this.#steps <= MAX_STEPS;
   }
 
-  /** Reports that none of the files exists. If one of them must not be read, any name may come from it. */
+  /**
+   * Reports that none of the files exists. If one is outside the readable paths, assumes instead that it may define any
+   * variable.
+   */
   missing(span: Span, paths: readonly string[], message: string, { hint, absent, isStatic }: Missing): void {
     const outside = paths.find(this.#isOutside);
     if (outside === undefined) {

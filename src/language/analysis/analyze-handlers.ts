@@ -55,7 +55,7 @@ function analyzeMetaHandler(context: Context, step: MetaSyntax, id: string): Inc
   return { kind: 'include', mode: 'include', ...base, body: [], late: { name: literalTemplate('', span), read } };
 }
 
-/** Ansible refuses roles as handlers too. */
+/** Reports a handler that is a block, role or procedure. Ansible rejects roles as handlers too. */
 function reportNoTask(analysis: Analysis, step: StepSyntax): void {
   const action = step.map.entries.find(({ key }) =>
     /^(block|include_procedure|(include|import)_role)$/.test(withoutPrefix(key)),
@@ -71,7 +71,9 @@ function reportNoTask(analysis: Analysis, step: StepSyntax): void {
   );
 }
 
-/** A handler that cannot be notified never runs, and of two with one name only the first does. */
+/**
+ * Warns about handlers that never run: one that cannot be notified, or one with the same name as an earlier handler.
+ */
 function checkName(analysis: Analysis, { map, values }: StepSyntax, earlier: Map<string, Located<string>>): void {
   const span = values.name?.span ?? map.span;
   if (!values.name) {

@@ -59,21 +59,20 @@ export interface CheckedPlay {
   readonly anyErrorsFatal: boolean;
   readonly forceHandlers?: TypedTemplate;
   readonly lowersFaultTolerance: boolean;
-  /** False: it does not gather facts itself. */
-  /** Undefined if it does not say. */
+  /** Whether the play gathers facts. Undefined if it does not set `gather_facts`. */
   readonly gathersFacts: boolean | undefined;
   readonly strategy?: TypedTemplate;
   readonly params: readonly Param[];
   /** The values of `-e`; undefined if the playbook declares params. */
   readonly extraVars: Readonly<Record<string, Json>> | undefined;
   readonly extraTemplates: ReadonlyMap<string, TypedTemplate>;
-  /** As in `Play`. */
+  /** True for the first play of each further playbook in the run. */
   readonly beginsPlaybook?: true;
   readonly lateFiles: readonly LateVarsFile[];
   readonly vars: Vars;
   /** The variables of the files in `vars_files`. */
   readonly fileVars: Vars;
-  /** What its tasks take over from it. */
+  /** The settings that the play's tasks inherit. */
   readonly inherited: Inherited;
   /** The conditions of the `import_playbook` it comes from, which apply to each task. */
   readonly when: readonly TypedTemplate[];
@@ -84,7 +83,7 @@ export interface CheckedPlay {
   readonly roleDefaults: Vars;
 }
 
-/** What an `import_playbook` passes to the plays that it imports. */
+/** The variables, conditions and tags that an `import_playbook` passes to the imported plays. */
 export interface Imported {
   readonly vars: Vars;
   readonly when: readonly TypedTemplate[];
@@ -93,7 +92,7 @@ export interface Imported {
 
 export type PlayDefaults = Readonly<Record<string, string | number | boolean>>;
 
-/** What the plays of a playbook share. */
+/** The state shared by all plays of a playbook. */
 export interface PlaybookState {
   /** Filled with the names that are used. */
   readonly used: Set<string>;
@@ -103,11 +102,11 @@ export interface PlaybookState {
   readonly unnotified: Span[];
   /** The names of variables that hosts have. */
   readonly hostVars: ReadonlySet<string>;
-  /** The names that these variables use. */
+  /** The names that templates in host variables refer to. */
   readonly usedByHosts: readonly string[];
   /** True if a play has `params`. Otherwise, as in Ansible, any variable can be set with `-e`. */
   readonly declaresParams: boolean;
-  /** The keywords that hold for a play that does not have them. */
+  /** Default values for keywords that a play does not set. */
   readonly playDefaults: PlayDefaults;
   /** The values of `-e`; undefined in lint. */
   readonly inputs: Inputs | undefined;
@@ -138,7 +137,7 @@ export function analyzePlay(
     return [{ ...list, isListed, dir: role.dir, path: handlers.path }];
   });
   const ownHandlers = withImportedHandlers(analysis.files, play.handlers, path);
-  // As in Ansible, those of `roles` come before those of the play, and those of imported and included roles after them.
+  // As in Ansible, handlers from `roles` come first, then the play's own, then those of imported and included roles.
   const [listed, entered] = [roleHandlers.filter(one => one.isListed), roleHandlers.filter(one => !one.isListed)];
   const others = entered.toSorted((a, b) => Number(a.isIncluded) - Number(b.isIncluded));
   const handlers = handlersOf([...listed, { steps: ownHandlers, prefix: `${id}.h` }, ...others]);
@@ -253,7 +252,7 @@ function reachedBy(play: PlaySyntax, path: string, { files }: Analysis) {
   return { roles, registers };
 }
 
-/** As in Ansible, tasks before an imported role see its variables too. */
+/** Exposes a static role's variables to the whole play. As in Ansible, even tasks before the import see them. */
 function exposeStaticRole(context: Context, { role, vars = new Map(), isStatic }: ReachedRole): void {
   const { exposed } = context.rolesOfPlay;
   if (!isStatic || exposed.has(role.use.node)) return;
@@ -275,12 +274,12 @@ function analyzeSections(context: Context, sections: readonly Section[], id: str
   });
 }
 
-/** It has the tag `always`, because it is the end of a section, whatever tags are selected. */
+/** Creates the handler flush that ends a section. It is tagged `always` so that it runs whichever tags are selected. */
 function flushAfter({ node }: Section, id: string): Flush {
   return { kind: 'flush', id, span: node.span, when: [], vars: new Map(), tags: ['always'] };
 }
 
-/** The handlers of a role see what its last use sees. */
+/** Analyzes a role's handlers with the variables that are visible in the last use of the role. */
 function analyzeRoleHandlers(
   { names, rolesOfPlay }: Context,
   { steps, prefix, dir, path }: HandlerList & { readonly dir: string; readonly path: string },
@@ -302,7 +301,7 @@ function hostsOf(context: Context, { map, values, sections }: PlaySyntax): Pick<
   const { hosts } = values;
   const head = map.entries[0]?.keySpan ?? map.span;
   if (!hosts) analysis.error('missing-parameter', head, 'a play needs `hosts`', { hint: 'such as `hosts: headnode`' });
-  // Such a play gathers facts for the others.
+  // A play with `gather_facts` and no tasks is useful: it gathers facts for other plays.
   if (sections.length === 0 && !values.gather_facts) {
     analysis.warning('empty-playbook', entry(map, 'tasks')?.keySpan ?? head, 'the play has no tasks');
   }
@@ -310,7 +309,7 @@ function hostsOf(context: Context, { map, values, sections }: PlaySyntax): Pick<
   return { hosts: checkTemplate(context, hosts, union(stringType, listOf(stringType)), '`hosts`') };
 }
 
-/** How the hosts go through the play. */
+/** Checks the keywords that control how the play runs across hosts, such as `strategy`. */
 function settingsOf(context: Context, { values }: PlaySyntax) {
   const sizes = union(integerType, stringType);
   return {
@@ -331,7 +330,9 @@ function settingsOf(context: Context, { values }: PlaySyntax) {
   };
 }
 
-/** As in Ansible, `run_once` has no effect if hosts are not at the same task. */
+/**
+ * Warns about `run_once` under a strategy that lets hosts advance independently. As in Ansible, it has no effect there.
+ */
 function checkFreeStrategy(analysis: Analysis, play: CheckedPlay): void {
   for (const { runOnce, span } of tasksOfPlay(play)) {
     if (!runOnce) continue;

@@ -34,7 +34,7 @@ import type { TaskSequences } from './occurrences/task-order.ts';
 export interface Playbook {
   readonly source: Source;
   readonly plays: readonly CheckedPlay[];
-  /** Its tasks in the order in which they run. */
+  /** Returns the playbook's tasks in execution order. */
   sequences(): TaskSequences;
 }
 
@@ -42,18 +42,18 @@ export interface Playbook {
 export interface Analyzed<T> extends Outcome<T> {
   /** True if the playbook declares params. */
   readonly isStrict?: boolean;
-  /** Its tasks in the order in which they run, as far as they could be read. */
+  /** Returns the tasks that could be read, in execution order. */
   readonly sequences?: () => TaskSequences;
-  /** As in `Analysis`. */
+  /** The locations of file and role names whose tasks are only known during the run. */
   readonly unfollowed?: readonly Span[];
 }
 
-/** In every play, once for each host, or only where a play asks for it. */
+/** When facts are gathered: in every play, once per host, or only if a play asks for them. */
 export type Gathering = 'implicit' | 'smart' | 'explicit';
 
 export interface ReadOptions {
   readonly readFile: ReadFile;
-  /** Files that playbooks share. By default, each is read again. */
+  /** A file cache shared between playbooks. By default, each file is read again. */
   readonly files?: Files;
   /** By default, local files that a playbook names are not looked for. */
   readonly kindOf?: KindOf;
@@ -75,19 +75,22 @@ export interface ReadOptions {
   /** Finds a custom module with the name of one of `modules`. By default, there is none. */
   readonly findReplacement?: FindModule;
   readonly validators: Validators;
-  /** The variables of its hosts count as defined; without `inputs`, also those in `group_vars` and `host_vars` beside the playbook. */
+  /**
+   * The inventory's host variables count as defined. Without `inputs`, so do those in `group_vars` and `host_vars`
+   * beside the playbook.
+   */
   readonly inventory?: Inventory;
   /** True if an inventory was given and cannot be used: any name may come from it. */
   readonly isInventoryBroken?: boolean;
   /** By default, `group_vars` and `host_vars` are not read. */
   readonly varsFolders?: VarsFolders;
-  /** What options and Ansible's settings say of plays that do not say it themselves. */
+  /** Defaults for play keywords, taken from command-line options and Ansible's settings. */
   readonly playDefaults?: PlayDefaults;
   /** The paths of playbooks that run after this one. */
   readonly following?: readonly string[];
   /** Ansible's setting `gathering`: when plays gather facts. */
   readonly gathering?: Gathering;
-  /** Ansible's setting `error_on_missing_handler`: false if tasks may notify handlers that there are not. */
+  /** Ansible's setting `error_on_missing_handler`. If false, tasks may notify handlers that do not exist. */
   readonly needsHandlers?: boolean;
   /** The names of the variables in `group_vars` and `host_vars` in a folder. By default, they are read again. */
   readonly namesBeside?: (folder: string) => readonly string[];
@@ -183,7 +186,7 @@ export function startAnalysis(
   );
 }
 
-/** The names of the variables that hosts have, or some of them. */
+/** Returns the names of the variables that at least one host has. */
 function namesOfHosts(path: string, options: ReadOptions): ReadonlySet<string> {
   const { inventory, inputs, varsFolders, namesBeside } = options;
   const known = [...(inventory?.hosts.values() ?? [])].flatMap(host => Object.keys(host.vars));
@@ -200,7 +203,10 @@ function namesUsedBy(inventory: Inventory | undefined): readonly string[] {
   return [...templates].flatMap(template => template.uses().map(({ name }) => name));
 }
 
-/** Findings about the variables themselves are reported elsewhere. */
+/**
+ * Returns a function that lists the variables in a folder's `group_vars` and `host_vars`. Problems in those files are
+ * reported elsewhere.
+ */
 export function namesBesideIn(varsFolders: VarsFolders): (folder: string) => readonly string[] {
   return folder => {
     const found = new Findings();
@@ -254,12 +260,14 @@ class PlaybookAnalyzer {
       const play = this.#plays[first];
       if (play && first > 0) this.#plays[first] = { ...play, beginsPlaybook: true };
     }
-    // If there are errors, the use of a name may be among them.
+    // Skip the warnings about unused names after errors, because the broken part may use them.
     if (!hasErrors(this.#analysis.diagnostics)) warnOfUnused(this.#analysis, file.source, this.#plays, this.#state);
     return this.#withFacts(gathering);
   }
 
-  /** Plays gather facts if any of them is used, so that `hostvars` has those of other hosts too. */
+  /**
+   * Adds fact gathering to the plays if a fact is used anywhere, so that `hostvars` includes the facts of other hosts.
+   */
   #withFacts(gathering: Gathering): readonly CheckedPlay[] {
     const analysis = this.#analysis;
     const module = analysis.modules.get(FACTS_MODULE);
@@ -275,7 +283,7 @@ class PlaybookAnalyzer {
       : this.#plays;
   }
 
-  /** `path`: the playbooks that lead to this one, which is the last. */
+  /** Analyzes one playbook file. `path` is the chain of imports, ending with this file. */
   #playbook(
     { source, node, tree = [], diagnostics }: ParsedTree<readonly PlaybookItem[]>,
     path: readonly string[],
@@ -331,13 +339,13 @@ class PlaybookAnalyzer {
     });
   }
 
-  /** The name that expressions give a playbook. They see the values of `-e`, so lint does not know it. */
+  /** Renders the templated name of an imported playbook. It depends on the `-e` values, so lint cannot resolve it. */
   #nameOf(template: TypedTemplate | undefined): Located<string> | undefined {
     const { inputs } = this.#state;
     const analysis = this.#analysis;
     if (!template || !inputs) {
       if (template) analysis.unfollowed.push(template.span);
-      // What the other playbook registers may be used after it.
+      // Later plays may use variables that the unresolved playbook registers.
       analysis.lacksNames = true;
       return undefined;
     }
@@ -355,20 +363,20 @@ class PlaybookAnalyzer {
   }
 }
 
-/** The first task of a play, which gathers facts unless the host's are up to date. */
+/** Prepends a task to the play that gathers facts, unless the host's facts are up to date. */
 function withFactsTask(play: CheckedPlay, module: Module, gathering: Gathering): CheckedPlay {
   const { span } = play;
   // As in Ansible, each host gathers its own.
   const { runOnce: _, ...inherited } = play.inherited;
-  // `ansible_env` depends on it.
+  // The fact `ansible_env` depends on the play's `environment`.
   const hasEnvironment = inherited.environment !== undefined;
-  // The play may reach another machine than the one whose facts the host has.
+  // With its own login variables, the play may connect to a different machine than the one the facts came from.
   const hasOwnLogin = [...play.vars.keys()].some(isLoginVariable);
   const isNeeded = (scope: Scope) =>
     gathering === 'smart'
       ? scope.get('ansible_hostname') === undefined
       : hasEnvironment || hasOwnLogin || scope.get(CURRENT_FACTS) !== true;
-  // It is shown where the task is skipped.
+  // This text is shown as the reason when the task is skipped.
   const condition = 'facts are missing or outdated';
   const source = { ...span.source, text: span.source.text.slice(0, span.start) + condition };
   const conditionSpan = { source, start: span.start, end: span.start + condition.length };

@@ -43,19 +43,19 @@ export interface RoleEntrance {
   readonly blockVars?: Vars;
   /** `vars` of an `include_role`. */
   readonly passedVars?: Vars;
-  /** True if the rest of the play sees its vars and defaults. */
+  /** True if the role's vars and defaults are visible to the rest of the play. */
   readonly exposes: boolean;
   /** True for an `include_role`: if the role is used elsewhere too, its handlers belong to that use. */
   readonly isDynamic?: true;
-  /** False: its arguments are not checked. */
+  /** If false, the role's arguments are not validated. */
   readonly isChecked?: boolean;
-  /** Identifies what the role is given. It runs once for each. */
+  /** A key derived from the role's arguments. The role runs once per distinct key. */
   readonly once?: string;
 }
 
 /**
- * Analyzes the roles of a play, or those that a role depends on. Each runs once, unless it is given something else or
- * allows duplicates.
+ * Analyzes a play's roles or a role's dependencies. Each runs once, unless its arguments differ or it allows
+ * duplicates.
  */
 export function analyzeRoles(
   context: Context,
@@ -170,13 +170,15 @@ function analyzeLateRole(context: Context, include: RoleInclude, use: TypedTempl
   );
 }
 
-/** The step inside of its loop, where its conditions and variables are evaluated already. */
+/**
+ * Strips the loop, conditions and variables from an include, for use inside the loop, where they are already evaluated.
+ */
 function withoutLoop({ loop: _loop, loopControl: _control, values, ...include }: RoleInclude): RoleInclude {
   const { when: _when, vars: _vars, ...rest } = values;
   return { ...include, values: rest };
 }
 
-/** The role as a step. Empty, and reported, if the role cannot be entered. */
+/** Converts the role to a step. If it cannot be loaded, reports that and returns no steps. */
 function enterRole(context: Context, entrance: RoleEntrance): readonly Include[] {
   const { analysis, names, rolesOfPlay } = context;
   const { use, id, when, tags, isDynamic } = entrance;
@@ -234,7 +236,10 @@ function enterRole(context: Context, entrance: RoleEntrance): readonly Include[]
   ];
 }
 
-/** The task that checks the role's arguments. Where its failure is rescued, what is wrong with them is a warning. */
+/**
+ * Builds the task that validates the role's arguments. If a `rescue` handles its failure, invalid arguments are only
+ * warnings.
+ */
 const checkedArguments = (context: Context, role: Role, entrance: RoleEntrance): readonly Step[] =>
   context.analysis.handling(context.isRescued ? handledFailure : notHandled, () =>
     argumentsTask(context, role, entrance),
@@ -248,7 +253,7 @@ function openRole({ analysis, roots, roleDirs, path }: Context, use: RoleUse, is
     const absent = { kind: 'role', name: use.name } as const;
     const searched = roleFolders(use.name, roots);
     const hint = `it was looked for as ${searched.join(', ')}`;
-    // Only lint can do without it.
+    // Only lint can continue when a required role is not installed.
     if (!analysis.machine && isRequired(analysis, path, use.name)) {
       const message = `the role ${use.name} is not installed, so its tasks are not checked`;
       analysis.warning('file-not-found', span, message, {
@@ -261,7 +266,7 @@ function openRole({ analysis, roots, roleDirs, path }: Context, use: RoleUse, is
     } else analysis.missing(span, searched, `there is no role ${use.name}`, { hint, absent, isStatic });
     return undefined;
   }
-  // A role can use other files of its own.
+  // A role may include itself with a different tasks file, which is not a cycle.
   if (roleDirs.includes(role.dir) && (!role.tasks || path.includes(role.tasks.path))) {
     const cycle = [...roleDirs.slice(roleDirs.indexOf(role.dir)), role.dir].join(' → ');
     analysis.error('include-loop', span, `the role ${use.name} enters itself: ${cycle}`, {
@@ -322,7 +327,7 @@ export function exposeRole(
   names.variables.changed();
 }
 
-/** Identifies an item of `roles` by what the role is given there. */
+/** Returns a key that identifies an item of `roles` by the arguments passed to the role. */
 function identityOf(node: Node): string {
   const given = (node.kind === 'map' ? node.entries : []).filter(({ key }) => key !== 'role' && key !== 'name');
   return JSON.stringify(given.map(({ key, value }) => [key, toJson(value)]));

@@ -104,8 +104,8 @@ function analyzeBlock(context: Context, block: BlockSyntax, id: string): Block {
 }
 
 /**
- * One of these tasks may fail: afterwards its result may be incomplete, and those of the others may be missing. Returns
- * a function that ends the doubt.
+ * Marks the results of these tasks as uncertain: if one fails, its result may be incomplete and later ones unset.
+ * Returns a function that undoes the marking.
  */
 function doubtResults({ names }: Context, body: readonly Step[]): () => void {
   const [first, ...others] = tasksOf(body);
@@ -153,10 +153,10 @@ function analyzeMeta(context: Context, { map, values, action }: MetaSyntax, id: 
       }
       return { kind: 'flush', ...base };
     case 'refresh_inventory':
-      // Hosts and variables can be in it that are not there now.
+      // The refreshed inventory may contain hosts and variables that do not exist yet.
       analysis.lacksNames = true;
       return { kind: 'clear', what: 'inventory', ...base };
-    // A broken connection is opened again by itself.
+    // There is nothing to do, because a broken connection is reopened automatically.
     case 'reset_connection':
     case 'noop':
       return [];
@@ -193,7 +193,7 @@ export function analyzeTasksInclude(context: Context, include: TasksInclude, id:
     const inside = {
       ...context,
       entered: [...context.entered, map.span],
-      // As in Ansible, the tags of an include are its own: `apply` gives some to what is inside.
+      // As in Ansible, included tasks do not inherit the tags of a dynamic include. They get tags through `apply`.
       tags: mode === 'import' ? tags : context.tags,
       inherited,
       moduleDefaults: moduleDefaultsIn(context, module_defaults),
@@ -204,7 +204,7 @@ export function analyzeTasksInclude(context: Context, include: TasksInclude, id:
       );
     const enterPlatform = (file: string): Include => {
       const parsed = openTasksFile(inside, file, include, false);
-      // By name: a release with more platforms must not give another ID to the tasks of a recorded run.
+      // The ID uses the platform's name, so that adding a platform does not change the task IDs of a recorded run.
       const ofPlatform = `${id}.${posix.basename(posix.dirname(file))}`;
       const body = parsed ? enterFile(inside, parsed, ofPlatform) : [];
       return {
@@ -221,14 +221,16 @@ export function analyzeTasksInclude(context: Context, include: TasksInclude, id:
     };
     if (choice) {
       names.check(choice);
-      // A run enters one of them. Lint follows the procedure through the first, and checks each of the others by itself.
+      // A run includes only one platform's file. Lint follows the procedure through the first and checks the others
+      // separately.
       return ofPlatforms.map(({ name: file }, i) =>
         i === 0
           ? analysis.order.inLoop(include.loop, () => enterPlatform(file))
           : analysis.order.aside(() => enterPlatform(file)),
       );
     }
-    // A file that includes itself under a condition or after a failure, as for another attempt, is read again when it gets there.
+    // A file that includes itself conditionally or after a failure, for example to retry, is read again when the run
+    // reaches the include.
     if (include.file && isLate) {
       late = lateSteps(inside, include.file, (outer, value) => {
         const found = openTasksFile(outer, String(value), include, isRecursive);
@@ -284,13 +286,16 @@ function mayStayMissing(context: Context, name: string, { file, map, values }: T
   });
 }
 
-/** The path of the tasks file that a name means. */
+/** Resolves the name of a tasks file to its path. */
 function tasksPath({ analysis, path }: Pick<Context, 'analysis' | 'path'>, name: string): string {
   const paths = includedTasksPaths(path.at(-1) ?? '', path[0] ?? '', name);
   return paths.find(one => analysis.files.get(one) !== undefined) ?? paths[0] ?? name;
 }
 
-/** In a subfolder of a role's tasks, Ansible's `include_tasks` looks in `tasks/` first. Releases have documented the other order. */
+/**
+ * Warns if Ansible would include another file of the same name: from a subfolder of a role's tasks, `include_tasks`
+ * searches `tasks/` first. Releases have documented the opposite order.
+ */
 function warnOfNamesake(
   { analysis, roleDirs }: Context,
   name: string,
@@ -313,7 +318,7 @@ const resultOfLoop: Type = {
   rest: anything,
 };
 
-/** What an include registers: which file it entered. */
+/** Declares the `register` variable of an include, which records the file that was included. */
 export function registerOf(
   { names }: Context,
   register: Located<string> | undefined,
@@ -326,7 +331,7 @@ export function registerOf(
 /** How often a file may include itself under a condition. */
 const DEEPEST_INCLUDE = 1000;
 
-/** The tasks file that an include names. Undefined, and reported, if it cannot be entered. */
+/** Opens the tasks file of an include. If that fails, reports why and returns undefined. */
 function openTasksFile(
   context: Context,
   name: string,

@@ -39,7 +39,7 @@ interface ModuleCall {
   readonly entry: Entry;
 }
 
-/** Analyzes a task or a handler. Undefined, and reported, if it names no module that exists. */
+/** Analyzes a task or handler. If its module does not exist, reports that and returns undefined. */
 export function analyzeTask(
   context: Context,
   task: TaskSyntax,
@@ -51,7 +51,8 @@ export function analyzeTask(
   const { ignore_errors: ignoreErrors = inherited.ignoreErrors } = task.values;
   const handled = handledErrors(task, ignoreErrors, isRescued);
   if (handled.codes.size === 0) return analyzeCall(context, task, id, call);
-  // What is a warning here can be an error elsewhere, so variables are checked again after it.
+  // Errors downgraded to warnings for this task may still be errors elsewhere, so variables are checked again
+  // afterwards.
   const analyzed = analysis.handling(handled, () => analyzeCall(context, task, id, call));
   context.names.variables.changed();
   return analyzed;
@@ -131,7 +132,7 @@ function analyzeCall(context: Context, task: TaskSyntax, id: string, call: Modul
   );
 }
 
-/** What Ansible adds where a task is delegated. */
+/** The variables that Ansible adds to a delegated task. */
 const delegatedNames: ReadonlyMap<string, Type> = new Map([['ansible_delegated_vars', anyMap]]);
 
 function argsOf(
@@ -165,14 +166,18 @@ function checkResultConditions({ names }: Context, { values, loopControl }: Task
   });
 }
 
-/** The facts that the task sets, such as `set_fact`, are visible from here on, and so is what comes with new hosts. */
+/**
+ * Makes the facts that a task such as `set_fact` sets visible to later tasks, along with the variables of any hosts it
+ * adds.
+ */
 function setFacts(
   { analysis, names }: Context,
   module: Module,
   args: ModuleArgs,
   { tags, inherited }: { readonly tags: readonly string[]; readonly inherited: Inherited },
 ): void {
-  // Such modules of Ansible define variables like `services` or `getent_passwd`, whose names only the run shows.
+  // Ansible's `*_facts` and `getent` modules define variables, such as `services`, whose names are only known at run
+  // time.
   if (module.setsFacts === 'as-named' && /(?:_facts|\bgetent)$/.test(module.name)) analysis.lacksNames = true;
   if (module.kind !== 'control') return;
   // New hosts and groups can have any variables.
@@ -185,7 +190,7 @@ function setFacts(
       continue;
     }
     const type = names.check(template);
-    // A fact can be set again to another text.
+    // Widen the type, because the fact may later be set to a different string.
     const isWord = type.kind === 'string' && type.values?.every(value => /^(?:yes|no|true|false)$/i.test(value));
     const widened = isWord ? booleanType : type.kind === 'string' ? stringType : type;
     // The conditions of this host say nothing about the facts of another one.
@@ -231,7 +236,7 @@ function asyncTimeout(
     : { timeout };
 }
 
-/** Ansible looks every five seconds whether the time is up, so `async: 1` is enough for `sleep 2 && reboot`. */
+/** Ansible checks the time limit only every five seconds, so `async: 1` is enough for `sleep 2 && reboot`. */
 function atLeastFiveSeconds(timeout: TypedTemplate): TypedTemplate {
   return {
     ...timeout,
@@ -246,7 +251,10 @@ function atLeastFiveSeconds(timeout: TypedTemplate): TypedTemplate {
 const literalValue = (template: TypedTemplate): Value =>
   template.literal ? template.render({ get: () => undefined }) : null;
 
-/** `check_mode: false` has no effect on a module that changes something, because check mode never does that. */
+/**
+ * Warns that `check_mode: false` has no effect on a module that makes changes, because check mode never changes
+ * anything.
+ */
 function checkCheckMode(analysis: Analysis, module: Module, checkMode: TypedTemplate | undefined): void {
   if (!checkMode || literalValue(checkMode) !== false) return;
   if (module.kind === 'converge' || (module.kind === 'act' && !module.changes)) {
@@ -295,7 +303,10 @@ function findModule(context: Context, { map, values }: TaskSyntax, keywords: Key
   return first;
 }
 
-/** True for a keyword of something else, and for a text that is closer to a keyword of tasks than to a module's name. */
+/**
+ * True if the key is a keyword of a block, include, play or handler, or looks like a misspelled task keyword rather
+ * than a module.
+ */
 function isKeyword(key: string): boolean {
   if (isAnsibleModule(key)) return false;
   const all = { ...blockKeywords, ...includeKeywords, ...playKeywords, ...handlerKeywords };

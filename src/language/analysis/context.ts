@@ -28,7 +28,7 @@ import { Names } from './names/names.ts';
 import { noResults } from './names/task-results.ts';
 import { whenReached } from './when-reached.ts';
 
-/** Where steps are: the names that they see, the settings that they inherit, and the files they are in. */
+/** The context of a step: the visible names, the inherited settings and the enclosing files. */
 export interface Context {
   readonly analysis: Analysis;
   readonly names: Names;
@@ -60,13 +60,13 @@ export interface RolesOfPlay {
   /** The variables and defaults that the whole play sees. */
   readonly vars: Map<string, TypedTemplate>;
   readonly defaults: Map<string, TypedTemplate>;
-  /** The uses of the roles that these come from. */
+  /** The YAML nodes of the role uses whose variables are already exposed to the play. */
   readonly exposed: Set<Node>;
-  /** By folder, the context inside of the last use of a role: its handlers are analyzed there. */
+  /** Maps each role's folder to the context of its last use, in which its handlers are analyzed. */
   readonly entered: Map<string, Context>;
 }
 
-/** A context without anything around it. */
+/** Creates a top-level context, which inherits nothing. */
 export function outermostContext(start: Pick<Context, 'analysis' | 'names' | 'handlers' | 'path' | 'roots'>): Context {
   return {
     ...start,
@@ -149,7 +149,7 @@ export function withLoop<T>(
   return names.within('handed', variables, enter, { variable, list: loop });
 }
 
-/** The same for an include, whose loop sees its vars. */
+/** Like `withLoop`, but for an include, whose loop expression can use the include's vars. */
 export function withLoopOfInclude<T>(
   context: Context,
   include: Looping & { readonly values: { readonly when?: readonly TypedTemplate[] } },
@@ -162,7 +162,7 @@ export function withLoopOfInclude<T>(
   return names.within('task', seen, () => withLoop(context, include, inside, include.values.when));
 }
 
-/** As in Ansible, a text that reads as a list is one: `"{{ names | lower }}"`. */
+/** As in Ansible, converts a string that parses as a list into that list, as in `"{{ names | lower }}"`. */
 function withTextRead(value: Value): Value {
   const read = typeof value === 'string' && value.trimStart().startsWith('[') ? readLiteral(value.trim()) : undefined;
   return read !== undefined && isList(read) ? read : value;
@@ -170,19 +170,19 @@ function withTextRead(value: Value): Value {
 
 const [withItems, withoutItems] = ['all', 'without-items'] as const;
 
-/** A template as it is written. */
+/** Returns the source text of a template. */
 export function textOf({ span: { source, start, end } }: TypedTemplate): string {
   return source.text.slice(start, end);
 }
 
-/** Steps that are read when they are reached. Any name may be defined then. */
+/** Defers reading steps until the run reaches them. Any variable may be defined by then. */
 export function lateSteps(
   context: Context,
   name: TypedTemplate,
   read: (context: Context, name: Value) => readonly Step[],
 ): LateSteps {
   context.names.check(name);
-  // They can register results and set facts.
+  // The deferred steps can register results and set facts.
   context.analysis.lacksNames = true;
   context.analysis.readsLater = true;
   return {

@@ -1,4 +1,4 @@
-/** An object type without the properties that can only be undefined; those that may be become optional. */
+/** Makes each property that may be undefined optional, and removes undefined from its type. */
 type Defined<T> = { readonly [K in keyof T as undefined extends T[K] ? never : K]: T[K] } & {
   readonly [K in keyof T as undefined extends T[K] ? K : never]?: Exclude<T[K], undefined>;
 };

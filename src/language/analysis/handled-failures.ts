@@ -3,7 +3,7 @@ import type { Diagnostic } from '../../core/diagnostic.ts';
 import type { Template } from '../../core/template.ts';
 import type { StepSyntax, TaskSyntax } from '../syntax/tree.ts';
 
-/** Errors of expressions: Ansible meets them when it needs the value. */
+/** Expression errors, which Ansible only raises when it needs the value. */
 export const OF_EXPRESSIONS = [
   'undefined-name',
   'unknown-attribute',
@@ -16,7 +16,7 @@ export const OF_EXPRESSIONS = [
 /** Errors that a module of Ansible reports when it starts. */
 const BY_MODULE = ['unknown-parameter', 'missing-parameter', 'invalid-value'] as const satisfies readonly Code[];
 
-/** Of a task whose failure does not end the run. */
+/** The errors that become warnings in a task whose failure does not end the run. */
 export const handledFailure: Handled = {
   codes: new Set([...OF_EXPRESSIONS, ...BY_MODULE]),
   hint: 'the task will fail, and the playbook goes on after this failure',
@@ -25,7 +25,7 @@ export const handledFailure: Handled = {
 /** The errors of a task that do not end the run, because the playbook handles the failure. */
 export function handledErrors({ values }: TaskSyntax, ignoreErrors: Template | undefined, isRescued: boolean): Handled {
   if (isRescued || handledBy(ignoreErrors) !== notHandled) return handledFailure;
-  // It judges the result of the module.
+  // `failed_when` overrides only the module's result, so it does not cover expression errors.
   return values.failed_when ? { ...handledFailure, codes: new Set(BY_MODULE) } : notHandled;
 }
 
@@ -43,18 +43,18 @@ export function isRescue(steps: readonly StepSyntax[]): boolean {
   return steps.length > 0 && !fails;
 }
 
-/** Errors that are warnings at a place, and what to say where they have no hint of their own. */
+/** The error codes to downgrade to warnings, and the hint for those that have none. */
 export interface Handled {
   readonly codes: ReadonlySet<Code>;
   readonly hint: string;
 }
 
-/** Of a value that the run can do without. */
+/** Downgrades expression errors, for a value that the run does not need. */
 export const handledExpressions = (hint: string): Handled => ({ codes: new Set(OF_EXPRESSIONS), hint });
 
 export const notHandled: Handled = { codes: new Set(), hint: '' };
 
-/** The finding as it counts here. */
+/** Downgrades the diagnostic to a warning if its error is handled. */
 export function asHandled(found: Diagnostic, { codes, hint }: Handled): Diagnostic {
   return found.severity === 'error' && codes.has(found.code)
     ? { hint, ...found, severity: 'warning', doubt: undefined }

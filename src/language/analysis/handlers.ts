@@ -27,16 +27,16 @@ export interface HandlerList {
   readonly isIncluded?: boolean;
 }
 
-/** Which handlers a name or a topic means. */
+/** Maps handler names and `listen` topics to handler IDs. */
 interface HandlerIndex {
   readonly named: Map<string, string>;
   readonly listening: ReadonlyMap<string, readonly string[]>;
-  /** Those of each included role, by its folder. */
+  /** The handlers of each included role, keyed by the role's folder. */
   readonly included: ReadonlyMap<
     string,
     { readonly names: ReadonlyMap<string, string>; readonly ids: readonly string[] }
   >;
-  /** The handlers of included roles that are not entered yet. They are only meant where no others are. */
+  /** Handlers of roles whose `include_role` has not been reached yet. They match only if no other handler does. */
   readonly waiting: Set<string>;
 }
 
@@ -65,12 +65,15 @@ interface LateHandler {
   readonly name: TypedTemplate;
 }
 
-/** What a `notify` names. */
+/** The parsed value of `notify`. */
 type Notified = NonNullable<Values<typeof taskKeywords>['notify']>;
 
 const missing = (name: string): string => `no handler of the play is called \`${name}\`, or listens to it`;
 
-/** The name of a handler for a host. Undefined if the host lacks a variable for it: then it means another host. */
+/**
+ * Renders a handler's name for a host. Returns undefined if the host lacks a variable, since the handler is then meant
+ * for another host.
+ */
 function nameIn(name: TypedTemplate, scope: Scope): Value | undefined {
   try {
     return name.render(scope);
@@ -104,7 +107,7 @@ export class Handlers {
     this.#late = late;
   }
 
-  /** What notifies from inside of a handler: it comes too late for those above it. */
+  /** Returns the handlers as seen from inside handler `id`, where it is too late to notify earlier ones. */
   below(id: string): Handlers {
     const past = new Set(this.#order.slice(0, this.#order.indexOf(id) + 1));
     const options = {
@@ -162,13 +165,16 @@ export class Handlers {
     });
   }
 
-  /** Handlers whose names, or those in a `notify`, have expressions: they are found when the task has run. */
+  /**
+   * Builds the notifications that are resolved after the task runs, because a handler name or `notify` contains an
+   * expression.
+   */
   late({ needsHandlers }: Analysis, { names, late }: Notified): readonly LateNotification[] {
     const unknown = names.filter(({ value }) => this.#late.length > 0 && !this.#idsFor(value));
     const templates = [...late, ...unknown.map(({ value, span }) => literalTemplate(value, span))];
-    // Any of them may be meant.
+    // A computed name may match any handler.
     if (templates.length > 0) for (const id of this.#order) this.#notified.add(id);
-    // What a name means here, before further roles are entered.
+    // Snapshot the name index, because including further roles changes it.
     const { named, waiting } = this.#index;
     const here = { ...this.#index, named: new Map(named), waiting: new Set(waiting) };
     const idsOf = (name: string, scope: Scope): readonly string[] => {
@@ -198,7 +204,7 @@ export class Handlers {
   }
 }
 
-/** Handlers with those of blocks, and of the files that `import_tasks` names, in their place: each can be notified by itself. */
+/** Flattens blocks and `import_tasks` into the handler list, so that each handler can be notified individually. */
 export function withImportedHandlers(
   files: Files,
   steps: readonly StepSyntax[],
@@ -258,7 +264,7 @@ export function handlersOf(lists: readonly HandlerList[]): Handlers {
       const topics = 'listen' in step.values ? (step.values.listen ?? []) : [];
       for (const { value: topic } of topics) listening.set(topic, [...(listening.get(topic) ?? []), id]);
     }
-    // Before such a role is entered, a name means another handler, if there is one.
+    // Until an included role is reached, an existing handler of the same name takes precedence.
     for (const [name, id] of inList) if (!isIncluded || !named.has(name)) named.set(name, id);
     if (!isIncluded || dir === undefined) continue;
     const ids = steps.map((_, i) => `${prefix}${i}`);

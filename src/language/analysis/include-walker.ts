@@ -10,12 +10,15 @@ import type { TypedTemplate } from '../templates/template.ts';
 import { platformFiles } from './shipped/platform-files.ts';
 import { filesInFolder } from './vars-folder.ts';
 
-/** What is found on the way through a playbook. */
+/** Callbacks for walking a playbook. */
 export interface Visitor {
   readonly play?: (play: PlaySyntax) => void;
   /** Every step of the files that are entered, each file once. */
   readonly step?: (step: StepSyntax) => void;
-  /** Every step of the files beside an include whose file is only known when it is reached; in `tasks`, also of those below. */
+  /**
+   * Called for each step that an include with a computed name might load: from files in the same folder and, under
+   * `tasks`, in subfolders.
+   */
   readonly possibleStep?: (step: StepSyntax) => void;
   /** Every use of a role, after the roles that it depends on. */
   readonly role?: (role: ReachedRole) => void;
@@ -25,9 +28,9 @@ export interface ReachedRole {
   readonly role: Role;
   /** The `vars` beside its name in `roles`, or of an `import_role`. */
   readonly vars: Vars | undefined;
-  /** True if no `include_…` leads there: the whole play sees its variables. */
+  /** True if the role is not reached through a dynamic include, so the whole play sees its variables. */
   readonly isStatic: boolean;
-  /** True if it stands in `roles`, or one that does depends on it. */
+  /** True if the role is listed in `roles` or is a dependency of a listed role. */
   readonly isListed: boolean;
 }
 
@@ -110,7 +113,7 @@ export class IncludeWalker {
     if (!possibleStep) return;
     const [beginning = ''] = source.text.slice(start, end).replace(/^['"]/, '').split('{{');
     const folder = posix.join(posix.dirname(position.path), beginning.replace(/[^/]*$/, ''));
-    // Beside a playbook, the folders may hold anything.
+    // Skip subfolders outside `tasks`, because folders beside a playbook may hold anything.
     const depth = folder.split('/').includes('tasks') ? 0 : 1;
     const choice = { extensions: ['yml', 'yaml'], ignored: [], matching: undefined, depth };
     const files = this.#files.skimmed ?? this.#files;

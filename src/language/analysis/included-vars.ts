@@ -16,11 +16,11 @@ import { canBeMissing, findText, namesIn } from './rendered-template.ts';
 import { CHOOSING, choiceOfFiles, type FileChoice, filesInFolder } from './vars-folder.ts';
 import { whenReached } from './when-reached.ts';
 
-/** A task that gives names the values of a file. */
+/** A task that loads variables from a file. */
 export interface Including {
   /** The parameter that names the file. */
   readonly name: TypedTemplate;
-  /** The one name that is to have them all; undefined: each has its own. */
+  /** The variable that receives all values as a map. If undefined, each becomes its own variable. */
   readonly under: TypedTemplate | undefined;
   readonly folders: readonly string[];
   /** For a folder: the task's parameters, which choose among its files. */
@@ -71,7 +71,7 @@ function read(analysis: Analysis, including: Including, file: string, scope: Sco
   return vars && single !== OMIT ? new Map([[String(single), mapTemplate([...vars], span)]]) : vars;
 }
 
-/** Any name may be in such files. Each is read once for the same options. */
+/** Defers reading variable files until the run, so they may define any name. Each is read once per set of options. */
 function readLater(analysis: Analysis, including: Including, beforeReading?: (file: string) => void): IncludedVars {
   analysis.lacksNames = true;
   const known = new Map<string, Vars>();
@@ -97,7 +97,7 @@ function isMadeLater({ files }: Analysis, name: string, folders: readonly string
   return paths.every(path => files.text(path) === undefined) && mayBeMade({ name, span }, files);
 }
 
-/** What is no text is found by the module's schema. */
+/** Returns the literal file name. The module's schema reports values that are not strings. */
 function writtenName(name: TypedTemplate): readonly string[] {
   const value = name.render(NO_NAMES);
   return typeof value === 'string' ? [value] : [];
@@ -132,7 +132,7 @@ function varsIn(analysis: Analysis, file: string, folders: readonly string[], sp
   return parseVars(analysis, value, 'a file of vars', true);
 }
 
-/** Of several files, which it is and so what it has is not known. */
+/** Builds a layer from the candidate files. With several candidates, the variables' types are unknown. */
 function layerOf(files: readonly ReadonlyMap<string, TypedTemplate>[]): Layer {
   const [only] = files;
   if (files.length === 1 && only) return only;

@@ -47,8 +47,8 @@ export function inherit(context: Context, values: Values<InheritedKeywords>): In
 }
 
 /**
- * What an `include_…` says of itself. As in Ansible, only `apply` and what is around it hold for the tasks that it enters, except that
- * `no_log` hides them, too.
+ * Splits a dynamic include's settings into its own and its tasks'. As in Ansible, the tasks inherit only `apply` and
+ * the enclosing settings, plus the include's `no_log`.
  */
 export function settingsOfInclude(
   context: Context,
@@ -61,7 +61,7 @@ export function settingsOfInclude(
 
 const types = { boolean: booleanType, integer: integerType, number: numberType, string: stringType } as const;
 
-/** The settings in `rows` that these keywords have, checked. */
+/** Type-checks and returns the settings from `rows` that are present in `values`. */
 export function settingsOf(
   context: Context,
   values: { readonly [Keyword in SettingRow['keyword']]?: TypedTemplate | undefined },

@@ -10,22 +10,28 @@ import { faultOf, fromText, namesNodes } from '../schemas/param-schema.ts';
 import type { CheckedPlay } from './analyze-play.ts';
 import type { Param } from './params.ts';
 
-/** What `-e` gives: texts of the command line, or values of a file or of JSON. `source` is what was typed. */
+/** The values passed with `-e`, as command-line strings, JSON or a file. `source` is the text that the user typed. */
 export interface Inputs {
   readonly source: Source;
   readonly values: Readonly<Record<string, Json>>;
-  /** Those of which Ansible reads more than `values` has, as YAML: `no`, `8.0`, expressions. Only playbooks without params use these. */
+  /**
+   * The YAML source of inputs whose meaning `values` cannot fully represent, such as `no`, `8.0` or expressions. Only
+   * playbooks without params use it.
+   */
   readonly written?: Readonly<Record<string, string>>;
-  /** True for those of a journal: a node that has left the inventory since must not prevent the resume. */
+  /** True if the inputs come from a journal. A node that has since left the inventory must not prevent the resume. */
   readonly isRecorded?: true;
 }
 
-/** A scope of values alone. */
+/** Creates a scope that holds only these values. */
 export function scopeOf(values: ReadonlyMap<string, Value>): Scope {
   return { get: name => values.get(name) };
 }
 
-/** The same inputs; what was typed is shown without the values of secret params, and of names that may be misspelt ones. */
+/**
+ * Masks the values of secret params in the inputs' source text, and those of unknown names, which may be misspelled
+ * secrets.
+ */
 export function withoutSecrets(plays: readonly CheckedPlay[], inputs: Inputs): Inputs {
   const params = plays.flatMap(play => play.params);
   const plain = new Set(params.filter(p => !p.secret).map(p => p.name));
@@ -64,7 +70,7 @@ export function undeclaredInputs(plays: readonly CheckedPlay[], inputs: Inputs):
     });
 }
 
-/** The same inputs, with valid nodes written as the inventory has them: the journal then keeps what was meant. */
+/** Normalizes valid node inputs to their inventory names, so that the journal records which nodes were meant. */
 export function withNodeNames(plays: readonly CheckedPlay[], inputs: Inputs, inventory: Inventory | undefined): Inputs {
   const params = plays.flatMap(play => play.params);
   const values = Object.entries(inputs.values).map(([name, given]) => {
@@ -77,7 +83,10 @@ export function withNodeNames(plays: readonly CheckedPlay[], inputs: Inputs, inv
   return { ...inputs, values: Object.fromEntries(values) };
 }
 
-/** The params of a play with what was given and with defaults, and what is wrong. Texts are read by each param's type, nodes by the inventory. */
+/**
+ * Resolves a play's params from inputs and defaults, with diagnostics. Strings are parsed by param type, and nodes are
+ * looked up in the inventory.
+ */
 export function inputsOf(
   play: Pick<CheckedPlay, 'params'>,
   inputs: Inputs,
@@ -129,12 +138,12 @@ function fromInput(param: Param, given: Json, inputs: Inputs, inventory: Invento
   };
 }
 
-/** A secret's value is not repeated, not even where it is wrong. */
+/** Returns the error text, or a generic one for a secret, whose value must never be shown. */
 function told(param: Param, fault: string): string {
   return param.secret ? 'is not as its schema wants it' : fault;
 }
 
-/** Where it is declared, its default may stand in the same line. */
+/** True if quoting the param's declaration could reveal a secret default on the same line. */
 function showsSecret(param: Param): boolean {
   return param.secret && param.default !== undefined && !isNull(param);
 }
@@ -181,7 +190,7 @@ function fromDefault(param: Param, earlier: ReadonlyMap<string, Json>, inventory
   }
 }
 
-/** Where an input stands in what was typed. */
+/** Locates an input in the text that the user typed. */
 function spanOf({ source }: Inputs, name: string): Span {
   const at = source.text.search(new RegExp(`(?<![\\w.-])${escaped(name)}(?=["']?\\s*[=:])`));
   return at < 0 ? { source, start: 0, end: source.text.length } : { source, start: at, end: at + name.length };

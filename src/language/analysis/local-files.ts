@@ -1,20 +1,20 @@
 import { posix } from 'node:path';
 import type { Source, Span } from '../../core/source.ts';
 
-/** What lies at a path of the machine that quorate runs on; undefined where nothing is that can be read. */
+/** Returns the kind of entry at a local path, or undefined if nothing readable is there. */
 export type KindOf = (path: string) => 'file' | 'directory' | 'other' | undefined;
 
 /** True for a path that is not read, because it lies outside of what is linted. */
 export type IsOutside = (path: string) => boolean;
 
-/** A literal name of such a file in a playbook, and where it is looked for. */
+/** A literal local file name in a playbook, and the folders to search for it. */
 export interface NamedFile {
   readonly span: Span;
   readonly name: string;
   readonly folders: readonly string[];
   /** True if its task may never run, or may fail. */
   readonly isOptional?: boolean;
-  /** As in `Analysis`. */
+  /** True if a condition, tag or earlier `meta` may keep the run from reaching the task. */
   readonly mayBeSkipped?: boolean;
 }
 
@@ -36,7 +36,7 @@ export function foldersOf(path: readonly string[], roles: readonly string[] = []
 const isIn = (dir: string, file: string): boolean =>
   dir === '.' ? !/^(?:\.\.)?\//.test(file) : file.startsWith(`${dir}/`);
 
-/** Where templates, or files of vars, are looked for: in a folder of that name where other local files may lie in `files/`. */
+/** Returns the search path for templates or vars files, by replacing each `files/` folder with `kind`. */
 export function foldersBeside(folders: readonly string[], kind: 'templates' | 'vars'): readonly string[] {
   return folders.map(folder => (posix.basename(folder) === 'files' ? posix.join(posix.dirname(folder), kind) : folder));
 }

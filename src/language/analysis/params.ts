@@ -17,15 +17,15 @@ import type { Analysis } from './analysis.ts';
 import { Names } from './names/names.ts';
 import { noResults } from './names/task-results.ts';
 
-/** Far more than any pattern needs that is not a trap. */
+/** The time limit for matching a pattern, far more than any non-pathological pattern needs. */
 const PATTERN_MS = 1000;
 
 /** How an input of `vars_prompt` is asked for. */
 export interface Prompt {
   readonly isHidden: boolean;
-  /** It is asked for twice. */
+  /** True if the user must enter the value twice. */
   readonly isConfirmed: boolean;
-  /** Turns what was typed into its value. */
+  /** How to hash the entered text to get the value. */
   readonly hash?: { readonly name: PasswordHash; readonly salt?: string; readonly saltSize?: number };
 }
 
@@ -37,7 +37,7 @@ export interface Param {
   readonly type: Type;
   readonly description?: string;
   readonly secret: boolean;
-  /** For an item of `vars_prompt`; other inputs can then be given, too. */
+  /** Set if the param comes from `vars_prompt`. Such params do not rule out undeclared inputs. */
   readonly prompt?: Prompt;
   /** May be an expression over the params before it. */
   readonly default?: TypedTemplate;
@@ -87,7 +87,7 @@ function readParam(
     }
   }
   const template = parseTemplate(analysis, given);
-  // An expression as a whole says where the secret comes from, and not what it is.
+  // A default that is a single expression reveals only the secret's source, so it need not be hidden.
   if (secret && (template.literal || template.outline)) analysis.hide(given.span);
   const optional = template.literal && given.kind === 'scalar' && given.value === null;
   if (template.literal) {

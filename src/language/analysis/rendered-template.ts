@@ -19,7 +19,7 @@ import { whenReached } from './when-reached.ts';
 /** Most templates that one task can choose among. */
 const most = 50;
 
-/** What a task gives a module that writes what a template renders to. */
+/** The parameters of a task whose module writes a rendered template. */
 export interface Rendering {
   readonly module: Module;
   readonly rendered: NonNullable<Module['rendered']>;
@@ -105,13 +105,13 @@ function lateTemplate(name: TypedTemplate, compile: (file: string) => TypedTempl
   });
 }
 
-/** The run knows the names, but not the place, so only what is wrong in any case is reported. */
+/** Checks a template without its variable scope, reporting only errors that do not depend on variables. */
 function checkedAlone(analysis: Analysis, template: TypedTemplate | undefined): TypedTemplate | undefined {
   analysis.report(...(template?.check(anyNames).diagnostics ?? []));
   return template;
 }
 
-/** The texts that a value of this type can be; undefined where that is not known. */
+/** Returns the possible string values of a type, or undefined if they are unknown. */
 export function namesIn(type: Type): readonly string[] | undefined {
   const found = alternatives(type).map(t => (t.kind === 'string' ? t.values : undefined));
   if (found.length === 0 || found.includes(undefined)) return undefined;
@@ -138,7 +138,7 @@ export function canBeMissing(
   return true;
 }
 
-/** The first file of that name. */
+/** Reads the first file of that name in the search folders. */
 export function findText(
   analysis: Analysis,
   file: string,
@@ -163,7 +163,7 @@ export function findText(
   return undefined;
 }
 
-/** Markers decide how the file is read, so they are written out, too. */
+/** Reads the Jinja delimiters. They must be literals, because they affect how the template is parsed. */
 function markersIn(map: MapNode): Markers {
   const given = markerNames.flatMap(name => {
     const node = entry(map, name)?.value;
@@ -172,12 +172,12 @@ function markersIn(map: MapNode): Markers {
   return Object.fromEntries(given);
 }
 
-/** White space decides how the file is read, so it is written out. */
+/** Reads a whitespace option. It must be a literal, because it affects how the template is parsed. */
 function switchOf(analysis: Analysis, map: MapNode, key: string, usual: boolean): boolean {
   const node: Node | undefined = entry(map, key)?.value;
   if (!node) return usual;
   if (node.kind === 'scalar' && typeof node.value === 'boolean') return node.value;
-  // What is no boolean at all is found by the module's schema.
+  // The module's schema reports other non-boolean values.
   if (node.kind === 'scalar' && typeof node.value === 'string' && node.value.includes('{{')) {
     analysis.error('invalid-value', node.span, `\`${key}\` must be known before the run`, {
       hint: 'write true or false',

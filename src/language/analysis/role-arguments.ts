@@ -57,7 +57,7 @@ export function argumentsTask(context: Context, role: Role, entrance: RoleEntran
     }
     const declared = fromSchema(schemaOfOption(toJson(value)));
     const wanted = isRequired(value) ? declared : union(declared, nullType);
-    // Ansible makes a text of any value, and reads a map from a text.
+    // Ansible converts any value to a string, and parses a string as a map.
     const isRead =
       (declared.kind === 'string' && !declared.values) || (declared.kind === 'map' && fits(type, stringType));
     const isWord = declared.kind === 'string' && type.kind === 'boolean';
@@ -100,7 +100,7 @@ export function argumentsTask(context: Context, role: Role, entrance: RoleEntran
   ];
 }
 
-/** The arguments that are there when the role is entered, and what it takes. */
+/** Builds the validation task's parameters: the role's argument spec and the arguments defined on entry. */
 function argumentsAt(span: Span, argument_spec: Value, known: readonly string[]): Template {
   const render = (scope: Scope): Value => {
     const there = known.flatMap((name): [string, Value][] => {

@@ -27,7 +27,7 @@ export function rolePartAt(path: string, node: Node): Exclude<StandaloneKind, 't
   return part === 'meta' && node.kind === 'map' ? 'meta' : undefined;
 }
 
-/** True for a playbook in a folder that is only called as the handlers of a role. */
+/** True if the list contains plays, as in a playbook whose folder merely happens to be named `handlers`. */
 const hasPlays = (node: ListNode): boolean => node.items.some(item => item.kind === 'map' && entry(item, 'hosts'));
 
 /** The role or project to whose `tasks/` a file belongs, also in a folder there; otherwise its own folder. */

@@ -22,7 +22,7 @@ const isOwnName = (name: string): boolean =>
 
 type Settings = Pick<TemplateOptions, 'whiteSpace' | 'markers'>;
 
-/** Settings of Jinja that Ansible accepts in that line, and quorate does not. */
+/** Jinja settings that Ansible accepts in the `#jinja2:` header and quorate does not. */
 const OTHER_SETTINGS = [
   'keep_trailing_newline',
   'newline_sequence',
@@ -85,7 +85,7 @@ function settingsIn(
   return { settings, diagnostics };
 }
 
-/** With the names of every template, and the line breaks of the file at its end. */
+/** Wraps a template to add the standard template variables and keep the file's trailing line breaks. */
 function asFile(template: TypedTemplate, source: Source, { name: path = source.name, dest }: Given): TypedTemplate {
   const ownValue = (name: string, scope: Scope) => {
     if (name === 'template_path') return path;

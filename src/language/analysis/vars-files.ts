@@ -19,14 +19,14 @@ import type { Layer, Named } from './names/layers.ts';
 import type { Param } from './params.ts';
 import { whenReached } from './when-reached.ts';
 
-/** What a play may need to know to name its files: its params, and what they are where that is known. */
+/** The params and inputs needed to resolve the file names in `vars_files`. */
 interface Naming {
   readonly params: readonly Param[];
-  /** Absent in lint: then a name that a param says is one of several, or not known. */
+  /** The `-e` values. Lint has none, so a file name that depends on a param has several candidates or is unknown. */
   readonly inputs: Inputs | undefined;
 }
 
-/** The most names that one text may stand for in lint. */
+/** The maximum number of file names that lint expands one template to. */
 const MOST_NAMES = 100;
 
 /** The vars of a play's files. */
@@ -34,7 +34,7 @@ export interface FileVars {
   readonly vars: Vars;
   /** The files whose names depend on a host. */
   readonly late: readonly LateVarsFile[];
-  /** The names that there are or may be. */
+  /** The variables that the files define or may define. */
   readonly names: Layer;
   /** True where a file is not known before the run, so that any name may be in it. */
   readonly isOpen: boolean;
@@ -47,7 +47,7 @@ export function varsOfFiles(context: Context, from: string, node: Node | undefin
   const vars = new Map<string, TypedTemplate>();
   const maybe = new Map<string, Named>();
   const late: LateVarsFile[] = [];
-  /** For each of these, the names that later files set. */
+  /** For each late file, the variables that later files override. */
   const replaced: Set<string>[] = [];
   let isOpen = false;
   for (const item of node ? itemsOf(node, analysis) : []) {
@@ -69,7 +69,7 @@ export function varsOfFiles(context: Context, from: string, node: Node | undefin
     const first = found.flatMap(({ paths }) => paths)[0];
     const isMissing = sure && first === undefined;
     if (isMissing) missing(analysis, item, from, named);
-    // What is in a file that is not known, or not there, is not reported once more where it is used.
+    // An unknown or missing file may define any variable, so do not report those as undefined too.
     isOpen ||= isMissing || named.some(one => one.isOpen);
     const chosen = sure ? (first === undefined ? [] : [first]) : found.flatMap(({ paths }) => paths);
     if (!sure) reportMissing(analysis, item, from, named, files);
@@ -129,7 +129,7 @@ function varsOfFile(analysis: Analysis, path: string): Vars {
   return file?.tree ?? new Map();
 }
 
-/** `from` is the playbook. As in Ansible a folder `vars` beside it is looked into first. */
+/** Returns the candidate paths of a vars file. As in Ansible, `vars/` beside the playbook `from` is searched first. */
 function pathsOf(from: string, name: string): readonly string[] {
   return posix.isAbsolute(name) ? [name] : [includedPath(from, posix.join('vars', name)), includedPath(from, name)];
 }
@@ -149,7 +149,7 @@ function missing(analysis: Analysis, item: Node, from: string, named: readonly N
   });
 }
 
-/** In lint: a value that a param may have, for which there is no file. */
+/** In lint, reports each possible param value for which the file is missing. */
 function reportMissing(analysis: Analysis, item: Node, from: string, named: readonly Names[], files: Files): void {
   const [only, ...others] = named;
   if (!only || others.length > 0 || only.isOpen) return;
@@ -158,12 +158,12 @@ function reportMissing(analysis: Analysis, item: Node, from: string, named: read
   }
 }
 
-/** What a text that names a file may stand for. */
+/** The file names that a template may render to. */
 interface Names {
   readonly names: readonly string[];
-  /** It stands for the one name that is given, or for none, which is reported elsewhere. */
+  /** True if the name is certain, or cannot be rendered, which is reported elsewhere. */
   readonly isSure: boolean;
-  /** It may stand for others, too. */
+  /** True if names other than those listed are possible. */
   readonly isOpen: boolean;
 }
 
@@ -171,7 +171,7 @@ function namesOf(item: Node, naming: Naming): readonly Names[] {
   return templatesOf(item).map(template => namesIn(template, naming));
 }
 
-/** Far more than any name of a file needs that is not a trap. */
+/** The time limit for rendering a file name, far more than any non-pathological template needs. */
 const NAME_MS = 1000;
 
 function namesIn(template: TypedTemplate, { params, inputs }: Naming): Names {
@@ -192,7 +192,7 @@ function rendered(template: TypedTemplate, scopes: readonly ReadonlyMap<string, 
     const render = () => scopes.map(scope => template.render(scopeOf(scope)));
     const values = template.literal ? render() : withinTime(NAME_MS, render);
     const names = values.filter(value => typeof value === 'string');
-    // That another value names no file is found where the types are.
+    // The type check reports values that are not strings.
     return names.length < values.length ? undefined : { names, isSure: names.length === 1, isOpen: false };
   } catch (error) {
     if (error instanceof Failure || error instanceof OutOfTime) return undefined;
@@ -200,7 +200,10 @@ function rendered(template: TypedTemplate, scopes: readonly ReadonlyMap<string, 
   }
 }
 
-/** A name, or a list of names of which the first that there is counts; each a text that may hold expressions. */
+/**
+ * Validates a `vars_files` item: a file name, or a list of names of which the first existing one is used. Names may
+ * contain expressions.
+ */
 function isNamed(item: Node, context: Context): boolean {
   const { analysis } = context;
   const texts = item.kind === 'list' ? item.items : [item];

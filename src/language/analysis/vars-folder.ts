@@ -12,11 +12,11 @@ export interface FileChoice {
   readonly extensions: readonly string[];
   readonly ignored: readonly string[];
   readonly matching: RegExp | undefined;
-  /** 0: no limit. */
+  /** The maximum folder depth, or 0 for no limit. */
   readonly depth: number;
 }
 
-/** More levels than anyone has, so that links that lead back end somewhere. */
+/** A generous depth limit that stops symlink cycles. */
 const DEEPEST = 20;
 
 /** The parameters that make up a `FileChoice`. */

@@ -68,7 +68,7 @@ function hashIn(analysis: Analysis, item: MapNode): Pick<Prompt, 'hash'> {
   }
 }
 
-/** A default is a text, as if it had been typed. */
+/** Parses a prompt's default as a string, as if the user had typed it. */
 function defaultIn(analysis: Analysis, node: Node): TypedTemplate | undefined {
   if (node.kind === 'scalar' && node.value === null) return undefined;
   return node.kind === 'scalar' && typeof node.value !== 'string'

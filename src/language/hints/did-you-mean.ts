@@ -1,10 +1,12 @@
 import leven, { closestMatch } from 'leven';
 
-/** Longest word that is compared, and most words that it is compared with: comparing takes the product of the lengths. */
+/** Limits on word length and number of candidates, because a comparison costs the product of the two lengths. */
 const longest = 100;
 const most = 1000;
 
-/** "did you mean `x`?" where one of the known words is near enough to be meant. Only the case being wrong is always near, and so are two letters in each other's place. */
+/**
+ * Returns "did you mean `x`?" if a known word is close enough. A case difference or two swapped letters always qualify.
+ */
 export function didYouMean(word: string, known: Iterable<string>): string | undefined {
   if (word.length > longest) return undefined;
   const words = comparable(known).filter(w => w !== word);
@@ -14,7 +16,10 @@ export function didYouMean(word: string, known: Iterable<string>): string | unde
   return near === undefined ? undefined : `did you mean \`${near}\`?`;
 }
 
-/** The one known word that is surely meant: it has the same letters in another order, or it alone is nearest, one letter away, of a long word two. */
+/**
+ * Returns the known word that was certainly intended: it differs by swapped letters, or is the only nearest one within
+ * one edit (two for long words).
+ */
 export function surelyMeant(word: string, known: Iterable<string>): string | undefined {
   const words = comparable(known);
   if (words.includes(word) || word.length > longest) return undefined;
@@ -24,12 +29,12 @@ export function surelyMeant(word: string, known: Iterable<string>): string | und
   if (turned.length === 1) return turned[0];
   const distances = words.map(w => leven(w, word));
   const least = Math.min(...distances);
-  // Of a short word two other letters make another word: `filter` is not `file`.
+  // Two edits turn a short word into a different one: `filter` is not a typo of `file`.
   if (least > Math.min(word.length < 8 ? 1 : 2, Math.floor(word.length / 3))) return undefined;
   return distances.filter(d => d === least).length === 1 ? words[distances.indexOf(least)] : undefined;
 }
 
-/** Those with two of its letters in each other's place. */
+/** Returns the words that differ from `word` by two swapped letters. */
 function swapped(word: string, words: readonly string[]): readonly string[] {
   return words.filter(w => w.length === word.length && letters(w) === letters(word) && leven(w, word) === 2);
 }

@@ -2,7 +2,9 @@ import type { Fix } from '../../core/diagnostic.ts';
 import type { Span } from '../../core/source.ts';
 import { surelyMeant } from './did-you-mean.ts';
 
-/** A word that is misspelt, where one of the known ones is surely meant, and it stands there as it is read (plain or in quotes). */
+/**
+ * Offers a spelling fix if the intended word is certain and the typo appears literally in the source, plain or quoted.
+ */
 export function spellingFix(span: Span, word: string, known: Iterable<string>): Fix | undefined {
   const meant = surelyMeant(word, known);
   if (meant === undefined || !/^[A-Za-z][\w.-]*$/.test(meant)) return undefined;
@@ -11,7 +13,7 @@ export function spellingFix(span: Span, word: string, known: Iterable<string>): 
   return quote !== '' || written === word ? { span, replacement: `${quote}${meant}${quote}` } : undefined;
 }
 
-/** What stands there in quotes; undefined where it holds what would need more than that. */
+/** Offers a fix that quotes the text. Returns undefined if it would need escaping. */
 export function quotingFix(span: Span): Fix | undefined {
   const written = sourceText(span);
   const quote = written.includes('"') ? "'" : '"';

@@ -1,4 +1,4 @@
-/** Names of other languages for what has another name here. */
+/** Maps literals from other languages to their spelling in expressions. */
 const otherNames: Readonly<Record<string, string>> = {
   null: 'none',
   nil: 'none',

@@ -1,4 +1,4 @@
-// What a text brings along from a web page, a chat or an old editor. A parser reports only what follows from it.
+// Detects artifacts of pasting from a web page, a chat or an old editor. A parser would report only their symptoms.
 import { parseDocument, visit } from 'yaml';
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import type { Source } from '../../core/source.ts';
@@ -11,7 +11,7 @@ const FALSE_SPACE = '[\\u00a0\\u2000-\\u200b\\u202f\\u3000]';
 /** Where YAML wants a space: in the indentation, after the dash of an item, and after a key. */
 const IN_YAML = new RegExp(`^[ -]{0,200}(?:[\\w.-]{1,200}:)?(?=${FALSE_SPACE})`, 'gm');
 
-/** After a word of INI, before any quote or comment. */
+/** Finds a lookalike space after an INI word, before any quote or comment. */
 const IN_INI = new RegExp(`^ {0,200}[^\\s#;"'][^\\n#;"'=]{0,200}?(?=${FALSE_SPACE}+[\\w.-]*=)`, 'gm');
 
 /** A file whose lines end in CR alone is one line, and all of it a comment if it begins with one. */

@@ -4,7 +4,7 @@ import { InventoryBuilder, type ParsedInventory } from './parsed-inventory.ts';
 
 const META = '_meta';
 
-/** True for what a program prints that is an inventory of Ansible. */
+/** True for the output of an Ansible dynamic inventory script. */
 export const isAnsibleList = (root: MapNode): boolean => entry(root, META) !== undefined;
 
 /**

@@ -3,7 +3,7 @@ import { surelyMeant } from '../hints/did-you-mean.ts';
 import type { Entry } from '../syntax/document.ts';
 import type { Findings } from '../syntax/findings.ts';
 
-/** Vars that have Ansible's meaning besides these: for groups, and for modules of Ansible. */
+/** Supported Ansible variables other than the connection variables. They affect groups and Ansible modules. */
 const MEANT = new Set([
   'ansible_group_priority',
   'ansible_python_interpreter',
@@ -19,7 +19,10 @@ const ROOT = 'log in as the user that is meant (`ansible_user`), or write `becom
 const NO_PYTHON = 'remove it: nothing of Python is needed on a host';
 const NO_SHELL = 'remove it: hosts need a POSIX sh, and no other shell is used';
 
-/** Ansible's other vars of this kind: what to do instead. Without the `harmless` ones a host would be reached otherwise than meant. */
+/**
+ * Unsupported Ansible connection variables, each with a hint. Ignoring one that is not `harmless` would connect to the
+ * host in an unintended way.
+ */
 const replacements: readonly (readonly [pattern: RegExp, hint: string, harmless?: 'harmless'])[] = [
   [PASSWORD, KEYS],
   [/^ansible_become_method$/, 'users are always changed with `sudo`', 'harmless'],
@@ -38,7 +41,7 @@ const replacements: readonly (readonly [pattern: RegExp, hint: string, harmless?
 
 /** Reports a var of Ansible's that has no meaning here. */
 export function checkAnsibleName({ key, keySpan, value }: Entry, found: Findings): void {
-  // In INI a value has the place of its whole assignment.
+  // In INI, a value's span covers the whole assignment.
   if (PASSWORD.test(key)) found.hide({ ...value.span, start: Math.max(value.span.start, keySpan.end + 1) });
   if (!key.startsWith('ansible_') || Object.hasOwn(connectionVarNames, key) || MEANT.has(key)) return;
   if (key === 'ansible_become_method' && value.kind === 'scalar' && value.value === 'sudo') return;

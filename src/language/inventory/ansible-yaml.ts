@@ -4,13 +4,13 @@ import type { Findings } from '../syntax/findings.ts';
 import { portEntry } from './host-names.ts';
 import { InventoryBuilder, type ParsedInventory } from './parsed-inventory.ts';
 
-/** What a host can have in an inventory of ours. */
+/** The host properties of quorate's own inventory format. */
 const ours = ['address', 'user', 'port', 'connection', 'identity_file', 'vars'];
 const parts = ['hosts', 'children', 'vars'];
 
 /**
- * True for an inventory in Ansible's YAML, in which what stands below a host is its vars: one that has a name which begins with
- * `ansible_`, or whose hosts have keys of which none is, or nearly is, a property of ours.
+ * Detects Ansible's YAML format, in which the keys under a host are its vars: a key starts with `ansible_`, or no host
+ * key resembles one of quorate's properties.
  */
 export function isAnsible(root: MapNode): boolean {
   if (isPlugin(root)) return true;
@@ -88,7 +88,7 @@ function readGroup(
   readGroups(writing, { ...map, entries: entriesOf(map, 'children', found) }, path, found);
 }
 
-/** Nothing, a map, or as in Ansible the text of a single name. */
+/** Reads a section of a group, which may be empty, a map or, as in Ansible, a single name. */
 function entriesOf(map: MapNode, part: string, found: Findings): readonly Entry[] {
   const value = entry(map, part)?.value;
   if (!value || (value.kind === 'scalar' && value.value === null)) return [];
@@ -101,7 +101,7 @@ function entriesOf(map: MapNode, part: string, found: Findings): readonly Entry[
   return [];
 }
 
-/** Half an inventory of ours: these would be without effect. */
+/** Warns about quorate's host properties in an Ansible-format inventory, where they have no effect. */
 function warnOfOurs(vars: readonly Entry[], found: Findings): void {
   const said: readonly (readonly [string, string])[] = [
     ['address', 'ansible_host'],

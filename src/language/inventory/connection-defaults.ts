@@ -1,7 +1,7 @@
 import type { ConnectionVars, Inventory, InventoryHost } from '../../core/inventory.ts';
 import type { Json } from '../../core/value.ts';
 
-/** What options and Ansible's configuration say of all hosts. */
+/** Defaults for all hosts, from command-line options and Ansible's configuration. */
 export interface HostDefaults {
   readonly reached: ConnectionVars;
   readonly vars: Readonly<Record<string, Json>>;

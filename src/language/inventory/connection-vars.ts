@@ -11,7 +11,7 @@ interface HostVars {
   readonly templates: ReadonlyMap<string, Template>;
 }
 
-/** How Ansible's vars of a host say that it is reached; expressions in them see the host's own vars. */
+/** Derives a host's connection settings from its Ansible variables. Their expressions can use the host's own vars. */
 export function connectionVarsOf(
   host: string,
   vars: Vars,
@@ -43,7 +43,7 @@ export function connectionVarsOf(
   return reached;
 }
 
-/** A variable of a host, as far as the inventory tells it. */
+/** Renders a host variable using only the inventory. */
 export function renderHostVar(
   name: string,
   host: string,

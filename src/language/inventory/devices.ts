@@ -5,15 +5,15 @@ import { InventoryBuilder, type ParsedInventory } from './parsed-inventory.ts';
 /** A device of BCM's, as far as an inventory needs it. */
 export interface InventoryDevice {
   readonly name: string;
-  /** '' where it is not known. */
+  /** The IP address, or '' if it is unknown. */
   readonly ip: string;
-  /** '' for a head node. */
+  /** The node's category, or '' for a head node. */
   readonly category: string;
   readonly kind: 'head' | 'node';
 }
 
 interface EtcdOfBcm {
-  /** The name of its cluster, for each device on which the role is in effect. */
+  /** Maps each device that has the etcd role to the name of its cluster. */
   readonly members: ReadonlyMap<string, string>;
   readonly clusters: readonly EtcdCluster[];
 }
@@ -21,7 +21,7 @@ interface EtcdOfBcm {
 interface BcmOrigin {
   readonly origin: string;
   readonly local: string;
-  /** Of two head nodes, the one on which BCM is changed. */
+  /** The active head node of an HA pair, on which BCM changes are made. */
   readonly activeHead?: string;
 }
 
@@ -46,7 +46,7 @@ export function inventoryFromDevices(
     const cluster = clusters.find(known => known.name === members.get(name));
     if (cluster) writing.group(cluster.group).hosts.add(name);
   }
-  // Playbooks may name them where they are empty.
+  // Create these groups even if they are empty, because playbooks may refer to them.
   writing.group('headnode');
   writing.group('passive_headnode');
   writing.group('etcd');

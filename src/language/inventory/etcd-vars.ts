@@ -8,7 +8,10 @@ import { renderHostVar } from './connection-vars.ts';
 
 type Report = (message: string, hint: string) => void;
 
-/** Works out, for the hosts of etcd, the variables that say how it is run and reached. Guards need them outside of any task. */
+/**
+ * Resolves the variables that describe how etcd is run and reached on each etcd host. Guards need them outside any
+ * task.
+ */
 export function withEtcdVars(inventory: Inventory, machine: Machine | undefined): Outcome<Inventory> {
   const diagnostics: Diagnostic[] = [];
   const report: Report = (message, hint) => {
@@ -25,7 +28,7 @@ export function withEtcdVars(inventory: Inventory, machine: Machine | undefined)
       `\`etcd_platform\` must be one of ${PLATFORM_NAMES.join(', ')}, not ${named.join(' and ')}`,
       'set it once, for the group etcd',
     );
-  // The hosts of a group all have the same mistake.
+  // Report only the first error, because all hosts of a group repeat the same mistake.
   if (diagnostics.length > 0) return { diagnostics: diagnostics.slice(0, 1) };
   const hosts = new Map([...inventory.hosts, ...resolved.map(host => [host.name, host] as const)]);
   return { value: { ...inventory, hosts }, diagnostics };

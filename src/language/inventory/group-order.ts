@@ -1,6 +1,6 @@
 import type { ParsedInventory } from './parsed-inventory.ts';
 
-/** The groups, each with the hosts in it and in the groups below it, those whose vars give way first. */
+/** A group with its own and its descendants' hosts, and the data that decides the precedence of its variables. */
 export interface Group {
   readonly name: string;
   /** In Ansible's order: its own, then those of its children, level by level. */
@@ -68,7 +68,7 @@ function hostsBelow(names: readonly string[], { groups }: ParsedInventory): Read
   return hosts;
 }
 
-/** In how many groups each stands, one inside the other; in `all` in any case. */
+/** Computes each group's nesting depth. Every group is at least inside `all`. */
 function depthsOf({ groups }: ParsedInventory): ReadonlyMap<string, number> {
   const parents = new Map<string, string[]>();
   for (const [name, { children }] of groups) {

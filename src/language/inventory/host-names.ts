@@ -11,7 +11,7 @@ export interface NamedHosts {
   readonly port?: number;
 }
 
-/** The hosts that a name or a range stands for, and ssh's port where the text ends with one; none, and a finding, otherwise. */
+/** Expands a host name or range with an optional SSH port. If it is invalid, reports an error and returns no hosts. */
 export function hostNames(text: string, span: Span, found: Findings): NamedHosts {
   const [, base = text, digits] = portOf(text);
   const names = expandRange(base);
@@ -29,13 +29,13 @@ export function hostNames(text: string, span: Span, found: Findings): NamedHosts
   return { names: [] };
 }
 
-/** The port that stands after a name, as Ansible's var for it. */
+/** Converts the port after a host name to an `ansible_port` variable. */
 export function portEntry(port: number | undefined, span: Span): readonly Entry[] {
   if (port === undefined) return [];
   return [{ key: 'ansible_port', keySpan: span, value: { kind: 'scalar', span, value: port, locate: () => span } }];
 }
 
-/** `web:2222`, `[2001:db8::1]:22`; an address of IPv6 without brackets has no port. */
+/** Splits the port off `web:2222` or `[2001:db8::1]:22`. An IPv6 address without brackets has no port. */
 function portOf(text: string): readonly (string | undefined)[] {
   const bracketed = /^\[(?=[^:\]]*:[^:\]]*:)([0-9a-fA-F:.%]+)\](?::(\d{1,5}))?$/.exec(text);
   if (bracketed) return bracketed;

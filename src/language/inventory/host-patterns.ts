@@ -61,7 +61,7 @@ export function selectHosts(
   return { hosts: [...ordered].filter(host => found.has(host)), unmatched };
 }
 
-/** At `,`, `:` and blanks, but not in brackets, where they belong to a range, and in a `~` part in no parentheses either. */
+/** Splits a host pattern at commas, colons and whitespace, except inside brackets or the parentheses of a `~` regex. */
 export function splitPattern(pattern: string): readonly string[] {
   const parts: string[] = [];
   let part = '';
@@ -103,7 +103,7 @@ function matchOne(part: string, inventory: Inventory, semantics: Semantics): rea
   if (part === 'headnode' && lacksHeadNode(inventory)) return ['localhost'];
   if (part.startsWith('~')) return matchedBy(startingWith(part.slice(1)), inventory, semantics);
   const [, base = '', index = ''] = /^(.+)\[(-?\d+|\d+[:-]\d*)\]$/.exec(part) ?? [];
-  // A host's name with brackets is a range: only of several hosts can some be chosen.
+  // Brackets are a subscript only after a group or glob. After a host name, they are a range.
   if (base === 'all' || groups.has(base) || /[*?]/.test(base))
     return chosen(matchOne(base, inventory, semantics), index);
   const names = expandRange(part);
@@ -122,7 +122,10 @@ function matchedBy(
   return [...new Set([...some.flatMap(([, inside]) => inside), ...named])];
 }
 
-/** As Python's `match`: from the beginning of a name, not up to its end. Throws `Fault` for what cannot be a bounded pattern. */
+/**
+ * Builds a matcher anchored only at the start, like Python's `match`. Throws `Fault` if the pattern risks unbounded
+ * backtracking.
+ */
 function startingWith(pattern: string): (name: string) => boolean {
   const risk = backtrackingRisk(pattern);
   if (risk) throw risk;
@@ -130,7 +133,7 @@ function startingWith(pattern: string): (name: string) => boolean {
   return name => regex.exec(name)?.index === 0;
 }
 
-/** `*`, `?`, `[ab]`, `[a-c]`, `[!ab]`. */
+/** Builds a glob matcher that supports `*`, `?`, `[ab]`, `[a-c]` and `[!ab]`. */
 function globOf(part: string): (name: string) => boolean {
   const pieces = [...part.matchAll(/\[(!?)([^[\]]{1,99})\]|[\s\S]/g)].map(([piece, not = '', inside]) =>
     inside === undefined ? piece : setOf(not, inside),
@@ -139,7 +142,7 @@ function globOf(part: string): (name: string) => boolean {
     piece instanceof RegExp ? piece.test(character) : piece === '?' || piece === character;
   return name => {
     let [at, next] = [0, 0];
-    // Where the last star stands, and how far it reaches: only that one needs to be tried again.
+    // Track the last star and how much it has consumed, since only that star needs backtracking.
     let [star, reached] = [-1, 0];
     while (at < name.length) {
       if (pieces[next] === '*') [star, reached, next] = [next, at, next + 1];
@@ -151,7 +154,7 @@ function globOf(part: string): (name: string) => boolean {
   };
 }
 
-/** One character of a set; none where its range is backwards. */
+/** Compiles a character class. A reversed range matches nothing. */
 function setOf(not: string, inside: string): RegExp {
   try {
     return new RegExp(`[${not === '' ? '' : '^'}${inside.replaceAll(/[\\\]^[]/g, '\\$&')}]`);
@@ -160,7 +163,7 @@ function setOf(not: string, inside: string): RegExp {
   }
 }
 
-/** `0`, `-1`, `1:3` (to the fourth), `2:` (to the last). */
+/** Selects hosts by a subscript such as `0`, `-1`, `2:` or `1:3`. The end is inclusive. */
 function chosen(hosts: readonly string[], index: string): readonly string[] {
   const [, first = '', last] = /^(-?\d+)(?:[:-](\d*))?$/.exec(index) ?? [];
   if (last === undefined) return hosts.at(Number(first)) === undefined ? [] : [hosts.at(Number(first)) ?? ''];

@@ -40,9 +40,9 @@ class IniReading {
   readonly writing: InventoryBuilder;
   readonly #source: Source;
   readonly #found: Findings;
-  /** Sections of hosts or children: they make a group. */
+  /** The groups declared by a hosts or children section. */
   readonly #declared = new Set<string>(['all', 'ungrouped']);
-  /** Groups that are named otherwise, and how. */
+  /** Other references to groups, each with a description of where it occurs. */
   readonly #named: { readonly group: string; readonly span: Span; readonly as: string }[] = [];
   #group = 'ungrouped';
   #part: Part = 'hosts';
@@ -81,7 +81,7 @@ class IniReading {
     const [, group, part = 'hosts'] = /^\[([^:\]\s]+)(?::(\w+))?\]\s*(?:#.*)?$/.exec(line.text) ?? [];
     if (group === undefined || !['hosts', 'children', 'vars'].includes(part)) {
       this.#wrong(line, `${line.text} is not a section`, 'a section is [GROUP], [GROUP:children] or [GROUP:vars]');
-      // What follows would only be misread.
+      // Reset the state so that the next lines are not read as part of the previous section.
       this.#part = 'hosts';
       this.#group = 'ungrouped';
       return;

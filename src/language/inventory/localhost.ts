@@ -7,7 +7,9 @@ import type { ParsedInventory } from './parsed-inventory.ts';
 /** The names of this machine, as in Ansible. */
 const NAMES = ['localhost', '127.0.0.1', '::1'] as const;
 
-/** Variables that say how other hosts are reached may make no sense here. */
+/**
+ * Returns the variables of the implicit localhost, tolerating connection variables that are valid only for other hosts.
+ */
 function varsOf(name: string, { grownHost, varsOfGroup }: Inventory): Pick<InventoryHost, 'vars' | 'templates'> {
   try {
     return grownHost?.(name, { vars: {}, groups: ['all'], parentsOf: () => [] }) ?? { vars: {} };
@@ -44,7 +46,7 @@ export function withLocalhost(inventory: Inventory): Inventory {
 /** True for a playbook whose plays, with those that it imports, all run on this machine, or on hosts that they add themselves. */
 export function runsOnlyHere(path: string, readFile: ReadFile): boolean {
   const playbook = withImports(path, readFile, new Set());
-  // Also with a tab or a no-break space, so that the error about these is the only one.
+  // Accept tabs and no-break spaces too, so that they cause only their own error.
   const hosts = [...playbook.matchAll(/^(?:[- \u00a0][ \u00a0]|-?\t)hosts:[ \t\u00a0]*["']?([^\s"']*)/gm)].map(
     ([, name]) => name,
   );

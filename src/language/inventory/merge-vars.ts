@@ -39,7 +39,7 @@ export function mergeVars(
       return [name, [own, ...(ofGroup.get(name) ?? [])]];
     }),
   );
-  // Vars of a group are those of many hosts.
+  // Cache parsed values, because many hosts share a group's vars.
   const known = new Map<Node, { readonly json: Json; readonly template?: Template }>();
   const read = (node: Node) => {
     const value = known.get(node) ?? { json: toJson(node), ...expressionIn(node, found) };
@@ -118,7 +118,7 @@ function mergedEntry(lower: Entry | undefined, higher: Entry): Entry {
   return { ...higher, value: { ...higher.value, entries: [...entries.values()] } };
 }
 
-/** A variable that a run has worked out: braces in it are text. */
+/** Wraps a value computed during the run as a variable. Braces in it are not evaluated again. */
 function entryOf(key: string, json: Json, known: Map<Node, { readonly json: Json }>): Entry {
   const span = startOf({ name: 'add_host', text: '' });
   const text = typeof json === 'object' ? null : json;
@@ -127,13 +127,16 @@ function entryOf(key: string, json: Json, known: Map<Node, { readonly json: Json
   return { key, keySpan: span, value };
 }
 
-/** The place of a group that the run has made, below its parents. */
+/** Computes the precedence rank of a group created during the run, one level below its parents. */
 function rankOf(name: string, growth: HostGrowth, ranks: ReadonlyMap<string, Group>): Omit<Group, 'hosts'> {
   const depths = growth.parentsOf(name).map(parent => (ranks.get(parent) ?? rankOf(parent, growth, ranks)).depth);
   return { name, depth: 1 + Math.max(0, ...depths), priority: 1 };
 }
 
-/** Files beside an inventory may be for another one, too; but a name that is nearly that of a group is misspelt. */
+/**
+ * Warns about vars for an unknown group only if the name looks like a typo, since the files may serve another inventory
+ * too.
+ */
 function warnOfNoGroup(name: string, vars: Vars, groups: readonly Group[], found: Findings): void {
   const all = groups.map(group => group.name);
   const [first] = vars.values();

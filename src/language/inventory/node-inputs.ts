@@ -13,22 +13,22 @@ interface Param {
   readonly default?: Template;
 }
 
-/** `fault` is a sentence that goes on from the name of the input. */
+/** A parsed input, or a `fault` message worded to follow the input's name. */
 export type TypedValue =
   | { readonly value: Json }
   | { readonly fault: string; readonly hint?: string; readonly isUnknownNode?: boolean };
 
 export interface NodeOptions {
-  /** Without it, only the spelling is checked. */
+  /** Without an inventory, only the syntax of node names is checked. */
   readonly inventory?: Inventory | undefined;
   /** Nodes need not be in the inventory, whatever the param says. */
   readonly isRecorded?: boolean | undefined;
 }
 
-/** Guessing compares each word with all hosts. */
+/** Limits typo suggestions, because each word is compared with every host. */
 const MOST_GUESSES = 20;
 
-/** Returns the names, as the inventory has them, that texts mean for a param of the type `node` or `nodes`. */
+/** Resolves the input of a `node` or `nodes` param to inventory host names. */
 export function nodesOf(param: Param, texts: readonly string[], { inventory, isRecorded }: NodeOptions): TypedValue {
   const words = texts.flatMap(nodeWords);
   const finder = inventory && new NodeFinder(inventory);

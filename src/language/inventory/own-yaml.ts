@@ -33,7 +33,7 @@ class OwnReading {
     this.#found = found;
   }
 
-  /** Groups by name, against the schema. True where they can be read. */
+  /** Validates a map of groups against the schema, and returns true if it is valid. */
   check(node: Node): node is MapNode {
     const errors = this.#validate(structuredClone(toJson(node)));
     const wording = { what: 'the inventory', part: 'property', root: node.span };
@@ -85,6 +85,6 @@ function reachedOf(node: Node): ConnectionVars {
   const named = node.entries
     .filter(({ key }) => key !== 'vars')
     .map(({ key, value }): [string, Json] => [key === 'identity_file' ? 'identityFile' : key, toJson(value)]);
-  // The schema has said that these are what a host has.
+  // The cast is safe because the schema has validated these properties.
   return Object.fromEntries(named) as ConnectionVars;
 }

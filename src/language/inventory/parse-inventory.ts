@@ -15,8 +15,8 @@ import type { ParsedInventory } from './parsed-inventory.ts';
 import { warnOfWords } from './vars-file.ts';
 
 /**
- * Reads an inventory: ours (YAML), Ansible's in YAML, or Ansible's INI; which of them, its text tells. Never throws. Undefined
- * where its YAML cannot be read.
+ * Parses an inventory, detecting quorate's YAML, Ansible's YAML or INI. Never throws. Returns undefined for invalid
+ * YAML.
  */
 export function parseInventory(source: Source, validate: Validate, found: Findings): ParsedInventory | undefined {
   const fault = whyUnreadable(source);
@@ -54,7 +54,7 @@ function readYaml(source: Source, validate: Validate, found: Findings): ParsedIn
   return readAnsibleYaml(source.name, groups, found);
 }
 
-/** By its ending, or else by its first line that is no comment: in YAML that is a key, `---`, or begins a list or map. */
+/** Detects INI by file extension, or else by whether the first non-comment line looks unlike YAML. */
 export function isIni({ name, text }: Source): boolean {
   if (/\.(?:ya?ml|json)$/.test(name)) return false;
   if (/\.(?:ini|cfg)$/.test(name)) return true;

@@ -4,10 +4,10 @@ import type { Entry } from '../syntax/document.ts';
 import type { Findings } from '../syntax/findings.ts';
 import { hostNames, type NamedHosts } from './host-names.ts';
 
-/** Most hosts that an inventory names, each time it does: a few lines with ranges soon stand for millions. */
+/** The maximum number of host mentions in an inventory. A few lines of ranges can expand to millions. */
 const MOST_HOSTS = 50_000;
 
-/** Most groups that are named below others: who asks what is in them goes through all. */
+/** The maximum number of child groups, because resolving membership walks all of them. */
 const MOST_CHILDREN = 5_000;
 
 /** Vars by name, as they are written; values may hold expressions. */
@@ -25,7 +25,7 @@ export interface ParsedGroup {
   readonly vars: Vars;
 }
 
-/** What an inventory says, whatever it is written in, before the vars are laid over each other. Both maps are in order. */
+/** A format-independent inventory before variables are merged. Both maps keep their source order. */
 export interface ParsedInventory {
   readonly origin: string;
   readonly hosts: ReadonlyMap<string, ParsedHost>;
@@ -66,7 +66,7 @@ interface Host {
   readonly vars: Map<string, Entry>;
 }
 
-/** Takes down what the readers of the several formats find. */
+/** Collects the hosts and groups found by the parser of any inventory format. */
 export class InventoryBuilder implements ParsedInventory {
   readonly origin: string;
   readonly hosts = new Map<string, Host>();
@@ -98,7 +98,7 @@ export class InventoryBuilder implements ParsedInventory {
     return group;
   }
 
-  /** A host, in a group. What is said later counts. */
+  /** Adds a host to a group. Later settings override earlier ones. */
   host(group: string, name: string, reached: ConnectionVars, vars: Iterable<Entry>): void {
     const host = this.hosts.get(name) ?? { reached: {}, vars: new Map() };
     host.reached = { ...host.reached, ...reached };
@@ -107,7 +107,7 @@ export class InventoryBuilder implements ParsedInventory {
     this.group(group).hosts.add(name);
   }
 
-  /** False, and a finding, where the group would belong to itself. */
+  /** Adds a child group. Reports an error and returns false if that would create a cycle. */
   child(parent: string, child: string, span: Span): boolean {
     this.#children += 1;
     if (this.#children > MOST_CHILDREN) {

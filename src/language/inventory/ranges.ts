@@ -27,7 +27,7 @@ export function expandRange(text: string): readonly string[] | undefined {
   return count(from, to)?.map(number => before + number);
 }
 
-/** True for a range that only stands for too many names: with each of its parts reduced to its first value, it can be expanded. */
+/** True if a range is valid except that it expands to too many names. */
 export function isTooLargeRange(text: string): boolean {
   if (text.length > LONGEST_NAME || expandRange(text)) return false;
   const firstOnly = (all: string, first: string, sign: string, last: string): string =>

@@ -28,7 +28,7 @@ function expand(word: string): readonly string[] | undefined {
   return expandRange(word.replace(/(?<=\[[\d ,]+)\.\.(?=\d)/g, '-'));
 }
 
-/** The hosts of an inventory, by all that they may be called. */
+/** Looks up inventory hosts by name, short name or address. */
 export class NodeFinder {
   readonly #inventory: Inventory;
   readonly #names: ReadonlySet<string>;
@@ -51,11 +51,12 @@ export class NodeFinder {
     return this.#byName.get(folded) ?? this.#byAddress.get(folded) ?? this.#byDomain(folded);
   }
 
-  /** The hosts that a word which means none was probably meant for. A guess: only for a message. */
+  /** Guesses which hosts an unmatched word refers to. The guess is only used in messages. */
   guess(word: string, before = ''): readonly string[] {
     const group = this.#inventory.groups.get(word);
     if (group) return group;
-    // `node001,002`, `root@node001`, `https://10.141.0.1:2379`, `node001-node003`, `node001.node002`
+    // Try to repair forms such as `node001,002`, `root@node001`, `https://10.141.0.1:2379`, `node001-node003` and
+    // `node001.node002`.
     const spellings = [
       /^\d+$/.test(word) ? before.replace(/(?<!\d)\d+$/, word) : word,
       word.replace(/^(\w+:\/\/)?([^@]*@)?|:\d+\/?$/g, ''),
@@ -69,7 +70,7 @@ export class NodeFinder {
     return [];
   }
 
-  /** Never a host with another number: `node009` is not a slip for `node001`. */
+  /** Finds the closest host name with the same number: `node009` is not a typo of `node001`. */
   #nearest(word: string): string | undefined {
     const [found, ...others] = this.find(word);
     if (found !== undefined) return others.length === 0 ? found : undefined;
@@ -88,7 +89,7 @@ export class NodeFinder {
     if (domain.length === 0) return hosts;
     // Not a domain: `node001.node002`, `node001..node003`, `node001.002`.
     if (domain.some(label => !/^(?!\d+$)[a-z\d-]+$/.test(label) || this.#byShortName.has(label))) return [];
-    // A host whose domain is known, and is another one, is another host.
+    // Exclude hosts that are known to be in a different domain.
     return hosts.filter(name => [name, this.#addressOf(name)].every(known => labelsOf(known).length === 1));
   }
 

@@ -23,7 +23,7 @@ const besides = {
   playbook: { all: 'all-beside-playbook', groups: 'groups-beside-playbook', hosts: 'hosts-beside-playbook' },
 } as const satisfies Record<string, Record<string, Level>>;
 
-/** As Ansible tries them: the name itself, a folder or a file, then with each ending; only the first that there is counts. */
+/** The extensions in the order Ansible tries them, starting with the bare file or folder name. The first match wins. */
 const ENDINGS = ['', '.yml', '.yaml', '.json'];
 
 /**
@@ -78,7 +78,7 @@ function varsIn(folder: string, folders: VarsFolders, found: Findings): readonly
     });
 }
 
-/** Ansible says nothing about it. */
+/** Warns that a vars file is shadowed by another. Ansible ignores it silently. */
 function notRead(path: string, instead: string, found: Findings): void {
   const span = { source: { name: path, text: '' }, start: 0, end: 0 };
   found.warning('invalid-inventory', span, `${path} is not read, because there is ${instead}`, {
@@ -96,7 +96,7 @@ function filesIn(folder: string, folders: VarsFolders): readonly string[] {
   });
 }
 
-/** Not what an editor keeps beside the file that it edits. */
+/** Excludes hidden files and editor backups. */
 function isRead(name: string): boolean {
   return !name.startsWith('.') && !name.endsWith('~');
 }

@@ -23,7 +23,7 @@ export function readVarsFile(source: Source, found: Findings): readonly Entry[] 
   return value.entries;
 }
 
-/** Some programs read such a word as a text. */
+/** Warns about boolean words such as `yes`, which some programs read as strings. */
 export function warnOfWords(node: Node, found: Findings): void {
   if (node.kind === 'list') for (const item of node.items) warnOfWords(item, found);
   if (node.kind === 'map') for (const { value } of node.entries) warnOfWords(value, found);

@@ -28,7 +28,7 @@ function findInScalar({ value, isUnsafe, locate }: ScalarNode): Span | undefined
     const found = tokens.find(token => token.kind === 'string' && token.verbatim !== undefined);
     return found && locate(found.start, found.end);
   } catch (error) {
-    // The analysis reports it.
+    // The analysis reports syntax errors.
     if (error instanceof ExpressionSyntaxError) return undefined;
     throw error;
   }

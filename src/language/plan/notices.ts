@@ -4,7 +4,7 @@ import { type Play, type Step, stepsOf } from '../../core/plan.ts';
 import type { Source } from '../../core/source.ts';
 import { firstAmbiguousBackslash } from './backslashes.ts';
 
-/** One notice for each meaning on which the outcome of the plays can depend, at its first place. */
+/** Returns one notice per semantic difference from Ansible that can affect the plays, at its first occurrence. */
 export function noticesOf(
   plays: readonly Play[],
   sources: readonly Source[],
@@ -60,7 +60,7 @@ function recurses(step: Step): boolean {
 const isMeaning = (name: string): name is MeaningName => Object.hasOwn(meanings, name);
 
 function usesInText(source: Source): MeaningUses {
-  // What describes a role is no value of the run.
+  // Skip role metadata, which provides no values to the run.
   if (/(?:^|\/)meta\/[^/]+$/.test(source.name)) return [];
   return Object.entries(meanings).flatMap(([name, meaning]) => {
     if (!('signs' in meaning) || !isMeaning(name)) return [];

@@ -44,13 +44,13 @@ export interface ResolveOptions {
   readonly mergesMaps?: boolean;
   /** Tags that the configuration skips in every playbook: this one need not have them. */
   readonly alwaysSkipped?: readonly string[] | undefined;
-  /** Known when a play begins. */
+  /** The value of `hostvars`, available once a play begins. */
   readonly hostvars?: Value;
-  /** Likewise: the hosts of the members, the leader last. */
+  /** The hosts of the etcd members, leader last, available once a play begins. */
   readonly members?: readonly string[] | undefined;
 }
 
-/** Chooses hosts and tasks and works out the inputs: what is to be run, or everything that keeps it from being run. */
+/** Selects hosts and tasks and resolves inputs. Returns the plan, or all errors that prevent the run. */
 export function resolve(playbook: Playbook, given: ResolveOptions): Outcome<Plan> {
   const options = { ...given, inputs: withoutSecrets(playbook.plays, given.inputs) };
   const { inventory, limit, selection } = options;
@@ -98,7 +98,7 @@ function withoutPlays({ source }: Playbook, found: readonly Diagnostic[]): Outco
   return hasErrors(diagnostics) ? { diagnostics } : { value: { source, plays: [] }, diagnostics };
 }
 
-/** A play with these keywords is not one of Ansible's, and must not be skipped for a lack of hosts. */
+/** True if the play uses quorate's `params` or `expect_hosts`. Such a play must not be skipped for lack of hosts. */
 const isStrict = ({ extraVars, expectHosts }: CheckedPlay): boolean => !extraVars || expectHosts !== undefined;
 
 /** True if the keywords of a play use `hostvars`, directly or through its vars. */
@@ -142,7 +142,7 @@ function paramsOf(play: CheckedPlay, { inputs, inventory }: ResolveOptions): Pla
   return { ...play.extraVars, ...Object.fromEntries(inputsOf(play, inputs, inventory).values) };
 }
 
-/** What a play is, whatever its hosts are. */
+/** Resolves the parts of a play that do not depend on its hosts. */
 function playWithoutHosts(play: CheckedPlay, options: ResolveOptions): Play {
   const { id, name, span, vars, fileVars, lateFiles, extraVars, extraTemplates, handlers, inherited } = play;
   const { semantics, mergesMaps, selection } = options;
@@ -288,7 +288,7 @@ function scopeOfPlay(play: CheckedPlay, options: ResolveOptions): Scope {
   return scope;
 }
 
-/** A variable from the command line can be a text. */
+/** Tests for true, including words such as `yes`, because command-line variables can be strings. */
 function isYes(value: Value | undefined): boolean {
   return value === true || value === 1 || (typeof value === 'string' && /^(?:yes|true|on|1)$/i.test(value));
 }
@@ -377,7 +377,7 @@ function misplacedCalls(steps: readonly Step[], hosts: readonly string[], invent
   });
 }
 
-/** Where a task is delegated to a name that is written out, the host must be there. */
+/** Reports literal `delegate_to` hosts that are not in the inventory. */
 function unknownDelegates(steps: readonly Step[], inventory: Inventory): readonly Diagnostic[] {
   return [...tasksOf(steps)].flatMap((task): readonly Diagnostic[] => {
     if (!task.delegateTo?.literal) return [];
@@ -396,7 +396,7 @@ function unknownDelegates(steps: readonly Step[], inventory: Inventory): readonl
   });
 }
 
-/** Where neither hosts nor tasks are left. */
+/** The error for a `--start-at-task` name that matches no task. */
 const noSuchTask = (name: string): Diagnostic => ({
   code: 'unknown-tag',
   severity: 'error',
@@ -417,5 +417,5 @@ export function nothingToRun(selection: Selection, limit: readonly string[]): Di
   };
 }
 
-/** For `-e`: nothing was given. */
+/** The inputs of a run without `-e`. */
 export const noInputs: Inputs = { source: { name: '-e', text: '' }, values: {} satisfies Record<string, Json> };

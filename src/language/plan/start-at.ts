@@ -40,7 +40,7 @@ function stepsFrom(steps: readonly Step[], isWanted: Matcher): readonly Step[] |
   return undefined;
 }
 
-/** `*` and `?` stand for other characters. */
+/** Builds a matcher for task names, with `*` and `?` as wildcards. */
 function matcherOf(name: string): Matcher {
   const escaped = name.replaceAll(/[\\^$.+()[\]{}|]/g, '\\$&');
   const pattern = new RegExp(`^${escaped.replaceAll(/\*+/g, '[^]*').replaceAll('?', '[^]')}$`);

@@ -82,8 +82,8 @@ export function emptyIncludes(steps: readonly Step[], selection: Selection): rea
 }
 
 /**
- * Tags that were asked for and stand on no task. Ansible says nothing: often one set of tags is for several playbooks. A misspelt one is an
- * error, because what it should select or leave out would not be.
+ * Reports requested tags that no task has. Ansible ignores them, since playbooks often share a tag list. A likely typo
+ * is an error, because the wrong tasks would run.
  */
 export function unknownTags(steps: readonly Step[], { tags, skip }: Selection): readonly Diagnostic[] {
   const known = new Set([...tagsIn(steps)]);

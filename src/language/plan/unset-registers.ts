@@ -2,7 +2,10 @@ import type { Diagnostic } from '../../core/diagnostic.ts';
 import { inheritedSettings, type LoginTemplates, ownSettings, type Step, tasksOf } from '../../core/plan.ts';
 import type { NameUse, Template } from '../../core/template.ts';
 
-/** Uses of results whose every task `--tags`, `--skip-tags` or `--limit` leave out: they could only fail in the middle of the run. */
+/**
+ * Reports uses of results whose tasks are all excluded by `--tags`, `--skip-tags` or `--limit`, since they would fail
+ * mid-run.
+ */
 export function unsetRegisters(all: readonly Step[], kept: readonly Step[]): readonly Diagnostic[] {
   const remaining = new Set([...tasksOf(kept)].flatMap(task => task.register ?? []));
   const gone = new Map(

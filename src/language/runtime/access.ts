@@ -14,13 +14,13 @@ export function lookUp(value: Value, key: Value): Value | undefined {
   if (value instanceof Unknown) return value;
   if (key instanceof Unknown) return key;
   if (isMap(value)) {
-    // YAML's `1: a` and `{1: 'a'}` have text for a key as well.
+    // Numeric keys, as in `1: a` or `{1: 'a'}`, are stored as strings.
     const name = typeof key === 'number' || key instanceof ExactNumber ? String(key) : key;
     return typeof name === 'string' && Object.hasOwn(value, name) ? value[name] : undefined;
   }
   const index = typeof key === 'string' && /^\d+$/.test(key) ? Number(key) : key;
   if (typeof value === 'string' && typeof index === 'string') {
-    // Ansible makes a map of a text such as the JSON that a command printed when a variable gets it.
+    // Ansible converts a string such as a command's JSON output to a map when it is assigned to a variable.
     const held = readLiteral(value.trim());
     return held !== undefined && isMap(held) ? lookUp(held, index) : partOfDate(value, index);
   }
@@ -31,7 +31,7 @@ export function lookUp(value: Value, key: Value): Value | undefined {
 
 const DATE_PARTS = ['year', 'month', 'day', 'hour', 'minute', 'second', 'microsecond'] as const;
 
-/** A time is a text, and has the attributes of Python's `datetime`. */
+/** Reads a Python `datetime` attribute from a date, which is represented as a string. */
 function partOfDate(text: string, name: string): number | undefined {
   const part = DATE_PARTS.find(one => one === name);
   return part && readDateText(text)?.[part];
@@ -65,14 +65,14 @@ function explainMissing(value: Value, key: Value): Fault {
   return new Fault(`${kindOf(value)} has no attribute ${shown}`);
 }
 
-/** As in Ansible, only the result of a skipped task has `skipped`. That of another one can be asked, too. */
+/** Supplies false for a missing `skipped` field. As in Ansible, only a skipped task's result has it. */
 export function impliedValue(value: Value, key: Value): Value | undefined {
   return key === 'skipped' && isMap(value) && typeof value.changed === 'boolean' ? false : undefined;
 }
 
 const testFirst = 'ask for it first (`is not skipped`, `is succeeded`), or write `| default(…)`';
 
-/** Of the result of a task that was skipped or failed; such a one lacks most of what its module returns. */
+/** Describes why a result lacks most of its fields: the task was skipped or failed. */
 function howItEnded({ changed, failed, skipped, message }: ValueMap): string | undefined {
   if (typeof changed !== 'boolean' || typeof message !== 'string') return undefined;
   if (skipped === true) return 'was skipped';

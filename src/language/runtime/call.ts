@@ -6,7 +6,7 @@ import { plainFloat } from './numbers.ts';
 import type { CallContext } from './signature.ts';
 import { charactersOf, kindOf, pythonText, textOf, truthy } from './text.ts';
 
-/** The arguments of a call by the names of the parameters they are for; worked out when asked for. */
+/** A call's arguments by parameter name, evaluated lazily. */
 export interface BoundArguments {
   /** `undefined`: not given, and there is no default. */
   get(name: string): Slot | undefined;
@@ -34,7 +34,7 @@ export interface Vocabulary {
   has(kind: 'filter' | 'test', name: string): boolean;
 }
 
-/** One call of a filter, test, function or method: what it works on, narrowed to the kind it wants or refused. */
+/** One call of a filter, test, function or method, with accessors that check the types of its input and arguments. */
 export class Call {
   readonly name: string;
   readonly slot: Slot;
@@ -54,7 +54,7 @@ export class Call {
     return plainFloat(this.exactInput);
   }
 
-  /** The same with the point of `8.0`, for what writes it. */
+  /** The input with `8.0` kept distinct from `8`, for filters that print it. */
   get exactInput(): Value {
     return need(this.slot);
   }
@@ -83,7 +83,7 @@ export class Call {
     return typeof input === 'number' ? input : this.#refuse(input, 'a number', undefined, hint);
   }
 
-  /** What Python goes through: the items of a list, the keys of a map, the characters of a text. */
+  /** The input as Python iterates it: list items, map keys or characters. */
   items(): readonly Value[] {
     return itemsOf(this.input) ?? this.#refuse(this.input, 'a list');
   }
@@ -155,7 +155,7 @@ export class Call {
   }
 }
 
-/** What a loop or a filter goes through; undefined where a value has no parts. */
+/** Returns the items to iterate over, or undefined if the value is not iterable. */
 export function itemsOf(value: Value): readonly Value[] | undefined {
   if (isList(value)) return value;
   if (isMap(value)) return keysOfMap(value);

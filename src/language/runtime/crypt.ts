@@ -3,7 +3,7 @@ import { Fault } from './fault.ts';
 
 const letters = './0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz';
 
-/** The hashes of passwords that `crypt` knows by number, with what Ansible takes where nothing is said. */
+/** The supported password hashes, with their `crypt` IDs and Ansible's defaults. */
 const kinds = {
   md5: { id: '1', saltSize: 8, rounds: 1000 },
   sha256: { id: '5', saltSize: 16, rounds: 535_000 },
@@ -14,7 +14,7 @@ export type PasswordHash = keyof typeof kinds;
 
 export const passwordHashes = ['sha512', 'sha256', 'md5', 'sha512_crypt', 'sha256_crypt', 'md5_crypt'];
 
-/** Throws `Fault` for what cannot be made here. */
+/** Resolves a password hash name. Throws `Fault` if it is unsupported. */
 export function passwordHashNamed(name: string): PasswordHash {
   const plain = name.replace(/_crypt$/, '');
   if (plain === 'md5' || plain === 'sha256' || plain === 'sha512') return plain;
@@ -75,7 +75,7 @@ function shaCrypt(hash: 'sha256' | 'sha512', key: Buffer, salt: Buffer, rounds: 
 
 const empty = Buffer.alloc(0);
 
-/** The bytes stand in an order of their own, in groups of three. */
+/** Encodes a SHA-512 digest in crypt's permuted order, three bytes at a time. */
 function lettersOf512(bytes: Buffer): string {
   let text = '';
   for (let i = 0; i < 21; i += 1) {
@@ -103,7 +103,7 @@ function lettersOf256(bytes: Buffer): string {
   return text + encode([bytes[31] ?? 0, bytes[30] ?? 0], 3);
 }
 
-/** Poul-Henning Kamp's, as FreeBSD's `crypt` has it. */
+/** Poul-Henning Kamp's MD5-crypt, as implemented in FreeBSD. */
 function md5Crypt(key: Buffer, salt: Buffer): string {
   const md5 = (...parts: readonly Buffer[]) => digest('md5', Buffer.concat(parts));
   const bits: Buffer[] = [];

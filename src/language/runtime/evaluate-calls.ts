@@ -78,7 +78,7 @@ export class CallEvaluator {
     });
   }
 
-  /** Which argument is for which parameter is known only when the list or map is. */
+  /** Binds spread arguments at evaluation time, when the list or map is known. */
   #spread(parameters: readonly ParameterSpec[], name: string, args: Arguments): (scope: Scope) => BoundArguments {
     const positional = args.positional.map(node => this.#value(node));
     const named = args.named.map(argument => [argument.name.text, this.#value(argument.value)] as const);
@@ -134,7 +134,7 @@ export class CallEvaluator {
     const args = this.#bound(spec.parameters, node.name.text, node.args);
     const place = { start: node.name.start, end: node.end };
     const asksForBeing = spec.name === 'defined' || spec.name === 'undefined';
-    // What an unknown value holds is not known; that a name stands for it, or a known map has it, is.
+    // An unknown value still counts as defined, but whether its own attributes are defined is unknown.
     const holder = node.of.kind === 'attribute' || node.of.kind === 'index' ? this.#value(node.of.of) : undefined;
     return scope => {
       const slot = of(scope);
@@ -185,7 +185,7 @@ export class CallEvaluator {
         refuseOtherKind(spec, slot);
         const bound = args(scope);
         if (spec.changes) {
-          // Only the values of a template are its own; see `Frame`.
+          // Mutate a copy, except in a template, which already owns its values (see `Frame`).
           const input = this.#own ? slot : privateCopy(slot);
           return spec.apply(new Call(spec.name, input, bound, this.#context(scope, place), vocabulary));
         }

@@ -188,7 +188,10 @@ export class Evaluator {
     };
   }
 
-  /** Python's `and` and `or` give an operand. An unknown left one leaves the outcome open, unless the right one settles it. */
+  /**
+   * As in Python, `and` and `or` return an operand. If the left one is unknown, so is the result, unless the right one
+   * decides it.
+   */
   #logic(node: LogicNode, left: Evaluate, right: Evaluate): Evaluate {
     const settles = node.operator === 'or';
     return scope => {
@@ -198,7 +201,7 @@ export class Evaluator {
         const other = need(right(scope));
         return other === settles ? other : value;
       } catch (error) {
-        // The right side may only make sense where the left one came out the other way.
+        // The unknown left operand may be guarding against this failure.
         if (error instanceof Failure) return value;
         throw error;
       }

@@ -1,10 +1,10 @@
 /**
- * What an operator, a filter or a test throws where its values are wrong. It knows no place: the expression that called
- * it turns it into a `Failure` with the span.
+ * Thrown by an operator, filter or test for invalid values. The calling expression adds the source span by converting
+ * it to a `Failure`.
  */
 export class Fault extends Error {
   readonly hint: string | undefined;
-  /** What Ansible says of it, if playbooks may look for that: the `msg` of the task's result. */
+  /** Ansible's wording of the error, used as the result's `msg` because playbooks may match on it. */
   readonly msg: string | undefined;
   constructor(message: string, hint?: string, msg?: string) {
     super(message);
@@ -13,5 +13,5 @@ export class Fault extends Error {
   }
 }
 
-/** What a lookup doesn't find. `default(…)` handles that only in the same expression. */
+/** Thrown if a lookup finds nothing. `default(…)` handles it only within the same expression. */
 export class NotFound extends Fault {}

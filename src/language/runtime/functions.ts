@@ -19,7 +19,7 @@ import type { FunctionSpec } from './signature.ts';
 
 const longestRange = 100_000;
 
-/** Lists of a key and a value each. Throws `Fault`. */
+/** Validates a list of key-value pairs. Throws `Fault`. */
 export function pairsOf(items: readonly Value[], scope: Scope): readonly (readonly [string | number, Value])[] {
   return items.map(pair => {
     const [key = null, value] = isList(pair) ? pair : [];
@@ -29,7 +29,7 @@ export function pairsOf(items: readonly Value[], scope: Scope): readonly (readon
   });
 }
 
-/** The functions there are. */
+/** The built-in functions of expressions. */
 export const functions: readonly FunctionSpec[] = [
   {
     name: 'range',

@@ -50,7 +50,7 @@ export function readNetwork(text: string): IpNetwork | undefined {
   return address === undefined || prefix === undefined ? undefined : { version, address, prefix };
 }
 
-/** The text of an address: of IPv6 the short one. */
+/** Formats an address, using the compressed form for IPv6. */
 export function addressText(address: bigint, version: 4 | 6): string {
   const bytes = Buffer.from(address.toString(16).padStart(bitsOf(version) / 4, '0'), 'hex');
   const parsed = ipaddr.fromByteArray([...bytes]);
@@ -72,7 +72,7 @@ export const wholeNetwork = (network: IpNetwork): IpNetwork => ({ ...network, ad
 export const holds = (outer: IpNetwork, inner: IpNetwork): boolean =>
   outer.version === inner.version && firstOf(outer) <= firstOf(inner) && lastOf(outer) >= lastOf(inner);
 
-/** The first and last address that a host can have: two of a network are kept for it, unless it has no more. */
+/** The first and last host address. The network and broadcast addresses are excluded if there are more than two. */
 export function usableRange(network: IpNetwork): readonly [bigint, bigint] {
   const kept = sizeOf(network) > 2n ? 1n : 0n;
   return [firstOf(network) + kept, lastOf(network) - kept];

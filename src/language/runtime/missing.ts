@@ -1,13 +1,13 @@
 import type { Scope } from '../../core/template.ts';
 import type { Value } from '../../core/value.ts';
 
-/** In the place of a value that is undefined: a name, an attribute, an index. Using it is a failure; testing for it is not. */
+/** Represents an undefined name, attribute or index. Using it fails, but testing for it does not. */
 export class Missing {
-  /** Makes the `Failure`, or the `Fault`; only asked where the value is used. */
+  /** Creates the error lazily, when the value is used. */
   readonly failure: () => Error;
-  /** True where it reads as nothing when it is all that is put into a text, as in Jinja: `{{ ',' if not loop.last }}`. */
+  /** True if the value renders as an empty string, like `{{ ',' if not loop.last }}` in Jinja. */
   readonly silent: boolean;
-  /** What it reads as where it is used nevertheless. By default, that is a failure. */
+  /** The fallback if the value is used anyway. Without one, the use fails. */
   readonly instead: Value | undefined;
   constructor(
     failure: () => Error,
@@ -43,17 +43,17 @@ export function withoutGaps(slot: Slot): Slot {
   return slot instanceof ListWithGaps ? slot.slots.filter((one): one is Value => !(one instanceof Missing)) : slot;
 }
 
-/** What an expression gives before anything is made of it. */
+/** The raw result of an expression, which may be undefined. */
 export type Slot = Value | Missing;
 
-/** The value, or the failure that says what is undefined. */
+/** Returns the value, or throws if it is undefined. */
 export function need(slot: Slot): Value {
   if (!(slot instanceof Missing)) return slot;
   if (slot.instead === undefined) throw slot.failure();
   return slot.instead;
 }
 
-/** The same for what is put into a text. */
+/** Like `need`, but a silent undefined value becomes an empty string. */
 export function needInText(slot: Slot): Value {
   return slot instanceof Missing && slot.silent ? '' : need(slot);
 }

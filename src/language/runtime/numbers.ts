@@ -37,7 +37,10 @@ export function wholeOf(value: Value): bigint | undefined {
     : undefined;
 }
 
-/** The same only beyond 2^53, and also for a text of these digits, which is what facts and `from_json` make of it. */
+/**
+ * Like `wholeOf`, for integers beyond 2^53. Also accepts digit strings, which is how facts and `from_json` represent
+ * them.
+ */
 export function largeWholeOf(value: Value): bigint | undefined {
   if (value instanceof ExactNumber) return value.whole;
   return typeof value === 'string' && /^-?\d{16,40}$/.test(value) && !Number.isSafeInteger(Number(value))
@@ -45,7 +48,7 @@ export function largeWholeOf(value: Value): bigint | undefined {
     : undefined;
 }
 
-/** A number such as `8.0` or `0644` as a plain one, for what only calculates with it. */
+/** Converts an exact number such as `8.0` or `0644` to a plain one for arithmetic. */
 export function plainFloat(value: Value): Value {
   return value instanceof ExactNumber && (value.whole === undefined || Number.isSafeInteger(Number(value)))
     ? Number(value)

@@ -15,7 +15,7 @@ const asNumber = (value: Value): Value =>
 /** `'%s:%d' % (host, port)`: a list fills the places in order, a map by name. */
 function filledIn(text: string, values: Value): string {
   if (isMap(values)) return sprintf(text, [values], new Map(Object.entries(values)));
-  // Python tells a tuple, which fills several places, from a list, which fills one: here both are lists.
+  // In Python, a tuple fills several placeholders and a list fills one. Both are lists here, so the count decides.
   const fillsOne = !isList(values) || (placesIn(text) === 1 && values.length !== 1);
   return sprintf(text, fillsOne ? [values] : values, new Map());
 }
@@ -127,7 +127,7 @@ function sizeOf(value: Value, most = MAX_LENGTH): number {
   return size;
 }
 
-/** Equal all the way down. Of different kinds, only true and 1, false and 0 are equal. */
+/** Deep equality. Across types, only true equals 1 and false equals 0. */
 export function equal(left: Value, right: Value): boolean | Unknown {
   if (left instanceof Unknown) return left;
   if (right instanceof Unknown) return right;
@@ -161,7 +161,7 @@ function every(pairs: readonly (readonly [Value, Value])[]): boolean | Unknown {
   return unknown ?? true;
 }
 
-/** Negative, zero or positive. Each kind with its own: numbers and booleans, texts, lists item by item. Throws `Fault`. */
+/** Comparator for two numbers or booleans, two strings, or two lists. Throws `Fault` for other pairs. */
 export function order(a: Value, b: Value): number {
   const large = orderOfLarge(a, b);
   if (large !== undefined) return large;

@@ -11,12 +11,12 @@ export interface PatternFlags {
 }
 
 interface Group {
-  /** Something in it may take one length or another. */
+  /** True if the group contains a variable-length repetition. */
   repeats: boolean;
   /** The first characters of its alternatives; undefined where one is not a plain character. */
   firsts: (string | undefined)[];
   atStart: boolean;
-  /** JavaScript lets only a plain group be repeated, so one stands around this. */
+  /** True for a lookaround. It is wrapped in a plain group, because JavaScript cannot repeat it otherwise. */
   readonly looksAround?: boolean;
 }
 
@@ -56,7 +56,7 @@ export function backtrackingRisk(pattern: string): Fault | undefined {
 
 class Explosion extends Fault {}
 
-/** A few stars are enough for hours, on a text that suits them. */
+/** The time limit for a match. A few stars can backtrack for hours on the wrong input. */
 const MATCHING_MS = 10_000;
 
 /** Tries a pattern on a text, which may come from a host: ends the match if it takes too long. */

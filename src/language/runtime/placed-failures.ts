@@ -43,7 +43,7 @@ export class PlacedFailures {
     }
   }
 
-  /** The check before the run reports it, except in a template that only the run reads. */
+  /** Fails at run time for an unknown name. Static checks catch it earlier, except in templates read during the run. */
   unknownWord(kind: string, { text, start, end }: Word): Evaluate {
     const span = this.#locate(start, end);
     return () => {

@@ -38,7 +38,7 @@ export function pluginLookup(name: string): LookupSpec {
   };
 }
 
-/** What plugins ask for most. All others could need plugins themselves. */
+/** The commonly needed variables that are passed to plugins. Evaluating others could itself require plugins. */
 const VARIABLES = [
   ...['inventory_hostname', 'inventory_hostname_short', 'inventory_dir', 'inventory_file', 'group_names', 'groups'],
   ...['playbook_dir', 'role_path', 'role_name', 'ansible_check_mode'],

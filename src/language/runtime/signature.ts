@@ -11,9 +11,9 @@ import type { Slot } from './missing.ts';
 export interface ParameterSpec {
   readonly name: string;
   readonly type: Type;
-  /** Absent: it must be given. */
+  /** The default value. Without one, the argument is required. */
   readonly default?: Value;
-  /** May be left out though it has no default: who takes it knows what then. */
+  /** True if the argument may be omitted despite having no default. The implementation handles its absence. */
   readonly optional?: true;
   /** Can only be given by its name. */
   readonly byNameOnly?: true;
@@ -50,7 +50,7 @@ interface Tolerance {
   readonly lazy?: boolean;
   /** Copes with unknown values inside its input and arguments; an input that is itself unknown is never seen. */
   readonly takesUnknownParts?: boolean;
-  /** True for a call that looks at the machine that runs quorate; without one, what it gives is unknown. */
+  /** True if the call reads from the local machine. Without access to it, the result is unknown. */
   readonly usesMachine?: (call: Call) => boolean;
 }
 
@@ -67,15 +67,15 @@ export interface TestSpec extends Documented, Tolerance {
   holds(call: Call): boolean | Unknown;
 }
 
-/** What is known of a function that can be called, before it is. */
+/** The signature of a function, for static checks. */
 export type Callable = Pick<FunctionSpec, 'parameters' | 'returns'> & {
   /** True for a macro that may use Jinja's `varargs` or `kwargs`, which quorate does not have. */
   readonly mayTakeMore?: boolean;
 };
 
-/** `range(3)`. */
+/** A global function, such as `range(3)`. */
 export interface FunctionSpec extends Documented {
-  /** True if it looks at the machine that runs quorate; without one, what it gives is unknown. */
+  /** True if the function reads from the local machine. Without access to it, the result is unknown. */
   readonly usesMachine?: boolean;
   readonly returns: (argument: ArgumentTypes) => Type;
   /** Throws `Fault`, or `Failure`. */

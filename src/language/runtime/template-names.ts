@@ -6,7 +6,7 @@ type Describe = (path: string, machine: Machine | undefined) => string;
 const output = (machine: Machine | undefined, ...argv: readonly string[]): string =>
   machine?.run(shellCommand(argv)).trim() ?? '';
 
-/** What every template can ask about its own file, unless something else is called so. */
+/** The built-in variables that describe a template's file. User variables of the same name override them. */
 export const templateNames: Readonly<Record<string, Describe>> = {
   ansible_managed: managedText,
   template_fullpath: (path, machine) => machine?.look(path)?.path ?? path,
@@ -16,7 +16,7 @@ export const templateNames: Readonly<Record<string, Describe>> = {
   template_run_date: (_path, machine) => new Date(machine?.now() ?? 0).toISOString().replace('T', ' ').slice(0, 19),
 };
 
-/** Ansible's setting can name the template, and the time of its last change. */
+/** Builds `ansible_managed`. The configured text can include the template's name and modification time. */
 function managedText(path: string, machine: Machine | undefined): string {
   if (machine?.managedText === undefined)
     return machine?.semantics === 'ansible'

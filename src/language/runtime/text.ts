@@ -1,7 +1,7 @@
 import { ExactNumber, entriesOf, isList, isMap, Unknown, type Value } from '../../core/value.ts';
 import { Fault } from './fault.ts';
 
-/** Most characters of a list or map as a text. One that is in others many times is written as often. */
+/** The maximum length of a printed list or map. A shared value is printed once per reference. */
 const longestNotation = 20_000_000;
 
 /**
@@ -12,7 +12,7 @@ export function textOf(value: Value): string {
   return value === null ? '' : notation(value, { left: longestNotation });
 }
 
-/** The same as `str()` gives it in Python, where none is a word: what filters and operators work on. */
+/** Converts a value like Python's `str()`, so null becomes `None`. Filters and operators use this form. */
 export function pythonText(value: Value): string {
   return value === null ? 'None' : textOf(value);
 }
@@ -58,7 +58,7 @@ function quotedText(text: string): string {
   return quote + (quote === "'" ? body.replaceAll("'", "\\'") : body) + quote;
 }
 
-/** Python's truth: zero, empty and none are false. Unknown is the caller's to ask about first. */
+/** Python truthiness: zero, empty and none are false. The caller must check for Unknown first. */
 export function truthy(value: Value): boolean {
   if (isList(value)) return value.length > 0;
   if (isMap(value)) return Object.keys(value).length > 0;

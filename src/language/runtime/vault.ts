@@ -19,7 +19,7 @@ function keysOf(secret: string, salt: Uint8Array): Keys {
 
 const sign = (key: Buffer, data: Buffer): Buffer => crypto().createHmac('sha256', key).update(data).digest();
 
-/** True for what Ansible Vault made of a text. */
+/** True for text encrypted with Ansible Vault. */
 export const isVaulted = (text: string): boolean => text.trimStart().startsWith('$ANSIBLE_VAULT;');
 
 /** Encrypts a text as `ansible-vault` does (AES-256 in counter mode, with an HMAC). `id` names the secret. */
@@ -36,10 +36,10 @@ export function encryptVault(text: string, secret: string, salt: Uint8Array, id?
   return `${[header, ...(body.match(/.{1,80}/g) ?? [])].join('\n')}\n`;
 }
 
-/** Throws `Fault` if the text is no vault, or the secret is not that of the vault. */
+/** Decrypts a vault to a string. Throws `Fault` if the format or password is wrong. */
 export const decryptVault = (text: string, secret: string): string => decryptVaultBytes(text, secret).toString();
 
-/** The same for a file of any kind. */
+/** Decrypts a vault to bytes, so that binary files work too. */
 export function decryptVaultBytes(text: string, secret: string): Buffer {
   const [header = '', ...lines] = text
     .trim()

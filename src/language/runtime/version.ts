@@ -3,7 +3,7 @@ import { Fault } from './fault.ts';
 
 const semantic = /^v?(\d+)\.(\d+)\.(\d+)(?:-([0-9A-Za-z.-]+))?(?:\+[0-9A-Za-z.-]+)?$/;
 
-/** Negative, zero or positive, part by part as Ansible's default does it: `5.14.0-362` comes after `5.14.0`. */
+/** Compares versions part by part, like Ansible's default: `5.14.0-362` sorts after `5.14.0`. */
 export function compareVersions(left: string, right: string): number {
   return compareParts(looseParts(left), looseParts(right));
 }
@@ -14,11 +14,11 @@ function asSemantic(version: string): string {
     /^v?(\d+)(?:\.(\d+))?(?:\.(\d+))?(?:\.?(dev|a|b|rc)(\d+)?)?$/.exec(version) ?? [];
   if (major === undefined) return version;
   const release = `${major}.${minor}.${patch}`;
-  // A number comes before a word.
+  // `dev` becomes 0 so that it sorts first, since numbers precede words.
   return stage === undefined ? release : `${release}-${stage === 'dev' ? 0 : stage}.${number}`;
 }
 
-/** The same for the other types of versions, in which a pre-release comes before its release (semver.org, rule 11). */
+/** Compares non-loose versions, in which a pre-release precedes its release (semver.org, rule 11). */
 function compareReleases(left: string, right: string): number {
   const a = semantic.exec(asSemantic(left.trim()));
   const b = semantic.exec(asSemantic(right.trim()));
@@ -40,7 +40,7 @@ function looseParts(version: string): readonly string[] {
   );
 }
 
-/** Numbers by their value and before words; a version that goes on comes after one that ends. */
+/** Compares version parts. Numbers sort by value and before words, and a prefix sorts before the longer version. */
 function compareParts(left: readonly string[], right: readonly string[]): number {
   for (const [i, a] of left.entries()) {
     const b = right[i];

@@ -26,7 +26,7 @@ export const methodsByName: ReadonlyMap<string, MethodSpec> = byName(methods);
 
 export const functionsByName: ReadonlyMap<string, FunctionSpec> = byName([...functions, ...lookupFunctions]);
 
-/** Full names mean the same: `ansible.builtin.combine`, `community.general.json_query`. */
+/** Strips the collection prefix from a name such as `ansible.builtin.combine`. */
 export function plainName(name: string): string {
   return name.replace(/^\w+\.\w+\./, '');
 }
@@ -53,7 +53,7 @@ function unknownAmong(spec: FilterSpec | TestSpec, slot: Slot, args: BoundArgume
   return undefined;
 }
 
-/** What depends on the machine that runs quorate is unknown where nothing may look at it, as in lint. */
+/** Returns Unknown if the call needs the local machine and has no access to it, as in lint. */
 function withoutMachine({ usesMachine }: FilterSpec | TestSpec, call: Call): Unknown | undefined {
   return usesMachine && !call.context.scope.machine && usesMachine(call) ? new Unknown('the run') : undefined;
 }

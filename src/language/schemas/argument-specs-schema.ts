@@ -4,7 +4,7 @@ import type { Schema } from './schema-walk.ts';
 const text = { type: 'string' };
 const texts = { type: ['string', 'array'], items: text };
 
-/** What Ansible reads in such a file and quorate does not: harmless, but nothing comes of it. */
+/** Builds schemas for keys that Ansible reads and quorate ignores. */
 function unread(names: readonly string[]): Schema {
   const why = 'Ansible reads it; here nothing comes of it';
   return Object.fromEntries(
@@ -55,7 +55,7 @@ const option: Schema = {
   ]),
 };
 
-/** What may stand at an argument. */
+/** The keys allowed in the spec of a role argument. */
 export const optionKeys: readonly string[] = Object.keys(option);
 
 /** `meta/argument_specs.yml` of a role, for an editor: `validate_argument_spec` and lint read the same words. */

@@ -7,14 +7,14 @@ export const paramTypes = ['string', 'integer', 'number', 'boolean', 'array', 'o
 
 const NODE = { type: 'string', format: 'node' };
 
-/** The types that JSON Schema does not have, in its terms. */
+/** JSON Schema equivalents of the `node` and `nodes` types. */
 export const nodeTypes: Readonly<Record<string, Schema>> = { node: NODE, nodes: { type: 'array', items: NODE } };
 
 /** True for the schema of a node, or of a list of nodes. */
 export const namesNodes = ({ format, items }: Schema): boolean =>
   (isSchemaObject(items) ? items.format : format) === NODE.format;
 
-/** As an inventory allows it, or a URL, by which a member is known that has no name yet. */
+/** True for a valid inventory host name, or a URL, which identifies a member that has no name yet. */
 export const isNodeName = (word: string): boolean =>
   /^(?!-)(?!.*\.\.)[\p{L}\p{N}_.:%-]+$|^https?:\/\/[\w.:[\]-]+$/u.test(word);
 
@@ -50,7 +50,7 @@ export function jsonType(value: Json): string {
 
 const isObject = (value: Json): value is { readonly [key: string]: Json } => jsonType(value) === 'object';
 
-/** What is wrong with a value given for a param, in one sentence that goes on from its name; undefined where nothing is. */
+/** Validates a param's value. Returns an error worded to follow the param's name, or undefined if it is valid. */
 export function faultOf(schema: Schema, value: Json): string | undefined {
   const { type } = schema;
   const wrong = `must be ${article(String(type))}, not ${JSON.stringify(value)}`;

@@ -9,7 +9,7 @@ import { fromSchema } from '../types/schema-types.ts';
 import { describe as describeType, union } from '../types/types.ts';
 import { alternativesOf, at, keysOf, type Schema } from './schema-walk.ts';
 
-/** A fault of a value against a schema, in the words of who wrote it. */
+/** A schema violation, worded for the file's author. */
 export interface SchemaViolation {
   readonly kind: 'unknown' | 'missing' | 'invalid';
   readonly span: Span;
@@ -26,13 +26,13 @@ export interface SchemaViolation {
 export interface Wording {
   readonly what: string;
   readonly part: string;
-  /** Where something is missing at the root. */
+  /** The location at which to report a missing top-level key. */
   readonly root: Span;
 }
 
 /**
- * What is wrong with a value, one finding a place: a validator says the same thing in several ways, and of alternatives
- * says what is wrong with each. Faults at or below the paths in `holes` are left out: what stands there is not known yet.
+ * Reduces a validator's redundant errors to one per location. Errors at or below `holes` are dropped, because those
+ * values are not known yet.
  */
 export function explain(
   node: Node,
@@ -46,7 +46,7 @@ export function explain(
     const choice = known.find(o => isChoice(o) && samePath(o, e));
     if (!choice) return true;
     if (holes.some(hole => startsWith(hole, e.path))) return false;
-    // Where one alternative alone is of the value's kind, what is wrong with that one says more; and so does what is inside.
+    // If only one alternative has the value's type, prefer its error. Errors in nested values are also more helpful.
     const meant = at(schema, e.path)
       .flatMap(alternativesOf)
       .filter(s => s.type === jsonKind(nodeAt(node, e.path)));

@@ -32,7 +32,7 @@ export function below(schemas: readonly Schema[], key: string): readonly unknown
   });
 }
 
-/** The same, at the end of a path. */
+/** Returns the schemas that apply at a path. */
 export function at(schema: unknown, path: readonly string[]): readonly Schema[] {
   let schemas = isSchema(schema) ? [schema] : [];
   for (const key of path) schemas = below(schemas, key).filter(isSchema);

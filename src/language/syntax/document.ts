@@ -83,7 +83,10 @@ export interface Located<T> {
   readonly span: Span;
 }
 
-/** The texts of a text or a list of texts. Undefined if there is anything else, or an expression where none is text. */
+/**
+ * Reads a string or list of strings. Returns undefined for anything else, including expressions unless `hasBraces` is
+ * set.
+ */
 export function textsIn(node: Node, hasBraces = false): readonly Located<string>[] | undefined {
   const texts = (node.kind === 'list' ? node.items : [node]).map(item =>
     item.kind === 'scalar' && typeof item.value === 'string' && (hasBraces || !holdsExpression(item))

@@ -20,7 +20,7 @@ export interface ParsedFile {
 
 /** The files that a playbook consists of. Each is read when it is first asked for; undefined where it cannot be read. */
 export interface Files {
-  /** What the lookups in templates read; absent: they find nothing. */
+  /** The machine that lookups read from. Without one, they find nothing. */
   readonly machine?: Machine | undefined;
   /** Absent: there are no plugins besides quorate's own. */
   readonly knowsPlugin?: KnowsPlugin | undefined;

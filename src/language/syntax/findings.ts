@@ -3,7 +3,7 @@ import { type Absent, type Diagnostic, type Doubt, type Fix, weightOf } from '..
 import type { Source, Span } from '../../core/source.ts';
 import { describe, type Node } from './document.ts';
 
-/** Characters of a message or hint that are kept. */
+/** The length at which a message or hint is truncated. */
 const LONGEST_SENTENCE = 1000;
 
 interface More {
@@ -16,14 +16,14 @@ interface More {
   readonly isMinor?: boolean | undefined;
 }
 
-/** For a path that is not read, because it lies outside of what is linted. */
+/** Builds the warning for a file that is skipped because it is outside the linted paths. */
 export function leftOutside(path: string): Diagnostic {
   const message = `${path} was left out: it, or what it links to, lies outside of what is linted`;
   const hint = 'where it may be read, name its folder on the command line too';
   return { code: 'outside-file', severity: 'warning', message, hint, doubt: 'not-checked' };
 }
 
-/** The findings so far. The same one at the same place counts once, for a text can be read several times. */
+/** Collects diagnostics and drops duplicates, since the same text can be analyzed several times. */
 export class Findings {
   private readonly found = new Map<string, Diagnostic>();
 
@@ -41,7 +41,7 @@ export class Findings {
     });
   }
 
-  /** What stands there is a secret: no finding shows it. */
+  /** Marks a span as secret, so that no diagnostic shows its text. */
   hide(span: Span): void {
     this.hidden.push(span);
   }
@@ -54,7 +54,7 @@ export class Findings {
     for (const d of diagnostics) {
       const key = `${d.code} ${d.span?.source.name}:${d.span?.start} ${d.message}`;
       const before = this.found.get(key);
-      // What is an error for one task can be a warning for another.
+      // Keep the most severe duplicate: the same problem can be an error for one task and a warning for another.
       if (!before || weightOf(d) > weightOf(before)) this.found.set(key, ofReadableLength(d));
     }
   }
@@ -78,13 +78,13 @@ export class Findings {
     this.error('invalid-value', node.span, `${what} must be ${wanted}, not ${describe(node)}`, { doubt });
   }
 
-  /** `what` must be `wanted`, such as "a list of tasks", and is something else. */
+  /** Reports that `what` must be `wanted`, such as "a list of tasks", but is something else. */
   invalid(node: Node, what: string, wanted: string, hint?: string): void {
     this.error('invalid-value', node.span, `${what} must be ${wanted}, not ${describe(node)}`, { hint });
   }
 }
 
-/** A source in which what stands at these places is starred out. */
+/** Returns the source with the hidden spans replaced by asterisks. */
 function withoutSecrets(source: Source, hidden: readonly Span[]): Source {
   const stars = (text: string): string => text.replaceAll(/[^\n]/g, '*');
   const places = hidden.filter(one => one.source === source).toSorted((a, b) => a.start - b.start);
@@ -97,7 +97,7 @@ function withoutSecrets(source: Source, hidden: readonly Span[]): Source {
   return { ...source, text: text + source.text.slice(at) };
 }
 
-/** Names and texts in it can be of any length. */
+/** Truncates the message and hint, which can quote text of any length. */
 function ofReadableLength(d: Diagnostic): Diagnostic {
   const isLong = (text: string): boolean => text.length > LONGEST_SENTENCE;
   const cut = (text: string): string => (isLong(text) ? `${text.slice(0, LONGEST_SENTENCE)}…` : text);

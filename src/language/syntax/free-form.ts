@@ -1,12 +1,12 @@
 import { decodeEscapes, unquotedPair, WORD } from '../runtime/python/pairs.ts';
 import type { Entry, ScalarNode } from './document.ts';
 
-/** What Ansible reads as parameters wherever it stands in the free form of `command`, `shell` and `script`. */
+/** Matches the parameters that Ansible extracts from anywhere in a free-form `command`, `shell` or `script`. */
 const PARAMETER = /^(creates|removes|chdir|executable|warn|stdin|stdin_add_newline)=([\s\S]*)$/;
 
 /**
- * Reads `touch /tmp/x creates=/tmp/x`: the command line, and what is a parameter of its own. In the line, blanks take the place of
- * these, so that findings about the rest stay at their place.
+ * Splits `touch /tmp/x creates=/tmp/x` into a command and parameters. Parameters are replaced by spaces to preserve
+ * source positions.
  */
 export function parseFreeForm(node: ScalarNode, line: Omit<Entry, 'value'>): readonly Entry[] {
   const { parameters, rest } = splitParameters(node, PARAMETER);
@@ -15,7 +15,7 @@ export function parseFreeForm(node: ScalarNode, line: Omit<Entry, 'value'>): rea
 }
 
 const PAIR = /^([A-Za-z_][\w-]*)=([\s\S]*)$/;
-/** With expressions in the name, as `set_fact` takes them. */
+/** Matches `name=value` with expressions in the name, as `set_fact` allows. */
 const PAIR_WITH_EXPRESSION = /^((?:\w|\{\{(?:(?!\{\{)[^}]){0,999}\}\})+)=([\s\S]*)$/;
 
 /** Reads `path=/tmp/x state=touch`, Ansible's short form for all other modules. Undefined if there are other words. */
@@ -24,7 +24,7 @@ export function parsePairs(node: ScalarNode, mayBeNamedByExpressions = false): r
   return parameters.length > 0 && rest.trim() === '' ? parameters : undefined;
 }
 
-/** The pairs in a text, and the other words. */
+/** Splits a string into its `name=value` pairs and the remaining words. */
 export const splitPairs = (node: ScalarNode) => splitParameters(node, PAIR);
 
 /** Takes the words out of a text that match `pattern`, whose groups are a name and a value. */

@@ -1,7 +1,7 @@
 import type { Span } from '../../core/source.ts';
 import type { Findings } from './findings.ts';
 
-/** Names that every task sees. Nothing else can have them. */
+/** Reserved variables that are visible to every task. */
 export const magicNames = [
   'inventory_hostname',
   'groups',

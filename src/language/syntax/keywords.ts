@@ -59,7 +59,7 @@ const common = {
   vars: { shape: 'vars', about: 'Values by name, seen here and inside; each is worked out when it is used.' },
 } as const satisfies Keywords;
 
-/** What stands at a play, a block, an import or a task, and holds for all that is inside unless it says otherwise. */
+/** Keywords of plays, blocks, imports and tasks that nested steps inherit unless they override them. */
 export const inheritedKeywords = {
   environment: {
     shape: 'environment',
@@ -100,7 +100,7 @@ export const inheritedKeywords = {
   },
 } as const satisfies Keywords;
 
-/** Of a play, a block, an import, an include, a role or a task. */
+/** Keywords allowed on plays, blocks, imports, includes, roles and tasks. */
 const everywhere = {
   collections: {
     shape: 'texts',
@@ -108,7 +108,7 @@ const everywhere = {
   },
 } as const satisfies Keywords;
 
-/** What stands at a play, a block, an import or a task, and is not of its login or its module. */
+/** Keywords of plays, blocks, imports and tasks that concern neither the login nor the module. */
 const boundKeywords = {
   ...everywhere,
   timeout: { shape: 'seconds', about: 'Seconds that one try may take.' },
@@ -199,7 +199,7 @@ const looping = {
   loop_control: { shape: 'loop-control', about: 'How the loop names and shows its items.' },
 } as const satisfies Keywords;
 
-/** What stands at a block, an import or a task, and holds for all that is inside. */
+/** Keywords of blocks, imports and tasks that apply to all nested steps. */
 const handedOnKeywords = {
   ...boundKeywords,
   delegate_to: { shape: 'label', about: 'The host on which it is done instead.' },
@@ -273,7 +273,7 @@ export const metaKeywords = {
   },
 } as const satisfies Keywords;
 
-/** What an include says of all that it enters, as a block around it would. */
+/** The keywords of `apply`, which act like a block around the included tasks. */
 export const applyKeywords = {
   ...everyStep,
   ...inheritedKeywords,
@@ -436,7 +436,7 @@ export const loopControlKeywords = {
   extended_allitems: { shape: 'boolean', about: 'False: `ansible_loop` does not hold all items.' },
 } as const satisfies Keywords;
 
-/** Keywords of Ansible that are accepted everywhere with a warning, because they change nothing here: why. */
+/** Ansible keywords that have no effect here, each with the reason. They are accepted with a warning. */
 export const withoutEffect: Readonly<Record<string, string>> = {
   debugger: 'there is no debugger; `quorate resume` continues a failed run',
   become_exe: '`sudo` is found on the PATH',

@@ -6,8 +6,8 @@ export type Locate = (start: number, end: number) => Span;
 export type ScalarStyle = 'plain' | 'single' | 'double' | 'literal' | 'folded';
 
 /**
- * Where the characters of a scalar's text stand in its source, which quotes, escapes, folding and indentation set apart.
- * `start` and `end` enclose the scalar as written (for block scalars from the `|` or `>`). Worked out when first asked for.
+ * Lazily maps a scalar's decoded text to source positions, accounting for quotes, escapes, folding and indentation.
+ * `start` and `end` enclose the scalar as written, including any `|` or `>`.
  */
 export function locator(source: Source, start: number, end: number, text: string, style: ScalarStyle): Locate {
   let offsets: readonly number[] | undefined;
@@ -38,7 +38,8 @@ function alignBlock(file: string, start: number, end: number, text: string): num
   const offsets: number[] = [];
   const header = file.indexOf('\n', start);
   let at = header < 0 ? end : header + 1;
-  // An indicator (`|2`) counts from the parent's indentation, which is not known here: the shallowest line has it too.
+  // An indicator such as `|2` is relative to the parent's indentation, which is unknown here, so use the least indented
+  // line.
   const indent = shallowest(file.slice(at, end));
   let lineStart = true;
   for (let i = 0; i < text.length; i += 1) {
@@ -94,7 +95,7 @@ function alignFlow(file: string, start: number, end: number, text: string, quote
     }
     const fold = /^[ \t]*\r?\n\s*/.exec(file.slice(at, end));
     if (fold && (text[i] === ' ' || text[i] === '\n')) {
-      // One break is a space; each one more is a newline of the text.
+      // A single line break folds to a space, and each further one becomes a newline.
       offsets.push(at);
       while (text[i] === '\n' && text[i + 1] === '\n') {
         offsets.push(at);

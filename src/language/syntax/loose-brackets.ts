@@ -1,7 +1,7 @@
 import { CST, type Document, Lexer } from 'yaml';
 import { type Indent, parseIndented, type Reindented } from './loose-quotes.ts';
 
-/** Each such collection makes the lexer start again, so their number is limited. */
+/** Limits under-indented flow collections, because each one restarts the lexer. */
 const MOST_COLLECTIONS = 50;
 
 /**

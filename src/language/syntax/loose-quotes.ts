@@ -1,9 +1,9 @@
 import { CST, type Document, Lexer } from 'yaml';
 
-/** A document whose text has more blanks than the file. */
+/** A document parsed from a copy of the file with extra indentation. */
 export interface Reindented {
   readonly document: Document;
-  /** From offsets in that text to those in the file. */
+  /** Maps offsets in the reindented text back to the file. */
   readonly original: (offset: number) => number;
 }
 
@@ -20,7 +20,10 @@ interface Quoted {
   readonly brackets: number;
 }
 
-/** More than anyone has in a file: blanks to add, and loose texts within brackets, after each of which the rest of the file is copied. */
+/**
+ * Generous limits on added spaces, and on under-indented strings in brackets, each of which copies the rest of the
+ * file.
+ */
 const MOST_BLANKS = 1_000_000;
 const MOST_IN_BRACKETS = 50;
 
@@ -46,7 +49,10 @@ export function parseIndented(
   return document.errors.length === 0 ? { document, original } : undefined;
 }
 
-/** Goes through the text once. The lexer is confused by a text that it cuts short, so a new one goes on after the closing quote. */
+/**
+ * Finds the lines to indent in one pass. A truncated string confuses the lexer, so it is restarted after the closing
+ * quote.
+ */
 function indentsOf(text: string): readonly Indent[] {
   const indents: Indent[] = [];
   let inBrackets = 0;
@@ -62,13 +68,16 @@ function indentsOf(text: string): readonly Indent[] {
   return indents;
 }
 
-/** The next quoted text that the lexer ends before its closing quote; within brackets, whose indentation it has lost, any of several lines. */
+/**
+ * Finds the next quoted string that the lexer truncates. Inside brackets, where a restarted lexer has lost the
+ * indentation, any multi-line string counts.
+ */
 function nextQuoted(text: string, from: number, open: number): Quoted | undefined {
   let at = from - open;
   let brackets = 0;
   let isScalar = false;
   for (const token of new Lexer().lex('['.repeat(open) + text.slice(from))) {
-    // What follows the mark of a scalar is its text, whatever that begins with.
+    // The token after a scalar marker is the scalar's text, whatever it starts with.
     const type: CST.TokenType | null = isScalar ? null : CST.tokenType(token);
     isScalar = type === 'scalar';
     if (type === 'flow-seq-start' || type === 'flow-map-start') brackets += 1;

@@ -22,7 +22,7 @@ import {
 import { withoutPrefix } from './prefix.ts';
 import { parseSerial } from './serial.ts';
 
-/** For values that have parsers of their own, or whose meaning depends on other things, such as a module. */
+/** Leaves a value unparsed, because it has its own parser or depends on context such as the module. */
 const asWritten = (_parser: Parser, node: Node): Node => node;
 
 /** How the value of a keyword is parsed, by its shape. `what` is what messages call it. */
@@ -92,7 +92,7 @@ export function parseKeywords<K extends Keywords>(parser: Parser, map: MapNode, 
   return { map, values: Object.fromEntries(values) as Values<K> };
 }
 
-/** Shapes whose keywords count as not written, as in Ansible, where they have no value. */
+/** The keyword shapes for which an empty value counts as omitted, as in Ansible. */
 const mayBeEmpty: ReadonlySet<Shape> = new Set([
   'label',
   'identifier',
@@ -108,10 +108,10 @@ const mayBeEmpty: ReadonlySet<Shape> = new Set([
   'texts',
 ]);
 
-/** Where Ansible fails without a value. */
+/** The keywords for which Ansible fails on an empty value. */
 const needsValue = ['failed_when', 'delay', 'async'];
 
-/** True, and a warning, for a keyword without a value, as where the lines below it are comments. */
+/** Warns and returns true if a keyword has no value, for example because its lines are commented out. */
 function hasNoEffect(parser: Parser, key: string, value: Node, shape: Shape): boolean {
   if (value.kind !== 'scalar' || value.value !== null || !mayBeEmpty.has(shape) || needsValue.includes(key))
     return false;
@@ -146,7 +146,7 @@ function parseTopics(parser: Parser, node: Node, what: string): readonly Located
   return topics ?? [];
 }
 
-/** A tag with an expression stays as it is written: nobody can ask for it. */
+/** Parses tags. One with an expression is kept unevaluated, so it cannot be selected. */
 function parseTags(parser: Parser, node: Node, what: string): readonly string[] {
   const items = node.kind === 'list' ? node.items : [node];
   const isLate = (item: Node) => holdsExpression(item);

@@ -61,7 +61,7 @@ function parseStep(parser: Parser, written: MapNode): StepSyntax {
     switch (withoutPrefix(action.key)) {
       case 'meta':
         return parseMeta(parser, map, action);
-      // An old word: as in Ansible, it means `import_tasks` where the name is known and there is no loop.
+      // As in Ansible, the legacy `include` means `import_tasks` if the name is literal and there is no loop.
       case 'include':
         return parseTasksInclude(parser, map, action, isKnownBefore(map, action) ? 'import' : 'include');
       case 'include_tasks':
@@ -211,7 +211,7 @@ function parseProcedureCall(parser: Parser, map: MapNode): ProcedureCall {
 
 const hasName = (map: MapNode): boolean => entry(map, 'name') !== undefined || entry(map, 'role') !== undefined;
 
-/** What an include says of all tasks that it enters. */
+/** Parses `apply`, the keywords that an include applies to all its tasks. */
 function parseApply(parser: Parser, given: Node): Pick<TasksInclude, 'apply'> {
   const node = given.kind === 'map' ? entry(given, 'apply')?.value : undefined;
   const map = node && parseMap(parser, node, '`apply`', 'a map of keywords');
@@ -231,7 +231,7 @@ function subdirOf({ entries }: MapNode): string {
   return keys.includes('include_vars') ? 'vars' : 'files';
 }
 
-/** The list of `loop`, or of a loop such as `with_items`, and its `loop_control`. */
+/** Rejects `loop_control.parallel` on includes, and together with `pause` or `break_when`. */
 function checkParallel(parser: Parser, control: MapNode, isInclude: boolean): void {
   const parallel = entry(control, 'parallel');
   if (!parallel) return;

@@ -25,9 +25,9 @@ import { Findings } from './findings.ts';
 import { checkIdentifier } from './identifiers.ts';
 import { vaultedValueDiagnostic } from './vault.ts';
 
-/** What parsers report to. */
+/** The context of a parser, which collects its diagnostics. */
 export type Parser = Findings & {
-  /** What the lookups in templates read; absent: they find nothing. */
+  /** The machine that lookups read from. Without one, they find nothing. */
   readonly machine?: Machine | undefined;
 };
 
@@ -59,7 +59,7 @@ export function parseBooleanWord(parser: Parser, node: Node): boolean | undefine
   return meant;
 }
 
-/** The compiled template, or one that fits everywhere if there is an error in it. */
+/** Reports compile errors and returns the template, or a placeholder of any type if it is invalid. */
 export function compiled(parser: Parser, node: Node, outcome: Outcome<TypedTemplate>): TypedTemplate {
   parser.report(...outcome.diagnostics);
   const template = outcome.value ?? invalidTemplate(node.span);
@@ -81,7 +81,7 @@ export function bindMachine({ machine }: Parser, template: TypedTemplate): Typed
   return { ...template, render: scope => template.render(onMachine(scope)) };
 }
 
-/** An encrypted value is opened when it is needed. Whether the password is right is found out here, unless nothing may be opened. */
+/** Parses a vault value, which is decrypted on use. The password is checked now if decryption is available. */
 function parseVaulted(parser: Parser, node: ScalarNode): TypedTemplate {
   const text = String(node.value).trim();
   if (parser.machine && parser.machine.openVault(text) === undefined) parser.report(vaultedValueDiagnostic(node.span));
@@ -161,7 +161,7 @@ export function parseConditions(parser: Parser, node: Node, what: string): reado
   if (node.kind === 'scalar' && typeof node.value === 'string') {
     return [compiled(parser, node, compileCondition(node.value, node.locate))];
   }
-  // Ansible takes a number for its truth, and passes over an empty item.
+  // Ansible accepts a number as a truth value and skips an empty item.
   parser.unusable(node, what, 'an expression, a boolean, or a list of these', node.kind === 'scalar');
   return [];
 }
@@ -266,7 +266,7 @@ export function parseTexts(parser: Parser, node: Node, what: string): readonly L
   return texts ?? [];
 }
 
-/** Nothing at all counts as an empty map. */
+/** Parses a map, treating null as empty. */
 export function parseMap(parser: Parser, node: Node, what: string, wanted: string): MapNode | undefined {
   if (node.kind === 'map') return node;
   if (node.kind === 'scalar' && node.value === null) return { kind: 'map', span: node.span, entries: [] };
@@ -274,7 +274,7 @@ export function parseMap(parser: Parser, node: Node, what: string, wanted: strin
   return undefined;
 }
 
-/** Nothing at all counts as an empty list. */
+/** Parses a list, treating null as empty. */
 export function parseList(parser: Parser, node: Node, what: string, wanted: string): readonly Node[] {
   if (node.kind === 'list') return node.items;
   if (node.kind === 'scalar' && node.value === null) return [];

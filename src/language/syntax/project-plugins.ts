@@ -1,10 +1,7 @@
 import { posix } from 'node:path';
 import type { Diagnostic, MissingPlugin } from '../../core/diagnostic.ts';
 
-/**
- * Whether a filter, test or lookup that quorate does not have is one that Ansible would find for a file; or what it would take
- * to use it.
- */
+/** Returns whether Ansible would find a plugin that quorate lacks for this file, or a hint on how to make it usable. */
 export type KnowsPlugin = (plugin: MissingPlugin, file: string) => boolean | { readonly hint: string };
 
 interface Folders {
@@ -12,7 +9,7 @@ interface Folders {
   list(path: string): readonly { readonly name: string; readonly isFolder: boolean }[] | undefined;
 }
 
-/** Where the playbooks may be that use a file of variables, from a folder above it. */
+/** The usual playbook folders, relative to an ancestor folder of a vars file. */
 const PLAYBOOKS = ['.', 'ansible', 'playbooks'];
 
 /** A name with a namespace and a collection, except those of ansible-core, which quorate knows all. */
@@ -27,7 +24,7 @@ const MOVED_LOOKUPS: ReadonlySet<string> = new Set(
   ),
 );
 
-/** The same for filters. */
+/** Filters that have moved to collections, and that ansible-core still finds by their short names. */
 const MOVED_FILTERS: ReadonlySet<string> = new Set(
   `cidr_merge comp_type5 gcp_kms_decrypt gcp_kms_encrypt hash_salt hwaddr ip4_hex ipaddr ipmath ipsubnet ipv4 ipv6 ipwrap
   json_query k8s_config_resource_name network_in_network network_in_usable next_nth_usable nthhost parse_cli
@@ -81,7 +78,10 @@ export function withoutKnownPlugins(
   });
 }
 
-/** The method `filters` or `tests` returns a map from names to functions. One that another file gives it can hold any name. */
+/**
+ * Checks whether a Python plugin's `filters` or `tests` method lists the name. A map from another file may hold any
+ * name.
+ */
 function defines(text: string, kind: 'filter' | 'test', name: string): boolean {
   const from = text.indexOf(`def ${kind}s(`);
   if (from < 0) return false;

@@ -17,7 +17,7 @@ export interface RoleUse {
 /** The role that a text names, or the `role` or `name` of a map. Reports anything else. */
 export function parseRoleUse(parser: Parser, node: Node, what: string): RoleUse | undefined {
   const name = node.kind === 'map' ? (entry(node, 'role') ?? entry(node, 'name'))?.value : node;
-  // Roles are looked for beside the playbook in any case.
+  // Strip `playbook_dir`, since roles are searched for beside the playbook anyway.
   const text =
     name?.kind === 'scalar' && typeof name.value === 'string'
       ? name.value.replace(/^\{\{ *playbook_dir *\}\}\/?$/, '.').replace(/^\{\{ *playbook_dir *\}\}\//, '')
@@ -33,13 +33,13 @@ export function parseRoleUse(parser: Parser, node: Node, what: string): RoleUse 
 /** The keys that say which role and which of its files are meant, and who sees its variables. */
 const useKeys = ['role', 'name', 'public', ...roleParts.map(part => `${part}_from`)];
 
-/** What a map says of a role, if it contains expressions. */
+/** Returns a template for the role's name and options if they contain expressions. */
 export function parseLateRoleUse(parser: Parser, map: MapNode): TypedTemplate | undefined {
   const entries = map.entries.filter(({ key }) => useKeys.includes(key));
   return entries.some(({ value }) => holdsExpression(value)) ? parseTemplate(parser, { ...map, entries }) : undefined;
 }
 
-/** The role that such a map means once its expressions are rendered. Undefined if it is not valid. */
+/** Converts a rendered role reference to a `RoleUse`. Returns undefined if it is invalid. */
 export function roleUseOf(value: Value, node: Node): RoleUse | undefined {
   if (!isMap(value)) return undefined;
   const name = value.role ?? value.name;

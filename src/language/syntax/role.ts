@@ -7,8 +7,8 @@ import { type RolePart, type RoleUse, roleParts } from './role-use.ts';
 import type { RoleMeta, StepSyntax } from './tree.ts';
 
 /**
- * Where the roles of a playbook are: in `roles/` beside it, beside it, in `roles/` beside its folder, where most projects
- * have them, or in the configured folders.
+ * Returns the role search path: `roles/` beside the playbook, its folder, `roles/` one level up (the usual layout), and
+ * the configured folders.
  */
 export function rootsBeside(path: string, { rolesPath = [] }: Pick<Files, 'rolesPath'>): readonly string[] {
   const folder = posix.dirname(path);
@@ -17,7 +17,7 @@ export function rootsBeside(path: string, { rolesPath = [] }: Pick<Files, 'roles
   return [...new Set([posix.join(folder, 'roles'), folder, ...above, ...rolesPath])];
 }
 
-/** The same, with the roles of the collections that a play names in `collections`. */
+/** Like `rootsBeside`, plus the role folders of the play's `collections`. */
 export function rootsOfPlay(
   path: string,
   collections: readonly Located<string>[] | undefined,
@@ -116,7 +116,7 @@ export class Role {
   }
 }
 
-/** Finds a role: the first folder that has any of its files, or else one that has a folder of a role. */
+/** Finds a role in the first candidate folder that has a role file, or else a standard role subfolder. */
 export function findRole(files: Files, use: RoleUse, roots: readonly string[]): Role | undefined {
   const isThere = (path: string) => files.get(path) !== undefined;
   const folders = [...roleFolders(use.name, roots), ...inOwnCollection(files, use.name, roots)];

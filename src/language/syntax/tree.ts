@@ -71,7 +71,7 @@ export type IncludeMode = 'import' | 'include';
 export interface TasksInclude extends Keyworded<typeof importKeywords & typeof includeKeywords>, Looping {
   readonly kind: 'tasks';
   readonly mode: IncludeMode;
-  /** Undefined if it is invalid, which is reported. */
+  /** The name of the included file. Undefined if it was reported as invalid. */
   readonly file: TypedTemplate | undefined;
   readonly vars: Vars;
   /** True for the old word `include`: its `vars` take precedence over facts, as those of an `include_tasks`. */
@@ -83,7 +83,7 @@ export interface TasksInclude extends Keyworded<typeof importKeywords & typeof i
 export interface RoleInclude extends Keyworded<typeof importRoleKeywords & typeof includeRoleKeywords>, Looping {
   readonly kind: 'role';
   readonly mode: IncludeMode;
-  /** Undefined if it is invalid, which is reported, or only known when the step is reached. */
+  /** The role. Undefined if it was reported as invalid, or is only known at run time. */
   readonly use: RoleUse | undefined;
   /** Renders to what is written of the role: its `name`, `tasks_from` and others. */
   readonly lateUse?: TypedTemplate;
@@ -111,7 +111,7 @@ export interface Looping {
 export interface RoleEntry extends Keyworded<typeof roleEntryKeywords> {
   readonly node: Node;
   readonly use: RoleUse;
-  /** What is set beside its name. */
+  /** The role parameters written next to the role's name. */
   readonly params: Vars;
 }
 

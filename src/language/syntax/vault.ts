@@ -1,7 +1,7 @@
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import type { Span } from '../../core/source.ts';
 
-/** True for what Ansible Vault made of a text. */
+/** True for text encrypted with Ansible Vault. */
 export function isEncrypted(text: string): boolean {
   return text.startsWith('$ANSIBLE_VAULT;');
 }
@@ -11,7 +11,10 @@ const MESSAGE = 'this is encrypted with Ansible Vault, and no given password ope
 /** True if a file could not be read, so that any name may come from it. */
 export const hidesNames = ({ code, message }: Diagnostic): boolean => code === 'encrypted-value' && message === MESSAGE;
 
-/** A warning, because lint needs no password. Before a run it is an error. */
+/**
+ * Reports content that cannot be decrypted. It is a warning in lint, which needs no password, and an error before a
+ * run.
+ */
 export function vaultDiagnostic(span: Span): Diagnostic {
   return {
     code: 'encrypted-value',
@@ -23,7 +26,7 @@ export function vaultDiagnostic(span: Span): Diagnostic {
   };
 }
 
-/** Of a single value, which others may do without. */
+/** The warning for a single value that cannot be decrypted, which affects only the tasks that use it. */
 export const vaultedValueDiagnostic = (span: Span): Diagnostic => ({
   ...vaultDiagnostic(span),
   message: 'this value is encrypted with Ansible Vault, and no given password opens it',

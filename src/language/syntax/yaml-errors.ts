@@ -5,7 +5,7 @@ import { quotingFix, sourceText } from '../hints/fixes.ts';
 import { falseSpaceInYaml, markdownFence } from '../hints/pasted-text.ts';
 import { shortened, startOf } from './document.ts';
 
-/** What people most often did where the parser reports a code, in the words of who reads a playbook. */
+/** Plain explanations of the most likely mistake behind each YAML parser error. */
 const explained: Partial<Record<ErrorCode, readonly [message: string, hint?: string]>> = {
   BLOCK_AS_IMPLICIT_KEY: [
     'a value with ": " in it must be quoted, and the keys of a map must begin in the same column',
@@ -17,16 +17,18 @@ const explained: Partial<Record<ErrorCode, readonly [message: string, hint?: str
   BAD_DQ_ESCAPE: ['this escape does not exist in double quotes', 'use single quotes, or write \\\\ for a backslash'],
 };
 
-/** A key that its map has already. As in Ansible, the last one counts. */
+/** Warns about a duplicate key. As in Ansible, the last value wins. */
 export function duplicateKey(span: Span): Diagnostic {
   const message = 'this key stands twice in the same map, and only this value counts';
   return { code: 'yaml-syntax', severity: 'warning', message, span, hint: 'remove one of them, or rename it' };
 }
 
-/** Deeper nesting than anyone writes: keeps the stack small of whatever walks through the nodes. */
+/** A generous nesting limit that prevents stack overflow in code that walks the nodes. */
 export const DEEPEST = 100;
 
-/** At the beginning: where the parser's stack ends is not always the same place. */
+/**
+ * Reports excessive nesting at the start of the file, because the point at which the parser's stack overflows varies.
+ */
 export function tooDeep(source: Source): Diagnostic {
   const message = `the file is nested more than ${DEEPEST} deep`;
   return { code: 'yaml-syntax', severity: 'error', message, span: startOf(source) };
@@ -35,7 +37,7 @@ export function tooDeep(source: Source): Diagnostic {
 /** One error of the parser as a diagnostic, with the likely cause where it is a habit of Ansible's users. */
 export function syntaxError(source: Source, document: Document, error: YAMLError): Diagnostic {
   const [start, end] = error.pos;
-  // What the parser says where its stack ends.
+  // The parser reports a stack overflow with this code.
   if (document.errors.some(({ code }) => code === 'RESOURCE_EXHAUSTION')) return tooDeep(source);
   const pasted = markdownFence(source) ?? falseSpaceInYaml(source);
   if (pasted) return { code: 'yaml-syntax', severity: 'error', ...pasted };
@@ -59,13 +61,13 @@ export function syntaxError(source: Source, document: Document, error: YAMLError
   };
 }
 
-/** In valid YAML, a false space makes a key part of a text, or moves it to the top. */
+/** Warns about a lookalike space in valid YAML, where it turns a key into text or moves it to the top level. */
 export function misreadSpace(source: Source): readonly Diagnostic[] {
   const cause = falseSpaceInYaml(source);
   return cause ? [{ code: 'yaml-syntax', severity: 'warning', ...cause }] : [];
 }
 
-/** A tab indents the error's line or the next one: the parser has several names for what follows from it. */
+/** Detects a tab in the indentation of the error's line or the next one. The parser reports it under several codes. */
 function tabInIndentation(source: Source, at: number): Diagnostic | undefined {
   const lineStart = source.text.lastIndexOf('\n', at - 1) + 1;
   const found = /^ {0,200}\t|^[^\n]*\n {0,200}\t/.exec(source.text.slice(lineStart));
@@ -90,7 +92,7 @@ function lastQuote(document: Document): number | undefined {
   return last;
 }
 
-/** The parser's own words, without its position and excerpt. Some hold what is written. */
+/** Strips the position and excerpt from a parser message and shortens it, since some quote the source. */
 function plain(message: string): string {
   const line = message.split('\n')[0] ?? message;
   const text = line.replace(/ at line \d+, column \d+:?$/, '');
@@ -107,7 +109,7 @@ function unquotedBefore({ text }: Source, at: number): { start: number; end: num
   return { start: lineStart + value[0].length, end: lineStart + line.replace(/(?<!\s)\s+(#.*)?$/s, '').length };
 }
 
-/** `a: {{ x }}`: the braces as far as `span` says. */
+/** Builds the error for an unquoted expression such as `a: {{ x }}`. */
 export function unquoted(span: Span): Diagnostic {
   const written = sourceText(span);
   const fix = quotingFix(span);

@@ -22,7 +22,7 @@ import { parseWithLooseQuotes } from './loose-quotes.ts';
 import { isEncrypted, vaultDiagnostic } from './vault.ts';
 import { DEEPEST, duplicateKey, misreadSpace, syntaxError, tooDeep, unquoted } from './yaml-errors.ts';
 
-/** Most nodes a file may stand for once its aliases are followed and its maps merged; more is a trap, not a playbook. */
+/** The maximum number of nodes after expanding aliases and merges. It guards against expansion bombs. */
 const MOST_NODES = 100_000;
 
 /**
@@ -31,7 +31,7 @@ const MOST_NODES = 100_000;
  * nothing in it.
  */
 export function parseYaml(source: Source, { hasWords = true } = {}): Outcome<Node> {
-  // What it contains is not known, so it counts as empty.
+  // An encrypted file's content is unknown, so treat it as empty.
   if (isEncrypted(source.text)) {
     const place = startOf(source);
     return { value: { kind: 'map', span: place, entries: [] }, diagnostics: [vaultDiagnostic(place)] };
@@ -40,8 +40,8 @@ export function parseYaml(source: Source, { hasWords = true } = {}): Outcome<Nod
   if (nothing) return { diagnostics: [nothing] };
   const lineEnds = carriageReturns(source);
   if (lineEnds) return { diagnostics: [{ code: 'yaml-syntax', severity: 'error', ...lineEnds }] };
-  // The parser compares each key of a map with all others: they are looked at here instead. Nothing is logged; where it were to be
-  // silent, it would not tell of a second document.
+  // We check duplicate keys ourselves, because the parser's check is quadratic. The level `error` logs nothing, while
+  // `silent` would also hide the error about a second document.
   const parse = (text: string) =>
     parseDocument(text, { version: '1.2', merge: true, uniqueKeys: false, logLevel: 'error' });
   const strict = parse(source.text);
@@ -95,7 +95,7 @@ function numberNode(value: number, written: string, span: Span): Node {
   return Number.isInteger(value) && written.includes('.') ? { ...node, exact: 'float' } : node;
 }
 
-/** What each alias stands for: what was last marked so before it. */
+/** Maps each alias to the latest preceding node with its anchor. */
 function targetsOf(document: Document): ReadonlyMap<YamlNode, YamlNode> {
   const marked = new Map<string, YamlNode>();
   const targets = new Map<YamlNode, YamlNode>();
@@ -237,7 +237,7 @@ class Reading {
         }
       } else if (!isScalar(key)) this.collectionKey(span, keySpan);
       else {
-        // As it is written: 3.10 is not 3.1, and 1e999 not Infinity.
+        // Keep numeric keys as written, so that 3.10 does not become 3.1, nor 1e999 Infinity.
         const name = typeof key.value === 'number' && key.source !== undefined ? key.source : String(key.value);
         if (entries.has(name)) this.diagnostics.push(duplicateKey(keySpan));
         const isNumber = Number.isSafeInteger(key.value) && String(key.value) === name;

@@ -19,7 +19,7 @@ export function loopTemplate(name: string, terms: TypedTemplate, subdir = 'files
   const { span } = terms;
   const isFirstFound = /(?:^|\.)first_found$/.test(name);
   const options = isFirstFound ? [`subdir='${subdir}'`] : [];
-  // One call for each number of terms, whose values are the names `term_0`, `term_1` …
+  // Cache one compiled call per number of terms, which are passed as `term_0`, `term_1` and so on.
   const calls = new Map<number, TypedTemplate>();
   const callWith = (count: number): TypedTemplate | undefined => {
     const names = Array.from({ length: count }, (_, i) => `term_${i}`);
@@ -70,7 +70,7 @@ function definedTerms(terms: Template, scope: Scope): Value {
 const undefinedAsWarning = (diagnostic: Diagnostic): Diagnostic =>
   diagnostic.code === 'undefined-name' ? { ...diagnostic, severity: 'warning' } : diagnostic;
 
-/** What a loop makes of its value: as in Ansible, most go through the keys of a map. */
+/** Converts a loop's value to lookup terms. As in Ansible, `items` and `flattened` iterate over a map's keys. */
 function termsOf(name: string, value: Value, span: Span): readonly Value[] {
   if (isList(value)) return value;
   if (!isMap(value) || !OF_LISTS.has(name)) return [value];

@@ -35,7 +35,7 @@ function expressionTemplate(node: Node, span: Span, locate: Locate, as: Use): Ty
     definedWhenTrue: definedWhere(node, true),
     ...(condition ? { asks: asksOf(node) } : {}),
     render: scope => {
-      // Lint renders few of the expressions that it reads.
+      // Compile lazily, because lint renders few of the expressions it parses.
       evaluate ??= evaluatorOf(node, locate, as, readsAsText);
       return render(evaluate, scope, span);
     },
@@ -59,8 +59,8 @@ function evaluatorOf(node: Node, locate: Locate, as: Use, readsAsText: boolean):
 }
 
 /**
- * True where a filter or a lookup makes the value. In Ansible, none that a template works out becomes an empty text:
- * `found: "{{ line | regex_search('…') }}"`. None that a variable has, or that a filter only chooses, stays what it is.
+ * True if a filter or lookup computes the value. Ansible turns a computed none, as from `regex_search`, into an empty
+ * string, but keeps one that comes from a variable or is merely selected.
  */
 function isFiltered(node: Node): boolean {
   return node.kind === 'call' || (node.kind === 'filter' && filterNamed(node.name.text)?.lazy !== true);
@@ -69,7 +69,7 @@ function isFiltered(node: Node): boolean {
 /** Filters whose result can be the text of a list or a map, as in `loop: "{{ users | lower }}"`. */
 const keepLists: ReadonlySet<string> = new Set(['b64decode', 'lower', 'upper', 'replace', 'regex_replace', 'trim']);
 
-/** `state: "{{ result.stdout }}"`: what a command printed can be JSON, whose parts can then be asked for. */
+/** True if a string such as `result.stdout` may hold JSON, whose fields can then be accessed. */
 function mayHoldJson(node: Node, type: Type): boolean {
   if (type.kind !== 'string' || type.values) return false;
   if (node.kind === 'filter') return keepLists.has(node.name.text);
@@ -102,8 +102,8 @@ function omittedInText(span: Span): Failure {
 }
 
 /**
- * Text between expressions, as one string; unknown where a part is. What reads as a list or a map (`[{{ a }}, {{ b }}]`) becomes
- * one, as in Ansible.
+ * Joins text and expressions into one string, which is unknown if any part is. As in Ansible, output that parses as a
+ * list or map becomes one.
  */
 function mixedTemplate(parts: readonly (string | TypedTemplate)[], span: Span): TypedTemplate {
   const templates = parts.filter(part => typeof part !== 'string');
@@ -138,7 +138,10 @@ function mixedTemplate(parts: readonly (string | TypedTemplate)[], span: Span): 
   });
 }
 
-/** One expression with a line break after it, as a block of YAML has it: the native value, but that a text keeps the break. */
+/**
+ * Handles one expression followed by a newline, as in a YAML block scalar. It yields the native value, and only strings
+ * keep the newline.
+ */
 function lineTemplate(expression: TypedTemplate, span: Span): TypedTemplate {
   const broken = (value: Value): Value => (typeof value === 'string' ? `${value}\n` : value);
   return {
@@ -161,7 +164,7 @@ function textsOf(type: Type | undefined): readonly string[] | undefined {
   return found.length === 0 || found.includes(undefined) ? undefined : found.flatMap(texts => texts ?? []);
 }
 
-/** The most texts that are distinguished. */
+/** The maximum number of possible values tracked for a string type. */
 const mostTexts = 50;
 
 function joinedType(parts: readonly (readonly string[] | undefined)[]): Type {
@@ -174,9 +177,9 @@ function joinedType(parts: readonly (readonly string[] | undefined)[]): Type {
 }
 
 /**
- * Compiles a value of a playbook. A text that is one `{{ … }}`, but for a line break after it, gives the native value (a
- * text with its break); expressions among other text give a string, statements what they write; a text without them is a literal. Where a filter or a test does not exist,
- * there is a template all the same, and its check reports it. Never throws.
+ * Compiles a playbook value. A lone `{{ … }}` yields its native value (a string keeps a trailing newline), mixed text
+ * and statements yield their output, and plain text is a literal. Unknown filters and tests are reported by the
+ * template's check. Never throws.
  */
 export function compileText(text: string, locate: Locate): Outcome<TypedTemplate> {
   const span = locate(0, text.length);
@@ -245,7 +248,7 @@ export function compileCondition(text: string, locate: Locate): Outcome<TypedTem
   return compileBare(text, locate, true);
 }
 
-/** What is written of a value: what `part` says stands for each expression. */
+/** Returns a template's value with each expression replaced by the result of `part`. */
 export function outlined(template: Template, part: (expression: Template) => Value): Value {
   return template.outline ? template.outline(part) : part(template);
 }

@@ -10,19 +10,19 @@ import { anything, type Conjunct, typeOfValue } from '../types/types.ts';
 
 /** A template that can be checked before the run. */
 export interface TypedTemplate extends Template {
-  /** Of a condition: the names and paths (`site.port`) that are surely defined where it is true, because it tests them. */
+  /** For a condition, the names and paths (`site.port`) that are certainly defined if it is true. */
   readonly definedWhenTrue: readonly string[];
-  /** Of a condition: what must all be true for it to be true. */
+  /** For a condition, the parts that must all be true. */
   readonly conjuncts?: readonly Conjunct[];
-  /** Of a condition: the results of which it asks how their tasks ended, or whether they hold something. */
+  /** For a condition, the results whose outcome or fields it tests. */
   readonly asks?: readonly string[];
-  /** Goes through it once, with the names at its place. */
+  /** Type-checks the template against the variables in scope. */
   check(types: TypeScope): Checked;
 }
 
 type Parts = Omit<TypedTemplate, 'uses' | 'definedWhenTrue' | 'literal'> & Partial<TypedTemplate>;
 
-/** Makes a template from what is particular to it. */
+/** Creates a template, filling in defaults for omitted members. */
 export function createTemplate(parts: Parts): TypedTemplate {
   // A value without expressions is the same everywhere, so all tasks and playbooks that use it share one check.
   let checked: Checked | undefined;
@@ -40,7 +40,7 @@ export function literalTemplate(value: Value, span: Span): TypedTemplate {
   return createTemplate({ span, literal: true, render: () => value, outline: () => value, check });
 }
 
-/** Stands for a template with an error that is reported already: it fits everywhere, and cannot be rendered. */
+/** A placeholder for a template whose error is already reported. It matches any type and cannot be rendered. */
 export function invalidTemplate(span: Span): TypedTemplate {
   const render = (): never => {
     throw new Failure('invalid-value', 'there is an error in it, which was reported before the run', { span });
@@ -57,7 +57,7 @@ export const syntaxErrors = (error: unknown, locate: Locate): Outcome<never> => 
   };
 };
 
-/** Runs a compiled expression; what is too large for the machine is a failure like any other. */
+/** Evaluates a compiled expression, turning a RangeError from an oversized value into an ordinary failure. */
 export function render(evaluate: Evaluate, scope: Scope, span: Span): Value {
   try {
     return need(evaluate(scope));

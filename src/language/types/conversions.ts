@@ -9,12 +9,12 @@ export function isConvertible(actual: Type, wanted: Type): boolean {
 }
 
 function converts(from: Type, to: Type): boolean {
-  // The parameter is then not set.
+  // Null leaves the parameter unset.
   if (from.kind === 'null') return true;
   if (from.kind === 'list' && to.kind === 'list') return isConvertible(from.items, to.items);
   if (from.kind === 'list' || from.kind === 'map') return false;
   if (to.kind === 'list') return isConvertible(from, to.items);
-  // As in Ansible, `upgrade: no` means the word.
+  // As in Ansible, the boolean in `upgrade: no` can match the string choice "no".
   if (to.kind === 'string' && from.kind === 'boolean') return to.values?.some(word => BOOLEAN.test(word)) ?? true;
   if (to.kind === 'string') return from.kind !== 'string' && to.values === undefined;
   if (from.kind !== 'string') return to.kind === 'boolean' && from.kind === 'integer';

@@ -3,20 +3,20 @@ import { ExactNumber, isList, isMap, Unknown, type Value } from '../../core/valu
 
 /** A part of a condition that must be true for the whole to be true. */
 export interface Conjunct {
-  /** As it is written. */
+  /** The source text of the condition. */
   readonly text: string;
-  /** The same for all ways to write it. */
+  /** A normalized form that does not depend on formatting. */
   readonly identity: string;
 }
 
 /** Why a result may lack what its module returns. */
 export interface MaybeUndefined {
   readonly because: 'skipped' | 'failed' | 'unreached' | 'untagged';
-  /** Where the result gets its name. */
+  /** The location at which the result is registered. */
   readonly at: Span;
   /** For a skipped task: the task runs if all of these are true. */
   readonly unless?: readonly Conjunct[];
-  /** Any condition around the use settles it. */
+  /** If true, any condition around the use suppresses the warning. */
   readonly yieldsToAnyCondition?: true;
 }
 
@@ -71,7 +71,7 @@ export const recordOf = (properties: Readonly<Record<string, Type>>): Type => ({
 /** A map of any names to values of one type. */
 export const mapOf = (rest: Type): Type => ({ kind: 'map', properties: new Map(), rest });
 
-/** True where nothing can be said against a use of it. */
+/** True for `any` and `unknown`, which allow every use. */
 export function isOpen(type: Type): boolean {
   return type.kind === 'any' || type.kind === 'unknown';
 }
@@ -89,7 +89,7 @@ function sameType(a: Type, b: Type): boolean {
   return a.kind === b.kind;
 }
 
-/** Either of them. `any` and `unknown` swallow the rest; strings with values are put together. */
+/** Builds a union type. `any` and `unknown` absorb all others, and string literal types are merged. */
 export function union(...types: readonly Type[]): Type {
   const flat = types.some(({ kind }) => kind === 'union') ? types.flatMap(alternatives) : types;
   const open = flat.find(isOpen);
@@ -168,7 +168,7 @@ function plural(type: Type): string {
   return type.kind === 'null' ? 'none' : `${type.kind}s`;
 }
 
-/** The type of a value that is there already. */
+/** Infers the type of a concrete value. */
 export function typeOfValue(value: Value): Type {
   if (value === null) return nullType;
   if (value instanceof Unknown) return unknownUntilRun(value.dependsOn);
@@ -198,7 +198,7 @@ export function itemsOf(type: Type): Type {
   return alternatives(found).length === 0 ? anything : found;
 }
 
-/** The type without the values of its strings: what a variable that was set to `fast` can be set to as well. */
+/** Widens string literal types to `string`, since a variable set to `fast` can be set to other strings too. */
 export function widen(type: Type): Type {
   switch (type.kind) {
     case 'string':

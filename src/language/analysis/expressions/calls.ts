@@ -45,7 +45,7 @@ export function filterType(walk: Walk, node: FilterNode, view: View): Type {
   walk.report.expect(spec.input, of, { start: node.name.start, end: node.end }, `\`${spec.name}\` wants`);
   if (worksOnItems(spec.name)) return itemFilterType(walk, node, spec, of, view);
   attributeOfItems(walk, node, spec, of, view);
-  // The text of a list or a map, as `| lower` makes it, is read as one again.
+  // A list or map that a filter such as `lower` turns into a string is parsed back later, so the type is unknown.
   if (conversionOf(of, spec.input) === 'converted') return anything;
   return spec.returns(of, argument);
 }
@@ -72,7 +72,7 @@ export function methodType(walk: Walk, node: MethodNode, view: View): Type {
   const types = argumentTypes(walk, node.args, strict(view));
   if (!spec) {
     const unknown = unknownMethod(name.text);
-    // A near miss has a hint, and stays an error where the task may never run.
+    // A likely typo has a hint, and remains an error even if the task may never run.
     walk.report.unknownWord(name, unknown, walk.types.isOptional && unknown.hint === undefined ? 'warning' : 'error');
     return anything;
   }
@@ -184,7 +184,7 @@ function checkBinding({ report }: Walk, name: Word, parameters: readonly Paramet
   const named = args.named.map(argument => [argument.name.text, argument.value] as const);
   const binding = bind(name.text, parameters, { positional: args.positional, named });
   const { problem } = binding;
-  // Which parameters a list or map of arguments is for is known when the expression is evaluated.
+  // Spread arguments can only be matched to parameters when the expression is evaluated.
   if (!problem || args.spread || args.spreadNamed) return binding;
   const word = args.named.find(argument => argument.value === problem.at)?.name;
   // A collection's own version of a filter can have more arguments than quorate's.

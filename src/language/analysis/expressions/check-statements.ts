@@ -30,14 +30,14 @@ import { anyNames, type Checked, checkedAs, type TypeScope } from './checked.ts'
 import { StatementScope } from './statement-scope.ts';
 import { type Enclosing, withDefined } from './walk.ts';
 
-/** Goes through a template once, and checks each expression with the names that are set at its place. */
+/** Walks a template once and checks each expression against the variables that are set at that point. */
 export function checkStatements(template: ParsedTemplate, types: TypeScope): Checked {
   const { body, macros, extended } = template;
   const checker = new StatementChecker(template);
   const scope = new StatementScope(types);
   checker.body(body, scope, new Set());
   if (extended) checker.other(checkStatements(extended, scope), scope);
-  // A macro is called later, so it sees all that is set at the template's top.
+  // A macro is called later, so it sees every variable set at the template's top level.
   for (const { parameters, body: lines } of macros.values()) {
     const inner = new StatementScope(scope);
     for (const { name, default: usual } of parameters) {
@@ -68,7 +68,7 @@ class StatementChecker {
     return checked.type;
   }
 
-  /** What the template sets itself is no use of a name outside. */
+  /** Records a check's result, omitting uses of variables that the template sets itself. */
   other(checked: Checked, scope: StatementScope): void {
     this.found.push({ ...checked, uses: checked.uses.filter(({ name }) => !scope.sets(name)) });
   }
@@ -131,14 +131,14 @@ class StatementChecker {
         break;
       case 'include-named': {
         this.expression(statement.name, scope, defined);
-        // Like a lookup of a template, it may use any name.
+        // An include with a computed name may use any variable, like a template lookup.
         const span = this.#locate(statement.name.start, statement.name.end);
         const uses = [{ name: EVERY_NAME, span, tolerant: true }];
         this.found.push({ ...checkedAs(stringType), uses, lookups: [{ plugin: 'template', span, tolerant: true }] });
         break;
       }
       case 'import':
-        // It sees no names from here, so only what is wrong in any case is reported.
+        // An imported template cannot see this scope, so report only errors that do not depend on variables.
         this.found.push({ ...checkStatements(statement.template, anyNames), uses: [], lookups: [] });
         if (statement.as !== undefined) scope.set(statement.as, anyMap);
         for (const as of statement.names.values()) scope.set(as, anything);

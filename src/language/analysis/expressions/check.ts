@@ -30,7 +30,10 @@ const stringCondition: readonly [string, string] = [
   'write `| bool` for a word such as yes, `| length > 0` for "is not empty", or compare it with ==',
 ];
 
-/** True for the output of a command, and for a variable with one text that is no word for true or false. */
+/**
+ * True if the condition is likely an emptiness check: it tests command output, or a variable whose only value is not a
+ * boolean word.
+ */
 function asksIfEmpty(node: Node, kinds: readonly Type[]): boolean {
   if (node.kind === 'attribute' && ['stdout', 'stderr'].includes(node.name.text)) return true;
   const isNoWord = (text: string): boolean => !/^(?:true|false|yes|no|on|off|0|1)$/i.test(text);
@@ -78,7 +81,7 @@ class Checker implements Walk {
     this.enclosing = enclosing;
   }
 
-  /** Each part that decides the outcome is a condition itself. */
+  /** Checks a condition. Each operand that decides the outcome is also checked as a condition. */
   condition(node: Node, view: View): Type {
     const inside = strict(view);
     switch (node.kind) {
@@ -123,7 +126,8 @@ class Checker implements Walk {
         return node.decimal ? numberType : typeOfValue(node.value);
       case 'name': {
         const type = nameType(this, node.name, node, view);
-        // None and false stand for "not set": where a condition has found a value, it is another one.
+        // None and false are placeholders for "not set". If a condition has shown that the variable is set, its real
+        // type is unknown.
         const isReplaced =
           (type.kind === 'null' || type.kind === 'boolean') &&
           view.defined.size > 0 &&

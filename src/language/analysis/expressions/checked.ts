@@ -3,11 +3,11 @@ import type { Span } from '../../../core/source.ts';
 import type { NameUse } from '../../../core/template.ts';
 import { anything, type MaybeUndefined, type Type } from '../../types/types.ts';
 
-/** Where an expression calls a lookup: once for each term. */
+/** A lookup call in an expression. There is one entry per term. */
 export interface LookupUse {
   /** The name of the lookup; undefined if it is not a literal. */
   readonly plugin: string | undefined;
-  /** Absent if it is not a literal. */
+  /** The term that is looked up, if it is a literal. */
   readonly term?: string;
   readonly span: Span;
   /** True if the expression copes with nothing being found. */
@@ -16,31 +16,37 @@ export interface LookupUse {
 
 /** The types of names. */
 export interface TypeScope {
-  /** `undefined`: nothing defines the name. `isTolerant`: the expression copes with a value that leads to something undefined. */
+  /**
+   * Returns a name's type, or undefined if nothing defines it. `isTolerant` means that the expression accepts a value
+   * that refers to something undefined.
+   */
   get(name: string, isTolerant?: boolean): Type | undefined;
   /** Why the name may not be set, if that is possible. */
   unset?(name: string): MaybeUndefined | undefined;
   /** True for a name whose value others can replace, such as the default of a role. */
   isReplaceable?(name: string): boolean;
-  /** True for an undefined name that is nearly a defined one, and that nothing outside the playbook is likely to define. */
+  /** True if an undefined name closely resembles a defined one and is unlikely to be defined outside the playbook. */
   isMisspelt?(name: string): boolean;
   names(): Iterable<string>;
-  /** What helps with an undefined name that resembles no other. */
+  /** The hint for an undefined name that resembles no defined name. */
   readonly hint?: string | undefined;
   /** `warning` if an undefined name may still come from elsewhere. Default: `error`. */
   readonly undefinedNameIs?: 'error' | 'warning' | undefined;
-  /** True if the task has a condition, and the playbook is not held to its `params`. */
+  /** True if the task is conditional and the playbook is not restricted to declared `params`. */
   readonly isOptional?: boolean | undefined;
-  /** False if the playbook is not held to its `params`: then what is missing in a branch of a template or expression stops nothing. */
+  /**
+   * False if the playbook is not restricted to declared `params`. A missing value in a branch of a template or
+   * expression is then not fatal.
+   */
   readonly isStrict?: boolean | undefined;
   /** Paths (`site.port`) that are surely defined, because a condition of the task tests them. */
   readonly testedPaths?: readonly string[] | undefined;
 }
 
-/** For an expression that is checked without its place: every name may be defined, and have any value. */
+/** The scope for checking an expression out of context: every name may be defined and have any value. */
 export const anyNames: TypeScope = { get: () => anything, names: () => [] };
 
-/** What one walk through an expression finds. */
+/** The result of checking an expression. */
 export interface Checked {
   readonly type: Type;
   readonly diagnostics: readonly Diagnostic[];
@@ -48,7 +54,7 @@ export interface Checked {
   readonly lookups: readonly LookupUse[];
 }
 
-/** A value of this type, made of parts that were checked. */
+/** Merges the check results of several parts into one result with the given type. */
 export function checkedAs(type: Type, parts: readonly Checked[] = []): Checked {
   const diagnostics: Diagnostic[] = [];
   const uses: NameUse[] = [];

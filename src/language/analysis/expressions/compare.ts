@@ -33,13 +33,19 @@ export function compareType(walk: Walk, node: CompareNode, view: View): Type {
   return booleanType;
 }
 
-/** A variable with one text is compared with another text because `-e` or an edit can change it, unless they are nearly the same. */
+/**
+ * True if two fixed strings are likely compared on purpose, since `-e` or an edit can change the variable. Nearly
+ * identical strings suggest a typo instead.
+ */
 function isSwitch(left: Type, right: Type): boolean {
   const isOneText = (type: Type): boolean => type.kind === 'string' && type.values?.length === 1;
   return isOneText(left) && isOneText(right) && neverHint(left, right) === undefined;
 }
 
-/** Users give variables other values than lint sees, so only a clash of types in a result or a misspelt word is suspect. */
+/**
+ * True if a constant comparison may be intended. Users override variables, so only a type clash in a result or a
+ * misspelled word is suspect.
+ */
 function mayBeIntended(operands: readonly Node[], left: Type, right: Type): boolean {
   if (left.kind === 'string' && right.kind === 'string') {
     const words = (left.values ?? []).filter(value => !/\d/.test(value));

@@ -21,7 +21,10 @@ export function handlesUndefinedItems({ name, args }: FilterNode): boolean {
   return worksOnItems(name.text) && ['defined', 'undefined', 'default', 'd'].some(word => words.includes(word));
 }
 
-/** `sum(attribute='size')`, `sort(attribute='name,id')`. */
+/**
+ * Checks that the items have the attribute named in calls such as `sum(attribute='size')` or
+ * `sort(attribute='name,id')`.
+ */
 export function attributeOfItems(walk: Walk, { args }: FilterNode, spec: FilterSpec, of: Type, view: View): void {
   if (!spec.parameters.some(({ name }) => name === 'attribute')) return;
   const { byName } = bound(spec, args);
@@ -51,7 +54,7 @@ export function itemFilterType(walk: Walk, node: FilterNode, spec: FilterSpec, o
       walk.report.expect(inner.input, subject, applied, `\`${inner.name}\` wants`);
   }
   if (spec.name !== 'map') {
-    // Items are selected by a key that the known ones lack, so nothing is known of those that are left.
+    // The filter selects by a key that the known items lack, so the type of the remaining items is unknown.
     if (copes && path !== undefined && !propertyType(items, path.replace(/\..*/, ''))) return anyList;
     const tells = copes || isOutcomeTest(path ?? word ?? '');
     return listOf(tells ? withoutMaybeUndefined(items) : items);

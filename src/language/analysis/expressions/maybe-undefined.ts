@@ -3,7 +3,7 @@ import type { Node } from '../../syntax/expressions/syntax.ts';
 import { pathOf } from '../../syntax/expressions/syntax.ts';
 import { listOf, type MaybeUndefined, type Type } from '../../types/types.ts';
 
-/** What a result has however its task ended. */
+/** The fields that a result has regardless of how its task ended. */
 const fields: ReadonlySet<string> = new Set([
   'changed',
   'failed',
@@ -14,21 +14,21 @@ const fields: ReadonlySet<string> = new Set([
   'results',
   'item',
 ]);
-/** Those that tell how it ended. */
+/** The fields that show how a task ended. */
 const telling: ReadonlySet<string> = new Set(['changed', 'failed', 'skipped', 'unreachable']);
 const tests: ReadonlySet<string> = new Set(resultTests.flatMap(({ name, aliases = [] }) => [name, ...aliases]));
 
 /** True for a test (`skipped`), or a field, by which one asks how a task ended. */
 export const isOutcomeTest = (word: string): boolean => telling.has(word) || tests.has(word);
 
-/** True where a test for being defined settles it. */
+/** True if an `is defined` test is enough to make the use safe. */
 export const isSettledByDefined = ({ because }: MaybeUndefined): boolean =>
   because === 'untagged' || because === 'unreached';
 
 /** True for a field that is there in any case. */
 export const isAlwaysThere = (field: string): boolean => fields.has(field);
 
-/** The paths of the results of which a condition asks anywhere in it how their tasks ended: `added` for `not added.changed`. */
+/** Returns the paths of the results whose outcome a condition tests, such as `added` for `not added.changed`. */
 export function testedResults(node: Node): readonly string[] {
   switch (node.kind) {
     case 'test':
@@ -63,12 +63,12 @@ function pathsOf(node: Node): readonly string[] {
   return path === undefined ? [] : [path];
 }
 
-/** The type of a result that is in doubt; of a loop's, that of its rounds. */
+/** Marks a result type as possibly incomplete. For a loop, marks the result of each iteration. */
 export function withMaybeUndefined(type: Type, doubt: MaybeUndefined): Type {
   return throughResults(type, result => ({ ...result, doubt }));
 }
 
-/** The same type without doubt. */
+/** Removes the "possibly incomplete" mark from a type. */
 export function withoutMaybeUndefined(type: Type): Type {
   if (type.kind === 'list') return listOf(withoutMaybeUndefined(type.items));
   return throughResults(type, ({ doubt: _, ...result }) => result);
@@ -87,15 +87,15 @@ function throughResults(type: Type, change: (result: MapType) => Type): Type {
   return { ...type, properties: new Map([...type.properties, ['results', results]]) };
 }
 
-/** What is said of a use that may fail. */
+/** The warning about a use of a value that may be undefined. */
 export interface MaybeUndefinedMessage {
   readonly message: string;
   readonly hint: string;
-  /** Of the place where the name is given. */
+  /** The label for the location where the name is set. */
   readonly here: string;
 }
 
-/** Of a use of the attribute `name`, which a result may lack. `path`: of the result; undefined for an item of a list. */
+/** Builds the warning for a field that a result may lack. `path` is the result's path, or undefined for a list item. */
 export function maybeUndefinedField(
   path: string | undefined,
   name: string,
@@ -135,7 +135,7 @@ export function maybeUndefinedField(
   }
 }
 
-/** Of a use of a fact that may not be set. */
+/** Builds the warning for a fact that may not be set. */
 export function maybeUndefinedName(name: string, doubt: MaybeUndefined): MaybeUndefinedMessage {
   return {
     message: `\`${name}\` is not set where the task that sets it is ${doubt.because === 'skipped' ? 'skipped' : 'left out'}`,

@@ -23,10 +23,10 @@ import type { Place } from './report.ts';
 import { deeper, propertyNames, propertyType } from './type-rules.ts';
 import { literalText, strict, type View, type Walk } from './walk.ts';
 
-/** The type of a name, which is one of its uses. */
+/** Returns the type of a name and records the use. */
 export function nameType(walk: Walk, name: string, at: Place, view: View): Type {
   walk.report.use(name, at, view.tolerant || view.defined.has(name));
-  // Which names of other hosts it reads is not known.
+  // The expression may read any variable of another host.
   if (name === 'hostvars') walk.report.use(EVERY_NAME, at, true);
   return definedType(walk, name, at, view);
 }
@@ -103,7 +103,7 @@ function memberOf(walk: Walk, node: AttributeNode | IndexNode, of: Type, view: V
   return types.length === 0 ? anything : union(...types);
 }
 
-/** What any result of a module of Ansible may have. */
+/** The fields that the result of any Ansible module may have. */
 const OF_RESULTS: ReadonlySet<string> = new Set([
   'ansible_facts',
   'diff',
@@ -132,7 +132,7 @@ function propertyOf(walk: Walk, node: AttributeNode | IndexNode, of: Type, name:
   const near = didYouMean(name, propertyNames(of)) ?? deeper(of, name);
   const method = methodsByName.has(name) ? `write .${name}() to call it` : undefined;
   const each = of.kind === 'list' ? `of each item: | map(attribute='${name}')` : undefined;
-  // The condition may be there because the key is optional, and what replaces the default of a role may have more.
+  // The condition may guard an optional key, and a value that overrides a role default may have more keys.
   const isOptional = walk.types.isOptional || isBranch(walk.types, view);
   const isOptionalKey =
     isOptional && alternatives(of).every(({ kind }) => kind === 'map') && !isResult(of) && !(near ?? method);
@@ -179,7 +179,10 @@ function reportIfMaybeUndefined(
   report.maybeUndefined(at, maybeUndefinedField(path, name, doubt), doubt);
 }
 
-/** True where a condition asked how the task ended, or for something that the result holds; for a name that may not be set, whether it is. */
+/**
+ * True if an enclosing condition guards the use by testing the task's outcome, a field of its result, or whether the
+ * name is defined.
+ */
 function isTested(path: string | undefined, doubt: MaybeUndefined, defined: ReadonlySet<string>): boolean {
   const { because, unless = [] } = doubt;
   if (doubt.yieldsToAnyCondition && defined.size > 0) return true;

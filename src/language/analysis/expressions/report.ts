@@ -61,7 +61,10 @@ export class Report implements Omit<Checked, 'type'> {
     this.add('error', 'type-mismatch', at, message, hint);
   }
 
-  /** Only what fails in Ansible is an error. What Ansible converts to something that is hardly meant is a warning. */
+  /**
+   * Reports a type mismatch: as an error if Ansible fails too, or as a warning if Ansible makes a likely unintended
+   * conversion.
+   */
   expect(wanted: Type, actual: Type, at: Place, what: string): void {
     const how = conversionOf(actual, wanted);
     if (how === 'fits') return;

@@ -1,7 +1,7 @@
 import { anything, type MaybeUndefined, type Type, union } from '../../types/types.ts';
 import type { TypeScope } from './checked.ts';
 
-/** The types of the names that a template sets, and around them of those that it is given. */
+/** The types of the variables that a template sets, layered over those passed to it. */
 export class StatementScope implements TypeScope {
   readonly #outer: TypeScope;
   readonly #own = new Map<string, Type>();
@@ -53,7 +53,7 @@ export class StatementScope implements TypeScope {
     return this.#outer.testedPaths;
   }
 
-  /** True where the template itself may have set it. */
+  /** True if the template itself may have set the variable. */
   sets(name: string): boolean {
     return this.#own.has(name) || (this.#outer instanceof StatementScope && this.#outer.sets(name));
   }

@@ -14,12 +14,12 @@ import {
   union,
 } from '../../types/types.ts';
 
-/** True for what can be calculated with: in Python, a boolean is 0 or 1. */
+/** True for types that support arithmetic. In Python, a boolean is 0 or 1. */
 const isNumeric = (type: Type): boolean => ['integer', 'number', 'boolean'].includes(type.kind);
 
 /**
- * What becomes of a value where another type is wanted. `converted`: Ansible takes it, but hardly as it was meant, such as a
- * list as the text that Python prints.
+ * Classifies the use of a value as another type. `converted` means that Ansible accepts it with a likely unintended
+ * result, such as a list printed as a string.
  */
 export function conversionOf(actual: Type, wanted: Type): 'fits' | 'converted' | 'fails' {
   if (fits(actual, wanted)) return 'fits';
@@ -54,7 +54,7 @@ function pairwise(left: Type, right: Type, rule: (l: Type, r: Type) => Type | un
   return found.length > 0 ? union(...found) : undefined;
 }
 
-/** The type of `left operator right`; undefined where they do not go together. */
+/** The type of `left operator right`, or undefined if the operands are incompatible. */
 export function arithmeticType(operator: ArithmeticOperator, left: Type, right: Type): Type | undefined {
   return pairwise(left, right, (l, r) => {
     if (operator === '%' && l.kind === 'string') return stringType;
@@ -127,13 +127,13 @@ export function propertyNames(type: Type): readonly string[] {
   return alternatives(type).flatMap(t => (t.kind === 'map' ? [...t.properties.keys()] : []));
 }
 
-/** Where a map in the map has the property that the map itself has not: `stat.exists` of the result of `stat`. */
+/** Suggests a nested path for a missing property, such as `stat.exists` for `exists` in the result of `stat`. */
 export function deeper(type: Type, name: string): string | undefined {
   const path = propertyNames(type).find(key => propertyNames(propertyType(type, key) ?? type).includes(name));
   return path === undefined ? undefined : `did you mean \`${path}.${name}\`?`;
 }
 
-/** How to come from a type that was given to the one that is wanted. */
+/** Suggests how to convert the actual type to the wanted one. */
 export function conversionHint(actual: Type, wanted: Type): string | undefined {
   const has = (type: Type, kind: Type['kind']) => alternatives(type).some(t => t.kind === kind);
   const wantsText = has(wanted, 'string');
@@ -147,7 +147,7 @@ export function conversionHint(actual: Type, wanted: Type): string | undefined {
   return undefined;
 }
 
-/** How to make two types comparable: numbers are what is mostly meant. */
+/** Suggests how to make two types comparable, preferring conversion to numbers. */
 export function comparisonHint(left: Type, right: Type): string | undefined {
   const [one, other] = left.kind === 'string' ? [left, right] : [right, left];
   return conversionHint(one, other) ?? conversionHint(other, one);

@@ -5,7 +5,7 @@ import type { TypeScope } from './checked.ts';
 import { testedResults } from './maybe-undefined.ts';
 import type { Report } from './report.ts';
 
-/** What is known at the place of a part of an expression. */
+/** The context in which a subexpression is checked. */
 export interface View {
   /** True where an undefined value is handled. */
   readonly tolerant: boolean;
@@ -13,11 +13,11 @@ export interface View {
   readonly toleratesItems?: true;
   /** Paths that are surely defined, because a condition around the part tested them. */
   readonly defined: ReadonlySet<string>;
-  /** True where the part is only worked out if another one says so. */
+  /** True if the subexpression is evaluated only under a condition. */
   readonly isConditional?: true;
 }
 
-/** What an expression has around it. */
+/** The context that the enclosing template gives an expression. */
 export interface Enclosing {
   /** Paths that are surely defined there. */
   readonly defined: ReadonlySet<string>;
@@ -27,7 +27,7 @@ export interface Enclosing {
 
 export const nothingEnclosing: Enclosing = { defined: new Set(), macro: () => undefined };
 
-/** The walk, as the checks of single kinds of nodes see it. */
+/** The checker interface used by the functions that check each kind of node. */
 export interface Walk {
   readonly types: TypeScope;
   readonly report: Report;
@@ -39,14 +39,14 @@ export interface Walk {
 export const strict = (view: View): View => (view.tolerant ? { ...view, tolerant: false } : view);
 export const tolerant = (view: View): View => (view.tolerant ? view : { ...view, tolerant: true });
 
-/** The same place, where `condition` is known to be `outcome`. */
+/** Returns the view for a branch in which `condition` evaluated to `outcome`. */
 export function where(view: View, condition: Node, outcome: boolean): View {
   return { ...view, defined: withDefined(view.defined, condition, outcome), isConditional: true };
 }
 
 /**
- * Adds what a condition tells: the paths that it tests, and its parts, by which the same condition is recognized elsewhere.
- * `added.*` stands for all that the result `added` may lack, because the condition asks how its task ended.
+ * Adds what a condition implies: the paths it tests, and its parts, which identify it elsewhere. `added.*` covers all
+ * fields of the result `added` if the condition tests that task's outcome.
  */
 export function withDefined(defined: ReadonlySet<string>, condition: Node, outcome: boolean): ReadonlySet<string> {
   const known = outcome ? toldIfTrue : toldIfFalse;
@@ -55,7 +55,7 @@ export function withDefined(defined: ReadonlySet<string>, condition: Node, outco
   return new Set([...defined, ...told]);
 }
 
-// The expression of a variable is checked again at each of its uses.
+// These are cached because a variable's expression is checked again at each use.
 const toldIfTrue = new WeakMap<Node, readonly string[]>();
 const toldIfFalse = new WeakMap<Node, readonly string[]>();
 

@@ -37,10 +37,10 @@ import { analyzeRendered } from '../rendered-template.ts';
 import { withDefaults } from './module-defaults.ts';
 import { doubtOfCall, doubtOfParameter, isFineInAnsible } from './parameter-doubts.ts';
 
-/** Marks a parameter with an expression that may use what is undefined: what it is then. */
+/** Schema key for a parameter whose expression may be undefined. Its value is the fallback. */
 const UNDEFINED = 'x-quorate-undefined';
 
-/** Marks a parameter whose text, as it is written, another parameter gets: which. */
+/** Schema key that names another parameter, which receives this parameter's source text. */
 const WRITTEN_TO = 'x-quorate-written-to';
 
 /** Marks a parameter whose text, or each item of whose list, is an expression without braces. */
@@ -49,32 +49,31 @@ const BARE = 'x-quorate-expression';
 interface Built {
   readonly template: TypedTemplate;
   readonly json: Json;
-  /** Of a map. */
+  /** The template of each entry, if the value is a map. */
   readonly parts?: ReadonlyMap<string, TypedTemplate>;
 }
 
-/** A module's parameters: all in one, and each by its name. */
+/** A module's parameters, both as one template and individually by name. */
 export interface ModuleArgs {
   readonly template: TypedTemplate;
   readonly parts: ReadonlyMap<string, TypedTemplate>;
 }
 
-/** What stands in a task for its module. */
+/** The module call as written in a task. */
 export interface ModuleCall {
   readonly module: Module;
   readonly key: Span;
   readonly node: Node;
   /** The task's `args`. */
   readonly more: Node | undefined;
-  /** Parameters that it has where they do not stand there. */
+  /** Defaults for the parameters that the task omits. */
   readonly defaults: MapNode | undefined;
   /** Where its local files are looked for. */
   readonly folders: readonly string[];
 }
 
 /**
- * A module's parameters as a template, checked against the module's own schema: what is literal by its value, what holds
- * expressions by its type where that is known.
+ * Compiles a module's parameters and checks them against its schema: literals by value, expressions by type if known.
  */
 export function analyzeArgs(
   analysis: Analysis,
@@ -161,7 +160,7 @@ function computedFacts(analysis: Analysis, { span, entries }: MapNode, names: Na
   });
 }
 
-/** Parameters under their own names where aliases stand in the playbook. */
+/** Replaces parameter aliases with their canonical names. */
 function withParameterNames(module: Module, map: MapNode): MapNode {
   return { ...map, entries: map.entries.map(one => ({ ...one, key: parameterName(module, one.key) })) };
 }
@@ -201,7 +200,7 @@ class Args {
   readonly names: Names;
   /** Paths of the values that are known only when the task runs. */
   readonly holes: string[][] = [];
-  /** What is known of these, by the parameter. */
+  /** The inferred types of the run-time values, keyed by parameter. */
   readonly types = new Map<string, Type>();
 
   constructor(analysis: Analysis, module: Module, names: Names) {
@@ -251,7 +250,7 @@ class Args {
       const compile = conditions ? compileCondition : compileExpression;
       const template = compiled(this.analysis, node, compile(value, node.locate));
       const instead = schemas.map(schema => schema[UNDEFINED]).find(text => typeof text === 'string');
-      // What is in braces is worked out before, and must be defined.
+      // Expressions in braces are evaluated first and must be defined.
       if (instead === undefined || value.includes('{{')) return this.hole(node, template, [], path);
       const handled = handledExpressions(`it is shown as ${instead}`);
       return this.analysis.handling(handled, () => this.hole(node, ifUndefined(template, instead), [], path));
@@ -296,7 +295,7 @@ function warnOfDecimalMode(analysis: Analysis, { value, span }: ScalarNode): voi
   });
 }
 
-/** The template, with a text in place of what is undefined. */
+/** Wraps a template so that it renders to `text` if its value is undefined. */
 function ifUndefined(template: TypedTemplate, text: string): TypedTemplate {
   const render = (scope: Scope): Value => {
     try {
@@ -314,7 +313,7 @@ function conversion(wanted: string): string | undefined {
   return filter && `convert it with \`| ${filter}\``;
 }
 
-/** The module's own findings, about what is literal. */
+/** Runs the module's own lint checks on the literal parameters. */
 function ownFindings(
   analysis: Analysis,
   module: Module,
@@ -325,7 +324,7 @@ function ownFindings(
 ): void {
   const literal = literalOf(json, holes);
   for (const f of [...(module.lint?.(literal) ?? []), ...ignoredParameters(module, literal)]) {
-    // What a finding about the whole misses may stand in what is not known yet.
+    // Skip findings about the whole call if an expression may supply what seems to be missing.
     if (f.at.length === 0 && holes.length > 0) continue;
     const [first] = f.at;
     const span =
@@ -357,7 +356,7 @@ function noteLocalFiles(
   }
 }
 
-/** The validator converts what it checks. `structuredClone` takes ten times as long. */
+/** Makes a deep copy, because the validator mutates its input. `structuredClone` takes ten times as long. */
 function copyOf(value: Json): Json {
   if (Array.isArray(value)) return value.map(copyOf);
   if (typeof value !== 'object' || value === null) return value;

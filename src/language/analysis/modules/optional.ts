@@ -16,13 +16,13 @@ export interface Lacking {
   readonly isUnsupported?: true | undefined;
   readonly span: Span;
   readonly message: string;
-  /** The names of its kind that there are. */
+  /** The existing names of the same kind, used to detect typos. */
   readonly known: Iterable<string>;
 }
 
 /**
- * Warns and returns true if the step may never be reached, so that it can fail when it is. The name must not be nearly a known one. `when` are
- * the step's own conditions.
+ * Warns and returns true if the error can be deferred to the run: the step may be skipped and the name is not a likely
+ * typo. `when` holds the step's own conditions.
  */
 export function canWait({ analysis, names }: Context, when: readonly TypedTemplate[], lacking: Lacking): boolean {
   const { code, name, span, message, known, absent } = lacking;

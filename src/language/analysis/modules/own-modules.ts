@@ -80,7 +80,7 @@ async function loadModules(
   return { modules, broken, unread, roles };
 }
 
-/** Modules are looked for beside a playbook. */
+/** Keeps one playbook per folder, because modules are searched for in the playbook's folder. */
 const onePerFolder = (playbooks: readonly string[]): readonly string[] =>
   [...new Map(playbooks.toReversed().map(path => [posix.dirname(path), path])).values()].toReversed();
 

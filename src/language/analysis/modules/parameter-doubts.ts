@@ -39,7 +39,10 @@ export function isFineInAnsible(module: Module, parameter: string): boolean {
 /** True if Ansible's own code runs the module. */
 export const isOfAnsible = (module: Module): boolean => module.kind === 'act' && module.isOfAnsible === true;
 
-/** A wrong call of a module that Ansible has does no harm if it is skipped. quorate's other modules must be right anywhere. */
+/**
+ * An invalid call of an Ansible module is unproven if the task may be skipped. Calls of quorate's own modules must
+ * always be valid.
+ */
 export function doubtOfCall(analysis: Analysis, module: Module): Doubt | undefined {
   return isOfAnsible(module) || isAnsibleModule(module.name) ? analysis.doubtOfTask : undefined;
 }

@@ -12,7 +12,7 @@ import type { Context } from '../context.ts';
 import { ansibleModuleNames, isAnsibleModule } from './ansible-modules.ts';
 import { absentModule, canWait } from './optional.ts';
 
-/** Reports a key that should name a module. The name of one that Ansible has is no misspelt one of ours. */
+/** Reports an unknown module. The name of an Ansible module is never treated as a typo of one of ours. */
 export function reportUnknownModule(analysis: Analysis, { key, keySpan, value }: Entry): void {
   const name = withoutPrefix(key);
   const problem = analysis.problemOf(name);
@@ -34,7 +34,7 @@ export function reportUnknownModule(analysis: Analysis, { key, keySpan, value }:
   });
 }
 
-/** For a module that is not there, in a task that may never run: a module that fails. */
+/** Returns a failing placeholder for a missing module, if its task may never run. */
 export function standInFor(
   context: Context,
   { key, keySpan }: Entry,
@@ -60,7 +60,7 @@ export function standInFor(
   return canWait(context, when, lacking) ? absentModule(lacking, problem?.hint) : undefined;
 }
 
-/** Only where the module that would be meant takes what the task gives it. */
+/** Offers a spelling fix only if the suggested module accepts the task's parameters. */
 function respeltModule(analysis: Analysis, key: string, span: Span, given: Node): Fix | undefined {
   const fix = spellingFix(span, key, analysis.modules.keys());
   const module = analysis.modules.get(withoutPrefix(fix?.replacement.replaceAll(/['"]/g, '') ?? ''));

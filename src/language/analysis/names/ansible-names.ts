@@ -13,7 +13,7 @@ import {
   union,
 } from '../../types/types.ts';
 
-/** Those that depend on the options or the state of a run: `runner/steps/host-context.ts` has the values. */
+/** Variables that depend on a run's options or state. `runner/steps/host-context.ts` supplies the values. */
 const runNames = {
   ansible_diff_mode: booleanType,
   ansible_forks: integerType,
@@ -23,7 +23,7 @@ const runNames = {
   ansible_play_batch: listOf(stringType),
   ansible_connection: stringType,
   ansible_ssh_host: stringType,
-  // These four only where something names a user or a port.
+  // The next four are set only if a user or port is configured.
   ansible_user: stringType,
   ansible_ssh_user: stringType,
   ansible_port: integerType,
@@ -57,7 +57,7 @@ export const ansibleNames: Readonly<Record<string, Type>> = { ...runNames, ...pl
 /** The version of ansible-core with whose documentation quorate was compared. */
 const VERSION = { full: '2.19.0', string: '2.19.0', major: 2, minor: 19, revision: 0 };
 
-/** What these names depend on. Paths are absolute. */
+/** The data from which Ansible's play variables are computed. Paths are absolute. */
 export interface PlayFacts {
   readonly span: Template['span'];
   readonly playbookDir: string;
@@ -88,7 +88,7 @@ function renderedVar(scope: Scope, name: string): Value | undefined {
   }
 }
 
-/** The values of these names in a play. */
+/** Returns the values of Ansible's built-in variables for a play. */
 export function ansibleValues(play: PlayFacts): ReadonlyMap<string, Template> {
   const { span, hosts } = play;
   const template = (render: (scope: Scope) => Value): Template => ({ span, literal: false, uses: () => [], render });
@@ -98,7 +98,7 @@ export function ansibleValues(play: PlayFacts): ReadonlyMap<string, Template> {
     inventory_dir: constant(play.inventoryDir),
     inventory_file: constant(play.inventoryFile),
     inventory_hostname_short: template(scope => String(scope.get('inventory_hostname') ?? '').replace(/\..*/, '')),
-    // Where the inventory gives no address.
+    // This is the fallback if the inventory gives no address.
     ansible_host: template(scope => scope.get('inventory_hostname') ?? ''),
     ansible_check_mode: template(scope => scope.get('check_mode') ?? false),
     ansible_play_name: constant(play.playName),

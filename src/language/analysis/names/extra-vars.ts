@@ -10,7 +10,7 @@ import type { Inputs } from '../inputs.ts';
 /** The values of `-e` as Ansible reads them, for a playbook that declares no params. */
 export interface ExtraVars {
   readonly values: Readonly<Record<string, Json>>;
-  /** Those that are more than their JSON. */
+  /** Templates for the values that plain JSON cannot fully represent. */
   readonly templates: ReadonlyMap<string, TypedTemplate>;
 }
 
@@ -24,7 +24,7 @@ export function extraVarsOf(parser: Parser, inputs: Inputs | undefined): ExtraVa
     if (holdsExpression(node) && parser.machine?.semantics !== 'ansible') continue;
     const found = Object.assign(new Findings(), { machine: parser.machine });
     templates.set(name, parseTemplate(found, node));
-    // Without the place, whose text may be a secret.
+    // Omit the source location, because its text may be a secret.
     for (const { code, severity } of found.diagnostics.filter(one => one.severity === 'error')) {
       const message = `the expression in \`-e ${name}\` cannot be read`;
       parser.report({
@@ -38,7 +38,7 @@ export function extraVarsOf(parser: Parser, inputs: Inputs | undefined): ExtraVa
   return { values, templates };
 }
 
-/** A value as YAML on one line, in which it means the same. `open` gives the text of an encrypted value. */
+/** Serializes a value as equivalent one-line YAML. `open` decrypts an encrypted value. */
 export function flowYaml(node: Node, open: (encrypted: string) => string): string {
   if (node.kind === 'list') return `[${node.items.map(item => flowYaml(item, open)).join(',')}]`;
   if (node.kind === 'map') {

@@ -3,7 +3,7 @@ import type { Span } from '../../../core/source.ts';
 import type { Analysis } from '../analysis.ts';
 import type { PlacedLayer } from './layers.ts';
 
-/** What hides a value that is written down where it stands already. */
+/** The precedence levels that trigger a warning when they shadow a variable defined later. */
 const hiding: ReadonlySet<Level> = new Set<Level>(['found', 'params', 'role-params', 'handed']);
 
 const hidingWords: Partial<Record<Level, string>> = {
@@ -12,11 +12,11 @@ const hidingWords: Partial<Record<Level, string>> = {
   'role-params': 'what the role is given as',
 };
 
-/** Warns of values in a layer that are never seen, because a nearer one of the same name is there already. */
+/** Warns about variables in a layer that an existing one of higher precedence shadows. */
 export function warnOfHidden(analysis: Analysis, { level, names }: PlacedLayer, layers: readonly PlacedLayer[]): void {
   for (const [name, named] of names) {
     if (!('check' in named)) continue;
-    // Elsewhere a nearer value is what levels are for: a file of vars, say, over the play's own.
+    // Shadowing by other levels is intended, as when a vars file overrides play vars.
     const nearer = layers.find(
       other => byLevel(other.level, level) > 0 && hiding.has(other.level) && other.names.has(name),
     );

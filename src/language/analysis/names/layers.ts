@@ -17,17 +17,17 @@ import {
 export type Named = Type | TypedTemplate;
 export type Layer = ReadonlyMap<string, Named>;
 
-/** Names of one origin, and how near they are. */
+/** The variables from one source, with their precedence level. */
 export interface PlacedLayer {
   readonly level: Level;
   readonly names: Layer;
   /** The layers around it, if its values are given within a play. */
   readonly outer?: readonly PlacedLayer[];
-  /** For the variables of a loop. */
+  /** Set if the layer holds loop variables. */
   readonly loop?: { readonly variable: string; readonly list: TypedTemplate };
 }
 
-/** What is visible at a place, and the conditions under which it is reached, as they are written. */
+/** The variables visible at a step, and the conditions under which it runs. */
 export interface Surroundings {
   readonly layers: readonly PlacedLayer[];
   readonly when: readonly TypedTemplate[];
@@ -51,7 +51,7 @@ const magicTypes: Readonly<Record<(typeof magicNames)[number], Type>> = {
 };
 export const typesOfMagicNames: ReadonlyMap<string, Type> = new Map(Object.entries(magicTypes));
 
-/** There in a `rescue` besides. */
+/** The extra variables available in a `rescue`. */
 export const rescueNames: Layer = new Map<string, Named>([
   ['ansible_failed_task', recordOf({ name: stringType, action: stringType })],
   ['ansible_failed_result', anyMap],

@@ -5,18 +5,18 @@ import type { Template } from '../../../core/template.ts';
 import type { Conjunct, MaybeUndefined } from '../../types/types.ts';
 import type { PathConditions } from './path-conditions.ts';
 
-/** What may have become of a result by the time it is used. */
+/** The reasons why a registered result may be incomplete when it is used. */
 export interface Registered {
-  /** Where one of these was false, its task was skipped. */
+  /** The task is skipped if any of these conditions is false. */
   readonly conditions: readonly Conjunct[];
-  /** Only a run that asks for a tag of its task does that. */
+  /** True if the task runs only when one of its tags is requested. */
   readonly mayBeUntagged: boolean;
   /** Its task may have failed without what its module returns, and the run went on. */
   readonly mayFail: boolean;
   /** A task before it in its block may have failed, and the run went on. */
   readonly mayBeUnset: boolean;
   readonly at: Span;
-  /** Not a result: a skipped task leaves it unset. */
+  /** True for a fact, which, unlike a result, stays unset if its task is skipped. */
   readonly isFact?: true;
 }
 
@@ -34,7 +34,7 @@ export function isNo(template: Template): boolean {
   return template.literal && template.render({ get: () => undefined }) === false;
 }
 
-/** The registers and facts of a play so far that may lack what they are used for. */
+/** Tracks the registers and facts of a play that may be unset or incomplete. */
 export class MaybeUndefinedResults {
   readonly #known: Map<string, Registered>;
 
@@ -46,18 +46,18 @@ export class MaybeUndefinedResults {
     return this.#known;
   }
 
-  /** Without `registered` it is as sure as can be. */
+  /** Records why a name may be incomplete. Without `registered`, marks it as certain. */
   set(name: string, registered?: Registered): void {
     if (registered) this.#known.set(name, registered);
     else this.#known.delete(name);
   }
 
-  /** What holds where the task that gave the name was not skipped. */
+  /** Returns the conditions that hold if the task that sets `name` ran. */
   conditionsOf(name: string): readonly Conjunct[] {
     return this.#known.get(name)?.conditions ?? [];
   }
 
-  /** From here on the tasks of these registers may have failed, or not have been reached. Gives what takes that back. */
+  /** Marks the tasks of these registers as possibly failed or unreached. Returns an undo function. */
   doubt(registers: Iterable<string>, how: Pick<Registered, 'mayFail'> | Pick<Registered, 'mayBeUnset'>): () => void {
     const shaken = new Map<string, { readonly before: Registered; readonly after: Registered }>();
     for (const name of registers) {
@@ -73,7 +73,7 @@ export class MaybeUndefinedResults {
     };
   }
 
-  /** The doubt about a result, or a fact, that is used under these circumstances, where there is one. */
+  /** Returns why a result or fact may be undefined under these conditions, if it may. */
   about(name: string, what: 'result' | 'fact', circumstances: PathConditions): MaybeUndefined | undefined {
     const registered = this.#known.get(name);
     if (!registered || (what === 'fact') !== (registered.isFact === true)) return undefined;
@@ -96,7 +96,10 @@ export class MaybeUndefinedResults {
   }
 }
 
-/** Of a fact: where one of its conditions asks for it (`x is not defined`), it is there in any case. */
+/**
+ * Describes when a fact is set. Returns undefined if a condition tests the fact itself (`x is not defined`), since it
+ * then exists either way.
+ */
 export function factSet(
   name: string,
   given: Pick<Registered, 'conditions' | 'mayBeUntagged' | 'at'>,

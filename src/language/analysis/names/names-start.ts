@@ -2,17 +2,17 @@ import type { Span } from '../../../core/source.ts';
 import type { PlacedLayer } from './layers.ts';
 import type { Results } from './task-results.ts';
 
-/** What a play begins with. */
+/** The initial state of name resolution for a play. */
 export interface NamesStart {
-  /** What all of it sees: play vars, params, the inventory's vars. */
+  /** The variables that the whole play sees: play vars, params and inventory vars. */
   readonly outer: readonly PlacedLayer[];
   /** Registers and facts of earlier plays. */
   readonly results: Results;
-  /** All registers of the play, where they stand. */
+  /** The source location of every register in the play. */
   readonly registers: ReadonlyMap<string, Span>;
   /** Filled with every name that is used. */
   readonly used: Set<string>;
-  /** True for a tasks file that is read by itself: any name may come from who includes it. */
+  /** True for a tasks file analyzed alone, since the including playbook may define any name. */
   readonly isOpen: boolean;
   /** True if the playbook declares its params, so that every other name must be defined in it. */
   readonly isStrict?: boolean;

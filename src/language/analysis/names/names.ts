@@ -40,7 +40,10 @@ export class Names implements TypeScope {
     for (const layer of start.outer) warnOfHidden(this.analysis, layer, this.hiding);
   }
 
-  /** The layers that may hide a value by mistake. Values of `-e` that are no declared params are meant to. */
+  /**
+   * The layers that may shadow a variable by mistake. Undeclared `-e` values are excluded, because they override on
+   * purpose.
+   */
   private get hiding(): readonly PlacedLayer[] {
     return this.start.extraVars ? this.layers.filter(({ level }) => level !== 'params') : this.layers;
   }
@@ -57,7 +60,7 @@ export class Names implements TypeScope {
       if (this.mayBeReplaced(level)) this.variables.guesses += 1;
       const own = isTolerant ? this.variables.tolerated(named) : this.variables.typeOf(named);
       const type = this.results.inDoubt(name, own, names === this.results.types, this.isStrict);
-      // Other levels can add to it.
+      // When maps are merged, other precedence levels can add keys.
       if (type.kind === 'map' && this.analysis.machine?.mergesMaps) return anyMap;
       if (type.kind === 'null' && this.conditions.some(({ text }) => text === name)) return anything;
       return level === 'role-defaults' ? typeOfDefault(type) : type;
@@ -130,7 +133,7 @@ export class Names implements TypeScope {
     return type;
   }
 
-  /** For names that are used without a template. */
+  /** Marks names as used although no template refers to them. */
   noteUsed(names: readonly string[]): void {
     for (const name of names) this.start.used.add(name);
   }
@@ -166,7 +169,7 @@ export class Names implements TypeScope {
     this.circumstances.write(conditions);
   }
 
-  /** What is inside is done only where these conditions hold, which are checked elsewhere. */
+  /** Runs `inside` assuming that the conditions hold. They are checked elsewhere. */
   supposing<T>(conditions: readonly TypedTemplate[], inside: () => T): T {
     return this.inScope(() => {
       for (const condition of conditions) this.suppose(condition);
@@ -174,7 +177,7 @@ export class Names implements TypeScope {
     });
   }
 
-  /** This is only done where a tag of it is asked for. */
+  /** Records that the current step runs only if one of its tags is requested. */
   supposeTagged(): void {
     this.circumstances.supposeTagged();
     this.analysis.mayBeSkipped = true;
@@ -216,7 +219,7 @@ export class Names implements TypeScope {
     });
   }
 
-  /** What is supposed inside holds only there. */
+  /** Runs `inside`, then discards the assumptions made in it. */
   private inScope<T>(inside: () => T): T {
     return this.variables.restoring(() => {
       this.circumstances.enter();
@@ -258,7 +261,10 @@ export class Names implements TypeScope {
     }
   }
 
-  /** A register or a fact, from here on. `span` is where it gets its name; `how`, how sure a register is. */
+  /**
+   * Declares a register or fact for later tasks. `span` is its definition, and `how` describes why a register may be
+   * incomplete.
+   */
   set(name: string, type: Type, span: Span, how?: Omit<Registered, 'at' | 'mayBeUnset'>): void {
     const isParam = this.hiding.some(({ level, names }) => level === 'params' && names.has(name));
     if (isParam) warnHidden(this.analysis, name, span, 'params');
@@ -270,23 +276,26 @@ export class Names implements TypeScope {
     return this.results.maybeEntering(() => this.analysis.including(inside));
   }
 
-  /** A fact, from here on. What several tasks set counts as set by one of them. */
+  /** Declares a fact for later tasks. If several tasks set it, at least one is assumed to run. */
   setFact(name: string, type: Type, span: Span, mayBeUntagged: boolean): void {
     const isFirst = !this.results.types.has(name);
     const mayBeSkipped = mayBeUntagged || this.conditions.length > 0;
-    // Then a var or a gathered fact of this name keeps its value.
+    // If the task is skipped, a var or gathered fact of this name keeps its value.
     const hasOtherValue = isFirst && mayBeSkipped && (this.isSet(name) || this.analysis.factType(name) !== undefined);
     this.set(name, hasOtherValue ? anything : type, span);
     if (isFirst) this.results.doubts.set(name, factSet(name, { conditions: this.conditions, mayBeUntagged, at: span }));
   }
 
-  /** Of a fact that nothing else gives a value. Without params, an inventory or a role may give it one. */
+  /**
+   * Returns why a fact with no other definition may be unset. This applies only with params, since otherwise an
+   * inventory or role may define it.
+   */
   unset(name: string): MaybeUndefined | undefined {
     const hasOtherValue = this.layers.some(({ names }) => names !== this.results.types && names.has(name));
     return this.isStrict && !hasOtherValue ? this.results.unsetFact(name) : undefined;
   }
 
-  /** What a file has for names, from here on. */
+  /** Makes the variables of an included file visible to later tasks. */
   include(vars: Layer): void {
     warnOfHidden(this.analysis, { level: 'included-vars', names: vars }, this.hiding);
     this.results.include(vars);

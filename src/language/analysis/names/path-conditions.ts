@@ -6,19 +6,19 @@ const TYPE_TEST = /^(?:not )?(\w+) is (?:not )?(?:mapping|string|iterable|sequen
 /** True for `when: false`. */
 const isFalse = ({ literal, render }: TypedTemplate): boolean => literal && render({ get: () => undefined }) === false;
 
-/** What holds for whatever stands in one place. */
+/** The assumptions that hold within one scope. */
 interface Frame {
-  /** By what is the same for all ways to write them. */
+  /** The conditions, keyed by their normalized form. */
   readonly conditions: Map<string, Conjunct>;
-  /** Names of which was asked what type their values have (`x is mapping`). */
+  /** Names whose type a condition tests, as in `x is mapping`. */
   readonly typeTested: Set<string>;
   /** Names and paths that a condition tests with `is defined` or `in`. */
   readonly defined: Set<string>;
-  /** Results of which was asked how their tasks ended. */
+  /** Results whose outcome a condition tests. */
   readonly asked: Set<string>;
   /** Conditions of a task and of what it is in, as they are written. */
   written: readonly TypedTemplate[];
-  /** Only a run that asks for a tag of it comes here. */
+  /** True if this scope is reached only when one of its tags is requested. */
   tagged: boolean;
 }
 
@@ -41,7 +41,7 @@ export class PathConditions {
     this.#frames.pop();
   }
 
-  /** `implied` gives what holds where a result's task was not skipped. */
+  /** Assumes that a condition holds. `implied` returns the conditions that hold if a result's task ran. */
   suppose(condition: TypedTemplate, implied: (result: string) => readonly Conjunct[]): void {
     const frame = this.#frames.at(-1);
     if (!frame) return;
@@ -77,7 +77,7 @@ export class PathConditions {
     return this.#frames.flatMap(({ conditions }) => [...conditions.values()]);
   }
 
-  /** Those of the given conditions that do not hold here for sure. */
+  /** Returns the given conditions that are not known to hold here. */
   missing(conditions: readonly Conjunct[]): readonly Conjunct[] {
     return conditions.filter(one => !this.#frames.some(frame => frame.conditions.has(one.identity)));
   }

@@ -15,13 +15,13 @@ import {
 
 const sure = (type: Type): Property => ({ type, optional: false });
 
-/** What every result has. */
+/** The fields that every result has. */
 const statuses: readonly (readonly [string, Property])[] = [
   ['changed', sure(booleanType)],
   ['failed', sure(booleanType)],
   ['skipped', sure(booleanType)],
   ['message', sure(stringType)],
-  // Of a failure; some modules have another one.
+  // `msg` holds the failure message. Some modules use it for something else.
   ['msg', { type: anything, optional: true }],
 ];
 
@@ -44,10 +44,10 @@ export function resultType(
     ...common,
     ...(retried ? [['attempts', sure(integerType)] as const] : []),
     ...(hasFailedWhen ? [['failed_when_result', sure(union(booleanType, stringType))] as const] : []),
-    // Where it could not be evaluated.
+    // This field is set only if `changed_when` could not be evaluated.
     ...(hasChangedWhen ? [['changed_when_result', { type: stringType, optional: true }] as const] : []),
   ];
-  // Until it has ended, there is only the ID of its job.
+  // A background task returns only its job ID until it finishes.
   const returned = poll ? anyMap : fromSchema(module.returns);
   const result: Type =
     returned.kind === 'map'

@@ -35,11 +35,11 @@ export function namesOfRole({ path: [playbook = ''], roleDirs, scopes }: Context
   });
   const parents = roleDirs.toReversed();
   return new Map([
-    // A role of a collection has a longer name, too.
+    // `role_name` omits the collection prefix, while `ansible_role_name` keeps it.
     ['role_name', literalTemplate(use.name.replace(/^\w+\.\w+\.(?=\w+$)/, ''), span)],
     ['ansible_role_name', literalTemplate(use.name, span)],
     ['role_path', { ...literalTemplate('', span), literal: false, render: scope => absolute(dir, scope) }],
-    // Only in a role that another one enters.
+    // The parent variables exist only in nested roles.
     ...(scopes.length === 0
       ? []
       : ([

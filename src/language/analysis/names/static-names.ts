@@ -4,17 +4,17 @@ import type { TypedTemplate } from '../../templates/template.ts';
 import { type StaticNames, staticValue, unknownItem } from '../occurrences/static-values.ts';
 import type { PlacedLayer } from './layers.ts';
 
-/** For loops whose bodies are noted several times, by the template of their list: which iteration this is. */
+/** The current iteration of each unrolled loop, keyed by the template of its list. */
 export type Iterations = ReadonlyMap<TypedTemplate, number>;
 
 /** Levels whose values are certain if no higher one has the name. Others depend on conditions, hosts or earlier tasks. */
 const certain: ReadonlySet<Level> = new Set<Level>(['play', 'block', 'task', 'role-params', 'handed']);
 
-/** What a name stands for at a place of the playbook, as far as the text tells. */
+/** Resolves variables at a point in the playbook, as far as possible without running it. */
 export class StaticScope {
   readonly #layers: readonly PlacedLayer[];
   readonly #iterations: Iterations;
-  /** Shared by the scopes in which the values of this one were given. */
+  /** A cache shared with the outer scopes in which this scope's values were defined. */
   readonly #scopes: Map<readonly PlacedLayer[], StaticScope>;
   readonly #values = new Map<TypedTemplate, Json | undefined>();
   readonly #underway = new Set<TypedTemplate>();
@@ -43,7 +43,7 @@ export class StaticScope {
     return undefined;
   };
 
-  /** True if each loop around this place has as many items, or if that is unknown. */
+  /** True if every enclosing loop has enough items to reach this iteration, or its length is unknown. */
   get isReached(): boolean {
     return this.#layers.every(layer => {
       const items = layer.loop && this.#itemsOf(layer, layer.loop);
@@ -54,7 +54,8 @@ export class StaticScope {
   #valueOf(template: TypedTemplate, layer: PlacedLayer): Json | undefined {
     if (this.#values.has(template)) return this.#values.get(template);
     this.#underway.add(template);
-    // Evaluated once, where it is given; others are evaluated where they are used.
+    // Include vars and role params are evaluated once, where they are passed. Other variables are evaluated at each
+    // use.
     const isGiven = layer.level === 'handed' || layer.level === 'role-params';
     const value = staticValue(template, isGiven ? this.#outside(layer) : this.get);
     this.#underway.delete(template);

@@ -9,9 +9,9 @@ import type { VariableTypes } from './variable-types.ts';
 /** Registers and facts so far. */
 export interface Results {
   readonly types: ReadonlyMap<string, Type>;
-  /** Of those that may lack what their modules return. */
+  /** Records which results may lack the fields that their module returns. */
   readonly doubts: ReadonlyMap<string, Registered>;
-  /** What `include_vars` gave. */
+  /** The variables loaded by `include_vars`. */
   readonly included: Layer;
 }
 
@@ -38,7 +38,7 @@ export class TaskResults {
   readonly includedHere = new Map<string, Named>();
   /** For each conditional include around this place, the results that it has set so far. */
   private readonly replacedInIncludes: Map<string, Replaced>[] = [];
-  /** True for handlers: what notifies them knows what it did. */
+  /** True while handlers are analyzed. Results are trusted there, because the notifying task has run. */
   private trusting = false;
   private readonly circumstances: PathConditions;
   private readonly variables: VariableTypes;
@@ -81,7 +81,7 @@ export class TaskResults {
     return result;
   }
 
-  /** As `MaybeUndefinedResults.doubt`. */
+  /** Marks the tasks of these registers as possibly failed or unreached. Returns an undo function. */
   doubt(...[registers, how]: Parameters<MaybeUndefinedResults['doubt']>): () => void {
     const restore = this.doubts.doubt(registers, how);
     this.variables.changed();
@@ -93,7 +93,7 @@ export class TaskResults {
 
   include(vars: Layer): void {
     for (const [name, named] of vars) {
-      // What was there before may be there still, where a condition left this out.
+      // The earlier value may survive if a condition skips this include.
       const before = this.included.get(name);
       this.included.set(name, before ? anything : named);
       this.includedHere.set(name, named);
@@ -101,12 +101,12 @@ export class TaskResults {
     this.variables.changed();
   }
 
-  /** What later plays see of this one, so far. */
+  /** The results so far, which later plays can see. */
   get known(): Results {
     return { types: this.types, doubts: this.doubts.known, included: this.included };
   }
 
-  /** Without doubts about results: for handlers, which are done only where a task that changed something names them. */
+  /** Runs `inside` with all results trusted. This is for handlers, which run only when a changed task notifies them. */
   withoutDoubts<T>(inside: () => T): T {
     return this.variables.restoring(() => {
       this.trusting = true;

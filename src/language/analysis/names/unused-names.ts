@@ -21,7 +21,7 @@ export function warnOfUnused(
     const isMinor = span.source !== source || analysis.readsLater || analysis.lacksRoles;
     analysis.warning('unused-name', span, 'no task notifies this handler', { hint, isMinor });
   }
-  // What was not read may use any of them.
+  // Files that were not read may use any name.
   if (used.has(EVERY_NAME) || analysis.readsLater || analysis.lacksRoles) return;
   const isUnused = (name: string, at: Source) => at === source && !used.has(name) && !name.startsWith('ansible_');
   for (const { name, span } of plays.flatMap(play => play.params)) {

@@ -16,11 +16,11 @@ export class VariableTypes {
   private readonly workedOut = new Set<Named>();
   /** The types that vars have at this place. */
   private types = new Map<Named, Type>();
-  /** Counts the changes that last longer than the place where they are made. */
+  /** Counts the variable changes that outlive their scope. */
   private changes = 0;
-  /** Counts the uses of variables whose values may be others in a run. */
+  /** Counts the uses of variables that may be overridden in a run. */
   guesses = 0;
-  /** The variables whose types depend on such values. */
+  /** The variables whose types depend on values that may be overridden. */
   private readonly guessed = new Set<Named>();
   /** True while nothing is reported, because an expression copes with what is undefined. */
   private tolerating = false;
@@ -67,7 +67,7 @@ export class VariableTypes {
     return type;
   }
 
-  /** Afterwards, vars have the types from before, unless something changed that lasts longer. */
+  /** Runs `inside`, then restores the cached types, unless a change outlives the scope. */
   restoring<T>(inside: () => T): T {
     const { types, changes } = this;
     const result = inside();

@@ -38,7 +38,7 @@ export class TaskOccurrence {
     this.#scope = new StaticScope(around.layers, iterations);
   }
 
-  /** False if a loop around the task has fewer iterations. */
+  /** False if an enclosing loop has too few items to reach this iteration. */
   get isReached(): boolean {
     return this.#scope.isReached;
   }

@@ -46,7 +46,7 @@ export class TaskOrder {
     return result;
   }
 
-  /** Notes the tasks of a shipped procedure as such. Those that run only after a failure are its own business. */
+  /** Marks the tasks recorded by `inside` as part of a shipped procedure, and drops its failure-only tasks. */
   called<T>(inside: () => T): T {
     const [start, startAside] = [this.#main.length, this.#aside.length];
     const result = inside();

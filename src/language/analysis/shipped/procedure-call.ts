@@ -70,7 +70,10 @@ function openProcedure(analysis: Analysis, { value: name, span }: Located<string
   return undefined;
 }
 
-/** A procedure sees none of its caller's names, and takes over no setting that could switch off one of its checks. */
+/**
+ * Builds a procedure's context. It sees none of the caller's variables and inherits no setting that could disable a
+ * check.
+ */
 function contextInside(caller: Context, call: ProcedureCall, play: PlaySyntax, params: readonly Param[]): Context {
   const { analysis } = caller;
   const outer: readonly PlacedLayer[] = [

@@ -63,7 +63,7 @@ function checkInput(
     if (fault !== undefined) analysis.error('invalid-input', value.span, `the input \`${key}\` ${fault}`);
   } else {
     const type = names.check(template);
-    // As with `-e`, a text names one node or several.
+    // As with `-e`, a string can name one node or several.
     if (fits(type, namesNodes(param.schema) ? union(param.type, stringType) : param.type)) return;
     const message = `the input \`${key}\` must be ${describe(param.type)}; this is ${describe(type)}`;
     analysis.error('type-mismatch', template.span, message);

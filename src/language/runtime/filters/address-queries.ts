@@ -19,7 +19,7 @@ import {
 } from '../ip-network.ts';
 import { pythonText } from '../text.ts';
 
-/** What is asked about: an address, or a network where a prefix was given. */
+/** The subject of an `ipaddr` query: an address, or a network if it has a prefix. */
 interface Subject {
   readonly network: IpNetwork;
   readonly given: 'address' | 'network';
@@ -39,7 +39,7 @@ export function subjectOf(value: Value): Subject | undefined {
 }
 
 export const addressTextIn = ({ version }: IpNetwork, address: bigint): string => addressText(address, version);
-/** Numbers that cannot be kept exactly stay texts. */
+/** Integers too large to represent exactly are returned as strings. */
 const whole = (value: bigint): Value => (value <= BigInt(Number.MAX_SAFE_INTEGER) ? Number(value) : String(value));
 const maskOf = (network: IpNetwork): bigint => (1n << BigInt(bitsOf(network.version))) - sizeOf(network);
 const isHost = (network: IpNetwork): boolean => sizeOf(network) === 1n || network.address !== firstOf(network);
@@ -72,7 +72,7 @@ const reversed = ({ network: { address, version } }: Subject): string => {
   return `${[...address.toString(16).padStart(32, '0')].toReversed().join('.')}.ip6.arpa.`;
 };
 
-/** What can be asked about an address or a network. */
+/** The supported `ipaddr` queries. */
 const answers: Readonly<Record<string, Answer>> = {
   '': ({ network, given }) => (given === 'address' ? addressTextIn(network, network.address) : networkText(network)),
   address: ({ network }) =>
@@ -159,14 +159,14 @@ const answers: Readonly<Record<string, Answer>> = {
   },
 };
 
-/** Other names of the same questions. */
+/** Aliases of the query names. */
 const same: Readonly<Record<string, string>> = {
   ...{ gateway: 'address/prefix', gw: 'address/prefix', 'host/prefix': 'address/prefix', hostnet: 'address/prefix' },
   ...{ router: 'address/prefix', ip: 'address', lo: 'loopback', network_id: 'network', 'network/prefix': 'subnet' },
   ...{ v4: 'ipv4', v6: 'ipv6', wildcard: 'hostmask' },
 };
 
-/** The answer to a question about an address, a network, or each of a list of these; false where the value is none. */
+/** Runs a query on an address, a network or a list of them. Returns false for any other value. */
 export function ask(value: Value, query: string, version?: 4 | 6): Value {
   if (isList(value)) return value.map(item => ask(item, query, version)).filter(Boolean);
   if (value === null || value === '' || typeof value === 'boolean') return false;

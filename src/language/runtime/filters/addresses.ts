@@ -29,7 +29,7 @@ import type { FilterSpec, ParameterSpec } from '../signature.ts';
 import { pythonText } from '../text.ts';
 import { addressTextIn, ask, neighbour, networkOf, nth, subjectOf } from './address-queries.ts';
 
-/** Subnets by their size and index, or what a subnet is in a larger one. */
+/** Returns a subnet by prefix length and index, or a subnet's position within a larger network. */
 function subnet(call: Call): Value {
   const subject = subjectOf(call.input);
   if (!subject) return false;
@@ -100,7 +100,7 @@ function asking(
   };
 }
 
-/** Whether a network has the other one; `usable`: among the addresses that hosts can have. */
+/** Builds a filter that tests whether one network contains another. With `usable`, only host addresses count. */
 function containing(name: string, usable: boolean, summary: string, example: string, value: boolean): FilterSpec {
   return {
     name,
@@ -132,7 +132,7 @@ function stepping(name: string, direction: 1n | -1n, example: string, value: str
   };
 }
 
-/** Those of Ansible's collection `ansible.utils`. */
+/** The IP address filters of the `ansible.utils` collection. */
 export const addressFilters: readonly FilterSpec[] = [
   asking(
     'ipaddr',

@@ -45,7 +45,7 @@ function query(call: Call): Value {
   try {
     return asValue(search(withoutPrototypes(call.input), expression));
   } catch (error) {
-    // The messages of the library name parts of the query, not of the value.
+    // The library's message is safe to show: it quotes the query, not the value.
     throw new Fault(`the query fails: ${error instanceof Error ? error.message : String(error)}`, 'see jmespath.org');
   }
 }
@@ -62,7 +62,7 @@ function pythonType(value: Value): string {
 const matching = ['equality', 'starts_with', 'ends_with', 'regex'];
 const matchParameter: ParameterSpec = { name: 'matching_parameter', type: oneOf(...matching), default: 'equality' };
 
-/** `keep_keys` and `remove_keys`: at any depth. */
+/** Implements `keep_keys` and `remove_keys` recursively. */
 function withKeys(value: Value, keeps: (key: string) => boolean, drops: boolean): Value {
   if (isList(value)) return value.map(item => withKeys(item, keeps, drops));
   if (!isMap(value)) return value;
@@ -120,7 +120,7 @@ function mergedBy(call: Call): Value {
   return [...merged].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, item]) => item);
 }
 
-/** Those of community.general and ansible.utils that playbooks for clusters use, and Ansible's `type_debug`. */
+/** The community.general and ansible.utils filters that cluster playbooks use, plus Ansible's `type_debug`. */
 export const collectionFilters: readonly FilterSpec[] = [
   {
     name: 'json_query',

@@ -43,7 +43,7 @@ export const defaultFilters: readonly FilterSpec[] = [
     returns: (input, argument) => union(withoutNull(input), opened(argument('default_value')), input),
     apply: call => {
       const { slot } = call;
-      // A var that is `omit` has no value, but where it is a whole parameter.
+      // `omit` counts as undefined, except when it is a parameter's entire value.
       if (slot instanceof Missing || slot === OMIT) return call.argumentSlot('default_value');
       return call.flag('boolean') && !truthy(slot) ? call.argumentSlot('default_value') : slot;
     },

@@ -39,7 +39,7 @@ function percent(text: string): string {
   );
 }
 
-/** As a query writes it: also the slash, and a space as `+`. */
+/** Encodes a query-string component, escaping slashes and writing spaces as `+`. */
 const queryPart = (value: Value): string => percent(textOf(value)).replaceAll('/', '%2F').replaceAll('%20', '+');
 
 function urlEncoded(value: Value): string {
@@ -53,7 +53,7 @@ function urlEncoded(value: Value): string {
     .join('&');
 }
 
-/** A hash with a name of its own, as Ansible has it. */
+/** Builds one of Ansible's filters for a specific hash algorithm. */
 function named(name: string, kind: string, also: string, value: string): FilterSpec {
   return {
     name,

@@ -19,7 +19,7 @@ export const toTitleCase = (text: string): string =>
     .map(capitalized)
     .join('');
 
-/** The text in the middle of as many characters; of an odd rest, Python's choice of side. */
+/** Centers a string in `width` characters. Odd padding goes on the same side as in Python. */
 export function centered(text: string, width: number, filling = ' '): string {
   const room = spare(text, width);
   const left = Math.floor(room / 2) + (room & width & 1);
@@ -60,7 +60,7 @@ const styles: Readonly<Record<string, readonly [beginning: string, decoration: s
   xml: ['<!--', ' - ', '-->'],
 };
 
-/** What changes the layout of a comment; `null` stands for that of its style. */
+/** The layout options of the `comment` filter. `null` selects the style's default. */
 const commentOptions: readonly ParameterSpec[] = [
   ...['decoration', 'prefix', 'postfix', 'beginning', 'end'].map(name => ({
     name,
@@ -73,7 +73,10 @@ const commentOptions: readonly ParameterSpec[] = [
   { name: 'postfix_count', type: integerType, default: 1, byNameOnly: true },
 ];
 
-/** As Ansible lays it out: `plain` has an empty line of comment before and after, blocks their marks. */
+/**
+ * Formats a comment as Ansible does: `plain` adds an empty comment line before and after, and block styles add their
+ * delimiters.
+ */
 function commented(call: Call): string {
   const style = call.textArgument('style');
   const found = Object.hasOwn(styles, style) ? styles[style] : undefined;
@@ -85,7 +88,7 @@ function commented(call: Call): string {
   const prefix = call.optionalText('prefix') ?? decoration.trimEnd();
   const before = prefix === '' ? '' : (prefix === newline ? newline : prefix + newline).repeat(times('prefix_count'));
   const lines = call.text().split(newline);
-  // Only the last line keeps the white space of an empty one.
+  // Empty lines lose the decoration's trailing whitespace, except for the last line.
   const isEmpty = (line: string, i: number) => line === '' && i < lines.length - 1;
   const body = lines.map((line, i) => (isEmpty(line, i) ? decoration.trimEnd() : decoration + line));
   const after = (newline + (call.optionalText('postfix') ?? decoration.trimEnd())).repeat(times('postfix_count'));

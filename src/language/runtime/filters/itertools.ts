@@ -22,7 +22,7 @@ import type { FilterSpec, ParameterSpec } from '../signature.ts';
 import { kindOf, pythonText } from '../text.ts';
 import { caseSensitive } from './keys.ts';
 
-/** Of `combinations` and `permutations`. */
+/** The maximum number of results of `combinations` and `permutations`. */
 const MOST_CHOICES = 100_000;
 
 const iterable = union(anyList, anyMap);
@@ -61,7 +61,7 @@ function batches(call: Call): Value {
   });
 }
 
-/** So many lists of about the same length: the first ones have one more where it does not come out even. */
+/** Splits a list into `slices` nearly equal lists. The first ones get any extra items. */
 function slices(call: Call): Value {
   const count = call.wholeArgument('slices');
   if (count < 1 || count > MAX_LENGTH) throw new Fault('`slices` is a whole number from 1 on');

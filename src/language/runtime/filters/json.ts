@@ -54,11 +54,14 @@ function jsonText(text: string, { ascii }: Layout): string {
 
 const token = /"(?:[^"\\]|\\[\s\S])*(?:"|\\?$)|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
 
-/** Makes a text of each text and number, with a letter before it. JSON.parse then loses no digits, and keeps the order of keys. */
+/**
+ * Rewrites each JSON string and number as a string with a type prefix, so that JSON.parse keeps all digits and the key
+ * order.
+ */
 const marked = (json: string): string =>
   json.replace(token, one => (one.startsWith('"') ? `"t${one.slice(1)}` : `"n${one}"`));
 
-/** Lists and maps within each other, as a host may print them. Whatever goes through a value later on needs some of the stack for each. */
+/** The maximum nesting depth of JSON, which may come from a host. Later recursion uses stack for each level. */
 export const DEEPEST = 100;
 
 /** A value of the language out of marked JSON. */
@@ -82,7 +85,7 @@ function fromJson(text: string, scope: Scope): Value {
     JSON.parse(text);
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
-    // The message of JSON.parse quotes the text, which may be secret: only the place is said.
+    // Report only the position, because JSON.parse's message quotes the text, which may be secret.
     const place = /position (\d+)/.exec(error.message)?.[1];
     throw new Fault(`the text is not JSON${place === undefined ? '' : ` (from character ${Number(place) + 1} on)`}`);
   }

@@ -12,12 +12,12 @@ export const attribute: ParameterSpec = {
 };
 export const caseSensitive: ParameterSpec = { name: 'case_sensitive', type: booleanType, default: false };
 
-/** What an item is compared by: itself or its attribute, and in small letters unless case counts. */
+/** Returns the comparison key of an item: itself or its attribute, lowercased unless `case_sensitive` is set. */
 export function keyOf(call: Call): (item: Value) => Value {
   return keyAt(call, call.argument('attribute'));
 }
 
-/** The same, but `a,b` names two attributes, of which the second counts where the first is the same. */
+/** Like `keyOf`, but accepts several attributes, as in `a,b`, where `b` breaks ties. */
 export function keysOf(call: Call): (item: Value) => Value {
   const path = call.argument('attribute');
   if (typeof path !== 'string' || !path.includes(',')) return keyAt(call, path);

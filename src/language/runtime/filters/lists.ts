@@ -48,7 +48,7 @@ function extreme(call: Call, sign: 1 | -1): Value | Missing {
   return best ? best.item : new Missing(() => new Fault(`\`${call.name}\` of an empty list is undefined`));
 }
 
-/** Numbers; with a list as the start, lists are put together. */
+/** Adds numbers, or concatenates lists if `start` is a list. */
 function sum(call: Call): Value {
   const path = call.argument('attribute');
   return call.items().reduce<Value>((total, item) => {

@@ -3,12 +3,12 @@ import { listOf, stringType } from '../../types/types.ts';
 import type { Call } from '../call.ts';
 import type { FilterSpec } from '../signature.ts';
 
-/** `~` and `~/x` of the user who started quorate. */
+/** Expands a leading `~` to the home directory of the user who started quorate. */
 export function expandHome(path: string, call: Call): string {
   return path.replace(/^~(?=\/|$)/, () => call.machine().env('HOME') ?? '~');
 }
 
-/** `$NAME` and `${NAME}`; what is not set stays as it is written. */
+/** Expands `$NAME` and `${NAME}`, leaving unset variables as written. */
 function expandVariables(text: string, call: Call): string {
   return text.replace(/\$(?:(\w+)|\{(\w+)\})/g, (all: string, name?: string, braced?: string) => {
     return call.machine().env(name ?? braced ?? '') ?? all;

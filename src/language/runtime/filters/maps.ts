@@ -58,7 +58,7 @@ function combined(call: Call): Value {
   const recursive = call.flag('recursive');
   const how = call.textArgument('list_merge');
   if (!listMerges.includes(how)) throw new Fault(`\`list_merge\` of \`combine\` is one of ${listMerges.join(', ')}`);
-  // As in Ansible, none is left out.
+  // As in Ansible, null arguments are skipped.
   const maps = [call.input, ...call.rest()].flat().filter(map => map !== null);
   return maps.reduce<ValueMap>((merged, map) => {
     if (!isMap(map)) throw new Fault(`\`combine\` wants maps, not ${kindOf(map)}`);
@@ -81,7 +81,7 @@ function toMap(call: Call): Value {
   return mapFrom(entries);
 }
 
-/** The map that both make: what is in the right one counts. */
+/** The type of two merged maps. The right one takes precedence. */
 function combinedType(left: Type, right: Type): Type {
   if (left.kind !== 'map' || right.kind !== 'map') return isOpen(left) ? left : isOpen(right) ? right : anyMap;
   const properties = new Map<string, Property>(left.properties);

@@ -42,7 +42,7 @@ function toInteger(value: Value, base: number): Value | undefined {
   return readInteger(value, base) ?? (decimal === undefined ? undefined : Math.trunc(decimal) || 0);
 }
 
-/** What Ansible takes for true; all else is false. */
+/** The words that Ansible treats as true. All others are false. */
 const trueWords = new Set(['true', 'yes', 'on', '1']);
 
 function toBoolean(value: Value): Value {

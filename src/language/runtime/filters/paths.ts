@@ -14,7 +14,7 @@ function textsOf(items: readonly Value[], name: string): readonly string[] {
   });
 }
 
-/** As Python's `join`: an absolute part begins anew, an empty last one leaves a slash. */
+/** Joins paths like Python: an absolute part discards earlier ones, and an empty last part leaves a trailing slash. */
 function joined(parts: readonly string[]): string {
   return parts.reduce((path, part) => {
     if (part.startsWith('/') || path === '') return part;
@@ -29,7 +29,7 @@ function normal(path: string): string {
   return /^\/\/(?!\/)/.test(path) ? `/${short}` : short;
 }
 
-/** A dot at the beginning of a name begins no ending. */
+/** Splits off the file extension. A leading dot does not start one. */
 function split(path: string): readonly [string, string] {
   const dot = path.lastIndexOf('.');
   const begun = path.slice(path.lastIndexOf('/') + 1, Math.max(0, dot));

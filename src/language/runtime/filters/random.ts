@@ -17,8 +17,8 @@ const optional = (name: string, type = stringType): ParameterSpec => ({
 });
 
 /**
- * Without a seed, the value depends on the run, the place, the host and the item: another one in each, as in Ansible, but the
- * same when a run is resumed, and in the dry run before it.
+ * Without a seed, the value varies by run, source position, host and item, as in Ansible, but stays the same across a
+ * run, its dry run and its resume.
  */
 export function randomFor(call: Call, given: Value): PythonRandom {
   if (given !== null) return new PythonRandom(given);

@@ -10,7 +10,7 @@ const sameList = (input: Type): Type => listOf(itemsOf(input));
 /** True and 1 are the same to Python, false and 0 too. */
 const sameNumber = (value: Value): Value => (typeof value === 'boolean' ? Number(value) : value);
 
-/** The items whose key none before them had. Texts and numbers, the usual ones, are found without a search. */
+/** Removes items with duplicate keys. Strings and numbers use a set to avoid a linear search. */
 function distinct(items: readonly Value[], key: (item: Value) => Value = item => item): readonly Value[] {
   const simple = new Set<Value>();
   const others: Value[] = [];
@@ -27,7 +27,7 @@ function distinct(items: readonly Value[], key: (item: Value) => Value = item =>
   });
 }
 
-/** A fast `in` for many questions. */
+/** Builds a fast membership test for repeated use. */
 function membershipOf(items: readonly Value[]): (item: Value) => boolean {
   const simple = new Set<Value>(items.map(sameNumber));
   const others = items.filter(item => typeof item === 'object' && item !== null);

@@ -22,7 +22,7 @@ function fileSize(bytes: number, binary: boolean): string {
   return `${size.toFixed(1)} ${letter}${binary ? 'iB' : 'B'}`;
 }
 
-/** As Ansible writes it: `2.00 GB`, of 1024s. */
+/** Formats a size as Ansible does, such as `2.00 GB`, in powers of 1024. */
 function humanReadable(size: number, bits: boolean, unit: string | undefined): string {
   const wanted = unit?.toUpperCase();
   const fitting = [...units].findLastIndex((letter, i) =>

@@ -8,7 +8,7 @@ import { textOf } from '../text.ts';
 
 const optionalText = (name: string): ParameterSpec => ({ name, type: union(stringType, nullType), default: null });
 
-/** White space, or any of the characters that are given, off an end. */
+/** Strips whitespace, or the given characters, from one or both ends. */
 export function strip(text: string, characters: string | undefined, ends: 'both' | 'left' | 'right'): string {
   if (characters === undefined) {
     if (ends === 'both') return text.trim();
@@ -49,7 +49,7 @@ export function replace(text: string, old: string, by: string, count: number): s
 
 const count = (call: Call): number => (call.argument('count') === null ? -1 : call.wholeArgument('count'));
 
-/** What a shell reads as one word, as it was. */
+/** Quotes a string so that a shell reads it as one literal word. */
 function shellWord(text: string): string {
   if (/^[\w@%+=:,./-]+$/.test(text)) return text;
   return `'${text.replaceAll("'", `'"'"'`)}'`;

@@ -27,14 +27,14 @@ const option = (name: string, type: Type, usual: Value): ParameterSpec => ({
   default: usual,
   byNameOnly: true,
 });
-/** What PyYAML takes. */
+/** The options that PyYAML accepts. */
 const options: readonly ParameterSpec[] = [
   option('width', integerType, 80),
   option('sort_keys', booleanType, true),
   option('default_flow_style', union(booleanType, nullType), null),
   option('explicit_start', booleanType, false),
   option('explicit_end', booleanType, false),
-  // Texts are written as they are in any case.
+  // This option has no effect, because Unicode is always written unescaped.
   option('allow_unicode', booleanType, true),
 ];
 
@@ -63,7 +63,7 @@ function read(call: Call): readonly Value[] {
   const found = Array.isArray(documents) ? documents : [];
   return found.map(document => {
     const [error] = document.errors;
-    // Its message may quote the text, which may be secret: only the place is said.
+    // Report only the position, because the parser's message may quote a secret.
     if (error) throw notYaml(error);
     visit(document, {
       Scalar: (_key, node) => {
@@ -141,7 +141,7 @@ export const yamlFilters: readonly FilterSpec[] = [
     parameters: [],
     returns: () => anything,
     apply: call => {
-      // As in Ansible, what is no text is there already.
+      // As in Ansible, a value that is not a string is returned unchanged.
       if (typeof call.input !== 'string') return call.input;
       const documents = read(call);
       if (documents.length > 1) throw new Fault('the text has several documents', 'read them with `| from_yaml_all`');

@@ -29,7 +29,7 @@ const notFound = (
 const textOf = (call: Call, name: string): string | undefined =>
   call.machine().text(lookupPaths(expandHome(name, call), call.context));
 
-/** The same of a file that Ansible Vault may have encrypted. */
+/** Reads a file beside the playbook, decrypting it if it uses Ansible Vault. */
 function openedText(call: Call, name: string): string | undefined {
   const text = textOf(call, name);
   return text === undefined ? undefined : opened(call, name, text);
@@ -45,7 +45,7 @@ function opened(call: Call, name: string, text: string): string {
   );
 }
 
-/** In `templates/` too. */
+/** Returns the candidate paths of a template, including those in `templates/`. */
 function templatePaths(name: string, context: CallContext): readonly string[] {
   if (posix.isAbsolute(name)) return [name];
   const folders = searchedFolders(context);
@@ -103,7 +103,7 @@ function withVars(scope: Scope, vars: Value, path: string): Scope {
   return { machine, derived, get, names: () => scope.names?.() ?? [] };
 }
 
-/** `[{files: […], paths: […], skip: true}]`, or names. */
+/** Lists the candidate files for terms that are plain names or `{files: […], paths: […], skip: true}`. */
 function candidates(
   terms: readonly Value[],
   call: Call,
@@ -171,7 +171,7 @@ function sections(text: string): ReadonlyMap<string, ReadonlyMap<string, string>
   return found;
 }
 
-/** `key section=x file=y`, of which each may be an option instead. */
+/** Parses a term such as `key section=x file=y`. Each setting can also be a named argument. */
 function settingsIn(call: Call, term: string, names: readonly string[]) {
   const { rest: key, pairs } = readPairs(term);
   const unknown = [...pairs.keys()].find(name => !names.includes(name));
@@ -202,7 +202,7 @@ function cellsOf(line: string, delimiter: string): readonly string[] {
   let [cell, isQuoted] = ['', false];
   const characters = [...line];
   for (const [at, character] of characters.entries()) {
-    // Of two quotes within quotes, one is meant.
+    // A doubled quote inside quotes is one literal quote.
     if (character === '"' && !isQuoted && characters[at - 1] === '"') cell += character;
     if (character === '"') isQuoted = !isQuoted;
     else if (character === delimiter && !isQuoted) {

@@ -22,13 +22,13 @@ function subelements(call: Call): readonly Value[] {
   const pairs = listOf(call.vocabulary.filter('subelements', items, [path, skips], new Map(), call.context));
   return pairs.map(pair => {
     const [item = null, element = null] = isList(pair) ? pair : [];
-    // As in Ansible, the item comes without the list that is gone through.
+    // As in Ansible, the iterated sublist is removed from the parent item.
     const others = Object.entries(item ?? {}).filter(([key]) => key !== path);
     return [Object.fromEntries(others), element];
   });
 }
 
-/** What Ansible refuses, in its words. */
+/** Builds an error with Ansible's wording. */
 const refused = (name: string, why: string): Fault => new Fault(`\`${name}\` ${why}`, undefined, `with_${name} ${why}`);
 
 const listOf = (value: unknown): readonly Value[] => (Array.isArray(value) ? value : []);

@@ -11,7 +11,7 @@ import { truthy } from '../text.ts';
 import { lookups } from './all.ts';
 import type { LookupSpec } from './lookup.ts';
 
-/** Full names mean the same: `ansible.builtin.file`. */
+/** Strips the collection prefix from a name such as `ansible.builtin.file`. */
 const plainName = (name: string): string => name.replace(/^\w+\.\w+\./, '');
 
 export function lookupNamed(name: string): LookupSpec | undefined {
@@ -19,13 +19,13 @@ export function lookupNamed(name: string): LookupSpec | undefined {
   return lookups.find(lookup => lookup.name === plain || lookup.aliases?.includes(plain));
 }
 
-/** What may have been meant. */
+/** Builds the hint for an unknown lookup. */
 export function lookupHint(name: string): string {
   const names = lookups.map(lookup => lookup.name);
   return didYouMean(plainName(name), names) ?? `there are ${names.join(', ')}`;
 }
 
-/** What every lookup takes. */
+/** The options that every lookup accepts. */
 const common: readonly ParameterSpec[] = [
   { name: 'default', type: anything, optional: true, byNameOnly: true },
   { name: 'errors', type: oneOf('strict', 'warn', 'ignore'), default: 'strict', byNameOnly: true },
@@ -37,7 +37,7 @@ export function lookupParameters(lookup: LookupSpec): readonly ParameterSpec[] {
   return [...common, ...(lookup.options ?? []), { name: 'terms', type: anything, takes }];
 }
 
-/** As in Ansible, a lookup passes over an option that it does not have. One that is nearly the name of another is a mistake. */
+/** True for an unknown option that is ignored, as in Ansible. A likely typo of a known option is not ignored. */
 export function isIdleOption(lookup: LookupSpec, option: string): boolean {
   const names = lookupParameters(lookup).map(({ name }) => name);
   return !lookup.takesAnyOption && !names.includes(option) && surelyMeant(option, names) === undefined;
@@ -70,7 +70,7 @@ function found(call: Call, nothing: readonly Slot[] = []): readonly Slot[] | Val
     : slots.map(slot => (slot instanceof Missing ? fallback : slot));
 }
 
-/** `errors='ignore'`: nothing is found where the lookup fails, which is none where no list is wanted. */
+/** Implements `errors='ignore'`: a failed lookup yields an empty list, or null if no list is wanted. */
 function withErrors(
   call: Call,
   find: () => readonly Slot[] | ValueMap,
@@ -87,7 +87,7 @@ function withErrors(
 
 const isSlots = (found: readonly Slot[] | ValueMap): found is readonly Slot[] => Array.isArray(found);
 
-/** One value is itself; several texts are joined, as Ansible does. */
+/** Unwraps a single result and joins several strings with commas, as Ansible does. */
 function asOne(slots: readonly Slot[]): Slot {
   const [first, ...others] = slots;
   if (others.length === 0) return first === undefined ? [] : first;
@@ -119,7 +119,7 @@ export const lookupFunctions: readonly FunctionSpec[] = [
       const isList = truthy(wantsList(call));
       const slots = found(call, isList ? [] : [null]);
       if (slots instanceof Unknown) return slots;
-      // As Ansible joins what it takes for a list.
+      // Ansible treats a map as a list here, and so joins its keys.
       if (!isSlots(slots)) return isList ? slots : Object.keys(slots).join(',');
       return isList ? slots.map(need) : asOne(slots);
     },

@@ -2,8 +2,8 @@ import { posix } from 'node:path';
 import type { CallContext } from '../signature.ts';
 
 /**
- * Where a lookup of a file looks: an absolute name there, others in `files/` beside the file that the expression stands in and
- * beside it; from a part of a role, such as `tasks/` or `templates/`, first likewise in the folder above; at last beside the playbook.
+ * Returns the candidate paths for a file lookup. A relative name is searched for in the role, beside the current file
+ * and beside the playbook, each time in `files/` first.
  */
 export function lookupPaths(name: string, { from, scope }: Pick<CallContext, 'from' | 'scope'>): readonly string[] {
   return posix.isAbsolute(name) ? [name] : searchedFolders({ from, scope }).map(folder => posix.join(folder, name));
@@ -28,7 +28,7 @@ export function firstFoundFolders(subdir: string, context: Pick<CallContext, 'fr
   return [...new Set([...bases.flatMap(base => [posix.join(base, subdir), base]), ...others])];
 }
 
-/** Where a lookup keeps a file: beside the playbook, also for a role. */
+/** Resolves the path at which a lookup stores a file. It is relative to the playbook, even in a role. */
 export function besidePlaybook(name: string, { from, scope }: Pick<CallContext, 'from' | 'scope'>): string {
   const playbookDir = scope.get('playbook_dir');
   return posix.isAbsolute(name)

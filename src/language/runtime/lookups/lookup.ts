@@ -15,7 +15,7 @@ export interface LookupSpec {
   readonly options?: readonly ParameterSpec[];
   /** True if it takes options that are not listed. */
   readonly takesAnyOption?: true;
-  /** True if it looks at the machine that runs quorate: what it finds is then unknown where nothing may do so. */
+  /** True if the lookup reads from the local machine. Without access to it, the result is unknown. */
   readonly usesMachine?: boolean;
   /** Gives the found values; one that is not there is `Missing`. Some plugins return a map instead. Throws `Fault`, or `Failure`. */
   find(call: Call): readonly Slot[] | ValueMap;
@@ -28,7 +28,7 @@ export const option = (name: string, type: ParameterSpec['type'], usual: Value):
   byNameOnly: true,
 });
 
-/** The terms, with the items of lists in place of these. */
+/** Returns the terms, flattened one level. */
 export const flatTerms = (call: Call): readonly Value[] =>
   call.rest().flatMap(term => (Array.isArray(term) ? term : [term]));
 

@@ -22,7 +22,7 @@ const settings: Readonly<Record<string, Value>> = {
 function configOfAnsible(call: Call): readonly Value[] {
   const { scope, from } = call.context;
   const named = namedArguments(call, ['on_missing', 'plugin_type', 'plugin_name']);
-  // Such as `ansible_ssh_port`, which settings of connections depend on.
+  // Pass on variables such as `ansible_ssh_port`, which connection settings depend on.
   const names = [...(scope.names?.() ?? [])].filter(name => /^ansible_(?!facts$)\w+$/.test(name));
   const variables = Object.fromEntries(
     names.flatMap((name): readonly (readonly [string, Value])[] => {

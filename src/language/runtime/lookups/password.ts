@@ -23,7 +23,7 @@ const characterSets: Readonly<Record<string, string>> = {
 };
 
 function charactersFrom(given: Value): readonly string[] {
-  // Between two commas stands a comma.
+  // Two consecutive commas mean a literal comma.
   const text = Array.isArray(given) ? '' : pythonText(given);
   const names = Array.isArray(given)
     ? given.map(pythonText)
@@ -40,7 +40,7 @@ function newPassword(call: Call, length: number, characters: readonly string[], 
     // Values that would make some characters likelier than others are thrown away.
     for (;;) {
       const { buffer, byteOffset } = call.machine().secretBytes(4);
-      // A buffer of Node's is a part of a larger one.
+      // The offset is needed because a Node buffer is a view into a larger one.
       const value = new DataView(buffer, byteOffset).getUint32(0);
       if (value < 2 ** 32 - (2 ** 32 % characters.length)) return value % characters.length;
     }
@@ -48,7 +48,10 @@ function newPassword(call: Call, length: number, characters: readonly string[], 
   return Array.from({ length }, () => characters[next()]).join('');
 }
 
-/** `path length=20 chars=ascii_letters,digits`: a password that is kept in a file, made where there is none. */
+/**
+ * Reads a password from a file, generating it if missing. The term looks like `path length=20
+ * chars=ascii_letters,digits`.
+ */
 export function password(call: Call, term: string): string {
   const { rest, pairs } = readPairs(term);
   const setting = (name: string): Value => pairs.get(name) ?? call.argument(name);

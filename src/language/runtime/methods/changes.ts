@@ -179,7 +179,7 @@ export const changingMethods: readonly MethodSpec[] = changes.map(({ example, re
   apply: call => change.apply(call),
 }));
 
-/** The same value, of which nobody else holds a part. What is worked out when it is read (`hostvars`) stays as it is. */
+/** Makes a deep copy. Lazily evaluated maps such as `hostvars` are not copied. */
 export function privateCopy(value: Value): Value {
   if (Array.isArray(value)) return value.map(privateCopy);
   if (!isMap(value)) return value;

@@ -7,7 +7,7 @@ import { equal } from '../operators.ts';
 import type { MethodSpec } from '../signature.ts';
 import { charactersOf } from '../text.ts';
 
-/** Where an item stands in a list, or a text in a text; -1 where it does not. */
+/** Returns the index of a list item or substring, or -1. */
 function indexOf(call: Call): number {
   const { input } = call;
   const wanted = call.argument('item');

@@ -11,7 +11,7 @@ function dateOf(call: Call): DateParts {
   return date;
 }
 
-/** The time between two times, as Python's `timedelta` has it; undefined where the texts are no times. */
+/** Returns the difference between two dates as a Python `timedelta`, or undefined if either string is not a date. */
 export function timeBetween(later: string, earlier: string): Value | undefined {
   const [to, from] = [readDateText(later), readDateText(earlier)];
   if (!to || !from) return undefined;

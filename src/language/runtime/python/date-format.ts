@@ -9,7 +9,7 @@ const months = [
 /** A moment as a calendar and a clock show it. */
 export interface DateParts {
   readonly year: number;
-  /** From 1. */
+  /** The month, counted from 1. */
   readonly month: number;
   readonly day: number;
   readonly hour: number;
@@ -191,7 +191,7 @@ export function strptime(text: string, format: string): DateParts {
 
 const datetime = /^(\d{4})-(\d\d)-(\d\d) (\d\d):(\d\d):(\d\d)(?:\.(\d{6}))?([-+]\d\d:\d\d)?$/;
 
-/** The moment that a text of `dateText` stands for; undefined where it is another text. */
+/** Parses the output of `dateText`. Returns undefined for any other string. */
 export function readDateText(text: string): DateParts | undefined {
   if (!datetime.test(text)) return undefined;
   const form = `%Y-%m-%d %H:%M:%S${text[19] === '.' ? '.%f' : ''}${/[-+]\d\d:\d\d$/.test(text) ? '%z' : ''}`;

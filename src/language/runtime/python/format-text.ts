@@ -30,7 +30,7 @@ export function formatText(text: string, values: readonly Value[], named: Readon
   });
 }
 
-/** `1,234,567.5` */
+/** Adds thousands separators, as in `1,234,567.5`. */
 function inThousands(text: string): string {
   const [, sign = '', digits = '', rest = ''] = /^([-+]?)(\d+)(.*)$/s.exec(text) ?? [];
   const first = digits.length % 3;

@@ -3,7 +3,7 @@ import { mapFrom, type Value } from '../../../core/value.ts';
 import { unquoted } from '../../syntax/expressions/tokens.ts';
 import { exactFloat, integerOf } from '../numbers.ts';
 
-/** Deeper nesting than anyone writes: keeps the stack small. */
+/** A generous nesting limit that prevents stack overflow. */
 const DEEPEST = 100;
 
 const PYTHON_WORDS = { True: true, False: false, None: null };
@@ -22,8 +22,8 @@ export function readIniLiteral(text: string): Value | undefined {
 }
 
 /**
- * The list, map or boolean that a text is in Python's or JSON's notation; undefined if it is none. This is how Ansible makes a value
- * of what a template with several parts writes.
+ * Parses a list, map or boolean in Python or JSON notation, or returns undefined. Ansible converts the output of
+ * multi-part templates this way.
  */
 export function readLiteral(text: string, keepsTypes = false): Value | undefined {
   if (text === 'True' || text === 'False') return text === 'True';
@@ -33,7 +33,7 @@ export function readLiteral(text: string, keepsTypes = false): Value | undefined
   return reader.atEnd() ? value : undefined;
 }
 
-/** Each method gives undefined where the text is no literal. */
+/** Parses Python literals. Each method returns undefined for invalid input. */
 class Reader {
   readonly #text: string;
   readonly #words: ReadonlyMap<string, boolean | null>;
@@ -90,7 +90,7 @@ class Reader {
     return isInteger || !this.#keepsTypes ? value : exactFloat(value);
   }
 
-  /** Literals that follow each other are one text. */
+  /** Reads adjacent string literals as one string. */
   #quoted(): string | undefined {
     const parts: string[] = [];
     for (let part = this.#take(QUOTED); part !== undefined; part = this.#take(QUOTED))

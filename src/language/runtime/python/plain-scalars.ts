@@ -10,12 +10,12 @@ const WORDS: ReadonlyMap<string, boolean> = new Map(
 export const booleanWord = (written: string): boolean | undefined => WORDS.get(written);
 
 /**
- * What a plain scalar of YAML is for Ansible where YAML 1.2 sees something else: `08` and `12e5` are texts, such as parts of dates and
- * of commits, and `1_000` is a number. Undefined where both agree.
+ * Returns Ansible's reading of a plain scalar if it differs from YAML 1.2: `08` and `12e5` are strings (as in dates and
+ * commit hashes), and `1_000` is a number.
  */
 export function plainNumber(written: string): string | number | undefined {
   if ((/^[-+]?0\d+$/.test(written) && /[89]/.test(written)) || written.startsWith('0o')) return written;
-  // With an exponent, a number has a point, and the exponent a sign.
+  // Exponent notation counts as a number only with a decimal point and a signed exponent.
   if (/^[-+]?[\d.]+[eE]/.test(written) && !/^[-+]?\d*\.\d*[eE][-+]\d+$/.test(written)) return written;
   return /^[-+]?[1-9]\d*(?:_\d+)+$/.test(written) ? Number(written.replaceAll('_', '')) : undefined;
 }

@@ -6,7 +6,7 @@ import { charactersOf, kindOf, numberText, textOf } from '../text.ts';
 
 const directive = /%(?:\((\w+)\))?([-+ 0#]*)(\d+)?(?:\.(\d+))?([a-zA-Z%])|%/g;
 
-/** How many values a text takes. */
+/** Counts the placeholders in a format string. */
 export const placesIn = (text: string): number =>
   [...text.matchAll(directive)].filter(([, , , , , kind]) => kind !== '%').length;
 
@@ -112,7 +112,7 @@ function fixed(value: number, digits: number): string {
   return half && /[02468]$/.test(kept) ? kept : up;
 }
 
-/** The same with an exponent. */
+/** Formats in exponent notation, rounding halves to even. */
 function exponential(value: number, digits: number): string {
   const [mantissa = '', exponent = ''] = value.toExponential(100).split('e');
   const cut = mantissa.indexOf('.') + 1 + digits;
@@ -135,5 +135,5 @@ function general(value: number, precision: number): string {
 const twoDigits = (text: string): string => text.replace(/e([+-])(\d)$/, 'e$10$2');
 const cased = (text: string, large: boolean): string => (large ? text.toUpperCase() : text);
 
-/** Also for messages about sizes: `1.5`, `2`. */
+/** Formats a number without trailing zeros, such as `1.5` or `2`. Messages about sizes use it too. */
 export const shortNumber = (value: number, digits: number): string => numberText(Number(fixed(value, digits)));

@@ -10,7 +10,7 @@ export interface YamlLayout {
   readonly compact: boolean;
 }
 
-/** What YAML 1.1 reads as something else than a text. */
+/** Matches plain scalars that YAML 1.1 would not read as strings. */
 const ambiguous =
   /^(?:|~|null|Null|NULL|yes|Yes|YES|no|No|NO|true|True|TRUE|false|False|FALSE|on|On|ON|off|Off|OFF|=|<<|[-+]?(?:0b[01_]+|0x[0-9a-fA-F_]+|0[0-7_]+|0|[1-9][0-9_]*|[1-9][0-9_]*(?::[0-5]?\d)+)|[-+]?(?:\d[\d_]*\.[\d_]*(?:[eE][-+]\d+)?|\.\d[\d_]*(?:[eE][-+]\d+)?|\d[\d_]*(?::[0-5]?\d)+\.[\d_]*|\.(?:inf|Inf|INF))|\.(?:nan|NaN|NAN)|\d{4}-\d\d-\d\d|\d{4}-\d\d?-\d\d?(?:[Tt]|[ \t]+)\d\d?:\d\d:\d\d(?:\.\d*)?(?:[ \t]*(?:Z|[-+]\d\d?(?::\d\d)?))?)$/;
 const indicatorFirst = /^(?:[#,[\]{}&*!|>'"%@`]|[-?:](?:\s|$)|---|\.\.\.)/;
@@ -104,7 +104,7 @@ class Writer {
     else this.#folded(text, indent);
   }
 
-  /** Line breaks of the text are doubled, and a space behind the width becomes one. */
+  /** Writes a folded scalar: adds a line break to existing ones, and wraps at the first space past the width. */
   #folded(text: string, indent: number): void {
     for (const [i, part] of text.split(/(\n+| +)/).entries()) {
       if (i % 2 === 0) this.text += part;

@@ -5,7 +5,7 @@ import { Fault } from '../fault.ts';
 import { MAX_LENGTH } from '../limits.ts';
 import { privateCopy } from '../methods/changes.ts';
 
-/** Most rounds of all loops of a template together, and deepest calls of macros by each other. */
+/** Limits on a template's total loop iterations and macro call depth. */
 const mostRounds = 100_000;
 const deepestCalls = 50;
 
@@ -40,8 +40,8 @@ export type FrameFunction = (args: BoundArguments) => Value;
 export type WriteBlock = (frame: Frame) => string;
 
 /**
- * The names that a template sets, and around them those that it is given. A loop's round, a macro's call and a block have
- * frames of their own: what is set in one is gone with it, as in Jinja.
+ * A variable scope in a template. As in Jinja, each loop iteration, macro call and block has its own, whose variables
+ * end with it.
  */
 export class Frame implements Scope {
   readonly budget: Budget;
@@ -49,7 +49,7 @@ export class Frame implements Scope {
   /** In the root: the last text from a filter such as `to_json` that was written. */
   serialized: string | undefined;
   readonly #outer: Scope;
-  /** A name that is there without a value is undefined, whatever it is outside. */
+  /** An entry with an undefined value shadows the outer variable. */
   readonly #values = new Map<string, Value | undefined>();
   readonly #functions = new Map<string, FrameFunction>();
   readonly #blocks = new Map<string, WriteBlock>();
@@ -102,7 +102,7 @@ export class Frame implements Scope {
     return new Map([...this.#values].flatMap(([name, value]) => (value === undefined ? [] : [[name, value] as const])));
   }
 
-  /** `caller()` in a macro, `loop(…)` in a recursive loop. */
+  /** Defines a local function, such as `caller()` in a macro or `loop(…)` in a recursive loop. */
   define(name: string, work: FrameFunction): void {
     this.#functions.set(name, work);
   }
@@ -115,12 +115,12 @@ export class Frame implements Scope {
     this.#blocks.set(name, write);
   }
 
-  /** What stands for a block: of templates that extend each other, the last one decides. */
+  /** Finds a block's implementation. The most derived template wins. */
   blockNamed(name: string): WriteBlock | undefined {
     return (this.#outer instanceof Frame ? this.#outer.blockNamed(name) : undefined) ?? this.#blocks.get(name);
   }
 
-  /** Sets it where it was set first: for a namespace, which outlives the rounds of a loop. */
+  /** Updates a variable in the frame that defined it, so that a namespace outlives loop iterations. */
   change(name: string, value: Value): void {
     if (this.#values.has(name) || !(this.#outer instanceof Frame)) this.#values.set(name, value);
     else this.#outer.change(name, value);

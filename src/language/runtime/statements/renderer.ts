@@ -27,7 +27,10 @@ export class Renderer {
     this.#changesValues = changingMethods.some(({ name }) => template.words.has(name));
   }
 
-  /** Returns the template's text, or what that depends on. `asValue` may convert the text, unless one filter has serialized all of it. */
+  /**
+   * Renders the template, or returns the unknown value it depends on. `asValue` converts the output, unless a single
+   * filter serialized all of it.
+   */
   render(names: Scope, asValue: (text: string) => Value = text => text): Value {
     const frame = Frame.of(names, this.#changesValues);
     const { extended } = this.#template;
@@ -51,7 +54,7 @@ export class Renderer {
     return this.#ready().writer.call(macro, this.#written(frame), args);
   }
 
-  /** What its statements set at its top. */
+  /** Returns the variables that the template sets at its top level. */
   values(frame: Frame): ReadonlyMap<string, Value> {
     return this.#written(frame).values();
   }

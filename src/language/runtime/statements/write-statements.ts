@@ -53,10 +53,10 @@ class LoopExit extends Error {
   }
 }
 
-/** Stands for the place of plain text, which is not kept. */
+/** A placeholder position for plain text, whose position is not recorded. */
 const BEGINNING = { start: 0, end: 0 };
 
-/** One case for each kind of statement. */
+/** Compiles each kind of template statement to a function that renders it. */
 export class Writer implements OwnFunctions {
   readonly #locate: Locate;
   readonly #evaluator: Evaluator;
@@ -81,7 +81,7 @@ export class Writer implements OwnFunctions {
   call(name: string, scope: Scope, args: BoundArguments): Value {
     if (!(scope instanceof Frame)) throw new Fault(`\`${name}\` cannot be called here`);
     const macro = this.#macros.get(name);
-    // It sees what is set at the template's top, and not what is set where it is called.
+    // A macro sees the template's top-level variables, not its caller's.
     if (macro) return scope.budget.call(() => macro(this.#macroFrame(scope), args));
     const other = this.#imported.get(name);
     if (other) return scope.budget.call(() => this.#renderer.other(other.template).call(other.name, scope, args));
@@ -243,7 +243,7 @@ export class Writer implements OwnFunctions {
     }
   }
 
-  /** One name gets the value, several get the items of a list of as many. */
+  /** Assigns the value to one target, or unpacks a list into several. */
   #assign(frame: Frame, targets: readonly Word[], value: Value, node: Node): void {
     const [only] = targets;
     if (targets.length === 1 && only) {
@@ -333,7 +333,7 @@ function spent(frame: Frame, text: string): string {
   return text;
 }
 
-/** Runs a round of a loop; `ends`: no other one follows. */
+/** Runs one loop iteration. `ends` is true after a `break`. */
 function finished(write: () => string): { readonly text: string; readonly ends: boolean } {
   try {
     return { text: write(), ends: false };

@@ -5,7 +5,7 @@ import { Fault } from '../fault.ts';
 import { not } from '../operators.ts';
 import type { TestSpec } from '../signature.ts';
 
-/** A mark of a registered result. A loop's result without the mark of its own has it where one of its rounds has it. */
+/** Reads a status flag of a result. A loop result without its own flag has it if any iteration does. */
 function marked(value: Value, mark: 'changed' | 'failed' | 'skipped' | 'unreachable', call: Call): boolean | Unknown {
   if (!isMap(value)) throw new Fault(`\`${call.name}\` asks about a registered result`, 'name what a task registers');
   const own = Object.hasOwn(value, mark) ? value[mark] : undefined;

@@ -3,7 +3,7 @@ import type { Arguments, ArithmeticOperator, CompareOperator, NamedArgument, Nod
 import { ExpressionSyntaxError } from './syntax-error.ts';
 import type { Token } from './tokens.ts';
 
-/** Deeper nesting than anyone writes: keeps the stack small. */
+/** A generous nesting limit that prevents stack overflow. */
 const deepest = 100;
 
 const constants: ReadonlyMap<string, null | boolean> = new Map([
@@ -21,10 +21,9 @@ const comparisons: ReadonlyMap<string, CompareOperator> = new Map(
 const none: Arguments = { positional: [], named: [] };
 
 /**
- * One grammar, one file: a method for each of its rules.
- *
- * Reads one whole expression with Jinja's grammar, from weakest to strongest: `if else`, `or`, `and`, `not`,
- * comparisons, `+ -`, `~`, `* / // %`, `**` (from the left), signs, filters and tests, attributes. Throws `SyntaxProblem`.
+ * Parses a whole expression with Jinja's grammar. Precedence from lowest to highest: `if else`, `or`, `and`, `not`,
+ * comparisons, `+ -`, `~`, `* / // %`, `**` (left-associative), signs, filters and tests, attributes. The parser has
+ * one method per rule, so the grammar stays in one file. Throws `ExpressionSyntaxError`.
  */
 export function parseExpression(tokens: readonly Token[]): Node {
   return new Parser(tokens).whole();
@@ -255,7 +254,7 @@ class Parser {
     throw this.#problem(`a value is missing before \`${token.text}\``, hint);
   }
 
-  /** Adjacent texts are one, as in Python. */
+  /** Concatenates adjacent string literals, as in Python. */
   #strings(): Node {
     const { start } = this.#token;
     let value = '';

@@ -8,7 +8,7 @@ export type Piece =
 
 const opening = /\{\{|\{%|\{#/g;
 
-/** True where a text has anything that is not plain. */
+/** True if the string contains Jinja syntax. */
 export function hasExpressions(text: string): boolean {
   return text.includes('{{') || text.includes('{%') || text.includes('{#');
 }

@@ -31,7 +31,7 @@ type LiteralNode = Base & {
   readonly value: null | boolean | number | string;
   /** Written with a point or an exponent: `2.0`. */
   readonly decimal: boolean;
-  /** Of a whole number that `value` cannot hold exactly. */
+  /** The digits of an integer that `value` cannot hold exactly. */
   readonly digits?: string;
   /** The string with its backslashes as written, if Ansible reads it that way. */
   readonly verbatim?: string;
@@ -48,9 +48,9 @@ type SliceNode = Base & {
   readonly to: Node | undefined;
   readonly step: Node | undefined;
 };
-/** `range(3)`. */
+/** A function call, such as `range(3)`. */
 export type CallNode = Base & { readonly kind: 'call'; readonly name: Word; readonly args: Arguments };
-/** `text.split(',')`. */
+/** A method call, such as `text.split(',')`. */
 export type MethodNode = Base & {
   readonly kind: 'method';
   readonly of: Node;
@@ -84,7 +84,7 @@ type ArithmeticNode = Base & {
   readonly left: Node;
   readonly right: Node;
 };
-/** `a ~ b ~ c`. */
+/** A string concatenation, such as `a ~ b ~ c`. */
 type JoinNode = Base & { readonly kind: 'join'; readonly items: readonly Node[] };
 /** `1 < a <= 3`: each operand is compared with the one before it. */
 export type CompareNode = Base & {
@@ -120,7 +120,7 @@ export type Node =
   | CompareNode
   | TernaryNode;
 
-/** `a`, `a.b`, `a['b']` and `a.0` as one text, by which tests for being defined are matched with uses. */
+/** Normalizes `a`, `a.b`, `a['b']` or `a.0` to a dotted path, so that `is defined` tests can be matched with uses. */
 export function pathOf(node: Node): string | undefined {
   switch (node.kind) {
     case 'name':
@@ -153,7 +153,7 @@ export function definedWhere(node: Node, outcome: boolean): readonly string[] {
       return defined === outcome ? pathsTo(node.of) : [];
     }
     case 'filter': {
-      // `site.ports | default([])` is true only where they are there.
+      // `site.ports | default([])` is true only if `site.ports` is defined.
       const isDefault = node.name.text === 'default' || node.name.text === 'd';
       return outcome && isDefault && isEmpty(node.args.positional[0]) ? pathsTo(node.of) : [];
     }
@@ -177,7 +177,10 @@ function isEmpty(node: Node | undefined): boolean {
   return node === undefined || (node.kind === 'literal' && !node.value);
 }
 
-/** What is true as a whole where a condition came out as `outcome`: each `and`ed part of it, or the opposite of each `or`ed one. */
+/**
+ * Returns the subconditions that must hold if a condition evaluated to `outcome`: each `and` operand, or the negation
+ * of each `or` operand.
+ */
 export function partsWhere(node: Node, outcome: boolean): readonly Node[] {
   if (node.kind === 'not') return partsWhere(node.of, !outcome);
   if (node.kind === 'logic' && (node.operator === 'and') === outcome) {
@@ -186,7 +189,7 @@ export function partsWhere(node: Node, outcome: boolean): readonly Node[] {
   return [outcome ? node : { kind: 'not', of: node, start: node.start, end: node.end }];
 }
 
-/** The same for expressions that differ in nothing but how they are written. */
+/** Returns a key that is equal for expressions that differ only in formatting. */
 export function identityOf(node: Node): string {
   return JSON.stringify(node, (key, value: unknown) => (key === 'start' || key === 'end' ? undefined : value));
 }

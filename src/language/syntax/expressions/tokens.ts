@@ -22,7 +22,7 @@ const integer = /0[xX](?:_?[0-9a-fA-F])+|0[oO](?:_?[0-7])+|0[bB](?:_?[01])+|\d+(
 const quoted = /'(?:[^'\\]|\\[\s\S])*'|"(?:[^"\\]|\\[\s\S])*"/y;
 const operator = /\*\*|\/\/|==|!=|<=|>=|[-+*/%~()[\]{}<>=.:|,]/y;
 
-/** What people write out of other languages' habit. */
+/** Hints for characters that people type out of habit from other languages. */
 const foreign: Readonly<Record<string, string>> = {
   '&': 'write `and`',
   '!': 'write `not`, or `!=` to compare',
@@ -39,7 +39,7 @@ const foreign: Readonly<Record<string, string>> = {
   '#': 'comments stand outside, as {# … #}',
 };
 
-/** More tokens than anyone writes: keeps the syntax tree, and with it the stack, small. */
+/** A generous token limit that keeps the syntax tree, and so the stack, small. */
 const mostTokens = 2000;
 
 function match(pattern: RegExp, text: string, at: number): string | undefined {
@@ -51,16 +51,16 @@ function match(pattern: RegExp, text: string, at: number): string | undefined {
 export interface Tokens {
   readonly tokens: readonly Token[];
   readonly end: number;
-  /** `-}}`: the white space behind it is to go; `+%}`: it is to stay. */
+  /** The whitespace control sign: `-}}` strips the following whitespace, and `+%}` keeps it. */
   readonly sign: '-' | '+' | '';
 }
 
-/** What closes an expression, and a statement. */
+/** The closing delimiter of an expression or statement. */
 export type Closer = '}}' | '%}';
 
 /**
- * Reads from `start` to the end of the text or, where `opened` gives the offset of a `{{` or `{%`, to its closer. Braces of
- * map literals and quoted text do not close it. Throws `SyntaxProblem`.
+ * Tokenizes from `start` to the end of the text or, if `opened` is the offset of a `{{` or `{%`, to its closing
+ * delimiter. Braces in map literals and strings do not close it. Throws `ExpressionSyntaxError`.
  */
 export function tokenize(text: string, start: number, opened?: number, closer: Closer = '}}'): Tokens {
   const tokens: Token[] = [];
@@ -177,8 +177,8 @@ const controls: Readonly<Record<string, string>> = {
 };
 
 /**
- * Python's escapes, but for octal ones: `\1` stays as it is, because in a playbook it is a group of a pattern
- * (`regex_replace('(a)', '\1')`), and `\d` stays as in Python.
+ * Decodes Python's escapes except octal ones: `\1` is kept because playbooks use it as a regex backreference. `\d` is
+ * kept as in Python.
  */
 export function unquoted(body: string): string {
   return body.replace(

@@ -12,7 +12,7 @@ const standard = {
 
 export type MarkerName = keyof typeof standard;
 
-/** Markers that a template has instead of the usual ones, as one for texts of Go or Helm does. */
+/** Custom Jinja delimiters, as used by templates that produce Go or Helm templates. */
 export type Markers = Readonly<Partial<Record<MarkerName, string>>>;
 
 export const markerNames = Object.keys(standard) as readonly MarkerName[];
@@ -35,7 +35,7 @@ export function withStandardMarkers(written: string, markers: Markers, locate: L
   const openers = kinds
     .map(kind => ({ kind, open: marks[`${kind}_start_string`], close: marks[`${kind}_end_string`] }))
     .toSorted((a, b) => b.open.length - a.open.length);
-  // Offsets in the new text, in order, and what they were.
+  // Maps offsets in the rewritten text back to the original, in ascending order.
   const offsets: { readonly at: number; readonly from: number }[] = [];
   let text = '';
   const add = (part: string, from: number) => {
@@ -50,7 +50,7 @@ export function withStandardMarkers(written: string, markers: Markers, locate: L
       .map(opener => ({ ...opener, start: written.indexOf(opener.open, begun) }))
       .filter(({ start }) => start >= 0)
       .toSorted((a, b) => a.start - b.start)[0];
-    // Within `raw` there is only its end.
+    // Inside `raw`, only `endraw` is recognized.
     if (isRaw && next && !/^[-+]?\s*endraw\b/.test(written.slice(next.start + next.open.length))) {
       const after = next.start + next.open.length;
       add(written.slice(at, after), at);

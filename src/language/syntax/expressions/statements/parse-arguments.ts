@@ -11,14 +11,14 @@ const isOperator = (token: Token | undefined, text: string): boolean =>
   token?.kind === 'operator' && token.text === text;
 const isWord = (token: Token | undefined, text: string): boolean => token?.kind === 'name' && token.text === text;
 
-/** The tokens from `from` up to `to`, closed by an end where that one stands. */
+/** Slices the tokens and appends an end token at the position of `to`. */
 function part(tokens: readonly Token[], from: number, to: number): readonly Token[] {
   const next = tokens[to] ?? tokens.at(-1);
   const start = next?.start ?? 0;
   return [...tokens.slice(from, to), { kind: 'end', text: next?.text ?? '', start, end: next?.end ?? start }];
 }
 
-/** Where the next token stands that is in no brackets and for which `wanted` holds; the end of the tokens otherwise. */
+/** Returns the index of the next matching token outside brackets, or of the end token. */
 function next(tokens: readonly Token[], from: number, wanted: (token: Token) => boolean): number {
   let depth = 0;
   for (let at = from; at < tokens.length - 1; at += 1) {
@@ -32,7 +32,7 @@ function next(tokens: readonly Token[], from: number, wanted: (token: Token) => 
   return tokens.length - 1;
 }
 
-/** The parts between commas that are in no brackets; a comma at the end begins none. */
+/** Splits tokens at top-level commas, allowing a trailing comma. */
 function parts(tokens: readonly Token[]): readonly (readonly Token[])[] {
   const found: (readonly Token[])[] = [];
   for (let at = 0; at < tokens.length - 1; ) {
@@ -65,7 +65,7 @@ export function wordAt(tokens: readonly Token[], at: number, what: string): Word
   return { text: token.text, start: token.start, end: token.end };
 }
 
-/** `a`, `a, b` or `(a, b)`. */
+/** Parses assignment targets: `a`, `a, b` or `(a, b)`. */
 function targets(tokens: readonly Token[], what: string): readonly Word[] {
   const bracketed = isOperator(tokens[0], '(') && isOperator(tokens[tokens.length - 2], ')');
   const inner = bracketed ? part(tokens, 1, tokens.length - 2) : tokens;
@@ -129,13 +129,15 @@ export function parseSetArguments(tokens: readonly Token[]): SetArguments {
   return {
     kind: 'value',
     targets: names,
-    // What a namespace holds is a map here, and only `set` changes it.
+    // A namespace is represented as a map that only `set` can change.
     value: namespace ? { ...value, name: { ...value.name, text: 'dict' } } : value,
     namespace,
   };
 }
 
-/** `| upper | trim`, or without the first `|`, as an expression over what a block of text became. */
+/**
+ * Parses a filter chain such as `| upper | trim` that applies to a block's rendered text. The first `|` may be absent.
+ */
 export function parseFilterArguments(tokens: readonly Token[], barred: boolean): Node {
   const start = tokens[0]?.start ?? 0;
   const body: Token = { kind: 'name', text: BODY, start, end: start };

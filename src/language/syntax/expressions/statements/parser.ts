@@ -19,7 +19,7 @@ import {
 import type { Segment } from './segments.ts';
 import type { Body, IfStatement, MacroStatement, ParsedTemplate, Statement, TemplateLoader } from './syntax.ts';
 
-/** Deeper nesting than anyone writes: keeps the stack small. */
+/** A generous nesting limit that prevents stack overflow. */
 const deepest = 50;
 
 /** Statements of extensions that Ansible does not load, and what to write instead. */
@@ -53,7 +53,7 @@ export function parseStatements(segments: readonly Segment[], locate: Locate, lo
   return { body, macros, imported, extended, words: new Set(names.map(({ text }) => text)), locate };
 }
 
-/** Where a block ended: by which word, with what behind it. */
+/** The keyword that ended a block, and the tokens after it. */
 interface End {
   readonly word: string;
   readonly tokens: readonly Token[];

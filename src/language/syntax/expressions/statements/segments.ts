@@ -13,9 +13,9 @@ export type Segment =
 
 /** How white space around statements is treated. */
 export interface WhiteSpace {
-  /** The line break behind a statement or a comment goes. */
+  /** Removes the line break after a statement or comment. */
   readonly trimBlocks: boolean;
-  /** So does the white space before one, where nothing else stands before it on its line. */
+  /** Removes the indentation before a statement or comment that starts a line. */
   readonly lstripBlocks: boolean;
 }
 
@@ -24,9 +24,9 @@ const rawOpening = /\{%([-+]?)\s*raw\s*(-?)%\}/y;
 const rawClosing = /\{%([-+]?)\s*endraw\s*([-+]?)%\}/g;
 
 /**
- * Splits a template at its expressions, statements and comments with Jinja's rules of white space: `-` takes it away on its
- * side, `+` keeps it, `trimBlocks` and `lstripBlocks` say what happens without a sign. Line breaks come out as `\n`. One
- * line break at the end of the text is not part of it. Throws `SyntaxProblem`.
+ * Splits a template at its expressions, statements and comments, with Jinja's whitespace rules: `-` strips, `+` keeps,
+ * and `trimBlocks` and `lstripBlocks` apply otherwise. Line breaks become `\n`, and one trailing line break is dropped.
+ * Throws `ExpressionSyntaxError`.
  */
 export function splitTemplate(text: string, { trimBlocks, lstripBlocks }: WhiteSpace, from = 0): readonly Segment[] {
   const whole = text.replace(/\r?\n$/, '');
@@ -44,7 +44,7 @@ export function splitTemplate(text: string, { trimBlocks, lstripBlocks }: WhiteS
     }
     if (kept !== '') segments.push({ kind: 'text', text: kept.replace(/\r\n?/g, '\n') });
   };
-  /** Goes behind what ends at `end`, and behind the white space that its sign, or `trimBlocks`, takes along. */
+  /** Advances past `end` and any whitespace that the tag's sign or `trimBlocks` removes. */
   const goOn = (end: number, sign: string, trims: boolean) => {
     const pattern = sign === '-' ? /\s*/y : sign !== '+' && trims && trimBlocks ? /(?:\r?\n)?/y : undefined;
     if (pattern) pattern.lastIndex = end;

@@ -6,7 +6,7 @@ import type { WhiteSpace } from './segments.ts';
 /** A parameter of a macro. */
 export interface MacroParameter {
   readonly name: Word;
-  /** Absent: it must be given. */
+  /** The default value, if the parameter has one. */
   readonly default: Node | undefined;
 }
 
@@ -19,15 +19,15 @@ export interface MacroStatement {
 
 export interface ForStatement {
   readonly kind: 'for';
-  /** Several: each item is a list that is taken apart. */
+  /** The loop variables. With several, each item is unpacked. */
   readonly targets: readonly Word[];
   readonly over: Node;
-  /** Only items for which it is true are met, and counted. */
+  /** The loop's `if` condition. Only matching items are visited and counted. */
   readonly filter: Node | undefined;
-  /** The body may go through what an item holds: `{{ loop(item.children) }}`. */
+  /** True if the body may recurse, as in `{{ loop(item.children) }}`. */
   readonly recursive: boolean;
   readonly body: Body;
-  /** Where there was no item. */
+  /** The `else` body, rendered if there are no items. */
   readonly otherwise: Body;
 }
 
@@ -80,7 +80,7 @@ export type Body = readonly Statement[];
 /** The text of a template file, as it is written. */
 export interface ParsedTemplate {
   readonly body: Body;
-  /** They stand at its top. */
+  /** The macros defined at the template's top level. */
   readonly macros: ReadonlyMap<string, MacroStatement>;
   /** Macros of other templates, by the name that they are called by: `m.line`, or `line`. */
   readonly imported: ReadonlyMap<string, { readonly template: ParsedTemplate; readonly name: string }>;
@@ -93,13 +93,16 @@ export interface ParsedTemplate {
 
 /** Finds the templates that statements name. */
 export interface TemplateLoader {
-  /** While the template is read, by a literal. Undefined if it is missing and may be, or has errors of its own. Throws `ExpressionSyntaxError`. */
+  /**
+   * Loads a template by literal name at parse time. Returns undefined if it is optional and missing, or has errors.
+   * Throws `ExpressionSyntaxError`.
+   */
   named(name: Node, mayBeMissing?: boolean): ParsedTemplate | undefined;
-  /** While the template is rendered, by the value of an expression. Throws `Fault`, or `Failure` for an error in the other template. */
+  /** Loads a template by computed name at render time. Throws `Fault`, or `Failure` for an error in that template. */
   computed(file: string, mayBeMissing: boolean): ParsedTemplate | undefined;
 }
 
-/** The name of what a block of text became, in the expression that filters it. Nobody can write it. */
+/** The internal variable that holds a block's rendered text for its filters. Users cannot type this name. */
 export const BODY = '\u0001body';
 
 /** Finds the text of a template that another one names; undefined where there is none, which is reported unless `isQuiet`. */
@@ -107,7 +110,7 @@ export type FindTemplate = (name: string, isQuiet: boolean) => Source | undefine
 
 export interface TemplateOptions {
   readonly whiteSpace: WhiteSpace;
-  /** Those that differ from Jinja's. */
+  /** The delimiters that differ from Jinja's defaults. */
   readonly markers?: Markers | undefined;
   /** Where the template begins in its text. */
   readonly from?: number;
