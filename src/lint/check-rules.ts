@@ -8,7 +8,10 @@ import { rules } from './rules.ts';
 
 const inOrder = [...rules.filter(rule => !rule.afterOthers), ...rules.filter(rule => rule.afterOthers)];
 
-/** The findings about the procedure, and those of all rules. A shipped procedure that the playbook calls has none. A procedure is followed only if `isWhole`: all of its tasks were understood. */
+/**
+ * Runs the procedure checks and all rules, skipping calls of shipped procedures. Procedure checks run only if every
+ * task was understood (`isWhole`).
+ */
 export function checkRules(
   sequences: TaskSequences,
   inventory: Inventory | undefined,

@@ -39,7 +39,7 @@ function nextContentLines(lines: readonly string[]): readonly number[] {
 
 function scan(text: string) {
   const comments: { text: string; start: number; line: number }[] = [];
-  /** From the line with the `|` or `>` of a block scalar to the scalar's last line. */
+  /** Maps the header line of each block scalar to its last line. */
   const blocks = new Map<number, number>();
   let offset = 0;
   let line = 1;

@@ -85,7 +85,10 @@ function isPlay(map: MapNode, modules: ReadonlySet<string>): boolean {
   return keys.some(key => sections.includes(key)) && foreign.length === 0;
 }
 
-/** Other programs have `tasks` and `roles` at the top too, so this asks for more than `isPlay`. */
+/**
+ * Detects a play that lacks its leading dash. This is stricter than `isPlay`, because other tools also use top-level
+ * `tasks` and `roles`.
+ */
 function isPlayWithoutDash(map: MapNode, modules: ReadonlySet<string>): boolean {
   const keys = keysOf(map);
   // A colon after `---` makes the plays the value of a key.

@@ -76,7 +76,7 @@ export class Linter {
   readonly #options: LintOptions;
   readonly #files: FileLoader;
   readonly #checked = new Map<string, CheckedFile>();
-  /** Files that are no playbooks, which are checked by themselves if no playbook enters them. */
+  /** Non-playbook files, which are checked alone if no playbook includes them. */
   readonly #included = new Map<string, StandaloneKind | undefined>();
 
   constructor(options: LintOptions) {
@@ -135,7 +135,7 @@ export class Linter {
     return paths.filter(path => !isEntered(path) && !this.#checked.has(path));
   }
 
-  /** Checks several files within one time limit: starting one takes as long as checking a small file. */
+  /** Checks several files under one timeout, because setting up a timeout costs as much as checking a small file. */
   async #each(paths: readonly string[], check: (path: string) => Awaitable<void>): Promise<void> {
     const { begin, isStopped, hasTime = () => false, limited = work => work() } = this.#options;
     let next = 0;
@@ -192,7 +192,7 @@ export class Linter {
     }
     if (node?.kind === 'list' && !part && !isTasksFile(node)) {
       return whenReady(playbookFindings(path, options), findings => {
-        // The nodes of a file take a hundred times the memory of its text, and hardly any playbook is imported.
+        // Free the parsed playbook: its nodes take a hundred times the memory of its text, and it is rarely imported.
         this.#files.forget(path);
         return findings;
       });
@@ -202,7 +202,7 @@ export class Linter {
   }
 }
 
-/** Asks for each name once. */
+/** Memoizes a function by name. */
 function onceEach<T>(find: (name: string) => T): (name: string) => T {
   const known = new Map<string, T>();
   return name => {
@@ -257,7 +257,7 @@ function inventoryFindings(
   return limited(() => readInventory(source, validators.inventory, given)).diagnostics;
 }
 
-/** `ansible-galaxy init` creates such files. */
+/** True for an empty role file, such as `ansible-galaxy init` creates. */
 function isEmptyRolePart(path: string, node: Node | undefined, diagnostics: readonly Diagnostic[]): boolean {
   const isEmpty = node ? node.kind === 'scalar' && node.value === null : diagnostics.length === 0;
   return isEmpty && /(?:^|\/)(?:tasks|handlers|defaults|meta)\/[^/]+$/.test(path);

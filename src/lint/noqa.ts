@@ -11,7 +11,7 @@ interface Counterpart {
   /** The rule, then its former names. */
   readonly rules: readonly string[];
   readonly codes: readonly Code[];
-  /** For a code that covers more than the rule does. */
+  /** Restricts the match by message, if our code covers more than the ansible-lint rule. */
   readonly message?: RegExp;
 }
 

@@ -49,7 +49,10 @@ function withoutLine(
   };
 }
 
-/** A message can quote what its span covers. Only Jinja's own markers count: a task can declare any text to be one. */
+/**
+ * True if the span is inside Jinja's standard delimiters, so a message may quote it. Custom delimiters do not count,
+ * since a task can declare any text to be one.
+ */
 function isInBraces({ source, start }: Span): boolean {
   const opened = Math.max(source.text.lastIndexOf('{{', start), source.text.lastIndexOf('{%', start));
   return opened >= 0 && !/[}%]\}|\n/.test(source.text.slice(opened, start));

@@ -6,7 +6,10 @@ import { EXPECTED_FILE } from './severity/doubts.ts';
 /** From this number on, warnings with one cause are reported as one. */
 const MANY = 3;
 
-/** What the warnings of a code have in common if they have one cause. Those of other codes need attention in each place. */
+/**
+ * For each code, extracts the cause by which repeated warnings are grouped. Warnings of other codes are reported
+ * individually.
+ */
 const causes: Partial<Record<Code, (warning: Diagnostic) => string | undefined>> = {
   unsupported: ({ cause, hint, message }) => (cause === 'file-not-found' ? hint : message),
   'type-mismatch': ({ message }) => message,

@@ -21,7 +21,7 @@ export interface LintReport {
   /** YAML files in linted folders that are not for quorate. */
   readonly passedOver: readonly string[];
   readonly judged: readonly JudgedFinding[];
-  /** Says so if there are more warnings than allowed. */
+  /** The message to show if there are more warnings than allowed. */
   readonly excess?: string | undefined;
   /** Converts the name of a file to its path from the top of the repository. */
   readonly repositoryPath: (name: string) => string;
@@ -32,7 +32,7 @@ export interface Counts {
   readonly warnings: number;
   readonly ignored: number;
   readonly baselined: number;
-  /** Of the warnings: those that do not count for the limit. */
+  /** The number of warnings that do not count toward the limit. */
   readonly exempt: number;
   /** The places with a warning that something was not checked. */
   readonly notChecked: number;

@@ -25,7 +25,7 @@ export interface RuleFinding {
   readonly occurrence: TaskOccurrence;
   readonly message: string;
   readonly hint: string;
-  /** That of the rule by default. */
+  /** Defaults to the rule's severity. */
   readonly severity?: Diagnostic['severity'];
   /** The first line of the task by default. */
   readonly span?: Span;
@@ -38,7 +38,7 @@ export function* occurrencesOf({ sequences }: LintedTasks): Generator<TaskOccurr
   for (const { occurrences } of sequences) yield* occurrences;
 }
 
-/** A finding as it is shown: at the user's own line, with the way that leads there. */
+/** Converts a finding to a diagnostic at the task's line, with the chain of includes that leads there. */
 export function diagnosticOf(
   rule: Pick<Rule, 'code' | 'severity'>,
   { occurrence, message, hint, span, related, severity = rule.severity }: RuleFinding,

@@ -5,7 +5,7 @@ export interface JunitCase {
   readonly suite: string;
   readonly name: string;
   readonly outcome: 'failure' | 'skipped' | 'passed';
-  /** XML. */
+  /** The body of the test case, as XML. */
   readonly content: string;
   readonly seconds?: number;
 }

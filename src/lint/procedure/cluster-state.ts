@@ -3,30 +3,35 @@ import type { TaskOccurrence } from '../../language/analysis/occurrences/task-oc
 import { mayBeSame, type Node } from './nodes.ts';
 import { isChange, nodesOf, type Procedure, type ProcedureStep } from './steps.ts';
 
-/** What is followed for each node. */
+/** The state that lint tracks for each node. */
 export interface NodeState {
   readonly membership: Role | 'none';
-  /** `starting` and `stopping`: it was asked for, and no task has waited for it. */
+  /**
+   * The state of the etcd service. `starting` and `stopping` mean that no task has yet waited for the requested change.
+   */
   readonly service: 'running' | 'starting' | 'stopping' | 'stopped';
-  /** True once the playbook itself has stopped it. */
+  /** True once the playbook itself has stopped etcd on the node. */
   readonly isTakenDown: boolean;
-  /** Whether it is in the overlay for them. */
+  /** Whether the node is in the BCM overlay for voters, and in the one for learners. */
   readonly voters: boolean;
   readonly learners: boolean;
-  /** `obsolete`: of a removed member. `lost`: wiped while it is a member. */
+  /**
+   * The state of the data directory. `obsolete` data belongs to a removed member, and `lost` data was wiped while the
+   * node was a member.
+   */
   readonly data: 'own' | 'empty' | 'obsolete' | 'lost';
   readonly isSynced: boolean;
   readonly isCopyCurrent: boolean;
 }
 
-/** What is followed for the cluster. */
+/** The state that lint tracks for the cluster as a whole. */
 interface SharedState {
   readonly snapshot: 'none' | 'fresh' | 'stale';
   readonly voterCount: number;
   readonly leader: Node;
 }
 
-/** A value, and the task that brought it about; without one, the playbook presumes it. */
+/** A value and the task that set it. Without a task, it is the presumed initial state. */
 export interface Fact<T> {
   readonly value: T;
   readonly by?: TaskOccurrence;
@@ -70,7 +75,10 @@ export class ClusterState {
   /** False once a task with unknown effects has run, or if failures are handled: nothing is certain then. */
   isCertain: boolean;
   readonly #facts = new Map<Node, Facts<NodeState>>();
-  /** Only two iterations of a loop are followed, so its tasks may be about any node that they do not name too. */
+  /**
+   * The IDs of looped tasks. Only two iterations are simulated, so these tasks may also affect nodes that they do not
+   * name.
+   */
   readonly #looped: ReadonlySet<string>;
   readonly #namedInLoops: ReadonlySet<Node>;
 
@@ -97,7 +105,7 @@ export class ClusterState {
     return this.of(node).at(name, at)?.value;
   }
 
-  /** Records what a step does. Nodes that it may also mean lose what was known to differ. */
+  /** Records a step's effect on a node. Conflicting facts about nodes that may be the same one become unknown. */
   set<Name extends keyof NodeState>(
     node: Node,
     name: Name,

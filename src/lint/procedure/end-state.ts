@@ -1,4 +1,4 @@
-// What a complete playbook leaves behind.
+// Checks the state in which a complete playbook leaves the cluster.
 import type { ClusterState } from './cluster-state.ts';
 import { advice, type Findings } from './findings.ts';
 import type { Node } from './nodes.ts';
@@ -10,7 +10,10 @@ export function* checkEndState(state: ClusterState): Findings {
   }
 }
 
-/** A member that stays in this overlay always starts with `--initial-cluster-state=existing`, and is in the way of the next learner. */
+/**
+ * Reports a node left in the learners' overlay. It would always start with `--initial-cluster-state=existing` and
+ * obstruct the next learner.
+ */
 function* checkLeftInOverlay(state: ClusterState, node: Node): Findings {
   const { value: isLeft, by } = state.of(node).last('learners') ?? {};
   const edits = state.steps.flatMap(step => (step.at === by && step.kind === 'commit' ? step.edits : []));
@@ -70,6 +73,6 @@ function isLeftDown(state: ClusterState, node: Node): boolean {
   const service = facts.last('service')?.value;
   if (service !== 'stopped' && service !== 'stopping') return false;
   const isMeant = state.steps.some(({ at }) => at.play?.lowersFaultTolerance);
-  // Without its data, it can never come back.
+  // A stopped member that has lost its data can never rejoin.
   return !isMeant || facts.last('data')?.value === 'lost';
 }

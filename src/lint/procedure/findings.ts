@@ -4,7 +4,7 @@ import type { RuleFinding } from '../rule.ts';
 import type { Fact } from './cluster-state.ts';
 import { commandName, type Node } from './nodes.ts';
 
-/** Findings about the task itself, beside which it does not matter that there is a module for its command. */
+/** The codes that suppress the less important `command-for-module` warning on the same task. */
 export const taskCodes = [
   'unwatched-promotion',
   'unverified-change',
@@ -15,7 +15,7 @@ export const taskCodes = [
   'overlay-left',
 ] as const satisfies readonly Code[];
 
-/** What following a procedure can find. */
+/** The codes that the procedure checks can report. */
 export const procedureCodes = [
   ...taskCodes,
   'impossible-step',
@@ -32,7 +32,7 @@ export const procedureCodes = [
 
 export interface ProcedureFinding extends RuleFinding {
   readonly code: (typeof procedureCodes)[number];
-  /** True if it holds on any cluster on which the playbook has something to do. */
+  /** True if the problem occurs on every cluster that the playbook would change. */
   readonly isError?: boolean;
   /** The node whose state is wrong. Its consequences are not reported again. */
   readonly node?: Node;

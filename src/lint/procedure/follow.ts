@@ -20,7 +20,7 @@ import { awaitHealth, awaitMember, awaitUnit, moveLeader } from './waits.ts';
 /** Modules that only a playbook for changing etcd uses. */
 const ETCD_MODULES = /^(?:etcd|cmsh_overlay$|rsync_dir$|wait_for_(?:learner|member)$)/;
 
-/** Checks look back and ahead, so their time grows with the square of this. No procedure comes near it. */
+/** Limits the steps, because the checks take quadratic time. No real procedure comes close. */
 const MAX_STEPS = 1000;
 
 export interface FoundInProcedure {
@@ -48,7 +48,7 @@ function* follow({ occurrences, isComplete }: TaskSequence, isCertain: boolean):
   const all = procedure.steps.slice(0, MAX_STEPS);
   yield* checkAddresses(all);
   yield* checkIgnoredFailures(all);
-  // A step on the wrong host is followed as one that may have been meant for any.
+  // Treat a step on the wrong host as having unknown effects, since it may have been meant for any node.
   const steps = all.map(
     (step): ProcedureStep => (lacksDelegation(step, all) ? { kind: 'unknown', aboutEtcd: true, at: step.at } : step),
   );
@@ -107,7 +107,10 @@ function take(state: ClusterState, step: ProcedureStep): Findings {
   }
 }
 
-/** The steps that follow assume that a change was made, or that a check has passed. A registered result may be looked at later. */
+/**
+ * Reports ignored failures of changes and checks that later steps rely on. A registered result may still be checked
+ * later.
+ */
 function* checkIgnoredFailures(steps: readonly ProcedureStep[]): Findings {
   const lastChange = steps.findLastIndex(({ kind }) =>
     ['membership', 'commit', 'stop', 'restart', 'wipe', 'copy', 'restore'].includes(kind),

@@ -5,7 +5,7 @@ import { advice, because, type Findings } from './findings.ts';
 import { isItem, type Node } from './nodes.ts';
 import type { ProcedureStep } from './steps.ts';
 
-/** etcd recommends no more voters. */
+/** The cluster sizes to try. etcd recommends at most seven voters. */
 const SIZES = [7, 6, 5, 4, 3, 2, 1];
 
 /** The change for the guard's rules, given the ID of the step's node and those of the other members. */

@@ -120,7 +120,7 @@ function countVoters(state: ClusterState, { at }: ProcedureStep, difference: num
   state.shared.set('voterCount', isKnown ? count + difference : undefined, at);
 }
 
-/** A snapshot that comes later is a `late-snapshot`. */
+/** Reports a removal without any snapshot. A snapshot taken afterwards is reported as `late-snapshot` instead. */
 function* checkHasSnapshot(state: ClusterState, step: Change): Findings {
   if (state.shared.last('snapshot')?.value !== 'none' || state.steps.some(({ kind }) => kind === 'snapshot')) return;
   if (state.before(step).some(other => isChange(other, 'remove'))) return;

@@ -17,7 +17,7 @@ export interface Node extends Member {
   readonly isInput: boolean;
 }
 
-/** The host of a play that has several. */
+/** A placeholder for the current host in a play with several hosts. */
 const EACH_HOST = '\u{E000}inventory_hostname\u{E001}';
 
 /** The host on which a task runs. */
@@ -54,7 +54,7 @@ export class Nodes {
     );
     const written = given.name ?? pair?.name;
     const name = written === EACH_HOST ? playHostOf(at) : written;
-    // The items of two loops have the same name, whatever their lists are.
+    // Include the list in the key, because items of different loops share the same name.
     const list = isItem({ name }) && at.task.loop ? JSON.stringify(staticValue(at.task.loop.list, at.names)) : '';
     const key = (name ?? given.peerUrl ?? given.id ?? at.task.id) + list;
     const member = { name, peerUrl: pair?.peerUrl ?? given.peerUrl, id: given.id };

@@ -7,7 +7,7 @@ import type { Action } from './steps.ts';
 
 type Entry = Readonly<Record<string, Json>>;
 
-/** Without it, a new member tries to start a cluster of its own. */
+/** Without this option, a new member tries to start its own cluster. */
 export const JOIN_OPTION = '--initial-cluster-state=existing';
 
 /** What one entry of `cmsh_overlay` asks of an overlay that runs etcd. */
@@ -19,7 +19,10 @@ export interface OverlayEdit {
   readonly absent: readonly Node[];
   /** True if all other nodes leave the overlay. */
   readonly isExact: boolean;
-  /** True if this entry or an earlier one sets `JOIN_OPTION`; undefined if the overlay is not created here, so that it may have it. */
+  /**
+   * True if this or an earlier entry sets `JOIN_OPTION`. Undefined if the overlay was created elsewhere and may already
+   * have it.
+   */
   readonly joins: boolean | undefined;
   readonly entry: Entry;
 }

@@ -1,4 +1,4 @@
-// What BCM does when a commit changes which nodes have the etcd role.
+// Models BCM's reaction when a commit changes which nodes have the etcd role.
 import { textIfKnown } from '../../language/analysis/occurrences/static-values.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { advice, because, type Findings } from './findings.ts';
@@ -10,7 +10,7 @@ import { isChange, nodesOf, type ProcedureStep } from './steps.ts';
 
 type Commit = ProcedureStep<'commit'>;
 
-/** That of the overlay that BCM creates for etcd. */
+/** The priority of the overlay that BCM creates for etcd. */
 const DEFAULT_PRIORITY = 500;
 
 export function* commit(state: ClusterState, step: Commit): Findings {
@@ -140,7 +140,7 @@ function problemForVoters(state: ClusterState, step: Commit, edit: OverlayEdit):
       other =>
         other !== step && other.kind !== 'move-leader' && other.kind !== 'snapshot' && nodesOf(other).includes(node),
     );
-  // A list that names a node for no other reason is meant to be complete.
+  // If the list includes a node that the playbook does not otherwise touch, assume that it is complete on purpose.
   if (edit.isExact && isListed(edit) && present.every(changesNode) && present.length < 3) {
     return entry.nodes === undefined
       ? [`this switches off ${label}, so all members lose the etcd role`, 'take out single nodes with `nodes_absent`']

@@ -43,7 +43,7 @@ function presumedState(node: Node, own: readonly ProcedureStep[], state: Cluster
   if (starts) {
     // A task with a condition completes an addition, whatever state it is in.
     const mayBeAdded = state.steps.some(step => isAdd(step) && nodesOf(step).some(other => mayBeSame(node, other)));
-    // Beside a node that is added, it is more likely a voter.
+    // A node listed together with a newly added one is more likely an existing voter.
     const isBeside = state.steps.some(
       step => isAdd(step) && nodesOf(step).some(other => nodesOf(starts).includes(other)),
     );
@@ -62,6 +62,6 @@ function presumedState(node: Node, own: readonly ProcedureStep[], state: Cluster
   }
   if (stops >= 0) return VOTER;
   if (!own.some(step => step.kind === 'wipe')) return {};
-  // Only a member has the role already.
+  // A node that is being given the etcd role was not a member before.
   return own.some(step => edits(step, 'voters', 'present')) ? OUTSIDE : { service: 'running' };
 }

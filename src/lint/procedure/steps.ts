@@ -1,4 +1,4 @@
-// What the tasks of a playbook do to the nodes of etcd, as far as their text tells.
+// Statically derives what a playbook's tasks do to the etcd nodes.
 import type { MembershipRisk, Risk } from '../../core/guard.ts';
 import type { Json } from '../../core/value.ts';
 import { touchesDataDirectory } from '../../host/shell-analysis/data-directory.ts';

@@ -1,11 +1,11 @@
-// Steps that wait for a state, or need one. A wait that can end also tells what the state is afterwards.
+// Checks steps that wait for or require a state. A wait that can succeed also establishes that state.
 import { isIgnored } from '../task-effects.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { advice, because, type Findings } from './findings.ts';
 import type { Node } from './nodes.ts';
 import { isChange, nodesOf, type ProcedureStep } from './steps.ts';
 
-/** Reports a step that needs the node to be a member when it is none. `what` says what the step does. */
+/** Reports a step that requires a member on a node that is not one. `what` describes the step. */
 export function* checkIsMember(state: ClusterState, step: ProcedureStep, node: Node, what: string): Findings {
   const membership = state.of(node).at('membership', step.at);
   if (membership?.value !== 'none') return;

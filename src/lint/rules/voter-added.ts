@@ -22,7 +22,7 @@ export const voterAdded: Rule = {
   },
 };
 
-/** As for what is missing, a playbook that declares params is held to more. */
+/** True for a conditional task in a playbook without params. Playbooks with params are judged more strictly. */
 const mayNeverRun = ({ conditions, play }: TaskOccurrence): boolean => conditions.size > 0 && !play?.params.length;
 
 /** True if an expression in the command could expand to `--learner`. */

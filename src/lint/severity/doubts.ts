@@ -26,7 +26,7 @@ export interface Surroundings {
   readonly isStrict: boolean;
 }
 
-/** Marks the errors of a file that are no proof, because what is missing may exist where the playbook runs. */
+/** Marks errors as unproven if the missing item may exist where the playbook runs. */
 export function withDoubts(findings: readonly Diagnostic[], surroundings: Surroundings): readonly Diagnostic[] {
   const doubted = findings.map(finding => withOwnDoubt(finding, surroundings));
   const lacksParts = doubted.some(({ code, absent, doubt }) => {

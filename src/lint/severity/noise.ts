@@ -19,7 +19,7 @@ function isUnrelatedToEtcd({ span }: Diagnostic, project: Project): boolean {
   return project.isForAnsible() && !['etcd', 'etcdctl', 'cmsh', 'kubeadm'].some(word => project.repeats(word));
 }
 
-/** True for advice on style, or on moving to quorate's own means. A project for Ansible has ansible-lint for that. */
+/** True for advice on style or on adopting quorate's features. Ansible projects have ansible-lint for that. */
 function isAdviceOnStyle({ code, doubt, hint = '' }: Diagnostic): boolean {
   if (code === 'empty-playbook') return doubt === undefined;
   if (code === 'command-for-module') return !/^use (?:etcd|cmsh)/.test(hint);
@@ -27,8 +27,8 @@ function isAdviceOnStyle({ code, doubt, hint = '' }: Diagnostic): boolean {
 }
 
 /**
- * True for a warning that the rest of the project answers, so that it is not shown. Without an inventory, a variable
- * counts as defined if any file of the project gives it a value.
+ * True if the rest of the project disproves the warning. Without an inventory, a variable counts as defined if any
+ * project file sets it.
  */
 export function isAnswered({ code, absent }: Diagnostic, project: Project): boolean {
   if (absent?.kind !== 'variable' || absent.name === 'item') return false;

@@ -6,7 +6,10 @@ export interface Project {
   isRole(): boolean;
   /** True if the path of a file or folder ends with this one. */
   hasPath(path: string): boolean;
-  /** True if the project has a sample of the file, or git ignores it: users or scripts make it. `from` names it. */
+  /**
+   * True if users or scripts probably create the file: the project has a sample, or git ignores it. `from` is the
+   * referring file.
+   */
   expectsFile(name: string, from: string): boolean;
   /** True if a script, a document or a configuration has this word. */
   mentions(word: string): boolean;
