@@ -16,7 +16,7 @@ import { haltIfClusterFounded } from './other-clusters.ts';
 import { Semaphore } from './parallel.ts';
 import type { RunState } from './run-state.ts';
 
-/** A series ends with the first command that ends after this time, so that a warning does not come late. */
+/** The duration after which a series of commands ends with the current one, so that warnings are not delayed. */
 const SERIES_MS = 5_000;
 
 /** Commands after which the members have not been read yet. */
@@ -27,7 +27,7 @@ interface Series {
 }
 
 interface StoppedVoter extends WatchedVoter {
-  /** `tidy up stopped a voter on node001` */
+  /** Describes the stop, for example `tidy up stopped a voter on node001`. */
   readonly cause: string;
 }
 
@@ -47,7 +47,7 @@ export class CommandWatch {
   #series: Series | undefined;
   #firstCommandMs: number | undefined;
   #runningCommands = 0;
-  /** The voters that were healthy before commands after which the members have not been read yet. */
+  /** The voters that were healthy before the commands whose effect has not been checked yet. */
   #uncompared: readonly WatchedVoter[] = [];
   /** The voters that an earlier process was watching, until this one has read their health. */
   #inherited: readonly WatchedVoter[];
@@ -113,7 +113,7 @@ export class CommandWatch {
     this.#record();
   }
 
-  /** The members as they are, or were a moment ago. Undefined if they cannot be read. */
+  /** Returns the current or a very recent member list, or undefined if it cannot be read. */
   async recentView(cluster: ClusterHosts): Promise<MembershipView | undefined> {
     const { history, deps } = this.#runState;
     const { access } = cluster;
@@ -147,7 +147,7 @@ export class CommandWatch {
     }
   }
 
-  /** Tells the journal which voters are stopped, or not compared yet. Returns false if it knows that already. */
+  /** Journals the voters that are stopped or not yet checked. Returns false if the list is unchanged. */
   #record(): boolean {
     const all = [...this.#uncompared, ...this.#inherited, ...this.stoppedVoters.values()];
     const voters = [...new Map(all.map(({ id, on }) => [id, { id, on }])).values()];
@@ -194,7 +194,7 @@ export function healthyVoters(view: MembershipView | undefined): ReadonlySet<str
   return new Set(voters.map(({ id }) => id));
 }
 
-/** `a`, `a or b`, `a, … or z` */
+/** Formats names as `a`, `a or b` or `a, … or z`. */
 function anyOf([first = '', ...others]: Iterable<string>): string {
   return others.length === 0 ? first : `${first}${others.length > 1 ? ', …' : ''} or ${others.at(-1)}`;
 }

@@ -8,14 +8,14 @@ import type { RunDeps } from './run-deps.ts';
 /** The hosts of a run: one connection for each host and user, opened at first use, and cached facts about each host. */
 export class Connections {
   readonly inventory: Inventory;
-  /** The hosts may correct the platform that the inventory suggests, before the first task. */
+  /** The etcd clusters. Before the first task, the platform detected on the hosts may replace the inventory's guess. */
   clusters: Clusters;
   platform: RunDeps['platform'];
   readonly learnAddresses: RunDeps['learnAddresses'];
   readonly caller: RunDeps['caller'];
   readonly readDataPaths: RunDeps['readDataPaths'];
   readonly clusterCache: ClusterCache;
-  /** As in `Probe`: cached facts remain valid for the whole run. */
+  /** If true, cached facts remain valid for the whole run. */
   readonly frozen: boolean;
   /** The login with which the run reads a cluster outside of any task. Absent: the inventory's. */
   defaultLogin: Login | undefined;
@@ -114,8 +114,8 @@ export class Connections {
   }
 
   /**
-   * A job ID, unique on the host in this run and safe as a file name. Hosts that have done the same so far get the same, so that
-   * one request can serve them all. The ID of a job that changes something says so: `p0.t3.do-…`.
+   * Returns a job ID that is unique per host and run, and safe as a file name. Hosts with the same history get the same
+   * ID, so one request can serve them all. Mutating jobs are marked, as in `p0.t3.do-…`.
    */
   nextJob(host: string, task: string, changes = false): string {
     const count = (this.#jobs.get(host) ?? 0) + 1;

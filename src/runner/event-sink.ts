@@ -8,7 +8,7 @@ import { withShortOutput } from './journal/long-output.ts';
 import { Mask } from './masking/mask.ts';
 import { maskEvent } from './masking/mask-event.ts';
 
-/** The only way out for the events of a run. */
+/** The single channel through which a run emits events. */
 export interface EventSink {
   /** Throws Failure `journal-failed` at the journal's first failure, and after that for each `changing` event. */
   emit(event: RunEvent): void;

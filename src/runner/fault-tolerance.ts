@@ -66,7 +66,10 @@ const mayLower = ({ plays }: Plan): boolean => plays.some(play => play.lowersFau
 const isLower = (after: MembershipView, before: MembershipView): boolean =>
   after.quorumStatus.spareVoters < before.quorumStatus.spareVoters;
 
-/** "the fault tolerance from 1 to 0: node001 is no longer a voter, node002 does not answer" */
+/**
+ * Describes the loss, for example "the fault tolerance from 1 to 0: node001 is no longer a voter, node002 does not
+ * answer".
+ */
 function describeLoss(before: MembershipView, after: MembershipView): string {
   const tolerance = ({ quorumStatus: { spareVoters } }: MembershipView) =>
     spareVoters < 0 ? 'none (no quorum)' : `${spareVoters}`;

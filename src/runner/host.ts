@@ -15,7 +15,7 @@ import type { Variables } from './tasks/environment.ts';
 export interface TaskContext {
   readonly host: TaskHost;
   localPath(path: string): string;
-  /** As the task's host has it. */
+  /** Returns a variable's value on the task's host. */
   variable(name: string): Value | undefined;
 }
 
@@ -30,10 +30,10 @@ export interface ConnectionOptions {
   readonly clock: Clock;
   /** True in check mode and in a dry run. */
   readonly check: boolean;
-  /** As in `Probe`. */
+  /** If true, cached facts remain valid for the whole run. */
   readonly frozen?: true;
   readonly diff?: true;
-  /** As in `Job`, for reads. */
+  /** Sets `Job.isPipelined` on read-only jobs. */
   readonly isPipelined?: true;
   readonly assumed: readonly Risk[];
   readonly evidence?: readonly Evidence[];
@@ -44,7 +44,7 @@ export interface ConnectionOptions {
    * them.
    */
   readonly environment?: Variables;
-  /** Where the task's commands on one host begin. */
+  /** The working directory of the task's commands on one host. */
   readonly folder?: { readonly host: string; readonly path: string };
   /** Absent: the task names no local files. */
   readonly files?: LocalFiles;
@@ -138,7 +138,7 @@ export async function connectionTo(
   name: string,
   { connections, login: given, signal, isPeer, ofTask }: ConnectionOptions,
 ): Promise<Connection> {
-  // The login of a task has the `ansible_become` of its own host only.
+  // A task's login includes `ansible_become` only for its own host, so apply it here for others.
   const asRoot = (isPeer || !ofTask) && connections.inventoryHost(name).becomesRoot;
   const login = asRoot ? { become: { user: 'root', flags: ['-H'] }, ...given } : given;
   let stop = (): void => {};
@@ -153,7 +153,7 @@ export async function connectionTo(
   }
 }
 
-/** A gateway keeps a copy of a request for each of its hosts. */
+/** The maximum size of a request through a gateway, which keeps a copy for each of its hosts. */
 const MOST_BROADCAST_BYTES = 2 ** 20;
 
 /** All hosts behind a gateway receive what is sent to one of them, so secrets and large files take a direct connection. */

@@ -79,7 +79,10 @@ export class Locks {
     if (host !== undefined) await this.#deps.lock.free(this.#hostFor({ host }), access);
   }
 
-  /** These commands are independent of the task and of the run's abort signal, because the lock is released last. */
+  /**
+   * Returns a host for lock commands. It ignores the task and the run's abort signal, because the lock is released
+   * last.
+   */
   #hostFor({ host, login = this.#connections.defaultLogin }: LockClient) {
     const connectionOptions = {
       ...(login ? { login: loginOfGuards(login) } : {}),

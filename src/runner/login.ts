@@ -50,7 +50,7 @@ export function loginOf(
   return { login: { ...login, ...(become ? { become } : {}) }, becomePassword };
 }
 
-/** The variables that tell tasks how the inventory, flags and settings reach a host. */
+/** Exposes a host's connection settings to tasks as variables such as `ansible_user`. */
 export function loginNamesOfHost({ connection, address, user, port }: InventoryHost): Layer {
   return valuesLayer('login', {
     ansible_connection: connection,
@@ -60,7 +60,7 @@ export function loginNamesOfHost({ connection, address, user, port }: InventoryH
   });
 }
 
-/** The same for the keywords of a play or a task. */
+/** Exposes the connection keywords of a play or task as variables such as `ansible_user`. */
 export function loginNamesOfKeywords({ connection, user, port }: LoginTemplates = {}): readonly Layer[] {
   const templates = { ansible_user: user, ansible_ssh_user: user, ansible_port: port, ansible_ssh_port: port };
   const given = Object.entries(templates).flatMap(([name, template]) => (template ? [[name, template] as const] : []));
@@ -70,7 +70,7 @@ export function loginNamesOfKeywords({ connection, user, port }: LoginTemplates 
   ];
 }
 
-/** Lays the connection variables over what keywords say. What the inventory says already is left out. */
+/** Overrides the keywords' settings with connection variables, omitting values that the inventory already has. */
 function withVariables(
   ofKeywords: ConnectionVars,
   host: InventoryHost,
@@ -84,7 +84,7 @@ function withVariables(
     if (value === undefined || value === null || value === OMIT) continue;
     const read = readConnectionVar(name, value);
     if ('wanted' in read) throw new Failure('invalid-value', `\`${name}\` must be ${read.wanted}`, { hint: read.hint });
-    // Where nothing sets `ansible_host`, it is the name of the host.
+    // `ansible_host` defaults to the host's name.
     const written = host.vars[name] ?? (name === 'ansible_host' ? host.name : undefined);
     const isOfInventory = host.templates?.has(name)
       ? isDeepStrictEqual(read[property], host[property])
@@ -100,7 +100,7 @@ function becomeOfHost(span: Span, scope: Scope): LoginTemplates {
     const value = scope.get(name);
     return value === undefined ? undefined : { span, literal: false, uses: () => [], render: () => read(value) };
   };
-  // Inventories in INI have texts only.
+  // An INI inventory can give this boolean as a string.
   const become = variable('ansible_become', value => (typeof value === 'string' ? switchOf(value) === true : value));
   const becomeUser = variable('ansible_become_user');
   const becomeFlags = variable('ansible_become_flags');

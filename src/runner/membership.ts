@@ -14,7 +14,7 @@ interface RunInventory {
   readonly inventory: Pick<Inventory, 'groups'>;
 }
 
-/** The cluster that the run is about: its members are shown before and after it. */
+/** The run's target cluster, whose members are shown before and after the run. */
 export function ownCluster(site: RunInventory): ClusterHosts {
   return withHosts(site.deps.clusters[0], site);
 }
@@ -65,7 +65,7 @@ export async function readMembership(
   { access, hosts }: ClusterHosts = ownCluster(runState),
 ): Promise<MembershipView | undefined> {
   const { deps } = runState;
-  // Through an environment module, one reading asks all hosts of the cluster.
+  // With an environment module, one read already queries all hosts, so trying the first is enough.
   for (const host of access.endpoints ? hosts : hosts.slice(0, 1)) {
     try {
       const view = await deps.guard.membership(probeForRun(host, runState, assumed), access);
@@ -78,7 +78,7 @@ export async function readMembership(
   return undefined;
 }
 
-/** Reads the members, and tells the run's history what it saw, even if that is nothing. */
+/** Reads the members and records the result in the run's history, even if the read failed. */
 export async function watchMembership(runState: RunState, cluster: ClusterHosts): Promise<MembershipView | undefined> {
   if (cluster.hosts.length === 0) return undefined;
   const view = await readMembership(runState, undefined, cluster);
@@ -86,7 +86,10 @@ export async function watchMembership(runState: RunState, cluster: ClusterHosts)
   return view;
 }
 
-/** Adds a reading to the run's history, if it is news. `isOwnDoing`: a command of the run has caused any difference. */
+/**
+ * Adds a reading to the run's history if it has new information. `isOwnDoing` attributes any difference to the run's
+ * own commands.
+ */
 export function reportView(
   runState: RunState,
   access: ClusterAccess,
@@ -98,7 +101,7 @@ export function reportView(
   history.noteReading(access, { view, atMs: deps.clock.now() });
   const hasChangedMembers = (history.known(access)?.since.length ?? 0) > 0;
   const isNews = !last || stateOf(last.view) !== stateOf(view) || isOwnDoing || hasChangedMembers;
-  // Check mode sees what it assumes, which is not history.
+  // Views in check mode include assumed changes, so they are not recorded.
   if (runState.check || !isNews) return;
   runState.emit({ type: 'seen', access, ...(view && { view }), ...(isOwnDoing && { isOwnDoing }) });
 }
@@ -119,7 +122,10 @@ function stateOf(view: MembershipView | undefined): string {
   return JSON.stringify([view?.clusterId, view?.members.map(member => ({ ...member, leader: false }))]);
 }
 
-/** Such as "node001 (voter), node002 (learner)". It changes whenever a member is added, removed or promoted. */
+/**
+ * Formats the members, as in "node001 (voter), node002 (learner)". The text changes with every addition, removal or
+ * promotion.
+ */
 export function membersText({ members }: MembershipView): string {
   return members
     .map(member => `${member.name === '' ? member.id : member.name} (${member.role})`)

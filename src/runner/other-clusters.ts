@@ -21,7 +21,9 @@ interface Views {
   readonly after: MembershipView | undefined;
 }
 
-/** Halts the run if such commands have started an etcd that founded a cluster. No guard could foresee that. */
+/**
+ * Halts the run if commands of unknown effect started an etcd that formed a new cluster, which no guard could predict.
+ */
 export async function haltIfClusterFounded(
   runState: RunState,
   cluster: ClusterHosts,
@@ -39,7 +41,10 @@ export async function haltIfClusterFounded(
   runState.halt(faultOf(new Failure('guard-refused', message, { hint })));
 }
 
-/** All hosts if the cluster has gone back in time; otherwise those of the commands that run no healthy member. */
+/**
+ * Returns the hosts to check for a new cluster: all if the cluster ID changed or the revision dropped, otherwise the
+ * commands' hosts that have no healthy member.
+ */
 function suspectHosts(
   runState: RunState,
   { hosts }: ClusterHosts,

@@ -1,6 +1,6 @@
 import { after } from '../core/timer.ts';
 
-/** The right to work, until it is released. */
+/** A semaphore permit, held until it is released. */
 export interface Turn {
   /** True if others worked in between, so that earlier observations may be outdated. */
   readonly waited: boolean;

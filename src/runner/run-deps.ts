@@ -16,7 +16,7 @@ import type { Derived, Machine } from '../core/template.ts';
 import type { Connection } from '../core/transport.ts';
 import type { Json } from '../core/value.ts';
 
-/** The options of `run`, and of `resume` its answers about interrupted tasks. */
+/** The options of `run`, plus the options of `resume` that answer questions about interrupted tasks. */
 export type RunOptions = RunCommandOptions & Pick<ResumeCommandOptions, 'assumeDone' | 'repeat'>;
 
 /** Asks the user. Each function is absent if there is no terminal. */
@@ -43,7 +43,7 @@ export interface RunDeps {
   /** The run's ID; its journal and its job records on the hosts are named after it. */
   readonly run: string;
   readonly inventory: Inventory;
-  /** Reads it again, for `meta: refresh_inventory`. Throws Failure. Absent: it stays as it is. */
+  /** Rereads the inventory for `meta: refresh_inventory`. Throws Failure. If absent, the inventory is not refreshed. */
   readonly readInventory?: () => Promise<Inventory>;
   /**
    * Connects to a host; throws `Unreachable`. The runner closes the connection. The signal cancels a pending attempt.
@@ -57,23 +57,23 @@ export interface RunDeps {
    * the transfer fails.
    */
   transferLeadership(host: Host, access: ClusterAccess, to: string): Promise<void>;
-  /** The members of the first are shown before and after the run. */
+  /** The etcd clusters. The first one's members are shown before and after the run. */
   readonly clusters: Clusters;
   /** The platform of the first cluster. */
   readonly platform: MemberPlatform;
   /** Set if the hosts have to be asked for the platform. It returns what replaces `clusters` and `platform`. */
   readonly detectPlatform?: ((probe: Probe) => Promise<Pick<RunDeps, 'clusters' | 'platform'>>) | undefined;
-  /** As `Probe.learnAddresses`. */
+  /** The implementation of `Probe.learnAddresses`. */
   readonly learnAddresses?: (probe: Probe) => Promise<void>;
-  /** As `Probe.dataPathsOn`. */
+  /** Reads etcd's data paths on a host, for `Probe.dataPathsOn`. */
   readonly readDataPaths?: (probe: Probe, host: string) => Promise<DataPaths | undefined>;
   /** The record of the run's cluster on this machine. */
   readonly memory?: ClusterMemory | undefined;
-  /** Undefined if the user has turned the identity off. */
+  /** Writes the cluster's identity key. Undefined if the user has turned that off. */
   readonly identity?: IdentityWriter | undefined;
   /** Reads a local file from the first folder that has it, and `decrypts` it if Ansible Vault encrypted it. Throws Failure `file-not-found`. */
   localFile(name: string, folders: readonly string[], decrypts: boolean): Promise<LocalFile>;
-  /** As `Probe.localPath`, for a task with these folders. */
+  /** Resolves a local path against a task's search folders, for `Probe.localPath`. */
   localPath(path: string, folders: readonly string[]): string;
   /** True for the files of the playbooks that come with quorate. Absent: none is. */
   isShipped?(source: Source): boolean;
@@ -90,7 +90,7 @@ export interface RunDeps {
    * secrets.
    */
   readonly derived?: Derived;
-  /** What expressions see of this machine. */
+  /** Gives expressions access to the local machine. */
   readonly machine?: Machine;
   /** Returns the value with its secrets masked, as in events. */
   mask<T>(value: T): T;

@@ -13,9 +13,9 @@ export class RunInventory implements Inventory {
   readonly #added = new Set<string>();
   /** The variables that tasks have added, by host. */
   readonly #vars = new Map<string, ValueMap>();
-  /** The groups that tasks have put others into, by the group inside. */
+  /** Maps each group to the parent groups that tasks have added it to. */
   readonly #parents = new Map<string, ReadonlySet<string>>();
-  /** The same for hosts. */
+  /** Maps each host to the groups that tasks have added it to. */
   readonly #joined = new Map<string, ReadonlySet<string>>();
 
   constructor(given: Inventory) {
@@ -26,7 +26,7 @@ export class RunInventory implements Inventory {
     this.groups = new Map(given.groups);
   }
 
-  /** Takes another inventory, and adds to it what tasks have added so far. */
+  /** Replaces the base inventory and reapplies the additions made by tasks. */
   replace(given: Inventory): void {
     this.#given = given;
     this.hosts.clear();
@@ -55,12 +55,12 @@ export class RunInventory implements Inventory {
     return true;
   }
 
-  /** The variables of a host that have no expressions. Those that tasks have added keep what JSON loses. */
+  /** Returns a host's literal variables. Values added by tasks keep type details that JSON would lose. */
   valuesOf({ name, vars }: InventoryHost): ValueMap {
     return { ...vars, ...this.#vars.get(name) };
   }
 
-  /** Adds a host to a group and to those above it. Returns whether it was not in it. */
+  /** Adds a host to a group and its ancestors. Returns true if the host is new to the group. */
   joinGroup(name: string, group: string): boolean {
     const hasJoined = this.#join(name, group);
     if (hasJoined) this.#joined.set(name, new Set([...(this.#joined.get(name) ?? []), group]));
@@ -68,7 +68,7 @@ export class RunInventory implements Inventory {
     return hasJoined;
   }
 
-  /** Puts a group, with its hosts, into another one. Returns whether it was not in it. */
+  /** Makes a group a child of `parent`. Returns true if it was not one already. */
   putInto(parent: string, group: string): boolean {
     if (this.#parentsOf(group).includes(parent) || parent === group) return false;
     this.#parents.set(group, new Set([...(this.#parents.get(group) ?? []), parent]));
@@ -101,7 +101,7 @@ export class RunInventory implements Inventory {
       );
   }
 
-  /** The host with the variables of its groups, which may also say how it is reached. */
+  /** Recomputes a host's variables and connection settings from its groups. */
   #workOut(name: string): void {
     const groups = [...this.groups].filter(([, hosts]) => hosts.includes(name)).map(([group]) => group);
     const vars = Object.fromEntries(

@@ -46,7 +46,7 @@ export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
   } catch (error) {
     fault = faultOf(error);
   }
-  // After a failure, too: what was started on a host ends before the connection does.
+  // Wait for background jobs before closing the connections, even after a failure.
   await runState.jobs.finish();
   try {
     return await endRun(runState, { pass, fault, startMs });

@@ -11,7 +11,7 @@ export type Layer = { readonly level: Level } & (
 
 /** What all scopes of a play share. */
 interface ScopeOptions extends Pick<Scope, 'derived' | 'machine'> {
-  /** As in `Play`. */
+  /** The `-e` values, if the playbook declares no params. */
   readonly extraVars?: Play['extraVars'];
   readonly mergesMaps?: boolean | undefined;
 }
@@ -74,25 +74,28 @@ export class Names implements Scope {
     return new Names(this.#fixed, [...this.#layers.toReversed(), ...layers], this.#options);
   }
 
-  /** The same names on another host: with its variables and facts. */
+  /** Returns this scope with another host's variables and facts. */
   onHost(other: Names): Names {
     const own = this.#layers.filter(({ level }) => !OF_HOST.has(level));
     const ofHost = other.#layers.filter(({ level }) => OF_HOST.has(level));
     return new Names(other.#fixed, [...own, ...ofHost].toReversed(), this.#options);
   }
 
-  /** The same names, for expressions that must have no effect: what depends on this machine is unknown. */
+  /**
+   * Returns this scope without access to the local machine, so expressions have no side effects. Values that need it
+   * are unknown.
+   */
   withoutMachine(): Names {
     return new Names(this.#fixed, this.#layers.toReversed(), { ...this.#options, machine: undefined });
   }
 
-  /** Without the variables and params of the playbook. Results and facts stay. */
+  /** Returns this scope without the playbook's variables and params. Results and facts remain. */
   withoutPlaybook(): Names {
     const kept = this.#layers.filter(({ level }) => level === 'found' || byLevel(level, 'play') > 0);
     return new Names(this.#fixed, kept.toReversed(), { ...this.#options, extraVars: undefined });
   }
 
-  /** Without the names that only tell how a host is reached, and so must not decide it. */
+  /** Returns this scope without the variables that merely report the login, so that they cannot determine it. */
   withoutLogin(): Names {
     return new Names(this.#fixed, this.#layers.filter(({ level }) => level !== 'login').toReversed(), this.#options);
   }

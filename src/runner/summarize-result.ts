@@ -119,7 +119,7 @@ function nextCommands({ kind, failure }: Fault, { deps, changed, unfinishedChang
   return [status, run];
 }
 
-/** A custom module may write a command itself, but it does not know how this run was told where its hosts are. */
+/** Formats a module's suggested command, adding the run's host options, which a custom module cannot know. */
 function moduleCommand(next: NextCommand | string, caller: Caller): string {
   if (typeof next !== 'string') return formatCommand(next, caller);
   return next.startsWith('quorate ') ? `${next} ${shellCommand(hostOptions(caller))}`.trimEnd() : next;

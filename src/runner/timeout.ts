@@ -12,7 +12,9 @@ export interface Timeout {
   end(): Promise<void>;
 }
 
-/** Starts a timeout, or with `limitMs` undefined only passes `signal` on. `result` is that of the failure. */
+/**
+ * Starts a timeout, or just forwards `signal` if `limitMs` is undefined. `result` is attached to the timeout failure.
+ */
 export function startTimeout(
   limitMs: number | undefined,
   clock: Clock,

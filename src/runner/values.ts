@@ -113,7 +113,7 @@ function holds(value: Value, span: Span): boolean {
   return Boolean(value);
 }
 
-/** False, too, if it cannot be evaluated. */
+/** True only if the condition evaluates to true without an error. */
 export function isSurelyTrue(condition: Template | undefined, names: Names): boolean {
   try {
     return condition !== undefined && allHold([condition], names) === true;

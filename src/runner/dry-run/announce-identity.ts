@@ -8,8 +8,8 @@ const ANNOUNCEMENT =
   'this run also writes the key quorate/identity, to recognize these data later; QUORATE_IDENTITY=off prevents that';
 
 /**
- * Returns true, and says so, if the run will give its cluster an identity. Only a run that locks the cluster does. A restore
- * does not, because it is about to replace the data.
+ * Warns and returns true if the run will write the cluster's identity key. Only runs that lock the cluster do, except
+ * restores, which replace the data.
  */
 export async function announceIdentity(changes: readonly PlannedChange[], runState: RunState): Promise<boolean> {
   const { access, hosts } = ownCluster(runState);

@@ -24,7 +24,7 @@ export interface DryRunRecorder {
   membersStarted(): void;
   evidenceAssumed(where: Where, evidence: Evidence): void;
   factSet(where: Where, name: string, value: Value): void;
-  /** `hidden`: the journal would not contain its result. */
+  /** Called when a task ends. `hidden` means that the journal would omit its result. */
   taskEnded(event: Ended, register: Value, hidden: boolean): void;
   taskRecalled(record: RecordedResult, again: boolean): void;
 }

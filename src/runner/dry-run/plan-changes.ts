@@ -55,7 +55,10 @@ async function confirmPlannedChanges(plan: Plan, changes: readonly PlannedChange
   if (writesIdentity) await runState.locks.writeIdentity();
 }
 
-/** A prompt can wait for hours, and tasks that no guard checks may come first, such as the stop of an API server. */
+/**
+ * Refuses the run if the cluster changed during the prompt. A prompt can wait for hours, and unguarded tasks, such as
+ * stopping an API server, may run first.
+ */
 async function refuseIfChangedMeanwhile(runState: RunState): Promise<void> {
   const { history } = runState;
   const atPrompt = history.differences;

@@ -3,7 +3,7 @@ import { type EarlierRun, type EarlierRuns, nodesOf } from './earlier-run.ts';
 /** The number of earlier runs to search for backups. */
 const RECENT = 10;
 
-/** Runs that came to nothing say nothing of a member. */
+/** Runs with these outcomes are ignored, because they reveal nothing about a member's state. */
 const WITHOUT_EFFECT: ReadonlySet<EarlierRun['outcome']> = new Set(['refused', 'locked', 'interrupted']);
 
 interface StoppedMember {
@@ -11,7 +11,9 @@ interface StoppedMember {
   readonly copiesDir?: string;
 }
 
-/** The members that `backup-member` stopped, so that `restore-member` is to bring them back: no other run has been about them since. */
+/**
+ * Returns the members that `backup-member` stopped and no later run has touched. They are waiting for `restore-member`.
+ */
 export async function stoppedForBackup(runs: EarlierRuns): Promise<readonly StoppedMember[]> {
   const seen = new Set<string>();
   const found: StoppedMember[] = [];

@@ -17,13 +17,13 @@ interface Reading {
 }
 
 /**
- * What a run has seen of its clusters and done to them, in all its processes. It is built from events alone, so the journal
- * and the running process tell the same story.
+ * Records what a run has observed and changed in its clusters, across resumes. It is built only from events, so it
+ * always agrees with the journal.
  */
 export class ClusterHistory {
   readonly #own: ClusterAccess;
   readonly #comparison: Comparison;
-  /** Several ways may lead to one cluster. */
+  /** The clusters by access route. Several routes may share one cluster. */
   readonly #clusters = new Map<string, ExpectedCluster>();
   /** The verdicts for an execution, until its change begins. */
   readonly #judged = new Map<string, Verdict[]>();
@@ -31,7 +31,9 @@ export class ClusterHistory {
   readonly #changes: OwnChange[] = [];
   #locksTaken = 0;
   #recheckedRevision = 0;
-  /** A journal of format 2 has no `seen`; its `membership` events stand for them. */
+  /**
+   * True once a `seen` event has arrived. Format 2 journals have none, so their `membership` events are used instead.
+   */
   #hasSeen = false;
 
   constructor(own: ClusterAccess, comparison: Comparison) {
@@ -43,7 +45,7 @@ export class ClusterHistory {
     return [...new Set(this.#clusters.values())];
   }
 
-  /** Undefined if the run has not looked at it. */
+  /** Returns a cluster's expected state, or undefined if the run has not read it. */
   at(access: ClusterAccess): ExpectedCluster | undefined {
     return this.#clusters.get(keyOf(access));
   }
@@ -67,7 +69,7 @@ export class ClusterHistory {
     this.#readings.set(keyOf(access), reading);
   }
 
-  /** What has happened to any of the clusters that the run did not cause. */
+  /** The changes to any cluster that the run did not cause. */
   get differences(): readonly string[] {
     return this.clusters.flatMap(({ differences }) => differences);
   }
@@ -99,7 +101,7 @@ export class ClusterHistory {
         if (!this.#hasSeen) this.#see(this.#own, event.view);
         break;
       case 'dry-run':
-        // The members are shown before it, if they can be read.
+        // Readable members are reported before the dry run, so no report by now means that the cluster was unreadable.
         if (!this.#hasSeen && this.#clusters.size === 0) this.#see(this.#own, undefined);
         break;
       case 'planned-changes':
@@ -156,7 +158,7 @@ export class ClusterHistory {
       cluster.mayStart(starts);
       if (mayStop) cluster.mayStop([where.on]);
     }
-    // A run may have millions of other changes.
+    // Keep only changes that affect members or services, since a run may have millions of others.
     if (
       risks.length > 0 ||
       starts.length > 0 ||
@@ -166,7 +168,7 @@ export class ClusterHistory {
   }
 }
 
-/** The same for all versions of an environment module, and for all hosts through which a cluster is read. */
+/** Returns a cluster key that is independent of the environment module's version and of the host used to read it. */
 function keyOf({ endpoints, group, module = '' }: ClusterAccess): string {
   return endpoints?.join() ?? group ?? module.split('/').slice(0, 2).join('/');
 }

@@ -8,7 +8,7 @@ export interface Comparison extends Pick<Guard, 'drift'> {
   hostOf(member: Member): string | undefined;
 }
 
-/** Stands for all hosts, if a command does not say which it affects. */
+/** A wildcard for commands that do not specify which hosts they affect. */
 const ANY_HOST = '*';
 
 /**
@@ -22,7 +22,7 @@ export class ExpectedCluster {
   #first: MembershipView | undefined;
   #expected: MembershipView | undefined;
   #latest: MembershipView | undefined;
-  /** The last view whose members the run can account for, whatever their health, and its changes of them since. */
+  /** The last view whose member list the run can explain, ignoring health, and the run's membership changes since. */
   #baseline: MembershipView | undefined;
   #memberChanges: MembershipRisk[] = [];
   /** Hosts on which the run may have stopped or started etcd. A restart is both. */
@@ -53,19 +53,19 @@ export class ExpectedCluster {
     return { view: this.#baseline, since: [...this.#memberChanges] };
   }
 
-  /** How the latest view differs from what the run can have caused, a clause each. */
+  /** Lists the changes in the latest view that the run cannot have caused, one clause each. */
   get differences(): readonly string[] {
     return [...this.memberDifferences, ...this.#healthDifferences()];
   }
 
-  /** The same for the identity and the list of members alone. */
+  /** Like `differences`, but only for the cluster's identity and member list. */
   get memberDifferences(): readonly string[] {
     const [view, now] = [this.#baseline, this.#latest];
     if (!view || !now || this.#isRestoredCluster(now)) return [];
     return this.#comparison.drift({ view, since: this.#memberChanges }, now);
   }
 
-  /** Takes in a view. It becomes the expected one only if the run has caused it, so that a difference is not forgotten. */
+  /** Records a view. It becomes the expected state only if the run explains it, so outside changes stay visible. */
   see(view: MembershipView | undefined, isOwnDoing = false): void {
     this.#latest = view;
     if (isOwnDoing || this.differences.length === 0) this.#accept();
@@ -79,7 +79,7 @@ export class ExpectedCluster {
     this.#memberChanges = [];
   }
 
-  /** The run's checks were made again on the latest view. */
+  /** Makes the latest view the new baseline, after the run's checks were repeated on it. */
   startOver(): void {
     this.#accept();
     this.#first = this.#latest;
@@ -87,7 +87,7 @@ export class ExpectedCluster {
     this.#baseline = this.#latest;
   }
 
-  /** Takes in a change that the run is about to make. */
+  /** Records a change that the run is about to make. */
   change(risk: Risk): void {
     if (risk.kind === 'membership') this.#memberChanges.push(risk);
     if (risk.kind !== 'service') return;

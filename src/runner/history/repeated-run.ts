@@ -14,7 +14,7 @@ interface NewRun {
   readonly cwd: string;
   /** True for a playbook of quorate's own, which an update may have moved to another folder. */
   readonly isShipped: boolean;
-  /** Journals have masked inputs. */
+  /** Masks the inputs so that they can be compared with the masked ones in journals. */
   readonly mask: Mask;
 }
 

@@ -25,13 +25,16 @@ export interface About {
   readonly options: RecordedOptions;
   /** The seed of random values in expressions; absent in older journals. */
   readonly seed?: string | undefined;
-  /** Whose meaning holds. Absent: quorate's, with the hosts of each group in the order of the inventory. */
+  /**
+   * Whether quorate's or Ansible's semantics apply. If absent, quorate's do, with each group's hosts in inventory
+   * order.
+   */
   readonly semantics?: Semantics;
   /** The settings from Ansible's configuration and flags. */
   readonly settings?: { readonly [name: string]: string };
   /** The inputs, except secret ones. */
   readonly inputs: { readonly [name: string]: Json };
-  /** As `written` of `Inputs`, except secret ones. */
+  /** The YAML source of the non-secret inputs (see `Inputs.written`). */
   readonly writtenInputs?: { readonly [name: string]: string };
   /** The names of the secret inputs, for which a resume asks again. */
   readonly secrets: readonly string[];

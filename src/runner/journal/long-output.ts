@@ -3,7 +3,7 @@ import type { StampedEvent } from '../../core/event.ts';
 import { type Plan, tasksOfPlay } from '../../core/plan.ts';
 import { isMap, type Json } from '../../core/value.ts';
 
-/** Of stdout and of stderr: half of it from the beginning, and half from the end. */
+/** The number of characters kept of each of stdout and stderr, half from the start and half from the end. */
 const KEPT_CHARACTERS = 64 * 1024;
 
 const STREAMS = ['stdout', 'stderr'];
@@ -52,7 +52,7 @@ function shortened(result: Json): Json {
     const text = result[name];
     if (typeof text !== 'string' || text.length <= KEPT_CHARACTERS) continue;
     const gap = `[${text.length - KEPT_CHARACTERS} characters are left out]`;
-    // Joined anew, because a slice would keep the whole text in memory.
+    // Build a new string, because a slice would keep the whole output in memory.
     const kept = [text.slice(0, KEPT_CHARACTERS / 2), gap, text.slice(-KEPT_CHARACTERS / 2)].join('\n').toWellFormed();
     short[name] = kept;
     if (`${name}_lines` in result) short[`${name}_lines`] = kept.split('\n');

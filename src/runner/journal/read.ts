@@ -98,7 +98,7 @@ function parse(line: string, path: string, number: number): unknown {
   }
 }
 
-/** A kill can only damage the last line, so any other damage has another cause. */
+/** Builds the error for a corrupt journal line. A kill can only damage the last line, so it cannot be the cause. */
 function damaged(path: string, line: number, why: string): Failure {
   return new Failure('invalid-journal', `${path}:${line} is damaged: ${why}`, {
     hint: 'check the cluster with quorate status; then run the playbook again: it checks the current state before it changes anything',

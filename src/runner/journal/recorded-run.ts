@@ -96,7 +96,7 @@ class RecordedResults {
         break;
       }
       case 'decided':
-        // A failure that follows is that of the command itself.
+        // The outcome was recovered from the host's job record, so a subsequent failure is the command's own.
         if (event.how === 'record') this.#started.add(executionKey(event.where));
         break;
       case 'ended':
@@ -124,7 +124,7 @@ class RecordedResults {
     this.#current.push({ where, status, changes, result, facts, withheld: withheld === true, endedAtMs: atMs, ...why });
   }
 
-  /** A command that quorate has stopped may be half done, whatever status it ended with. */
+  /** Discards the job record of a command that quorate stopped, since it may be half done whatever its exit status. */
   #distrustRecord(key: string): void {
     const interrupted = this.#interrupted.get(key);
     if (!interrupted) return;

@@ -66,7 +66,7 @@ function journalOn(file: number, folder: string): Journal {
   };
 }
 
-/** One sync at a time. Those who ask while one is under way share the next, because it covers what all of them have written. */
+/** Runs one sync at a time. Callers that arrive during a sync share the next one, which covers all their writes. */
 function sharedSync(syncAll: () => Promise<void>): () => Promise<void> {
   let last: Promise<void> = Promise.resolve();
   let next: Promise<void> | undefined;

@@ -1,4 +1,4 @@
-/** Shorter pieces reveal little and occur by chance. */
+/** The minimum length of a masked base64 piece. Shorter ones reveal little and occur by chance. */
 const SHORTEST = 8;
 const RUNS = new RegExp(`[A-Za-z0-9+/_-]{${SHORTEST},}`, 'g');
 

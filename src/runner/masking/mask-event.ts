@@ -47,7 +47,7 @@ function masked(value: unknown, shape: Shape, mask: Mask): unknown {
   return mask.apply(value);
 }
 
-/** Two keys, such as host names, may become equal once they are masked. */
+/** Masks a map's keys and values. Keys that collide after masking, such as host names, get a number. */
 function maskNamed(map: object, shape: Shape, mask: Mask): object {
   const result: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(map)) {

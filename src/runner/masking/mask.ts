@@ -4,7 +4,7 @@ import { SecretTexts, SHORTEST_WITHIN } from './secret-texts.ts';
 
 export const MASK = '••••••';
 
-/** Shorter texts derived from a secret reveal little and occur by chance. */
+/** The minimum length of a masked string derived from a secret. Shorter ones reveal little and occur by chance. */
 const SHORTEST_DERIVED = 8;
 
 /** Masks secrets in everything that leaves a run, in all forms in which commands print them. */

@@ -9,8 +9,8 @@ import { iterationsOf } from '../steps/loop.ts';
 import { jsonOf } from '../values.ts';
 
 /**
- * The arguments of a role that its argument specs declare secret, as far as their values are known. Values that others take precedence
- * over count too, because the journal keeps the files in which they are written.
+ * Returns the known values of a role's secret arguments. Overridden values are included, because the journal stores the
+ * files that contain them.
  */
 export function secretsOfRole(
   { argumentSpecs, defaults, vars, params, blockVars }: RoleScope,

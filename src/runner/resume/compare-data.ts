@@ -19,8 +19,8 @@ export function isRestorePending(plan: Plan, remaining: RunState, { history: { c
 const isRestore = (risk: Risk): risk is ServiceRisk => risk.kind === 'service' && risk.effect === 'restore';
 
 /**
- * Before a restore is resumed: compares etcd's data with what the run knew of them. `results` are those of its tasks on the hosts
- * as they are now. Returns the highest revision, and a clause for each sign of writes that the run does not know of.
+ * Checks for new writes before a restore is resumed. `results` are fresh task results from the hosts. Returns the
+ * highest revision, and a clause for each sign of writes unknown to the run.
  */
 export function compareData(
   plan: Plan,
@@ -33,7 +33,7 @@ export function compareData(
   const recorded = revisionsByHost(plan, deps.recordedRun?.ended ?? []);
   const revision = Math.max(liveRevision, ...found.map(([, ofHost]) => ofHost));
   const expected = history.expectedRevision(Math.max(0, ...recorded.values()));
-  // A journal of format 2 has no revision of a cluster that took writes.
+  // Format 2 journals do not record the revision of a writable cluster.
   const hadQuorum = (history.at(deps.clusters[0].access)?.first?.quorumStatus.spareVoters ?? -1) >= 0;
   if (expected === undefined && hadQuorum)
     return { revision, differences: ['it may have newer data, because the journal does not say how new they were'] };
@@ -44,7 +44,7 @@ export function compareData(
   return { revision, differences: unread.map(([host]) => `${host} has data that the run has not checked`) };
 }
 
-/** Negative if it is unknown. */
+/** Returns the data revision found on each host. A negative value means unknown. */
 function revisionsByHost(plan: Plan, results: readonly Result[]): ReadonlyMap<string, number> {
   const readers = dataReaders(plan);
   const revisions = new Map<string, number>();

@@ -5,8 +5,8 @@ import type { AttemptContext } from '../tasks/attempt-context.ts';
 import type { Done } from '../tasks/result.ts';
 
 /**
- * While a resume makes its checks again: the recorded result of an action that leaves no state to look at, such as a command
- * or a restart. Were it merely assumed, the checks after it could not be made.
+ * During a resume's recheck, returns the recorded result of an action with no observable state, such as a command or
+ * restart. Later checks need the real result.
  */
 export function completedAction({ runState, task: { module }, where, params, mode }: AttemptContext): Done | undefined {
   const record = runState.completed?.get(executionKey(where));

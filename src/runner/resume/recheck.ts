@@ -20,8 +20,8 @@ interface NewRun {
 }
 
 /**
- * Compares the clusters that earlier processes saw with their present state. The run's own has just been read. `wasSeen`: an
- * earlier process has read it too.
+ * Compares each cluster's current state with what earlier processes saw. The run's own cluster has just been read, and
+ * `wasSeen` is true if an earlier process read it too.
  */
 export async function findDifferences(plan: Plan, runState: RunState, wasSeen: boolean): Promise<readonly string[]> {
   const { deps, history } = runState;
@@ -38,7 +38,7 @@ export async function findDifferences(plan: Plan, runState: RunState, wasSeen: b
 
 const hasRecordedAllow = ({ deps }: RunState): boolean => (deps.recordedRun?.allowed?.length ?? 0) > 0;
 
-/** The `--allow` that the run began with was given for another state, so it lapses. */
+/** Reports outside changes and drops the run's original `--allow`, which was given for a different state. */
 function reportDifferences(differences: readonly string[], runState: RunState): void {
   if (differences.length === 0) return;
   runState.allowed = runState.deps.options.allow ?? [];
@@ -70,7 +70,10 @@ export async function recheck(
   runState.emit({ type: 'rechecked', holds: objection === undefined, ...(data && { revision: data.revision }) });
 }
 
-/** If the evidence does not decide between several clusters, none of them is read. That must not pass for "nothing has changed". */
+/**
+ * Reports competing clusters as a difference. If the right one cannot be determined, none is read, which must not look
+ * like "nothing has changed".
+ */
 function doubtsAboutCluster({ ended }: NewRun): readonly string[] {
   return ended.some(({ error }) => error?.code === 'wrong-cluster') ? ['the hosts have more than one cluster'] : [];
 }
@@ -100,7 +103,7 @@ async function dryRunFromStart(plan: Plan, { deps, connections, history }: RunSt
 
 interface Objection {
   readonly reason: string;
-  /** True if a new run would get through. */
+  /** True if a fresh run of the playbook would succeed. */
   readonly canRunAgain: boolean;
 }
 
@@ -116,7 +119,7 @@ function objectionOf(
     reason: `“${failed.where.name}” fails now: ${failed.error?.message}`,
     canRunAgain: false,
   };
-  // A task that has not run yet decides for itself when it is reached.
+  // Object only if the failing task had completed before. A pending task does its own check when reached.
   if (failed && completed.some(({ where }) => where.task === failed.where.task)) return failure;
   const wanted = new Set(newRun.assumedAt.map(executionKey));
   const undecided = ended.filter(({ status }) => status === 'unknown').map(({ where }) => where);

@@ -6,7 +6,7 @@ import type { JobRecord } from '../../core/transport.ts';
 import { connectionTo } from '../host.ts';
 import type { AttemptContext } from '../tasks/attempt-context.ts';
 
-/** From this status on, a time limit or a signal may have ended the command half-way (timeout(1), sh(1)). */
+/** Exit statuses from this one up may mean that a timeout or signal aborted the command (timeout(1), sh(1)). */
 const ABORTED_STATUS = 124;
 
 /** Names the job that the attempt is about to start; undefined if the host keeps no records. Throws `Unreachable`. */

@@ -52,7 +52,7 @@ export function restoreResult(execution: Execution, live: boolean): ExecutionRes
   };
 }
 
-/** Takes over the result of a task with `poll: 0`, if it had ended. */
+/** Restores the result of a `poll: 0` task that had finished. */
 function restoreJob(where: Where, started: Value, { jobs, resumeState }: RunState): void {
   const id = isMap(started) ? started.ansible_job_id : undefined;
   const record = typeof id === 'string' ? resumeState.takeResult(jobAt(where, id), false) : undefined;

@@ -29,7 +29,7 @@ export class ResumeState {
     for (const record of recordedRun?.ended ?? []) this.#last.set(record.where.module, record);
   }
 
-  /** True if this host has reached the part that was not recorded. */
+  /** True if the host has passed its recorded results and now runs tasks for real. */
   isLive(host: string): boolean {
     return this.#empty || this.#live.has(host);
   }
@@ -75,7 +75,7 @@ export class ResumeState {
     this.#underWay.set(this.#keyOf(where), { where, changes, begunAtMs: endedAtMs });
   }
 
-  /** The outcome is now known. */
+  /** Marks an interrupted change as resolved, because its outcome is now known. */
   settled(where: Where): void {
     this.#underWay.delete(this.#keyOf(where));
   }

@@ -70,7 +70,7 @@ function counted(risks: readonly Risk[]): ReadonlyMap<string, Counted> {
 const beyond = (some: ReadonlyMap<string, Counted>, others: ReadonlyMap<string, Counted>): readonly Counted[] =>
   [...some.values()].filter(({ text, times }) => times > (others.get(text)?.times ?? 0));
 
-/** A command that runs again without a question was declared repeatable. */
+/** An opaque command that a resume reruns without asking must have been declared repeatable. */
 const isRepeatable = ({ kind }: Risk): boolean => kind === 'opaque';
 
 function riskText(risk: Risk): string {

@@ -164,7 +164,7 @@ function isModelled(risks: readonly Risk[]): boolean {
   return risks.some(({ kind }) => kind === 'membership' || kind === 'configuration' || kind === 'leadership');
 }
 
-/** Equal for crash states that don't differ for a resume. */
+/** Returns a key that is equal for crash states that a resume cannot distinguish. */
 export function crashStateKey({
   ended,
   interrupted,

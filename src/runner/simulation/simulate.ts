@@ -11,7 +11,7 @@ import { type SimulatedPass, type Stage, simulatedPass } from './simulated-pass.
 import { runDueWork } from './virtual-clock.ts';
 
 export interface SimulateOptions {
-  /** Random kills in addition to those at each point, also of resumes. */
+  /** Adds chains of random kills, which also hit resumes, to the kill at each journal line. */
   readonly chains?: { readonly kills: number; readonly seed: number };
   /** Measures real time, in ms. */
   readonly stopwatch: () => number;
@@ -21,7 +21,7 @@ export interface SimulateOptions {
 const LONGEST = 15;
 /** The maximum number of runs for which a finding lists the kill points. */
 const MOST_LISTED = 20;
-/** The time before some resumes. By then, snapshots are too old for the guards. */
+/** The simulated delay before some resumes, long enough for guards to reject snapshots as too old. */
 const LATER_MS = 60 * 60_000;
 
 /**
@@ -172,7 +172,7 @@ async function simulateRandomKills(
     done += chain.length;
     count += 1;
     longest = Math.max(longest, chain.length);
-    // Lets a signal of the user arrive.
+    // Yield to the event loop so that Ctrl-C can be handled.
     await runDueWork();
   }
   return { seed, kills: done, runs: count, longest };

@@ -10,7 +10,7 @@ type Growth =
 
 interface Grown {
   readonly changed: boolean;
-  /** As Ansible's `add_host` and `group_by` return it. */
+  /** The result in the format of Ansible's `add_host` and `group_by`. */
   readonly result: ValueMap;
 }
 
@@ -39,7 +39,7 @@ function addHost({ name, groups, vars }: Extract<Growth, { kind: 'add-host' }>, 
   return { changed: changes.includes(true), result: { add_host: added } };
 }
 
-/** Does again what a task did in an earlier process of the run, by its recorded result. */
+/** On resume, replays an `add_host` or `group_by` from its recorded result. */
 export function restoreGrowth(host: string, result: Value, runState: RunState): void {
   if (!isMap(result)) return;
   const { add_host: added, add_group: group, parent_groups: parents } = result;

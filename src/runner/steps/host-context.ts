@@ -52,7 +52,7 @@ export function hostContexts(state: PlayState, hosts: readonly string[]): readon
   return hosts.map(host => ({ host, names: namesOf(state, host, hostvars) }));
 }
 
-/** The names of a host to which a task is delegated. As in Ansible, it need not have a file of its own among `vars_files`. */
+/** Returns the variables of a delegate host. As in Ansible, its host-specific `vars_files` may be missing. */
 export function namesOfDelegate({ play, ...state }: PlayState, host: string): Names {
   return namesOf({ ...state, play: { ...play, lateFiles: (play.lateFiles ?? []).map(ifPresent) } }, host, {});
 }
@@ -131,7 +131,7 @@ function namesOf(state: PlayState, host: string, hostvars: Record<string, Value>
       ...(limit === undefined ? {} : { ansible_limit: limit }),
     }),
     ...varsLayer('role-defaults', hostLists),
-    // There before any are gathered.
+    // `ansible_facts` exists even before any facts are gathered.
     valuesLayer('role-defaults', { ansible_facts: {} }),
     valuesLayer(
       'role-defaults',

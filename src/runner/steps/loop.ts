@@ -37,7 +37,7 @@ export function iterationsOf(loop: Loop, names: Names): readonly Iteration[] | U
   });
 }
 
-/** Ansible's description of a position in a loop. */
+/** Builds the value of `ansible_loop` for one iteration. */
 function positionIn(list: readonly Value[], index: number, withItems: boolean): ValueMap {
   const { length } = list;
   const [previtem, nextitem] = [list[index - 1], list[index + 1]];

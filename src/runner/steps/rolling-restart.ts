@@ -45,7 +45,7 @@ export async function restartOrder(
   };
 }
 
-/** Decided by the parameters as far as they are known; the guard checks the rest. */
+/** True if the known parameters show that the task restarts etcd. The guard catches the other cases. */
 function restartsEtcd(
   { module, args, loop, delegateTo }: Task,
   host: string,
@@ -71,7 +71,7 @@ function restartsEtcd(
 
 /** The voter that takes over leadership, and how to reach the cluster. */
 interface LeadershipTransfer {
-  /** For the planned changes. */
+  /** The label shown in the planned changes. */
   readonly name: string;
   readonly verdict: Verdict;
   readonly risk: LeadershipRisk;
@@ -133,6 +133,6 @@ export async function waitForMembers(
     progress({ text: 'waiting until the members are healthy again' });
     return AGAIN;
   };
-  // The change is complete, so a stop only ends the polling at its next look.
+  // The change is already made, so a stop request takes effect only at the next poll.
   return await poll({ clock, signal: new AbortController().signal }, 1000, look);
 }

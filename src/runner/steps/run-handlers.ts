@@ -78,11 +78,11 @@ export async function runHandlers(
     const done = new Set(pending.filter(host => runState.notifiedHandlers.isRecalled(handler, host)));
     const handlerStepContext = { ...stepContext, within: [], conditions: [], ...(play.forceHandlers ? { done } : {}) };
     const handlerHosts = handlerContexts(handler, pending, stepContext);
-    // What a handler notifies again, even itself, waits for the next time that handlers run.
+    // A handler that is notified again, even by itself, runs at the next flush.
     for (const host of pending) runState.notifiedHandlers.done(handler, host);
     for (const [host, fault] of await run(handler, handlerHosts, handlerStepContext)) faults.set(host, fault);
     countFailures(faults, handler, stepContext);
-    // A rescued failure is over; any other one keeps the handler for a resume.
+    // A failed handler stays notified for a resume, unless its failure is rescued.
     for (const { host, names } of handlerHosts) {
       if (!faults.has(host) || stepContext.rescued) continue;
       runState.notifiedHandlers.notify(handler, host, handlerName(handler, names), !done.has(host));

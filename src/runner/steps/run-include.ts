@@ -16,9 +16,9 @@ import { namesInProcedure, runApart } from './run-procedure.ts';
 import type { runSteps } from './run-steps.ts';
 import { stepName } from './step-name.ts';
 
-/** What an include enters whose file or role is only known here. */
+/** The steps of an include whose file or role is resolved at run time. */
 interface Late {
-  /** The file or role, and what else is said of it. */
+  /** Identifies the file or role, including its options. */
   readonly name: string;
   readonly steps: readonly Step[];
 }
@@ -176,12 +176,12 @@ function registerOf({ file, vars }: Include, inner: HostContext | undefined): Va
   return commonFields({ changed: false }, { include: file, include_args });
 }
 
-/** The same text for hosts that run together. */
+/** Returns a key that is equal for hosts that run an iteration together. */
 function entryKey({ iteration, late }: Entry): string {
   return JSON.stringify([iteration.label, late?.name]);
 }
 
-/** Reads the steps whose name the host knows now, once for all hosts that enter the same. */
+/** Resolves a computed include and loads its steps, once for all hosts that resolve the same name. */
 function lateSteps(late: LateSteps, names: Names, known: Map<string, Late>): Late | Unknown {
   const value = late.name.render(names);
   const unknown = unknownIn(value);
@@ -192,7 +192,7 @@ function lateSteps(late: LateSteps, names: Names, known: Map<string, Late>): Lat
   return read;
 }
 
-/** The steps of the cluster's platform, if the include has some for each. */
+/** For a per-platform include, returns the steps for the cluster's platform. */
 function chosenSteps({ choice, body }: Include, names: Names): Late | Unknown | undefined {
   if (!choice) return undefined;
   const value = choice.render(names);
@@ -288,8 +288,8 @@ async function pause(
 }
 
 /**
- * Reports an include that is skipped. Registers inside it keep the result of an earlier task, as in Ansible, and are
- * skipped if there is none. If it is unknown whether the include is skipped, so are they.
+ * Reports a skipped include. As in Ansible, its registers keep any earlier result, and are otherwise marked skipped. If
+ * the skip itself is unknown, they become unknown.
  */
 function reportSkipped(
   include: Include,

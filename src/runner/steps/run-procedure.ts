@@ -22,7 +22,10 @@ export function namesInProcedure(
   return caller.withoutPlaybook().with(...varsLayer('play', vars), valuesLayer('params', values));
 }
 
-/** Runs the steps of a procedure apart from its caller: neither sees the other's results, and the caller's conditions are decided. */
+/**
+ * Runs a procedure in isolation: it shares no results with its caller, and the caller's conditions are not evaluated
+ * again.
+ */
 export async function runApart(
   contexts: readonly HostContext[],
   stepContext: StepContext,

@@ -114,7 +114,7 @@ function runEnd(step: End, contexts: readonly HostContext[], stepContext: StepCo
   return faults;
 }
 
-/** Forgets facts on the hosts whose conditions are true, all failures so far, or the inventory. */
+/** Clears facts, clears host failures or refreshes the inventory, if the step's conditions hold. */
 async function runClear(step: Clear, contexts: readonly HostContext[], stepContext: StepContext): Promise<Faults> {
   const { batch, runState } = stepContext;
   const { what } = step;

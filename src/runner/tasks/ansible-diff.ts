@@ -14,7 +14,7 @@ export function changesInDiff(diff: Value | undefined): readonly Change[] {
   });
 }
 
-/** Files come as texts, attributes as maps. */
+/** Formats one side of a diff. File contents arrive as strings, and attributes as maps. */
 function textOf(value: Value | undefined): string {
   if (value === undefined || value === null) return '';
   return typeof value === 'string' ? value : `${JSON.stringify(jsonOf(value), null, 2)}\n`;

@@ -74,7 +74,10 @@ export async function attemptContext(
   return { ...execution, params: withPaths, probe, connectionOptions, mode, onceOnly };
 }
 
-/** As in Ansible, local commands begin beside their playbook, unless it declares params, or they run as a user who may not enter it. */
+/**
+ * As in Ansible, local commands run in the playbook's folder, unless the playbook declares params or they become a user
+ * who may lack access.
+ */
 function localFolder({ play, names, where, runState }: Execution): Pick<ConnectionOptions, 'folder'> {
   const { connection = runState.inventory.hosts.get(where.on)?.connection, become } = where.as ?? {};
   const applies = play.extraVars !== undefined && connection === 'local' && (become?.user ?? 'root') === 'root';
@@ -98,7 +101,7 @@ async function readLocalFiles({ task, runState }: Execution, params: Params): Pr
   return new Map(await Promise.all(files));
 }
 
-/** For values that are unknown in check mode: "the result of Add node002 as a learner". */
+/** Names a result that is unknown in check mode, as in "the result of Add node002 as a learner". */
 export function describeResult(where: Where): string {
   return `the result of ${[where.name, ...(where.item === undefined ? [] : [where.item])].join(', ')}`;
 }

@@ -4,7 +4,7 @@ import { isMap, type Json, Unknown, type Value } from '../../core/value.ts';
 import { formatSpan } from '../fault.ts';
 import type { Names } from '../scope.ts';
 
-/** Longer values are not readable at a glance. */
+/** The maximum length of a value shown with a false condition, so that it stays readable. */
 const LONGEST_VALUE = 40;
 const PATH = /(?<![\w.'"])[A-Za-z_]\w*(?:\.[A-Za-z_]\w*)*(?!\()/g;
 

@@ -3,7 +3,7 @@ import type { ValueMap } from '../../core/value.ts';
 
 interface Job {
   readonly ended: Promise<void>;
-  /** Undefined while it runs. */
+  /** The job's result, or undefined while it is running. */
   result?: ValueMap;
 }
 
@@ -11,7 +11,7 @@ interface Job {
 export class DetachedJobs {
   readonly #jobs = new Map<string, Job>();
 
-  /** An ID for a job of this task on this host, the same in each run: a loop starts several. */
+  /** Returns a deterministic job ID for a task and host. A counter distinguishes the jobs of a loop. */
   newId(task: string, host: string): string {
     const id = `${task}@${host}`;
     for (let count = 1; ; count += 1) {
@@ -47,7 +47,7 @@ export class DetachedJobs {
     return { ...job.result, ...common };
   }
 
-  /** Returns whether it was there. */
+  /** Removes a job and returns whether it existed. */
   forget(id: string): boolean {
     return this.#jobs.delete(id);
   }

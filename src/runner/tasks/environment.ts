@@ -31,7 +31,8 @@ export function environmentOf({ environment = [], module }: Task, scope: Scope):
 }
 
 /**
- * The environment in which facts are gathered, without what depends on these facts: `PATH: "{{ ansible_env.PATH }}:/opt/bin"`.
+ * Renders the environment for gathering facts, omitting entries that need those facts, such as `PATH: "{{
+ * ansible_env.PATH }}:/opt/bin"`.
  */
 function whereDefined(template: Template, scope: Scope): Value {
   try {
@@ -47,7 +48,7 @@ function variableText(name: string, value: Value, span: Span): string {
   if (!VARIABLE_NAME.test(name)) throw invalid(`“${name}” cannot be the name of a variable`, span);
   if (typeof value === 'string') return value;
   if (typeof value === 'number' || value instanceof ExactNumber) return String(value);
-  // As Python writes them.
+  // Format null and booleans as Python does.
   if (value === null) return 'None';
   if (typeof value === 'boolean') return value ? 'True' : 'False';
   throw invalid(`the variable ${name} must be a text, not ${textOf(value)}`, span);
@@ -58,9 +59,9 @@ function invalid(message: string, span: Span): Failure {
 }
 
 /**
- * The variables that a module's own commands get. `ETCDCTL_*` variables only apply to commands in the playbook
- * (`command`, `shell`): modules select the cluster with options, and etcdctl refuses to combine the two. Those commands have the
- * language of the session, as in Ansible; modules read what theirs print.
+ * Returns the environment for a module's commands. Only `command` and `shell` get `ETCDCTL_*`, because modules select
+ * the cluster with options and etcdctl rejects both together. They also keep the session's locale, as in Ansible,
+ * unlike modules that parse their output.
  */
 export function moduleVariables({ module }: Task, variables: Variables): Variables {
   if (module.kind === 'act' && module.freeForm !== undefined) return { LC_ALL: '', ...variables };
@@ -68,7 +69,10 @@ export function moduleVariables({ module }: Task, variables: Variables): Variabl
   return own.PATH === undefined ? own : { ...own, PATH: withSystemFolders(own.PATH) };
 }
 
-/** Modules need `sh`, `cat` and the like where Ansible's need only Python, so roles may set a PATH without them. */
+/**
+ * Adds the system folders to PATH. Our modules need `sh` and `cat`, but roles may omit them because Ansible's need only
+ * Python.
+ */
 function withSystemFolders(path: string): string {
   const folders = path.split(':');
   return [...folders, ...['/usr/bin', '/bin'].filter(folder => !folders.includes(folder))].join(':');

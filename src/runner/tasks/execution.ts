@@ -81,12 +81,12 @@ function notifiedNames(execution: Execution, result: ExecutionResult): { readonl
     const notified = notifiedBy(task, result, execution, names).map(handler => handlerName(handler, names));
     return notified.length === 0 ? {} : { notified };
   } catch {
-    // The task fails for it in the end.
+    // The same error fails the task later, when its handlers are notified.
     return {};
   }
 }
 
-/** For a task that may or may not change something. */
+/** Lists the handlers that a task with an unknown outcome may notify. */
 function describeNotified(execution: Execution, result: ExecutionResult): string {
   const { notified = [] } = notifiedNames(execution, result);
   return notified.length === 0 ? '' : `; it may notify ${notified.join(', ')}`;

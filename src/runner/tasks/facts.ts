@@ -19,7 +19,7 @@ export function assumeFacts({ task, where, runState }: Execution, args: Value, i
     runState.assumeFact(factsHost(task, where), where, name, instead ?? value);
 }
 
-/** The result of `setup`, whose facts Ansible calls `ansible_hostname` where `ansible_facts` has `hostname`. */
+/** Adds Ansible's prefixed names to the result of `setup`, such as `ansible_hostname` for `hostname`. */
 export function withAnsibleNames(result: ValueMap): ValueMap {
   const { ansible_facts: facts = {} } = result;
   if (!isMap(facts)) return result;
@@ -29,7 +29,10 @@ export function withAnsibleNames(result: ValueMap): ValueMap {
   return { ...result, ansible_facts: { ...facts, ...Object.fromEntries(named) } };
 }
 
-/** What decides how, where and as whom tasks run. As in Ansible, a host can't change that by what its modules return. */
+/**
+ * Matches the variables that control how, where and as whom tasks run. As in Ansible, facts returned by a host cannot
+ * set them.
+ */
 const RESTRICTED = new RegExp(
   [
     '^(?:_ansible_.*|inventory_hostname|discovered_interpreter_\\w+|ansible_(?:facts|connection|host|port|user|password|executable',
@@ -51,7 +54,7 @@ export function addFacts(
   const host = factsHost(task, where);
   const known = runState.hostVarsOf(host).get('ansible_facts');
   const named = Object.entries(gathered).map(([name, value]) => [name.replace(/^ansible_/, ''), value]);
-  // In Ansible, this one keeps its prefix.
+  // In Ansible, `ansible_local` keeps its prefix inside `ansible_facts`.
   const local = named.flatMap(([name, value]) => (name === 'local' ? [['ansible_local', value]] : []));
   const earlier = known !== undefined && isMap(known) ? known : {};
   const all: ValueMap = { ...earlier, ...Object.fromEntries([...named, ...local]) };

@@ -15,7 +15,7 @@ type Params = Readonly<Record<string, Json>>;
 export function modeOf({ task, names, runState }: Execution, params: Params): Mode {
   const ownMode = task.checkMode && valueIfKnown(allHold([task.checkMode], names));
   if (ownMode === true) return 'alone';
-  // When a resume makes its checks again, commands that only read are among them.
+  // When a resume repeats its checks, read-only commands really run too.
   const mayRun = ownMode === false || (runState.completed !== undefined && runState.skippedChanges === 0);
   return runState.check && !(mayRun && isReadOnly(task, params)) ? 'check' : 'real';
 }

@@ -31,7 +31,7 @@ export function withoutDiff(event: RunEvent): RunEvent {
   return { ...event, changes: event.changes.map(({ what }) => ({ what })) };
 }
 
-/** The label of a loop's item, which may be secret itself. */
+/** Labels a loop item by its number, because the item may be secret. */
 export function hiddenLabel(index: number): string {
   return `#${index + 1}`;
 }

@@ -15,9 +15,9 @@ import { conditionsOf, type Execution } from './execution.ts';
 import { modeOf } from './mode.ts';
 import { targetOn } from './target.ts';
 
-/** Per host. */
+/** The maximum number of read-ahead requests per host. */
 const MOST_AHEAD = 100;
-/** An answer to an older request is not used. */
+/** The maximum age of a read-ahead request whose answer may still be used. */
 const FRESH_MS = 5_000;
 /** The calls with which an expression can change something. */
 const EFFECTS: readonly PropertyKey[] = ['run', 'fetch', 'save', 'plugin'] satisfies (keyof Machine)[];
@@ -57,7 +57,7 @@ export class ReadAhead {
     this.#windows.set(host, { tasks, answers, requestedAtMs: stepContext.runState.deps.clock.now() });
   }
 
-  /** The result of the module: from a request in advance, or else from one that is sent now. */
+  /** Returns the module's prefetched result, or runs the module now. */
   observe(module: ObserveModule, attempt: AttemptContext): Promise<unknown> {
     const window = this.#windows.get(attempt.where.host);
     const isFresh = window && attempt.probe.clock.now() - window.requestedAtMs < FRESH_MS;
@@ -66,12 +66,15 @@ export class ReadAhead {
     return answer ?? module.observe(attempt.probe, attempt.params);
   }
 
-  /** Call before anything that may change a host. All answers go, because hosts can share files. */
+  /**
+   * Drops the prefetched answers of all hosts, since hosts can share files. Call it before anything that may change a
+   * host.
+   */
   discard(): void {
     for (const { answers } of this.#windows.values()) answers.clear();
   }
 
-  /** The same machine, but a lookup that may change something discards the answers. */
+  /** Wraps the machine so that lookups with side effects discard the prefetched answers. */
   watch(machine: Machine): Machine {
     return new Proxy(machine, {
       get: (target, name) => {
@@ -95,7 +98,7 @@ function isQuiet(host: string, { runState, play }: StepContext): boolean {
 }
 
 function* instantTasksFrom(task: Task, siblings: readonly Step[] = []): Generator<Task> {
-  // A handler is not among them.
+  // A handler is not in `siblings`, so it is considered alone.
   for (const step of siblings.includes(task) ? siblings.slice(siblings.indexOf(task)) : [task]) {
     if (step.kind !== 'task' || !isInstant(step)) return;
     yield step;
@@ -134,7 +137,7 @@ function request(attempt: AttemptContext, answers: Window['answers']): void {
   const { task, where, connectionOptions, params } = attempt;
   if (task.module.kind !== 'observe') return;
   const answer = task.module.observe(probeOf(where.on, { ...connectionOptions, isPipelined: true }), params);
-  // A failure counts only if its task takes it.
+  // A failed prefetch matters only if its task uses the answer.
   answer.catch(() => {});
   answers.set(keyOf(attempt), answer);
 }

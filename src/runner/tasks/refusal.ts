@@ -1,7 +1,10 @@
 import { Refused } from '../../core/failure.ts';
 import { type QuorumStatus, type Refusal, refusalsOf, type Verdict } from '../../core/guard.ts';
 
-/** The risk of a command whose effect is unknown, while no voter is spare. Any such task may meet it, so none has to foresee it. */
+/**
+ * The risk of running a command of unknown effect when no voter can be spared. Any command can hit it, so tasks need
+ * not list it in `allow`.
+ */
 export const UNKNOWN_EFFECT = 'unknown-effect';
 
 /**
@@ -22,7 +25,7 @@ export function refusalFailure(
   return new Refused(`${reasons} (${describeRisks(open, verdict)})`, [...hints].join('; '), acceptedBy);
 }
 
-/** "quorum-lost: 2 of 3 voters are healthy, quorum 2; after it 1 of 3, quorum 2" */
+/** Describes the risks, as in "quorum-lost: 2 of 3 voters are healthy, quorum 2; after it 1 of 3, quorum 2". */
 function describeRisks(refusals: readonly Refusal[], { before, after }: Verdict): string {
   const names = refusals.map(({ name }) => name).join(', ');
   if (!before || !after) return names;

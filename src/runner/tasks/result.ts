@@ -17,15 +17,18 @@ export interface Done {
   readonly result: ValueMap;
   /** Facts that it set. */
   readonly facts?: ValueMap | undefined;
-  /** As in the event `ended`. */
+  /** Passed on as the `answer` field of the `ended` event. */
   readonly answer?: 'yes' | 'no';
-  /** For people. */
+  /** A human-readable description of the result. */
   readonly text?: string;
-  /** The user said that it was completed: its result is unknown, so its conditions are not evaluated. */
+  /**
+   * True if the user declared the interrupted task complete. Its result is unknown, so its conditions are not
+   * evaluated.
+   */
   readonly assumed?: true;
   /** The task's own `check_mode` prevented the change: only the difference was determined. */
   readonly notMade?: true;
-  /** Its `until` was false to the end, and its `failed_when` says that this is no failure. As in Ansible, `failed` is true then. */
+  /** True if `until` never held but `failed_when` accepts that. As in Ansible, the result's `failed` is still true. */
   readonly isExhausted?: true;
   /** Check mode: conditions on the result that could not be evaluated. */
   readonly open?: OpenConditions;
@@ -61,10 +64,10 @@ export interface ExecutionResult {
   /** The registered value. */
   readonly register: Value;
   readonly facts?: ValueMap;
-  /** As in the event `ended`. */
+  /** Passed on as the `answer` field of the `ended` event. */
   readonly answer?: 'yes' | 'no';
   readonly text?: string;
-  /** As in `Done`. */
+  /** True if the task's own `check_mode` prevented the change. */
   readonly notMade?: true;
   /** Why it was skipped. */
   readonly condition?: FalseCondition;
@@ -83,7 +86,7 @@ export function commonFields(
     ...moduleFields,
     changed,
     failed,
-    // As in Ansible, where playbooks ask `result.skipped is defined`.
+    // Omit `skipped` unless it is true, because Ansible playbooks test `result.skipped is defined`.
     ...(skipped ? { skipped } : {}),
     message: message === '' ? ownMessage : message,
   };
@@ -101,7 +104,7 @@ export function skippedRegister(): ValueMap {
 /** The registered value after a failure: the message, and the part of the result that is known. */
 export function failedRegister(fault: Fault): ValueMap {
   const { code, message, result } = fault.failure;
-  // In Ansible, the place of it in Python.
+  // In Ansible, `exception` holds the Python traceback.
   const exception = code === 'evaluation-failed' && !(fault.failure instanceof Undefined) ? { exception: message } : {};
   // As in Ansible, a result is either `failed` or `unreachable`.
   const failed = fault.kind !== 'unreachable';

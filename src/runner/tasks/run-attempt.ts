@@ -84,7 +84,7 @@ function startTaskTimeout({ task, names, cleaning, runState }: Execution): Timeo
   return startTimeout(limitS === undefined ? undefined : limitS * 1000, clock, signal, { msg });
 }
 
-/** Converts a failure that `failed_when` declares to be none to a result. Throws any other error. */
+/** Converts a failure to a result if `failed_when` is false. Throws otherwise. */
 function acceptedFailure({ task, names, runState }: Execution, error: unknown): Done {
   const fault = faultOf(error);
   const { result } = fault.failure;
@@ -105,8 +105,8 @@ function acceptedFailure({ task, names, runState }: Execution, error: unknown): 
 }
 
 /**
- * Applies the task's conditions on its result. `isAccepted`: its `failed_when` has been, with `failed` as the module had it. Throws
- * Failure `condition-not-met`.
+ * Evaluates the task's conditions on its result. `isAccepted` means that `failed_when` has already accepted the
+ * module's failure. Throws Failure `condition-not-met`.
  */
 function evaluateConditions(execution: Execution, outcome: Done, once: OnceOnly, isAccepted: boolean): Done {
   const { task, runState } = execution;
@@ -128,7 +128,7 @@ function evaluateConditions(execution: Execution, outcome: Done, once: OnceOnly,
   return open ? { ...judged, open } : judged;
 }
 
-/** With what `failed_when` was, as Ansible has it in results. */
+/** Adds `failed_when_result` to the result, as Ansible does. */
 const withVerdict = (done: Done, hasFailed: boolean): Done => ({
   ...done,
   result: { ...done.result, failed_when_result: hasFailed },
@@ -175,7 +175,7 @@ function evaluate(conditions: readonly Template[], { task, names }: Execution, d
   return allHold(conditions, withRegister(task, names, register));
 }
 
-/** The same for a condition that can make the task fail: the result then has its error under this name. */
+/** Like `evaluate`, but stores an evaluation error in the result under `name`. */
 function evaluateFor(
   name: 'changed_when_result' | 'failed_when_result',
   conditions: readonly Template[],

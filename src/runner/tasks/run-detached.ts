@@ -5,7 +5,7 @@ import { numberIfKnown } from '../values.ts';
 import { type Execution, failedResult, reportEnd } from './execution.ts';
 import { commonFields, type ExecutionResult, failedRegister } from './result.ts';
 
-/** True for a task that runs on while the next ones do. In check mode, there is nothing to wait for. */
+/** True for a task that runs in the background (`poll: 0`). That never happens in check mode. */
 export function isDetached({ task, names, runState }: Execution): boolean {
   return !runState.check && task.poll !== undefined && numberIfKnown(task.poll, names, 'poll') === 0;
 }
@@ -44,7 +44,10 @@ export function jobAt(where: Where, id: string): Where {
   return { ...where, item: where.item === undefined ? id : `${where.item}, ${id}` };
 }
 
-/** A failure only counts if `async_status` asks for it. A host that restarts, as is often meant, is no reason to stop the run. */
+/**
+ * Records a background job's failure, which counts only if `async_status` queries it. Losing the host, often to an
+ * intended reboot, does not stop the run.
+ */
 function failed(job: Execution, error: unknown, startMs: number): ValueMap {
   const fault = faultOf(error);
   const isGone = fault.kind === 'unreachable' || fault.failure.code === 'answer-lost';

@@ -74,12 +74,12 @@ function isRunOnce({ module, runOnce, vars }: Task, hosts: readonly HostContext[
   return isOnce(runOnce, inTask, stepContext);
 }
 
-/** `forks` hosts at once, or those of the task's `throttle` if that is lower. */
+/** Returns a semaphore that admits `forks` hosts at once, or `throttle` if that is lower. */
 function turnsOf(task: Task, [context]: readonly HostContext[], { forks, play, runState }: StepContext): Semaphore {
   const limit = task.throttle && context ? numberIfKnown(task.throttle, context.names, 'throttle') : undefined;
   const turns = new Semaphore(limit ? Math.min(forks, limit) : forks);
   if (!limit || !play.free) return turns;
-  // With the strategy `free`, each host comes here by itself.
+  // With the `free` strategy, hosts reach the task separately, so they must share one semaphore.
   const shared = runState.throttleTurns.get(task.id) ?? turns;
   runState.throttleTurns.set(task.id, shared);
   return shared;

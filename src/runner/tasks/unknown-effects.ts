@@ -42,7 +42,10 @@ export function isRisky(risks: readonly Risk[], attempt: AttemptContext): boolea
   return needsGuard(risks) || endangeredCluster(risks, attempt) !== undefined;
 }
 
-/** For a command of unknown effect on an etcd host, its cluster: it may stop the member there, and on several hosts all. */
+/**
+ * Returns the cluster that a command of unknown effect endangers. On an etcd host it may stop that member, or all
+ * members if it runs on all.
+ */
 function endangeredCluster(
   risks: readonly Risk[],
   { runState, task, where }: AttemptContext,
@@ -50,7 +53,7 @@ function endangeredCluster(
   return risks.some(({ kind }) => kind === 'opaque') && !saysNoChange(task) ? clusterOn(where.on, runState) : undefined;
 }
 
-/** What the journal has to know of a change besides its verdicts: where it may start etcd, or stop it unforeseen. */
+/** Returns the effects to journal that no verdict covers: where a change may start etcd or unexpectedly stop it. */
 export function unjudgedEffects(risks: readonly Risk[], attempt: AttemptContext): Pick<Changing, 'starts' | 'mayStop'> {
   const starts = risks.flatMap(risk => {
     // A start names no host if its settings are not written yet, so that there is nothing for the guard to check.
@@ -64,7 +67,10 @@ export function unjudgedEffects(risks: readonly Risk[], attempt: AttemptContext)
 
 type Changing = Extract<RunEvent, { type: 'changing' }>;
 
-/** Throws Failure `guard-refused` if the cluster could not lose the member on the host of a command of unknown effect. */
+/**
+ * Throws Failure `guard-refused` if a command of unknown effect would run on a member that the cluster cannot afford to
+ * lose.
+ */
 async function guardCommand(risks: readonly Risk[], cluster: ClusterHosts, attempt: AttemptContext): Promise<void> {
   const { runState, task, where } = attempt;
   const stopped = await waitForStopped(cluster, attempt);
@@ -79,7 +85,10 @@ async function guardCommand(risks: readonly Risk[], cluster: ClusterHosts, attem
   runState.emit({ type: 'confirmed', how: '--allow', to: [describeChange(plannedChange(where, verdict))] });
 }
 
-/** Check mode: plans the refusal of such a command, unless an earlier one may have repaired the cluster. */
+/**
+ * In check mode, predicts the refusal of a command of unknown effect, unless an earlier one may have repaired the
+ * cluster.
+ */
 export async function predictCommand(risks: readonly Risk[], attempt: AttemptContext): Promise<void> {
   const { runState, where } = attempt;
   const cluster = endangeredCluster(risks, attempt);
@@ -108,7 +117,7 @@ function verdictOnCommand(
   return refusedVerdict({ risk, before, after }, [{ name: UNKNOWN_EFFECT, reason, next }]);
 }
 
-/** Waits for voters that such a command has stopped on other hosts. If one stays down, returns what has stopped it. */
+/** Waits for voters that earlier commands stopped on other hosts. If one stays down, returns the cause. */
 async function waitForStopped(cluster: ClusterHosts, attempt: AttemptContext): Promise<string | undefined> {
   const { runState, where, connectionOptions } = attempt;
   const { commandWatch } = runState;

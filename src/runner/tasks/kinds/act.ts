@@ -72,7 +72,7 @@ export async function applyAct(module: ActModule, attempt: AttemptContext): Prom
     const made = files.length > 0 ? files : changes;
     return { kind: 'done', changed, changes: changed ? made : [], result, facts };
   } catch (error) {
-    // Before the next change gets its turn.
+    // Halt before releasing the turn, so that the next change cannot start.
     if (turn) runState.halt(faultOf(error));
     throw error;
   } finally {
@@ -103,14 +103,14 @@ function showDiff({ diff }: ValueMap, { runState, where, connectionOptions }: At
   if (changes.length > 0) runState.emit({ type: 'changing', where, changes });
 }
 
-/** Check mode of a module that has one itself. Undefined if it cannot tell what it would do. */
+/** Runs a module's own check mode. Returns undefined if the module cannot predict its effect. */
 async function foreseeAct(module: ActModule, attempt: AttemptContext): Promise<Done | undefined> {
   const { runState, where, params, mode } = attempt;
   let returned: unknown;
   try {
     returned = await module.foresee?.(attempt.probe, params, mode === 'alone');
   } catch (error) {
-    // It may only fail because earlier changes were not made.
+    // The failure may be caused only by earlier changes that check mode skipped.
     if (error instanceof Failure && error.code === 'task-failed' && runState.skippedChanges > 0) return undefined;
     throw error;
   }
@@ -195,7 +195,8 @@ async function beginAction(
   await checkGuards(risks, attempt);
   const changes = describeAction(module, risks, attempt);
   const isOnce = mustRunOnce(module, risks, attempt);
-  // If it may have harmed a member, its exit status does not say enough: the user checks the cluster.
+  // Risky commands get no job record: their exit status cannot show whether a member was harmed, so the user must check
+  // the cluster.
   const job = isOnce && module.isOneJob && !isRisky(risks, attempt) ? await reserveJob(attempt) : undefined;
   const onlyReads = module.changes?.(params) === 'no';
   const commands = recordedCommands(module, risks, () => module.byHand?.(params, manualStepContext(attempt)));

@@ -76,7 +76,7 @@ export async function applyControl(module: ControlModule, attempt: AttemptContex
   };
 }
 
-/** A command that a task suggests is about the same site as the task's own play. */
+/** Adds the play's cluster and site inputs to a command that a task suggests. */
 function forSite(next: NextCommand | undefined, { probe }: AttemptContext): NextCommand | undefined {
   if (!next) return undefined;
   const given = ['etcd_cluster', ...Object.keys(SITE_INPUTS)].map(name => [name, probe.setting(name) ?? ''] as const);
@@ -87,7 +87,7 @@ function withCommand(text: string, next: NextCommand | undefined, { probe }: Att
   return next ? `${text}: ${commandFor(probe, next)}` : text;
 }
 
-/** Returns the facts as the host has them now. */
+/** Sets facts on the host and returns their values after any merge. */
 function setFacts(
   facts: Readonly<Record<string, Json>>,
   { runState, task, where, play, probe }: AttemptContext,

@@ -12,7 +12,7 @@ import type { ModuleOutcome } from '../result.ts';
  */
 export async function applyObserve(module: ObserveModule, attempt: AttemptContext): Promise<ModuleOutcome> {
   const { runState, where, params } = attempt;
-  // Before the first skipped change the observation is complete; after it, it remains to be done by hand.
+  // Once a change has been skipped, this check must be listed among the manual steps too.
   if (runState.check && runState.skippedChanges > 0) {
     runState.noteManualSteps(where, module.byHand?.(params, manualStepContext(attempt)) ?? []);
   }
