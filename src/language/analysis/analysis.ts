@@ -18,7 +18,9 @@ import type { IsOutside, NamedFile } from './local-files.ts';
 import type { ModuleProblem, OwnModules } from './modules/own-modules.ts';
 import { TaskOrder } from './occurrences/task-order.ts';
 
-/** The number of steps that a play or a role counts as: each has names, handlers and files of its own. */
+/**
+ * How many steps a play or role counts as toward the step limit, since each has its own variables, handlers and files.
+ */
 export const ENTRY_WEIGHT = 4;
 
 /**
@@ -56,10 +58,10 @@ interface AnalysisOptions {
   readonly modules: ReadonlyMap<string, Module>;
   readonly validators: Validators;
   readonly customModules: OwnModules;
-  /** Default: every file can be read. */
+  /** Returns true for paths that must not be read. By default, every file can be read. */
   readonly isOutside?: IsOutside | undefined;
   readonly hosts: Analysis['hosts'];
-  /** Default: true. */
+  /** Whether notifying a missing handler is an error. Defaults to true. */
   readonly needsHandlers?: boolean | undefined;
 }
 

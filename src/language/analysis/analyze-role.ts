@@ -23,11 +23,11 @@ import { namesOfRole } from './names/role-names.ts';
 import { isRequired } from './requirements.ts';
 import { argumentsTask, secretSpecsOf } from './role-arguments.ts';
 
-/** How a role is entered. */
+/** Describes one use of a role, with the keywords and variables passed to it. */
 export interface RoleEntrance {
   readonly use: RoleUse;
   readonly id: string;
-  /** Where the role is named. */
+  /** The YAML node that names the role. */
   readonly node: Node;
   readonly name: TypedTemplate | undefined;
   readonly when: readonly TypedTemplate[];

@@ -328,7 +328,7 @@ export function registerOf(
   return register?.value;
 }
 
-/** How often a file may include itself under a condition. */
+/** The maximum depth of a conditional recursive include. */
 const DEEPEST_INCLUDE = 1000;
 
 /** Opens the tasks file of an include. If that fails, reports why and returns undefined. */

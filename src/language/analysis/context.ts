@@ -33,7 +33,7 @@ export interface Context {
   readonly analysis: Analysis;
   readonly names: Names;
   readonly handlers: Handlers;
-  /** The files that lead here, innermost last. */
+  /** The chain of including files, innermost last. */
   readonly path: readonly string[];
   /** The includes and roles that lead here, outermost first. */
   readonly entered: readonly Span[];

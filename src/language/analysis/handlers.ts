@@ -120,7 +120,10 @@ export class Handlers {
     return new Handlers(options, this.#index);
   }
 
-  /** An `include_role` is reached: from here on, as in Ansible, a name means a handler of this role, if it has one. */
+  /**
+   * Activates a role's handlers when its `include_role` is reached. As in Ansible, they then take precedence over
+   * others of the same name.
+   */
   enter(dir: string): void {
     const { named, included, waiting } = this.#index;
     const { names = new Map<string, string>(), ids = [] } = included.get(dir) ?? {};

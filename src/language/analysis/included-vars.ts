@@ -30,8 +30,8 @@ export interface Including {
 const NO_NAMES: Scope = { get: () => undefined };
 
 /**
- * The vars of the files that a task may name. If it is known before the run which it is, or one of a few, they are part of the
- * playbook: they are read and checked with it, and later tasks see their names. Otherwise they are read when the task runs.
+ * Analyzes the variable files that a task may load. If the candidates are known before the run, they are checked with
+ * the playbook and later tasks see their names. Otherwise they are read when the task runs.
  */
 export function analyzeIncludedVars(analysis: Analysis, including: Including, names: Names): IncludedVars {
   const { name, folders, choosing } = including;

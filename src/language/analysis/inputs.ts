@@ -106,7 +106,7 @@ export function inputsOf(
 
 type Result = { readonly value: Json } | { readonly diagnostic?: Diagnostic };
 
-/** The value that a param gets from what was given for it, or what is wrong with that. */
+/** Converts an input to the param's type, or returns why it is invalid. */
 export function typedValue(param: Param, given: Json, options: NodeOptions): TypedValue {
   if (given === null && isNull(param)) return { value: null };
   const read = readValue(param, given, options);
@@ -170,7 +170,7 @@ function fromDefault(param: Param, earlier: ReadonlyMap<string, Json>, inventory
   const ofPlatform = new Map(Object.entries(inventory?.clusters?.[0]?.directories ?? {})).get(param.name);
   if (ofPlatform !== undefined && param.default.span.source.name.endsWith('common/params.yml'))
     return { value: ofPlatform };
-  // What the default needs is missing, which is reported already.
+  // The default depends on a missing input, which is already reported.
   if (param.default.uses().some(use => !use.tolerant && !earlier.has(use.name))) return {};
   try {
     const value = param.default.render(scopeOf(earlier)) as Json;

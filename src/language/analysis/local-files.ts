@@ -19,14 +19,14 @@ export interface NamedFile {
 }
 
 /**
- * Where the local files of a task are looked for, in order: in `files/` beside the tasks file that names them and beside it,
- * then likewise beside those that include it, at last beside the playbook; for a file of a role in the role's `files/` and its folder
- * instead. `path`: these files, innermost last; `roles`: the folders of the roles around.
+ * Returns the search folders for a task's local files: beside its tasks file, then each including file, then the
+ * playbook, each time with `files/` first. Files in a role use the role's folder. `path` is the include chain,
+ * innermost last, and `roles` holds the enclosing roles' folders.
  */
 export function foldersOf(path: readonly string[], roles: readonly string[] = []): readonly string[] {
   // A role can be in the folder of another one: the longest path is that of the innermost.
   const innermost = roles.toSorted((a, b) => b.length - a.length);
-  // The playbook can be in the folder of a role too, as that of its tests is.
+  // Skip the playbook itself, which can be inside a role's folder, as the role's test playbook is.
   const beside = path
     .map((file, i) => (i === 0 ? undefined : innermost.find(dir => isIn(dir, file))) ?? posix.dirname(file))
     .toReversed();
@@ -72,7 +72,7 @@ export function mayBeMade(
   const base = posix.basename(name);
   const { text } = span.source;
   const first = text.indexOf(base);
-  // An item of a list begins between the first mention and this one.
+  // A list item starts between the two mentions, so the first belongs to an earlier task.
   if (first >= 0 && /\n *- /.test(text.slice(first, span.start))) return true;
   const isWritten = (line: string) => line.includes(base) && /\b(?:dest|path|creates)\b\s*[:=]|>/.test(line);
   return [...(files.sources?.() ?? [])].some(

@@ -33,8 +33,8 @@ export interface Rendering {
 }
 
 /**
- * The text of the template that a task names, as a template over the names at its place. The file is part of the playbook:
- * it is read and checked with it if its name is known before the run, or one of a few that are.
+ * Compiles the template file that a task names. If the candidates are known before the run, they are read and checked
+ * with the playbook.
  */
 export function analyzeRendered(analysis: Analysis, rendering: Rendering, names: Names): TypedTemplate {
   const { map, rendered, name, type, folders, dest } = rendering;

@@ -161,7 +161,7 @@ function isRequired(option: Node): boolean {
   return required?.kind === 'scalar' && required.value === true;
 }
 
-/** Where a role is named. */
+/** Returns the source location of a role reference. */
 function headOf(node: Node): Span {
   return node.kind === 'map' ? (node.entries[0]?.keySpan ?? node.span) : node.span;
 }

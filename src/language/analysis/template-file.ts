@@ -126,7 +126,7 @@ function asFile(template: TypedTemplate, source: Source, { name: path = source.n
   });
 }
 
-/** The text of whichever of several templates `name` names when the task is run. */
+/** Returns a template that picks one of the precompiled templates by `name` at run time. */
 export function chosenTemplate(name: TypedTemplate, templates: ReadonlyMap<string, TypedTemplate>): TypedTemplate {
   const all = [...templates.values()];
   return createTemplate({

@@ -5,7 +5,7 @@ import { Fault } from '../runtime/fault.ts';
 import { backtrackingRisk, readPattern } from '../runtime/pattern.ts';
 import { expandRange } from './ranges.ts';
 
-/** What a pattern selects: hosts, and the parts of it that match nothing, with a hint each. */
+/** The hosts that a pattern selects, and its unmatched parts with hints. */
 export interface Selected {
   readonly hosts: readonly string[];
   readonly unmatched: readonly Unmatched[];

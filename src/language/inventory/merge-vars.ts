@@ -22,7 +22,7 @@ export interface GivenVars {
 
 type Layer = Pick<GivenVars, 'level' | 'vars'>;
 
-/** Lays the vars of groups and hosts over each other, by their levels, and works out how each host is reached. */
+/** Merges group and host variables by precedence, and derives each host's connection settings. */
 export function mergeVars(
   written: ParsedInventory,
   given: readonly GivenVars[],
@@ -156,7 +156,7 @@ function expressionIn(node: Node, found: Findings): { readonly template?: Templa
   return template.literal && !hasTypedNumber(node) ? {} : { template };
 }
 
-/** True if JSON would lose something of a value. */
+/** True if the value contains a number whose exact form JSON would lose. */
 function hasTypedNumber(node: Node): boolean {
   if (node.kind === 'scalar') return node.exact !== undefined;
   if (node.kind === 'list') return node.items.some(hasTypedNumber);

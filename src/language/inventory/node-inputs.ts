@@ -72,7 +72,7 @@ export function howToWrite(param: Param, inventory: Inventory | undefined, names
   return `for example -e ${param.name}=${some.slice(0, isList(param) ? 3 : 1).join(',')}`;
 }
 
-/** The whole list as it was probably meant; empty if there is no guess for one of its words. */
+/** Returns the node list with typos corrected, or an empty list if some word has no guess. */
 function guessed(
   meanings: readonly { word: string; hosts: readonly string[] }[],
   finder: NodeFinder,

@@ -38,7 +38,7 @@ export function isTooLargeRange(text: string): boolean {
   return expandRange(small) !== undefined;
 }
 
-/** What stands in brackets: a number, a range of numbers or of letters, with or without a step. */
+/** Expands one bracketed part: a number, or a numeric or alphabetic range with an optional step. */
 function partOf(part: string): readonly string[] | undefined {
   const numbers = /^(\d*)(?:([:-])(\d+)(?::(\d+))?)?$/.exec(part);
   if (numbers) {

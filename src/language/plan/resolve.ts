@@ -260,7 +260,7 @@ function resolvePlay(play: CheckedPlay, options: ResolveOptions, diagnostics: Di
   ];
 }
 
-/** What the keywords of a play see: values that are known before the run, and the play's own vars. */
+/** Builds the scope for a play's keywords: the values known before the run, and the play's own vars. */
 function scopeOfPlay(play: CheckedPlay, options: ResolveOptions): Scope {
   const { vars, fileVars, extraTemplates, span } = play;
   const { inventory, hostvars, folder = '/' } = options;

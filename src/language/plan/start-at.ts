@@ -1,7 +1,7 @@
 import type { Play, Step, Task } from '../../core/plan.ts';
 import { Unknown } from '../../core/value.ts';
 
-/** Plays without what comes before the first task of that name. Undefined if there is none. */
+/** Drops everything before the first task of that name. Returns undefined if there is no such task. */
 export function startingAt(plays: readonly Play[], name: string): readonly Play[] | undefined {
   const isWanted = matcherOf(name);
   const first = plays.findIndex(({ tasks }) => stepsFrom(tasks, isWanted));

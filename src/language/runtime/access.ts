@@ -7,8 +7,8 @@ import { readLiteral } from './python/literal.ts';
 import { charactersOf, kindOf } from './text.ts';
 
 /**
- * A property of a map, an item of a list (from the end where negative), a character of a text; undefined where there is
- * none. Only what a value itself holds is ever found: there are no inherited properties and no methods.
+ * Reads a map property, list item or character, counting negative indexes from the end. Returns undefined if absent.
+ * Inherited properties and methods are never found.
  */
 export function lookUp(value: Value, key: Value): Value | undefined {
   if (value instanceof Unknown) return value;

@@ -43,7 +43,7 @@ export function crypt(password: string, hash: PasswordHash, salt: string, rounds
   return `$${id}$${shown}${salt}$${shaCrypt(hash, key, Buffer.from(salt), times)}`;
 }
 
-/** Three bytes as four letters, least bits first. */
+/** Encodes three bytes as four characters, least significant bits first. */
 function encode(bytes: readonly number[], length: number): string {
   let value = bytes.reduce((all, byte) => (all << 8) | byte, 0);
   let text = '';

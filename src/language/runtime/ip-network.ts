@@ -13,7 +13,7 @@ export const bitsOf = (version: 4 | 6): number => (version === 4 ? 32 : 128);
 const numberOf = (address: ipaddr.IPv4 | ipaddr.IPv6): bigint =>
   BigInt(`0x${Buffer.from(address.toByteArray()).toString('hex')}`);
 
-/** Only four decimal numbers: the library also takes the octal, hexadecimal and short forms of C. */
+/** Accepts only dotted-decimal IPv4. The library alone would also accept C's octal, hexadecimal and short forms. */
 function readIpv4(text: string): bigint | undefined {
   const decimal = text.replaceAll(/(?<=^|\.)0{1,2}(?=\d)/g, '');
   return ipaddr.IPv4.isValidFourPartDecimal(decimal) ? numberOf(ipaddr.IPv4.parse(decimal)) : undefined;
@@ -25,7 +25,7 @@ function readIpv6(text: string): bigint | undefined {
   return !text.includes('%') && ipaddr.IPv6.isValid(explicit) ? numberOf(ipaddr.IPv6.parse(explicit)) : undefined;
 }
 
-/** `24`, or a mask such as `255.255.255.0` or `0.0.0.255`. */
+/** Parses a prefix length such as `24`, or a mask such as `255.255.255.0` or `0.0.0.255`. */
 function readPrefix(text: string, version: 4 | 6): number | undefined {
   const bits = bitsOf(version);
   if (/^\d{1,3}$/.test(text)) return Number(text) <= bits ? Number(text) : undefined;

@@ -116,7 +116,7 @@ function repeated(value: Value, times: number): Value {
   return typeof value === 'string' ? value.repeat(count) : Array.from({ length: count }, () => value).flat();
 }
 
-/** The characters of a text, or the items of a list with those of the lists in it: counted until there are too many. */
+/** Counts a string's characters, or a list's items recursively, stopping once the limit is exceeded. */
 function sizeOf(value: Value, most = MAX_LENGTH): number {
   if (!isList(value)) return typeof value === 'string' ? value.length : 1;
   let size = value.length;
@@ -144,7 +144,7 @@ export function equal(left: Value, right: Value): boolean | Unknown {
   return large === undefined ? asNumber(left) === asNumber(right) : large === 0;
 }
 
-/** Undefined unless one is an exact whole number, and the other a whole number too. */
+/** Compares two integers exactly if at least one is an `ExactNumber`. Returns undefined otherwise. */
 function orderOfLarge(a: Value, b: Value): number | undefined {
   if (!(a instanceof ExactNumber || b instanceof ExactNumber)) return undefined;
   const [left, right] = [a, b].map(value => wholeOf(value) ?? largeWholeOf(value));

@@ -44,7 +44,7 @@ export function readPattern(pattern: string, flags: PatternFlags): RegExp {
   }
 }
 
-/** Why matching a pattern could take for ever; undefined where nothing tells that it could. */
+/** Returns an error if the pattern shows signs of catastrophic backtracking. */
 export function backtrackingRisk(pattern: string): Fault | undefined {
   try {
     translate(pattern, { multiline: false, dotAll: false, ascii: false }, refuseExplosive);

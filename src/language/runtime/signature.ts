@@ -31,7 +31,7 @@ interface Documented {
   /** As it is written; further names that mean the same stand in `aliases`. */
   readonly name: string;
   readonly aliases?: readonly string[];
-  /** One sentence. */
+  /** A one-sentence description. */
   readonly summary: string;
   readonly examples: readonly Example[];
   readonly parameters: readonly ParameterSpec[];
@@ -40,13 +40,13 @@ interface Documented {
 /** The types of a call's arguments, defaults included. */
 export type ArgumentTypes = (name: string) => Type;
 
-/** How a filter or test deals with what is undefined or unknown. Without these, both spread through it. */
+/** How a filter or test handles undefined and unknown values. By default, both propagate. */
 interface Tolerance {
   /** Copes with an undefined input. */
   readonly takesUndefined?: boolean;
   /** Copes with undefined items in its input, which it reads with `Call.slots`. */
   readonly takesGaps?: boolean;
-  /** Works out an argument only where it needs it, so that the others may be undefined or unknown. */
+  /** True if arguments are evaluated lazily, so unused ones may be undefined or unknown. */
   readonly lazy?: boolean;
   /** Copes with unknown values inside its input and arguments; an input that is itself unknown is never seen. */
   readonly takesUnknownParts?: boolean;
@@ -85,7 +85,7 @@ export interface FunctionSpec extends Documented {
 /** Compiles the text of a template file. */
 export type CompileTemplate = (source: Source, options: TemplateOptions) => Outcome<Template>;
 
-/** What a call reaches besides its input and arguments. */
+/** The environment available to a call besides its input and arguments. */
 export interface CallContext {
   readonly scope: Scope;
   /** For lookups that render a template. */

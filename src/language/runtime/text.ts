@@ -17,7 +17,7 @@ export function pythonText(value: Value): string {
   return value === null ? 'None' : textOf(value);
 }
 
-/** Python's notation of a value, as it stands inside a list or a map. `room`: how many characters there still may be. */
+/** Formats a value like Python's `repr`. `room` tracks the remaining character budget. */
 function notation(value: Value, room: { left: number }): string {
   room.left -= typeof value === 'string' ? value.length : 1;
   if (room.left < 0) throw new Fault(`the text becomes longer than ${longestNotation} characters`);

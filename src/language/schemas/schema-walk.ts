@@ -19,7 +19,7 @@ const flattened = onceFor((schema: Schema): readonly Schema[] => {
     : [...(isSchema(schema.properties) ? [schema] : []), ...parts.flatMap(alternativesOf)];
 });
 
-/** The schemas of what stands below a key of a map, or in a list (`key` is then an index). Empty: nothing is known. */
+/** Returns the schemas of a map entry or list item, or an empty list if they are unknown. */
 export function below(schemas: readonly Schema[], key: string): readonly unknown[] {
   return schemas.flatMap(alternativesOf).flatMap(schema => {
     if (isSchema(schema.properties) && Object.hasOwn(schema.properties, key)) return [schema.properties[key]];

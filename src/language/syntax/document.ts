@@ -10,7 +10,10 @@ export interface ScalarNode {
   readonly value: null | boolean | number | string;
   /** How a boolean is written if it is neither `true` nor `false`: `yes`. */
   readonly word?: string;
-  /** For a number that `value` does not show: a whole float, one with a leading zero, or an integer beyond 2^53, whose `value` is its digits. */
+  /**
+   * Marks a number that `value` cannot fully represent: a whole float, a leading-zero octal, or an integer beyond 2^53
+   * (stored as digits).
+   */
   readonly exact?: 'float' | 'octal' | 'integer';
   /** Tagged `!unsafe`: braces in it are text. */
   readonly isUnsafe?: true;
@@ -20,7 +23,7 @@ export interface ScalarNode {
   readonly locate: Locate;
 }
 
-/** Characters of a text that messages show. */
+/** The maximum number of characters of a string that messages quote. */
 const LONGEST_SHOWN = 100;
 
 export interface ListNode {
@@ -66,7 +69,7 @@ export function describe(node: Node): string {
   }
 }
 
-/** True for a list with nothing in it, and for nothing at all. */
+/** True for an empty list or null. */
 export function isEmpty(node: Node): boolean {
   return node.kind === 'list' ? node.items.length === 0 : node.kind === 'scalar' && node.value === null;
 }

@@ -211,7 +211,7 @@ export function parseSwitch(parser: Parser, node: Node, what: string): TypedTemp
   return boolean && literalTemplate(boolean.value, boolean.span);
 }
 
-/** A parser for one of some words. */
+/** Builds a parser that accepts one of the given words. */
 export function parseChoice<T extends string>(...choices: readonly T[]) {
   return (parser: Parser, node: Node, what: string): T | undefined => {
     const chosen = node.kind === 'scalar' ? choices.find(choice => choice === node.value) : undefined;

@@ -66,7 +66,7 @@ const asValue = (written: string, scope: Scope): Value => readLiteral(written, k
 
 const breaksAtEnd = (text: string): number => /(?<!\n)\n*$/.exec(text.replaceAll('\r\n', '\n'))?.[0].length ?? 0;
 
-/** What a template has written, with at least as many line breaks at its end as the template itself has. */
+/** Pads the output so that it ends with at least as many line breaks as the template. */
 export function withBreaksOf(template: string, written: string): string {
   return written + '\n'.repeat(Math.max(0, breaksAtEnd(template) - breaksAtEnd(written)));
 }

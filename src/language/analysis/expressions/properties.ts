@@ -51,7 +51,10 @@ function definedType({ types, report }: Walk, name: string, at: Place, view: Vie
   return anything;
 }
 
-/** A role's variables share a long prefix, so a loose resemblance means little if the name may come from outside. */
+/**
+ * Suggests a name. Role variables share long prefixes, so a loose match is ignored if the name may be defined
+ * externally.
+ */
 function hintAtName(name: string, types: Walk['types']): string | undefined {
   if (types.isStrict === false && name.includes('_') && surelyMeant(name, types.names()) === undefined) return types.hint;
   return didYouMean(name, types.names()) ?? types.hint;

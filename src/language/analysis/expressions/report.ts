@@ -15,7 +15,7 @@ export interface Place {
   readonly end: number;
 }
 
-/** An unknown word: what to say, and the known words that it may be a misspelling of. */
+/** The diagnostic for an unknown word, with the known words that it may be a typo of. */
 export interface UnknownWord {
   readonly code: Code;
   readonly message: string;
@@ -69,7 +69,7 @@ export class Report implements Omit<Checked, 'type'> {
     const how = conversionOf(actual, wanted);
     if (how === 'fits') return;
     const message = `${what} ${describe(wanted)}, not ${describe(actual)}`;
-    // Using the string form of a value is common, and none stands for a value that users fill in.
+    // These cases are minor: using a value as a string is common, and none is often a placeholder that users override.
     const isMinor = (how === 'converted' && wanted.kind === 'string' && !/ of /.test(what)) || actual.kind === 'null';
     this.add(how === 'fails' ? 'error' : 'warning', 'type-mismatch', at, message, conversionHint(actual, wanted), {
       isMinor,

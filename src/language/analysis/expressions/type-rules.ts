@@ -45,7 +45,7 @@ function convert(actual: Type, wanted: Type): 'fits' | 'converted' | 'fails' {
   }
 }
 
-/** The type of an operation on two values, undefined where no pair of their alternatives has one. */
+/** Applies a typing rule to every pair of union members. Returns undefined if no pair is valid. */
 function pairwise(left: Type, right: Type, rule: (l: Type, r: Type) => Type | undefined): Type | undefined {
   if (isOpen(left) || isOpen(right)) return anything;
   const pairs = alternatives(left).flatMap(l => alternatives(right).map(r => rule(l, r)));

@@ -129,8 +129,8 @@ export function analyzeArgs(
 }
 
 /**
- * All parameters from one expression, as in `user: "{{ item }}"`. Undefined if the module must know some of them before the
- * run, or if the value is surely no map.
+ * Compiles parameters given as one expression, as in `user: "{{ item }}"`. Returns undefined if the module needs some
+ * before the run, or if the value cannot be a map.
  */
 function computedArgs(analysis: Analysis, module: Module, node: Node, names: Names): TypedTemplate | undefined {
   const isKnownBefore = module.kind === 'control' && !module.addsHosts;

@@ -52,7 +52,9 @@ export function moduleDefaultsIn({ analysis, moduleDefaults }: Context, node: No
   return defaults;
 }
 
-/** Other modules are loaded only if a task uses them, and that task is where a missing one is reported. */
+/**
+ * True if a module name looks like a typo. Other unknown modules are loaded, or reported, only when a task uses them.
+ */
 const isMisspelt = (name: string, known: Iterable<string>): boolean =>
   !isAnsibleModule(name) && didYouMean(name, known) !== undefined;
 

@@ -7,7 +7,7 @@ import { didYouMean } from '../../hints/did-you-mean.ts';
 import type { TypedTemplate } from '../../templates/template.ts';
 import type { Context } from '../context.ts';
 
-/** Something that a step needs and that is not there. */
+/** A missing file or module that a step needs. */
 export interface Lacking {
   readonly code: 'file-not-found' | 'unknown-module';
   readonly name: string;

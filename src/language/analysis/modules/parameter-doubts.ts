@@ -18,7 +18,7 @@ const ONLY_IN_ANSIBLE: Readonly<Record<string, readonly string[]>> = {
 /** Ansible's versions of these modules ignore parameters that they do not know. */
 const IGNORE_UNKNOWN: readonly string[] = ['fetch', 'script'];
 
-/** The states of these modules of ansible-core have not changed for many years. */
+/** The ansible-core modules whose `state` choices have been stable for years. */
 const HAVE_SETTLED_STATES = /(?:^|\.)(?:apt\w*|yum\w*|dnf|pip|user|group|cron|lineinfile|blockinfile)$/;
 
 /** Parameters that only Ansible needs, and those that ansible-core added after the version that lint knows. */

@@ -13,7 +13,7 @@ import {
   type Type,
 } from '../../types/types.ts';
 
-/** What a name stands for: a type, or a var, whose type is worked out where it is used. */
+/** A variable's definition: either a type, or a template whose type is inferred at each use. */
 export type Named = Type | TypedTemplate;
 export type Layer = ReadonlyMap<string, Named>;
 
@@ -57,7 +57,7 @@ export const rescueNames: Layer = new Map<string, Named>([
   ['ansible_failed_result', anyMap],
 ]);
 
-/** An empty default of a role says nothing about the values that replace it. */
+/** Widens an empty role default to `any`, since it reveals nothing about the values that override it. */
 export function typeOfDefault(type: Type): Type {
   const isEmpty =
     type.kind === 'null' ||

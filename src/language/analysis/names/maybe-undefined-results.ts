@@ -20,7 +20,7 @@ export interface Registered {
   readonly isFact?: true;
 }
 
-/** Whether the run goes on after a failure of the task that leaves its result without what the module returns. */
+/** True if the run can continue after the task fails with a result that lacks the module's fields. */
 export function mayFail(
   module: Module,
   { ignoreErrors, ignoreUnreachable, failedWhen }: Pick<Task, 'ignoreErrors' | 'ignoreUnreachable' | 'failedWhen'>,

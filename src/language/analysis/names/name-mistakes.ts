@@ -27,7 +27,7 @@ interface Place {
   readonly isInVariable: boolean;
 }
 
-/** Shorter names resemble each other by chance. */
+/** The minimum name length for typo detection. Shorter names resemble each other by chance. */
 const SHORTEST_COMPARED = 8;
 
 /** Checks the use of a name that has no value yet: a later task may register it, or it may be misspelt. */

@@ -58,7 +58,10 @@ export class VariableTypes {
     return type;
   }
 
-  /** The type of a var whose value may be undefined here. What is wrong with it is reported where it is needed, or at the end. */
+  /**
+   * Infers a variable's type without reporting errors, for a use that tolerates undefined. Errors are reported at a
+   * strict use, or at the end.
+   */
   tolerated(named: Named): Type {
     const before = this.tolerating;
     this.tolerating = true;

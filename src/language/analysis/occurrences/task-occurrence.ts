@@ -71,7 +71,7 @@ export class TaskOccurrence {
   }
 }
 
-/** A task as the analysis comes across it. */
+/** A task recorded during the analysis, with its context. */
 export interface NotedTask {
   readonly task: Task;
   readonly around: Surroundings;

@@ -36,7 +36,7 @@ export class TaskOrder {
     this.#main.push({ task, around, entered, iterations: new Map() });
   }
 
-  /** Notes what runs only after a failure, or if it is notified, as a sequence of its own. */
+  /** Records rescue tasks or handlers as a separate sequence. */
   aside<T>(inside: () => T): T {
     const outer = this.#main;
     this.#main = [];

@@ -2,7 +2,10 @@ import { posix } from 'node:path';
 import type { Template } from '../../../core/template.ts';
 import { type Files, includedTasksPaths } from '../../syntax/files.ts';
 
-/** The one file name with an expression whose possible values are known before the run: they are the folders in `platforms`. */
+/**
+ * Matches a per-platform include path. It is the only templated file name whose values are known before the run: the
+ * folders in `platforms`.
+ */
 const BY_PLATFORM = /^["']?((?:[\w.-]+\/)*platforms)\/\{\{ ?\w+\.(?:steps|platform) ?\}\}\/([\w.-]+)["']?$/;
 
 export interface PlatformFile {

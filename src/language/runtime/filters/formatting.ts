@@ -31,7 +31,7 @@ function spare(text: string, width: number): number {
   return Math.max(0, width - charactersOf(text).length);
 }
 
-/** `side` is where the text goes, the rest is filled up. */
+/** Pads a string to `width`, aligning it to `side`. */
 export function padded(text: string, width: number, side: 'left' | 'right', filling: string): string {
   const rest = filling.repeat(spare(text, width));
   return side === 'left' ? text + rest : rest + text;

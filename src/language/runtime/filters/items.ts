@@ -48,7 +48,7 @@ function holds(call: Call, subject: Slot): boolean | Unknown {
   return value instanceof Unknown ? value : truthy(value);
 }
 
-/** The items for which the test comes out as wanted. Where it cannot be told for one, the list is unknown. */
+/** Keeps the items whose test result equals `wanted`. If any result is unknown, so is the list. */
 function picked(call: Call, wanted: boolean, subjectOf: (item: Slot) => Slot): Slot {
   const kept: Slot[] = [];
   for (const item of call.slots()) {

@@ -102,7 +102,7 @@ function othersOf(call: Call): readonly (readonly Value[])[] {
   });
 }
 
-/** Every choice of one item of each list, the last list's changing fastest. */
+/** Returns the Cartesian product of the lists, with the last one varying fastest. */
 function product(call: Call): Value {
   const lists = [call.items(), ...othersOf(call)];
   if (lists.reduce((sum, list) => sum * list.length, 1) > MAX_LENGTH) throw listTooLong();
@@ -127,7 +127,7 @@ function chosen(items: readonly Value[], size: number, ordered: boolean): readon
   return indices([]).map(some => some.map(i => items[i] ?? null));
 }
 
-/** Pairs of an item and one of the items of a list in it. */
+/** Pairs each item with every element of one of its sublists. */
 function subelements(call: Call): Value {
   const at = call.argument('subelements');
   const keys = isList(at) ? at.join('.') : at;

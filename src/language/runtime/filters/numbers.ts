@@ -75,7 +75,7 @@ function round(value: number, digits: number, method: string): number {
   throw new Fault(`there is no way of rounding called \`${method}\``, 'common, ceil or floor');
 }
 
-/** A float if the input is one. */
+/** Returns the result as a float if the input was a float. */
 const withKindOf = (call: Call, value: number): Value =>
   isFloat(call.exactInput) ? floatOf(value, call.context.scope) : value;
 

@@ -22,7 +22,7 @@ function joined(parts: readonly string[]): string {
   }, '');
 }
 
-/** Python keeps two leading slashes, as POSIX allows, and takes a last one away. */
+/** Normalizes a path like Python, keeping two leading slashes (as POSIX allows) and dropping a trailing one. */
 function normal(path: string): string {
   const plain = posix.normalize(path);
   const short = plain.length > 1 ? plain.replace(/\/$/, '') : plain;
@@ -54,7 +54,7 @@ function common(paths: readonly string[]): string {
 
 const parts = ['fragment', 'hostname', 'netloc', 'password', 'path', 'port', 'query', 'scheme', 'username'];
 
-/** A URL as Python takes it apart; what is not there is an empty text, or none. */
+/** Splits a URL as Python does. Missing parts are empty strings or null. */
 function urlParts(url: string): Readonly<Record<string, Value>> {
   const [, scheme = '', netloc = '', path = '', query = '', fragment = ''] =
     /^(?:([A-Za-z][A-Za-z0-9+.-]*):)?(?:\/\/([^/?#]*))?([^?#]*)(?:\?([^#]*))?(?:#([\s\S]*))?$/.exec(url) ?? [];

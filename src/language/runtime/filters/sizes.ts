@@ -7,7 +7,7 @@ import type { FilterSpec } from '../signature.ts';
 
 const units = 'KMGTPEZY';
 
-/** As Jinja writes it: `1 Byte`, `13.6 kB`, `1.0 MiB`; the unit is the one of which there is at least one. */
+/** Formats a size as Jinja does, in the largest unit that fits: `1 Byte`, `13.6 kB`, `1.0 MiB`. */
 function fileSize(bytes: number, binary: boolean): string {
   const base = binary ? 1024 : 1000;
   if (bytes === 1) return '1 Byte';

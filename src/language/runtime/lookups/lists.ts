@@ -33,7 +33,7 @@ const refused = (name: string, why: string): Fault => new Fault(`\`${name}\` ${w
 
 const listOf = (value: unknown): readonly Value[] => (Array.isArray(value) ? value : []);
 
-/** Lookups that only put their terms together in another way. */
+/** Lookups that only rearrange their terms. */
 export const listLookups: readonly LookupSpec[] = [
   {
     name: 'items',

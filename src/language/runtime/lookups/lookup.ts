@@ -4,11 +4,11 @@ import type { Slot } from '../missing.ts';
 import type { ParameterSpec } from '../signature.ts';
 import { pythonText } from '../text.ts';
 
-/** A lookup of Ansible: what it finds for its terms. */
+/** The definition of an Ansible-compatible lookup. */
 export interface LookupSpec {
   readonly name: string;
   readonly aliases?: readonly string[];
-  /** One sentence. */
+  /** A one-sentence description. */
   readonly summary: string;
   readonly example: string;
   /** Options with names, besides `default`, `errors` and `wantlist`, which all have. */

@@ -9,7 +9,7 @@ import { password } from './password.ts';
 
 const linesOf = (text: string): readonly string[] => text.replace(/\n$/, '').split('\n');
 
-/** Ansible's settings that mean something here. */
+/** The Ansible settings that are meaningful in quorate. */
 const settings: Readonly<Record<string, Value>> = {
   DEFAULT_FORKS: 5,
   DEFAULT_TIMEOUT: 10,
@@ -58,7 +58,7 @@ function urlOfAnsible(call: Call): readonly Value[] {
   return isList(found) ? found : [found];
 }
 
-/** Those of these arguments that are set. */
+/** Returns the listed arguments that are not null. */
 const namedArguments = (call: Call, names: readonly string[]): ReadonlyMap<string, Value> =>
   new Map(names.map(name => [name, call.argument(name)] as const).filter(([, value]) => value !== null));
 

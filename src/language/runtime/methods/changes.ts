@@ -5,7 +5,7 @@ import { Fault } from '../fault.ts';
 import { equal, order } from '../operators.ts';
 import type { MethodSpec, ParameterSpec } from '../signature.ts';
 
-/** The list that a method changes. The evaluator sees to it that nothing else holds it. */
+/** Returns the list to mutate. The evaluator ensures that it is not shared. */
 function listOf({ input }: Call): Value[] {
   if (Array.isArray(input)) return input;
   throw new Fault('only a list can be changed so');

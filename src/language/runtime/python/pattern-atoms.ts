@@ -57,7 +57,7 @@ function categoryOf(piece: string, { ascii }: Mode): string | undefined {
   return `[${piece === piece.toLowerCase() ? '' : '^'}${ascii ? category.ascii : category.unicode}]`;
 }
 
-/** A bracket that comes first in a class stands for itself. A class without an end stays so, and can't be read. */
+/** Translates a character class. A leading `]` is literal, and an unclosed class is left invalid. */
 function classOf(piece: string, mode: Mode): string {
   const [, not = '', members] = /^\[(\^?)([\s\S]+)\]$/.exec(piece) ?? [];
   if (members === undefined) return '[';
@@ -69,7 +69,7 @@ function classOf(piece: string, mode: Mode): string {
   return `[${not}${items.join('')}]`;
 }
 
-/** One character, or the escape of one. A backslash at the end stays, and can't be read. */
+/** Translates a literal or escaped character. A trailing backslash is left invalid. */
 function literalOf(piece: string): string {
   return /^[\w\\]$/.test(piece) ? piece : `\\u{${codeOf(piece).toString(16)}}`;
 }

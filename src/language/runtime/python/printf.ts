@@ -101,7 +101,7 @@ function wholeText(kind: string, value: bigint, alternate: boolean, least = 0): 
   return cased(alternate && base !== 10 ? `0${kind.toLowerCase()}${digits}` : digits, kind === 'X');
 }
 
-/** Halves go to the even neighbour, decided by the exact decimal value; `toFixed` takes the larger of two. */
+/** Formats with fixed decimals, rounding exact halves to even, whereas `toFixed` rounds them up. */
 function fixed(value: number, digits: number): string {
   const up = value.toFixed(digits);
   const exact = value >= 1e21 ? '' : value.toFixed(100);

@@ -46,7 +46,7 @@ class Writer {
     else if (isMap(value)) this.#map(value, indent < 0 ? 0 : indent + this.#layout.indent, place);
   }
 
-  /** Begins a line, unless the first entry can stand behind the dash of the item that it is in. */
+  /** Starts a new line, unless the first entry can follow the dash of its enclosing list item. */
   #begin(indent: number, isFirst: boolean, place: 'top' | 'key' | 'item'): void {
     if (isFirst && place !== 'key') this.text += ' '.repeat(Math.max(0, indent - this.#column));
     else this.text += `\n${' '.repeat(indent)}`;

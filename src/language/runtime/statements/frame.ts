@@ -9,7 +9,7 @@ import { privateCopy } from '../methods/changes.ts';
 const mostRounds = 100_000;
 const deepestCalls = 50;
 
-/** What one rendering of a template may use up, all in all. Its methods throw `Fault`. */
+/** The resource limits for one rendering of a template. Its methods throw `Fault`. */
 export class Budget {
   #rounds = 0;
   #characters = 0;

@@ -29,7 +29,7 @@ const VARIABLES: ReadonlySet<Node['kind']> = new Set(['name', 'attribute', 'inde
 /** Writes a statement's text. Throws `Failure`, or `Depends`. */
 export type Write = (frame: Frame) => string;
 
-/** Thrown where the text depends on what is not known. */
+/** Thrown if the output depends on an unknown value. */
 export class Depends extends Error {
   readonly on: Unknown;
   constructor(on: Unknown) {
@@ -43,7 +43,7 @@ function known(value: Value): Value {
   return value;
 }
 
-/** Thrown by `break` and `continue`; takes along what the round has written so far. */
+/** Thrown by `break` and `continue`, carrying the iteration's output so far. */
 class LoopExit extends Error {
   readonly ends: 'break' | 'continue';
   text = '';
@@ -300,7 +300,7 @@ export class Writer implements OwnFunctions {
     return frame => goThrough(frame, over(frame), 0);
   }
 
-  /** What is not given, and has no default, is undefined in the body. */
+  /** Compiles a macro. Omitted parameters without a default are undefined in its body. */
   #macro(parameters: readonly MacroParameter[], body: Body): (frame: Frame, args: BoundArguments) => string {
     const write = this.body(body);
     const defaults = parameters.map(p => (p.default ? this.#value(p.default) : undefined));

@@ -3,8 +3,7 @@ import { stringType } from '../../types/types.ts';
 import type { TestSpec } from '../signature.ts';
 
 /**
- * The tests that ask for other filters and tests. Which there are is handed in by `vocabulary.ts`, whose tables these are a
- * part of.
+ * Tests for whether a filter or test exists. `vocabulary.ts` supplies the names, since its tables include these tests.
  */
 export const nameTests: readonly TestSpec[] = [
   {

@@ -22,7 +22,7 @@ function anchored(call: Call): boolean {
   return matchWithTimeout(call.text(), text => new RegExp(pattern.source, `${pattern.flags}y`).test(text));
 }
 
-/** The pattern fits all of the text. */
+/** True if the pattern matches the entire string. */
 function whole(call: Call): boolean {
   const flags = { ignorecase: call.flag('ignorecase'), multiline: call.flag('multiline') };
   const pattern = readPattern(call.textArgument('pattern'), flags);

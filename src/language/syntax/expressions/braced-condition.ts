@@ -13,7 +13,7 @@ export function tokenizeBraced(text: string): readonly Token[] {
   let begun = 0;
   let at = 0;
   const readUpTo = (end: number) => {
-    // Blanks in place of what comes before keep the offsets.
+    // Pad with spaces so that token offsets match the original text.
     const part = ' '.repeat(begun) + text.slice(begun, end);
     tokens.push(...tokenize(part, begun).tokens.filter(token => token.kind !== 'end'));
   };
@@ -46,7 +46,7 @@ function braces(text: string, start: number): Filled {
   return { tokens: [operator('(', start), ...withVerbatimStrings(tokens.slice(0, -1)), operator(')', end - 1)], end };
 }
 
-/** `'a{{ b }}'` is `('a' ~ (b))`. */
+/** Tokenizes a string with embedded expressions, rewriting `'a{{ b }}'` as `('a' ~ (b))`. */
 function quotedText(text: string, start: number): Filled {
   const quote = text[start] ?? '';
   const tokens: Token[] = [operator('(', start)];

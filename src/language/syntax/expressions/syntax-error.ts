@@ -1,6 +1,6 @@
 import type { Doubt } from '../../../core/diagnostic.ts';
 
-/** What stops the reading of an expression. Thrown inside the reader only; its callers get a diagnostic. */
+/** A syntax error in an expression. It is internal to the parser, whose callers get a diagnostic. */
 export class ExpressionSyntaxError extends Error {
   readonly start: number;
   readonly end: number;

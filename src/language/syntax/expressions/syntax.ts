@@ -139,7 +139,7 @@ export function pathOf(node: Node): string | undefined {
   }
 }
 
-/** The paths, with all that lead to them, that are surely defined where a condition came out as `outcome`. */
+/** Returns the paths, with their prefixes, that must be defined if a condition evaluated to `outcome`. */
 export function definedWhere(node: Node, outcome: boolean): readonly string[] {
   switch (node.kind) {
     case 'not':

@@ -79,7 +79,7 @@ class Reader {
     return this.#body([], undefined).body;
   }
 
-  /** Statements up to one of the words; `opened` is the statement that they belong to. */
+  /** Parses statements up to one of the `ends` keywords. `opened` is the enclosing statement. */
   #body(ends: readonly string[], opened: Segment | undefined): { readonly body: Body; readonly end: End } {
     this.#depth += 1;
     const body: Statement[] = [];
