@@ -59,7 +59,7 @@ export async function lint(paths: readonly string[], options: LintOptions): Prom
   return linter.findings;
 }
 
-/** The findings about a file, with the files that were read for them. */
+/** The findings for a file, with the files that they depend on. */
 interface CheckedFile {
   readonly findings: readonly Diagnostic[];
   readonly read: ReadonlySet<string>;
@@ -122,7 +122,7 @@ export class Linter {
     await this.#each(others, checkAlone);
   }
 
-  /** The files that were checked as parts of these ones. */
+  /** Returns the files that were checked through an include from the matching files. */
   #enteredBy(isIncluding: (path: string) => boolean): ReadonlySet<string> {
     return new Set([...this.#checked].flatMap(([path, { entered }]) => (isIncluding(path) ? [...entered] : [])));
   }

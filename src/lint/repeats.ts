@@ -3,7 +3,7 @@ import type { Diagnostic } from '../core/diagnostic.ts';
 import { NAME_INVENTORY } from '../language/hints/foreign-names.ts';
 import { EXPECTED_FILE } from './severity/doubts.ts';
 
-/** From this number on, warnings with one cause are reported as one. */
+/** The number of same-cause warnings at which they are collapsed into one. */
 const MANY = 3;
 
 /**

@@ -3,7 +3,7 @@ import { positionOf } from '../../core/source.ts';
 import type { JudgedFinding, LintReport } from '../report.ts';
 import { escaped, failureElement, type JunitCase, junitDocument, skippedElement } from './junit-xml.ts';
 
-/** The suite for what belongs to no file. */
+/** The name of the test suite for findings without a file. */
 const GENERAL = 'quorate';
 
 /**

@@ -79,7 +79,7 @@ export function* checkWithGuard(
     code: 'refused-change',
     occurrence,
     node,
-    // A list that is not known may have only one item.
+    // A loop item gives only a warning, because an unknown list may have just one item.
     isError: state.isCertain && !isItem(node) && (cause === undefined || (down !== undefined && down !== node)),
     message: `${what} ${condition}, so the guard refuses it (${reason})`,
     hint: remedy,
