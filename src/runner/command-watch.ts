@@ -19,7 +19,7 @@ import type { RunState } from './run-state.ts';
 /** The duration after which a series of commands ends with the current one, so that warnings are not delayed. */
 const SERIES_MS = 5_000;
 
-/** Commands after which the members have not been read yet. */
+/** Consecutive commands whose effect on the members has not been checked yet. */
 interface Series {
   readonly names: Set<string>;
   readonly hosts: Set<string>;

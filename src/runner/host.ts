@@ -196,7 +196,7 @@ function withVariables<T extends RunOptions>(options: T, { environment }: Connec
   return environment ? { ...options, environment: { ...environment, ...options.environment } } : options;
 }
 
-/** Cached values are only shared between equal environments and logins, because others may see something else. */
+/** Returns a cache key suffix, so that values are shared only between equal environments, logins and folders. */
 function nearKey({ environment, login, folder }: ConnectionOptions): string {
   return environment || login || folder ? `\0${JSON.stringify([environment, login, folder])}` : '';
 }

@@ -21,7 +21,7 @@ export async function showMembership(
   return view;
 }
 
-/** True if the plan looks at the members and changes something, perhaps because of what it sees. */
+/** True if the plan both checks the members and makes changes, which may depend on that check. */
 function checksAndChanges({ plays }: Plan): boolean {
   const modules = plays.flatMap(play => [...tasksOfPlay(play)].map(({ module }) => module));
   const checks = modules.some(module => module.kind === 'observe' && module.members !== undefined);

@@ -22,7 +22,7 @@ function readsLateSteps(steps: readonly Step[]): boolean {
   });
 }
 
-/** For a command, its text decides: `command: systemctl restart etcd`. */
+/** True if the task may affect the cluster. A command is judged by its text, such as `systemctl restart etcd`. */
 function mayAffectCluster({ module, args }: Task): boolean {
   if (module.kind !== 'converge' && module.kind !== 'act') return false;
   if (module.guarded || module.kind === 'converge') return module.guarded;

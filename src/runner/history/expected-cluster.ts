@@ -18,7 +18,7 @@ const ANY_HOST = '*';
 export class ExpectedCluster {
   readonly access: ClusterAccess;
   readonly #comparison: Comparison;
-  /** The view on which the run's checks rest. Like the others, undefined if the cluster could not be read. */
+  /** The view that the run's checks are based on. Each view here is undefined if the cluster was unreadable. */
   #first: MembershipView | undefined;
   #expected: MembershipView | undefined;
   #latest: MembershipView | undefined;

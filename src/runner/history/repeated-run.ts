@@ -40,7 +40,10 @@ export async function isRepeated({ plan, cwd, isShipped, mask }: NewRun, runs: E
   return false;
 }
 
-/** A change is judged just before it is announced and made. A command of unknown effect doesn't show that the work had begun. */
+/**
+ * Returns the kind of risk that an event shows was taken, since a change is judged just before it is made. Commands of
+ * unknown effect do not prove that work began.
+ */
 function riskTaken(event: JournalContents['events'][number]): readonly Risk['kind'][] {
   if (event.type !== 'judged' || event.verdict.kind === 'refused' || event.verdict.risk.kind === 'opaque') return [];
   return [event.verdict.risk.kind];

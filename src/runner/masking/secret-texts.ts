@@ -8,7 +8,7 @@ export const SHORTEST_WITHIN = 4;
 export class SecretTexts {
   /** Normalized secrets by their first characters, longest first. */
   readonly #bare = new Map<string, string[]>();
-  /** A filter over the first two characters: most positions in a text match none. */
+  /** A quick prefilter on the first two characters of each secret, which rules out most positions. */
   readonly #pairs = new Uint8Array(2 ** 16);
   /** Secrets of two or three characters, matched as whole words. */
   readonly #words = new Set<string>();

@@ -43,7 +43,7 @@ export interface StepContext {
   readonly forks: number;
 }
 
-/** What the names of a host depend on. A play has no batch before it begins. */
+/** The state from which a host's variables are built. There is no batch before the play begins. */
 type PlayState = Pick<StepContext, 'play' | 'runState'> & Partial<Pick<StepContext, 'batch'>>;
 
 /** The contexts of a play's hosts. `hosts` are those that have not failed. */

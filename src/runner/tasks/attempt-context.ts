@@ -12,8 +12,8 @@ import type { Mode } from './mode.ts';
 type Params = Readonly<Record<string, Json>>;
 
 /**
- * Whether `retries` and `until` may repeat an action that has started. `unless-lost`: not while it is unknown whether it
- * has ended.
+ * Whether `retries` and `until` may repeat a started action. `unless-lost` forbids it while it is unknown whether the
+ * action has ended.
  */
 export type Retry = 'never' | 'unless-lost';
 

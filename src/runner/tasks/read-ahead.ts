@@ -92,7 +92,10 @@ export function isInstant(task: Task): boolean {
   return 'isInstant' in module && settings.every(setting => setting === undefined);
 }
 
-/** True if the next tasks will really ask the host, and nothing else of the run can change it in the meantime. */
+/**
+ * True if reading ahead is safe: the next tasks will really query the host, and nothing else in the run can change it
+ * meanwhile.
+ */
 function isQuiet(host: string, { runState, play }: StepContext): boolean {
   return !play.free && !runState.jobs.isRunning && runState.skippedChanges === 0 && runState.resumeState.isLive(host);
 }

@@ -5,7 +5,10 @@ import type { Execution } from './execution.ts';
 
 export type Target = ReturnType<typeof executionHost>;
 
-/** Where and as whom a task runs that is meant for this host: its own, or that of `delegate_to`. Throws Failure. */
+/**
+ * Resolves the machine and login for a task aimed at `name`, which is its own host or its `delegate_to`. Throws
+ * Failure.
+ */
 export function targetOn(execution: Execution, name: string): Target | Unknown {
   const { task, names, where, runState } = execution;
   const host = runState.inventory.hosts.get(name);
