@@ -37,7 +37,11 @@ export function findStartObstacles(host: HostSettings, facts: StartFacts): reado
   // Settings that are broken name the wrong files.
   if (!settings || !conditions || defects.length > 0) return found;
   if (conditions.usesFilesAsTheyAre)
-    found.push(...unusableFiles(facts, conditions, settings), ...foreignAddresses(facts, settings));
+    found.push(
+      ...unusableFiles(facts, conditions, settings),
+      ...displacedData(facts, settings, host.running),
+      ...foreignAddresses(facts, settings),
+    );
   return [...found, ...tightLimits(facts, conditions)];
 }
 
@@ -140,14 +144,19 @@ function unusableFiles(
       why: `${frozen} is immutable or on a read-only file system`,
       fix: 'make it writable, with `chattr -i` or by mounting it again',
     });
-  const [displaced] = facts.displaced;
-  if (displaced !== undefined && facts.deleted.length === 0)
-    found.push({
-      kind: 'file',
-      why: `it has ${displaced} open, and would not find that file under ${displaced.endsWith('.wal') ? walDir : dataDir}`,
-      fix: 'undo the move, the mount or the change of the data directory',
-    });
   return found;
+}
+
+function displacedData(
+  { displaced: [path], deleted }: StartFacts,
+  written: EtcdSettings,
+  running: EtcdSettings | undefined,
+): readonly StartObstacle[] {
+  // A process that has started without the member's settings does not have the member's data.
+  const isStranger = written.values.has('listen-peer-urls') && !running?.values.has('listen-peer-urls');
+  if (path === undefined || deleted.length > 0 || isStranger) return [];
+  const why = `it has ${path} open, and would not find that file under ${path.endsWith('.wal') ? written.walDir : written.dataDir}`;
+  return [{ kind: 'file', why, fix: 'undo the move, the mount or the change of the data directory' }];
 }
 
 function foreignAddresses({ addresses }: StartFacts, { values }: EtcdSettings): readonly StartObstacle[] {
