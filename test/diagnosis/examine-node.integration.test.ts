@@ -156,3 +156,13 @@ test('the certificate for peers, if it is another file', async () => {
     peerCertificate: { file: at('wrong.pem'), wanted: 'CN=etcd CA' },
   });
 });
+
+test('the directives of the unit can be compared, without what may be secret', async () => {
+  await writeFile(
+    at('units/etcd.service'),
+    `${unitFile(at('data'))}WorkingDirectory=/srv\nExecStartPre=/bin/login hush\nEnvironment=A=hush\n`,
+  );
+  const traits = Object.fromEntries((await examine([]))?.traits ?? []);
+  expect(traits).toMatchObject({ WorkingDirectory: '/srv', ExecStartPre: '/bin/login' });
+  expect(JSON.stringify(traits)).not.toContain('hush');
+});

@@ -21,6 +21,8 @@ export interface MemberPlatform {
   findEtcdutl?(host: Probe): Promise<string | undefined>;
   /** The unit that must be enabled for etcd to start at boot. Undefined if the platform sees to that itself. */
   readonly bootUnit?: string | undefined;
+  /** True if it gives a member that starts without a certificate a new one. */
+  readonly reissuesCertificates?: true;
   /** False if its hosts cannot have an environment module for etcd, so that none is looked for. */
   readonly mayHaveModules: boolean;
   /** Says where a person changes a setting that is written in `file`. */

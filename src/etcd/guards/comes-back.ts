@@ -51,7 +51,10 @@ async function obstaclesOf(
   if (!host.running) return { value: [] };
   const next = await readNextStart(probe, host);
   if ('why' in next) return next;
-  const { facts, obstacles } = next.value;
+  const { facts } = next.value;
+  const certificates = [host.running.serverCertificate, host.running.peerCertificate];
+  const reissued = probe.platform.reissuesCertificates ? certificates.flatMap(({ cert, key }) => [cert, key]) : [];
+  const obstacles = next.value.obstacles.filter(({ path }) => path === undefined || !reissued.includes(path));
   const installed = facts.hasOtherProgram ? await readInstalledVersion(probe, host) : undefined;
   if (installed === undefined) return { value: obstacles };
   const change = { installed, running: status?.version, readMembers: async () => members };

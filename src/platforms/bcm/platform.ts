@@ -36,6 +36,7 @@ export const bcm: Platform = {
     return head === undefined ? site : { ...site, apiHosts: [head, ...site.apiHosts] };
   },
   controlHosts: probe => probe.group('headnode'),
+  reissuesCertificates: true,
   mayHaveModules: true,
   placeOfSetting: () => 'the options of the role Etcd::Host',
   backupDirectory: BCM_DIRECTORIES.backup_dir,

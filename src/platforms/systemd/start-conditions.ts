@@ -18,15 +18,33 @@ export function startConditionsIn(
   const required = environmentFiles.filter(({ isRequired }) => isRequired).map(({ path }) => path);
   const found = sections.filter(({ kind }) => ['unit', 'drop-in', 'config-file'].includes(kind));
   const usesFilesAsTheyAre = !PREPARING_PROPERTIES.some(isSet) && !sections.some(({ kind }) => kind === 'container');
+  const limits = [...fields].filter(([name, value]) => LIMITING_PROPERTIES.includes(name) && value !== '');
   return {
     pid,
     user: fields.get('User') ?? '',
     group: fields.get('Group') ?? '',
     usesFilesAsTheyAre,
-    properties: new Map([...fields].filter(([name, value]) => LIMITING_PROPERTIES.includes(name) && value !== '')),
+    properties: new Map([...directivesIn(sections), ...limits]),
     settingsFiles: [...found.map(({ name }) => name), ...environmentFiles.map(({ path }) => path)],
     defect: loadDefect(fields) ?? (usesFilesAsTheyAre ? fileDefect(sections, required, settings) : undefined),
   };
+}
+
+/** The directives of the unit and its drop-ins. Variables and the arguments of commands are left out, because they may be secret. */
+function directivesIn(sections: readonly Section[]): readonly [string, string][] {
+  const files = [
+    ...sections.filter(({ kind }) => kind === 'unit').slice(0, 1),
+    ...sections.filter(({ kind }) => kind === 'drop-in'),
+  ];
+  const directives = files.flatMap(({ text }) => [...parseFields(text)]);
+  return directives
+    .filter(
+      ([name]) =>
+        /^[A-Z][a-zA-Z]+$/.test(name) &&
+        !/^(Environment$|Description|SetCredential)/.test(name) &&
+        !LIMITING_PROPERTIES.includes(name),
+    )
+    .map(([name, value]) => [name, name.startsWith('Exec') ? value.replace(/ .*/, '') : value]);
 }
 
 function loadDefect(fields: ReadonlyMap<string, string>): string | undefined {

@@ -70,6 +70,6 @@ export function crashes(node: ExaminedNode, evidence: ClusterEvidence): Finding 
     kind: 'etcd-crashes',
     text: `etcd on ${name} ${how}: ${words}`,
     evidence: [...ended, ...quotesFrom(node, line => line !== words).slice(0, 2), ...differencesOf(node, evidence)],
-    hint: `Remove the cause, then start it. Its log has more: ${onNode(node, etcdCommands(site).log)}`,
+    hint: `Its log has more: ${onNode(node, etcdCommands(site).log)}`,
   };
 }
