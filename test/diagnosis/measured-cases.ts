@@ -69,6 +69,16 @@ const trusting: Edit = situation => ({
 });
 
 export const measuredCases: readonly { cause: FindingKind; says: string; edits: readonly Edit[] }[] = [
+  {
+    cause: 'path-broken',
+    says: 'through a proxy, because of the variable HTTPS_PROXY',
+    edits: [
+      report(() => ({
+        complaints: ['proxyconnect tcp: refused'],
+        traits: new Map([['the variable HTTPS_PROXY', 'http://proxy']]),
+      })),
+    ],
+  },
   { cause: 'path-broken', says: 'does not resolve on node003', edits: [silent, paths(fromPeer, { end: 'name' })] },
   {
     cause: 'path-broken',

@@ -1,7 +1,7 @@
 // The connections between the members: new ones as quorate has tried them, and existing ones as the metrics report them.
 
 import { onNode } from '../../../core/manual-steps.ts';
-import { etcdCommands } from '../../commands.ts';
+import { etcdCommands, runCommand } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
 import { NETWORK_RULES, type PathFault } from '../../paths/explain.ts';
 import { commonEnd, endsOf, faultsOf, pathEvidence, pathGaps } from '../../paths/faults.ts';
@@ -16,6 +16,7 @@ import {
   nodeOfMember,
 } from '../check.ts';
 import { differencesOf } from '../compare.ts';
+import { restartCommand } from '../member/process.ts';
 import { quotesFrom } from '../member/quotes.ts';
 
 /** After a start, connections take a moment, and the peers may not have noticed yet that the old ones are gone. */
@@ -49,6 +50,7 @@ export const checkLinks: Check = evidence => {
   const faults = faultsOf('peer', evidence);
   const groups = Map.groupBy(faults, fault => `${fault.layer} ${commonEnd(fault, faults, evidence)}`);
   const findings = [...groups.values()].flatMap(group => aboutPeers(group, faults, evidence));
+  findings.push(...behindProxy(evidence));
   const isReached = ({ id }: PlacedMember): boolean =>
     paths.filter(({ user, memberId, end }) => user === 'peer' && memberId === id && end === 'open').length > 0;
   const unproven = cluster.members.length > 1 ? cluster.members.filter(member => !isReached(member)) : [];
@@ -91,6 +93,31 @@ function aboutPeers(
   ];
 }
 
+const PROXY_ERROR = /proxyconnect|Proxy Authentication|Forbidden|Bad Gateway|Service Unavailable|Gateway Time/;
+
+/** quorate's own connections use no proxy, so only etcd's log shows that this layer fails. */
+function behindProxy(evidence: ClusterEvidence): readonly Finding[] {
+  return examinedMembers(evidence).flatMap(({ member, node }): readonly Finding[] => {
+    const variable = [...node.report.traits.keys()].find(trait => /(https?|all)_proxy$/i.test(trait));
+    const lines = quotesFrom(node, line => PROXY_ERROR.test(line));
+    if (variable === undefined || lines.length === 0) return [];
+    const { site } = evidence;
+    const restart =
+      member.health === 'healthy' && evidence.cluster.linearizable
+        ? runCommand(site, 'rolling-restart')
+        : restartCommand(node, site);
+    return [
+      {
+        kind: 'path-broken',
+        ...about(member),
+        text: `etcd on ${node.name} connects to its peers through a proxy, because of ${variable}, and that fails`,
+        evidence: lines,
+        hint: `Remove that variable, or list the members in NO_PROXY. To see the settings: ${onNode(node, etcdCommands(site).settings)}. Then: ${restart}`,
+      },
+    ];
+  });
+}
+
 /** The links between serving members that etcd reports as down, although no path is seen to be broken. */
 function lostLinks(evidence: ClusterEvidence): readonly Finding[] {
   const running = evidence.cluster.members.filter(
@@ -109,7 +136,7 @@ function lostLinks(evidence: ClusterEvidence): readonly Finding[] {
       kind: 'link-down',
       text: `${pair.map(labelOf).toSorted().join(' and ')} can't reach each other, according to their metrics`,
       evidence: nodes.flatMap(node => [...quotesFrom(node), ...differencesOf(node, evidence)]),
-      hint: `The cause was not found. A proxy in etcd's environment or lost packets are guesses, which their logs would confirm: ${logs.join('; ')}`,
+      hint: `The cause was not found. Lost packets are a guess, which their logs would confirm: ${logs.join('; ')}`,
     };
   });
 }
