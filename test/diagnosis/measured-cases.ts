@@ -70,6 +70,18 @@ const trusting: Edit = situation => ({
 
 export const measuredCases: readonly { cause: FindingKind; says: string; edits: readonly Edit[] }[] = [
   {
+    cause: 'clients-blocked',
+    says: 'Set --advertise-client-urls on node003',
+    edits: [
+      silent,
+      paths(({ user, memberId }) => user === 'client' && memberId === idOf(NODE), {
+        end: 'server-rejected',
+        url: 'https://0.0.0.0:2379',
+        address: '127.0.0.1',
+      }),
+    ],
+  },
+  {
     cause: 'path-broken',
     says: 'through a proxy, because of the variable HTTPS_PROXY',
     edits: [

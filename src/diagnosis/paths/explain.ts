@@ -74,7 +74,9 @@ function misdirected(path: Path, target: ExaminedNode | undefined): PathFault | 
   if ([target.address, ...report.addresses].includes(address)) return undefined;
   const { hostname } = new URL(url);
   const actual = `${name} has ${report.addresses.join(', ')}`;
-  if (!hostname.includes(address))
+  const flag = path.user === 'peer' ? 'initial-advertise-peer-urls' : 'advertise-client-urls';
+  const isName = !/^([\d.]+|\[.*|localhost)$/.test(hostname);
+  if (isName)
     return {
       path,
       layer: 'name',
@@ -87,7 +89,7 @@ function misdirected(path: Path, target: ExaminedNode | undefined): PathFault | 
     layer: 'address',
     side: name,
     why: `its URL is ${url}, but ${actual}`,
-    hint: `Give ${name} that address back, or correct the URLs that its etcd advertises`,
+    hint: `Set --${flag} on ${name} to one of its addresses, or give it its former address back`,
   };
 }
 
