@@ -68,7 +68,9 @@ function faultOf(path: string, trust: Trust, as: 'folder' | 'private'): string |
   if (!isTrusted(uid, trust)) return `${path} belongs to another user (uid ${uid})`;
   if (as === 'folder' && (mode & STICKY) !== 0) return undefined;
   const byGroup = (mode & GROUP) !== 0 && !trust.isOwnGroup(gid);
-  const who = (mode & OTHERS) !== 0 ? 'everybody' : byGroup ? `the group ${gid}` : undefined;
+  let who: string | undefined;
+  if ((mode & OTHERS) !== 0) who = 'everybody';
+  else if (byGroup) who = `the group ${gid}`;
   return who === undefined ? undefined : `${who} may write to ${path} (mode ${(mode & 0o7777).toString(8)})`;
 }
 

@@ -27,9 +27,10 @@ export async function labStatus(lab: Lab): Promise<LabStatus> {
   const { record, paths } = lab;
   const hosts = await Promise.all(record.hosts.map(host => hostStatus(lab, host)));
   const on = hosts.filter(host => host.power === 'on').length;
+  const runningState = on === hosts.length ? 'up' : 'partly up';
   return {
     name: record.name,
-    state: on === 0 ? 'not running' : on === hosts.length ? 'up' : 'partly up',
+    state: on === 0 ? 'not running' : runningState,
     etcdVersion: record.etcdVersion,
     scale: record.scale,
     hosts,

@@ -29,12 +29,8 @@ export async function examineSite(site: ExaminedSite, heading: readonly string[]
     lines.push('', title);
     for (const assumption of assumptions) {
       const answer = await checkOrTell(assumption, site);
-      const verdict =
-        answer.asExpected === undefined
-          ? 'untold'
-          : answer.asExpected
-            ? ('expected' as const)
-            : ('unexpected' as const);
+      const knownVerdict = answer.asExpected ? ('expected' as const) : ('unexpected' as const);
+      const verdict = answer.asExpected === undefined ? 'untold' : knownVerdict;
       counts[verdict] += 1;
       lines.push(`${SIGNS[verdict]} ${assumption.text} (${assumption.source})`, ...quoted(answer.said));
     }

@@ -147,7 +147,8 @@ async function pastRun(state: string, run: string): Promise<RecordedRunSummary |
     }
     const { playbook, user, host } = header.about;
     const ended = last === undefined ? undefined : eventIn(last);
-    const outcome = (await isLocked(folder)) ? 'running' : ended?.type === 'run-ended' ? ended.outcome : 'unfinished';
+    const recordedOutcome = ended?.type === 'run-ended' ? ended.outcome : 'unfinished';
+    const outcome = (await isLocked(folder)) ? 'running' : recordedOutcome;
     const begunAtMs = eventIn(head[1] ?? '')?.atMs ?? birthtimeMs;
     return { run, outcome, playbook, user, host, begunAtMs, lastAtMs: ended?.atMs ?? mtimeMs };
   } finally {

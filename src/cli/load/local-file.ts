@@ -25,7 +25,8 @@ export function kindOfLocal(io: Io): KindOf {
   return path => {
     try {
       const found = statSync(resolve(io.cwd, path));
-      return found.isFile() ? 'file' : found.isDirectory() ? 'directory' : 'other';
+      if (found.isFile()) return 'file';
+      return found.isDirectory() ? 'directory' : 'other';
     } catch {
       return undefined;
     }

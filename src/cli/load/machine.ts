@@ -91,7 +91,9 @@ function look(path: string): FoundFile | undefined {
   const own = lstatSync(path, { throwIfNoEntry: false });
   if (!own) return undefined;
   const target = statSync(path, { throwIfNoEntry: false });
-  const kind = target?.isFile() ? 'file' : target?.isDirectory() ? 'directory' : 'other';
+  let kind: 'file' | 'directory' | 'other' = 'other';
+  if (target?.isFile()) kind = 'file';
+  else if (target?.isDirectory()) kind = 'directory';
   const parent = statSync(dirname(path), { throwIfNoEntry: false });
   return {
     path,

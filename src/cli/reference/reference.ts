@@ -46,11 +46,8 @@ function* rows(schema: SchemaSummary, prefix: string): Generator<readonly [strin
   for (const [name, entry] of Object.entries(schema.properties ?? {})) {
     if (entry['x-quorate-made']) continue;
     const required = schema.required?.includes(name) && entry.default === undefined;
-    const fallback = required
-      ? '**required**'
-      : entry.default === undefined
-        ? ''
-        : `\`${JSON.stringify(entry.default)}\``;
+    const defaultValue = entry.default === undefined ? '' : `\`${JSON.stringify(entry.default)}\``;
+    const fallback = required ? '**required**' : defaultValue;
     yield [`\`${prefix}${name}\``, describeType(entry), fallback, meaningOf(entry)];
     yield* rows(entry, `${prefix}${name}.`);
     if (entry.items) yield* rows(entry.items, `${prefix}${name}[].`);

@@ -13,7 +13,10 @@ export interface Callable {
 }
 
 /** The order of Python: positional parameters, then the one that takes the rest, then keyword-only ones. */
-const place = (parameter: ParameterSpec): number => (parameter.byNameOnly ? 2 : parameter.takes ? 1 : 0);
+const place = (parameter: ParameterSpec): number => {
+  if (parameter.byNameOnly) return 2;
+  return parameter.takes ? 1 : 0;
+};
 
 function signature(entry: Callable): string {
   const inOrder = entry.parameters.toSorted((a, b) => place(a) - place(b));

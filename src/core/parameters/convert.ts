@@ -150,8 +150,10 @@ const BOOLEANS: ReadonlyMap<string, boolean> = new Map([
   ...['n', 'no', 'off', '0', 'false', 'f', '0.0'].map(word => [word, false] as const),
 ]);
 
-const pythonText = (value: string | number | boolean): string =>
-  typeof value === 'boolean' ? (value ? 'True' : 'False') : String(value);
+function pythonText(value: string | number | boolean): string {
+  if (typeof value !== 'boolean') return String(value);
+  return value ? 'True' : 'False';
+}
 
 function numberIn(value: Json, isWhole: boolean): number | undefined {
   const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value;

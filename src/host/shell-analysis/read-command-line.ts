@@ -98,11 +98,12 @@ function readCall(words: readonly string[], context: Context): CommandLine {
 
 function readInner({ words, text, hosts, folder, transparent }: Inner, context: Context): CommandLine {
   const away = isAway({ hosts });
+  const homeFolder = away ? { folder: '/root' } : {};
   const inside: Context = {
     ...context,
     ...(away && hosts ? { hosts } : {}),
     // A remote command starts in its user's home directory.
-    ...(folder === undefined ? (away ? { folder: '/root' } : {}) : { folder }),
+    ...(folder === undefined ? homeFolder : { folder }),
   };
   const line = words ? readWords(words, inside) : readText(text ?? '', inside);
   return transparent ? line : { ...line, looks: false };

@@ -290,7 +290,8 @@ class Reader {
       }
       if (next === '\\') {
         const escaped = this.#text[this.#at + 1] ?? '';
-        found.push(/[$`"\\]/.test(escaped) ? escaped : escaped === '\n' ? '' : `\\${escaped}`);
+        const unescaped = escaped === '\n' ? '' : `\\${escaped}`;
+        found.push(/[$`"\\]/.test(escaped) ? escaped : unescaped);
         this.#at += 2;
       } else if (next !== undefined) found.push(this.#expansion());
     }

@@ -44,11 +44,10 @@ async function main(argv: readonly string[]): Promise<number> {
   }
   const { source } = invocation;
   const fromInput = source === undefined;
-  const text = fromInput
-    ? await readAll(process.stdin)
-    : 'text' in source
-      ? source.text
-      : await readFile(source.file, 'utf8');
+  let text: string;
+  if (fromInput) text = await readAll(process.stdin);
+  else if ('text' in source) text = source.text;
+  else text = await readFile(source.file, 'utf8');
   return runBatch(session, parseCommands(text), { ...invocation, echo: invocation.echo || fromInput }, output);
 }
 

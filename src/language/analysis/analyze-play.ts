@@ -238,7 +238,8 @@ function withDefaults(analysis: Analysis, play: PlaySyntax, defaults: PlayDefaul
 function* factsSetBy(handlers: readonly StepSyntax[]): Generator<string> {
   for (const { map } of handlers) {
     const facts = map.entries.find(({ key }) => withoutPrefix(key) === 'set_fact')?.value;
-    const entries = facts?.kind === 'map' ? facts.entries : facts?.kind === 'scalar' ? parsePairs(facts) : undefined;
+    const pairs = facts?.kind === 'scalar' ? parsePairs(facts) : undefined;
+    const entries = facts?.kind === 'map' ? facts.entries : pairs;
     for (const { key } of entries ?? []) yield key;
   }
 }

@@ -169,7 +169,9 @@ export function startAnalysis(
   const { modules, validators, isOutside, inventory, isInventoryBroken } = options;
   const { limited = work => work() } = options;
   const customModules = loadCustomModules(path, modules, options, visitor => limited(() => collect(visitor)));
-  const hosts = isInventoryBroken ? 'broken' : inventory ? 'known' : 'unknown';
+  let hosts: 'broken' | 'known' | 'unknown' = 'unknown';
+  if (isInventoryBroken) hosts = 'broken';
+  else if (inventory) hosts = 'known';
   return whenReady(
     customModules,
     found =>

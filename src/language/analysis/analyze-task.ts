@@ -192,7 +192,8 @@ function setFacts(
     const type = names.check(template);
     // Widen the type, because the fact may later be set to a different string.
     const isWord = type.kind === 'string' && type.values?.every(value => /^(?:yes|no|true|false)$/i.test(value));
-    const widened = isWord ? booleanType : type.kind === 'string' ? stringType : type;
+    const general = type.kind === 'string' ? stringType : type;
+    const widened = isWord ? booleanType : general;
     // The conditions of this host say nothing about the facts of another one.
     if (inherited.delegateFacts) names.set(fact, widened, template.span);
     else names.setFact(fact, widened, template.span, tags.includes('never'));

@@ -134,6 +134,7 @@ export function withLoop<T>(
   if (indexVariable !== undefined) variables.set(indexVariable, integerType).set('ansible_index_var', stringType);
   if (extended?.value) variables.set('ansible_loop', anyMap);
   const enter = () => {
+    const extension = extended_allitems?.value === false ? withoutItems : withItems;
     const checked = defined({
       list: { ...loop, render: (scope: Scope) => withTextRead(loop.render(scope)) },
       variable,
@@ -142,7 +143,7 @@ export function withLoop<T>(
       pause: checkTemplate(context, pause, numberType, '`pause`'),
       breakWhen: break_when,
       isParallel: parallel?.value,
-      extended: extended?.value ? (extended_allitems?.value === false ? withoutItems : withItems) : undefined,
+      extended: extended?.value ? extension : undefined,
     });
     return inside(checked, itemType);
   };

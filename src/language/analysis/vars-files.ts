@@ -71,7 +71,8 @@ export function varsOfFiles(context: Context, from: string, node: Node | undefin
     if (isMissing) missing(analysis, item, from, named);
     // An unknown or missing file may define any variable, so do not report those as undefined too.
     isOpen ||= isMissing || named.some(one => one.isOpen);
-    const chosen = sure ? (first === undefined ? [] : [first]) : found.flatMap(({ paths }) => paths);
+    const onlyFirst = first === undefined ? [] : [first];
+    const chosen = sure ? onlyFirst : found.flatMap(({ paths }) => paths);
     if (!sure) reportMissing(analysis, item, from, named, files);
     for (const path of chosen) {
       for (const [name, template] of varsOfFile(analysis, path)) {

@@ -51,7 +51,7 @@ export function selectHosts(
   };
   const plain = parts.filter(p => !/^[!&]/.test(p));
   // `:!d` alone takes away from all, as in Ansible.
-  const sets = (plain.length > 0 ? plain : parts.length > 0 ? ['all'] : []).map(matching);
+  const sets = (plain.length === 0 && parts.length > 0 ? ['all'] : plain).map(matching);
   const kept = parts.filter(p => p.startsWith('&')).map(p => matching(p.slice(1)));
   const away = parts.filter(p => p.startsWith('!')).map(p => matching(p.slice(1)));
   const isKept = (host: string) =>

@@ -44,7 +44,10 @@ export const undefinedMessage = (why: string): string =>
 /** Why `lookUp` found nothing, for a message. `written`: the expression. */
 export function whyMissing(value: Value, key: Value, written?: string): Fault {
   const { message, hint } = explainMissing(value, key);
-  const object = isMap(value) ? 'dict object' : isList(value) ? 'list object' : value === null ? 'None' : 'str object';
+  let object = 'str object';
+  if (isMap(value)) object = 'dict object';
+  else if (isList(value)) object = 'list object';
+  else if (value === null) object = 'None';
   const why = typeof key === 'number' ? `${object} has no element ${key}` : `'${object}' has no attribute '${key}'`;
   return new Fault(message, hint, undefinedMessage(written === undefined ? why : `{{ ${written} }}: ${why}`));
 }
@@ -111,8 +114,10 @@ export function slice(value: Value, from: Value, to: Value, step: Value): Value 
   const clamp = (at: number) => Math.min(Math.max(at < 0 ? at + items.length : at, first), last);
   const start = bound(from);
   const stop = bound(to);
-  const begin = start === undefined ? (by > 0 ? 0 : last) : clamp(start);
-  const end = stop === undefined ? (by > 0 ? items.length : -1) : clamp(stop);
+  const defaultBegin = by > 0 ? 0 : last;
+  const begin = start === undefined ? defaultBegin : clamp(start);
+  const defaultEnd = by > 0 ? items.length : -1;
+  const end = stop === undefined ? defaultEnd : clamp(stop);
   const picked: Value[] = [];
   for (let i = begin; by > 0 ? i < end : i > end; i += by) picked.push(items[i] ?? null);
   return typeof value === 'string' ? picked.join('') : picked;

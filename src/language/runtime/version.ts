@@ -48,7 +48,8 @@ function compareParts(left: readonly string[], right: readonly string[]): number
     const digitsA = /^\d+$/.test(a);
     const digitsB = /^\d+$/.test(b);
     if (digitsA !== digitsB) return digitsA ? -1 : 1;
-    const sign = digitsA ? Number(a) - Number(b) : a === b ? 0 : a < b ? -1 : 1;
+    const alphabetical = Number(a > b) - Number(a < b);
+    const sign = digitsA ? Number(a) - Number(b) : alphabetical;
     if (sign !== 0) return sign;
   }
   return left.length - right.length;

@@ -37,7 +37,8 @@ export const testNamed = (name: string): TestSpec | undefined => testsByName.get
 function unknownAmong(spec: FilterSpec | TestSpec, slot: Slot, args: BoundArguments): Unknown | undefined {
   const see = (value: Slot): Unknown | undefined => {
     if (value instanceof Missing) return undefined;
-    return spec.takesUnknownParts ? (value instanceof Unknown ? value : undefined) : unknownIn(value);
+    if (!spec.takesUnknownParts) return unknownIn(value);
+    return value instanceof Unknown ? value : undefined;
   };
   const input = see(slot);
   if (input || spec.lazy) return input;

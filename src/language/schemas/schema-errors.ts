@@ -135,12 +135,11 @@ function invalid(
       const number = node.kind === 'scalar' && typeof node.value === 'number' && /string/.test(wanted);
       const text = node.kind === 'scalar' && typeof node.value === 'string' && /integer|number/.test(wanted);
       const digits = text && /^["']-?\d+(\.\d+)?["']$/.test(written);
-      const hint = number ? `quote it: "${written}"` : digits ? 'write it without quotes' : undefined;
-      const fix = number
-        ? quotingFix(node.span)
-        : digits
-          ? { span: node.span, replacement: written.slice(1, -1) }
-          : undefined;
+      let hint: string | undefined;
+      if (number) hint = `quote it: "${written}"`;
+      else if (digits) hint = 'write it without quotes';
+      const unquotingFix = digits ? { span: node.span, replacement: written.slice(1, -1) } : undefined;
+      const fix = number ? quotingFix(node.span) : unquotingFix;
       return { message: `${where} must be ${wanted}, not ${describe(node)}`, hint, fix };
     }
     case 'minimum':
@@ -181,12 +180,8 @@ function jsonKind(node: Node): string {
 export function nodeAt(root: Node, path: readonly (string | number)[]): Node {
   let node = root;
   for (const key of path) {
-    const next =
-      node.kind === 'map'
-        ? entry(node, String(key))?.value
-        : node.kind === 'list'
-          ? node.items[Number(key)]
-          : undefined;
+    const item = node.kind === 'list' ? node.items[Number(key)] : undefined;
+    const next = node.kind === 'map' ? entry(node, String(key))?.value : item;
     if (!next) return node;
     node = next;
   }

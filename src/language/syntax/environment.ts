@@ -24,7 +24,9 @@ function checkVariables(parser: Parser, map: MapNode): void {
     }
     if (value.kind !== 'scalar') parser.unusable(value, `the variable \`${key}\``, 'a text', true);
     else if (typeof value.value === 'boolean' || value.value === null) {
-      const word = value.value === null ? 'None' : value.value ? 'True' : 'False';
+      let word = 'False';
+      if (value.value === null) word = 'None';
+      else if (value.value) word = 'True';
       parser.warning('invalid-value', value.span, `the command sees the text ${word} in \`${key}\`, as with Ansible`, {
         hint: 'put quotes around the word that is meant',
         isMinor: value.value !== null,

@@ -89,9 +89,10 @@ function itemsOf(name: string, terms: Type): Type {
   switch (name) {
     case 'items':
     case 'list': {
-      const items = alternatives(terms).map(one =>
-        one.kind === 'list' ? one.items : one.kind === 'map' ? stringType : one,
-      );
+      const items = alternatives(terms).map(one => {
+        if (one.kind === 'list') return one.items;
+        return one.kind === 'map' ? stringType : one;
+      });
       if (name === 'list') return listOf(union(...items));
       return listOf(union(...items.flatMap(alternatives).map(one => (one.kind === 'list' ? one.items : one))));
     }

@@ -66,7 +66,9 @@ function ofEtcd(words: readonly string[]): Replacement | undefined {
 function ofSystemd(words: readonly string[], { task }: TaskOccurrence): Replacement | undefined {
   const program = programOf(words);
   const plain = words.slice(1).filter(word => !word.startsWith('-'));
-  const verb = program === 'service' ? plain[1] : program === 'systemctl' && plain.length === 2 ? plain[0] : undefined;
+  let verb: string | undefined;
+  if (program === 'service') verb = plain[1];
+  else if (program === 'systemctl' && plain.length === 2) verb = plain[0];
   if (verb === undefined) return undefined;
   const command = `${program} ${verb}`;
   if (/^(start|stop|restart|reload|enable|disable)$/.test(verb)) return { command, module: 'systemd_service' };

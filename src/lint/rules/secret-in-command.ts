@@ -54,6 +54,8 @@ const ASSIGNMENT =
 /** `--user NAME:PASSWORD` of etcdctl and curl. */
 function hasPassword(words: readonly string[], at: number): boolean {
   const word = words[at] ?? '';
-  const value = word.startsWith('--user=') ? word.slice(7) : /^(--user|-u)$/.test(word) ? (words[at + 1] ?? '') : '';
+  let value = '';
+  if (word.startsWith('--user=')) value = word.slice(7);
+  else if (/^(--user|-u)$/.test(word)) value = words[at + 1] ?? '';
   return ['etcdctl', 'curl'].includes(programOf(words)) && /^[^:$]+:[^$]/.test(value);
 }

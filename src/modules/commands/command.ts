@@ -163,7 +163,8 @@ export const command = act({
   },
   changes(given) {
     const { looks, changes } = analyzeCommand(given);
-    return looks ? 'no' : changes ? 'yes' : 'unknown';
+    if (looks) return 'no';
+    return changes ? 'yes' : 'unknown';
   },
   risks: risksOf,
   commands: given => analyzeCommand(given).commands,

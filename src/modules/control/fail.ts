@@ -26,7 +26,10 @@ export const fail = control({
   ],
   isInstant: true,
   control: ({ msg, hint }) => {
-    const message = typeof msg === 'string' ? msg : Array.isArray(msg) ? msg.join('\n') : JSON.stringify(msg);
+    let message: string;
+    if (typeof msg === 'string') message = msg;
+    else if (Array.isArray(msg)) message = msg.join('\n');
+    else message = JSON.stringify(msg);
     return [{ kind: 'check', that: false, message, ...(hint === undefined ? {} : { hint }) }];
   },
 });

@@ -136,11 +136,9 @@ function successor(probe: Probe, { members }: Cluster, { to, away_from = '' }: P
   const healthy = votersOf(members).filter(m => m.health === 'healthy');
   const next = healthy.find(m => (to === undefined ? m.id !== avoided?.id : m.id === wanted?.id));
   if (next) return next;
-  const why =
-    to === undefined
-      ? `there is no healthy voter except ${away_from}`
-      : wanted === undefined
-        ? `${to} is not a member`
-        : `${displayName(wanted)} cannot lead: it is ${wanted.role === 'learner' ? 'a learner' : 'not healthy'}`;
+  let why: string;
+  if (to === undefined) why = `there is no healthy voter except ${away_from}`;
+  else if (wanted === undefined) why = `${to} is not a member`;
+  else why = `${displayName(wanted)} cannot lead: it is ${wanted.role === 'learner' ? 'a learner' : 'not healthy'}`;
   throw new Failure('task-failed', why, { hint: 'to see the members: quorate status' });
 }

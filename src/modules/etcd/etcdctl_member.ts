@@ -121,7 +121,9 @@ export const etcdctlMember = converge<typeof params, typeof returns, Action>({
     return [risk];
   },
   expectedRisks: ({ name, peer_url: peerUrl, state }) => {
-    const change = state === 'learner' ? 'add-learner' : state === 'voter' ? 'promote' : 'remove';
+    let change: 'add-learner' | 'promote' | 'remove' = 'remove';
+    if (state === 'learner') change = 'add-learner';
+    if (state === 'voter') change = 'promote';
     if (state !== 'learner' && state !== 'voter' && state !== 'absent') return [];
     const member = {
       ...(typeof name === 'string' ? { name } : {}),

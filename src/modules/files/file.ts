@@ -234,7 +234,10 @@ function changesFrom(found: PathState, given: Params, applied: PathState | undef
   );
   if (state === 'link' || state === 'hard') {
     if (isLinked) return permissions;
-    const before = status === undefined ? 'absent' : status.type === 'link' ? `a link to ${target}` : status.type;
+    let before: string;
+    if (status === undefined) before = 'absent';
+    else if (status.type === 'link') before = `a link to ${target}`;
+    else before = status.type;
     return [{ what: path, before, after: `a ${state === 'hard' ? 'hard ' : ''}link to ${src}` }, ...permissions];
   }
   if (status === undefined) {
@@ -254,6 +257,7 @@ function resultOf({ path, state, src }: Params, { status, target }: PathState): 
   const common = { path, dest: path };
   if (status === undefined) return { ...common, state: 'absent', mode: '', owner: '', group: '' };
   const { type, mode, owner, group, uid, gid, size } = status;
+  const hardLinkSource = state === 'hard' && src !== undefined ? { src } : {};
   return {
     ...common,
     state: state === 'hard' ? 'hard' : type,
@@ -263,6 +267,6 @@ function resultOf({ path, state, src }: Params, { status, target }: PathState): 
     uid,
     gid,
     size,
-    ...(type === 'link' ? { src: target } : state === 'hard' && src !== undefined ? { src } : {}),
+    ...(type === 'link' ? { src: target } : hardLinkSource),
   };
 }

@@ -316,9 +316,13 @@ async function withContent(
 
 function changesFrom({ path, status, same, wanted, lines, mode }: FileState, given: FileToWrite): readonly Change[] {
   const isPrivate = status === undefined && (given.mode ?? given.newMode) === undefined && mode === PRIVATE_MODE;
-  const more = isPrivate ? ' (readable only to its owner, because it is secret)' : lines === '' ? '' : ` (${lines})`;
+  const summary = lines === '' ? '' : ` (${lines})`;
+  const more = isPrivate ? ' (readable only to its owner, because it is secret)' : summary;
   const after = `SHA-256 ${wanted.slice(0, 12)}…${more}`;
-  const before = status === undefined ? 'absent' : status.type === 'link' ? 'a link' : `${status.size} bytes`;
+  let before: string;
+  if (status === undefined) before = 'absent';
+  else if (status.type === 'link') before = 'a link';
+  else before = `${status.size} bytes`;
   const content = same ? [] : [{ what: `${path}: content`, before, after }];
   return [...content, ...permissionChanges(path, status?.type === 'link' ? undefined : status, given)];
 }

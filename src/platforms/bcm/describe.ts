@@ -229,12 +229,10 @@ async function noOverlay(
   const others = (await reader.overlays()).filter(other => !other.role.joinsExisting);
   const fitting = others.find(other => other.role.etcdCluster === etcd_cluster);
   const shown = others.map(other => `${other.name} (etcd cluster ${other.role.etcdCluster})`).join(', ');
-  const why =
-    overlay === ''
-      ? `no overlay of BCM starts members of an etcd cluster ${etcd_cluster}`
-      : role
-        ? `the overlay ${overlay} starts members of the etcd cluster ${role.etcdCluster}, not of ${etcd_cluster}`
-        : `BCM has no overlay ${overlay} that starts etcd`;
+  let why = `BCM has no overlay ${overlay} that starts etcd`;
+  if (overlay === '') why = `no overlay of BCM starts members of an etcd cluster ${etcd_cluster}`;
+  else if (role)
+    why = `the overlay ${overlay} starts members of the etcd cluster ${role.etcdCluster}, not of ${etcd_cluster}`;
   const say = fitting ? `-e overlay=${fitting.name}` : `-e etcd_cluster=${others[0]?.role.etcdCluster}`;
   return new Failure('bcm-refused', `${why}; overlays with etcd: ${shown || 'none'}`, {
     hint: others.length === 0 ? 'to see the overlays: cmsh -c "configurationoverlay; list"' : `use ${say}`,

@@ -60,9 +60,10 @@ export class PassLog implements DryRunRecorder {
     const key = executionKey(where);
     const proved = this.#proved.get(key);
     const json = jsonOf(register);
+    const assumedStatus = changes.length > 0 ? 'changed' : 'ok';
     const record: RecordedResult = {
       where: maskWhere(where, mask),
-      status: status !== 'unknown' ? status : changes.length > 0 ? 'changed' : 'ok',
+      status: status !== 'unknown' ? status : assumedStatus,
       changes,
       result: register,
       facts: { ...this.#facts.get(key), ...facts },

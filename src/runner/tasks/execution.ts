@@ -113,8 +113,8 @@ export function failedResult({ task, names, where, rescued, runState }: Executio
   const thrown = faultOf(error);
   const fault = { ...(task.noLog ? hiddenFault(thrown) : thrown), task: where.name, module: where.module };
   runState.halt(fault);
-  const ignoring =
-    fault.kind === 'unreachable' ? task.ignoreUnreachable : isCatchable(fault) ? task.ignoreErrors : undefined;
+  const ignoresError = isCatchable(fault) ? task.ignoreErrors : undefined;
+  const ignoring = fault.kind === 'unreachable' ? task.ignoreUnreachable : ignoresError;
   const ignored = isSurelyTrue(ignoring, names);
   const status = statusOf(fault, { ignored, rescued });
   const { result: knownResult } = thrown.failure;

@@ -146,12 +146,13 @@ export function statusOf(fault: Fault, caught: { ignored: boolean; rescued: bool
  */
 export function loopResult(results: readonly Value[]): Value {
   const failed = results.filter(result => isMap(result) && result.failed === true).length;
+  const failures = failed > 0 ? `${failed} of ${results.length} items failed` : '';
   return {
     changed: anyHas(results, 'changed', true),
     failed: anyHas(results, 'failed', true),
     skipped: negate(anyHas(results, 'skipped', false)),
     msg: failed > 0 ? 'One or more items failed' : 'All items completed',
-    message: results.length === 0 ? 'no items' : failed > 0 ? `${failed} of ${results.length} items failed` : '',
+    message: results.length === 0 ? 'no items' : failures,
     results,
   };
 }

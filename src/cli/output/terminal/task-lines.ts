@@ -255,8 +255,8 @@ function deeper(task: TaskState, levels = 1): TaskState {
 }
 
 function titleOn(task: TaskState, row: RowState, look: TaskStyle): string {
-  const place =
-    row.on === row.host ? (task.alone ? '' : row.host) : task.alone ? `on ${row.on}` : `${row.host} on ${row.on}`;
+  const host = task.alone ? '' : row.host;
+  const place = row.on === row.host ? host : `${host} on ${row.on}`.trimStart();
   return place === '' || task.title.includes(row.on) ? task.title : `${task.title} ${look.paint('dim', `· ${place}`)}`;
 }
 

@@ -87,7 +87,8 @@ function shownOf(text: string, lineStart: number, lineEnd: number, span: Span) {
 function visible(text: string): string {
   return withMarks(text, unit => {
     const code = unit.charCodeAt(0);
-    return code < 0x20 ? String.fromCharCode(0x2400 + code) : code === 0x7f ? '␡' : '\ufffd';
+    if (code < 0x20) return String.fromCharCode(0x2400 + code);
+    return code === 0x7f ? '␡' : '\ufffd';
   });
 }
 

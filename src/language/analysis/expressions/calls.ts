@@ -165,7 +165,8 @@ function checkArguments(
   const checked = new Map<string, Type>();
   for (const parameter of parameters) {
     const one = byName.get(parameter.name);
-    const values = parameter.takes ? [...rest, ...restNamed.values()] : one ? [one] : [];
+    const single = one ? [one] : [];
+    const values = parameter.takes ? [...rest, ...restNamed.values()] : single;
     for (const value of values) {
       const what = `\`${parameter.name}\` of \`${name.text}\` must be`;
       walk.report.expect(parameter.type, types.get(value) ?? anything, value, what);

@@ -147,7 +147,8 @@ const answers: Readonly<Record<string, Answer>> = {
   size: ({ network }) => whole(sizeOf(network)),
   size_usable: ({ network }) => {
     const size = sizeOf(network);
-    return whole(size === 1n ? 0n : size === 2n ? 2n : size - 2n);
+    if (size === 1n) return whole(0n);
+    return whole(size === 2n ? 2n : size - 2n);
   },
   subnet: ({ network }) => networkText(wholeNetwork(network)),
   type: ({ network }) => (isHost(network) ? 'address' : 'network'),

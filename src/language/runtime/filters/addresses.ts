@@ -41,7 +41,9 @@ function subnet(call: Call): Value {
   const prefix = Number(query);
   if (prefix > bitsOf(value.version)) return false;
   if (sizeOf(value) === 1n) {
-    const wanted = index === undefined || index === 0n ? prefix : index > 0n ? prefix + Number(index) : undefined;
+    let wanted: number | undefined;
+    if (index === undefined || index === 0n) wanted = prefix;
+    else if (index > 0n) wanted = prefix + Number(index);
     return networkText(wholeNetwork({ ...value, prefix: wanted ?? bitsOf(value.version) + Number(index) }));
   }
   if (prefix < value.prefix && index !== undefined) return false;

@@ -43,7 +43,8 @@ function percent(text: string): string {
 const queryPart = (value: Value): string => percent(textOf(value)).replaceAll('/', '%2F').replaceAll('%20', '+');
 
 function urlEncoded(value: Value): string {
-  const pairs = isMap(value) ? Object.entries(value) : isList(value) ? value : undefined;
+  const listed = isList(value) ? value : undefined;
+  const pairs = isMap(value) ? Object.entries(value) : listed;
   if (!pairs) return percent(textOf(value));
   return pairs
     .map(pair => {

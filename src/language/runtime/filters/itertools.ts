@@ -369,7 +369,8 @@ export const itertoolsFilters: readonly FilterSpec[] = [
     returns: () => anything,
     apply: call => {
       const more = call.argument('morekeys');
-      const keys = more === null ? [] : isList(more) ? more : [more];
+      const listed = isList(more) ? more : [more];
+      const keys = more === null ? [] : listed;
       let at = call.argumentSlot('container');
       for (const key of [call.input, ...keys]) {
         if (at instanceof Missing) return at;

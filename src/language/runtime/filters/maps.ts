@@ -88,7 +88,8 @@ function combinedType(left: Type, right: Type): Type {
   for (const [name, property] of right.properties) {
     const before = left.properties.get(name);
     const nested = property.type.kind === 'map' && before?.type.kind === 'map';
-    const type = nested ? anyMap : property.optional && before ? union(property.type, before.type) : property.type;
+    const ownType = property.optional && before ? union(property.type, before.type) : property.type;
+    const type = nested ? anyMap : ownType;
     properties.set(name, { type, optional: property.optional && (before?.optional ?? true) });
   }
   const rests = [left.rest, right.rest].filter(rest => rest !== undefined);

@@ -29,7 +29,8 @@ function humanReadable(size: number, bits: boolean, unit: string | undefined): s
     wanted === undefined ? size >= 1024 ** (i + 1) : wanted === letter || wanted === `${letter}B`,
   );
   if (wanted !== undefined && fitting < 0 && wanted !== 'B') throw new Fault(`there is no unit \`${unit}\``, 'K M G T');
-  const name = bits ? (fitting < 0 ? 'bits' : 'b') : fitting < 0 ? 'Bytes' : 'B';
+  const [word, letter] = bits ? ['bits', 'b'] : ['Bytes', 'B'];
+  const name = fitting < 0 ? word : letter;
   return `${(size / 1024 ** (fitting + 1)).toFixed(2)} ${units[fitting] ?? ''}${name}`;
 }
 

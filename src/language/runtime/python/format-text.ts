@@ -22,7 +22,8 @@ export function formatText(text: string, values: readonly Value[], named: Readon
       .split(/[.[\]]/)
       .filter(Boolean)
       .join('.');
-    const value = key === '' ? values[next] : /^\d+$/.test(key) ? values[Number(key)] : named.get(key);
+    const byKey = /^\d+$/.test(key) ? values[Number(key)] : named.get(key);
+    const value = key === '' ? values[next] : byKey;
     if (key === '') next += 1;
     if (value === undefined) throw new Fault(`there is no value for \`${all}\``);
     const held = rest === '' ? value : need(followPath(value, rest));
@@ -45,12 +46,14 @@ function laidOut(value: Value, how: string, all: string): string {
     found;
   const isNumber = typeof value === 'number' || value instanceof ExactNumber;
   const digits = precision === undefined ? '' : `.${precision}`;
-  const usual = isNumber ? (precision === undefined ? 's' : 'g') : 's';
+  const usual = isNumber && precision !== undefined ? 'g' : 's';
   const [letters, shown] = kind === '%' && isNumber ? ['f%%', Number(value) * 100] : [kind || usual, value];
   const text = sprintf(`%${sign.trim()}${alternate}${digits}${letters}`, [shown], new Map());
   const grouped = comma === '' ? text : inThousands(text);
   const room = Math.max(0, Number(width) - charactersOf(grouped).length);
   if (zero !== '' && align === '') return grouped.replace(/^[-+]?/, found => found + '0'.repeat(room));
-  const before = align === '^' ? Math.floor(room / 2) : align === '>' || (align === '' && isNumber) ? room : 0;
+  let before = 0;
+  if (align === '^') before = Math.floor(room / 2);
+  else if (align === '>' || (align === '' && isNumber)) before = room;
   return fill.repeat(before) + grouped + fill.repeat(room - before);
 }

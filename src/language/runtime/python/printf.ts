@@ -60,7 +60,10 @@ function converted(kind: string, value: Value, flags: string, precision: number 
   if (value instanceof ExactNumber) return converted(kind, Number(value), flags, precision, all);
   if (typeof value !== 'number') throw new Fault(`\`${all}\` wants a number, not ${kindOf(value)}`);
   if (kind === 'c') return String.fromCodePoint(Math.min(Math.max(0, Math.trunc(value)), 0x10ffff));
-  const sign = value < 0 || Object.is(value, -0) ? '-' : flags.includes('+') ? '+' : flags.includes(' ') ? ' ' : '';
+  let sign = '';
+  if (value < 0 || Object.is(value, -0)) sign = '-';
+  else if (flags.includes('+')) sign = '+';
+  else if (flags.includes(' ')) sign = ' ';
   return sign + magnitude(kind, Math.abs(value), flags.includes('#'), precision, all);
 }
 

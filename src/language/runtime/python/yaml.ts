@@ -62,7 +62,7 @@ class Writer {
   }
 
   #isFlow(value: Value): boolean {
-    const items = isList(value) ? value : isMap(value) ? Object.values(value) : [];
+    const items = isList(value) || isMap(value) ? Object.values(value) : [];
     return items.length === 0 || (this.#layout.compact && items.every(isScalar));
   }
 

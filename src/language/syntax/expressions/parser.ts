@@ -218,7 +218,9 @@ class Parser {
 
   #unary(withFilters: boolean): Node {
     const { start } = this.#token;
-    const operator = this.#skip('-') ? '-' : this.#skip('+') ? '+' : undefined;
+    let operator: '-' | '+' | undefined;
+    if (this.#skip('-')) operator = '-';
+    else if (this.#skip('+')) operator = '+';
     let node: Node;
     if (operator) {
       const of = this.#nested(() => this.#unary(false));

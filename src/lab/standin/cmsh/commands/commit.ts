@@ -37,7 +37,10 @@ export const commitCommands: readonly CommandDescription[] = [
     usage: 'modified',
     summary: 'What is not committed',
     run: session => {
-      const sign = (draft: Draft): string => (draft.removed ? '-' : draft.committedName === undefined ? '+' : '~');
+      const sign = (draft: Draft): string => {
+        if (draft.removed) return '-';
+        return draft.committedName === undefined ? '+' : '~';
+      };
       const rows = session.drafts.dirty().map(draft => [sign(draft), KINDS[draft.kind].typeName, draft.object.name]);
       const columns = [
         { header: 'State', width: 6 },

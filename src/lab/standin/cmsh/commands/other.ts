@@ -34,7 +34,8 @@ export const otherCommands: readonly CommandDescription[] = [
       const here = session.location.object;
       const asked = parseNodeList([options.get('-n') ?? options.get('--nodes') ?? '', ...rest].join(' ')).nodes;
       const devices = session.drafts.list(session.state, 'device');
-      const names = asked.length > 0 ? asked : here !== undefined ? [here] : devices.map(device => device.name);
+      const inScope = here !== undefined ? [here] : devices.map(device => device.name);
+      const names = asked.length > 0 ? asked : inScope;
       const missing = names.find(name => !devices.some(device => device.name === name));
       if (missing !== undefined) return notFound('device', missing);
       const lines = devices.filter(device => names.includes(device.name)).map(statusLine);

@@ -43,7 +43,9 @@ export const powerCommands: readonly CommandDescription[] = [
     modes: ['device'],
     run: async (session, words) => {
       const given = texts(words);
-      const verdict = given.includes('--confirm') ? 'confirmed' : given.includes('--deny') ? 'denied' : undefined;
+      let verdict: 'confirmed' | 'denied' | undefined;
+      if (given.includes('--confirm')) verdict = 'confirmed';
+      else if (given.includes('--deny')) verdict = 'denied';
       const rest = given.filter(word => !/^(-w|--write|--confirm|--deny)$/.test(word));
       const everywhere = rest.length === 0 && session.location.object === undefined;
       const all = session.state.objects.device.map(device => device.name);

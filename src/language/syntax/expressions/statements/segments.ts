@@ -46,7 +46,9 @@ export function splitTemplate(text: string, { trimBlocks, lstripBlocks }: WhiteS
   };
   /** Advances past `end` and any whitespace that the tag's sign or `trimBlocks` removes. */
   const goOn = (end: number, sign: string, trims: boolean) => {
-    const pattern = sign === '-' ? /\s*/y : sign !== '+' && trims && trimBlocks ? /(?:\r?\n)?/y : undefined;
+    let pattern: RegExp | undefined;
+    if (sign === '-') pattern = /\s*/y;
+    else if (sign !== '+' && trims && trimBlocks) pattern = /(?:\r?\n)?/y;
     if (pattern) pattern.lastIndex = end;
     at = end + (pattern?.exec(whole)?.[0].length ?? 0);
     lineBegins = whole[at - 1] === '\n';
