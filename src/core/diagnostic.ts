@@ -8,11 +8,11 @@ export interface Diagnostic {
   readonly message: string;
   readonly span?: Span;
   readonly hint?: string;
-  readonly related?: readonly { readonly span: Span; readonly message: string }[];
+  readonly related?: readonly { readonly span: Span; readonly message: string }[] | undefined;
   /** Present if there is exactly one obvious correction. */
-  readonly fix?: Fix;
+  readonly fix?: Fix | undefined;
   /** The filter, test or lookup that does not exist: a project or a collection may have it. */
-  readonly plugin?: MissingPlugin;
+  readonly plugin?: MissingPlugin | undefined;
   /** Set if the finding does not prove that the playbook is wrong. `severity` is then what it means for a run. */
   readonly doubt?: Doubt | undefined;
   /** The thing that was not found. Lint looks for signs that it exists where the playbook runs. */

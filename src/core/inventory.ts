@@ -62,7 +62,7 @@ export interface InventoryHost extends SshSettings {
   /** The variables as written, with their expressions not yet evaluated. */
   readonly vars: Readonly<Record<string, Json>>;
   /** The vars that contain expressions: rendered at each use. */
-  readonly templates?: ReadonlyMap<string, Template>;
+  readonly templates?: ReadonlyMap<string, Template> | undefined;
   /** A connection type other than `ssh` or `local`, such as `docker`. If it is set, the host cannot be reached. */
   readonly unsupportedConnection?: string;
   /**

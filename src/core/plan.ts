@@ -48,11 +48,11 @@ export interface Play {
    * The values of `-e` in a playbook that declares no params, whose variables behave as in Ansible: these win over all others, and those of
    * an include are evaluated where they are used. Absent if it declares params.
    */
-  readonly extraVars?: Readonly<Record<string, Json>>;
+  readonly extraVars?: Readonly<Record<string, Json>> | undefined;
   /** Those of `extraVars` that are evaluated at each use. */
   readonly extraTemplates?: ReadonlyMap<string, Template>;
   /** The play's own login keywords, which its tasks have already inherited. */
-  readonly login?: LoginTemplates;
+  readonly login?: LoginTemplates | undefined;
   /** The typed inputs, from `-e` and defaults; defaults may be expressions over earlier params. */
   readonly params: Readonly<Record<string, Json>>;
   readonly secretParams: readonly string[];

@@ -64,7 +64,7 @@ export async function lintCommand(io: Io, paths: readonly string[], options: Lin
     named,
     strict: options.strict ?? config.strict,
     givenInventory: options.inventory,
-    ...(inventory === undefined ? {} : { inventory }),
+    inventory,
     ...(baseline === undefined || options.writeBaseline ? {} : { baseline }),
   };
   if (options.writeBaseline) return writeBaseline(io, options, baseline ?? BASELINE, await check(io, paths, settings));

@@ -36,7 +36,7 @@ export interface Settings {
   /** Set if the time for all files has run out: the number of checks that fit into it, and that limit. */
   readonly cutOff?: { readonly checks: number; readonly limit: string } | undefined;
   /** The text of the inventory, or why it can't be read. */
-  readonly inventory?: Outcome<readonly Source[]>;
+  readonly inventory?: Outcome<readonly Source[]> | undefined;
   /** The inventory from the command line. */
   readonly givenInventory?: string | undefined;
   /** The paths from the command line; files around them may be read. */

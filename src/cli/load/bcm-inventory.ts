@@ -65,7 +65,7 @@ export async function readBcmInventory(
     {
       origin: `cmsh on ${local}`,
       local,
-      ...(active === undefined ? {} : { activeHead: active }),
+      activeHead: active,
     },
   );
   const passive = active !== undefined && !isSameHost(active, local);

@@ -393,7 +393,12 @@ function withFactsTask(play: CheckedPlay, module: Module, gathering: Gathering):
     tags: ['always'],
     module,
     args: literalTemplate({}, span),
-    ...{ until: [], noLog: inherited.noLog ?? false, notify: [], notifyLate: [], allow: [], folders: [] },
+    until: [],
+    noLog: inherited.noLog ?? false,
+    notify: [],
+    notifyLate: [],
+    allow: [],
+    folders: [],
   };
   return { ...play, tasks: [gather, ...play.tasks] };
 }

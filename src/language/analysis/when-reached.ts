@@ -11,7 +11,7 @@ export function whenReached<T>(analysis: Analysis, read: (analysis: Analysis) =>
   if (!error) return value;
   const { code, message, hint, span } = error;
   throw new Failure(code, message, {
-    ...(hint === undefined ? {} : { hint }),
+    hint,
     ...(span === undefined ? {} : { span }),
   });
 }

@@ -22,7 +22,7 @@ interface BcmOrigin {
   readonly origin: string;
   readonly local: string;
   /** The active head node of an HA pair, on which BCM changes are made. */
-  readonly activeHead?: string;
+  readonly activeHead?: string | undefined;
 }
 
 /**

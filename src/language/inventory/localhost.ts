@@ -26,7 +26,7 @@ function hereAs(name: string, inventory: Inventory): InventoryHost {
     connection: 'local',
     address: '127.0.0.1',
     vars: { ansible_connection: 'local', ...vars },
-    ...(templates ? { templates } : {}),
+    templates,
     isImplicit: true,
   };
 }

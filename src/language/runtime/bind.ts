@@ -11,7 +11,7 @@ export interface Binding<A> {
   readonly rest: readonly A[];
   readonly restNamed: ReadonlyMap<string, A>;
   /** What is wrong with the arguments, if anything: the message, a hint, and which argument (absent: one is missing). */
-  readonly problem?: { readonly message: string; readonly hint?: string; readonly at?: A };
+  readonly problem?: { readonly message: string; readonly hint?: string; readonly at?: A } | undefined;
 }
 
 /** Gives each argument of a call to the parameter it is for. */
@@ -48,5 +48,5 @@ export function bind<A>(name: string, parameters: readonly ParameterSpec[], args
   }
   const missing = plain.find(p => p.default === undefined && !p.optional && !byName.has(p.name));
   if (missing) problem ??= { message: `\`${name}\` needs \`${missing.name}\`` };
-  return { byName, rest, restNamed, ...(problem ? { problem } : {}) };
+  return { byName, rest, restNamed, problem };
 }

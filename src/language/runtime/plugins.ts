@@ -30,7 +30,11 @@ export function pluginTest(name: string): TestSpec {
 export function pluginLookup(name: string): LookupSpec {
   const { summary, usesMachine } = common;
   return {
-    ...{ name, summary, usesMachine: usesMachine(), takesAnyOption: true, example: '' },
+    name,
+    summary,
+    usesMachine: usesMachine(),
+    takesAnyOption: true,
+    example: '',
     find(call) {
       const found = run('lookup', call, call.rest());
       return isList(found) || isMap(found) ? found : [found];

@@ -14,7 +14,7 @@ export type ReadFile = (path: string) => string | undefined;
 export interface ParsedFile {
   readonly source: Source;
   /** Absent where the file is empty or has syntax errors. */
-  readonly node?: Node;
+  readonly node?: Node | undefined;
   readonly diagnostics: readonly Diagnostic[];
 }
 
@@ -109,7 +109,7 @@ export class FileLoader implements Files {
     if (text === undefined) return undefined;
     const source = { name: path, text };
     const { value, diagnostics } = parseYaml(source);
-    return { source, diagnostics, ...(value ? { node: value } : {}) };
+    return { source, diagnostics, node: value };
   }
 }
 

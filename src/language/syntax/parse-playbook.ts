@@ -43,7 +43,7 @@ function parseImport(parser: Parser, map: MapNode, { key, value: written }: Entr
   const values = parseKeywords(parser, map, importPlaybookKeywords);
   if (holdsExpression(value)) return { kind: 'import', ...values, lateFile: parseTemplate(parser, value) };
   const file = parseText(parser, value, what);
-  return { kind: 'import', ...values, ...(file ? { file } : {}) };
+  return { kind: 'import', ...values, file };
 }
 
 /** Ansible ignores variables after the name of the file: `import_playbook: site.yml port=80`. */
@@ -106,6 +106,6 @@ export function parseRoleMeta(parser: Parser, node: Node): RoleMeta {
     dependencies: dependencies ? parseRoleEntries(parser, dependencies, '`dependencies`') : [],
     allowsDuplicates:
       duplicates !== undefined && parseBoolean(parser, duplicates, '`allow_duplicates`')?.value === true,
-    ...(specs ? { argumentSpecs: specs } : {}),
+    argumentSpecs: specs,
   };
 }

@@ -192,7 +192,7 @@ function parseRoleInclude(parser: Parser, written: MapNode, action: Entry, mode:
     mode,
     ...include,
     use: isNamed && !lateUse ? parseRoleUse(parser, value, what) : undefined,
-    ...(lateUse ? { lateUse } : {}),
+    lateUse,
     isPublic: !lateUse && (option('public') ?? false),
     runsOnce: option('allow_duplicates') === false,
     isChecked: option('rolespec_validate') ?? true,
@@ -264,7 +264,7 @@ function parseLoop(parser: Parser, map: MapNode, given: TypedTemplate | undefine
   }
   if (control) checkParallel(parser, control, isInclude);
   return {
-    ...(loop ? { loop } : {}),
-    ...(control ? { loopControl: parseKeywords(parser, control, loopControlKeywords) } : {}),
+    loop,
+    loopControl: control && parseKeywords(parser, control, loopControlKeywords),
   };
 }

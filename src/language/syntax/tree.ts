@@ -38,7 +38,7 @@ export type Section = { readonly keyword: string; readonly node: Node } & (
 
 export interface PlaybookImport extends Keyworded<typeof importPlaybookKeywords> {
   readonly kind: 'import';
-  readonly file?: Located<string>;
+  readonly file?: Located<string> | undefined;
   /** A name with expressions, which see what is known before the run. */
   readonly lateFile?: TypedTemplate;
 }
@@ -86,7 +86,7 @@ export interface RoleInclude extends Keyworded<typeof importRoleKeywords & typeo
   /** The role. Undefined if it was reported as invalid, or is only known at run time. */
   readonly use: RoleUse | undefined;
   /** Renders to what is written of the role: its `name`, `tasks_from` and others. */
-  readonly lateUse?: TypedTemplate;
+  readonly lateUse?: TypedTemplate | undefined;
   readonly apply?: Keyworded<typeof applyKeywords>;
   readonly isPublic: boolean;
   /** True for `allow_duplicates: false`. */
@@ -103,8 +103,8 @@ export interface ProcedureCall extends Keyworded<typeof procedureKeywords>, Loop
 
 export interface Looping {
   /** The list of `loop`, or of a loop such as `with_items`. */
-  readonly loop?: TypedTemplate;
-  readonly loopControl?: Keyworded<typeof loopControlKeywords>;
+  readonly loop?: TypedTemplate | undefined;
+  readonly loopControl?: Keyworded<typeof loopControlKeywords> | undefined;
 }
 
 /** An item of `roles` or `dependencies`. */
@@ -119,5 +119,5 @@ export interface RoleEntry extends Keyworded<typeof roleEntryKeywords> {
 export interface RoleMeta {
   readonly dependencies: readonly RoleEntry[];
   readonly allowsDuplicates: boolean;
-  readonly argumentSpecs?: Node;
+  readonly argumentSpecs?: Node | undefined;
 }

@@ -44,7 +44,7 @@ export type Type =
   | {
       readonly kind: 'map';
       readonly properties: ReadonlyMap<string, Property>;
-      readonly rest?: Type;
+      readonly rest?: Type | undefined;
       readonly doubt?: MaybeUndefined;
     }
   /** No alternatives at all: the type of what an empty list holds. */
@@ -210,7 +210,7 @@ export function widen(type: Type): Type {
         name,
         { type: widen(p.type), optional: p.optional },
       ]);
-      return { kind: 'map', properties: new Map(properties), ...(type.rest ? { rest: widen(type.rest) } : {}) };
+      return { kind: 'map', properties: new Map(properties), rest: type.rest && widen(type.rest) };
     }
     case 'union':
       return union(...type.of.map(widen));

@@ -106,8 +106,11 @@ const endpointRequests: Readonly<Record<string, (server: Server, url: string, fl
       version: server.settings.version,
       leader: decimal(server.leader ? idOf(server.leader.server) : '0'),
       isLearner: !isVoter(server),
-      ...{ dbSize: database.fileBytes, dbSizeInUse: bytesInUse(database) },
-      ...{ raftIndex: log.index, raftTerm: log.term, raftAppliedIndex: log.index },
+      dbSize: database.fileBytes,
+      dbSizeInUse: bytesInUse(database),
+      raftIndex: log.index,
+      raftTerm: log.term,
+      raftAppliedIndex: log.index,
     };
     return { Endpoint, Status };
   },

@@ -37,9 +37,21 @@ function formatStatus(format: string, disk: Disk, path: string): string {
   const isDirectory = entry.kind === 'directory';
   const seconds = Math.floor(entry.modifiedAtMs / 1000);
   const fields: Readonly<Record<string, string | number>> = {
-    ...{ a: entry.mode.toString(8), f: ((isDirectory ? 0o40000 : 0o100000) | entry.mode).toString(16) },
-    ...{ F: isDirectory ? 'directory' : 'regular file', s: sizeOf(entry), X: seconds, Y: seconds, Z: seconds },
-    ...{ U: disk.ownerOf(path), G: entry.owner, u: 0, g: 0, i: 1, d: 1, h: 1, z: entry.modifiedAtMs },
+    a: entry.mode.toString(8),
+    f: ((isDirectory ? 0o40000 : 0o100000) | entry.mode).toString(16),
+    F: isDirectory ? 'directory' : 'regular file',
+    s: sizeOf(entry),
+    X: seconds,
+    Y: seconds,
+    Z: seconds,
+    U: disk.ownerOf(path),
+    G: entry.owner,
+    u: 0,
+    g: 0,
+    i: 1,
+    d: 1,
+    h: 1,
+    z: entry.modifiedAtMs,
   };
   return format.replace(/%(.)/g, (_, letter: string) => String(fields[letter] ?? unknown(`field %${letter}`)));
 }

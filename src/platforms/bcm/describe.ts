@@ -155,7 +155,7 @@ async function apiHosts(
 interface NodeRole {
   readonly device: Device;
   readonly source?: RoleSource;
-  readonly role?: EtcdRole;
+  readonly role?: EtcdRole | undefined;
 }
 
 async function roleOn(device: Device, roles: readonly EffectiveRole[], reader: RoleReader): Promise<NodeRole> {
@@ -163,7 +163,7 @@ async function roleOn(device: Device, roles: readonly EffectiveRole[], reader: R
   if (!winner) return { device };
   const source = { from: winner.from, name: winner.source };
   const role = await reader.read(source);
-  return { device, source, ...(role ? { role } : {}) };
+  return { device, source, role };
 }
 
 /** Reads and caches roles. */

@@ -6,7 +6,7 @@ export interface OverlayRole {
   readonly name: string;
   readonly options: readonly string[];
   /** Of Etcd::Host: BCM's name of the etcd cluster. */
-  readonly etcdCluster?: string;
+  readonly etcdCluster?: string | undefined;
 }
 
 /** A configuration overlay that exists. It applies to its nodes, the nodes of its categories and, if so, head nodes. */

@@ -168,7 +168,7 @@ async function readRole(
   if (values === undefined) return undefined;
   const etcdCluster = values.get('etcdcluster')?.[0]?.trim();
   const options = (values.get('options') ?? []).map(line => line.trim());
-  return { name, options, ...(etcdCluster === undefined ? {} : { etcdCluster }) };
+  return { name, options, etcdCluster };
 }
 
 /** Reads the settings of the role Etcd::Host. Undefined if the source does not exist or does not have the role. */

@@ -8,7 +8,7 @@ export interface LookupUse {
   /** The name of the lookup; undefined if it is not a literal. */
   readonly plugin: string | undefined;
   /** The term that is looked up, if it is a literal. */
-  readonly term?: string;
+  readonly term?: string | undefined;
   readonly span: Span;
   /** True if the expression copes with nothing being found. */
   readonly tolerant: boolean;

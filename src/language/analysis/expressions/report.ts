@@ -87,8 +87,8 @@ export class Report implements Omit<Checked, 'type'> {
       span,
       doubt,
       ...(hint ? { hint } : {}),
-      ...(fix ? { fix } : {}),
-      ...(plugin ? { plugin } : {}),
+      fix,
+      plugin,
     });
   }
 
@@ -110,6 +110,6 @@ export class Report implements Omit<Checked, 'type'> {
 
   lookup(plugin: string | undefined, term: string | undefined, at: Place, tolerant: boolean): void {
     const span = this.#locate(at.start, at.end);
-    this.lookups.push({ plugin, span, tolerant, ...(term === undefined ? {} : { term }) });
+    this.lookups.push({ plugin, span, tolerant, term });
   }
 }

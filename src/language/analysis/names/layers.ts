@@ -24,7 +24,7 @@ export interface PlacedLayer {
   /** The layers around it, if its values are given within a play. */
   readonly outer?: readonly PlacedLayer[];
   /** Set if the layer holds loop variables. */
-  readonly loop?: { readonly variable: string; readonly list: TypedTemplate };
+  readonly loop?: { readonly variable: string; readonly list: TypedTemplate } | undefined;
 }
 
 /** The variables visible at a step, and the conditions under which it runs. */

@@ -206,7 +206,7 @@ export class Names implements TypeScope {
   /** Runs `inside` with more names; what `checkConditions` finds holds until its end. */
   within<T>(level: Level, names: Layer, inside: () => T, loop?: PlacedLayer['loop']): T {
     const before = this.layers;
-    const layer: PlacedLayer = { level, names, outer: before, ...(loop ? { loop } : {}) };
+    const layer: PlacedLayer = { level, names, outer: before, loop };
     warnOfHidden(this.analysis, layer, this.hiding);
     return this.inScope(() => {
       if (names.size === 0) return inside();

@@ -162,9 +162,18 @@ const answers: Readonly<Record<string, Answer>> = {
 
 /** Aliases of the query names. */
 const same: Readonly<Record<string, string>> = {
-  ...{ gateway: 'address/prefix', gw: 'address/prefix', 'host/prefix': 'address/prefix', hostnet: 'address/prefix' },
-  ...{ router: 'address/prefix', ip: 'address', lo: 'loopback', network_id: 'network', 'network/prefix': 'subnet' },
-  ...{ v4: 'ipv4', v6: 'ipv6', wildcard: 'hostmask' },
+  gateway: 'address/prefix',
+  gw: 'address/prefix',
+  'host/prefix': 'address/prefix',
+  hostnet: 'address/prefix',
+  router: 'address/prefix',
+  ip: 'address',
+  lo: 'loopback',
+  network_id: 'network',
+  'network/prefix': 'subnet',
+  v4: 'ipv4',
+  v6: 'ipv6',
+  wildcard: 'hostmask',
 };
 
 /** Runs a query on an address, a network or a list of them. Returns false for any other value. */

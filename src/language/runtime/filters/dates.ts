@@ -16,8 +16,18 @@ const units: Readonly<Record<string, number>> = {
   y: 31_536_000_000,
 };
 const longNames: Readonly<Record<string, string>> = {
-  ...{ millisecond: 'ms', msecond: 'ms', msec: 'ms', second: 's', sec: 's', minute: 'm', min: 'm' },
-  ...{ hour: 'h', day: 'd', week: 'w', month: 'mo', year: 'y' },
+  millisecond: 'ms',
+  msecond: 'ms',
+  msec: 'ms',
+  second: 's',
+  sec: 's',
+  minute: 'm',
+  min: 'm',
+  hour: 'h',
+  day: 'd',
+  week: 'w',
+  month: 'mo',
+  year: 'y',
 };
 
 function lengthOf(unit: string): number {

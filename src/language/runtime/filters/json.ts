@@ -9,7 +9,7 @@ import { numberText } from '../text.ts';
 
 interface Layout {
   /** Spaces of each level; undefined: all on one line. */
-  readonly indent?: number;
+  readonly indent?: number | undefined;
   readonly sorted: boolean;
   readonly ascii: boolean;
 }
@@ -43,7 +43,7 @@ function layoutOf(call: Call): Layout {
   const indent = call.argument('indent') === null ? undefined : call.wholeArgument('indent');
   if (indent !== undefined && (indent < 0 || indent > 16)) throw new Fault('`indent` is a number from 0 to 16');
   const ascii = call.flag('ensure_ascii');
-  return { sorted: call.flag('sort_keys'), ascii, ...(indent === undefined ? {} : { indent }) };
+  return { sorted: call.flag('sort_keys'), ascii, indent };
 }
 
 function jsonText(text: string, { ascii }: Layout): string {

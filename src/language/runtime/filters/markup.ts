@@ -114,7 +114,7 @@ export const markupFilters: readonly FilterSpec[] = [
     returns: () => stringType,
     apply: call => {
       const indent = call.argument('indent') === null ? undefined : call.wholeArgument('indent');
-      const text = toJson(call.input, { sorted: true, ascii: true, ...(indent === undefined ? {} : { indent }) });
+      const text = toJson(call.input, { sorted: true, ascii: true, indent });
       return text.replace(/[<>&']/g, character => `\\u00${character.charCodeAt(0).toString(16)}`);
     },
   },

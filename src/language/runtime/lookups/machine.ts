@@ -33,7 +33,12 @@ function configOfAnsible(call: Call): readonly Value[] {
     }),
   );
   const found = call.machine().plugin({
-    ...{ kind: 'lookup', name: 'config', positional: flatTerms(call), named, variables, from },
+    kind: 'lookup',
+    name: 'config',
+    positional: flatTerms(call),
+    named,
+    variables,
+    from,
   });
   return isList(found) ? found : [found];
 }

@@ -127,8 +127,17 @@ function quoted(text: string, flow: boolean): string | undefined {
 }
 
 const escapes: Readonly<Record<string, string>> = {
-  ...{ '\0': '0', '\x07': 'a', '\b': 'b', '\t': 't', '\n': 'n', '\v': 'v', '\f': 'f', '\r': 'r', '\x1b': 'e' },
-  ...{ '"': '"', '\\': '\\' },
+  '\0': '0',
+  '\x07': 'a',
+  '\b': 'b',
+  '\t': 't',
+  '\n': 'n',
+  '\v': 'v',
+  '\f': 'f',
+  '\r': 'r',
+  '\x1b': 'e',
+  '"': '"',
+  '\\': '\\',
 };
 
 function doubleQuoted(text: string): string {
