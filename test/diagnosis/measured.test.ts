@@ -64,3 +64,11 @@ test('a restore that was interrupted between two clusters is resumed, unless one
   expect(commandWith(serving.map(one => ({ ...one, servingHosts: [] })))).toBe('quorate resume r1');
   expect(commandWith(serving)).toBeNull();
 });
+
+test('an extreme value is shown even if all members have it', () => {
+  const site = healthySite(3);
+  for (const node of site.nodes) node.traits = new Map([['--election-timeout', '50000']]);
+  expect(statusReport(situationOf(site), {}, NOW_MS).remarks).toEqual([
+    expect.stringContaining('--election-timeout=50000'),
+  ]);
+});

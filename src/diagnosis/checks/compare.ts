@@ -28,7 +28,7 @@ interface Difference {
 
 export const checkSettings: Check = evidence => {
   const findings = [...mixedVersions(evidence)];
-  const remarks: string[] = [];
+  const remarks = [...farFromDefaults(evidence)];
   const serving = examinedMembers(evidence).filter(({ member }) => member.health === 'healthy');
   // Of two members, neither is the odd one, and each difference is shown once.
   for (const { node } of serving.slice(serving.length === 2 ? 1 : 0)) {
@@ -45,6 +45,19 @@ export const checkSettings: Check = evidence => {
     proof: 'the members agree in their minor version, timeouts and size limits',
   };
 };
+
+/** A mistake that all members share shows only in a comparison with etcd's defaults. */
+function farFromDefaults(evidence: ClusterEvidence): readonly string[] {
+  const members = examinedMembers(evidence);
+  return [...MUST_AGREE].flatMap(([flag, usual]) => {
+    const [value, ...others] = new Set(members.map(({ node }) => node.report.traits.get(flag)));
+    const ratio = Number(value) / Number(usual);
+    const isFar = ratio >= 10 || (ratio > 0 && ratio <= 0.1);
+    return isFar && others.length === 0
+      ? [`all members have ${flag}=${value}, which is far from etcd's default of ${usual}`]
+      : [];
+  });
+}
 
 function settingsDiffer(node: ExaminedNode, found: readonly Difference[], { site, overlay }: ClusterEvidence): Finding {
   return {

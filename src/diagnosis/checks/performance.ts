@@ -20,7 +20,7 @@ export const checkLeader: Check = evidence => {
       kind: 'leader-unstable',
       text: `the leader changed ${elections} times in the last ten minutes, and writes pause at each of these elections`,
       evidence: examinedMembers(evidence).flatMap(({ node }) => quotesFrom(node).slice(0, 1)),
-      hint: 'The cause is not known. A slow disk, a busy processor or too short an --election-timeout are guesses; `vmstat 1 5` on the members shows the first two. This warning ends ten minutes after the elections',
+      hint: 'The cause is not known. A slow disk, a busy processor or an unsuitable --election-timeout are guesses; `vmstat 1 5` on the members shows the first two. This warning ends ten minutes after the elections',
     });
   else if (cluster.linearizable && cluster.leaderId === undefined) findings.push(NO_LEADER);
   return { findings, gaps: cluster.linearizable ? unexamined(evidence) : [WITHOUT_QUORUM], proof };

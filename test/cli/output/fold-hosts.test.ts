@@ -49,6 +49,6 @@ test('hosts that end one after the other share a line, which is written when no 
     view.event(event);
     vi.advanceTimersByTime(1_000);
   }
-  vi.runAllTimers();
+  vi.advanceTimersByTime(2_999);
   expect(write.mock.calls.slice(1)).toEqual([[expect.stringContaining('node001..node006: look')]]);
 });
