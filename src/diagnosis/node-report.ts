@@ -29,7 +29,7 @@ export interface NodeReport extends NodeLog {
     readonly atBoot?: string | undefined;
     /** True if its files have changed since systemd read them. */
     readonly needsReload?: boolean;
-    /** The last complaint of whatever starts etcd, if that has a log of its own. */
+    /** Why whatever should start etcd does not, if its own log or settings show that. */
     readonly starterSays?: string | undefined;
     /** Units that it needs and that failed. */
     readonly failedNeeds: readonly string[];
@@ -237,6 +237,7 @@ function traitsOf(sections: Sections, host: HostSettings): ReadonlyMap<string, s
     ...[...parseFields(sections.get('drop-ins'))].map(([file, text]) => [`the drop-in ${file}`, text.trim()] as const),
     ...settings.map(([name, { value }]) => [`--${name}`, value] as const),
     ...(host.conditions?.properties ?? []),
+    ...parseFields(valuesOf(sections.get('unit'), 'starter-setting').join('\n')),
     ...parseFields(sections.get('files')),
   ]);
 }

@@ -118,10 +118,20 @@ printf 'LoadState=%s\nActiveState=%s\nMainPID=%s\nfile=%s\n' "$load" "$state" "$
 [ "$state" = activating ] && [ -n "$newest" ] && has_failed "$newest" && echo 'ended=its container has ended'
 systemctl show --property=UnitFileState kubelet 2>/dev/null
 [ ! -e /run/containerd ] || [ -e /run/crio ] || grep -qsx containerd /proc/[0-9]*/comm || echo failed-need=containerd.service
-# If no container was created, only the kubelet can tell why.
-[ "$state" != activating ] || timeout 1 journalctl --unit=kubelet --no-pager --output=cat --since=-3min --lines=1500 2>/dev/null |
-  grep -E '^[EW].*(etcd-|etcd[.]yaml|command failed)|admit.*etcd-' | grep -vE 'CrashLoopBackOff|mirror pod|status for pod|write event|Nameserver' |
-  tail -n 1 | sed 's/^[^]]*] /starter-says=/' | cut -c 1-700
+kubelet=$(grep -lsx kubelet /proc/[0-9]*/comm | head -n 1 | cut -d / -f 3)
+arguments=$([ -z "$kubelet" ] || tr '\0' '\n' <"/proc/$kubelet/cmdline")
+config=$(printf '%s\n' "$arguments" | sed -n 's/^--config=//p')
+[ ! -r "$config" ] || sed -n 's/^\([a-zA-Z]*\): /starter-setting=\1 of the kubelet=/p' "$config" | grep -v providerID
+# If no container was created, only the kubelet can tell why. Lines of an earlier kubelet, or about an earlier manifest, do not count.
+[ "$state" != activating ] || since=$({ stat -c %Z -- "$file"; date -d -3min +%s; } | sort -n | tail -n 1)
+[ "$state" != activating ] || [ -z "$kubelet" ] ||
+  timeout 1 journalctl "_PID=$kubelet" --no-pager --output=cat --since="@$since" --lines=1500 2>/dev/null |
+  grep -E '^[EW].*(etcd-|etcd[.]yaml)|admit.*etcd-' | grep -vE 'CrashLoopBackOff|mirror pod|status for pod|write event|Nameserver' |
+  tail -n 1 | sed 's/^[^]]*] /starter-says=the kubelet reports /' | cut -c 1-700
+case $arguments in *--pod-manifest-path* | *--config-dir*) ;; *)
+  [ "$state" != activating ] || [ ! -r "$config" ] || grep -qE '^[^#]*staticPodPath.*${MANIFESTS}/?[^a-zA-Z0-9]*$' "$config" ||
+    echo "starter-says=the kubelet ignores its manifest. Set staticPodPath to ${MANIFESTS} in $config, and restart the kubelet"
+esac
 [ "$file" != ${ETCD_MANIFEST} ] || grep -lsE '^ *component: *"?etcd"?$' ${MANIFESTS}/* | grep -vx "$file" | sed 's/^/copy=/'
 journal() {
   case $1 in --lines=1500) ;; *) return ;; esac

@@ -1,7 +1,6 @@
 // Why a member does not take part although its etcd runs.
 
 import { onNode } from '../../../core/manual-steps.ts';
-import { platformOf } from '../../../platforms/registry.ts';
 import { etcdCommands } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
 import { endsOf, faultsOf } from '../../paths/faults.ts';
@@ -63,8 +62,7 @@ export function crashes(node: ExaminedNode, evidence: ClusterEvidence): Finding 
   const { recentFailures, lastFailure, lastWords, unit } = report;
   const how = recentFailures > 1 ? 'keeps failing' : 'failed at its last start';
   const own = unit.hasProcess ? lastFailure : (lastWords ?? lastFailure);
-  const reported = unit.starterSays && `${platformOf(site.cluster).starter} reports ${unit.starterSays}`;
-  const words = reported ?? own ?? 'its log does not say why';
+  const words = unit.starterSays ?? own ?? 'its log does not say why';
   const ended = unit.lastExit === undefined ? [] : [`the process on ${name} ended: ${unit.lastExit}`];
   return {
     kind: 'etcd-crashes',
