@@ -3,10 +3,10 @@ import { copyFile, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { StatusReport } from '../../../src/diagnosis/report.ts';
+import { labStage } from '../../../src/stage/lab/lab-stage.ts';
 import { nodesUpTo } from '../../../src/stage/stage.ts';
 import { configMapsAt, describeWithKubernetes, whileCreating } from '../../support/kubeadm-lab.ts';
 import { projectRoot, succeeded, withLab } from '../../support/lab.ts';
-import { runTasks } from '../../support/runs.ts';
 import { votersAt } from '../../support/systemd-lab.ts';
 
 const NODES = nodesUpTo(3);
@@ -33,8 +33,7 @@ describeWithKubernetes('backups and restores under kubeadm', () => {
     const counts = () =>
       Promise.all(NODES.map(async node => Number(await type(`ls ${FOLDER}/*.history | wc -l`, node))));
     const [first = 0, second = 0, third = 0] = await counts();
-    const stop = '{ etcd_pod: { state: stopped }, delegate_to: node002 }';
-    await runTasks(lab, ['{ etcd_move_leader: { away_from: node002 } }', stop]);
+    await (await labStage(lab)).stop('node002');
     expect((await status()).quorumStatus).toMatchObject({ voters: 3, healthy: 2 });
     for (const node of NODES) await type(`systemctl start ${schedule?.unit}`, node);
     expect(await counts()).toEqual([first + 1, second, third + 1]);

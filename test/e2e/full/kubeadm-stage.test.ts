@@ -9,7 +9,7 @@ import { describeWithKubernetes } from '../../support/kubeadm-lab.ts';
 import { succeeded, withLab } from '../../support/lab.ts';
 import { healsAlone } from '../../support/stage/trials.ts';
 
-const SAMPLE = ['renew-certificate', 'remove-member', 'stopped', 'with a damaged log', 'over its quota'];
+const SAMPLE = ['renew-certificate', 'stopped'];
 const isChosen = (title: string): boolean => process.env.QUORATE_E2E === 'every' || SAMPLE.includes(title);
 
 describeWithKubernetes('the stage under kubeadm', () => {
