@@ -133,8 +133,7 @@ async function planStop(probe: Probe, { running, isEnabled }: PodState): Promise
 
 async function planStart(probe: Probe, pod: PodState, given: Params, applied: State | undefined): Promise<Planned> {
   const { running, isEnabled, manifest } = pod;
-  // etcd may end at once. The task that waits for the member reports why.
-  const hasStarted = isEnabled && applied !== undefined && (applied.pid === 0 || applied.pid !== running?.pid);
+  const hasStarted = isEnabled && applied !== undefined && isStartDone(applied, running?.pid);
   const wanted = await wantedManifest(probe, pod, given);
   const isEdited = wanted.text !== manifest?.text;
   const isLeftAlone = given.state === 'started' && isEnabled && running !== undefined;
@@ -157,6 +156,13 @@ async function planStart(probe: Probe, pod: PodState, given: Params, applied: St
     changes,
   };
 }
+
+/**
+ * A resumed change may have had only the API server left to start. etcd may also have ended at once, which the task that waits for the
+ * member reports.
+ */
+const isStartDone = ({ starts, pid }: State, pidNow: number | undefined): boolean =>
+  !starts || pid === 0 || pid !== pidNow;
 
 const switched = (what: string, isRunning: boolean): Change =>
   isRunning ? { what, before: 'started', after: 'restarted' } : { what, before: 'stopped', after: 'started' };
