@@ -16,8 +16,8 @@ test('a removed member whose unit has failed and is still enabled', async () => 
   expect((await stage.configured()).members).not.toContain('node004');
 });
 
-test('a change of the authority that was killed on another machine', async () => {
-  const cluster = await memoryCluster({ voters: 3, platform: 'systemd' });
+test.each(['systemd', 'kubeadm'] as const)('a change of the authority that was killed, on %s', async platform => {
+  const cluster = await memoryCluster({ voters: 3, platform });
   let changes = 0;
   await runOn(
     cluster,
