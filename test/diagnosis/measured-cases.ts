@@ -70,6 +70,11 @@ const trusting: Edit = situation => ({
 
 export const measuredCases: readonly { cause: FindingKind; says: string; edits: readonly Edit[] }[] = [
   {
+    cause: 'etcd-crashes',
+    says: 'at its last start: panic',
+    edits: [silent, unit({ hasProcess: false, lastExit: 'exit status 2' }), report(() => ({ lastFailure: 'panic' }))],
+  },
+  {
     cause: 'clients-blocked',
     says: 'Set --advertise-client-urls on node003',
     edits: [

@@ -61,7 +61,9 @@ export function crashes(node: ExaminedNode, evidence: ClusterEvidence): Finding 
   const { site } = evidence;
   const { recentFailures, lastFailure, lastWords, unit } = report;
   const how = recentFailures > 1 ? 'keeps failing' : 'failed at its last start';
-  const own = unit.hasProcess ? lastFailure : (lastWords ?? lastFailure);
+  // The next start may have begun during the examination, and its first lines explain nothing.
+  const hasStartedAgain = unit.hasProcess || (report.failedMs === undefined && lastFailure !== undefined);
+  const own = hasStartedAgain ? lastFailure : (lastWords ?? lastFailure);
   const words = unit.starterSays ?? own ?? 'its log does not say why';
   const ended = unit.lastExit === undefined ? [] : [`the process on ${name} ended: ${unit.lastExit}`];
   return {
