@@ -36,9 +36,9 @@ export interface StatusOptions extends Wanted {
   readonly watch?: true;
   readonly details?: true;
   readonly accept?: true | string;
-  /** Further folders with snapshots. */
+  /** Additional folders to search for snapshots. */
   readonly snapshotsIn?: readonly string[];
-  /** Seconds, for the format `nagios`. */
+  /** The time limit of the check in seconds. It applies only to the format `nagios`. */
   readonly timeLimit?: number;
 }
 
@@ -101,7 +101,7 @@ async function reportStatus(caller: Io, options: StatusOptions, over?: AbortSign
   }
 }
 
-/** The memory with which `--accept` replaces all that is recorded. */
+/** Returns the new record of the cluster, with which `--accept` replaces everything recorded so far. */
 async function acceptedMemory(io: Io, site: StatusSite, stop: AbortSignal, host: true | string): Promise<Memory> {
   if (host === true) return acceptedAt(io.clock.now());
   return await withProbe(io, site, stop, probe => acceptClusterOn(probe, host));
@@ -162,7 +162,7 @@ async function onPassiveHead(looking: Promise<Look>, active: string, connecting:
 const paintOf = (io: Io): Paint => painter(wantsColour(io.out, io.env));
 const columnsOf = ({ out }: Io): number | undefined => (out.isTTY ? out.columns : undefined);
 
-/** Prints the report and returns the exit code. `begun`: its first lines, if they are printed already. */
+/** Prints the report and returns the exit code. `begun` holds any first lines that were already printed. */
 function show(io: Io, options: StatusOptions, { report, failure }: Look, begun = ''): number {
   const { format = 'text', watch, details } = options;
   switch (format) {

@@ -32,7 +32,7 @@ import { hostList } from './text/host-ranges.ts';
 const PROGRESS_EVERY_MS = 10_000;
 
 export interface PlainView extends View {
-  /** Writes nothing of its own accord while a prompt waits. */
+  /** Suspends unprompted output while a question waits for its answer. */
   quiet<T>(ask: () => Promise<T>): Promise<T>;
 }
 
@@ -52,7 +52,7 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
   };
 
   const isFolded = (step: InPhase) => foldedInto(step, detail) !== undefined;
-  /** No line has announced a folded step, so the lines about it name it. */
+  /** Names the subject of a log line. A folded step has no heading of its own, so its lines include its title. */
   const subject = (where: Where) => (isFolded(where) ? titleOf(where) : hostOf(where));
 
   const show = (event: StampedEvent): string => {
@@ -157,7 +157,7 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
           statusWord(shownStatus(where.name, event)),
           `${isFolded(where) ? titleOf(where) : withHost} (${formatDuration(durationMs)})`,
           [
-            // In a real run, the `changing` event has already listed them.
+            // In a real run, the `changing` event has already listed the changes.
             ...(story.check ? changes.flatMap(changeLines) : []),
             ...(text === undefined ? [] : visible(text).trimEnd().split('\n')),
             ...(condition === undefined ? [] : [conditionLine(condition)]),

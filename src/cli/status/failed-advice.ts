@@ -4,7 +4,7 @@ import type { EarlierRun } from '../../runner/history/earlier-run.ts';
 import { changedMembers } from '../../runner/history/unfinished-run.ts';
 import type { JournalContents } from '../../runner/journal/read.ts';
 
-/** For this time, a failure predicts the result of the same command. */
+/** For this long after a command has failed, quorate assumes that it would fail again. */
 const RECENT_MS = 10 * 60_000;
 
 /**

@@ -1,4 +1,4 @@
-// The report of `quorate status` for Prometheus and Nagios.
+// Formats the report of `quorate status` for Prometheus and Nagios.
 import type { StatusReport } from '../../diagnosis/report.ts';
 import { oneLine } from '../output/text/format.ts';
 
@@ -62,7 +62,7 @@ const GAUGES: Readonly<Record<string, Gauge>> = {
 
 const escaped = (value: string): string => value.replace(/[\\"]/g, '\\$&').replaceAll('\n', '\\n');
 
-/** The text format, for the textfile collector of node_exporter. */
+/** Renders the report in the Prometheus text format, for the textfile collector of node_exporter. */
 export function prometheusText(report: StatusReport, nowMs: number): string {
   const families = Object.entries(GAUGES).flatMap(([suffix, { help, samples }]) => {
     const name = `quorate_${suffix}`;
@@ -84,7 +84,7 @@ export interface NagiosResult {
   readonly code: number;
 }
 
-/** A bar would begin the performance data. */
+/** Builds the Nagios line and exit code. A `|` in the text is replaced, because it would start the performance data. */
 export function nagiosResult(state: keyof typeof NAGIOS_CODES, text: string, performance = ''): NagiosResult {
   const line = `ETCD ${state} - ${oneLine(text).replaceAll('|', '/')}${performance && ` | ${performance}`}\n`;
   return { line, code: NAGIOS_CODES[state] };

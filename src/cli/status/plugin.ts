@@ -1,10 +1,10 @@
-// What Nagios expects of a plugin besides its report: an answer in time, and the state UNKNOWN for any failure of the plugin itself.
+// Makes the status check behave as a Nagios plugin: it answers in time, and reports UNKNOWN if the plugin itself fails.
 import { Failure } from '../../core/failure.ts';
 import { exit, type Io } from '../io.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
 import { nagiosResult } from './monitoring.ts';
 
-/** Below the 60 s after which Nagios, Icinga and Checkmk kill a check. */
+/** The default time limit. It is below the 60 s after which Nagios, Icinga and Checkmk kill a check. */
 const DEFAULT_LIMIT_S = 50;
 
 /** Runs `check`, which prints the line and returns the exit code. If it fails or is late, this prints the line instead. */
@@ -31,7 +31,7 @@ export async function runAsPlugin(
       checking,
       io.clock.sleep(seconds * 1000, over.signal).then(() => 'late' as const),
     ]);
-    // After its line, the check only closes its connections.
+    // Once the check has printed its result, it only has to close its connections, so let it finish.
     if (hasPrinted) return await checking;
     if (code === 'late') return unknown(`the check did not end within ${seconds} s`);
     return code === exit.interrupted ? unknown('the check was interrupted') : code;

@@ -1,4 +1,4 @@
-// What the state directory and the folders with snapshots hold for `quorate status`.
+// Reads the records that `quorate status` needs from the state directory and the snapshot folders.
 
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -28,12 +28,12 @@ export async function recentRuns(state: string, count = RECENT_RUNS): Promise<re
   return runs;
 }
 
-/** The folders that runs were given as this input. */
+/** Returns the folders that earlier runs received as the value of `input`. */
 export function foldersGiven(runs: readonly EarlierRun[], input: string): readonly string[] {
   return runs.map(({ header }) => header.about.inputs[input]).filter(folder => typeof folder === 'string');
 }
 
-/** Where the playbooks have put the snapshots of a cluster, as far as runs tell. */
+/** Returns the folders that may hold the cluster's snapshots: its backup directory, and those used by earlier runs. */
 export function snapshotFolders(cluster: EtcdCluster, runs: readonly EarlierRun[]): readonly string[] {
   const folders = [directoriesOf(cluster).backup_dir, ...foldersGiven(runs, 'backup_dir')];
   return [...new Set(folders.filter(folder => folder.startsWith('/')).map(folder => resolve(folder)))];
@@ -95,7 +95,10 @@ async function* iterate<T>(items: readonly T[]): AsyncIterable<T> {
   yield* items;
 }
 
-/** A restore may have been run with another state directory. Its record lies beside the snapshots. */
+/**
+ * Reads the restore record that is stored beside the snapshots, because the restore may have used another state
+ * directory.
+ */
 async function restoreIn(path: string): Promise<Records['restores']> {
   try {
     const { cluster_id, started_at } = parseRecord(await readFile(path, 'utf8'), path);
@@ -105,7 +108,7 @@ async function restoreIn(path: string): Promise<Records['restores']> {
   }
 }
 
-/** A snapshot that is larger is read once a day, not at every look. */
+/** Snapshots up to this size are verified at every status check. Larger ones are verified once a day. */
 const ALWAYS_VERIFIED_BYTES = 32 * 1024 * 1024;
 const DAY_MS = 86_400_000;
 

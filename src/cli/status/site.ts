@@ -30,7 +30,7 @@ export interface StatusSite {
   readonly caller?: Caller;
   readonly memory?: ClusterMemory;
   readonly roles?: Roles | undefined;
-  /** Why BCM lists no hosts, so that these are the last known ones. */
+  /** The reason why BCM could not list the hosts. If it is set, the inventory holds the last known hosts. */
   readonly platformProblem?: string;
 }
 
@@ -39,7 +39,10 @@ export interface Wanted extends LoginOptions {
   readonly etcdCluster?: string;
 }
 
-/** Without a site, the diagnostics say why. Throws Failure `no-hosts` for a cluster that the platform does not have. */
+/**
+ * Loads the hosts and clusters to examine, or returns diagnostics that explain why it cannot. Throws Failure `no-hosts`
+ * if the platform does not have the requested cluster.
+ */
 export async function loadSite(
   io: Io,
   wanted: Wanted,
@@ -59,7 +62,7 @@ export async function loadSite(
   return { site: { inventory, clusters, caller, memory, roles }, diagnostics };
 }
 
-/** For a cluster that was just made: what was recorded of an earlier one in its place no longer counts. */
+/** Discards the records of an earlier cluster after a new one has been created in its place. */
 export async function forgetEarlierCluster(io: Io, inventory: string): Promise<void> {
   const { value: hosts } = await loadInventory(io, inventory);
   if (hosts) await writeMemory(io, { cluster: clustersOf(hosts)[0], inventory }, acceptedAt(io.clock.now()));
@@ -79,7 +82,7 @@ async function lastKnownSite(io: Io, { etcdCluster }: Wanted, stop: AbortSignal)
     : { inventory: withLoginDefaults(io, inventoryOfLastKnown(head, members)), clusters };
 }
 
-/** Any host works: from it, the readers reach the others. */
+/** Runs `work` with a probe of the first host. Any host will do, because a probe can reach the other hosts. */
 export async function withProbe<T>(
   io: Io,
   site: StatusSite,

@@ -1,4 +1,4 @@
-// The report of `quorate status` for people.
+// Renders the report of `quorate status` as human-readable text.
 
 import { type Caller, formatCommand, STATUS } from '../../core/commands/next-command.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
@@ -13,7 +13,10 @@ export { type StatusReport, statusReport };
 
 const IMPACT_STYLES = { 'read-write': 'bold', 'read-only': 'red', down: 'red', unknown: 'yellow' } as const;
 
-/** Impact, members, causes, plan, and last what to type or do. `details` adds each check, and the known bugs. Ends with a newline. */
+/**
+ * Renders the impact, members, causes and plan, and then the next action. `details` adds each check and the known bugs.
+ * The result ends with a newline.
+ */
 export function renderStatus(
   report: StatusReport,
   paint: Paint = unpainted,
@@ -45,13 +48,16 @@ export function renderStatus(
   return `${renderOverview(report, paint, columns)}${lines.join('\n')}\n`;
 }
 
-/** Never a step of the plan for nodes that do not come back: a tired operator types the last line. */
+/**
+ * Renders the next action. It is never a step of the fallback plan for permanently lost nodes, because a tired operator
+ * will type whatever the last line says.
+ */
 function lastLine({ command, instead }: StatusReport['advice'], paint: Paint): string {
   if (command !== null) return `${paint('bold', 'type next:')} ${command}`;
   return instead === undefined ? 'nothing to do' : `${paint('bold', 'do next:')} ${oneLine(instead)}`;
 }
 
-/** The first lines of `renderStatus`. */
+/** Renders the impact and the member table, which are the first lines of the status report. */
 export function renderOverview(overview: Overview, paint: Paint, columns = Number.POSITIVE_INFINITY): string {
   const { service, text } = overview.impact;
   return `${[paint(IMPACT_STYLES[service], oneLine(text)), ...memberLines(overview, paint, columns)].join('\n')}\n`;
@@ -60,7 +66,7 @@ export function renderOverview(overview: Overview, paint: Paint, columns = Numbe
 function memberLines({ clusterId, members, quorumStatus }: Overview, paint: Paint, columns: number): readonly string[] {
   if (clusterId === undefined || !quorumStatus) return [];
   const lags = new Map(members.flatMap(({ id, lag }) => (lag === undefined ? [] : [[id, lag] as const])));
-  // Findings and commands name nodes.
+  // Show the node name of each member, because findings and commands refer to nodes.
   const named = members.map(({ name, node = name, ...member }) => ({
     ...member,
     name: name && node !== name ? `${node} (${name})` : name,
@@ -102,7 +108,7 @@ function checkSummary({ checks, causes }: StatusReport): readonly string[] {
   ];
 }
 
-/** Does not follow links in the folder. */
+/** Returns a command that deletes the exposed private keys in a folder, without following symbolic links. */
 function removeKeys(folder: string): string {
   const plain = folder.replaceAll(/[*?[\]\\]/g, '\\$&');
   return shellCommand(['find', folder, '-path', `${plain}/*/etc/*`, '-delete']);
