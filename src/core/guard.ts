@@ -6,7 +6,7 @@ import type { Static } from './schema.ts';
 
 export type { ClusterAccess, Risk };
 
-// `events/risks.ts` defines and explains these.
+// These types are defined and documented in `events/risks.ts`.
 export type MembershipRisk = RiskOf<'membership'>;
 export type ServiceRisk = RiskOf<'service'>;
 export type OpaqueRisk = RiskOf<'opaque'>;
@@ -18,18 +18,18 @@ export type VerdictKind = Verdict['kind'];
 export type MembershipView = Static<typeof membershipView>;
 export type PlannedChange = Static<typeof plannedChange>;
 
-/** A change that a run has begun, as its journal has it. */
+/** A change that a run has begun, as recorded in its journal. */
 export interface OwnChange {
   readonly module: string;
   readonly on: string;
   readonly changes: readonly Change[];
-  /** Those that a guard has judged. */
+  /** The risks of the change that a guard has assessed. */
   readonly risks: readonly Risk[];
-  /** The hosts on which it may start etcd. */
+  /** The hosts on which the change may start etcd. */
   readonly starts: readonly string[];
 }
 
-/** For changes that affect no etcd member. */
+/** The `risks` function for changes that affect no etcd member. */
 export const noRisks = (): readonly Risk[] => [];
 
 /** The verdict on a change that is refused for these risks. */
@@ -42,7 +42,10 @@ export function refusedVerdict(
   return { ...about, kind: 'refused', reason, next, allowName: name, refusals };
 }
 
-/** Empty unless the change is refused. A verdict in a journal of format 2 has only one refusal, and no list. */
+/**
+ * Returns the refusals of a verdict, or an empty list if the change is not refused. Journals of format 2 store a single
+ * refusal instead of a list.
+ */
 export function refusalsOf({ refusals, allowName, reason, next = '' }: Verdict): readonly Refusal[] {
   return refusals ?? (allowName === undefined ? [] : [{ name: allowName, reason, next }]);
 }
@@ -101,10 +104,13 @@ export interface Guard {
   judge(risk: Risk, context: GuardContext): Promise<Judgement>;
   /** The current members, for the summary; undefined if no cluster can be read from here. */
   membership(probe: Probe, access: ClusterAccess): Promise<MembershipView | undefined>;
-  /** What somebody else has changed about the identity or the members of a cluster, a clause each. Pure. */
+  /**
+   * Describes the changes that somebody else has made to the cluster's identity or members, in one clause each. It has
+   * no side effects.
+   */
   drift(known: KnownMembership, now: MembershipView): readonly string[];
   /**
-   * Directs a risk at the cluster of each host that it affects; none is left if it affects no member's data.
+   * Assigns a risk to the cluster of each host that it affects. Returns an empty list if it affects no member's data.
    */
   locate(risk: Risk, probe: Probe): Promise<readonly Risk[]>;
   /** Describes the other clusters that serve on the hosts of the one that was read through `access`. */
@@ -116,7 +122,7 @@ export interface Guard {
 export interface FoundingQuery {
   readonly hosts: readonly string[];
   readonly sinceMs: number;
-  /** True if the run itself has seen the cluster before that time. */
+  /** True if the run itself saw the cluster before `sinceMs`. */
   readonly wasSeen: boolean;
 }
 

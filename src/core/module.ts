@@ -51,9 +51,9 @@ export interface ModuleFinding {
 }
 
 interface ModuleBase<P extends TObject, R extends TSchema> {
-  /** As written in playbooks: `etcdctl_member`. */
+  /** The module's name as written in playbooks, such as `etcdctl_member`. */
   readonly name: string;
-  /** One sentence, for lists. */
+  /** A one-sentence description, shown in lists of modules. */
   readonly summary: string;
   /** Markdown for the reference: what the module relies on, what it refuses, where its rules come from. */
   readonly description: string;
@@ -62,17 +62,19 @@ interface ModuleBase<P extends TObject, R extends TSchema> {
   /** The registered result, without `changed`, `failed`, `skipped` and `message`, which every result has. */
   readonly returns: R;
   readonly examples: readonly { readonly title: string; readonly yaml: string }[];
-  /** For a module that checks something: the answer, derived from its result. */
+  /** Derives the yes-or-no answer from the result of a module that checks something. */
   readonly answer?: (result: Static<R>) => boolean;
   /** Files that remain on disks after a change, for the summary of the run. `on` is the host it worked on. */
   readonly leaves?: (result: Static<R>, on: string) => readonly LeftFile[];
-  /** For a step of a restore: the ID of the new cluster. The `--allow` of the run was given for the old one, and does not cover it. */
+  /**
+   * Returns the ID of the new cluster, for a step of a restore. The run's `--allow` applies only to the old cluster.
+   */
   readonly restoredCluster?: (result: Static<R>) => string;
   /** The hosts whose members the run is going to remove. They may be stopped even if they would not start again. */
   readonly leavingHosts?: (result: Static<R>) => readonly string[];
   /** Returns a warning to show after a successful change, or undefined if there is none. */
   readonly warning?: (result: Static<R>, on: string) => string | undefined;
-  /** The parameter values that are secret because the parameters say so. */
+  /** Returns the parameter values that the task's own parameters mark as secret. */
   readonly secretsIn?: (params: Static<P>) => readonly Json[];
   /** True if the result is complete even after a failure, as that of a command with an unexpected exit status. */
   readonly failureKeeps?: true;
@@ -101,8 +103,8 @@ interface ModuleBase<P extends TObject, R extends TSchema> {
   /** Set if the module checks its parameters itself when it runs, and fails with messages that playbooks expect. */
   readonly checksItself?: true;
   /**
-   * Set if later tasks see the `ansible_facts` of its result, each also as `ansible_NAME`; with `as-named`, as modules of Ansible
-   * have it, also as `NAME`.
+   * Set if later tasks can use the `ansible_facts` of the result, each also as `ansible_NAME`. With `as-named`, each is
+   * also available as `NAME`, as with Ansible's modules.
    */
   readonly setsFacts?: true | 'as-named';
   /** Only for a custom module: the file that defines it, as shown in messages. */
@@ -111,7 +113,7 @@ interface ModuleBase<P extends TObject, R extends TSchema> {
   readonly isUnread?: true;
 }
 
-/** Only reads; may wait. */
+/** A module that only reads state. It may wait for a condition. */
 export interface ObserveModule<P extends TObject = TObject, R extends TSchema = TSchema> extends ModuleBase<P, R> {
   readonly kind: 'observe';
   /**
@@ -119,7 +121,10 @@ export interface ObserveModule<P extends TObject = TObject, R extends TSchema = 
    * made. Otherwise check mode skips it, and its result is unknown.
    */
   readonly foresees: boolean;
-  /** True if it never waits and its answer is small, so that it may be run ahead of its task, and in vain. */
+  /**
+   * True if the module never waits and its result is small, so that it can run speculatively before its task is
+   * reached.
+   */
   readonly isInstant?: true;
   /** True if it waits until an added member has started, so that check mode can assume this afterwards. */
   readonly awaitsStart?: true;
@@ -131,7 +136,10 @@ export interface ObserveModule<P extends TObject = TObject, R extends TSchema = 
   /** True if `revision` in its result says how new etcd's data on the host are. A resume compares that before a restore. */
   readonly readsData?: true;
   observe(probe: Probe, params: Static<P>): Promise<Static<R>>;
-  /** The same check as commands. Pure; parameters that are unknown before the run are left out. */
+  /**
+   * Returns the commands with which a person can do this check by hand. It has no side effects. Parameters that are
+   * unknown before the run are left out.
+   */
   byHand?(params: Static<P>, place: ManualStepContext): readonly ManualStep[];
 }
 
@@ -151,8 +159,8 @@ export interface ConvergeModule<P extends TObject = TObject, R extends TSchema =
   observe(probe: Probe, params: Static<P>, applied?: S): Promise<Observation<S, Static<R>>>;
   risks(params: Static<P>, state: S): readonly Risk[];
   /**
-   * The risks that the parameters alone reveal, for lint. A parameter with an expression has a text that is not one of
-   * its allowed values. Pure.
+   * Returns the risks that lint can infer from the parameters alone, without side effects. A parameter that contains an
+   * expression is passed as a string that is not one of its allowed values.
    */
   expectedRisks?(params: Readonly<Record<string, Json>>): readonly Risk[];
   /**
@@ -160,7 +168,7 @@ export interface ConvergeModule<P extends TObject = TObject, R extends TSchema =
    * `changed: false` it is not reported as a change.
    */
   apply(host: Host, params: Static<P>, state: S): Promise<Partial<Static<R>> | { readonly changed: false } | undefined>;
-  /** The same change as commands. Pure. */
+  /** Returns the commands with which a person can make this change by hand. It has no side effects. */
   byHand?(params: Static<P>, place: ManualStepContext, state: S): readonly ManualStep[];
   /**
    * True if the journal must record the state before the change, which must then be JSON. A resume passes it to
@@ -175,7 +183,10 @@ export interface ConvergeModule<P extends TObject = TObject, R extends TSchema =
 export interface ActModule<P extends TObject = TObject, R extends TSchema = TSchema> extends ModuleBase<P, R> {
   readonly kind: 'act';
   readonly guarded: boolean;
-  /** `never`: it must run only once. It is not retried, and a resume asks whether it was completed. */
+  /**
+   * Returns whether the action can be repeated. With `never`, it is not retried, and a resume asks whether it was
+   * completed.
+   */
   repeat(params: Static<P>): 'safe' | 'never';
   /** Returns a result if the action was already done; then `apply` is not called. */
   done?(probe: Probe, params: Static<P>): Promise<Static<R> | undefined>;
@@ -197,12 +208,12 @@ export interface ActModule<P extends TObject = TObject, R extends TSchema = TSch
   apply(host: Host, params: Static<P>): Promise<Static<R>>;
   /** True if `apply` changes the host with a single `host.run`: a resume can then take the outcome from the record of that job. */
   readonly isOneJob?: true;
-  /** The same action as commands. Pure. */
+  /** Returns the commands with which a person can perform this action by hand. It has no side effects. */
   byHand?(params: Static<P>, place: ManualStepContext): readonly ManualStep[];
   proves?(result: Static<R>, nowMs: number): readonly Evidence[];
   /**
-   * A module of Ansible. Like a command, it is repeated if the playbook has `until` or `retries`. The `diff` in its result is
-   * shown with `--diff`, and not kept.
+   * True for an Ansible module. Like a command, it is repeated if the playbook has `until` or `retries`. The `diff` in
+   * its result is shown with `--diff` but not stored.
    */
   readonly isOfAnsible?: true;
 }
@@ -240,11 +251,11 @@ export type RunEffect =
       readonly that: boolean;
       readonly message: string;
       readonly hint?: string;
-      /** As in `Failure`. */
+      /** This field has the same meaning as `againWith` in `Failure`. */
       readonly againWith?: string | undefined;
       /** A command to show after the message, and to suggest at the end of the run. */
       readonly next?: NextCommand | undefined;
-      /** Fields of the result if it is false. */
+      /** Fields to add to the result if the condition is false. */
       readonly fields?: Readonly<Record<string, Json>>;
     };
 

@@ -1,4 +1,7 @@
-/** Why a wait is ended that is no longer needed. Without a reason, each `abort` creates an error with its stack. */
+/**
+ * The abort reason for a wait that is no longer needed. Without a reason, each `abort` creates an error with a stack
+ * trace.
+ */
 export const NOT_NEEDED = 'no longer needed';
 
 /** The longest delay of `setTimeout`, 24.8 days. It treats a longer one as one millisecond. */
@@ -19,7 +22,7 @@ export function after(ms: number, action: () => void): () => void {
   return () => clearTimeout(timer);
 }
 
-/** The same for a short time, without keeping the process alive. */
+/** Like `after`, but only for short delays, and the timer does not keep the process alive. */
 export function afterInBackground(ms: number, action: () => void): () => void {
   const timer = setTimeout(action, ms).unref();
   return () => clearTimeout(timer);

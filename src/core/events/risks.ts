@@ -17,7 +17,10 @@ import {
   words,
 } from './shapes.ts';
 
-/** Like `mark`, for the fields that the published schema has always had as plain booleans. */
+/**
+ * An optional field that is present only with one boolean value. Unlike `mark`, it stays a plain boolean in the
+ * published schema, for compatibility.
+ */
 const onlyIf = <Value extends boolean>(description: string) =>
   optional(Type.Unsafe<Value>(Type.Boolean({ description })));
 
@@ -69,8 +72,8 @@ const risks = {
   /** A command whose effect is unknown. The membership is compared before and after it. */
   opaque: { command: text() },
   /**
-   * A change of the platform's configuration. It costs no member by itself, so only its `starts` are checked; its consequences are risks
-   * of their own. It is recorded so that later tasks in check mode see the new configuration.
+   * A change of the platform's configuration. It takes no member down by itself, so only its `starts` are checked; its
+   * consequences are separate risks. It is recorded so that later tasks in check mode see the new configuration.
    */
   configuration: {
     overlay: text('The name of the part of the configuration that changes.'),
@@ -98,7 +101,10 @@ export type RiskOf<Kind extends RiskKind> = { readonly kind: Kind } & Shape<(typ
 
 export type Risk = { [Kind in RiskKind]: RiskOf<Kind> }[RiskKind];
 
-/** In a journal, one object has the fields of all kinds. It stays open, because other programs may rely only on `kind`. */
+/**
+ * The schema of a risk in a journal: one object with the fields of all kinds. It allows extra fields, because other
+ * programs may rely only on `kind`.
+ */
 const risk = Type.Unsafe<Risk>({
   type: 'object',
   required: ['kind'],
@@ -129,12 +135,12 @@ export const verdict = object({
   kind: words(['safe', 'fragile', 'interrupts', 'refused']),
   risk,
   reason: text('One sentence that explains the verdict.'),
-  /** Absent if the cluster could not be read, or if the risk affects none. */
+  /** The quorum status before the change. Absent if the cluster could not be read or the risk affects no cluster. */
   before: optional(quorumStatus),
   after: optional(quorumStatus),
   next: optional(text('What to type or do next; always present if the change is refused.')),
   allowName: optional(own('The name of the first refusal; always present if the change is refused.')),
-  /** Read it with `refusalsOf`. */
+  /** Read this field through `refusalsOf`. */
   refusals: optional(
     list(refusal, 'All risks for which the change is refused, the gravest first. Each needs its own `--allow`.'),
   ),

@@ -27,7 +27,7 @@ export interface ServiceCommands {
   readonly log: string;
   /** Shows the settings, and the files that hold them. */
   readonly settings: string;
-  /** Does not wait for the service. */
+  /** Restarts the service without waiting for it to come up. */
   readonly restart: string;
 }
 
@@ -35,13 +35,13 @@ export interface ServiceCommands {
 export interface Service {
   /** Reads only `ServiceProcess.state`. */
   readState(host: Probe): Promise<string>;
-  /** Throws Failure `command-failed` if the host cannot say. */
+  /** Reads the state of the service's process. Throws Failure `command-failed` if the host cannot report it. */
   readProcess(host: Probe): Promise<ServiceProcess>;
   /** Reads how long the present process has been active, by the host's own clock; 0 if it is not, or if that is unknown. */
   readAgeMs(host: Probe): Promise<number>;
   /** Reads the messages of the log, without times; undefined if it cannot be read. */
   readLog(host: Probe, range: LogRange): Promise<string | undefined>;
-  /** The unit of systemd that starts it, if it is not a unit itself. */
+  /** The systemd unit that starts the service, if the service is not a unit itself. */
   readonly supervisor?: string;
   readonly commands: ServiceCommands;
 }

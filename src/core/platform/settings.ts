@@ -1,6 +1,9 @@
 // The settings of etcd on a host, as every platform reports them. `etcd/model/settings.ts` interprets them.
 
-/** A text, and the file in which it is written. No file has what only a process or systemd's memory still holds. */
+/**
+ * A value and the file that defines it. The file is undefined if the value survives only in a process or in systemd's
+ * memory.
+ */
 export interface Sourced {
   readonly value: string;
   readonly file: string | undefined;
@@ -13,7 +16,7 @@ export interface Setting extends Sourced {
 export interface ShadowedVariable {
   readonly variable: string;
   readonly flag: string;
-  /** Where the variable is set. */
+  /** The file in which the variable is set. */
   readonly file: string | undefined;
 }
 
@@ -27,7 +30,7 @@ export interface CertificateFiles {
 export interface EtcdSettings {
   /** Undefined if the command line names no program called etcd. */
   readonly program: string | undefined;
-  /** All that are set, by the name of the flag without its dashes. */
+  /** All explicitly set options, keyed by the flag name without its leading dashes. */
   readonly values: ReadonlyMap<string, Setting>;
   /** The settings on the command line. etcd parses them even if a configuration file replaces them. */
   readonly flags: ReadonlyMap<string, Setting>;
@@ -37,7 +40,7 @@ export interface EtcdSettings {
   readonly dataDir: string;
   /** `member/wal` in the data directory, unless `--wal-dir` is set. */
   readonly walDir: string;
-  /** As advertised. */
+  /** The peer URLs that the member advertises. */
   readonly peerUrls: readonly string[];
   readonly clientUrls: readonly string[];
   /** The certificate that etcd presents to clients. */
@@ -55,15 +58,18 @@ export interface StartConditions {
   /** The user and group of the process. An empty name stands for the default. */
   readonly user: string;
   readonly group: string;
-  /** False if the start prepares files or changes the access to them, so that their present state proves nothing. */
+  /**
+   * False if starting etcd first creates files or changes access to them, so their current state does not show whether
+   * it can start.
+   */
   readonly usesFilesAsTheyAre: boolean;
   /** Limits and other properties, by the platform's names for them, such as `LimitNOFILE` or `image`. */
   readonly properties: ReadonlyMap<string, string>;
   /** All files from which settings are read, including optional ones that do not exist. */
   readonly settingsFiles: readonly string[];
-  /** Set if a file of settings is missing or malformed: a clause that says so. */
+  /** Describes the problem if a settings file is missing or malformed. */
   readonly defect: string | undefined;
-  /** A unit that has to run for etcd to be started, and that does not. */
+  /** The name of a stopped unit that must be running for etcd to be started. */
   readonly stoppedStarter?: string | undefined;
 }
 
@@ -73,7 +79,7 @@ export interface HostSettings {
     readonly load: 'loaded' | 'masked' | 'missing';
     /** systemd's ActiveState: `active`, `activating`, `inactive`, `failed` … */
     readonly state: string;
-    /** For a masked unit, the file behind the mask. */
+    /** The unit file. For a masked unit, this is the file that unmasking would reveal. */
     readonly file: string | undefined;
   };
   /**
@@ -83,9 +89,13 @@ export interface HostSettings {
   readonly running: EtcdSettings | undefined;
   /** All other etcd processes of the host, such as kubespray's `etcd-events`. */
   readonly others: readonly EtcdSettings[];
-  /** What `systemctl start` would use; for a masked unit, after unmasking. Undefined without a unit. */
+  /**
+   * The settings that `systemctl start` would use (after unmasking, for a masked unit). Undefined if there is no unit.
+   */
   readonly nextStart: EtcdSettings | undefined;
-  /** The same after `systemctl daemon-reload`, which BCM or a reboot may do at any time. */
+  /**
+   * The settings that a start would use after `systemctl daemon-reload`, which BCM or a reboot may trigger at any time.
+   */
   readonly afterReload: EtcdSettings | undefined;
   /** The program of the unit, if it starts etcd in a container, as with kubespray's deployment type `docker`. */
   readonly containerLauncher?: string | undefined;
