@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { certificatesIn } from '../platforms/pki/authority.ts';
 
-/** Importing it takes 4 ms, and most commands load this file for other reasons. */
+/** Loads `node:crypto` lazily, because the import takes 4 ms and most commands do not need it. */
 const crypto = () => process.getBuiltinModule('node:crypto');
 
 /** The certificate that a member shows to clients and other members, as far as it decides whether they accept it. */
@@ -9,17 +9,20 @@ export interface Certificate {
   readonly file?: string | undefined;
   readonly authorityFile?: string | undefined;
   readonly issuer: string;
-  /** When the trusted authority that issued it expires; of several, the last. */
+  /**
+   * The expiry time of the trusted authority that issued the certificate. If there are several, the latest time is
+   * used.
+   */
   readonly authorityValidToMs?: number;
-  /** The authority that the members trust, where it is another one than the issuer. */
+  /** The authority that the members trust. It is set only if that authority did not issue the certificate. */
   readonly wanted?: string;
   /** The trusted authorities, each as its name and the beginning of a digest of its key. */
   readonly trusted?: readonly string[];
   readonly validFromMs: number;
   readonly validToMs: number;
-  /** Addresses and names that it is for. */
+  /** The addresses and host names for which the certificate is valid. */
   readonly names: readonly string[];
-  /** False where the private key is another one's; absent where that could not be told. */
+  /** False if the private key does not match the certificate; absent if that could not be determined. */
   readonly keyFits?: boolean;
 }
 
@@ -67,7 +70,10 @@ const keyDigest = ({ publicKey }: X509Certificate): string =>
 
 const nameOf = (distinguished: string): string => distinguished.split('\n').join(', ').slice(0, 100);
 
-/** Why others refuse it from the member at one of `hosts`, as the end of a sentence about it; undefined where they don't. */
+/**
+ * Explains why others would reject this certificate from the member at `hosts`, as a phrase such as "expired on …".
+ * Returns undefined if they would accept it.
+ */
 export function certificateFault(
   { issuer, wanted, validFromMs, validToMs, names, keyFits }: Certificate,
   hosts: readonly string[],
@@ -78,7 +84,7 @@ export function certificateFault(
   if (wanted !== undefined) return `was issued by ${issuer}, not by ${wanted}`;
   if (nowMs > validToMs) return `expired on ${dayOf(validToMs)}`;
   if (nowMs < validFromMs) return `is not valid before ${dayOf(validFromMs)}`;
-  // An IPv6 address can be written in several ways.
+  // IPv6 addresses are not compared, because they can be written in several ways.
   const wrong = hosts.find(host => !host.includes(':') && !names.some(name => isFor(name, host)));
   return wrong === undefined ? undefined : `is for ${names.join(', ') || 'nobody'}, not for ${wrong}`;
 }
@@ -89,11 +95,13 @@ function isFor(name: string, host: string): boolean {
 
 const DAY_MS = 86_400_000;
 
-/** True in its last `days`, where it was made for much longer: then a new one would last longer. */
+/**
+ * True if the certificate expires within `days` and its total lifetime is much longer, so that renewing it would help.
+ */
 export const expiresWithin = ({ validFromMs, validToMs }: Certificate, days: number, nowMs: number): boolean =>
   validToMs - nowMs < days * DAY_MS && validToMs - validFromMs > 4 * days * DAY_MS;
 
-/** `expires in 12 days, on 2027-01-04`. */
+/** Describes the expiry, for example `expires in 12 days, on 2027-01-04`. */
 export const expiryText = ({ validToMs }: Certificate, nowMs: number): string => {
   const days = daysLeft({ validToMs }, nowMs);
   return `expires in ${days === 1 ? 'one day' : `${days} days`}, on ${dayOf(validToMs)}`;

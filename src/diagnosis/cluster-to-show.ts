@@ -2,7 +2,10 @@ import { Failure } from '../core/failure.ts';
 import type { Inventory } from '../core/inventory.ts';
 import { shellCommand } from '../core/manual-steps.ts';
 
-/** Looking costs nothing, so of several clusters without a default, the one with most nodes is shown. */
+/**
+ * Chooses the cluster to show. If there are several and none is the default, it picks the one with the most nodes,
+ * which is safe because status only reads.
+ */
 export function clusterToShow({ clusters = [], groups }: Inventory, named: string | undefined): string | undefined {
   const names = clusters.map(({ name }) => name);
   if (named !== undefined && names.length > 0 && !names.includes(named))

@@ -1,4 +1,4 @@
-// The commands that status advises, complete for the site that it looks at.
+// Builds the commands that `quorate status` suggests, with all the options that the examined site needs.
 import type { EtcdCluster } from '../core/cluster.ts';
 import { type Caller, formatCommand, type NextInputs, STATUS } from '../core/commands/next-command.ts';
 import { onNode } from '../core/manual-steps.ts';
@@ -7,13 +7,13 @@ import type { ManualSteps } from '../platforms/manual-steps.ts';
 import { platformOf } from '../platforms/registry.ts';
 import type { Finding } from './finding.ts';
 
-/** The call of `status`, whose options every command repeats. */
+/** The options with which `status` was called. Every suggested command repeats them. */
 export interface SiteInputs extends Caller {
-  /** Absent: the only cluster of a BCM site. */
+  /** The cluster being examined. If it is absent, the only cluster of a BCM site is assumed. */
   readonly cluster?: EtcdCluster;
 }
 
-/** For a hint that names a run of a shipped playbook. */
+/** Formats the command that runs a shipped playbook, for use in a hint. */
 export const runCommand = (
   site: SiteInputs,
   playbook: string,

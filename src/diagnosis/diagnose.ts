@@ -30,7 +30,7 @@ import { plan, type RepairStep } from './plan/planner.ts';
 import { memberOf, type PlanState, settled } from './plan/state.ts';
 import type { Situation } from './situation.ts';
 
-/** All is well only if each of these has passed. */
+/** The cluster counts as healthy only if all of these checks pass. */
 const CHECKS = {
   members: checkMembers,
   restart: checkRestart,
@@ -54,13 +54,13 @@ const CHECKS = {
 export interface CheckResult {
   readonly name: string;
   readonly outcome: 'passed' | 'failed' | 'incomplete';
-  /** What it has proven, found or left out. */
+  /** Describes what the check proved, what it found, or what it could not examine. */
   readonly text: string;
 }
 
 export interface Diagnosis {
   readonly impact: Impact;
-  /** To be remembered until it is repaired or accepted. */
+  /** A detected data loss, which is remembered until it is repaired or accepted. */
   readonly loss: RecordedLoss | undefined;
   readonly checks: readonly CheckResult[];
   readonly remarks: readonly string[];
@@ -112,8 +112,8 @@ export function evidenceOf(situation: Situation, given: SiteInputs, nowMs: numbe
 }
 
 /**
- * Another platform may run the members than the inventory suggests. If there is no description, for example because it took too long, the
- * examined nodes decide by the same rule.
+ * Corrects the platform if the members are run by a different one than the inventory suggests. Without a cluster
+ * description, for example after a timeout, it applies the same rule to the examined nodes.
  */
 function withActualPlatform(given: SiteInputs, { description, nodes }: Situation): SiteInputs {
   const { cluster } = given;
@@ -123,7 +123,7 @@ function withActualPlatform(given: SiteInputs, { description, nodes }: Situation
   return cluster && platform ? { ...given, cluster: { ...cluster, platform } } : given;
 }
 
-/** What a run that stops halfway leaves behind. Its resume ends it. */
+/** The findings that an interrupted run typically leaves behind. Resuming the run resolves them. */
 const HALF_DONE: ReadonlySet<FindingKind> = new Set([
   ...(['etcd-stopped', 'overlay-emptied', 'outside-overlay', 'learner-unwanted', 'learner-wanted'] as const),
   ...(['data-gone', 'removed-member-runs', 'cluster-apart'] as const),
@@ -137,7 +137,7 @@ function startOf(found: readonly Finding[], evidence: ClusterEvidence): PlanStat
     unfinishedRun ? HALF_DONE.has(kind) && unfinishedRun.nodes.includes(node) : kind === 'run-unfinished';
   const open = found.filter(finding => !isHalfDone(finding));
   const state = settled({ cluster, open, spares, givesUp: false });
-  // Enough members run for a quorum, and nothing is seen to keep them from it.
+  // The loss of quorum is unexplained if enough members are running and nothing visible prevents them from forming one.
   const isUnexplained = !cluster.linearizable && (state.cluster.linearizable || cluster.members.length === 0);
   const isExplained = open.some(({ kind }) =>
     [

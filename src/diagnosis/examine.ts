@@ -5,25 +5,30 @@ import { platformOf } from '../platforms/registry.ts';
 import { examinedPaths, type NodeReport, readNodeReport } from './node-report.ts';
 import type { LoginProblem } from './situation.ts';
 
-/** What was found on a node, and how far its clock surely is from this machine's. */
+/** The report of a node, and the minimum offset of its clock from this machine's. */
 export interface Examined {
   readonly report: NodeReport;
   readonly clockOffsetMs: number;
 }
 
-/** Nodes that are being looked at, all at once. */
+/** A concurrent examination of several nodes that may still be in progress. */
 export interface Examination {
-  /** Those that have answered by now. */
+  /** The results of the nodes that have answered so far. */
   readonly found: ReadonlyMap<string, Examined>;
-  /** Those that can't be reached. A node that is in neither after some seconds is there, and slow. */
+  /**
+   * The nodes that cannot be reached. A node that is neither here nor in `found` after a few seconds is up but slow.
+   */
   readonly unreachable: ReadonlySet<string>;
-  /** Those on which ssh or sudo refuses the user, though they may be on, and why. */
+  /** The nodes on which ssh or sudo rejects the user, with the reason. They may well be running. */
   readonly locked: ReadonlyMap<string, LoginProblem>;
-  /** Waits for the answers of `nodes`, and not for long. */
+  /** Waits at most `limitMs` for the given nodes to answer. */
   wait(nodes: readonly string[], limitMs: number): Promise<void>;
 }
 
-/** `takesConnections`: whether ssh can connect to a node at all, which is known earlier than why it can't. */
+/**
+ * Starts examining the nodes concurrently. `takesConnections` checks whether ssh can connect at all, which is known
+ * sooner than the reason for a failure.
+ */
 export function examineNodes(
   probeOf: (node: string) => Probe,
   nodes: readonly string[],
@@ -50,7 +55,7 @@ export function examineNodes(
         takes || found.has(node) || locked.has(node) ? examined : isAway(),
       );
       examined.catch(() => undefined);
-      // It may be waited for later, or never.
+      // Avoid an unhandled rejection, because this promise may be awaited later or never.
       answer.catch(() => undefined);
       return [node, answer] as const;
     }),
@@ -66,7 +71,7 @@ export function examineNodes(
   return { found, unreachable, locked, wait };
 }
 
-/** Undefined where the node can't be asked. */
+/** Examines one node. Returns undefined if the node cannot be queried. */
 export async function examineNode(probe: Probe): Promise<Examined | undefined> {
   const examined = await tryToExamine(probe);
   return examined instanceof Failure ? undefined : examined;
@@ -79,7 +84,8 @@ async function tryToExamine(probe: Probe): Promise<Examined | Failure> {
     const output = await platformOf(probe.cluster).examine(probe, examinedPaths(settings));
     const report = readNodeReport(output, settings);
     if (!report) return new Failure('command-failed', 'what the examination printed is cut off');
-    // It read its clock at some moment between the question and the answer: only what lies outside is surely wrong.
+    // The node read its clock between the request and the response, so only a time outside that interval is certainly
+    // wrong.
     const { clockMs } = report;
     const clockOffsetMs = Math.min(0, clockMs - askedMs) + Math.max(0, clockMs - probe.clock.now());
     return { report, clockOffsetMs };

@@ -1,13 +1,13 @@
 import type { NextRun } from '../core/commands/next-command.ts';
 import { compareTexts } from '../core/value.ts';
 
-/** What a finding means for the plan. */
+/** The effect of a finding on its member, which the planner takes into account. */
 export type Effect =
-  /** Its member cannot serve until it is fixed. */
+  /** The affected member cannot serve until the problem is fixed. */
   | 'stops'
-  /** The same, and the node may never come back. */
+  /** The affected member cannot serve, and its node may never come back. */
   | 'away'
-  /** Its member can never serve again: there is evidence that its data are damaged or gone. */
+  /** The affected member can never serve again: there is evidence that its data are damaged or gone. */
   | 'lost';
 
 export type Severity = 'error' | 'warning';
@@ -18,9 +18,9 @@ interface Kind {
   /** The step of the plan if a person has to take it. `NODES` stands for the nodes that it is about. */
   readonly action: string;
   readonly effect?: Effect;
-  /** A restore of the cluster does not cure it. */
+  /** True if restoring the cluster does not fix this problem. */
   readonly outlastsRestore?: true;
-  /** Its node cannot take part in a restore. */
+  /** True if the affected node cannot take part in a restore. */
   readonly rulesOutNode?: true;
 }
 
@@ -32,8 +32,9 @@ const outlastsRestore = true;
 const rulesOutNode = true;
 
 /**
- * All kinds of findings, in the order of what fixing them costs: what blocks every playbook or only takes time; what puts a member back to work without touching
- * its data; what needs a person; what gives up data or members; and last what only makes a healthy cluster safer.
+ * All kinds of findings, ordered by the cost of fixing them. First come problems that block every playbook or only need
+ * time, then fixes that leave a member's data alone, fixes that need a person, and fixes that discard data or members.
+ * Improvements to a healthy cluster come last.
  */
 export const KINDS = {
   'run-active': warning('wait for the other run'),
@@ -100,7 +101,8 @@ export const KINDS = {
   'voter-never-started': error('remove the voter that never started', { effect: 'lost' }),
   'data-corrupt': error('replace the member on NODES', { effect: 'lost' }),
   'data-gone': error('replace the member on NODES', { effect: 'lost' }),
-  // First, because etcd ends as soon as it misses its directory, and no healthy voter can be removed then.
+  // Deleted data are handled first, because etcd exits once it notices the missing directory, and no healthy voter can
+  // be removed after that.
   'data-deleted': error('replace the member on NODES'),
   'data-differ': error('replace the member with the wrong data'),
   'learner-wanted': warning('promote the learner on NODES'),
@@ -132,22 +134,31 @@ export const KINDS = {
 
 export type FindingKind = keyof typeof KINDS;
 
-/** Something that is not as it should be. If no remedy cures its kind, `command` and `hint` say what a person does about it. */
+/** A problem found by a check. If no remedy exists for its kind, `command` and `hint` tell the user what to do. */
 export interface Finding {
   readonly kind: FindingKind;
   readonly text: string;
-  /** The member that it is about. */
+  /** The ID of the affected member. */
   readonly memberId?: string | undefined;
-  /** Always a host of the inventory: a member chooses its name itself, so no command may hold that. */
+  /**
+   * The affected host, always by its inventory name. A member chooses its own name, so that name must never appear in a
+   * command.
+   */
   readonly node?: string | undefined;
-  /** A shipped playbook, or a line for a shell. */
+  /** The command that fixes the problem: a shipped playbook or a shell command line. */
   readonly command?: NextRun | string | undefined;
   readonly hint?: string | undefined;
   /** Lines of the log, and differences from the healthy members. */
   readonly evidence?: readonly string[];
-  /** It only follows from another finding, so it gets a step in the plan and is not listed. */
+  /**
+   * True if the finding is only a consequence of another one. It then gets a step in the plan but is not listed as a
+   * cause.
+   */
   readonly isImplied?: true;
-  /** Its words if several nodes have it, for a finding whose texts differ in more than the node. */
+  /**
+   * Returns the combined text and hint if several nodes have this finding. It is needed if their texts differ in more
+   * than the node name.
+   */
   readonly shared?: (nodes: readonly string[]) => Pick<Finding, 'text' | 'hint'>;
 }
 
@@ -167,7 +178,7 @@ export const nodesOf = (findings: readonly Pick<Finding, 'node'>[]): readonly st
   ...new Set(findings.flatMap(({ node }) => node ?? [])),
 ];
 
-/** Turns the findings of one kind that several nodes have in common into one; the result maps it to its parts. */
+/** Merges findings of the same fault on several nodes. Returns a map from each merged finding to the original ones. */
 export function merged(findings: readonly Finding[]): ReadonlyMap<Finding, readonly Finding[]> {
   const groups = Map.groupBy(findings, sameFault);
   return new Map(
@@ -179,7 +190,7 @@ export function merged(findings: readonly Finding[]): ReadonlyMap<Finding, reado
   );
 }
 
-/** Findings with the same result are the same fault on different nodes. */
+/** Returns a grouping key that is equal for findings of the same fault on different nodes. */
 function sameFault(finding: Finding): unknown {
   const { kind, shared, command, text } = finding;
   if (shared) return kind;
@@ -187,7 +198,10 @@ function sameFault(finding: Finding): unknown {
   return neutral === text || typeof command === 'object' ? finding : `${kind} ${neutral}`;
 }
 
-/** After a preposition, several nodes can take the place of one without a change of the grammar. */
+/**
+ * Replaces the node name in a finding's text with a list of nodes. It does so only after "on" or "of", where the
+ * grammar stays correct.
+ */
 function withNodes({ text, node }: Finding, nodes: string): string {
   return text.replace(/(?<= o[nf] )[\w.-]+/g, word => (word === node ? nodes : word));
 }

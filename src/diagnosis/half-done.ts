@@ -7,7 +7,7 @@ export interface HalfDone {
   readonly inputs: Readonly<Record<string, string>>;
 }
 
-/** What remains of the changes of a run that is not completed. `now` is undefined if the cluster cannot be read. */
+/** Returns the changes that an unfinished run has left half done. `now` is undefined if the cluster cannot be read. */
 export function findHalfDone(changes: readonly OwnChange[], now: MembershipView | undefined): readonly HalfDone[] {
   return [...stoppedMembers(changes, now), ...addedLearners(changes, now), ...stoppedApiServers(changes)];
 }

@@ -6,7 +6,10 @@ import { isHalfRestored } from './checks/other-clusters.ts';
 import { isBroken } from './paths/follow.ts';
 import type { PlacedCluster, PlacedMember } from './situation.ts';
 
-/** What clients notice, and how close the cluster is to worse. `unknown`: quorate cannot see enough to tell. */
+/**
+ * Describes how clients are affected and how close the cluster is to failing further. `unknown` means that quorate has
+ * too little evidence.
+ */
 export interface Impact {
   readonly service: 'read-write' | 'read-only' | 'down' | 'unknown';
   readonly text: string;

@@ -1,4 +1,4 @@
-// One look at a cluster, from gathering the evidence to what is remembered of it.
+// Runs one status check of a cluster, from gathering the evidence to updating the stored record.
 
 import type { Probe } from '../core/host.ts';
 import { revisionOf, votersOf } from '../etcd/model/cluster.ts';
@@ -14,7 +14,7 @@ import type { NodeState, PlacedCluster, Situation } from './situation.ts';
 
 export interface Look extends Pick<Gathered, 'failure'> {
   readonly report: StatusReport;
-  /** For the next look. */
+  /** The record to store for the next status check. */
   readonly memory: Memory;
 }
 
@@ -26,7 +26,7 @@ export async function lookAt(probe: Probe, surroundings: Surroundings, site: Sit
   const report = reportOf(diagnosis, situation, site, { bcmVersion, otherClusters });
   const { memory } = await surroundings.records;
   const { cluster } = situation;
-  // The memory of the right data must outlast any number of looks at the wrong ones.
+  // After a data loss, keep the record of the original data, however often the damaged cluster is checked.
   if (diagnosis.loss) return { report, failure, memory: { ...memory, loss: diagnosis.loss } };
   const isDoubted = report.causes.some(({ kind }) => DOUBTS.includes(kind));
   if (!cluster?.linearizable || isDoubted) return { report, failure, memory };
@@ -36,7 +36,7 @@ export async function lookAt(probe: Probe, surroundings: Surroundings, site: Sit
 
 const DOUBTS: readonly string[] = ['started-empty', 'empty-members-run', 'cluster-undecided'];
 
-/** The memory after a look at a cluster that has a quorum and the right data. */
+/** Returns the record to store after checking a cluster that has a quorum and the correct data. */
 function soundMemory(memory: Memory, situation: Situation & { readonly cluster: PlacedCluster }, atMs: number): Memory {
   const { cluster, nodes, hashes = [], identity, loss } = situation;
   const dispute = disputeAfter(situation);

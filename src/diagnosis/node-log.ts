@@ -1,6 +1,6 @@
 import { LOG_SIGNS, type LogSign } from '../host/scripts/examine-node.ts';
 
-/** What the journal of a node says about its etcd. Times are the node's own, in ms since the epoch. */
+/** The facts about etcd extracted from a node's journal. Times are by the node's clock, in ms since the epoch. */
 export interface NodeLog {
   /** How often etcd was started in the last ten minutes. */
   readonly recentStarts: number;
@@ -8,21 +8,24 @@ export interface NodeLog {
   readonly recentFailures: number;
   /** How many of these failures ended a process that was serving clients. */
   readonly recentInterruptions: number;
-  /** Elections that it won in the last ten minutes, except those after its start and those that a leader asked for. */
+  /**
+   * The number of elections that the member won in the last ten minutes, excluding those right after its start and
+   * leadership transfers.
+   */
   readonly recentElections: number;
-  /** What its log tells since the last start. */
+  /** The known symptoms found in etcd's log since its last start. */
   readonly signs: ReadonlySet<LogSign>;
-  /** When the last start failed; absent if it has not. */
+  /** The time at which the last start failed. Absent if it did not fail. */
   readonly failedMs?: number;
-  /** The line that tells most of why it does not run; absent where none does. */
+  /** The log line that best explains why etcd is not running, if there is one. */
   readonly lastWords?: string | undefined;
-  /** The same for the last start that failed, even if another one is under way. */
+  /** The log line that best explains the last failed start, even if another start is under way. */
   readonly lastFailure?: string | undefined;
-  /** The different complaints of the last minute since its start, the newest first. */
+  /** The distinct complaints that etcd logged in the last minute and since its last start, newest first. */
   readonly complaints: readonly string[];
-  /** The peer URLs of all members that it has heard of, by their IDs. */
+  /** The peer URLs of all members mentioned in the log, keyed by member ID. */
   readonly peers: ReadonlyMap<string, string>;
-  /** The IDs of members that were removed, as its log tells: since its last start, and ever. */
+  /** The IDs of the members that the log reports as removed, both since etcd's last start and in the whole log. */
   readonly removed: { readonly sinceStart: ReadonlySet<string>; readonly ever: ReadonlySet<string> };
 }
 
@@ -33,7 +36,10 @@ interface LogLine {
 }
 
 export const RECENT_MS = 10 * 60_000;
-/** Members that were started together need an election, and on 3.4 one that comes back can force one. */
+/**
+ * Elections this soon after a start are expected: members started together need one, and on 3.4 a returning member can
+ * force one.
+ */
 const SETTLING_MS = 15_000;
 const COMPLAINT_MS = 60_000;
 const HANDOVER_MS = 2000;
@@ -49,7 +55,7 @@ function startsAmong(lines: readonly LogLine[]): readonly LogLine[] {
   return beginningWith('Starting ').length > 0 ? beginningWith('Starting ') : beginningWith('Started ');
 }
 
-/** Older versions of systemd say the latter. */
+/** True for a line in which systemd reports a failure. Older versions write "entered failed state". */
 const isFailure = ({ bySystemd, text }: LogLine): boolean =>
   bySystemd && /Failed with result|entered failed state/.test(text);
 
@@ -60,7 +66,7 @@ export function readLog(sections: ReadonlyMap<string, string>, clockMs: number, 
   const starts = startsAmong(lines);
   const own = lines.filter(line => !line.bySystemd);
   const isRecent = ({ atMs }: LogLine): boolean => clockMs - atMs < RECENT_MS;
-  // What an earlier start ended with may have been put right since.
+  // Ignore errors from earlier starts, because they may have been fixed since.
   const isSinceStart = ({ atMs }: LogLine): boolean => atMs >= (starts.at(-1)?.atMs ?? startedMs);
   const counts = (line: LogLine): boolean => !line.bySystemd && isSinceStart(line) && !isRoutine(line);
   const milestones = lines.filter(line => isFailure(line) || isReady(line) || starts.includes(line));
@@ -106,7 +112,10 @@ function decisiveLine(linesOf: (section: string) => readonly LogLine[]): string 
 /** A line in the log of a pod. The examination adds lines with the stream `kubelet` for starts and failures. */
 const POD_LINE = /^(\d{4}-\S+) (stdout|stderr|kubelet) [FP] (.*)$/;
 
-/** `Dec 25 23:03:05.123456 node003 etcd[12]: TEXT`, in UTC and without the year: systemd 219 has no other form with fractions. */
+/**
+ * Parses log lines such as `Dec 25 23:03:05.123456 node003 etcd[12]: TEXT`. They are in UTC and lack the year, because
+ * systemd 219 has no other format with fractional seconds.
+ */
 function parseLines(section: string, clockMs: number): readonly LogLine[] {
   const year = new Date(clockMs).getUTCFullYear();
   return section.split('\n').flatMap((line): LogLine[] => {
@@ -130,7 +139,10 @@ const isReady = (line: LogLine | undefined): boolean => line?.text.includes('rea
 
 const isRoutine = (line: LogLine): boolean => isReady(line) || /(added|removed) member/.test(line.text);
 
-/** `added member ID [URL] to cluster ID`, `removed member ID from cluster ID`, or the same as JSON. */
+/**
+ * Collects peer URLs by member ID from the log lines `added member ID [URL] to cluster ID` and `removed member ID from
+ * cluster ID`, or their JSON forms.
+ */
 function peersIn(lines: readonly LogLine[]): ReadonlyMap<string, string> {
   const peers = new Map<string, string>();
   for (const { text } of lines) {
@@ -162,7 +174,7 @@ function plainText(text: string): string {
   const message = [fields.get('msg'), fields.get('error')].filter(Boolean).join(': ');
   const whole = details.length > 0 ? `${message} (${details.join(', ')})` : message;
   const plain = fields.has('msg') ? whole : text.replace(/^[-\d]+ [\d:.]+ [A-Z] \| /, '');
-  // The port from which a connection came is another one each time.
+  // Remove the source port, which differs for every connection.
   return plain
     .replace(/(?<=(?:remote-addr=|from ")[\d.]{7,15}):\d+/, '')
     .replace(/\p{Cc}/gu, ' ')

@@ -9,19 +9,22 @@ import { type Certificate, readCertificate } from './certificate.ts';
 import { type NodeLog, readLog } from './node-log.ts';
 import { type Listener, parseListeners } from './paths/listeners.ts';
 
-/** What an examination found on a node, whatever of it there was. Times are the node's own, in ms since the epoch. */
+/** The results of examining a node. Times are by the node's clock, in ms since the epoch. */
 export interface NodeReport extends NodeLog {
   readonly clockMs: number;
-  /** The settings with which it was examined. They may hold secrets. */
+  /** The etcd settings used to examine the node. They may contain secrets. */
   readonly host?: HostSettings;
   readonly unit: {
-    /** False where there is no etcd.service: BCM never started etcd here, or took it away. */
+    /** False if there is no etcd.service, because BCM never started etcd here or has removed the unit. */
     readonly exists: boolean;
     /** True if it is masked, so it can't be started. The settings and data then describe it as it would run if it were unmasked. */
     readonly masked: boolean;
-    /** The file that says how etcd is started; of a masked unit the one that comes to light. Absent where there is none. */
+    /**
+     * The file that defines how etcd is started, if there is one. For a masked unit, this is the file that unmasking
+     * would reveal.
+     */
     readonly file?: string;
-    /** Files that change what `file` says of the data directory. */
+    /** The drop-in files that override the unit's data directory. */
     readonly dropIns: readonly string[];
     /** Copies of the manifest that the kubelet may run in its place. */
     readonly copies?: readonly string[];
@@ -29,36 +32,39 @@ export interface NodeReport extends NodeLog {
     readonly atBoot?: string | undefined;
     /** True if its files have changed since systemd read them. */
     readonly needsReload?: boolean;
-    /** Why whatever should start etcd does not, if its own log or settings show that. */
+    /** The reason why etcd's supervisor is not starting it, if the supervisor's log or settings show one. */
     readonly starterSays?: string | undefined;
-    /** Units that it needs and that failed. */
+    /** The failed units that etcd's unit depends on. */
     readonly failedNeeds: readonly string[];
-    /** systemd's word: `active`, `activating`, `inactive`, `failed` … */
+    /** The unit's state according to systemd, such as `active`, `activating`, `inactive` or `failed`. */
     readonly state: string;
-    /** False also while systemd waits to start it again. */
+    /** True if an etcd process exists. It is false while systemd waits to restart etcd. */
     readonly hasProcess: boolean;
-    /** How it ended last: `exit status 1`, `signal 9`; absent where it runs or never ran. */
+    /** How etcd last exited, such as `exit status 1` or `signal 9`. Absent if it is running or has never run. */
     readonly lastExit?: string;
-    /** Since when it is in this state. */
+    /** The time at which the unit entered its current state. */
     readonly sinceMs: number;
   };
-  /** All that the node has. */
+  /** All network addresses of the node. */
   readonly addresses: readonly string[];
   readonly listeners: readonly Listener[];
   /** While etcd does not serve: the programs that listen, by address and port. */
   readonly portUsers?: ReadonlyMap<string, string>;
   readonly mountPoints: readonly string[];
-  /** What members usually have in common, by a name for people: settings, drop-ins, limits, the program, owners of files. */
+  /**
+   * The properties that members usually share, keyed by a readable name: settings, drop-ins, limits, the program and
+   * file owners.
+   */
   readonly traits: ReadonlyMap<string, string>;
   /** When the node booted, or its unit, settings, program, certificates or data last changed. */
   readonly changedMs: number;
-  /** `--name`, `--data-dir` and others, without their dashes. */
+  /** Selected etcd settings, keyed by the flag name without leading dashes, such as `name` and `data-dir`. */
   readonly settings: ReadonlyMap<string, string>;
-  /** The setting that would make its next start found a new cluster. */
+  /** The setting that would force etcd to found a new cluster at its next start. */
   readonly forcesNewCluster?: Setting | undefined;
-  /** The files with which it connects to other members. */
+  /** The certificate files that etcd uses to connect to other members. */
   readonly peerFiles?: CertificateFiles | undefined;
-  /** Set if a start without data would make it a cluster of one: the file with its settings. */
+  /** The path of etcd's settings file, set only if a start without data would found a single-member cluster. */
   readonly foundsAlone?: string | undefined;
   readonly data: {
     readonly directory: string;
@@ -66,17 +72,17 @@ export interface NodeReport extends NodeLog {
     readonly writable: boolean;
     /** The path of the last segment of the write-ahead log. */
     readonly segment?: string | undefined;
-    /** Whose data lie there; absent where there is no write-ahead log that can be read. */
+    /** The member and cluster that own the data. Absent if there is no readable write-ahead log. */
     readonly owner?: DataOwner;
-    /** Other directories in which data of a member lie, and whose. */
+    /** Other directories that contain member data, each with the owner of those data. */
     readonly elsewhere: ReadonlyMap<string, DataOwner>;
-    /** Where its file system is to be mounted, and is not. */
+    /** The mount point of the data directory's file system, if it should be mounted but is not. */
     readonly unmounted?: string;
     /** When the write-ahead log was created; absent if the file system does not say. */
     readonly createdMs?: number | undefined;
-    /** As in `MemberData`. */
+    /** This field has the same meaning as `isFounder` in `MemberData`. */
     readonly isFounder: boolean;
-    /** When the database was last written; 0 where there is none. */
+    /** The time of the last write to the database, or 0 if there is no database. */
     readonly writtenMs: number;
   };
   readonly disk: {
@@ -86,9 +92,12 @@ export interface NodeReport extends NodeLog {
     readonly mountPoint?: string | undefined;
     readonly type?: string | undefined;
   };
-  /** Null: it is missing, or can't be read. Absent: etcd is started without any. */
+  /** etcd's server certificate. It is null if the file is missing or unreadable, and absent if none is configured. */
   readonly certificate?: Certificate | null;
-  /** The same for what it shows to other members. Absent also if its files are the same. */
+  /**
+   * etcd's peer certificate. It is null if the file is missing or unreadable, and absent if none is configured or it
+   * uses the server certificate's files.
+   */
   readonly peerCertificate?: Certificate | null;
 }
 
@@ -103,7 +112,7 @@ export function isLeftOver({ unit, data }: NodeReport, cluster: { readonly id: s
   );
 }
 
-/** Those that explain something; others may be long or secret. */
+/** The settings that help with a diagnosis. Others are left out, because they may be long or secret. */
 const REPORTED_SETTINGS = [
   ...['name', 'data-dir', 'wal-dir', 'quota-backend-bytes', 'cert-file', 'key-file', 'trusted-ca-file'],
   ...[
@@ -116,7 +125,9 @@ const REPORTED_SETTINGS = [
   ],
 ];
 
-/** The arguments of `EXAMINE_NODE`. Where no setting names a data directory, BCM's usual one is examined. */
+/**
+ * Returns the arguments for the `EXAMINE_NODE` script. If no data directory is configured, BCM's default is examined.
+ */
 export function examinedPaths(host: HostSettings): readonly string[] {
   const { unit } = host;
   const nextStart = startSettings(host);
@@ -127,7 +138,7 @@ export function examinedPaths(host: HostSettings): readonly string[] {
   return [dataDir, walDir, unit.file, nextStart?.program, ...certificates].map(path => path ?? '');
 }
 
-/** Reads what `EXAMINE_NODE` printed; undefined where that was not it, or cut off before the end. */
+/** Parses the output of `EXAMINE_NODE`. Returns undefined if it is malformed or truncated. */
 export function readNodeReport(output: string, host: HostSettings): NodeReport | undefined {
   const sections = sectionsOf(output);
   const [epoch = '', uptime = ''] = (sections.get('clock') ?? '').split('\n');
@@ -250,11 +261,14 @@ function sectionsOf(output: string): Sections {
   return new Map(pairs);
 }
 
-/** Of a name that comes several times, all values. */
+/** Returns the values of all `name=value` lines with the given name. */
 const valuesOf = (section = '', name: string): readonly string[] =>
   section.split('\n').flatMap(line => (line.startsWith(`${name}=`) ? [line.slice(name.length + 1)] : []));
 
-/** `DIRECTORY=HEX` lines. */
+/**
+ * Decodes the owner of each data directory from `DIRECTORY=HEX` fields, in which HEX is the start of the write-ahead
+ * log.
+ */
 function ownersIn(fields: ReadonlyMap<string, string>): ReadonlyMap<string, DataOwner> {
   return new Map(
     [...fields].flatMap(([directory, begun]): [string, DataOwner][] => {

@@ -57,7 +57,10 @@ const schedule = Type.Object({
   failure: Type.Optional(Type.Object({ atMs: Type.Number(), why: Type.String() })),
 });
 
-/** What `quorate status --json` prints. Fields that earlier releases had under other names come with it. */
+/**
+ * The schema of the output of `quorate status --json`. The output also includes renamed fields under their names from
+ * earlier releases.
+ */
 export const statusSchema = Type.Object(
   {
     cluster: text('The name of the etcd cluster.'),

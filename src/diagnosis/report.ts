@@ -56,7 +56,7 @@ export function reportOf(diagnosis: Diagnosis, situation: Situation, site: SiteI
 /** The beginning of a report. */
 export type Overview = Pick<StatusReport, 'impact' | 'members' | 'clusterId' | 'quorumStatus'>;
 
-/** Of a cluster that has a quorum, its members tell that much. */
+/** Builds the overview of a cluster that has a quorum, using only what its members report. */
 export const overviewOf = (cluster: PlacedCluster): Overview => ({
   impact: impactWithQuorum(cluster),
   ...membersOf(cluster, []),
@@ -111,7 +111,10 @@ function adviceOf(diagnosis: Diagnosis, cluster: PlacedCluster | undefined, site
   return first.run ? { command: first.command, reason, run: runAsJson(first.run) } : { command: first.command, reason };
 }
 
-/** The hint of a decision may name a command that discards data, so it is not repeated. */
+/**
+ * Describes a manual step. If the user has to make a decision, the hint is not repeated, because it may contain a
+ * command that discards data.
+ */
 function whatToDo({ action, hint, isLast }: RepairStep): string {
   if (isLast) return `${action}, as described above`;
   const repeatsAction = hint !== undefined && hint.length <= action.length;

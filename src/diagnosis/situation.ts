@@ -23,29 +23,31 @@ export interface LoginProblem {
 export interface NodeState {
   readonly name: string;
   readonly address: string;
-  /** The machine that quorate runs on. */
+  /** True if this node is the machine that quorate runs on. */
   readonly isLocal?: true;
-  /** What its examination found; absent where it did not answer in time. */
+  /** The result of examining the node. Absent if the node did not answer in time. */
   readonly report?: NodeReport;
-  /** It is there, and had not answered after ssh would have given up on one that is not. */
+  /** True if the node is reachable but had not answered by the time ssh would have given up on an unreachable one. */
   readonly isSlow?: true;
   /** Whether its etcd would start; absent if that could not be inspected. */
   readonly nextStart?: StartOutlook | undefined;
   /** The version that the next start would run, if that is another program than the running one. */
   readonly installedVersion?: string | undefined;
-  /** The place at which its log or its database is damaged; read only after etcd has failed. */
+  /** Describes where the write-ahead log or the database is damaged. It is read only after etcd has failed. */
   readonly damage?: string | undefined;
-  /** What its etcd says of itself; asked only where nobody tells the members. */
+  /** The status reported by the node's own etcd. It is requested only if no member list is available. */
   readonly status?: MemberStatus;
-  /** The revision of its data, -1 if unknown; read only without quorum. */
+  /** The revision of the node's data, or -1 if it is unknown. It is read only if there is no quorum. */
   readonly revision?: number;
-  /** It may be on, but ssh can't log in. */
+  /** Set if ssh cannot log in to the node, which may still be running. */
   readonly loginProblem?: LoginProblem;
-  /** How far its clock is surely ahead of this machine's; negative where it is behind. */
+  /** The minimum amount by which the node's clock is ahead of this machine's. It is negative if the clock is behind. */
   readonly clockOffsetMs: number;
-  /** What BCM says of it: `UP`, `DOWN`, `INSTALLING` …; absent where it was not asked. */
+  /** The node's status in BCM, such as `UP`, `DOWN` or `INSTALLING`. Absent if BCM was not asked. */
   readonly deviceStatus?: string;
-  /** Null: nothing has BCM run etcd here. Absent: that is not known. */
+  /**
+   * The source of the node's etcd role in BCM. It is null if the node has no such role, and absent if that is unknown.
+   */
   readonly role?: EtcdRoleSource | null;
 }
 
@@ -53,7 +55,7 @@ export interface NodeState {
 export interface UnfinishedRun {
   readonly run: string;
   readonly playbook: string;
-  /** The nodes that its inputs name: what is half done there is its business. */
+  /** The nodes named in the run's inputs. Half-finished changes on them are attributed to this run. */
   readonly nodes: readonly string[];
 }
 
@@ -63,14 +65,17 @@ export interface StoppedForBackup {
   readonly copiesDir?: string;
 }
 
-/** A run's lock on the membership. `remove` removes it where its run is dead; absent where it goes by itself then. */
+/**
+ * A run's lock on the membership. `remove` is the command that deletes the lock of a dead run; it is absent if the lock
+ * goes away by itself.
+ */
 export type KeptLock = LockHolder & { readonly remove?: string };
 
-/** What was found when the data of the voters were first seen to differ. */
+/** The record made when the voters' data were first found to differ. */
 export interface Dispute {
   /** The members that were compared. */
   readonly memberIds: readonly string[];
-  /** Those of them that a majority has proven right; empty while there has been none. */
+  /** The compared members whose data a majority has confirmed. It is empty as long as no majority has agreed. */
   readonly soundIds: readonly string[];
 }
 
@@ -86,17 +91,17 @@ export interface PlacedCluster extends Cluster {
 /** A cluster that is not the user's. */
 export interface Stranger {
   readonly cluster: FoundCluster;
-  /** The nodes on which its etcd runs. */
+  /** The nodes that run members of this other cluster. */
   readonly nodes: readonly NodeState[];
 }
 
-/** What the cluster was at an earlier time, and who says so. */
+/** An earlier observation of the cluster, and its source. */
 export interface Sighting {
-  /** `quorate status`, `the run …`, `the snapshot …`. */
+  /** The source of the observation, such as `quorate status`, `the run …` or `the snapshot …`. */
   readonly source: string;
   readonly atMs: number;
   readonly revision: number;
-  /** A snapshot does not have it. */
+  /** The cluster ID. It is absent for snapshots, which do not contain one. */
   readonly clusterId?: string;
 }
 
@@ -106,19 +111,19 @@ export interface Latency {
   readonly slow: number;
 }
 
-/** From the metrics of a member, for the last `windowMs`. */
+/** A member's metrics over the last `windowMs` milliseconds. */
 export interface MemberMetrics {
   readonly windowMs: number;
-  /** Whether it has a connection, by the ID of the peer. */
+  /** Whether the member is connected to each peer, keyed by the peer's ID. */
   readonly links: ReadonlyMap<string, boolean>;
-  /** Since its start, it has replaced its data with a copy of the leader's. */
+  /** True if the member has replaced its data with a copy of the leader's since it started. */
   readonly hasCopied?: boolean | undefined;
   readonly latencies: Readonly<Record<'fsync' | 'commit' | 'peer', Latency>>;
 }
 
 /** A certificate with which a client logs in to etcd. */
 export interface ClientCertificate {
-  /** `etcdctl`, `the API server`. */
+  /** The client's name in messages, such as `etcdctl` or `the API server`. */
   readonly client: string;
   readonly node: string;
   readonly certificate: Certificate;
@@ -126,19 +131,22 @@ export interface ClientCertificate {
 
 /** All the evidence. Plain data, so that everything that follows from it is a pure function. An absent field was not looked for. */
 export interface Situation {
-  /** Absent where no member told who the members are. */
+  /** The live cluster. Absent if no member returned a member list. */
   readonly cluster?: PlacedCluster | undefined;
-  /** Then: the members as their databases have them, if any could be read. */
+  /** The members as stored in their databases, if there is no live member list and a database could be read. */
   readonly storedCluster?: PlacedCluster | undefined;
   /** Other clusters whose etcd runs on the hosts. */
   readonly strangers?: readonly Stranger[] | undefined;
   /** Set if the evidence does not decide which of these clusters is the user's. */
   readonly undecided?: readonly FoundCluster[] | undefined;
-  /** Why nobody told, if that is not etcd's fault: no host let ssh in, or none has an etcdctl that works. */
+  /**
+   * The reason why no member could be queried, if etcd is not at fault: ssh failed on every host, or no host has a
+   * working etcdctl.
+   */
   readonly cannotAsk?: string | undefined;
-  /** Those that were examined: the members' nodes, and those on which the platform runs etcd. */
+  /** The examined nodes: those of the members, and those on which the platform runs etcd. */
   readonly nodes: readonly NodeState[];
-  /** The hosts of the members at the last look. */
+  /** The hosts that had members at the previous status check. */
   readonly lastHosts?: readonly string[] | undefined;
   /** Nodes that are up and have nothing to do with etcd, those most like the members first. */
   readonly spares: readonly string[];
@@ -148,27 +156,33 @@ export interface Situation {
   readonly platformProblem?: string | undefined;
   /** The run that holds the lock of the membership. */
   readonly lock?: KeptLock | undefined;
-  /** Clears all alarms, from this machine. */
+  /** A command that clears all alarms when it is run on this machine. */
   readonly disarmCommand?: string | undefined;
-  /** What stands in the place of that lock and is none. */
+  /** Set if the key of the membership lock exists but is not a valid lock. */
   readonly brokenLock?: { readonly remove: string; readonly expiresS?: number } | undefined;
-  /** `denied`: it is on, and quorate's certificate may not read keys. Looked for only if a client is turned away. */
+  /**
+   * The state of etcd's authentication, checked only if a client is rejected. `denied` means that it is on and
+   * quorate's certificate may not read keys.
+   */
   readonly authentication?: 'on' | 'denied' | undefined;
   readonly unfinishedRun?: UnfinishedRun | undefined;
   readonly stoppedForBackup?: readonly StoppedForBackup[] | undefined;
-  /** Of the healthy voters, at one revision. */
+  /** The data hashes of the healthy voters, all taken at the same revision. */
   readonly hashes?: readonly MemberHash[] | undefined;
-  /** From an earlier look. */
+  /** A data mismatch between voters that an earlier status check recorded. */
   readonly dispute?: Dispute | undefined;
-  /** If the hashes differ, by the ID of the voter: prints its keys at their revision, from this machine. */
+  /**
+   * For each voter ID, a command to run on this machine that prints the voter's keys at the compared revision. It is
+   * set only if the hashes differ.
+   */
   readonly dumpCommands?: ReadonlyMap<string, string> | undefined;
-  /** By the ID of the member. */
+  /** The metrics of each member, keyed by member ID. */
   readonly metrics?: ReadonlyMap<string, MemberMetrics> | undefined;
   readonly paths?: readonly Path[] | undefined;
   /** The record of a change of the certificate authority that was not completed, and the inputs that continue it. */
   readonly rotation?: { readonly host: string; readonly path: string; readonly inputs?: NextInputs } | undefined;
   readonly clientCertificates?: readonly ClientCertificate[] | undefined;
-  /** Since the last restore. */
+  /** The earlier observations of the cluster since its last restore. */
   readonly sightings?: readonly Sighting[] | undefined;
   /** When the cluster was last accepted, restored or verified. */
   readonly settledMs?: number | undefined;
@@ -176,16 +190,16 @@ export interface Situation {
   readonly loss?: RecordedLoss | undefined;
   readonly identity?: IdentityReading | undefined;
   readonly backups?: Backups | undefined;
-  /** After the cluster was founded anew, by node: the snapshot that holds the old data of that node. */
+  /** Maps each node to the snapshot that holds its old data, after the cluster was founded again. */
   readonly survivorSnapshots?: ReadonlyMap<string, Snapshot> | undefined;
   /** Hosts without a member that do not answer, and may run an API server. A restore has to be told that they are off. */
   readonly silentHosts?: readonly string[] | undefined;
-  /** The snapshots that the head nodes take by themselves. Absent where none are scheduled. */
+  /** The schedule of automatic snapshots on the head nodes. Absent if there is none. */
   readonly snapshotSchedule?: ScheduleFound;
-  /** The overlay that has BCM run etcd, as far as there is one. */
+  /** The BCM configuration overlay that assigns the etcd role, if there is one. */
   readonly overlay?: string | undefined;
-  /** True where next to no history of the keys is left to be compacted. */
+  /** True if almost no key history is left to compact. */
   readonly isCompacted?: boolean | undefined;
-  /** Where an API server of Kubernetes runs and does not answer. */
+  /** The hosts on which a Kubernetes API server is running but does not answer. */
   readonly hangingApiServers?: readonly string[] | undefined;
 }

@@ -5,23 +5,23 @@ import { SNAPSHOT_SCHEDULE } from '../host/scripts/snapshot-schedule.ts';
 
 /** The snapshots that the head nodes or the hosts of the members take by themselves (`quorate run schedule-snapshots`). */
 export interface SnapshotSchedule {
-  /** The systemd service that takes one. */
+  /** The systemd service that takes a snapshot. */
   readonly unit: string;
-  /** The host of a member on which this was found; absent for a head node. */
+  /** The member's host on which the schedule was found. Absent for a head node. */
   readonly host?: string;
   /** The hosts of members that do not have the schedule. */
   readonly missingOn?: string[];
   readonly everyHours: number;
-  /** How many are kept. */
+  /** The number of snapshots to keep. */
   readonly keep: number;
   readonly directory: string;
   /** False if the timer is stopped. */
   readonly isActive: boolean;
-  /** Present if its script is that of an earlier release, which prunes by name alone. */
+  /** True if the snapshot script comes from an earlier release, which prunes snapshots by name alone. */
   readonly isOutdated?: true;
-  /** The newest complete one. */
+  /** The newest complete snapshot. */
   readonly last?: { readonly path: string; readonly takenMs: number };
-  /** Present if the last attempt failed, or the user's command with the last snapshot. */
+  /** Set if the last snapshot attempt failed, or if the user's command that processes the snapshot failed. */
   readonly failure?: { readonly atMs: number; readonly why: string };
 }
 
@@ -31,7 +31,7 @@ export type ScheduleFound = SnapshotSchedule | 'lost' | undefined;
 const LIMIT_MS = 10_000;
 const HOUR_MS = 3_600_000;
 
-/** Asks a head node; undefined if there is no schedule, or it can't be asked. */
+/** Reads the snapshot schedule of a head node. Returns undefined if there is none or the node cannot be queried. */
 export async function readSchedule(head: Probe, etcdCluster: string): Promise<ScheduleFound> {
   try {
     const argv = ['sh', '-c', SNAPSHOT_SCHEDULE, 'sh', etcdCluster];
@@ -43,8 +43,8 @@ export async function readSchedule(head: Probe, etcdCluster: string): Promise<Sc
 }
 
 /**
- * Combines what was found on the hosts of the members, by host. It describes a host on which something is wrong, if there is
- * one, and has the newest snapshot of them all.
+ * Merges the schedules found on the members' hosts. The result describes a host with a problem, if there is one, and
+ * includes the newest snapshot of any host.
  */
 export function combineSchedules(found: ReadonlyMap<string, ScheduleFound>): ScheduleFound {
   const all = [...found].flatMap(([host, one]) => (typeof one === 'object' ? [{ ...one, host }] : []));
@@ -84,11 +84,11 @@ export function parseSchedule(output: string, etcdCluster: string): ScheduleFoun
   };
 }
 
-/** True if a snapshot is due for more than an hour. */
+/** True if a snapshot is more than an hour overdue. */
 export const isLate = ({ everyHours, last }: SnapshotSchedule, nowMs: number): boolean =>
   last === undefined || nowMs - last.takenMs > (everyHours + 1) * HOUR_MS;
 
-/** Of the UTC time at the end of `etcd-kube-default-20261223060000`. */
+/** Parses the UTC timestamp at the end of a name such as `etcd-kube-default-20261223060000`. */
 function stampMs(name: string): number | undefined {
   const [, year, month, day, hour, minute, second] = /-(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)$/.exec(name) ?? [];
   const ms = Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`);

@@ -10,7 +10,10 @@ import type { Situation } from '../situation.ts';
 import type { Snapshot } from './choose.ts';
 import { digestOfChange } from './describe.ts';
 
-/** Finds, for each member that has outlived such a founding, the newest snapshot that holds its data. */
+/**
+ * For each member that still has its old data after the cluster was founded again, finds the newest snapshot of those
+ * data.
+ */
 export async function readSurvivorSnapshots(
   probe: Probe,
   situation: Situation,
@@ -29,7 +32,10 @@ export async function readSurvivorSnapshots(
   return found;
 }
 
-/** A survivor that still runs may have applied writes of the new cluster since, which its snapshot need not have. */
+/**
+ * Finds a snapshot of a surviving member's data. If that member is still running, it may have applied writes from the
+ * new cluster, which the snapshot need not contain.
+ */
 async function findCopyOf(
   host: Probe,
   path: string,

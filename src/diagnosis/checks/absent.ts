@@ -1,4 +1,4 @@
-// Members of which nothing can be examined: they never started, or their host is unknown or does not answer.
+// Reports members that cannot be examined, because they never started or their host is unknown or unreachable.
 
 import { isStarted, votersOf } from '../../etcd/model/cluster.ts';
 import { platformOf } from '../../platforms/registry.ts';
@@ -8,7 +8,10 @@ import type { NodeState, PlacedMember } from '../situation.ts';
 import { sentence } from '../words.ts';
 import { type ClusterEvidence, isJoining, labelOf, nodeOfMember, possibleHosts } from './check.ts';
 
-/** No evidence against the member: the inventory may be incomplete, or etcd uses addresses that only the host itself can tell. */
+/**
+ * Reports a voter whose host is unknown. This does not prove the member faulty: the inventory may be incomplete, or
+ * etcd may use addresses that only the host itself knows.
+ */
 export function hostUnknown({ name, peerUrls }: PlacedMember, evidence: ClusterEvidence): Finding {
   const text = `the voter ${name} does not answer, and no host that answers has its address, ${peerUrls.join(', ')}`;
   const silent = possibleHosts(evidence).map(node => node.name);
@@ -21,7 +24,10 @@ export function hostUnknown({ name, peerUrls }: PlacedMember, evidence: ClusterE
   };
 }
 
-/** With a quorum it is removed. Without, it may be the vote that is missing. */
+/**
+ * Reports a voter that was added but never started. If the cluster has a quorum, the voter should be removed.
+ * Otherwise, starting it may restore the quorum.
+ */
 export function neverStarted(
   member: PlacedMember,
   node: NodeState | undefined,
@@ -31,7 +37,8 @@ export function neverStarted(
   const text = `${labelOf(member)} was added as a voter but never started`;
   const started = votersOf(cluster.members).filter(isStarted);
   const isNeeded = started.length * 2 <= votersOf(cluster.members).length;
-  // etcd lets it join only with the complete list of members, and the platform does not know another that never started.
+  // etcd lets a voter join only with the complete member list, which the platform lacks if a second member also never
+  // started.
   const isOnlyOne = cluster.members.every(other => other === member || isStarted(other));
   if (!isNeeded || !isOnlyOne || member.node === undefined)
     return [{ kind: 'voter-never-started', text: `${text}: it only makes the quorum harder to reach` }];
@@ -43,7 +50,7 @@ export function neverStarted(
         ...manualSteps(site, overlay).join(member.node),
       },
     ];
-  // It cannot join while they are down, and BCM gives up on it meanwhile.
+  // The new voter cannot join while the other voters are down, and BCM gives up on it in the meantime.
   if (started.some(other => nodeOfMember(evidence, other)?.report?.unit.hasProcess === false))
     return [{ kind: 'voter-never-started', text: `${text}, and it can't join while the other voters are down` }];
   return [

@@ -1,4 +1,4 @@
-// Whether quorate and Kubernetes can work with the cluster.
+// Checks whether quorate and Kubernetes can work with the cluster.
 
 import { shellCommand } from '../../core/manual-steps.ts';
 import { platformOf } from '../../platforms/registry.ts';
@@ -61,7 +61,7 @@ export const checkApiServers: Check = evidence => {
   const gaps = [...new Set([...hangingApiServers, ...cutOff])].map(
     host => `the API server on ${host} needs etcd first`,
   );
-  // An alarm or an expired certificate explains it, and a restart would change nothing.
+  // An alarm or an expired certificate already explains a hanging API server, and a restart would not help.
   const isExpired = clientCertificates?.some(one => hosts.includes(one.node) && one.certificate.validToMs < nowMs);
   if (hosts.length === 0 || cluster.alarms.length > 0 || isExpired) return { findings: [], gaps, proof };
   const server = `the Kubernetes API server on ${hosts.join(', ')}`;

@@ -1,19 +1,19 @@
-// The alarms of etcd, and the space that its databases have left.
+// Checks etcd's alarms and the space left in its databases.
 import { formatBytes } from '../../core/units/bytes.ts';
 import type { ObservedMember } from '../../etcd/model/cluster.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState } from '../situation.ts';
 import { type Check, WITHOUT_QUORUM } from './check.ts';
 
-/** etcd's own, where it is not told another. */
+/** etcd's default database quota. */
 const DEFAULT_QUOTA_BYTES = 2 * 1024 ** 3;
 const NEAR = 0.8;
 
-/** What the databases take, and what they may take. */
+/** Returns the size of the largest database, the most space in use, and the smallest quota among the members. */
 export function spaceOf(members: readonly ObservedMember[], nodes: readonly Pick<NodeState, 'report'>[]) {
   const statuses = members.flatMap(({ status }) => status ?? []);
   const given = nodes.flatMap(({ report }) => (report ? Number(report.settings.get('quota-backend-bytes') ?? 0) : []));
-  // A negative quota is none.
+  // A negative quota means that there is no limit.
   const quotas = given.map(bytes => (bytes < 0 ? Number.POSITIVE_INFINITY : bytes || DEFAULT_QUOTA_BYTES));
   return {
     sizeBytes: Math.max(0, ...statuses.map(status => status.dbSizeBytes)),

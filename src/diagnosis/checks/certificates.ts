@@ -1,4 +1,4 @@
-// Every certificate between a client and the data: those of the members, their authorities, and those of the clients.
+// Checks the certificates of the members, their authorities and the clients.
 
 import { onNode, shellCommand, shellQuote } from '../../core/manual-steps.ts';
 import { CLOCK_LIMIT_MS } from '../../etcd/client/survey/member-data.ts';
@@ -11,11 +11,11 @@ import { about, type Check, type ClusterEvidence, type ExaminedNode, examinedMem
 
 const URGENT_DAYS = 7;
 const SOON_DAYS = 30;
-/** Replacing an authority takes planning. */
+/** The warning period for an expiring certificate authority is longer, because replacing one takes planning. */
 const AUTHORITY_DAYS = 90;
 const DAY_MS = 86_400_000;
 
-/** By which other members reach it. */
+/** Returns the addresses or host names at which other members reach this member. */
 export function hostsOf({ address }: Pick<NodeState, 'address'>, { settings }: NodeReport): readonly string[] {
   const urls = settings.get('initial-advertise-peer-urls')?.split(',') ?? [];
   const hosts = urls.flatMap(url => URL.parse(url)?.hostname ?? []);
@@ -32,7 +32,8 @@ function certificatesOf(node: ExaminedNode): readonly Shown[] {
   const { name, report } = node;
   const { certificate, peerCertificate } = report;
   const hosts = hostsOf(node, report);
-  // Clients may use another network than peers, and they have just connected or failed to.
+  // A separate server certificate is not checked against the peer addresses. Clients may use another network, and their
+  // connections have just tested it.
   const server = { label: `the certificate of etcd on ${name}`, hosts: peerCertificate === undefined ? hosts : [] };
   const peer = { label: `the peer certificate of etcd on ${name}`, hosts };
   return [
@@ -41,14 +42,17 @@ function certificatesOf(node: ExaminedNode): readonly Shown[] {
   ];
 }
 
-/** Why others refuse a member, or will within days. One finding at most: a renewal replaces all of its certificates. */
+/**
+ * Reports why a member's certificates are rejected, or will be within days. Returns at most one finding, because a
+ * renewal replaces all of them.
+ */
 export function certificateObstacles(node: ExaminedNode, evidence: ClusterEvidence): readonly Finding[] {
   const { nowMs } = evidence;
   const { report, clockOffsetMs } = node;
   const foreign = foreignAuthority(node, evidence);
   if (foreign) return [foreign];
   const faults = certificatesOf(node).flatMap(({ label, certificate, hosts }): readonly Finding[] => {
-    // Where the data are missing too, the node was installed anew.
+    // If the data are missing too, the node was reinstalled, so the missing certificate is not reported.
     if (!certificate) return report.data.owner ? [{ kind: 'certificate-wrong', text: `${label} is missing` }] : [];
     // A wrong clock has a finding of its own.
     const clockMs = Math.abs(clockOffsetMs) > CLOCK_LIMIT_MS ? nowMs : report.clockMs;
@@ -61,7 +65,7 @@ export function certificateObstacles(node: ExaminedNode, evidence: ClusterEviden
   return faults.slice(0, 1);
 }
 
-/** Set if a member trusts none of the authorities that most members trust. */
+/** Returns a finding if a member trusts none of the certificate authorities that most members trust. */
 function foreignAuthority(node: ExaminedNode, evidence: ClusterEvidence): Finding | undefined {
   const nodes = examinedMembers(evidence).map(one => one.node);
   for (const use of ['certificate', 'peerCertificate'] as const) {

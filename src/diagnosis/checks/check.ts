@@ -4,9 +4,9 @@ import type { Finding } from '../finding.ts';
 import type { NodeReport } from '../node-report.ts';
 import type { NodeState, PlacedCluster, PlacedMember, Situation } from '../situation.ts';
 
-/** The evidence as checks get it. */
+/** The evidence about the cluster that every check receives. */
 export interface ClusterEvidence extends Situation {
-  /** Where no member lists the others, as it is presumed from the nodes. */
+  /** The cluster and its members. If no member returns a member list, it is inferred from the nodes. */
   readonly cluster: PlacedCluster;
   readonly isPresumed: boolean;
   readonly site: SiteInputs;
@@ -16,11 +16,11 @@ export interface ClusterEvidence extends Situation {
 /** A check has passed if it has no findings and no gaps. */
 export interface Outcome {
   readonly findings: readonly Finding[];
-  /** What it could not look at, and why. */
+  /** The things that the check could not examine, with the reasons. */
   readonly gaps?: readonly string[];
   /** Observations that need no action. */
   readonly remarks?: readonly string[];
-  /** What it has proven if it passes. */
+  /** A statement of what the check proves if it passes. */
   readonly proof: string;
 }
 
@@ -30,7 +30,7 @@ export type ExaminedNode = NodeState & { readonly report: NodeReport };
 
 export const isExamined = (node: NodeState | undefined): node is ExaminedNode => node?.report !== undefined;
 
-/** BCM runs its etcd as a new member of an existing cluster. */
+/** True if BCM runs the node's etcd as a new member of an existing cluster. */
 export const isJoining = (node: NodeState | undefined): boolean => node?.role?.name.endsWith('-learners') === true;
 
 export const nodeOfMember = ({ nodes }: Situation, member: PlacedMember): NodeState | undefined =>
@@ -50,14 +50,14 @@ export function possibleHosts({ cluster: { members }, nodes }: ClusterEvidence):
   return nodes.filter(({ name, report }) => !report && !members.some(({ node }) => node === name));
 }
 
-/** The gap of every check that needs to look at the members' nodes. */
+/** Describes the members whose nodes could not be examined. Every check that needs the nodes reports this as a gap. */
 export function unexamined(evidence: ClusterEvidence): readonly string[] {
   if (evidence.cluster.members.length === 0) return ['no member was found'];
   const missing = evidence.cluster.members.filter(member => !isExamined(nodeOfMember(evidence, member)));
   return missing.length === 0 ? [] : [`${missing.map(labelOf).join(', ')} could not be examined`];
 }
 
-/** For texts, never for commands. */
+/** Returns a name for the member to use in messages. Never use it in commands. */
 export const labelOf = ({ node, name, peerUrls, id }: PlacedMember): string => node ?? (name || (peerUrls[0] ?? id));
 
 export const about = ({ id, node }: PlacedMember): Pick<Finding, 'memberId' | 'node'> => ({ memberId: id, node });

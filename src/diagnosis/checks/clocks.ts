@@ -4,7 +4,10 @@ import type { Finding } from '../finding.ts';
 import type { NodeState } from '../situation.ts';
 import { about, type Check, examinedMembers, isExamined, unexamined } from './check.ts';
 
-/** How far the clock of this machine is ahead. It is the wrong one if those of several nodes agree with each other, and not with it. */
+/**
+ * Returns how far this machine's clock is ahead. The local clock counts as wrong if several nodes agree with each other
+ * but not with it.
+ */
 export function ownClockOffset(nodes: readonly NodeState[]): number {
   const offsets = nodes.filter(isExamined).map(({ clockOffsetMs }) => clockOffsetMs);
   const [first = 0] = offsets;

@@ -6,7 +6,7 @@ import { manualSteps, runCommand } from '../commands.ts';
 import { type Finding, nodesOf } from '../finding.ts';
 import { type Check, type ClusterEvidence, type ExaminedNode, examinedMembers, unexamined } from './check.ts';
 
-/** More would bury the one that matters. */
+/** The limit on the differences shown. A longer list would bury the one that matters. */
 const MOST_DIFFERENCES = 6;
 
 /** etcd misbehaves if members differ in these settings. The values are its defaults. */
@@ -94,7 +94,7 @@ function shortened(found: readonly Difference[]): readonly string[] {
   return more > 1 ? [...lines.slice(0, MOST_DIFFERENCES), `${more} more differences`] : lines;
 }
 
-/** A trait counts if most of the others agree in it. */
+/** Lists the properties in which a member differs from a value that most of the other members share. */
 function compareWithOthers(node: ExaminedNode, evidence: ClusterEvidence): readonly Difference[] {
   const others = examinedMembers(evidence).filter(other => other.node.name !== node.name);
   const healthy = others.filter(({ member }) => member.health === 'healthy');

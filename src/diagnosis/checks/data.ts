@@ -1,4 +1,4 @@
-// Whether all voters hold the same data, and if not, whose are right.
+// Checks whether all voters hold the same data and, if not, which of them hold the correct data.
 import { type MemberHash, votersOf } from '../../etcd/model/cluster.ts';
 import { runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
@@ -31,7 +31,10 @@ export const checkData: Check = evidence => {
   return { findings, gaps, proof };
 };
 
-/** What a later look must know: by then, members of today's majority may be gone. */
+/**
+ * Returns the record of a data mismatch to keep for later checks, because members of today's majority may be gone by
+ * then.
+ */
 export function disputeAfter(comparison: Comparison): Dispute | undefined {
   const { cluster, hashes = [], dispute } = comparison;
   const voters = votersOf(cluster.members).length;
@@ -46,12 +49,13 @@ export function disputeAfter(comparison: Comparison): Dispute | undefined {
 const groupsOf = (hashes: readonly MemberHash[]): readonly (readonly string[])[] =>
   [...Map.groupBy(hashes, ({ hash }) => hash).values()].map(group => group.map(({ memberId }) => memberId));
 
-/** The members whose data a majority of the voters has, or had at an earlier look. */
+/** Returns the members with trusted data: the data that a majority of the voters holds, or held at an earlier check. */
 function soundGroup({ cluster, hashes = [], dispute, metrics }: Comparison): readonly string[] | undefined {
   const groups = groupsOf(hashes);
   const proven = groups.filter(group => group.some(id => dispute?.soundIds.includes(id)));
   if (proven.length === 1) return proven[0];
-  // A member that came back far behind has got the data of the leader, and so says nothing about them.
+  // A member that came back far behind has copied the leader's data, so it is not independent evidence that they are
+  // correct.
   const isWitness = (id: string): boolean => !dispute || dispute.memberIds.includes(id) || !metrics?.get(id)?.hasCopied;
   return groups.find(group => group.filter(isWitness).length * 2 > votersOf(cluster.members).length);
 }

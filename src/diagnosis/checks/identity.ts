@@ -23,7 +23,7 @@ export const checkIdentity: Check = evidence => {
   return { findings: [], gaps: sightings.length === 0 ? ['nothing is recorded of this cluster yet'] : [], proof };
 };
 
-/** The loss that the evidence shows now, or else one that was recorded and is not repaired. */
+/** Returns the data loss that the current evidence shows, or else a recorded loss that has not been repaired. */
 export function lossOf(evidence: ClusterEvidence): RecordedLoss | undefined {
   const { loss: recorded, nowMs } = evidence;
   const found = refoundingLoss(evidence) ?? (evidence.cluster.linearizable ? lossBySightings(evidence) : undefined);
@@ -55,7 +55,7 @@ function lossBySightings({ cluster, sightings = [], identity }: ClusterEvidence)
   const revision = revisionOf(cluster);
   const [ahead] = sightings.filter(seen => seen.revision > revision).toSorted(highestFirst);
   const other = sightings.find(({ clusterId = cluster.id }) => clusterId !== cluster.id);
-  // After a restore, the identity that was recorded before it says nothing.
+  // An identity that was recorded before a restore is meaningless afterwards.
   const hasOtherIdentity =
     identity?.continuity === 'other' && sightings.some(({ clusterId }) => clusterId === cluster.id);
   const kind = other || hasOtherIdentity ? 'replaced' : 'rolled-back';
@@ -71,7 +71,10 @@ function lossBySightings({ cluster, sightings = [], identity }: ClusterEvidence)
   };
 }
 
-/** A revision that has caught up repairs nothing. Data that were replaced are back if their identity or their age shows it. */
+/**
+ * True if a recorded data loss has been repaired. A revision that merely catches up does not count; replaced data count
+ * as recovered if their identity or age shows that they are the originals.
+ */
 function isRepaired({ kind, foundedMs }: RecordedLoss, evidence: ClusterEvidence): boolean {
   if (kind === 'rolled-back') return false;
   const { cluster, identity, sightings = [] } = evidence;

@@ -1,4 +1,4 @@
-// Why members do not serve.
+// Finds out why members are not serving clients.
 
 import { isStarted, votersOf } from '../../etcd/model/cluster.ts';
 import { platformOf } from '../../platforms/registry.ts';
@@ -42,7 +42,7 @@ function whyDown(member: PlacedMember, node: NodeState | undefined, evidence: Cl
   if (!isStarted(member) && !node?.report?.unit.hasProcess) return neverStarted(member, node, evidence);
   if (!node) return [hostUnknown(member, evidence)];
   if (!isExamined(node)) return [whyUnexamined(node)];
-  // Without a process or a unit, nothing says where its data should be.
+  // Without a process or a unit, the member's data directory is unknown.
   if (!platformOf(evidence.site.cluster).traits.starts_members && !node.report.unit.hasProcess)
     return [{ ...notRunning([node.name]), shared: notRunning }];
   const steps = manualSteps(evidence.site, evidence.overlay);
@@ -63,9 +63,9 @@ function whyDown(member: PlacedMember, node: NodeState | undefined, evidence: Cl
   if (backup) return [...obstacles, backup];
   const loss = hidden ? undefined : lossOf(member, node, evidence);
   if (loss) return [...obstacles, loss];
-  // A leader that BCM stops for good tries to hand over for some seconds.
+  // A leader that BCM is stopping permanently keeps running for a few seconds while it tries to hand over leadership.
   const isEnding = node.role === null && node.report.unit.state === 'deactivating';
-  // In a loop of failing starts, there is a process now and then.
+  // A unit in a crash loop has a process from time to time, but should still count as stopped.
   const isDoomed = ofStart.length > 0 && node.report.unit.state === 'activating';
   if (!node.report.unit.hasProcess || isEnding || isDoomed)
     return [...obstacles, ...whyStopped(node, obstacles, evidence)];
@@ -89,7 +89,10 @@ function awaitsRestore({ name, role }: ExaminedNode, evidence: ClusterEvidence):
   };
 }
 
-/** Only positive evidence counts: no log where it should be, a log of somebody else, or etcd's own word. */
+/**
+ * Reports that a member's data are lost or damaged. Only positive evidence counts: a missing write-ahead log, the log
+ * of another member, or an error from etcd itself.
+ */
 function lossOf(
   member: PlacedMember,
   { name, report, damage }: ExaminedNode,

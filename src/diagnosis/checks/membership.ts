@@ -1,4 +1,4 @@
-// Who is a member, and who should be.
+// Compares the actual members of the cluster with the members that it should have.
 
 import { isStarted, learnersOf, votersOf } from '../../etcd/model/cluster.ts';
 import { effectOf, type Finding } from '../finding.ts';
@@ -41,7 +41,10 @@ export const checkMembership: Check = evidence => {
   };
 };
 
-/** A learner is wanted where it leads to three voters, unless it would have to be set up anew. */
+/**
+ * Decides whether a learner should be promoted or removed. It is kept if it helps to reach three voters, unless it
+ * would have to be set up from scratch.
+ */
 function aboutLearner(learner: PlacedMember, evidence: ClusterEvidence): readonly Finding[] {
   const voters = votersOf(evidence.cluster.members).length;
   const faults = isStarted(learner) && learner.health !== 'healthy' ? findingsOf(learner, evidence) : [];
@@ -56,7 +59,10 @@ function aboutLearner(learner: PlacedMember, evidence: ClusterEvidence): readonl
   return [{ kind: 'learner-unwanted', ...about(learner), text }];
 }
 
-/** A single voter, or an even number: one more costs nothing and tolerates another failure. */
+/**
+ * Warns about a single voter or an even number of voters. With an even number, one more voter lets the cluster tolerate
+ * another failure.
+ */
 export function tooFewVoters(members: readonly PlacedMember[], spares: readonly string[]): readonly Finding[] {
   const { length } = members;
   const isSettled = members.every(({ role, health }) => role === 'voter' && health === 'healthy');

@@ -1,4 +1,5 @@
-// What keeps etcd on a node from running, whatever its data are like. All of it is measured now; the log counts only while nothing has changed.
+// Finds problems that prevent etcd from running on a node, regardless of its data. They are measured directly; the log
+// is used only if nothing has changed since it was written.
 
 import { shellCommand } from '../../core/manual-steps.ts';
 import { formatBytes } from '../../core/units/bytes.ts';
@@ -16,10 +17,12 @@ import { differencesOf } from './compare.ts';
 
 /** Below this etcd may not be able to write its next log segment, which takes 64 MB at once. */
 const LEAST_FREE_BYTES = 64 * 1024 * 1024;
-/** A start creates a few files. */
+/** The minimum number of free inodes, because etcd creates a few files when it starts. */
 const LEAST_FREE_INODES = 4;
 
-/** Its last failure says nothing about the present: something was changed since, or what it complained of is over. */
+/**
+ * True if etcd's last failure is no longer relevant, because something has changed since or its cause has gone away.
+ */
 export function isRepairedSince(report: NodeReport): boolean {
   const { failedMs, changedMs, signs, traits, disk, unit, data, lastWords = '' } = report;
   if (unit.hasProcess) return false;
@@ -33,7 +36,7 @@ export function isRepairedSince(report: NodeReport): boolean {
   return failedMs !== undefined && changedMs > failedMs;
 }
 
-/** The signs in the log that still count. */
+/** Returns the symptoms found in etcd's log, unless their cause has been repaired since. */
 export const currentSigns = (report: NodeReport): ReadonlySet<LogSign> =>
   isRepairedSince(report) ? new Set() : report.signs;
 
@@ -45,7 +48,7 @@ function listenUrls({ settings }: NodeReport): readonly URL[] {
 const takenUrl = (report: NodeReport): URL | undefined =>
   listenUrls(report).find(({ port, hostname }) => listensAt(report.listeners, Number(port), hostname));
 
-/** True if etcd would get in its own way. */
+/** True if two of etcd's own listen URLs conflict on the same port. */
 function hasPortTwice(report: NodeReport): boolean {
   const urls = listenUrls(report);
   return urls.some(a => urls.some(b => a !== b && a.port === b.port && ['0.0.0.0', a.hostname].includes(b.hostname)));
@@ -68,7 +71,10 @@ function portTaken(node: ExaminedNode): readonly Finding[] {
   ];
 }
 
-/** Set if a member with peers has its data, but is set up with etcd's defaults. */
+/**
+ * Returns a finding if a member of a multi-member cluster still has its data, but its settings have reverted to etcd's
+ * defaults.
+ */
 export function lostSettings(member: PlacedMember, node: ExaminedNode, evidence: ClusterEvidence): Finding | undefined {
   const { host, data, unit } = node.report;
   const written = host && node.nextStart && certainSettings(host, node.nextStart.facts);
@@ -94,7 +100,9 @@ export function lostSettings(member: PlacedMember, node: ExaminedNode, evidence:
 const isFull = ({ freeBytes, freeInodes }: NodeReport['disk']): boolean =>
   freeBytes < LEAST_FREE_BYTES || freeInodes < LEAST_FREE_INODES;
 
-/** They also threaten a member that still runs. */
+/**
+ * Returns the problems on a node that prevent etcd from starting. They also threaten a member that is still running.
+ */
 export function obstaclesOn(node: ExaminedNode, steps: ManualSteps): readonly Finding[] {
   const { name, report } = node;
   const { data, disk, forcesNewCluster, unit, lastWords = '' } = report;
@@ -119,7 +127,8 @@ export function obstaclesOn(node: ExaminedNode, steps: ManualSteps): readonly Fi
       hint: `Have the storage of ${name} repaired; see ${onNode(node, 'dmesg')}`,
     });
   else if (isFull(disk)) found.push(diskFull(node));
-  // The installed etcd has not tried the settings that would make it reach out, such as URLs.
+  // The trial start skips settings that would contact other hosts, such as URLs, so errors in those show up only in the
+  // log.
   if (signs.has('bad-option') && !unit.hasProcess && !node.nextStart?.obstacles.length)
     found.push({
       kind: 'option-wrong',
@@ -159,8 +168,8 @@ function diskFull(node: ExaminedNode): Finding {
 }
 
 /**
- * Why etcd would not find the data of its member, though they may be there: then nothing may be concluded from the directory in which it
- * would look. `wanted`: whose data are meant, as far as that is known.
+ * Explains why etcd would not find its member's data even though they may exist. In that case, the state of the
+ * configured data directory proves nothing. `wanted` identifies the member and cluster, as far as they are known.
  */
 export function whatHidesData(
   node: Pick<ExaminedNode, 'name' | 'isLocal' | 'role' | 'report'>,
@@ -187,7 +196,7 @@ export function whatHidesData(
     };
   const [found] = [...data.elsewhere].find(([, owner]) => isOwn(owner)) ?? [];
   if (found === undefined) return undefined;
-  // What comes to light behind a mask is another unit than the platform's, in whose place the mask has come.
+  // The mask has replaced the platform's unit file, so unmasking would reveal a different unit.
   if (unit.masked || !unit.exists) return missing;
   const text = `etcd on ${name} is started with the data directory ${data.directory}, but its data are in ${found}`;
   if (unit.dropIns.length === 0) return { kind: 'data-elsewhere', text, ...steps.correctDataDirectory(found) };

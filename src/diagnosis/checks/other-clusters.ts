@@ -1,4 +1,4 @@
-// Etcds on the cluster's hosts that are not its members. Clients that reach one see other data.
+// Finds etcd processes on the cluster's hosts that are not members. Clients that reach one see different data.
 import { acceptCommand, describeCandidates, howToChoose } from '../../etcd/client/survey/survey.ts';
 import { describeCluster, isEmpty } from '../../etcd/model/survey/clusters.ts';
 import { manualSteps } from '../commands.ts';

@@ -9,8 +9,8 @@ const hostAndPort = (url: string) => {
 };
 
 /**
- * Other members reach a member under the URLs in their list alone. Undefined where one of these leads to it, or where nothing says at
- * which URL it listens.
+ * Reports a member whose registered peer URLs do not lead to it, since its peers use no other URLs. Returns undefined
+ * if one of them does, or if the URL it listens on is unknown.
  */
 export function wrongPeerUrl(member: Member, { name, address, report }: ExaminedNode): Finding | undefined {
   const { settings, addresses } = report;

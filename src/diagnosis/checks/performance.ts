@@ -1,4 +1,4 @@
-// Whether the cluster only just holds together: elections, and slow disks or peers.
+// Checks for signs of an unstable cluster: frequent elections, slow disks and slow peers.
 
 import { onNode } from '../commands.ts';
 import type { Finding } from '../finding.ts';
@@ -7,7 +7,7 @@ import { ageOf } from '../words.ts';
 import { about, type Check, examinedMembers, labelOf, nodeOfMember, unexamined, WITHOUT_QUORUM } from './check.ts';
 import { quotesFrom } from './member/quotes.ts';
 
-/** In ten minutes. One failure of a leader causes one or two. */
+/** This many elections in ten minutes count as unstable. A single leader failure causes only one or two. */
 const MANY_ELECTIONS = 3;
 
 export const checkLeader: Check = evidence => {
@@ -35,7 +35,7 @@ export const NO_LEADER: Finding = {
 /** The 99th percentiles at which etcd's own alerts fire (contrib/mixin), as bounds of its histograms, in seconds. */
 export const LATENCY_LIMITS = { fsync: 0.512, commit: 0.256, peer: 0.2048 } as const;
 
-/** A few slow operations, such as during a start, make no percentile. */
+/** The minimum number of slow operations for a warning. Fewer, as during startup, are not statistically meaningful. */
 const FEW = 5;
 
 const isSlow = ({ count, slow }: Latency): boolean => slow >= FEW && slow > count / 100;

@@ -1,7 +1,10 @@
 import type { NodeState, PlacedCluster, PlacedMember, Situation } from '../situation.ts';
 import { isJoining } from './check.ts';
 
-/** The cluster where nobody lists its members: the nodes that run etcd or should, and the members that their databases or logs name. */
+/**
+ * Infers the cluster when no member returns a member list. It uses the nodes that run etcd or should, and the members
+ * named in their databases or logs.
+ */
 export function presumedCluster(
   nodes: readonly NodeState[],
   { lastHosts = [], storedCluster }: Pick<Situation, 'lastHosts' | 'storedCluster'>,
@@ -10,7 +13,7 @@ export function presumedCluster(
   const peers = new Map(stored ?? nodes.flatMap(({ report }) => [...(report?.peers ?? [])]));
   const peerOn = (node: NodeState) => [...peers].find(([, url]) => isAt(node, url));
   const hasTrace = (node: NodeState) => node.role !== null || node.report?.data.owner || peerOn(node);
-  // If nothing is left of the cluster, only the last look tells where it was.
+  // If no trace of the cluster is left, only the previous status check shows which hosts it ran on.
   const isVanished = !nodes.some(hasTrace);
   const known = nodes.flatMap((node): readonly PlacedMember[] => {
     const { name, role, report, status } = node;
@@ -54,7 +57,10 @@ export function presumedCluster(
   return { id, members: [...known, ...strangers], alarms: [], linearizable: false };
 }
 
-/** One log is not enough: a member that is started with --force-new-cluster logs the removal of all others. */
+/**
+ * True if at least two nodes have logged the member's removal. One is not enough, because a member started with
+ * --force-new-cluster logs the removal of all others.
+ */
 const wasRemoved = (memberId: string, nodes: readonly NodeState[]): boolean =>
   nodes.filter(({ report }) => report?.removed.ever.has(memberId)).length > 1;
 

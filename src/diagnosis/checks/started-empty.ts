@@ -24,7 +24,8 @@ export function revisionOn(node: string, evidence: ClusterEvidence): number {
 export function refoundingIn(evidence: ClusterEvidence): Refounding | undefined {
   const { nodes, cluster, sightings = [], settledMs = 0, loss } = evidence;
   const withData = sightings.filter(({ revision }) => revision > EMPTY_REVISION).map(({ atMs }) => atMs);
-  // A recorded founding stays proven, also after the member with the old data has written again.
+  // Once it is recorded that the cluster was founded again, that stays proven even if the member with the old data
+  // writes again.
   const recorded = loss?.foundedMs === undefined ? [] : [loss.foundedMs - 1];
   const past = { sightingsMs: [...withData, ...recorded], settledMs };
   return findRefounding(nodes.map(hostData), votersOf(cluster.members).length, past);
@@ -38,11 +39,14 @@ function hostData({ name, report, revision, clockOffsetMs }: NodeState): HostDat
   return { name, data: { value }, holdsNothing: revision !== undefined && revision >= 0 && revision <= EMPTY_REVISION };
 }
 
-/** True if a node still has the data with which it took part in a recorded founding. */
+/** True if a node still holds the data of the new, empty cluster that was recorded as replacing the original one. */
 export const hasFoundersData = ({ report }: NodeState, loss: RecordedLoss | undefined): boolean =>
   isOfRefounding(report?.data, loss?.foundedMs);
 
-/** Marks such data as those of another cluster. If their member were started, it could win an election with them. */
+/**
+ * Marks data from the accidentally founded cluster as belonging to another cluster. If their member were started, it
+ * could win an election with them.
+ */
 export function withoutFoundersData(nodes: readonly NodeState[], loss: RecordedLoss | undefined): readonly NodeState[] {
   return nodes.map(node => {
     const { report } = node;
@@ -51,7 +55,7 @@ export function withoutFoundersData(nodes: readonly NodeState[], loss: RecordedL
   });
 }
 
-/** What a member with the old data looks like then: as if its data were useless. */
+/** The findings that wrongly make a surviving member's old data look useless after the majority has started empty. */
 const LOOKS_LOST: ReadonlySet<FindingKind> = new Set<FindingKind>([
   'etcd-hangs',
   'etcd-stalled',
@@ -62,7 +66,7 @@ const LOOKS_LOST: ReadonlySet<FindingKind> = new Set<FindingKind>([
   'data-corrupt',
   'data-differ',
   'cut-from-leader',
-  // If it was added later, the new cluster does not know it.
+  // If the surviving member was added after the original founding, the new cluster does not know it.
   'removed-member-runs',
   // Old and new members can also keep each other from electing a leader.
   'no-leader',
@@ -131,7 +135,10 @@ function uselessData({ name }: NodeState, evidence: ClusterEvidence): Finding {
   return { kind: 'data-gone', node: name, memberId: memberOn(name, evidence)?.id, text, isImplied: true };
 }
 
-/** A node that is away must stay so until the new cluster has stopped. */
+/**
+ * Filters out findings about unreachable nodes, because such a node must not be brought back until the new cluster has
+ * stopped.
+ */
 const isNotAbsence = (finding: Finding): boolean => effectOf(finding) !== 'away';
 
 /** The survivors that the new cluster has not overwritten yet, the one with the highest revision first. */
@@ -145,7 +152,10 @@ function intactSurvivors(refounding: Refounding, evidence: ClusterEvidence): rea
   return intact.toSorted((a, b) => revisionOn(b, evidence) - revisionOn(a, evidence));
 }
 
-/** Compared at the revision of a new cluster to which nothing was written, the data of all members are equally empty. */
+/**
+ * True if nothing has been written to the new cluster while a survivor has data. Hashes prove nothing then, because all
+ * members are equally empty at that revision.
+ */
 function isStillEmpty({ founders, survivors }: Refounding, evidence: ClusterEvidence): boolean {
   const hasData = (node: string): boolean => revisionOn(node, evidence) > EMPTY_REVISION;
   return survivors.some(hasData) && founders.every(node => revisionOn(node, evidence) === EMPTY_REVISION);

@@ -12,12 +12,15 @@ import { outOfFiles, pendingRestart } from './member/process.ts';
 import { obstaclesOn } from './obstacles.ts';
 import { wrongPeerUrl } from './peer-url.ts';
 
-/** So many failures in ten minutes are no accident. A new member fails up to three times, until BCM has issued its certificate. */
+/**
+ * This many failures in ten minutes indicate a real problem. A new member fails up to three times before BCM has issued
+ * its certificate.
+ */
 export const MANY_FAILURES = 3;
 /** A member that has run for this long since its failures has probably been put right. */
 const STEADY_MS = 60_000;
 
-/** What will keep a member that is healthy now from staying so, or from coming back after a reboot. */
+/** Returns the problems that could make a currently healthy member fail, or keep it from coming back after a reboot. */
 export function threats(
   member: PlacedMember,
   node: NodeState | undefined,
@@ -38,7 +41,8 @@ export function threats(
       kind: 'unit-masked',
       text: `etcd on ${name} runs, but its unit is masked: once it stops, it can't be started again`,
     });
-  // Failed starts are over once one has succeeded. A process that is ended again and again while it serves may be so once more.
+  // Failed starts no longer matter once a start has succeeded, but a process that keeps dying while it serves may die
+  // again.
   if (report.recentInterruptions >= MANY_FAILURES && clockMs - unit.sinceMs < STEADY_MS && !found.some(effectOf))
     found.push({
       kind: 'etcd-unsteady',

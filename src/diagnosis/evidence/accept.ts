@@ -4,7 +4,10 @@ import { surveyCluster } from '../../etcd/client/survey/survey.ts';
 import { describeCluster } from '../../etcd/model/survey/clusters.ts';
 import { acceptedAt, type Memory } from './memory.ts';
 
-/** Returns a new memory in which the cluster on `host` is the user's. Throws Failure `no-hosts` if there is none. */
+/**
+ * Returns a fresh record that marks the cluster on `host` as the user's cluster. Throws Failure `no-hosts` if that host
+ * has no member.
+ */
 export async function acceptClusterOn(probe: Probe, host: string): Promise<Memory> {
   const { clusters } = await surveyCluster(probe, probe.cluster.access);
   const cluster = clusters.find(({ hosts }) => hosts.includes(host));

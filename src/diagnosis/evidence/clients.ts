@@ -1,4 +1,4 @@
-// The clients of etcd: the API servers of Kubernetes, and etcdctl.
+// Examines etcd's clients: the Kubernetes API servers and etcdctl.
 import type { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
@@ -9,13 +9,16 @@ import { usesOtherCluster } from '../../platforms/pki/holders.ts';
 import { certificateFault, readCertificate } from '../certificate.ts';
 import type { ClientCertificate, NodeState } from '../situation.ts';
 
-/** It asks a member after the other, and waits up to two seconds for each. */
+/**
+ * The readiness check is retried because an API server tries the members one after another, waiting up to two seconds
+ * for each.
+ */
 const TRIES = 2;
 const LIMIT_S = 3;
 
 export interface ApiServerState {
   readonly host: string;
-  /** It runs, and twice does not say that it is ready. */
+  /** True if the API server is running but failed two readiness checks. */
   readonly hangs: boolean;
   readonly certificate: ClientCertificate | undefined;
 }
@@ -79,7 +82,10 @@ export function whyCannotAsk(
   return failure.code === 'no-quorum' ? undefined : failure.message;
 }
 
-/** etcdctl may use a certificate of the member, which is checked as such. */
+/**
+ * True if a client uses one of the member's own certificates, as etcdctl may. Those are already checked with the
+ * member.
+ */
 export function isOfMember({ node, certificate: { file } }: ClientCertificate, nodes: readonly NodeState[]): boolean {
   const report = nodes.find(({ name }) => name === node)?.report;
   return [report?.certificate, report?.peerCertificate].some(one => one && one.file === file);

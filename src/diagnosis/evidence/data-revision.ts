@@ -20,7 +20,10 @@ export async function readDataRevision(probe: Probe, access: ClusterAccess, data
   return valueIfRead(await readDatabaseOn(probe, databaseIn(dataDir)))?.revision ?? -1;
 }
 
-/** A run that may change members writes its lock before its first task, which makes no data newer. Without a leader there is none. */
+/**
+ * Returns the member's revision without counting the write of quorate's own lock, which a run takes before its first
+ * task. No lock can be written without a leader.
+ */
 async function withoutLock(client: Client, { revision, leaderId }: MemberStatus): Promise<number> {
   if (leaderId === undefined) return revision;
   try {

@@ -1,4 +1,4 @@
-// What is known of the cluster's past: from the last look, from the journals of runs, and from snapshots.
+// Gathers the cluster's history from the previous status check, the journals of runs, and snapshots.
 import type { MembershipView } from '../../core/guard.ts';
 import type { LockHolder } from '../../core/lock.ts';
 import { sameUrl } from '../../etcd/model/cluster.ts';
@@ -7,14 +7,14 @@ import type { NodeState, PlacedCluster, Sighting, StoppedForBackup, UnfinishedRu
 import type { ScheduleFound } from '../snapshot-schedule.ts';
 import type { Memory } from './memory.ts';
 
-/** The members as a run saw them last, of whatever cluster. */
+/** The last member list that a run saw. It may belong to any cluster. */
 export interface RecordedView {
   readonly run: string;
   readonly atMs: number;
   readonly view: MembershipView;
 }
 
-/** What the machine that quorate runs on has recorded. */
+/** The records kept on the machine that runs quorate. */
 export interface Records {
   readonly memory: Memory;
   readonly views: readonly RecordedView[];
@@ -23,7 +23,10 @@ export interface Records {
   /** The run that holds the lock of the state directory. */
   readonly runningRun?: LockHolder | undefined;
   readonly stoppedForBackup: readonly StoppedForBackup[];
-  /** With further folders; on `disks` instead of this machine's. Undefined if this machine knows no folder with snapshots. */
+  /**
+   * Returns the snapshot store, including the folders in `more`. It reads from `disks` if given, and otherwise from
+   * this machine. Returns undefined if no snapshot folder is known.
+   */
   snapshots(more: readonly string[], disks?: SnapshotDisks): SnapshotStore | undefined;
   isDead(holder: LockHolder): Promise<boolean>;
   unfinishedRun(now: MembershipView | undefined): Promise<UnfinishedRun | undefined>;
@@ -36,7 +39,7 @@ interface Present {
   readonly schedule: ScheduleFound;
   /** Without shared storage, snapshots lie on the hosts that took them. */
   readonly disks?: SnapshotDisks | undefined;
-  /** When the look began: what was recorded later may rightly be ahead of it. */
+  /** The time at which this status check began. Records written later may legitimately be ahead of what it saw. */
   readonly askedMs: number;
 }
 

@@ -7,7 +7,7 @@ import { readCommand } from '../../host/read-command.ts';
 import { etcdServersOf, readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import type { Memory } from './memory.ts';
 
-/** The members that the API server on a head node is started with. */
+/** Returns the etcd hosts that the head node's API server is configured to use. */
 export async function hostsOfApiServer(head: Probe): Promise<Memory['hosts']> {
   const server = await orNothing(() => readApiServer(head));
   const addresses = (server ? etcdServersOf(server) : []).flatMap(url => URL.parse(url)?.hostname ?? []);

@@ -11,19 +11,25 @@ const READABLE_FORMATS: readonly unknown[] = [1, 2, FORMAT];
 
 export interface Memory extends KnownCluster {
   readonly samples: readonly Sample[];
-  /** Until all voters hold the same data again. */
+  /** A data mismatch between voters. It is kept until all voters hold the same data again. */
   readonly dispute?: Dispute | undefined;
 }
 
-/** A memory that begins now. */
+/** Returns an empty record of a cluster that was accepted at the given time. */
 export const acceptedAt = (acceptedMs: number): Memory => ({ ...parseMemory(''), acceptedMs });
 
-/** For commands that only look. `status` stores its memory itself, after all its checks. */
+/**
+ * Returns a cluster memory that ignores updates, for read-only commands. `status` saves its own record after all its
+ * checks.
+ */
 export const readOnly = (read: ClusterMemory['read']): ClusterMemory => ({ read, update: async () => undefined });
 
 export const memoryText = (memory: Memory): string => `${JSON.stringify({ format: FORMAT, ...memory })}\n`;
 
-/** It only adds evidence, so one that is missing, damaged or of a later format counts as empty. */
+/**
+ * Parses the stored record of a cluster. The record is only extra evidence, so it counts as empty if it is missing,
+ * damaged or in a newer format.
+ */
 export function parseMemory(text: string): Memory {
   const read = mapIn(jsonIn(text));
   const fields = READABLE_FORMATS.includes(read.format) ? read : {};

@@ -1,4 +1,5 @@
-// etcd counts since its start. A recent window comes from the difference to what an earlier look has stored, so nothing has to be watched.
+// etcd's counters are cumulative since its start. Subtracting a sample stored by an earlier status check gives the
+// recent values without continuous monitoring.
 
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
@@ -17,7 +18,7 @@ export interface Sample {
 
 export interface Reading extends Sample, Pick<MemberMetrics, 'links' | 'hasCopied'> {}
 
-/** A shorter window has too few operations. */
+/** The minimum measuring window. A shorter one would contain too few operations. */
 const WINDOW_MS = 5 * 60_000;
 
 async function readMetrics(client: Client, memberId: string, url: string): Promise<Reading | undefined> {
@@ -55,7 +56,10 @@ export function parseMetrics(page: string, memberId: string, atMs: number): Read
 const ofSameProcess = (reading: Reading, earlier: readonly Sample[]): readonly Sample[] =>
   earlier.filter(({ memberId, startedMs }) => memberId === reading.memberId && startedMs === reading.startedMs);
 
-/** Since the last sample that is old enough; without one, since the member started. `earlier`: the oldest first. */
+/**
+ * Returns the metrics since the last sample that is old enough, or since the member started if there is none. `earlier`
+ * is sorted oldest first.
+ */
 export function overWindow(reading: Reading, earlier: readonly Sample[]): MemberMetrics {
   const base = ofSameProcess(reading, earlier).findLast(({ atMs }) => reading.atMs - atMs >= WINDOW_MS);
   const since = (kind: keyof Sample['latencies']): Latency => ({
@@ -70,7 +74,7 @@ export function overWindow(reading: Reading, earlier: readonly Sample[]): Member
   };
 }
 
-/** Two samples a window apart are enough for every later look. */
+/** Chooses the samples to store. Two samples that are one window apart are enough for any later check. */
 export function samplesToKeep(reading: Reading, earlier: readonly Sample[]): readonly Sample[] {
   const own = ofSameProcess(reading, earlier);
   const { memberId, startedMs, atMs, latencies } = reading;
@@ -78,7 +82,9 @@ export function samplesToKeep(reading: Reading, earlier: readonly Sample[]): rea
   return reading.atMs - (own.at(-1)?.atMs ?? 0) < WINDOW_MS ? own : [...own.slice(-1), sample];
 }
 
-/** On its own node where that is possible: the way from another one may be what is broken. */
+/**
+ * Reads each member's metrics from its own node if possible, because the network path from another node may be broken.
+ */
 export async function readAllMetrics(
   via: Probe,
   { members }: PlacedCluster,

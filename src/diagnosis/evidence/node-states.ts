@@ -35,7 +35,7 @@ export function nodeState(
   };
 }
 
-/** Without quorum, it decides whose data are the newest. */
+/** Adds the revision of the node's data. Without a quorum, this decides which node has the newest data. */
 async function withRevision(node: NodeState, probe: Probe): Promise<NodeState> {
   const { name, report, status } = node;
   if (!report) return node;
@@ -44,7 +44,10 @@ async function withRevision(node: NodeState, probe: Probe): Promise<NodeState> {
   return { ...node, revision: (await orNothing(reading)) ?? -1 };
 }
 
-/** Returns nodes that BCM reports as up, or all where BCM was not asked; those in the category of a member come first. */
+/**
+ * Returns the spare nodes that BCM reports as up, or all spare nodes if BCM was not asked. Nodes in the same category
+ * as a member come first.
+ */
 export function sparesAmong(
   nodes: readonly string[],
   o: { members: readonly string[]; inventory: Inventory; site: PlatformNodes },
@@ -58,8 +61,8 @@ export function sparesAmong(
 }
 
 /**
- * Returns the overlay from which most of the `nodes` have the role, because nodes stay in the one for learners only
- * briefly.
+ * Returns the BCM overlay that gives most of the `nodes` their etcd role. The learners' overlay is ignored, because
+ * nodes stay in it only briefly.
  */
 export function overlayIn({ roles }: PlatformNodes, nodes: readonly string[]): { readonly overlay?: string } {
   const names = [...roles].flatMap(([node, role]) =>
@@ -70,7 +73,10 @@ export function overlayIn({ roles }: PlatformNodes, nodes: readonly string[]): {
   return overlay === undefined ? {} : { overlay };
 }
 
-/** Without the hosts that have nothing to do with the cluster. If none is known to, any that does not answer may. */
+/**
+ * Filters out the hosts that are unrelated to the cluster. If no host is known to be related, it keeps the hosts that
+ * did not answer, since any of them may be.
+ */
 export function involved(
   nodes: readonly NodeState[],
   known: readonly string[],
@@ -84,7 +90,7 @@ export function involved(
   return found.length > 0 || cluster ? found : nodes.filter(({ report }) => !report);
 }
 
-/** Adds what only matters if there is no quorum. */
+/** Adds each node's etcd status and data revision, which are needed only if there is no quorum. */
 export async function withoutQuorum(
   nodes: readonly NodeState[],
   cluster: PlacedCluster | undefined,

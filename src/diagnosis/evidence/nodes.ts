@@ -1,4 +1,4 @@
-// Which hosts are looked at, and what is known of them so far.
+// Tracks the hosts being examined and the results so far.
 
 import { ETCD_GROUP } from '../../core/cluster.ts';
 import type { Probe } from '../../core/host.ts';
@@ -15,16 +15,22 @@ import { nodeState } from './node-states.ts';
 /** The number of nodes to examine if nothing says which of them run etcd. */
 const MANY_NODES = 32;
 
-/** A host that has taken no connection by then is probably silent, so the questions to its member get less time. */
+/**
+ * A host that has not accepted a connection within this time is probably down, so requests to its member get a shorter
+ * timeout.
+ */
 const USUAL_CONNECT_MS = 500;
 
 /** Begins to examine the hosts of the probe's cluster at once. */
 export class Nodes {
-  /** The active head node first. */
+  /** The head nodes, with the active one first. */
   readonly heads: readonly string[];
-  /** On BCM those that it runs etcd on; elsewhere also spare ones. */
+  /**
+   * The hosts listed for the cluster. On BCM, these are the nodes that run etcd; on other platforms, the list also
+   * includes spare hosts.
+   */
   readonly listed: readonly string[];
-  /** Those that could get a member, as far as the inventory tells. */
+  /** The hosts that could take a new member, according to the inventory. */
   readonly free: readonly string[];
   readonly #probe: Probe;
   readonly #inventory: Inventory;
@@ -52,7 +58,7 @@ export class Nodes {
     this.#examinations.push(examineNodes(probeOf, added, name => this.#takesConnections(name)));
   }
 
-  /** For those of `names` that BCM does not know to be off. */
+  /** Waits for the examination of the named nodes, except those that BCM reports as down. */
   async wait({ statuses }: PlatformNodes, limitMs: number, names: readonly string[] = this.#names): Promise<void> {
     const maybeOn = names.filter(name => statuses.get(name) !== 'DOWN');
     await Promise.all(this.#examinations.map(examination => examination.wait(maybeOn, limitMs)));
@@ -62,7 +68,7 @@ export class Nodes {
     return this.#names.map(name => nodeState(name, this.#inventory, this.#examinations, site));
   }
 
-  /** What `read` finds on those of the hosts that are there. */
+  /** Calls `read` on each reachable host and returns the results that are not undefined. */
   async onEach<T>(hosts: readonly string[], read: (host: Probe) => Promise<T | undefined>): Promise<readonly T[]> {
     const found = [...new Set(hosts)].map(async host =>
       (await this.#takesConnections(host)) ? await read(otherHost(this.#probe, host)) : undefined,

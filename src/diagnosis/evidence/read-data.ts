@@ -1,4 +1,4 @@
-// What only a cluster with a quorum can tell.
+// Reads the evidence that is available only while the cluster has a quorum.
 
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
@@ -16,7 +16,10 @@ import { isNear, spaceOf } from '../checks/alarms.ts';
 import type { NodeState, Situation } from '../situation.ts';
 import type { Records } from './history.ts';
 
-/** Computing a hash reads the whole database, so larger ones are compared only for a reason. */
+/**
+ * Databases up to this size are always compared by hash. Hashing reads the whole database, so larger ones are compared
+ * only if there is a specific reason.
+ */
 const HASHED_BYTES = 256 * 1024 * 1024;
 
 export async function readLocks(
@@ -33,7 +36,10 @@ export async function readLocks(
   }
 }
 
-/** `isWanted`: whatever the size, as by a playbook that adds a member. */
+/**
+ * Compares the data hashes of the healthy voters. `isWanted` forces the comparison regardless of size, as a playbook
+ * that adds a member does.
+ */
 export async function compareData(
   { client, cluster }: ClusterView,
   isWanted: boolean,
@@ -51,7 +57,7 @@ export async function compareData(
   return { hashes, dumpCommands: new Map(commands.filter(command => command !== undefined)) };
 }
 
-/** A command of etcdctl that this very member answers, by the member's ID. */
+/** Returns the member's ID, paired with an etcdctl command that is directed at exactly that member. */
 async function commandOn(member: Member, probe: Probe, words: string): Promise<[string, string] | undefined> {
   const { access } = probe.cluster;
   const node = nodeOf(probe, member);
@@ -59,7 +65,7 @@ async function commandOn(member: Member, probe: Probe, words: string): Promise<[
   return [member.id, etcdctlOverSsh(await openClient(otherHost(probe, node), access), access, words)];
 }
 
-/** Asked only if the answer matters: if the databases are near their quota. */
+/** Returns whether the key history is already compacted. This is checked only if the databases are near their quota. */
 export async function lacksHistory(
   { client, cluster }: ClusterView,
   nodes: readonly NodeState[],
@@ -71,7 +77,7 @@ export async function lacksHistory(
     : undefined;
 }
 
-/** etcd 3.4 does not tell. */
+/** Reads whether authentication is enabled. etcd 3.4 does not report this. */
 export async function readAuthentication(client: Client): Promise<'on' | undefined> {
   const out = await orNothing(() => readEtcdctl(client, ['auth', 'status']));
   return mapIn(parseEtcdJson(out?.stdout ?? '')).enabled === true ? 'on' : undefined;

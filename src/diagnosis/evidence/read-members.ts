@@ -13,10 +13,13 @@ import { runningBreakaway } from '../checks/breakaway.ts';
 import type { NodeState, PlacedCluster } from '../situation.ts';
 import type { Memory } from './memory.ts';
 
-/** What the members tell, or why they can't be read. */
+/** The cluster as its members report it, or the failure that prevented reading it. */
 export type ClusterReading = ClusterView | { readonly failure: Failure };
 
-/** `via`: the hosts to ask, if not all of the probe's cluster. */
+/**
+ * Reads the cluster's members. `via` limits the hosts that are asked; by default, all hosts of the probe's cluster are
+ * used.
+ */
 export async function readMembers(probe: Probe, via: readonly string[] = []): Promise<ClusterReading> {
   try {
     return await readCluster(probe, { ...probe.cluster.access, ...(via.length > 0 && { via }) });
@@ -30,8 +33,8 @@ export async function readMembers(probe: Probe, via: readonly string[] = []): Pr
 const LIST_WITHOUT_LEADER_S = 1;
 
 /**
- * What the last members on the `hosts` tell if etcd is known to be down on most of the others. It waits for nothing that needs a quorum.
- * Returns undefined if a member knows a leader, or if none answers.
+ * Reads the cluster from the remaining members on `hosts` when etcd is known to be down on most other hosts. It avoids
+ * waiting for requests that need a quorum. Returns undefined if a member has a leader, or if none answers.
  */
 export async function readLastMembers(probe: Probe, hosts: readonly string[]): Promise<ClusterReading | undefined> {
   const access = { ...probe.cluster.access, via: hosts };
@@ -90,7 +93,9 @@ export const placed = (cluster: Cluster, probe: Probe): PlacedCluster => ({
   members: cluster.members.map(member => ({ ...member, node: nodeOf(probe, member) })),
 });
 
-/** The members that the logs on the cluster's nodes name; without any, the members of the last look. */
+/**
+ * Returns the members named in the logs of the cluster's nodes, or else the members seen at the previous status check.
+ */
 export function lastKnownMembers(
   nodes: readonly NodeState[],
   memory: Memory,

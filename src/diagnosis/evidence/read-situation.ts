@@ -36,16 +36,16 @@ import { holdingData, surveyNodes, withoutStrangers } from './survey-nodes.ts';
 
 /** After this time, the members are judged without the nodes that have not answered yet. */
 const NODES_MS = 2000;
-/** The additional time for nodes that are there and slow. Those that are off are known by then. */
+/** The extra time given to nodes that are reachable but slow. Nodes that are off have been identified by then. */
 const SLOW_NODES_MS = 10_000;
 const DESCRIPTION_MS = 4000;
 
-/** What the evidence is gathered with. */
+/** The inputs and callbacks needed to gather the evidence. */
 export interface Surroundings extends LoadedWithInventory {
   readonly inventory: Inventory;
   readonly platformProblem?: string | undefined;
   readonly records: Promise<Records>;
-  /** Whether ssh can connect to a host at all, which is known earlier than why it can't. */
+  /** Checks whether ssh can connect to a host at all. This answer is available sooner than the reason for a failure. */
   readonly takesConnections: (host: string) => Promise<boolean>;
   /** Called as soon as a quorum is known, which may be long before it is known what is wrong with the other members. */
   readonly onQuorum?: ((cluster: PlacedCluster) => void) | undefined;
@@ -59,14 +59,14 @@ export interface Gathered {
   readonly failure?: Failure | undefined;
 }
 
-/** About the cluster of `probe`, which can belong to any host. */
+/** Gathers all evidence about the probe's cluster. The probe may be for any host. */
 export async function readSituation(probe: Probe, surroundings: Surroundings): Promise<Gathered> {
   const { inventory, platformProblem, takesConnections } = surroundings;
   const { name } = probe.cluster;
   const platform = platformOf(probe.cluster);
   const askedMs = probe.clock.now();
 
-  // What needs no answer of anybody else.
+  // First, start the reads that depend on no other result.
   const early = inBackground(readMembers(probe));
   const nodes = new Nodes(probe, inventory, takesConnections);
   const [head] = nodes.heads;
@@ -91,7 +91,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   const isLockedOut = firstPaths.then(paths => whoIsLockedOut(paths) !== undefined);
   void inBackground(isLockedOut.then(isOut => cluster?.linearizable && !isOut && surroundings.onQuorum?.(cluster)));
 
-  // What needs the members.
+  // Next come the reads that need the member list.
   const records = await surroundings.records;
   const memberNodes = nodesOf(cluster?.members ?? lastKnownMembers(nodes.states(site), records.memory, probe));
   nodes.add(memberNodes);
@@ -108,7 +108,8 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   ]);
   const { storedCluster, strangers, undecided } = others;
   const readings = storedCluster ? await readAllMetrics(probe, storedCluster, others.nodes) : liveReadings;
-  // Without a list of members, the platform cannot tell a spare host from that of a member that is down. Logs and the last look can.
+  // Without a member list, the platform cannot distinguish a spare host from the host of a member that is down. The
+  // logs and the previous status check can.
   const described = !cluster && memberNodes.length > 0 ? undefined : description?.configured_nodes;
   const configured = platform.traits.has_head_node ? nodes.listed : (described ?? []);
   const ownNodes = storedCluster ? nodesOf(storedCluster.members) : memberNodes;
@@ -122,7 +123,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
     probe,
   );
 
-  // What needs the nodes.
+  // Last come the reads that need the results of examining the nodes.
   const measured = cluster ?? presumedCluster(states, { storedCluster });
   const hasAllPaths = cluster && nodes.states(site).filter(isExamined).length === examinedFirst;
   const measuring = inBackground(
@@ -155,7 +156,7 @@ export async function readSituation(probe: Probe, surroundings: Surroundings): P
   const names = states.map(node => node.name);
   const reachable = await nodes.onEach(nodes.listed, async host => host.name);
   const isReachable = (node: string): boolean => reachable.includes(node) || !nodes.listed.includes(node);
-  // It may have taken too long to describe the cluster, just because a host is off.
+  // The cluster description may be missing, because a host that is off can make it time out.
   const neededHosts = description ? [...description.nodes, ...description.api_hosts] : site.apiHosts;
   const [paths, inspected, rotation] = await measuring;
   const situation: Situation = {
@@ -209,13 +210,19 @@ async function unlessClosed<T>(
   return isInVain ? undefined : await work;
 }
 
-/** Spares the platform a question in the usual case. */
+/**
+ * True if the cluster is healthy and has an odd number of members, at least three. In this usual case, the platform
+ * need not be queried.
+ */
 function needsNoPlaybook(cluster: PlacedCluster | undefined): boolean {
   const count = cluster?.members.length ?? 0;
   return cluster !== undefined && problemsOf(cluster).length === 0 && count > 1 && count % 2 === 1;
 }
 
-/** A platform that asks its hosts may wait long for one that is off. */
+/**
+ * Asks the platform to describe the cluster. There is a time limit, because the platform may wait a long time for a
+ * host that is off.
+ */
 async function describe(head: Probe): Promise<ClusterDescription | undefined> {
   const enough = new AbortController();
   const limit = head.clock.sleep(DESCRIPTION_MS, AbortSignal.any([head.signal, enough.signal])).then(() => undefined);

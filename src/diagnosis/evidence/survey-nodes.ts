@@ -14,7 +14,10 @@ export interface SurveyedNodes extends Pick<Situation, 'storedCluster' | 'undeci
   readonly foreignNodes?: readonly string[];
 }
 
-/** Asks nothing if there is a quorum and every etcd that runs is a healthy member. */
+/**
+ * Surveys the nodes for other clusters and stored member lists. The survey is skipped if there is a quorum and every
+ * running etcd is a healthy member.
+ */
 export async function surveyNodes(
   probe: Probe,
   cluster: PlacedCluster | undefined,
@@ -22,7 +25,7 @@ export async function surveyNodes(
 ): Promise<SurveyedNodes> {
   const isHealthyMember = ({ name }: NodeState): boolean =>
     cluster?.members.some(({ node, health }) => node === name && health === 'healthy') === true;
-  // A member that hangs has had its time already.
+  // A hanging member has already timed out once, so it is no reason for a survey.
   const hangs = ({ name }: NodeState): boolean =>
     cluster?.members.some(({ node, status }) => node === name && status === undefined) === true;
   const examined = nodes.filter(({ report }) => report !== undefined);
@@ -61,7 +64,10 @@ export function withoutStrangers(
   return nodes.filter(({ name }) => !foreignNodes.includes(name) || memberNodes.includes(name));
 }
 
-/** The nodes that had a member at the last look and still have data. A cluster that was founded anew may not list them. */
+/**
+ * Returns the nodes that had a member at the previous status check and still have data. A newly founded cluster may not
+ * list them.
+ */
 export function holdingData(nodes: readonly NodeState[], { hosts }: Memory): readonly string[] {
   const holders = nodes.filter(({ name, report }) => report?.data.owner && hosts.some(host => host.name === name));
   return holders.map(({ name }) => name);

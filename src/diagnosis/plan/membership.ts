@@ -13,13 +13,16 @@ const AWAY: readonly FindingKind[] = ['node-off', 'node-unreachable', 'host-unkn
 const aboutMember = ({ open }: PlanState, { id }: PlacedMember): readonly Finding[] =>
   open.filter(({ memberId }) => memberId === id);
 
-/** The ID is what some member has reported, so it is checked before anybody types it. */
+/**
+ * Returns the playbook inputs that identify a member. The ID comes from a member's response, so it is validated before
+ * it goes into a command.
+ */
 function naming({ node, id }: PlacedMember): NextInputs | undefined {
   if (node !== undefined) return { node };
   return /^[0-9a-f]{1,16}$/.test(id) ? { id } : undefined;
 }
 
-/** True if its node can have a new member. */
+/** True if the member's node can host a new member. */
 function isReusable(member: PlacedMember, state: PlanState, evidence: ClusterEvidence): boolean {
   const isAway = blockersOf(state, member.id).some(finding => effectOf(finding) === 'away');
   return !isAway && isExamined(nodeOfMember(evidence, member));
@@ -34,7 +37,7 @@ function removal(
   const inputs = naming(member);
   if (!inputs || !state.cluster.linearizable) return undefined;
   const freed = isReusable(member, state, evidence) ? nodesOf([member]) : [];
-  // The guard wants no alarm before a healthy voter goes. Here its going is the cure.
+  // The guard refuses to remove a healthy voter during an alarm. Here the removal is the fix, so the alarm is allowed.
   const isAlarmed = member.health === 'healthy' && member.role === 'voter' && state.cluster.alarms.length > 0;
   return {
     action: `remove ${labelOf(member)}`,
@@ -56,11 +59,12 @@ const replace: Remedy = {
     const { node } = member;
     const others = state.cluster.members.filter(other => other !== member);
     const [replacement] = isReusable(member, state, evidence) ? [node] : state.spares;
-    // etcd adds nobody while a voter is down.
+    // etcd refuses to add a member while a voter is down.
     if (replacement === undefined || votersOf(others).some(({ health }) => health !== 'healthy')) return undefined;
     // A new member is started with the platform's list of members, which must be complete.
     if (state.open.some(({ kind }) => kind === 'outside-overlay')) return undefined;
-    // Data that lie there keep the playbook from replacing a member; here it is known that they are no good.
+    // The playbook refuses to replace a member that still has data. Here the data are known to be useless, so that
+    // check is overridden.
     const hasData = finding.kind === 'data-corrupt' || nodeOfMember(evidence, member)?.report?.data.owner !== undefined;
     const inputs = { node, replacement: replacement !== node && replacement, despite_data: hasData };
     return {
@@ -159,7 +163,7 @@ const configure: Remedy = {
   }),
 };
 
-/** Of two for one finding, the first is the shorter way to the same end. */
+/** The remedies in order of preference. If two apply to a finding, the first reaches the same result in fewer steps. */
 export const MEMBERSHIP_CHANGES: readonly Remedy[] = [
   ...[replace, removeLost, removeSpoilt, cancelAdd, finishRemoval, grow, configure],
 ];

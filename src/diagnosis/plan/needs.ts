@@ -7,12 +7,12 @@ import { effectOf, nodesOf } from '../finding.ts';
 import type { Proposal } from './remedy.ts';
 import { memberOf, type PlanState } from './state.ts';
 
-/** Why a step would be refused in a state, by its playbook or by the guard, or would do harm there. */
+/** Explains why the playbook or the guard would refuse a step in the given state, or why the step would do harm. */
 export function whyRefused(proposal: Proposal, state: PlanState, evidence: ClusterEvidence): string | undefined {
   return byPlaybook(proposal, state, evidence) ?? byGuard(proposal, state) ?? byRestart(proposal, state);
 }
 
-/** By the very rules that the playbook checks first. */
+/** Returns the reason why the playbook would refuse the step, using the playbook's own preconditions. */
 function byPlaybook({ run }: Proposal, state: PlanState, evidence: ClusterEvidence): string | undefined {
   if (!run || !isProcedure(run.playbook)) return undefined;
   const unsupported = whyUnsupported(run.playbook, evidence.site.cluster?.platform ?? USUAL_PLATFORM);
@@ -26,14 +26,17 @@ function byPlaybook({ run }: Proposal, state: PlanState, evidence: ClusterEviden
   return refusalOf(run.playbook, inputs, situationIn(state, evidence))?.reason;
 }
 
-/** Where the platform has not described the cluster, it is taken to run the members as they are. */
+/**
+ * Builds the state against which preconditions are checked. Without a description from the platform, its configuration
+ * is assumed to match the current members.
+ */
 function situationIn(
   { cluster, spares }: PlanState,
   { description, nodes, hashes, overlay = '' }: ClusterEvidence,
 ): StartingState {
   const members = cluster.members.map(member => {
     const planned = member.peerUrls.length === 0 ? description?.peer_urls[member.node ?? ''] : undefined;
-    // A refusal may name a member, and what a member calls itself must get into no hint.
+    // A refusal may name a member, and a name that the member chose itself must never appear in a hint.
     const name = member.name && (member.node ?? member.id);
     return { ...member, name, peerUrls: planned === undefined ? member.peerUrls : [planned] };
   });

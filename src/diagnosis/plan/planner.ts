@@ -1,5 +1,5 @@
-// Plans the way to health. Of all steps that would not be refused, it always takes the one that costs least, and imagines its effect. No step
-// takes away what a cheaper one needs, so a destructive step is reached only when nothing else is left.
+// Plans the repair of a cluster. It repeatedly picks the cheapest step that would not be refused and simulates its
+// effect. No step removes what a cheaper one needs, so a destructive step is chosen only as a last resort.
 
 import type { NextRun } from '../../core/commands/next-command.ts';
 import type { ClusterEvidence } from '../checks/check.ts';
@@ -15,21 +15,21 @@ import { isLost, memberOf, type PlanState, settled, without } from './state.ts';
 
 export interface RepairStep {
   readonly action: string;
-  /** Absent if there is nothing to type, or if it depends on the result of an earlier step. */
+  /** The command for this step. Absent if there is none, or if it depends on the result of an earlier step. */
   readonly command?: string | undefined;
   /** The command as data, if it runs a shipped playbook. */
   readonly run?: NextRun | undefined;
   readonly hint?: string | undefined;
-  /** The finding that it was chosen for. */
+  /** The finding for which this step was chosen. */
   readonly finding: Finding;
   readonly cures: readonly Finding[];
-  /** A person has to decide how to go on. */
+  /** True if the plan ends here because a person has to decide how to continue. */
   readonly isLast?: true | undefined;
 }
 
 const REMEDIES: readonly Remedy[] = [...REPAIRS, ...MEMBERSHIP_CHANGES, ...RESTORES];
 
-/** Ends with a step for a person for each finding that no remedy can cure. */
+/** Returns the repair steps in order. The list ends with a manual step for each finding that no remedy can fix. */
 export function plan(start: PlanState, evidence: ClusterEvidence): readonly RepairStep[] {
   const steps: RepairStep[] = [];
   let state = settled(start);

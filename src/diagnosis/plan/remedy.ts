@@ -6,19 +6,19 @@ import type { PlanState } from './state.ts';
 
 /** One way to cure a finding in one state: what it needs, and what it achieves. */
 export interface Proposal {
-  /** For the list of steps: `start etcd on node003`. */
+  /** The step's title in the plan, such as `start etcd on node003`. */
   readonly action: string;
   readonly hint?: string | undefined;
   /** A shipped playbook. Its own preconditions must hold. */
   readonly run?: NextRun | undefined;
   /** Any other command, or a playbook whose preconditions the planner cannot check. */
   readonly command?: NextRun | string | undefined;
-  /** What it does to running members. The guard must not refuse that. */
+  /** The step's effect on running members, which the guard must accept. */
   readonly change?: MemberChange;
-  /** It may restart every voter, so nothing must keep one from coming back. */
+  /** True if the step may restart every voter, so all of them must be able to start again. */
   readonly restartsVoters?: true;
   readonly cures: readonly Finding[];
-  /** Its effect besides the cure. */
+  /** Simulates the step's effects other than resolving its findings. */
   readonly effect?: (state: PlanState) => PlanState;
   /** Only a person can decide how to go on, so the plan ends here. */
   readonly isLast?: true;
@@ -26,8 +26,11 @@ export interface Proposal {
 
 export interface Remedy {
   readonly cures: readonly FindingKind[];
-  /** If this is false, the findings are left to a person. Absent: true. */
+  /**
+   * Returns false if the remedy cannot be used, which leaves the findings to a person. By default, a remedy is
+   * available.
+   */
   isAvailable?(evidence: ClusterEvidence): boolean;
-  /** Undefined if it does not fit. */
+  /** Proposes a step that fixes the finding. Returns undefined if the remedy does not apply. */
   propose(finding: Finding, state: PlanState, evidence: ClusterEvidence): Proposal | undefined;
 }

@@ -19,7 +19,8 @@ const start: Remedy = {
   propose(finding, state, { isPresumed }) {
     const cures = state.open.filter(one => isStop(one) && blockersOf(state, one.memberId).every(isStop));
     if (!cures.includes(finding) || majorityLost(state).length > 0) return undefined;
-    // Started too early, members only wait. But a renewal of certificates waits for them in turn.
+    // Members that are started before a quorum is possible would only wait. Certificate problems are the exception,
+    // because a renewal waits for these members.
     const after = settled(without(state, cures));
     const others = after.open.filter(one => effectOf(one) === 'stops' || (effectOf(one) === 'away' && !state.givesUp));
     if (!after.cluster.linearizable && !others.every(one => one.kind === 'certificate-wrong' || isStop(one)))
@@ -45,7 +46,7 @@ const renewWrong: Remedy = {
   cures: ['certificate-wrong'],
   propose(finding, state) {
     const hasQuorum = state.cluster.linearizable;
-    // It starts the member and waits for it.
+    // The renewal starts the member and waits for it, so nothing else may block the start.
     const isReady = ({ memberId }: Finding): boolean =>
       blockersOf(state, memberId).every(one => one.kind === finding.kind || isStop(one) || effectOf(one) === 'lost');
     const wrong = hasQuorum ? [finding] : state.open.filter(({ kind }) => kind === finding.kind);
@@ -140,7 +141,7 @@ const restartApiServer: Remedy = {
   propose: finding => ({ action: 'restart the API server', run: { playbook: 'restart-api-server' }, cures: [finding] }),
 };
 
-/** To what `raise-quota` raises it, and the most that etcd's documentation recommends. */
+/** The quota that `raise-quota` sets, which is the maximum that etcd's documentation recommends. */
 const LARGEST_QUOTA_BYTES = 8 * 1024 ** 3;
 
 const makeRoom: Remedy = {
@@ -168,7 +169,7 @@ const makeRoom: Remedy = {
   },
 };
 
-/** Only when the voters that are left are proven to hold the same data. */
+/** Clears the alarms, but only once the remaining voters are proven to hold the same data. */
 const disarm: Remedy = {
   cures: ['alarm-raised'],
   propose(finding, state, { hashes, site, disarmCommand }) {

@@ -1,4 +1,4 @@
-// The last remedy: a new cluster from the newest data that are left.
+// The remedy of last resort: restoring a new cluster from the newest remaining data.
 
 import { formatCommand, type NextRun } from '../../core/commands/next-command.ts';
 import { revisionOf } from '../../etcd/model/cluster.ts';
@@ -16,17 +16,23 @@ import { timeOf } from '../words.ts';
 import type { Proposal, Remedy } from './remedy.ts';
 import { blockersOf, type PlanState, withMembers, withoutAlarms, withVoters } from './state.ts';
 
-/** By the rule with which `restore-cluster` refuses to lose data. */
+/**
+ * True if a node's data may be newer than the snapshot, by the same rule that `restore-cluster` uses to prevent data
+ * loss.
+ */
 function isNewer({ revision, report }: ExaminedNode, snapshot: Snapshot | undefined): boolean {
   // The revision is read only without a quorum.
   if (revision === undefined) return report.data.writtenMs > (snapshot?.writtenMs ?? 0);
   return revision < 0 || revision > Math.max(snapshot?.revision ?? 0, EMPTY_REVISION);
 }
 
-/** A restore asks before it replaces data that the snapshot does not continue, unless they are empty. */
+/**
+ * Returns the `--allow` names that a restore needs to overwrite data from a different history than the snapshot's.
+ * Empty data need none.
+ */
 const allowanceFor = (revision: number): readonly string[] => (revision > EMPTY_REVISION ? ['newer-data'] : []);
 
-/** The nodes of the restored cluster, an odd number; and those that ran the old one and do not answer. */
+/** Chooses an odd number of nodes for the restored cluster, and lists the old cluster's unreachable nodes as lost. */
 function nodesFor(
   state: PlanState,
   { nodes, silentHosts = [], site }: ClusterEvidence,
@@ -66,7 +72,7 @@ function restoreCommand(
   allow: readonly string[] = [],
 ): NextRun {
   const { cluster } = evidence;
-  // What is left of the old cluster is stopped for it, and each risk needs its own --allow.
+  // The restore stops the rest of the old cluster, and each resulting risk needs its own --allow.
   const problems = problemsOf(cluster).flatMap(({ kind }) =>
     kind === 'alarm' || kind === 'wrong-cluster' ? kind : [],
   );
@@ -74,7 +80,7 @@ function restoreCommand(
   return { playbook: 'restore-cluster', inputs, allow: ['quorum-lost', 'unseen', ...new Set(problems), ...allow] };
 }
 
-/** Without `snapshot`, an earlier step has yet to take it. */
+/** Proposes a restore. `snapshot` is undefined if an earlier step of the plan has yet to take it. */
 function restore(
   snapshot: Snapshot | undefined,
   state: PlanState,
@@ -147,7 +153,10 @@ function newestFirst(a: ExaminedNode, b: ExaminedNode): number {
   return (first >= 0 && second >= 0 && second - first) || b.report.data.writtenMs - a.report.data.writtenMs;
 }
 
-/** If the new cluster has outgrown the old data, both hold something of value. */
+/**
+ * Proposes a restore over a newly founded cluster. If that cluster's revision exceeds the snapshot's, both hold
+ * valuable data and the user must decide.
+ */
 function overNewCluster(
   snapshot: Snapshot,
   revision: number,

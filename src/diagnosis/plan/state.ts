@@ -1,4 +1,4 @@
-// The cluster as the planner imagines it after some steps.
+// The simulated state of the cluster after some steps of a plan.
 import { votersOf } from '../../etcd/model/cluster.ts';
 import { quorumOf, quorumStatusOf } from '../../etcd/model/quorum-status.ts';
 import { labelOf } from '../checks/check.ts';
@@ -7,18 +7,18 @@ import { effectOf, type Finding } from '../finding.ts';
 import type { PlacedCluster, PlacedMember } from '../situation.ts';
 
 export interface PlanState {
-  /** A member without peer URLs has those that the platform gives it. */
+  /** The simulated cluster. A member without peer URLs is assumed to get them from the platform. */
   readonly cluster: PlacedCluster;
-  /** What no step has cured yet. */
+  /** The findings that no step has fixed yet. */
   readonly open: readonly Finding[];
   readonly spares: readonly string[];
-  /** In the plan for the worst case: nodes that are away never come back. */
+  /** True in the worst-case plan, which assumes that unreachable nodes never come back. */
   readonly givesUp: boolean;
-  /** An earlier step has saved the newest data of this node. */
+  /** The node whose data, the newest available, were saved by an earlier step. */
   readonly savedFrom?: string;
 }
 
-/** What keeps a member from serving. */
+/** Returns the open findings that prevent a member from serving. */
 export const blockersOf = ({ open }: Pick<PlanState, 'open'>, memberId: string | undefined): readonly Finding[] =>
   open.filter(finding => finding.memberId === memberId && effectOf(finding) !== undefined);
 
@@ -30,7 +30,10 @@ export function isLost(state: PlanState, { id, health }: PlacedMember): boolean 
   return effects.includes('lost') || (state.givesUp && effects.includes('away'));
 }
 
-/** Draws the consequences: a member that nothing blocks any more serves, and some findings follow from the membership alone. */
+/**
+ * Updates the simulated state: voters that nothing blocks become healthy, and the findings that depend only on the
+ * membership are recomputed.
+ */
 export function settled(state: PlanState): PlanState {
   const members = state.cluster.members.map((member): PlacedMember => {
     const isUp = member.role === 'voter' && blockersOf(state, member.id).length === 0;
@@ -43,12 +46,15 @@ export function settled(state: PlanState): PlanState {
   const next = { ...state, cluster };
   const open = state.open.filter(({ kind }) => kind !== 'voters-few' && kind !== 'majority-lost');
   const derived = [...(linearizable ? tooFewVoters(members, state.spares) : []), ...majorityLost(next)];
-  // The first findings keep their identity, by which the report finds their steps.
+  // Reuse the original finding objects, because the report matches findings to steps by identity.
   const same = (finding: Finding): Finding => state.open.find(({ text }) => text === finding.text) ?? finding;
   return { ...next, open: [...open, ...derived.map(same)] };
 }
 
-/** Without quorum no member can be replaced: those that can come back must, and if they are too few, only a new cluster helps. */
+/**
+ * Reports if too few voters can come back to form a quorum. No member can be replaced without a quorum, so only a new
+ * cluster helps then.
+ */
 export function majorityLost(state: PlanState): readonly Finding[] {
   const voters = votersOf(state.cluster.members);
   const lost = voters.filter(voter => isLost(state, voter));
@@ -70,7 +76,7 @@ export const withMembers = (state: PlanState, members: readonly PlacedMember[]):
   spares: state.spares.filter(spare => !members.some(({ node }) => node === spare)),
 });
 
-/** The nodes become healthy voters. */
+/** Returns the state in which the given nodes are healthy voters. */
 export function withVoters(state: PlanState, nodes: readonly string[]): PlanState {
   const others = state.cluster.members.filter(({ node = '' }) => !nodes.includes(node));
   const voters = nodes.map((node): PlacedMember => {
