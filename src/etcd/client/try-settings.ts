@@ -1,4 +1,4 @@
-// Has the installed etcd judge settings before a member is restarted with them.
+// Validates settings with the installed etcd before a member is restarted with them.
 import { closestMatch } from 'leven';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
@@ -43,7 +43,7 @@ async function checkFlag(
   if (value === null && values.has(name)) return;
   const out = await probe.read(readCommand([program, '--version', `--${name}=${value ?? ''}`]));
   if (out.stderr.includes('flag provided but not defined')) throw await unknownFlag(probe, program, name);
-  // A configuration file writes some values differently; the scratch etcd judges those.
+  // A configuration file uses a different syntax for some values, so the trial start of a scratch etcd validates those.
   if (out.code === 0 || value === null || values.has('config-file')) return;
   const [complaint = `status ${out.code}`] = out.stderr.split('\n').filter(line => line.trim() !== '');
   throw new Failure('invalid-value', `etcd on ${probe.name} does not accept --${name}=${value}: ${complaint}`, {

@@ -1,4 +1,4 @@
-// What would keep another version of etcd from running on a member, found without starting it.
+// Finds problems that would prevent another etcd version from running on a member, without starting it.
 import type { Probe } from '../../core/host.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { OLD_DATA } from '../../host/scripts/old-data.ts';
@@ -20,7 +20,7 @@ export async function flagComplaint(
   return complaint;
 }
 
-/** The same with the advice where to correct the flag. */
+/** Like `flagComplaint`, but adds advice on where to correct the flag. */
 export async function flagProblem(probe: Probe, program: string, settings: EtcdSettings): Promise<string | undefined> {
   const complaint = await flagComplaint(probe, program, settings);
   if (complaint === undefined) return undefined;
@@ -31,7 +31,7 @@ export async function flagProblem(probe: Probe, program: string, settings: EtcdS
   return `the installed etcd would not start: ${complaint}. First remove or correct ${flag} in ${place}`;
 }
 
-/** Why etcd 3.6 would fail on the data of the member on this host; undefined if nothing was found. */
+/** Explains why etcd 3.6 would fail on the data of this host's member. Returns undefined if no problem was found. */
 export async function dataProblemFor36(
   probe: Probe,
   { dataDir, walDir }: Pick<EtcdSettings, 'dataDir' | 'walDir'>,
@@ -56,9 +56,9 @@ function snapshotIndex(printed: string): number {
   return Number.parseInt(/^snapshot [\da-f]{16}-([\da-f]{16})\.snap$/m.exec(printed)?.[1] ?? '0', 16);
 }
 
-/** The raft index of the last one; 0 if there is none. */
+/** Returns the raft index of the last write through the v2 API, or 0 if there is none. */
 function lastV2Write(printed: string): number {
-  // grep ends each match with one more byte.
+  // Drop the last byte, which is the terminator that grep appends to each match.
   const bytes = (/^v2-write ([\d ]+)$/m.exec(printed)?.[1] ?? '').split(' ').slice(0, -1).map(Number);
   const start = bytes.slice(0, -1).findLastIndex(byte => byte < 0x80) + 1;
   return bytes.slice(start).reduceRight((index, byte) => index * 0x80 + (byte % 0x80), 0);

@@ -5,8 +5,8 @@ import type { ObservedMember } from '../model/cluster.ts';
 import { driftOf, type Expected } from '../model/drift.ts';
 
 /**
- * What others have changed since the run last read the members, a clause each. The outcome of the run's own last changes may
- * be unknown: the members are as expected if they match any prefix of these changes.
+ * Describes the membership changes made by others since the run last read the members, in one clause each. The outcome
+ * of the run's own latest changes may be unknown, so any prefix of those changes counts as expected.
  */
 export function drift({ view, since }: KnownMembership, now: MembershipView): readonly string[] {
   return view.clusterId === now.clusterId ? driftSince(view, since, now) : [otherCluster(view, now)];

@@ -1,4 +1,5 @@
-// Tells the first start of a new installation from a start that would replace or rival an existing cluster.
+// Distinguishes the first start of a new installation from a start that would replace or compete with an existing
+// cluster.
 import type { Probe } from '../../core/host.ts';
 import { addressesIn } from '../../core/survey/placement.ts';
 import { etcdctlHosts } from '../client/client.ts';

@@ -3,14 +3,14 @@ import { downVoters } from '../model/problems.ts';
 import type { Assessment, MemberChange, Reason, RefusalReason } from '../model/quorum-impact.ts';
 import { faultTolerance, type QuorumStatus } from '../model/quorum-status.ts';
 
-/** A change of a cluster, with what it costs. */
+/** A change to a cluster, with the assessment of its effect on the quorum. */
 export interface AssessedChange {
   readonly cluster: Cluster;
   readonly step: MemberChange;
   readonly assessment: Assessment;
 }
 
-/** A reason as a sentence. */
+/** Turns the reason for a verdict into a sentence for the user. */
 export function explainReason(reason: Reason, { cluster, step, assessment }: AssessedChange): string {
   const { before, after } = assessment;
   const down = downVoters(cluster).join(', ');
@@ -45,7 +45,7 @@ export function explainReason(reason: Reason, { cluster, step, assessment }: Ass
   }
 }
 
-/** What to do instead of a refused change. */
+/** Returns advice on what to do instead of a refused change. */
 export function adviseInstead(reason: RefusalReason, { cluster, step }: AssessedChange): string {
   const down = downVoters(cluster).join(', ');
   switch (reason) {
@@ -79,7 +79,10 @@ function namesIn(step: MemberChange, cluster: Cluster): string {
     .join(', ');
 }
 
-/** Several restart one after the other without a loss of quorum, so where it is lost they do so together. */
+/**
+ * Describes a restart that loses the quorum. A rolling restart would keep it, so several members must be restarting
+ * together.
+ */
 const restarts = (names: string): string => (names.includes(', ') ? `${names} restart together` : `${names} restarts`);
 
 function describeTolerance(before: QuorumStatus, after: QuorumStatus): string {

@@ -33,7 +33,10 @@ export async function membersOn(
   });
 }
 
-/** For a host that only a command names, such as `ssh etcd-two`: the members at the addresses that this name resolves to. */
+/**
+ * Returns the members at the addresses that a host name resolves to. This is for hosts that appear only in a command,
+ * such as `ssh etcd-two`.
+ */
 async function membersAt(
   probe: Probe,
   host: string,
@@ -61,7 +64,7 @@ export async function mayRunEtcd(probe: Probe, hosts: readonly string[]): Promis
   if (probe.assumed.some(({ kind }) => kind === 'start' || kind === 'membership')) return true;
   const command = readCommand(['pgrep', '-x', 'etcd'], { timeoutMs: 10_000 });
   const found = await Promise.all(hosts.map(host => otherHost(probe, host).read(command)));
-  // 1: none; anything else: unknown.
+  // pgrep exits with 1 if there is no such process. With any other status, etcd may be running.
   return found.some(({ code }) => code !== 1);
 }
 

@@ -10,15 +10,15 @@ import { readSettings } from '../client/read-settings.ts';
 import type { EtcdSettings, HostSettings } from '../model/settings.ts';
 
 /**
- * Directs a risk at the cluster of the host that it affects, whatever cluster the task has in mind. Returns one risk for each
- * cluster, and none for data that belong to no member.
+ * Assigns a risk to the cluster of the affected host, regardless of which cluster the task targets. Returns one risk
+ * per cluster, and none for data that belong to no member.
  */
 export async function locate(risk: Risk, probe: Probe): Promise<readonly Risk[]> {
   if (risk.kind !== 'membership' && risk.kind !== 'service') return [risk];
   const given = accessTo(probe.cluster, risk.access);
   if (risk.kind === 'membership' || risk.anyHost || risk.hosts.length === 0) {
-    // etcdctl without endpoints talks to the cluster of the host on which it runs. The machine from which procedures are run where there
-    // is no head node may have an etcd that has nothing to do with them.
+    // Without endpoints, etcdctl talks to the cluster of the host it runs on. At a site without a head node, however,
+    // the local machine may run an unrelated etcd.
     const isDecided = namesCluster(risk.access) || (given.group !== undefined && probe.name === 'localhost');
     return [{ ...risk, access: isDecided ? given : await accessOn(probe.name, given, probe) }];
   }
@@ -41,7 +41,10 @@ async function accessOn(host: string, given: ClusterAccess, probe: Probe): Promi
   return running ? accessThrough(host, running) : given;
 }
 
-/** A group may only look like that of a cluster: then its hosts have no environment module of that name. */
+/**
+ * Checks whether the host may have the cluster's environment module. It has none if its inventory group is merely named
+ * like a cluster's group.
+ */
 async function mayHaveModule(host: string, access: ClusterAccess, probe: Probe): Promise<boolean> {
   try {
     await openClient(otherHost(probe, host), access);
@@ -52,7 +55,7 @@ async function mayHaveModule(host: string, access: ClusterAccess, probe: Probe):
   }
 }
 
-/** Undefined if the host can't be asked. */
+/** Reads the etcd settings of a host. Returns undefined if the host cannot be queried. */
 async function settingsOn(host: string, probe: Probe): Promise<HostSettings | undefined> {
   try {
     return await readSettings(otherHost(probe, host));

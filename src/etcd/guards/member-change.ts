@@ -5,15 +5,18 @@ import { type Cluster, type ObservedMember, votersOf } from '../model/cluster.ts
 import type { MemberChange } from '../model/quorum-impact.ts';
 import { membersOn } from './hosts.ts';
 
-/** What a risk means for a cluster. */
+/** The effect of a risk on a cluster's members. */
 interface Affected {
-  /** Undefined if it touches no member. */
+  /** The change to the members, or undefined if the risk affects none. */
   readonly step: MemberChange | undefined;
-  /** The hosts that it affects and that run no member of this cluster. */
+  /** The affected hosts that run no member of this cluster. */
   readonly otherHosts: readonly string[];
 }
 
-/** Throws as `membersOn` does. */
+/**
+ * Translates a risk into a change of members. Throws Failure `unknown-state` if the members on a host cannot be
+ * determined.
+ */
 export async function memberChangeOf(
   risk: MembershipRisk | ServiceRisk,
   probe: Probe,
@@ -44,7 +47,7 @@ function membershipChangeOf(risk: MembershipRisk, cluster: Cluster): MemberChang
   }
 }
 
-/** Where a command does not say which member it changes, the one whose loss costs most. */
+/** Picks the member whose loss would cost most, for a command that does not say which member it changes. */
 function worstOf(change: MembershipRisk['change'], { members }: Cluster): ObservedMember | undefined {
   if (change === 'promote') return members.find(m => m.role === 'learner');
   return votersOf(members).find(m => m.health === 'healthy') ?? members[0];

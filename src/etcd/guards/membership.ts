@@ -100,7 +100,7 @@ async function judgeOnCluster(risk: ClusterRisk, context: GuardContext): Promise
   const { probe } = context;
   const current = await connectedLongEnough(risk, context, await readCluster(probe, risk.access));
   const verdict = await verdictOn(risk, context, current);
-  // With changes assumed, it is not the live cluster.
+  // Skip the check for changes by others if changes are only assumed, because this view is then not the live cluster.
   if (probe.check || probe.assumed.length > 0) return { verdict };
   const seen = viewOf(current.cluster);
   const known = context.known?.(seen);
@@ -120,7 +120,7 @@ async function verdictOn(risk: ClusterRisk, context: GuardContext, { cluster, cl
     strangerRefusals(otherHosts, probe, { cluster, access: risk.access }),
   ]);
   if (step === undefined) return withRefusals(untouched(risk, cluster, 'it affects no member'), ofHosts.flat());
-  // In check mode, a learner is taken to have been started and waited for: the real run looks at it again.
+  // Check mode assumes that a learner has started and caught up. The real run checks it again.
   const members = probe.check ? cluster.members.map(startedLearner) : cluster.members;
   const snapshotFresh = hasVerifiedSnapshot(context, fingerprint(cluster.members));
   const assessment = assessChange(members, step, { snapshotFresh });
@@ -139,7 +139,7 @@ async function verdictOn(risk: ClusterRisk, context: GuardContext, { cluster, cl
 async function verdictWithoutCluster(risk: ClusterRisk, probe: Probe, error: Failure): Promise<Verdict> {
   const hasNoQuorum = error.code === 'no-quorum';
   const numbers = hasNoQuorum && probe.check ? await storedNumbers(risk, probe) : {};
-  // If no host knows of a quorum, a restore can't cost it.
+  // If no host reports a quorum, a restore cannot destroy one.
   if (hasNoQuorum && risk.kind === 'service' && risk.effect === 'restore') {
     const safe = { kind: 'safe', risk, reason: `there is no quorum: ${error.message}`, ...numbers } as const;
     return withRefusals(safe, await quorumElsewhere(probe, risk));
@@ -152,7 +152,10 @@ async function verdictWithoutCluster(risk: ClusterRisk, probe: Probe, error: Fai
   ]);
 }
 
-/** The numbers for the plan, from the members that the hosts have stored. They may be out of date, so they decide nothing. */
+/**
+ * Computes the quorum figures shown in the plan from the member lists stored on the hosts. These may be out of date, so
+ * they do not affect the verdict.
+ */
 async function storedNumbers(risk: ClusterRisk, probe: Probe): Promise<Pick<Verdict, 'before' | 'after'>> {
   const stored = await readStoredCluster(probe, risk.access);
   if (!stored) return {};

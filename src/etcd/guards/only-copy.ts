@@ -1,4 +1,5 @@
-// Protects data that no other member has: those of a member that has outlived a loss, and those that another host shares.
+// Protects data that exist nowhere else: those of a member that survived a data loss, and a data directory that is
+// shared with another host.
 import type { ClusterAccess, MembershipRisk, Refusal, ServiceRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { assumedData } from '../client/assumed.ts';

@@ -43,20 +43,23 @@ async function runningOn(probe: Probe, host: string): Promise<EtcdSettings | und
   return valueIfRead(settings)?.running;
 }
 
-/** A member that was removed may still run, or be started again and again. Its settings name its former peers. */
+/**
+ * True if the settings name a member of this cluster as a peer. This identifies a removed member that is still running
+ * or restarting.
+ */
 function namesPeerIn(settings: EtcdSettings, { members }: Cluster): boolean {
   const urls = initialCluster(settings).map(entry => initialMember(entry).peerUrl);
   return members.some(member => urls.some(url => hasPeerUrl(member, url)));
 }
 
-/** Returns those of the hosts whose etcd is a cluster of one to which nothing was ever written. */
+/** Returns the hosts whose etcd is a single-member cluster that has never been written to. */
 async function emptyStrays(probe: Probe, access: ClusterAccess, hosts: readonly string[]): Promise<readonly string[]> {
   if (hosts.length === 0) return [];
   const clusters = groupClusters(await surveyHosts(probe, access, { hosts }));
   return clusters.filter(one => isEmpty(one) && one.memberIds.length === 1).flatMap(one => one.servingHosts);
 }
 
-/** True if a change only stops such etcds. It is then safe, even if the user's cluster cannot be read. */
+/** True if a change stops only empty single-member clusters. That is safe even if the user's cluster cannot be read. */
 export async function stopsOnlyEmptyStrays(
   { effect, hosts, anyHost, access }: ServiceRisk,
   probe: Probe,
@@ -66,8 +69,8 @@ export async function stopsOnlyEmptyStrays(
 }
 
 /**
- * Describes the clusters that clients could take for the one that was last read through `access`: those that serve on
- * its hosts and can be reached from other hosts. It asks only hosts that have given reason to.
+ * Describes the clusters that clients could mistake for the one last read through `access`, because they serve on its
+ * hosts and are reachable from outside. Only hosts that are already suspect are queried.
  */
 export async function rivalClusters(probe: Probe, access: ClusterAccess): Promise<readonly string[]> {
   const own = probe.clusterCache.members.get(cacheKey(access));

@@ -15,7 +15,7 @@ import { type AssessedChange, adviseInstead, explainReason } from './explain-ver
 import { unreachableAmong } from './hosts.ts';
 import { outOfSync } from './wait-for-members.ts';
 
-/** Every risk for which a change is refused, the gravest first. */
+/** Returns all reasons to refuse a change, the most serious first. */
 export async function findRefusals(
   risk: MembershipRisk | ServiceRisk,
   change: AssessedChange,
@@ -23,7 +23,7 @@ export async function findRefusals(
 ): Promise<readonly Refusal[]> {
   const { cluster, step, assessment } = change;
   if (seesTooFew(cluster) && assessment.reason !== 'no-vote') {
-    // The numbers are wrong then, and so is all that follows from them.
+    // If too few voters are visible, the quorum figures are wrong, so no refusal is derived from them.
     return [
       step.kind === 'restore' ? quorumRefusal('has-quorum', change) : tooFewSeen(cluster),
       ...problemRefusals(change),
@@ -43,7 +43,10 @@ function quorumRefusal(name: RefusalReason, change: AssessedChange): Refusal {
   return { name, reason: explainReason(name, change), next: adviseInstead(name, change) };
 }
 
-/** A restore is run with `--allow` for the stop of the old cluster. This keeps that from covering a harm to the new one. */
+/**
+ * A restore needs `--allow` to stop the old cluster. This extra refusal keeps that permission from also covering harm
+ * to the new cluster.
+ */
 export function restoredClusterRefusal({ id }: Cluster): Refusal {
   return {
     name: 'restored-cluster',
@@ -52,7 +55,10 @@ export function restoredClusterRefusal({ id }: Cluster): Refusal {
   };
 }
 
-/** A read went through a quorum, so some of the voters that seem to be down are not: nobody can tell which may be touched. */
+/**
+ * Refuses a change if a quorum read succeeded although too few voters answer. Some voters that seem down must then be
+ * up, so it is unknown which are safe to touch.
+ */
 function tooFewSeen(cluster: Cluster): Refusal {
   return {
     name: 'unseen',
@@ -61,11 +67,14 @@ function tooFewSeen(cluster: Cluster): Refusal {
   };
 }
 
-/** Hosts that can't be asked may have a quorum among themselves, although no other host knows of one. */
+/**
+ * Refuses a restore if unreachable hosts may still form a quorum among themselves, or if hosts declared lost are
+ * serving again.
+ */
 export async function quorumElsewhere(probe: Probe, { access, lost = [] }: ServiceRisk): Promise<readonly Refusal[]> {
   const { via = [], ...anyHost } = access;
   const returned = reachableHosts(probe, lost);
-  // In a dry run, earlier steps would have stopped them.
+  // Skip this in a dry run with assumed changes, because earlier steps would have stopped these members.
   if (probe.assumed.length === 0 && (await haveQuorum(probe, { ...anyHost, via: returned }))) {
     const reason = `of the nodes that were named as lost, ${returned.join(', ')} serve clients with a quorum again`;
     return [{ name: 'has-quorum', reason, next: 'to see the state of the cluster: quorate status' }];
@@ -88,10 +97,13 @@ async function haveQuorum(probe: Probe, access: ClusterAccess): Promise<boolean>
   return valueIfRead(read)?.cluster.linearizable === true;
 }
 
-/** What voters that are down bring with them. The refusal for those voters stands for it. */
+/** The problems that follow from voters being down. The refusal for those voters already covers them. */
 const WITH_VOTERS_DOWN: ReadonlySet<Problem['kind']> = new Set(['voter-down', 'no-quorum', 'no-leader']);
 
-/** Adds, promotions, and whatever stops a healthy voter, need one leader, one cluster, and no alarm. */
+/**
+ * Additions, promotions and stops of a healthy voter are refused unless the members agree on one leader and one
+ * cluster, and there is no alarm.
+ */
 function problemRefusals({ cluster, step, assessment }: AssessedChange): readonly Refusal[] {
   if (!needsHealth(step, cluster)) return [];
   // Under NOSPACE etcd accepts no writes. A restart makes that no worse, and a defragmentation, which counts as one, ends it.
@@ -124,7 +136,7 @@ async function lagRefusals({ cluster, step, assessment }: AssessedChange, client
 /** Stopping the leader costs an election, which matters only if the voters that remain have a quorum. */
 function leaderRefusals({ cluster, step, assessment }: AssessedChange): readonly Refusal[] {
   const leader = cluster.members.find(m => m.id === cluster.leaderId);
-  // One that does not answer cannot be asked to hand over.
+  // A leader that does not answer cannot be asked to hand over leadership.
   if (leader?.health !== 'healthy' || !('ids' in step) || !step.ids.includes(leader.id)) return [];
   const hasSuccessor = votersOf(cluster.members).some(m => m.health === 'healthy' && !step.ids.includes(m.id));
   const isMoot = assessment.kind === 'refused' && assessment.after.spareVoters < 0;

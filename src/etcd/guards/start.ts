@@ -1,4 +1,5 @@
-// No etcd is started that would found a new cluster where one is known to exist, or that would lose the only copy of the data.
+// Refuses to start an etcd that would found a new cluster although one already exists, or that would lose the only copy
+// of the data.
 
 import { posix } from 'node:path';
 import type { Refusal, Risk } from '../../core/guard.ts';
@@ -31,7 +32,7 @@ interface Start {
   readonly checksData: boolean;
 }
 
-/** The refusals for all hosts on which a change starts or restarts etcd. It needs no quorum. */
+/** Returns the refusals for all hosts on which a change starts or restarts etcd. This check works without a quorum. */
 export async function startRefusals(risk: Risk, context: StartContext): Promise<readonly Refusal[]> {
   const { probe, hasSkippedChanges } = context;
   const roleOptions = 'roleOptions' in risk ? risk.roleOptions : undefined;
@@ -68,7 +69,7 @@ async function refusalsOn(context: StartContext, start: Start): Promise<readonly
   ];
   if (isTrue(parseOptions(roleOptions ?? []).get('force-new-cluster')))
     return refusal('its role has the option --force-new-cluster', 'remove it from the options of the role');
-  // A host that only a command names cannot be asked.
+  // A host that appears only in a command, and not in the inventory, cannot be queried.
   if (probe.hostAt(host) !== host) return [];
 
   const unseen = (why: string): readonly Refusal[] => [

@@ -3,7 +3,7 @@ import type { Evidence, GuardContext } from '../../core/guard.ts';
 /** A snapshot older than this does not count. */
 const MAX_AGE_MS = 10 * 60 * 1000;
 
-/** True where a verified snapshot was taken since the last change of the membership, and no more than ten minutes ago. */
+/** True if a verified snapshot was taken after the last membership change and within the last ten minutes. */
 export function hasVerifiedSnapshot({ evidence, probe, nowMs }: GuardContext, membership: string): boolean {
   const isFresh = ({ takenAtMs, assumedAfter, ...e }: Evidence): boolean => {
     if (nowMs - takenAtMs > MAX_AGE_MS) return false;

@@ -3,7 +3,7 @@ import type { Cluster } from '../model/cluster.ts';
 import { observedQuorumStatus } from '../model/quorum-status.ts';
 import { versionsOf } from '../model/version.ts';
 
-/** A cluster as people and the journal see it. */
+/** Converts a cluster to the summary that is shown to users and stored in the journal. */
 export function viewOf(cluster: Cluster): MembershipView {
   const revisions = cluster.members.flatMap(({ status }) => (status?.clusterId === cluster.id ? status.revision : []));
   return {

@@ -6,20 +6,24 @@ import { provenStableMs } from '../client/stability.ts';
 import { votersOf } from '../model/cluster.ts';
 import { problemsOf } from '../model/problems.ts';
 
-/** etcd looks back 5 s for connections between its voters; before an add they must have held a little longer. */
+/**
+ * etcd accepts a new member only if its voters have been connected for 5 s, so quorate waits a little longer than that.
+ */
 const CONNECTED_MS = 6000;
 const POLL_MS = 500;
 
-/** Why the learner must not be promoted now; undefined if it is alive and in sync, or is no learner. */
+/**
+ * Explains why the learner must not be promoted yet. Returns undefined if it is alive and in sync, or if the member is
+ * not a learner.
+ */
 export async function outOfSync(id: string, { cluster, client }: ClusterView): Promise<string | undefined> {
   const learner = cluster.members.find(m => m.id === id);
   return learner?.role === 'learner' ? await whyNotPromotable(client, cluster, learner) : undefined;
 }
 
 /**
- * Before an add the voters must have been connected for 6 s, of which a part may be proven already. A single
- * voter has nobody to be connected with; and nothing is waited for where nothing will be changed. Gives the cluster as it was
- * last seen.
+ * Before a member is added, waits until the voters have been connected for 6 s, counting any time already proven. There
+ * is no wait with a single voter or in check mode. Returns the latest view of the cluster.
  */
 export async function connectedLongEnough(
   risk: MembershipRisk | ServiceRisk,

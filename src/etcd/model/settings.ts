@@ -11,7 +11,7 @@ import type {
 
 export type { CertificateFiles, EtcdSettings, HostSettings, Setting, Sourced };
 
-/** One way in which etcd is started, before etcd has interpreted it. */
+/** The raw command line, environment and working directory with which etcd is started. */
 export interface Launch {
   /** The program and its arguments. */
   readonly words: readonly Sourced[];
@@ -19,18 +19,26 @@ export interface Launch {
   readonly workingDirectory: string;
 }
 
-/** What etcd runs with, or else would be started with. Undefined if the host has no etcd. */
+/**
+ * Returns the settings of the running etcd, or else those of its next start. Returns undefined if the host has no etcd.
+ */
 export function effectiveSettings(host: HostSettings): EtcdSettings | undefined {
   return host.running ?? host.nextStart;
 }
 
-/** The directory of the write-ahead log that belongs to `dataDir`, if it is another than `member/wal`; otherwise empty. */
+/**
+ * Returns the write-ahead log directory for `dataDir` if it is not the default `member/wal`, and an empty string
+ * otherwise.
+ */
 export function separateWalDir(settings: EtcdSettings | undefined, dataDir: string): string {
   const isSeparate = settings?.dataDir === dataDir && settings.walDir !== posix.join(dataDir, 'member/wal');
   return isSeparate ? settings.walDir : '';
 }
 
-/** The values of flags by name, from a list such as the options of a role, in which an entry may hold a flag and its value. */
+/**
+ * Parses a list of flags, such as the options of a BCM role, into values by name. One entry may contain both a flag and
+ * its value.
+ */
 export function parseOptions(options: readonly string[]): ReadonlyMap<string, string> {
   const words = options.flatMap(option => /^(-[\w-]+)\s+(\S.*)$/s.exec(option.trim())?.slice(1) ?? [option.trim()]);
   return new Map(flagsIn(words.map(value => ({ value, file: undefined }))).map(([name, { value }]) => [name, value]));
@@ -126,7 +134,7 @@ function variablesIn(environment: Launch['environment']): readonly Entry[] {
 
 const FLAG = /^--?([a-z][a-z0-9-]*)(?:=(.*))?$/s;
 
-/** etcd takes no other arguments than flags, so a word that is no flag is the value of the one before. */
+/** Parses etcd's arguments. etcd takes only flags, so any other word is the value of the preceding flag. */
 function flagsIn(words: readonly Sourced[]): readonly Entry[] {
   return words.flatMap(({ value: word, file }, at): Entry[] => {
     const [, name, attached] = FLAG.exec(word) ?? [];
@@ -137,7 +145,7 @@ function flagsIn(words: readonly Sourced[]): readonly Entry[] {
   });
 }
 
-/** The sections of a configuration file, and how the flags for their keys begin. */
+/** Maps each section of a configuration file to the prefix of the corresponding flags. */
 const SECTIONS: ReadonlyMap<string, string> = new Map([
   ['client-transport-security', ''],
   ['peer-transport-security', 'peer-'],
@@ -150,7 +158,7 @@ function configIn(file: string, text: string): readonly Entry[] {
       if (section !== undefined) return entriesOf(value, section);
       return value === null ? [] : [[`${prefix}${key}`, { value: String(value), file, form: 'config-file' }]];
     });
-  // etcd reads YAML 1.1, in which `yes` is true. It does not start with a file that is no YAML.
+  // etcd reads YAML 1.1, in which `yes` is true. It refuses to start if the file is not valid YAML.
   const document = parseDocument(text, { version: '1.1', uniqueKeys: false });
   return document.errors.length > 0 ? [] : entriesOf(document.toJS(), '');
 }

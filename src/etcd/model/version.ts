@@ -3,29 +3,35 @@ import type { Cluster } from './cluster.ts';
 /** Major, minor, patch. */
 export type Version = readonly [number, number, number];
 
-/** `3.4.23`, `3.6.0-rc.1` (its suffix left out), `3.5` as `3.5.0`; undefined for anything else. */
+/**
+ * Parses a version such as `3.4.23`, `3.6.0-rc.1` (the suffix is ignored) or `3.5` (read as `3.5.0`). Returns undefined
+ * for anything else.
+ */
 export function parseVersion(text: string): Version | undefined {
   const match = /^v?(\d+)\.(\d+)(?:\.(\d+))?(?:[-+].*)?$/.exec(text.trim());
   if (!match) return undefined;
   return [Number(match[1]), Number(match[2]), Number(match[3] ?? 0)];
 }
 
-/** The versions that run, each once, the oldest first. */
+/** Returns the distinct etcd versions that the members run, oldest first. */
 export function versionsOf({ members }: Cluster): readonly string[] {
   return [...new Set(members.flatMap(({ status }) => (status ? [status.version] : [])))].sort(compareVersions);
 }
 
-/** Negative where `a` is older than `b`, 0 where they are the same. What is no version is older than any. */
+/** Compares two versions for sorting, oldest first. Invalid versions sort before all valid ones. */
 export function compareVersions(a: string, b: string): number {
   const [x, y] = [parseVersion(a), parseVersion(b)];
   if (!x || !y) return Number(x !== undefined) - Number(y !== undefined);
   return x[0] - y[0] || x[1] - y[1] || x[2] - y[2];
 }
 
-/** A program of etcd's: the one that is a member, or the one that asks. */
+/** One of etcd's programs: the server or the command-line client. */
 export type Part = 'server' | 'etcdctl';
 
-/** A fault, and the first release without it in each series that has it. `never`: no release of the series is without it. */
+/**
+ * A known etcd bug. `fixedIn` lists the first fixed release of each affected series, and `never` lists the series that
+ * have no fix.
+ */
 interface KnownFault {
   readonly what: string;
   readonly source: string;
@@ -107,7 +113,7 @@ const ETCDCTL_FAULTS: readonly KnownFault[] = [
 
 const FAULTS: Readonly<Record<Part, readonly KnownFault[]>> = { server: SERVER_FAULTS, etcdctl: ETCDCTL_FAULTS };
 
-/** Series that get no more releases, and since when. */
+/** The end-of-life date of each release series that is no longer maintained. */
 const ENDED: Readonly<Record<string, string>> = { '3.4': '2026-06-01' };
 
 /** One sentence for each known fault of this version of the server, or of etcdctl. */
@@ -128,12 +134,12 @@ export function knownFaults(version: string, part: Part): readonly string[] {
   return ended === undefined ? faults : [...faults, `etcd ${version}: ${series} has had no releases since ${ended}`];
 }
 
-/** For a series, the first release of the one before it from which members may go to it. */
+/** For each release series, the oldest release of the previous series that can be upgraded to it. */
 const READY_FOR: Readonly<Record<string, string>> = { '3.6': '3.5.32', '3.7': '3.6.11' };
 
 /**
- * Why a member must not go from one version to another, as etcd's guides for updates have it; undefined if it may. `others` are the
- * versions that the other members run.
+ * Explains why etcd's upgrade guides forbid moving a member from one version to another, or returns undefined if it is
+ * allowed. `others` lists the versions of the other members.
  */
 export function updateProblem(from: string, to: string, others: readonly string[] = []): string | undefined {
   const [before, after] = [parseVersion(from), parseVersion(to)];
@@ -148,7 +154,10 @@ export function updateProblem(from: string, to: string, others: readonly string[
   return undefined;
 }
 
-/** The cluster keeps the format of the older series until its last member has left it. */
+/**
+ * Rejects a downgrade unless another member still runs the older series. The cluster keeps the older data format until
+ * its last member is upgraded.
+ */
 function wayBackProblem(from: string, to: string, others: readonly string[]): string | undefined {
   const isRollback = !isSameSeries(from, to) && others.some(other => isSameSeries(other, to));
   return isRollback ? undefined : `${to} is older than ${from}, and etcd may not read the data of a newer version`;
@@ -159,7 +168,7 @@ export function isSameSeries(a: string, b: string): boolean {
   return x !== undefined && y !== undefined && seriesOf(x) === seriesOf(y);
 }
 
-/** What is wrong where members run different series: an update that was not finished. */
+/** Returns a message about an unfinished update if the members run different release series. */
 export function mixedSeries(versions: readonly string[]): string | undefined {
   const parsed = versions.map(parseVersion).filter(v => v !== undefined);
   const series = [...new Set(parsed.map(seriesOf))];

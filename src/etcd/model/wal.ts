@@ -1,14 +1,14 @@
 /**
- * What the last segment of a member's write-ahead log says of it: who it is, and how far it came. IDs are hex, without
- * padding. Indexes and terms are raft's; beyond 2^53 they would be rounded, which no cluster reaches.
+ * A member's identity and raft progress, read from the last segment of its write-ahead log. IDs are unpadded hex.
+ * Indexes and terms above 2^53 would be rounded, but no cluster gets that far.
  */
 export interface WalIdentity {
   readonly memberId: string;
   readonly clusterId: string;
-  /** Of the last entry it has, whether committed or not. */
+  /** The index of the last log entry, whether or not it is committed. */
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /** The highest term it has seen: raft's HardState. It acknowledged nothing in a later one. */
+  /** The highest term that the member has seen, from raft's HardState. It has acknowledged nothing in a later term. */
   readonly term: number;
   readonly commit: number;
 }
@@ -21,7 +21,7 @@ const STATE = 3;
 
 const SEGMENT = /^[0-9a-f]{16}-([0-9a-f]{16})\.wal$/;
 
-/** The last segment of these names of files: the one with the highest sequence number. */
+/** Returns the file name of the log segment with the highest sequence number. */
 export function lastSegment(names: readonly string[]): string | undefined {
   return names
     .filter(name => SEGMENT.test(name))
@@ -29,7 +29,10 @@ export function lastSegment(names: readonly string[]): string | undefined {
     .at(-1);
 }
 
-/** Reads the last segment of a log, `name` being that of its file. A string says why it can't be read. */
+/**
+ * Parses the last segment of a write-ahead log, given its file name and contents. Returns an error message if it cannot
+ * be read.
+ */
 export function readWal(name: string, bytes: Uint8Array): WalIdentity | string {
   const begins = SEGMENT.exec(name)?.[1];
   if (begins === undefined) return `${name} is not the name of a segment`;
@@ -49,7 +52,8 @@ export function readWal(name: string, bytes: Uint8Array): WalIdentity | string {
           who = ownerIn(data);
           break;
         case ENTRY:
-          // A later record of a lower index replaces all from there on: the last record is the last entry.
+          // A later record with a lower index replaces all entries from that index on, so the last record is always the
+          // last entry.
           lastTerm = number(2);
           lastIndex = number(3);
           break;
@@ -67,10 +71,13 @@ export function readWal(name: string, bytes: Uint8Array): WalIdentity | string {
   return { ...who, lastIndex, lastTerm: lastTerm ?? state.term, ...state };
 }
 
-/** Whose data a write-ahead log is. IDs are hex, without padding. */
+/** The member and cluster that a write-ahead log belongs to. IDs are unpadded hex. */
 export type DataOwner = Pick<WalIdentity, 'memberId' | 'clusterId'>;
 
-/** Reads it from the first bytes of any segment, which may be cut off anywhere after it; undefined where it does not stand there. */
+/**
+ * Reads the member and cluster IDs from the start of any log segment; the rest may be truncated. Returns undefined if
+ * they are not there.
+ */
 export function ownerOfWal(bytes: Uint8Array): DataOwner | undefined {
   try {
     for (const record of records(bytes)) {
@@ -88,7 +95,10 @@ function ownerIn(metadata: Uint8Array): DataOwner {
   return { memberId: (numbers.get(1) ?? 0n).toString(16), clusterId: (numbers.get(2) ?? 0n).toString(16) };
 }
 
-/** The records of a segment, up to the zeros that etcd writes ahead. A length has the size of its padding in the top byte. */
+/**
+ * Yields the records of a segment, stopping at the zeros that etcd preallocates. The top byte of each length field
+ * holds the size of the padding.
+ */
 function* records(bytes: Uint8Array): Generator<Uint8Array> {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   for (let at = 0; at + 8 <= bytes.length; ) {
@@ -109,7 +119,10 @@ interface Fields {
   readonly bytes: ReadonlyMap<number, Uint8Array>;
 }
 
-/** The fields of a protobuf message that are numbers or bytes, by their numbers. Throws RangeError where it is cut off. */
+/**
+ * Decodes the numeric and byte fields of a protobuf message, keyed by field number. Throws RangeError if the message is
+ * truncated.
+ */
 export function fieldsOf(message: Uint8Array): Fields {
   const numbers = new Map<number, bigint>();
   const bytes = new Map<number, Uint8Array>();

@@ -75,14 +75,17 @@ export function* extendCluster({ nodes }: Pick<Inputs, 'nodes'>, situation: Star
   yield* needsRoomFor(nodes, situation);
 }
 
-/** The members that `node` or `id` may mean. */
+/** Returns the members that match the input `node` or `id`. */
 export function membersMeant({ node, id }: MemberInputs, situation: StartingState): readonly PlacedMember[] {
   return situation.members.filter(member =>
     id === '' ? member.name === node || nodeOfMember(member, situation) === node : member.id === id.toLowerCase(),
   );
 }
 
-/** The node to take etcd off, also if its member is gone already. Undefined for a member on a host that the inventory lacks. */
+/**
+ * Returns the node from which to remove etcd, even if its member is already gone. Returns undefined if the member's
+ * host is not in the inventory.
+ */
 export function nodeMeant(inputs: MemberInputs, situation: StartingState): string | undefined {
   const [member] = membersMeant(inputs, situation);
   return inputs.node || (member && nodeOfMember(member, situation));
@@ -207,7 +210,7 @@ export function* replaceOnlineMember(
   const again = (purpose: string) => run(purpose, 'replace-online-member', { node, boot: current, way });
   yield* needsNamedNode(node, situation);
   yield* needsAnotherVoter(memberOn(node, situation), situation);
-  // Otherwise the disk would be wiped, and the cluster would gain a member.
+  // The node must already be a member. Otherwise the procedure would wipe its disk and add a member to the cluster.
   yield* needsMember(node, situation);
   if (boot.length !== BOOT_ID_LENGTH)
     yield current === ''
