@@ -1,7 +1,10 @@
 import type { Probe } from '../core/host.ts';
 import { readCommand } from './read-command.ts';
 
-/** Differs after each boot: the kernel's ID, and for a container the start of its first process. */
+/**
+ * Returns a string that changes with every boot. It combines the kernel's boot ID with the start time of process 1,
+ * which covers containers.
+ */
 export async function bootOf(probe: Probe): Promise<string> {
   const { stdout } = await probe.read(readCommand(['cat', '/proc/sys/kernel/random/boot_id', '/proc/1/stat']));
   const [id = '', stat = ''] = stdout.split('\n');

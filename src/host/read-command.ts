@@ -39,7 +39,7 @@ const ruled: Readonly<Record<string, (argv: readonly string[], options: RunOptio
   etcd: ([, first = '', ...flags]) =>
     ['--version', '--help'].includes(first) && flags.every(word => /^--(?!version=)[\w-]+=/.test(word)),
   kubeadm: argv => argv.slice(1).join(' ') === 'version --output=short' || readCommandLine(argv).looks,
-  // Besides what the general analysis knows: the public part of a private key.
+  // In addition to what the general analysis allows, openssl may print the public part of a private key.
   openssl: argv =>
     (argv.length === 7 && argv.slice(1, 6).join(' ') === 'pkey -passin pass: -pubout -in') ||
     readCommandLine(['openssl', ...argv.slice(1)]).looks,
@@ -74,8 +74,9 @@ export const FILE_BYTES =
   'dd if="$1" iflag=skip_bytes,count_bytes,nonblock skip="$2" count="$3" bs=65536 status=none | base64';
 
 /**
- * Prints, as lines of JSON in any order, what the endpoint `$1` tells of the members and the alarms, the status of the endpoints `$2`, and the
- * health of the endpoints `$3`: a learner would refuse that until the time is over. The other arguments are an etcdctl with its flags.
+ * Prints JSON lines in any order: the members and alarms from endpoint `$1`, the status of endpoints `$2`, and the
+ * health of endpoints `$3`. `$3` excludes learners, which would refuse the health check until it times out. The
+ * remaining arguments are etcdctl and its flags.
  */
 export const CLUSTER_LOOK = `own=--endpoints=$1 all=--endpoints=$2 voters=--endpoints=$3
 shift 3
@@ -92,9 +93,9 @@ export const CERTIFICATES_IN = `sed -n '/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-
 export const PATTERN_MATCHES = 'IFS=; for path in $1; do [ -e "$path" ] && exit 0; done; exit 1';
 
 /**
- * Prints what the path `$1` is to the current user, line by line: what it may do (`rw-`), blocks and device numbers, the
- * checksum by the program `$2`, the MIME type if `$3` is set, and the attributes if `$4` is. A line is empty if it is not
- * known. The targets of a link follow, each with a NUL at the end.
+ * Prints details of the path `$1`, one per line: the current user's permissions (`rw-`), block and device numbers, the
+ * checksum from program `$2`, the MIME type if `$3` is set, and the attributes if `$4` is set. Unknown values give
+ * empty lines. The targets of a link follow, each terminated by NUL.
  */
 export const FILE_DETAILS = `for right in r w x; do
   if test "-$right" "$1"; then printf %s "$right"; else printf -; fi
@@ -110,7 +111,7 @@ exit 0`;
 /** Succeeds if port $2 of host $1 accepts a TCP connection. Sends nothing. */
 export const PORT_OPEN = 'exec 3<>"/dev/tcp/$1/$2"';
 
-/** Whether the parameters in the second line of the input of `RUN_ANSIBLE` have the module only look. */
+/** True if the parameters on the second input line of `RUN_ANSIBLE` put the module in check mode. */
 function isCheckMode(input: string | undefined): boolean {
   const [, params = '{}'] = input?.split('\n', 2) ?? [];
   return JSON.parse(params).ANSIBLE_MODULE_ARGS?._ansible_check_mode === true;
@@ -143,12 +144,18 @@ function isPlainGet(words: readonly string[]): boolean {
   return words[0] === '--disable' && urls.length === 1 && /^https?:\/\//.test(urls[0] ?? '');
 }
 
-/** For etcdctl and curl. A proxy for the Internet in root's environment does not lead to members and API servers. */
+/**
+ * Disables proxies for etcdctl and curl, because an Internet proxy set in root's environment cannot reach members or
+ * API servers.
+ */
 export const WITHOUT_PROXY = { no_proxy: '*', NO_PROXY: '*' };
 
 type ArgumentCheck = (args: readonly string[], options: RunOptions) => boolean;
 
-/** No argument can make such a script run a program or write a file. */
+/**
+ * Accepts all arguments. It is for scripts that cannot be made to run a program or write a file through their
+ * arguments.
+ */
 const anyArguments: ArgumentCheck = () => true;
 
 const isProgram = (name: RegExp, path = ''): boolean => name.test(path.slice(path.lastIndexOf('/') + 1));

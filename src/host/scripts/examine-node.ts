@@ -1,14 +1,14 @@
 import { FIRST_START_IN_JOURNAL, memberData } from './read-member-data.ts';
 
 /**
- * Patterns of telling lines in etcd's log (plain text of 3.4, JSON since 3.5). Both grep and JavaScript must accept
- * them.
+ * Patterns for significant lines in etcd's log (plain text in 3.4, JSON since 3.5). They must work in both grep and
+ * JavaScript.
  */
 export const LOG_SIGNS = [
   { sign: 'no-space', pattern: 'no space left on device' },
   { sign: 'read-only', pattern: 'read-only file system' },
   { sign: 'storage-fault', pattern: 'input/output error' },
-  /** It starts as a new member although the cluster knows it: its data is gone. */
+  /** etcd is starting as a new member although the cluster already knows it, which means that its data are gone. */
   { sign: 'data-gone', pattern: 'has already been bootstrapped|out of range .lastIndex' },
   { sign: 'removed', pattern: 'permanently removed from the cluster|data-dir used by this member must be removed' },
   { sign: 'other-cluster', pattern: 'cluster ID mismatch' },
@@ -23,12 +23,12 @@ export const LOG_SIGNS = [
     pattern: 'flag provided but not defined|invalid (boolean )?value .* for |error verifying flags',
   },
   { sign: 'bad-option', pattern: 'failed to verify flags|conflicting environment variable|is not a valid flag' },
-  /** The data are intact, and not for this version of etcd. */
+  /** The data are intact but incompatible with this version of etcd. */
   {
     sign: 'wrong-version',
     pattern: 'invalid downgrade|cannot be downgraded|custom content in v2store|illegal v2store',
   },
-  /** Another member, with its peer URL, or a removed one. */
+  /** These lines record that a member was added, with its peer URL, or removed. */
   { sign: 'member', pattern: '(added|removed) member' },
   /** Go's runtime ends the process. The first such line has the reason. */
   { sign: 'crash', pattern: 'panic: |fatal error: |runtime/cgo: ' },
@@ -37,7 +37,7 @@ export const LOG_SIGNS = [
 
 export type LogSign = (typeof LOG_SIGNS)[number]['sign'];
 
-/** Any line with one of these words may explain why a member does not take part. */
+/** Matches log lines that may explain why a member is not participating in the cluster. */
 const COMPLAINT =
   '"level":"(warn|error)"| [WEC] [|] |fail|reject|refus|mismatch|denied|cannot|could not|too many|exceed';
 /** A member logs these whenever it lacks a quorum or a peer, whatever the cause. */
@@ -66,7 +66,7 @@ const SYMPTOM = [
 interface PlatformParts {
   /** Prints the section `unit`, sets `load`, `state`, `pid`, `changed` and `variables`, and defines the function `journal`. */
   readonly service: string;
-  /** As for `memberData`. */
+  /** The shell command that prints the log of etcd's first start. It is passed to `memberData`. */
   readonly firstStart: string;
 }
 

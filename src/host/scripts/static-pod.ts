@@ -93,7 +93,10 @@ fi
 [ -x "$running" ] && echo "$running"
 `;
 
-/** Every start of the container has a log of its own, so the first start without data is at the beginning of the oldest one. */
+/**
+ * Prints the beginning of each pod log. Every container start has its own log, so the first start without data is at
+ * the top of the oldest one.
+ */
 const FIRST_START = `ls -tr ${POD_LOGS} 2>/dev/null | xargs -r head -q -n 100`;
 
 export const READ_POD_DATA = memberDataScript(FIRST_START);

@@ -1,4 +1,7 @@
-/** Hosts that a command names. Where what it says cannot be read, `known` is false: it could be any. */
+/**
+ * The hosts that a command targets. `known` is false if they cannot be determined, in which case any host may be
+ * affected.
+ */
 export interface Hosts {
   readonly names: readonly string[];
   readonly known: boolean;
@@ -7,26 +10,26 @@ export interface Hosts {
 export interface MembershipEffect {
   readonly kind: 'membership';
   readonly change: 'add-learner' | 'add-voter' | 'promote' | 'remove' | 'update';
-  /** Empty where the text does not say which. */
+  /** The affected member. It is empty if the command does not identify one. */
   readonly member: { readonly name?: string; readonly id?: string; readonly peerUrl?: string };
   /** The options with which etcdctl reaches the cluster. */
   readonly access: Readonly<Partial<Record<'endpoints' | 'cacert' | 'cert' | 'key', string>>>;
 }
 
-/** etcd stops: for good, for a moment, or with its data. `restore`: data from a snapshot take the place of its own. */
+/** A command stops etcd, restarts it, or wipes its data. `restore` means that a snapshot replaces its data. */
 export interface ServiceEffect {
   readonly kind: 'service';
   readonly effect: 'stop' | 'restart' | 'wipe' | 'restore';
-  /** Absent: where the command runs. */
+  /** The affected hosts. By default, this is the host on which the command runs. */
   readonly hosts?: Hosts;
-  /** On all of them at the same moment. */
+  /** True if all hosts are affected at the same time. */
   readonly together?: true;
 }
 
 /** A stopped etcd is started. */
 export interface StartEffect {
   readonly kind: 'start';
-  /** Absent: where the command runs. */
+  /** The affected hosts. By default, this is the host on which the command runs. */
   readonly hosts?: Hosts;
 }
 
@@ -35,27 +38,27 @@ export interface LeadershipEffect {
   readonly to: string;
 }
 
-/** What a command does to an etcd cluster. */
+/** The effect of a command on an etcd cluster. */
 export type Effect = MembershipEffect | ServiceEffect | StartEffect | LeadershipEffect;
 
 /**
- * What running a program comes to: it `looks` and changes nothing at all; it changes something, but neither members nor services, and may
- * be done twice (`harmless`); it `changes` something else; or these effects on etcd. Undefined: not known.
+ * The classification of a program call. `looks` is read-only. `harmless` is a repeatable change that affects neither
+ * members nor services. `changes` is any other change, and a list gives the effects on etcd. Undefined means unknown.
  */
 export type Meaning = 'looks' | 'harmless' | 'changes' | readonly Effect[] | undefined;
 
 /** A program about to be run. */
 export interface Call {
-  /** Its name, without the directory. */
+  /** The program's name, without its directory. */
   readonly program: string;
   readonly args: readonly string[];
-  /** The directory that it runs in, where that is known. */
+  /** The working directory, if it is known. */
   readonly folder?: string;
-  /** What it is given to read, where that is known. */
+  /** The standard input, if it is known. */
   readonly input?: string;
 }
 
-/** A table's row: what a program's arguments mean. */
+/** A function that classifies a call of one program by its arguments. */
 export type Judge = (call: Call) => Meaning;
 
 export const stops: readonly Effect[] = [{ kind: 'service', effect: 'stop' }];

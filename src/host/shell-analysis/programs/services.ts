@@ -20,7 +20,7 @@ const HARMLESS = new Set(
   'start enable unmask thaw reset-failed daemon-reload daemon-reexec preset reenable'.split(' '),
 );
 
-/** What they do to the host, whatever units are named. */
+/** The effects of the systemctl verbs that act on the whole host, regardless of the units named. */
 const HOST_VERBS: Readonly<Record<string, readonly Effect[]>> = {
   ...Object.fromEntries('reboot kexec soft-reboot'.split(' ').map(verb => [verb, restarts])),
   ...Object.fromEntries(
@@ -30,11 +30,14 @@ const HOST_VERBS: Readonly<Record<string, readonly Effect[]>> = {
   ),
 };
 
-/** To start one of these is to do what the verb of that name does. */
+/** Starting one of these targets has the same effect as the systemctl verb of the same name. */
 const TARGETS =
   /^(reboot|kexec|soft-reboot|poweroff|halt|shutdown|final|rescue|emergency|suspend|hibernate|sleep)\.target$/;
 
-/** What they do to etcd where it is named. What is disabled or masked is lost with the next restart. */
+/**
+ * The effects of systemctl verbs on etcd's unit. Disabling or masking counts as a stop, because etcd would not come
+ * back after the next restart.
+ */
 const UNIT_VERBS: Readonly<Record<string, readonly Effect[]>> = {
   start: starts,
   ...Object.fromEntries('stop kill freeze clean disable mask'.split(' ').map(verb => [verb, stops])),
@@ -64,7 +67,7 @@ export const systemctl: Judge = ({ args }) => {
   return UNIT_VERBS[verb] ? 'changes' : undefined;
 };
 
-/** `service etcd stop` and `/etc/init.d/etcd stop`. */
+/** Classifies commands such as `service etcd stop` and `/etc/init.d/etcd stop`. */
 export const service: Judge = ({ args: [unit = '', verb = ''] }) => unitVerb(unit, verb);
 
 function unitVerb(unit: string, verb: string): Meaning {
@@ -74,7 +77,10 @@ function unitVerb(unit: string, verb: string): Meaning {
   return effects && isEtcd(unit) ? effects : effects && 'changes';
 }
 
-/** Instances and what is named after etcd's own packages; also what holds all services. */
+/**
+ * True if the unit may run etcd. This includes template instances, units named after etcd's packages, and
+ * `system.slice`, which contains all services.
+ */
 function isEtcd(unit: string): boolean {
   const name = unit.replace(/\.service$/, '');
   return (
@@ -88,7 +94,7 @@ const PROCESSES = `-s: --signal: -n: --newest --oldest -o -x --exact -f --full -
   -I -q --quiet -u: --euid: -U: --uid: -g: --pgroup: -G: --group: -P: --parent: -t: --terminal: -F: --pidfile: -y: -o: -c --count -l -L
   --list --table -a --timeout:`;
 
-/** kill, pkill and killall: of a process that etcd is named for, such as `$(pidof etcd)`. */
+/** Classifies kill, pkill and killall. They stop etcd if their target mentions it, as in `$(pidof etcd)`. */
 export const kill: Judge = ({ program, args }) => {
   const [first = ''] = args;
   if (/^(-0|-l|-L|--list|--table)$/.test(first) || args.join(' ').startsWith('-s 0 ')) return 'looks';
@@ -105,14 +111,14 @@ const namesEtcd = (word: string): boolean => /(?<![\w-])etcd([23]|-member|-serve
 /** The patterns of pkill are regular expressions. */
 function matchesEtcd(pattern: string): boolean {
   try {
-    // The text is so short that no pattern takes long on it.
+    // The string `etcd` is so short that no pattern takes long to match against it.
     return pattern.length < 1000 && new RegExp(pattern).test('etcd');
   } catch {
     return false;
   }
 }
 
-/** reboot, poweroff, halt, shutdown, init and telinit. */
+/** Classifies reboot, poweroff, halt, shutdown, init and telinit. */
 export const power: Judge = ({ program, args }) => {
   if (args.some(word => /^(--help|--version)$/.test(word))) return 'looks';
   if (program === 'kexec') return args.some(word => /^(-e|--exec)$/.test(word)) ? restarts : 'changes';
@@ -127,7 +133,7 @@ export const power: Judge = ({ program, args }) => {
   return level === '6' ? restarts : stops;
 };
 
-/** docker, podman, nerdctl and crictl, where the name of a container says that it runs etcd. */
+/** Classifies docker, podman, nerdctl and crictl. A container is assumed to run etcd if its name contains "etcd". */
 export const containers: Judge = ({ args }) => {
   const words = args.filter(word => !word.startsWith('-') && word !== 'container');
   const [verb = '', ...names] = words;
@@ -137,14 +143,17 @@ export const containers: Judge = ({ args }) => {
   return /^(ps|images|version|info|inspect|logs|top|stats)$/.test(verb) ? 'looks' : undefined;
 };
 
-/** containerd's own client, if the name of the task or the container says that it runs etcd. */
+/** Classifies containerd's client `ctr`. A task or container is assumed to run etcd if its name contains "etcd". */
 export const ctr: Judge = ({ args }) => {
   const at = args.findIndex(word => /^(t|tasks?|c|containers?)$/.test(word));
   if (at < 0 || !/^(kill|pause|delete|del|remove|rm)$/.test(args[at + 1] ?? '')) return undefined;
   return args.slice(at + 2).some(word => word.includes('etcd')) ? stops : undefined;
 };
 
-/** `fuser -k 2380/tcp` kills who listens there, `fuser -km /var` who has files open. */
+/**
+ * Classifies fuser. `fuser -k 2380/tcp` kills the process listening on that port, and `fuser -km /var` kills the
+ * processes with open files there.
+ */
 export const fuser: Judge = ({ args, folder }) => {
   if (!args.some(word => /^(-[a-zA-Z]*k[a-zA-Z]*|--kill)$/.test(word))) return 'looks';
   const named = args.filter(word => !word.startsWith('-'));
@@ -153,7 +162,7 @@ export const fuser: Judge = ({ args, folder }) => {
     : 'changes';
 };
 
-/** The power of a host, of another one where `-H` names its controller. */
+/** Classifies ipmitool's power commands. They affect the local host, or another host if `-H` names its controller. */
 export const ipmitool: Judge = ({ args }) => {
   const [, action = ''] = / (?:power|chassis power) (\w+)/.exec(` ${args.join(' ')}`) ?? [];
   if (action === 'status') return 'looks';
