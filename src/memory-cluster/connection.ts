@@ -1,4 +1,4 @@
-// How quorate reaches a host of the in-memory cluster.
+// Connects quorate to the hosts of the in-memory cluster.
 import { posix } from 'node:path';
 import { Failure, Unreachable } from '../core/failure.ts';
 import type { Connection, Job } from '../core/transport.ts';
@@ -89,7 +89,7 @@ export async function execute(
   });
 }
 
-/** Like ssh, it finds its host again after a reboot. */
+/** Connects to a simulated host. Like ssh, the connection reaches the host again after a reboot. */
 export async function connect(cluster: MemoryCluster, host: string): Promise<Connection> {
   const machine = cluster.machine(host);
   const unreachable = (stderr: string): Unreachable => {

@@ -33,7 +33,7 @@ export type Login = 'root' | 'hangs' | 'refused' | 'unprivileged';
 export interface HostSpec {
   readonly name: string;
   readonly address: string;
-  /** Of etcd. */
+  /** The version of etcd on the host. */
   readonly version: string;
   /** Set for a host of the platform `local`, which is only a folder. */
   readonly folder?: string | undefined;
@@ -60,7 +60,7 @@ export class Machine implements EtcdHost {
   isOn = true;
   isCut = false;
   login: Login = 'root';
-  /** etcd finds no room on its disk. */
+  /** True if the disk has no space left for etcd. */
   isFull = false;
   /** When etcd last started without data. */
   startedEmptyAtMs: number | undefined;
@@ -72,9 +72,9 @@ export class Machine implements EtcdHost {
   /** When each process was started, by its ID. */
   readonly startTimesMs = new Map<number, number>();
   readonly enabledUnits = new Set<string>();
-  /** Why etcd ended by itself; undefined after a start. */
+  /** The reason why etcd exited by itself. It is cleared at each start. */
   etcdFailure: string | undefined;
-  /** With which etcd was last started. */
+  /** The arguments and environment with which etcd was last started. */
   etcdLaunch: Launch = { argv: [], environment: new Map() };
   etcdStartedAtMs = 0;
   /** How often systemd has restarted etcd by itself since it was last told to start it. */
@@ -118,7 +118,7 @@ export class Machine implements EtcdHost {
     return `${boots?.padStart(8, '0')}-0000-0000-0000-${number?.padStart(12, '0')}`;
   }
 
-  /** As if it had booted when the clock began. */
+  /** The uptime, as if the machine had booted when the simulated clock started. */
   get uptimeMs(): number {
     return this.#clock.now();
   }
@@ -201,7 +201,7 @@ export class Machine implements EtcdHost {
   }
 
   save(data: Data): void {
-    // A process whose files were taken away goes on writing to them, where nobody finds them again.
+    // A process whose files were removed keeps writing to the open files, so those writes are lost.
     if (this.#openPaths && !this.disk.find(this.#openPaths.snap)) return;
     this.#openPaths ??= this.dataPaths;
     writeData(this.disk, this.#openPaths, data, this.unit(this.etcdUnit)?.user);

@@ -1,4 +1,4 @@
-// How etcd reads its flags, variables and configuration file, and where it keeps its data.
+// Simulates how etcd reads its flags, variables and configuration file, and where it keeps its data.
 import { parse } from 'yaml';
 import type { Data, InitialCluster } from './database.ts';
 import type { Disk } from './disk.ts';
@@ -25,7 +25,7 @@ export function flagsOf({ argv, environment }: Launch, disk: Disk): Flags {
   return file === undefined ? flags : new Map([...flagsInFile(disk.text(file) ?? ''), ['config-file', file]]);
 }
 
-/** Parsing YAML takes longer than all else that the model does at a start. */
+/** Caches parsed configuration files, because parsing YAML is the slowest part of a simulated start. */
 const parsedFiles = new Map<string, Flags>();
 
 function flagsInFile(text: string): Flags {

@@ -21,10 +21,10 @@ import { RunProcess } from './process.ts';
 
 export const SNAPSHOTS = '/cm/shared/backup/etcd';
 
-/** In place of the state directory. */
+/** The stored record of each simulated cluster. This map stands in for the state directory. */
 const memories = new WeakMap<MemoryCluster, Memory>();
 
-/** Puts the text of a file in the place of what `status` remembers. */
+/** Replaces the record that `status` keeps of the cluster with the given file contents. */
 export function rememberFor(cluster: MemoryCluster, text: string): void {
   memories.set(cluster, parseMemory(text));
 }
@@ -39,13 +39,13 @@ export function clusterMemoryOf(cluster: MemoryCluster): ClusterMemory {
   };
 }
 
-/** From now on quorate runs on a machine that has never seen the cluster. */
+/** Discards all records, as if quorate now ran on a machine that has never seen the cluster. */
 export function forgetCluster(cluster: MemoryCluster): void {
   memories.delete(cluster);
   cluster.journals.clear();
 }
 
-/** `quorate status --accept [HOST]` */
+/** Simulates `quorate status --accept [HOST]`. */
 export async function acceptOn(cluster: MemoryCluster, host?: string): Promise<StatusReport> {
   const { probe, running } = probeOn(cluster);
   const accepting =

@@ -8,7 +8,7 @@ export interface Unit {
   readonly dropIns: readonly string[];
   /** The words of `ExecStart`, before variables are expanded. */
   readonly command: readonly string[];
-  /** As `NAME=VALUE`. */
+  /** The unit's environment variables, each in the form `NAME=VALUE`. */
   readonly environment: readonly string[];
   readonly environmentFiles: readonly string[];
   readonly type: string;

@@ -1,4 +1,4 @@
-// The scripts that read how etcd is started on a host, and why it does not run.
+// Simulates the scripts that read how etcd is started on a host and why it is not running.
 
 import { publicKeyOf } from '../certificates.ts';
 import type { Machine } from '../machine.ts';
@@ -59,7 +59,7 @@ function processSections({ server, pids, etcdUnit, etcdLaunch, login }: Machine)
   return section(`arguments ${pid}`, lines(etcdLaunch.argv)) + section('directory ', '/') + environment;
 }
 
-/** The lines of `MEMBER_DATA`. */
+/** Simulates the output of the `MEMBER_DATA` script. */
 function memberData(machine: Machine, directory: string, wal: string): readonly string[] {
   const { disk } = machine;
   const find = (path: string) => (machine.mayRead(path) ? disk.find(path) : undefined);

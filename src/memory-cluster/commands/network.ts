@@ -1,4 +1,4 @@
-// Programs that reach other hosts.
+// Simulates the programs that connect to other hosts.
 import { PORT_OPEN } from '../../host/read-command.ts';
 import { bytesInUse } from '../database.ts';
 import { type Etcd, idOf, isLoopback, type Server } from '../etcd.ts';
@@ -30,7 +30,9 @@ export const getent: Program = (words, { cluster }) => {
   return address === undefined ? failed(2) : `${address} STREAM ${name}\n`;
 };
 
-/** Only as the test of a port. A host that is away does not even refuse. */
+/**
+ * Simulates `timeout`, but only for the port test. An unreachable host times out instead of refusing the connection.
+ */
 export const timeout: Program = async ([seconds, , , script, , host = '', port = ''], shell) => {
   if (script !== PORT_OPEN) unknown('command');
   if (reached(host, shell)) return succeedsIf(listenerAt(host, port, shell) !== undefined);

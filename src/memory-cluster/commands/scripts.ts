@@ -1,4 +1,5 @@
-// The shell scripts that quorate sends. The model has no shell: it knows each script, and does what that is meant to do.
+// Simulates the shell scripts that quorate sends. The model has no shell, so it recognizes each script and reproduces
+// its intended effect.
 
 import { posix } from 'node:path';
 import { COPY_DATABASE, SAVE_SNAPSHOT } from '../../etcd/client/snapshot/save.ts';
@@ -110,7 +111,7 @@ const replaceCopy: Program = ([copy = ''], { machine: { disk } }) => {
   return '';
 };
 
-/** The scratch etcd is not modelled: it touches nothing that is. */
+/** Returns a fixed result. The scratch etcd is not simulated, because it affects nothing else in the model. */
 const testRestore: Program = async (_, { wait }) => {
   await wait(2);
   return '{"header":{"revision":1},"count":0}\n';
@@ -142,7 +143,10 @@ const copyInParts: readonly (readonly [text: string, Program])[] = [
   ['umask 077; mv -T', (words, { run }) => run(['mv', ...words])],
 ];
 
-/** By their text, or by a telling part of it where a module keeps its script to itself. */
+/**
+ * The simulated scripts. Each is recognized by its full text, or by a distinctive part if its module does not export
+ * it.
+ */
 const scripts: readonly (readonly [text: string, Program])[] = [
   [MODULE_ENVIRONMENT, moduleEnvironment],
   [CLUSTER_LOOK, clusterLook],
@@ -193,7 +197,7 @@ export const sh: Program = ([, text = '', , ...words], shell) => {
   return script(words, shell);
 };
 
-/** The files that `schedule-snapshots` installs. */
+/** Simulates the snapshot script that `schedule-snapshots` installs. */
 export const scheduledSnapshot: Program = ([name, directory = ''], { cluster, machine: { disk } }) => {
   const [server] = cluster.healthyVoters;
   if (!server) return failed(1, 'no snapshot from any node');

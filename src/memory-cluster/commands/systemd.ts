@@ -1,4 +1,5 @@
-// systemctl and journalctl. On `local`, they are the scripts of its process manager, which behave like a unit of the type `simple`.
+// Simulates systemctl and journalctl. On the platform `local`, they are scripts of its process manager, which behave
+// like a unit of type `simple`.
 import { votersOf } from '../etcd.ts';
 import type { Machine } from '../machine.ts';
 import { failed, lines, optionsOf, type Program, unknown } from './program.ts';
