@@ -106,10 +106,13 @@ export const etcdDefragment = converge<typeof params, typeof returns, MemberData
   settleMs: () => 60_000,
 });
 
-/** The log goes on growing meanwhile, by files of this size. */
+/** The size of a write-ahead log segment. The log keeps growing during a defragmentation. */
 const WAL_SEGMENT_BYTES = 64_000_000;
 
-/** etcd may end if its disk fills up during a defragmentation. A host that is unknown or does not say cannot be checked. */
+/**
+ * Checks that the member has enough disk space, because etcd may exit if the disk fills up during a defragmentation.
+ * The check is skipped if the host is unknown or does not report its data directory.
+ */
 async function checkRoom(probe: Probe, member: ObservedMember, { inUse }: Space): Promise<void> {
   const node = nodeOf(probe, member);
   if (node === undefined) return;

@@ -53,7 +53,7 @@ const returns = Type.Object({
 type Params = Static<typeof params>;
 
 const POLL_MS = 1000;
-/** The wait ends early if two examinations that are this far apart both find a cause that will not pass. */
+/** The wait ends early if two examinations this far apart both find a permanent problem. */
 const EXAMINE_EVERY_MS = 10_000;
 
 export const waitForMember = observe<typeof params, typeof returns>({
@@ -113,7 +113,7 @@ export const waitForMember = observe<typeof params, typeof returns>({
   },
 });
 
-/** Returns a check that throws Failure `task-failed` once further waiting is in vain. */
+/** Returns a check that throws Failure `task-failed` once the member has no chance of becoming healthy. */
 function prospectsOf(probe: Probe, name: string): (members: readonly ObservedMember[]) => Promise<void> {
   let examinedMs = probe.clock.now();
   let wasHopeless = false;
@@ -129,7 +129,10 @@ function prospectsOf(probe: Probe, name: string): (members: readonly ObservedMem
   };
 }
 
-/** The member, and the bytes of the leader's database; neither without quorum. Throws Failure `task-failed` if the host has no member. */
+/**
+ * Returns the member and the size of the leader's database, or neither if there is no quorum. Throws Failure
+ * `task-failed` if the host has no member.
+ */
 async function readMember(
   probe: Probe,
   p: Params,
@@ -154,7 +157,7 @@ async function readMember(
   }
 }
 
-/** Also true while etcd starts and waits for a quorum, and while a restart stops it. */
+/** True if etcd is running on the host, including while it starts and waits for a quorum, or stops for a restart. */
 async function etcdRuns(probe: Probe, host: string): Promise<boolean> {
   try {
     const state = await platformOf(probe.cluster).etcd.readState(otherHost(probe, host));
@@ -165,7 +168,10 @@ async function etcdRuns(probe: Probe, host: string): Promise<boolean> {
   }
 }
 
-/** The nodes on which etcd is stopped, if they are too many for a quorum; otherwise none. */
+/**
+ * Returns the nodes on which etcd is stopped if there are so many that no quorum is possible, and an empty list
+ * otherwise.
+ */
 async function nodesMissingForQuorum(probe: Probe, { name, via = [] }: Params): Promise<readonly string[]> {
   // The group lacks the nodes that this run has put back into the overlay.
   const hosts = [...new Set([...probe.group('etcd'), ...via])];

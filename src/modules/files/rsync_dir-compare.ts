@@ -8,7 +8,10 @@ import { lastSegment } from '../../etcd/model/wal.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { serviceNamed } from '../services.ts';
 
-/** In addition to the article's `-r`, which `-a` implies: hard links, ACLs and extended attributes. */
+/**
+ * The rsync flags for copying. Besides recursing (`--archive` implies the article's `-r`), they preserve hard links,
+ * ACLs and extended attributes.
+ */
 export const COPY_FLAGS = ['--archive', '--hard-links', '--acls', '--xattrs'] as const;
 
 /** The exit status of rsync if its only trouble was that files of the source vanished. */
@@ -22,7 +25,7 @@ export interface Listing {
 
 export async function list(probe: Probe, path: string): Promise<Listing> {
   const out = await probe.read(readCommand(['ls', '-A', '-1', '-R', '-p', '--', `${path}/`]));
-  // Status 1 is about an entry below the directory.
+  // ls exits with 1 for a problem with an entry inside the directory, such as a file that has vanished.
   const onlyVanished =
     out.code === 1 &&
     out.stdout !== '' &&
@@ -86,7 +89,7 @@ export async function whyInUse(
 export interface Transfer {
   readonly from: string;
   readonly to: string;
-  /** A directory below both that another transfer covers. */
+  /** A subdirectory to exclude, because another transfer copies it. */
   readonly except?: string;
 }
 

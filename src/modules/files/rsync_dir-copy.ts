@@ -8,7 +8,7 @@ import { COPY_FLAGS, exceptFlags, FILES_VANISHED, type Transfer } from './rsync_
 
 const POLL_MS = 1000;
 
-/** `  1,234,567  45%  12.34MB/s    0:00:01 (xfr#3, to-chk=5/10)` */
+/** Matches rsync's progress lines, such as `1,234,567 45% 12.34MB/s 0:00:01 (xfr#3, to-chk=5/10)`. */
 const PROGRESS = /(?<![\d,])([\d,]+)\s+(\d+)%/g;
 
 /**

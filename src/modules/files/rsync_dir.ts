@@ -211,7 +211,10 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
   settleMs: () => 0,
 });
 
-/** The states from which rsync is known to have completed a copy without a marker. After a lost answer, that is not known. */
+/**
+ * The observed states for which rsync is known to have finished a copy that uses no marker. If rsync's result was lost,
+ * the state is not in this set.
+ */
 const copiedStates = new WeakSet<State>();
 
 const LOG = 'member/wal';
@@ -224,13 +227,19 @@ async function walDirOf(probe: Probe, { marker, src, dest, wal_dir, unless_activ
   return walDir;
 }
 
-/** A data directory as its copy will be: with the separate log in the usual place. */
+/**
+ * Returns the listing that the copy of a data directory will have, with the separate write-ahead log placed in
+ * `member/wal`.
+ */
 function withLog(data: Listing, log: Listing): Listing {
   const others = data.entries.filter(entry => !entry.startsWith(`${LOG}/`));
   return { ...data, entries: [...others, ...log.entries.map(entry => `${LOG}/${entry}`)] };
 }
 
-/** The log comes first, because writing it changes the time of the directory around it. */
+/**
+ * Lists the rsync runs for a copy. The write-ahead log goes first, because writing it changes the modification time of
+ * its parent directory.
+ */
 function transfersOf({ marker }: Params, paths: Pick<State, 'src' | 'dest' | 'walDir'>): readonly Transfer[] {
   const { src: from, dest: to, walDir } = paths;
   if (walDir === '') return [{ from, to }];
@@ -238,7 +247,7 @@ function transfersOf({ marker }: Params, paths: Pick<State, 'src' | 'dest' | 'wa
   return [log, { from, to, except: LOG }];
 }
 
-/** Restoring deletes what the copy does not have. */
+/** Refuses a write-ahead log directory that contains unrelated files, because a restore would delete them. */
 function refuseLogDirectory(probe: Probe, walDir: string, { entries }: Listing): void {
   const others = entries.filter(entry => !/\.(wal|tmp|broken)$|^lost\+found\//.test(entry));
   if (others.length === 0) return;

@@ -203,7 +203,10 @@ async function readMembers(probe: Probe, of: Procedure, via: readonly string[] |
   return { ...NO_MEMBERS, unseen: 'the members were not asked' };
 }
 
-/** Enough for the procedures that work without asking the head node: the cluster's group has exactly the nodes on which it runs etcd. */
+/**
+ * Describes the site from the inventory alone, for procedures that do not query the head node. The cluster's group
+ * contains exactly the nodes that run etcd.
+ */
 function siteFromInventory(probe: Probe): SiteParameter {
   const { cluster } = probe;
   const hosts = [...probe.group(cluster.group)];

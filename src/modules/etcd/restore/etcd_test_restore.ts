@@ -52,10 +52,13 @@ const returns = Type.Object({
   seconds: Type.Number({ description: 'The time to restore the snapshot, start etcd and read the keys.' }),
 });
 
-/** For etcd's write-ahead log, and so that a member on the same disk keeps room. */
+/**
+ * Extra disk space to require, for the scratch etcd's write-ahead log and so that a member on the same disk does not
+ * run out.
+ */
 const RESERVE_KIB = 256 * 1024;
 
-/** For an etcd that neither serves nor ends. */
+/** The time limit in case the scratch etcd hangs without serving or exiting. */
 const TIMEOUT_MS = 60 * 60 * 1000;
 
 export const etcdTestRestore = act<typeof params, typeof returns>({
@@ -98,7 +101,7 @@ async function restoreAndRead(host: Host, snapshot: string, given: Static<typeof
   const platform = platformOf(host.cluster);
   const client = await orNothing(() => openClient(host, host.cluster.access));
   const etcdctl = client?.etcdctl ?? platform.spareEtcdctl;
-  // The program that a real restore would start; a unit that no member uses says nothing about it.
+  // Use the etcd program that a real restore would start. A unit that no member uses does not identify that program.
   const ofMember = client && (await platform.findEtcd(host, await readSettings(host)));
   const etcd = ofMember ?? etcdctl.replace(/etcdctl$/, 'etcd');
   const tool = await findRestoreTool(host, { endpoints: [], etcdctl });
