@@ -1,6 +1,6 @@
 /** The part of a platform's configuration that makes it run etcd on a node. */
 export interface EtcdRoleSource {
-  /** On BCM: `overlay`, `category` or `node`. */
+  /** The kind of source. On BCM, it is `overlay`, `category` or `node`. */
   readonly from: string;
   readonly name: string;
 }
@@ -21,9 +21,9 @@ interface ManualRepair {
 
 /** The repairs that `status` leaves to a person, and that differ by platform. */
 export interface ManualSteps {
-  /** A clause for a node on which the platform is not set up to run etcd. */
+  /** The wording that explains that the platform is not configured to run etcd on a node. */
   readonly notConfigured: string;
-  /** The daemon without which the platform cannot be asked, and how it is brought back. */
+  /** The daemon that must be running for the platform to answer queries, and how to bring it back. */
   readonly daemon?: ManualRepair & { readonly name: string };
   /** Stops etcd so that nothing starts it again. */
   stop(node: ManualNode): string;

@@ -12,37 +12,55 @@ import type { EtcdRoleSource, ManualSteps } from './manual-steps.ts';
  * playbooks change it only through the steps in `playbooks/platforms/STEPS`, which also start and stop members.
  */
 export interface Platform extends MemberPlatform {
-  /** The name of whatever starts its members, for use in sentences. */
+  /** The name of the component that starts members, for use in messages. */
   readonly starter: string;
-  /** The folder of its steps. Platforms that are changed in the same way share one. Empty if quorate cannot change it. */
+  /**
+   * The folder with the platform's playbook steps. Platforms that are changed in the same way share one. It is empty if
+   * quorate cannot change the platform.
+   */
   readonly steps: string;
-  /** The shipped playbooks that it has. */
+  /** The shipped playbooks that the platform supports. */
   readonly procedures: readonly Procedure[];
-  /** For a playbook that it lacks: the advice on what to do instead. */
+  /** Advice on what to do instead of each unsupported playbook. */
   readonly instead?: Readonly<Partial<Record<Procedure, string>>>;
-  /** The facts by which shared steps decide. */
+  /** The properties of the platform on which shared playbook steps base their decisions. */
   readonly traits: Traits;
 
-  /** Reads how it runs the cluster. Throws Failure if it does not run it, or cannot tell. */
+  /**
+   * Reads how the platform runs the cluster. Throws Failure if the platform does not run this cluster, or if that
+   * cannot be determined.
+   */
   describe(probe: Probe, cluster: EtcdCluster, overrides: Overrides): Promise<Layout>;
-  /** Reads the hosts by all addresses that it knows for them. Empty if it cannot be asked. */
+  /**
+   * Returns a map from every address that the platform knows to its host. It is empty if the platform cannot be
+   * queried.
+   */
   addresses?(probe: Probe): Promise<ReadonlyMap<string, string>>;
-  /** Reads what it knows of the nodes without asking them. Leaves out whatever it cannot find out. */
+  /** Reads the platform's own records of the nodes, without contacting them. Unavailable information is left out. */
   readNodes(probe: Probe, inventory: Inventory, loaded: LoadedWithInventory): Promise<PlatformNodes>;
   /** Returns the platform that runs the members instead of this one, if the services of the examined hosts show that. */
   recognizeOther?(services: readonly SeenService[]): PlatformName | undefined;
 
-  /** Collects the evidence about a member's host, in the sections that `diagnosis/node-report.ts` parses. `paths`: `examinedPaths`. */
+  /**
+   * Collects the evidence about a member's host, in the sections that `diagnosis/node-report.ts` parses. `paths` comes
+   * from `examinedPaths`.
+   */
   examine(host: Probe, paths: readonly string[]): Promise<string>;
-  /** The etcdctl of a host on which no member is set up. */
+  /** The etcdctl to use on a host that has no member configured. */
   readonly spareEtcdctl: string;
-  /** Throws Failure `task-failed` if the host lacks the software for a member. `program`: the one in its settings, if it has any. */
+  /**
+   * Throws Failure `task-failed` if the host lacks the software for a member. `program` is the etcd named in the host's
+   * settings, if any.
+   */
   checkInstallation?(host: Probe, program: string | undefined): Promise<void>;
 
-  /** Throws Failure `task-failed` if it tells static pods of API servers about new members, and cannot. `otherwise` ends the hint. */
+  /**
+   * Throws Failure `task-failed` if the platform is responsible for adding new members to the API servers' static pods
+   * but cannot do so. `otherwise` is appended to the hint.
+   */
   checkApiServersUpdatable?(probe: Probe, otherwise?: string): Promise<void>;
 
-  /** `overlay`: the name of the platform's configuration for the members, if it is known. */
+  /** Returns the platform's manual repair steps. `overlay` names its configuration for the members, if known. */
   manualSteps(overlay?: string): ManualSteps;
   readonly advice: PlatformAdvice;
 }
@@ -65,7 +83,7 @@ export interface PlatformAdvice {
   onAllNodes(line: string): string;
 }
 
-/** What was found out while the inventory was loaded, so that the platform need not be asked again. */
+/** Information obtained while loading the inventory, kept so that the platform need not be queried again. */
 export interface LoadedWithInventory {
   /** The path of cmsh on this machine, if BCM is to be asked. */
   readonly cmsh?: string | undefined;
@@ -75,17 +93,17 @@ export interface LoadedWithInventory {
 
 /** The state of the platform and of its nodes, as the platform reports it. */
 export interface PlatformNodes {
-  /** Its own version, such as `11.0`. */
+  /** The platform's version, such as `11.0`. */
   readonly version?: string;
-  /** `UP`, `DOWN`, `INSTALLING` …, by node. */
+  /** The status of each node, such as `UP`, `DOWN` or `INSTALLING`. */
   readonly statuses: ReadonlyMap<string, string>;
-  /** Why it runs etcd on each node; null if it does not. */
+  /** The source of each node's etcd role, or null if the platform does not run etcd on that node. */
   readonly roles: ReadonlyMap<string, EtcdRoleSource | null>;
-  /** The name of the etcd cluster of each node that it runs a member on. */
+  /** Maps each node that has a member to the name of its etcd cluster. */
   readonly clusters: ReadonlyMap<string, string>;
   /** The hosts on which an API server of Kubernetes may run. */
   readonly apiHosts: readonly string[];
 }
 
-/** For a platform that keeps no records of nodes, or that cannot be asked. */
+/** The empty result for a platform that keeps no records of nodes or cannot be queried. */
 export const NO_NODES: PlatformNodes = { statuses: new Map(), roles: new Map(), clusters: new Map(), apiHosts: [] };

@@ -3,7 +3,10 @@ import type { Platform } from '../platform.ts';
 import { systemd } from '../systemd/platform.ts';
 import { readUnitSettings } from '../systemd/read-settings.ts';
 
-/** Something that quorate cannot ask runs the members. A member is known by its process, or by the list of members. */
+/**
+ * The platform for members that are run by a system that quorate cannot query. A member is recognized by its process or
+ * from the member list.
+ */
 export const external: Platform = {
   ...systemd,
   // A unit `etcd` on the host, such as Debian's, says nothing about the member.

@@ -19,9 +19,9 @@ export interface Mount {
 export interface Pod {
   readonly image: string;
   readonly launch: Launch;
-  /** Its image, limits, probes and volumes, as texts in which pods can be compared. */
+  /** The pod's image, limits, probes and volumes, as strings for comparing pods. */
   readonly properties: ReadonlyMap<string, string>;
-  /** The innermost come first. */
+  /** The container's mounts, with the most deeply nested first. */
   readonly mounts: readonly Mount[];
 }
 

@@ -14,7 +14,7 @@ const SCRIPT_LIMIT_MS = 10_000;
 
 const REPLACE = 'to give a member new data, use replace-failed-member; to save the data, use snapshot';
 
-/** The procedures that it lacks, each with what to do instead. */
+/** The procedures that are unavailable on kubeadm, each with advice on what to do instead. */
 const INSTEAD: Platform['instead'] = {
   'update-etcd':
     'kubeadm updates etcd together with Kubernetes. Take a snapshot, then run `kubeadm upgrade apply VERSION` on the first control-plane node, and `kubeadm upgrade node` on each of the others',

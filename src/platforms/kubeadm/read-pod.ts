@@ -87,7 +87,10 @@ export function parsePodState(output: string): PodState | undefined {
   };
 }
 
-/** The manifest may have been edited or removed since the process started, so any one sign of kubeadm's member is enough. */
+/**
+ * True if a process is kubeadm's etcd member. One matching setting is enough, because the manifest may have been edited
+ * or removed since the process started.
+ */
 function isMember({ dataDir, peerUrls, peerCertificate }: EtcdSettings, pod: Pod | undefined): boolean {
   if (!pod) return peerCertificate.cert?.endsWith('/etcd/peer.crt') ?? false;
   const written = settingsOnHost(pod.launch, pod.mounts);

@@ -31,7 +31,7 @@ export const etcdPodService: Service = {
   },
 };
 
-/** The number of lines that are searched for those of the last minutes. */
+/** The number of log lines to read when looking for the entries of the last few minutes. */
 const MOST_LINES = 5000;
 
 async function readLog(host: Probe, range: LogRange): Promise<string | undefined> {

@@ -6,10 +6,10 @@ import { describeUnits, isRunByOthers } from './describe.ts';
 import { systemdSteps } from './manual-steps.ts';
 import { etcdAsUnit } from './unit.ts';
 
-/** These need a head node that provisions nodes or manages Kubernetes. */
+/** These procedures need a head node that provisions nodes or manages Kubernetes. */
 const UNAVAILABLE: readonly Procedure[] = ['replace-online-member', 'update-api-servers'];
 
-/** The unit `etcd` runs each member, with nothing above systemd. */
+/** The platform on which the systemd unit `etcd` runs each member, without a cluster manager. */
 export const systemd: Platform = {
   ...etcdAsUnit,
   starter: 'systemd',

@@ -60,7 +60,7 @@ export function parseSettings(output: string, unit = 'etcd', isStartedByUnit = t
     processes.find(({ isInUnit }) => isInUnit) ??
     processes.find(({ launch }) => dataDirs.includes(resolve(launch).dataDir)) ??
     (isStartedByUnit && dataDirs.length > 0 ? undefined : likeliestMember(processes, resolve));
-  // Without its environment, a process cannot be told from the platform's own.
+  // A process whose environment is unreadable cannot be distinguished from the platform's own etcd.
   const candidates = own ? [own] : processes;
   return {
     unit: { load, state: property('ActiveState') ?? 'unknown', file: unitFiles[0]?.[0] },
@@ -90,7 +90,7 @@ interface EtcdProcess {
   /** True if it is in the unit's control group, as the child of a wrapper script is. */
   readonly isInUnit: boolean;
   readonly launch: Launch;
-  /** The file with its environment, if the user may not read that. */
+  /** The path of the process's environment file, set only if the user may not read it. */
   readonly unreadable: string | undefined;
 }
 
@@ -112,7 +112,10 @@ function parseProcesses(sections: readonly Section[]): readonly EtcdProcess[] {
   });
 }
 
-/** If no unit decides between several processes, the one on etcd's usual port counts, whichever was started first. */
+/**
+ * Picks the member among several etcd processes if no unit identifies it. The process on port 2379 is preferred,
+ * regardless of which started first.
+ */
 function likeliestMember(
   processes: readonly EtcdProcess[],
   resolve: (launch: Launch) => EtcdSettings,
