@@ -43,7 +43,7 @@ const DEFAULT_FORKS = 50;
 export class RunState {
   readonly deps: RunDeps;
   readonly connections: Connections;
-  /** With the hosts and groups that tasks have added. */
+  /** The inventory, including the hosts and groups that tasks have added. */
   readonly inventory: RunInventory;
   readonly check: boolean;
   readonly totals: Totals;
@@ -56,7 +56,7 @@ export class RunState {
   readonly promptTurns = new Semaphore(1);
   readonly jobs = new DetachedJobs();
   readonly readAhead = new ReadAhead();
-  /** With the strategy `free`: whose turn it is at tasks with `throttle`, by task. */
+  /** One semaphore per task, which enforces `throttle` under the strategy `free`. */
   readonly throttleTurns = new Map<string, Semaphore>();
   readonly evidence: Evidence[] = [];
   /** Check mode: the risks of the skipped changes, in order. */
@@ -82,7 +82,7 @@ export class RunState {
   /** The hosts whose members the run is going to remove. */
   readonly leavingHosts = new Set<string>();
   readonly history: ClusterHistory;
-  /** Only while a resume makes its checks again: the results of earlier processes, by execution. */
+  /** The results of earlier processes, keyed by execution. It is set only while a resumed run repeats its checks. */
   readonly completed: ReadonlyMap<string, RecordedResult> | undefined;
   /** Check mode: the executions whose changes were skipped. */
   readonly assumedAt: Where[] = [];
@@ -93,7 +93,7 @@ export class RunState {
   readonly #underWay = new Map<string, Where>();
   /** Tasks that failed after they had started to change something. */
   readonly partialChanges: Where[] = [];
-  /** The remaining tasks as commands. A real run takes them over from its dry run. */
+  /** The manual commands for the remaining tasks. A real run takes them over from its dry run. */
   readonly #byHand = new Map<string, ManualTask>();
   /** Typed answers to prompts, by task and items: all hosts share them. */
   readonly promptAnswers = new Map<string, Promise<string>>();
@@ -108,7 +108,7 @@ export class RunState {
   readonly runOnceResults = new Map<string, { readonly result: ExecutionResult; readonly batch: Batch }>();
   /** Roles that run only once and are completed, by role, play and host. */
   readonly rolesDone = new Set<string>();
-  /** Variables from `include_vars`, by host; they outlive a play. */
+  /** The gathered facts of each host. They outlive a play. */
   readonly #facts = new Map<string, Map<string, Value>>();
   /** Hosts whose facts were gathered, and on which nothing has changed since. */
   readonly #haveCurrentFacts = new Set<string>();
@@ -156,7 +156,10 @@ export class RunState {
     this.resumeState = new ResumeState(deps.recordedRun, where => maskWhere(where, deps.mask));
   }
 
-  /** The maximum number of hosts to work on in parallel: through gateways, no host needs an ssh process here. */
+  /**
+   * The maximum number of hosts to work on in parallel. With gateways, the default is all hosts, because they need no
+   * local ssh processes.
+   */
   get forks(): number {
     return this.deps.options.forks ?? (this.connections.usesGateways ? this.inventory.hosts.size : DEFAULT_FORKS);
   }
@@ -244,7 +247,7 @@ export class RunState {
     if (steps.length > 0 && !this.noLogTasks.has(where.task)) this.#byHand.set(executionKey(where), { where, steps });
   }
 
-  /** The remaining tasks as commands, in order. */
+  /** Returns the manual commands for the remaining tasks, in order. */
   get remaining(): readonly ManualTask[] {
     return [...this.#byHand.values()];
   }
@@ -310,7 +313,7 @@ export class RunState {
     return created;
   }
 
-  /** The names inside a role. The role's secrets are masked from now on. */
+  /** Returns the variables that are visible inside a role, and masks the role's secrets from now on. */
   enterRole(role: RoleScope, names: Names): Names {
     const inside = names.inRole(role);
     for (const secret of secretsOfRole(role, inside)) this.deps.hide(secret);
@@ -352,7 +355,10 @@ export class RunState {
     this.hostVarsOf(host).delete('ansible_facts');
   }
 
-  /** Sets a fact; those in `ansible_facts` get names of their own, too, except where a host could choose its own login so. */
+  /**
+   * Sets a fact. Each entry of `ansible_facts` also becomes `ansible_NAME`, except for login variables, which would let
+   * a host choose its own login.
+   */
   setFact(host: string, name: string, value: Value): void {
     this.hostVarsOf(host).set(name, value);
     if (isLoginVariable(name)) this.#haveCurrentFacts.delete(host);

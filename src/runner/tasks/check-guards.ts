@@ -26,7 +26,7 @@ export function needsGuard(risks: readonly Risk[]): boolean {
   return risks.some(affectsCluster);
 }
 
-/** The host, for making a change with these risks. */
+/** Returns the host on which to make a change. Changes that affect the cluster bypass gateways. */
 export function hostForChange(risks: readonly Risk[], { where, connectionOptions }: AttemptContext): Host {
   const isOfCluster = risks.some(({ kind }) => kind !== 'opaque');
   return hostOf(where.on, isOfCluster ? withoutGateways(connectionOptions) : connectionOptions);
@@ -36,7 +36,10 @@ function affectsCluster(risk: Risk): risk is MembershipRisk | ServiceRisk {
   return risk.kind === 'membership' || risk.kind === 'service';
 }
 
-/** Such a change needs neither the lock nor a quorum, but the guard checks the settings with which etcd starts. */
+/**
+ * True if the change starts etcd. It needs neither the lock nor a quorum, but the guard checks the settings with which
+ * etcd starts.
+ */
 function startsEtcd(risk: Risk): boolean {
   return risk.kind === 'start' || (risk.kind === 'configuration' && risk.starts !== undefined);
 }
@@ -63,7 +66,10 @@ export async function checkGuards(risks: readonly Risk[], attempt: AttemptContex
   while (!(await isPermitted(await assessRisks(risks, attempt), attempt))) await holdLocks(lockClient, risks, runState);
 }
 
-/** Returns false if the user had to be asked first. Throws as `checkGuards` does. */
+/**
+ * Returns true if the change may proceed, or false if the user had to be prompted, so that it must be checked again.
+ * Throws the same failures as `checkGuards`.
+ */
 async function isPermitted(verdicts: readonly Verdict[], { runState, where, task }: AttemptContext): Promise<boolean> {
   const refused = verdicts.filter(({ kind }) => kind === 'refused');
   const forbidden = refused.find(verdict => !isAllowed(verdict, runState.allowed));
@@ -105,7 +111,7 @@ export async function predictVerdicts(risks: readonly Risk[], attempt: AttemptCo
     runState.emit({ type: 'judged', where, verdict: transfer.verdict });
   }
   await assessRisks(risks, attempt);
-  // These need no guard, but whoever confirms the planned changes has to see them.
+  // Leadership moves and compactions need no guard, but the user must see them when confirming the planned changes.
   for (const risk of risks.filter(({ kind }) => kind === 'leadership' || kind === 'compaction')) {
     const context = { probe: attempt.probe, evidence: [], nowMs: runState.deps.clock.now() };
     runState.plannedChanges.push(plannedChange(where, (await runState.deps.guard.judge(risk, context)).verdict));
@@ -150,7 +156,7 @@ async function assessRisks(risks: readonly Risk[], attempt: AttemptContext): Pro
   return verdicts;
 }
 
-/** Also notes the members as the guard saw them, or that it could not see them. */
+/** Gets the guard's verdict, and records the members that the guard saw or the fact that it could not read them. */
 async function judgeAndRecord(
   risk: MembershipRisk | ServiceRisk,
   context: GuardContext,

@@ -21,8 +21,8 @@ import { runWithRetries } from './run-with-retries.ts';
 import { type Target, targetOn } from './target.ts';
 
 /**
- * Runs a task for one host and item, or restores the result that an earlier process recorded. Emits the end. Never
- * throws. `live` as in `ResumeState.takeResult`.
+ * Runs a task for one host and item, or restores the result that an earlier process recorded. It emits the end event
+ * and never throws. See `ResumeState.takeResult` for `live`.
  */
 export async function runTaskOnHost(execution: Execution, live = isLive(execution)): Promise<ExecutionResult> {
   const restored = restoreResult(execution, live);
@@ -59,7 +59,7 @@ export async function runTaskOnHost(execution: Execution, live = isLive(executio
   return result;
 }
 
-/** Notes what the guard has to know about the purpose of the run. */
+/** Records, for the guard, which members the run will remove and which cluster it has restored. */
 function recordIntentions({ task, runState }: Execution, { status, register }: ExecutionResult): void {
   if (status !== 'ok' && status !== 'changed') return;
   for (const host of task.module.leavingHosts?.(register) ?? []) runState.leavingHosts.add(host);
@@ -81,7 +81,9 @@ function withDelegatedVars(names: Names, host: string, delegate: string): Names 
   return names.with(valuesLayer('handed', { ansible_delegated_vars: vars }));
 }
 
-/** Where and as whom the task runs, or its result if a condition or an unknown value prevents that. */
+/**
+ * Returns the host and user for the task, or its final result if a condition or an unknown value keeps it from running.
+ */
 function targetOf(execution: Execution): Target | ExecutionResult {
   const { names } = execution;
   const failing = firstFailing(conditionsOf(execution), names);
@@ -118,7 +120,7 @@ function resultOf(task: Task, outcome: ModuleOutcome): ExecutionResult {
   };
 }
 
-/** For a module that checks something: the answer. */
+/** Returns the yes-or-no answer of a module that checks something. */
 function answerOf({ answer }: Module, { answer: knownAnswer, result }: Done): Pick<Done, 'answer'> {
   if (knownAnswer) return { answer: knownAnswer };
   return answer ? { answer: answer(result) ? 'yes' : 'no' } : {};

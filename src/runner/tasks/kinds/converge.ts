@@ -51,7 +51,7 @@ export async function applyConverge(module: ConvergeModule, attempt: AttemptCont
     warnOfResult(module, returned, attempt);
     return { kind: 'done', changed, changes: changed ? observation.changes : [], result: returned };
   } catch (error) {
-    // Before the next change gets its turn.
+    // Halt the run before the next change gets its turn.
     if (turn) runState.halt(faultOf(error));
     throw error;
   } finally {
