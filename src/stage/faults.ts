@@ -1,11 +1,15 @@
-// The catalogue of what can go wrong with a member, on any stage. lab-faults.ts continues it with those that need real hosts.
+// The catalogue of member faults that tests can inject into any test cluster. lab-faults.ts adds the faults that need
+// real hosts.
 import type { PlatformName } from '../core/cluster.ts';
 import type { FindingKind } from '../diagnosis/finding.ts';
 import type { StatusReport } from '../diagnosis/report.ts';
 import { announce, etcdctl, exceedQuota, idOn, misplace, must, serves } from './by-hand.ts';
 import { MACHINES, MANAGED, node as nodeNumber, type Stage } from './stage.ts';
 
-/** A person makes this repair once, if a finding of one of these kinds has no command, or one that did not help. */
+/**
+ * A manual repair. The simulated operator makes it once, if a finding of one of these kinds has no command or its
+ * command did not help.
+ */
 export interface Repair {
   readonly shownAs: readonly FindingKind[];
   /** If it is given, the finding must name this node. */
@@ -15,18 +19,21 @@ export interface Repair {
 }
 
 export interface Fault<On extends Stage = Stage> {
-  /** Default `MANAGED`. */
+  /** The platforms on which the fault can occur. The default is `MANAGED`. */
   readonly platforms?: readonly PlatformName[];
-  /** It needs a quorum, so of two faults it strikes first. It throws `Refused` if etcd does not let it happen. */
+  /**
+   * True if injecting the fault needs a quorum, so it goes first when two faults are combined. It throws `Refused` if
+   * etcd rejects it.
+   */
   readonly isEarly?: true;
-  /** It takes the whole cluster or the client, so it is not combined with another. */
+  /** True if the fault affects the whole cluster or the client, so it is never combined with another. */
   readonly isAlone?: true;
   strike(stage: On, node: string): Promise<unknown>;
   /** The expected advice if this is the only fault, on node002 of at least three members. */
   readonly advice: RegExp;
   /** The repair that a person makes when `status` asks for it. */
   repair?(stage: On, node: string): Repair;
-  /** Some writes reach only a member that is then given up. */
+  /** True if the fault may lose writes, because they reach only a member that is later discarded. */
   readonly loses?: true;
 }
 
@@ -37,7 +44,7 @@ const AWAY = ['node-off', 'node-unreachable'] as const;
 const REPLACED = /^quorate run replace-failed-member -e node=node002/m;
 const REMOVED = /^quorate run remove-member -e node=node002/m;
 
-/** On the first node after the members, or on a host that nobody knows if there is none. */
+/** Adds a member without starting it, on the first spare node or else at an address that belongs to no host. */
 async function announceStranger(stage: Stage, role: 'learner' | 'voter'): Promise<void> {
   const spare = nodeNumber(stage.members.length + (role === 'voter' ? 1 : 2));
   const isThere = stage.members.length < 5 && role === 'voter';

@@ -1,4 +1,4 @@
-// The stage on the in-memory cluster.
+// Implements the `Stage` test driver on the in-memory cluster.
 
 import type { ErrorReport, RunResult, StampedEvent } from '../core/event.ts';
 import { API_SERVER_UNIT } from '../memory-cluster/api-server.ts';
@@ -13,7 +13,10 @@ import { exitCode } from '../runner/exit-code.ts';
 import { changesIn } from './changes.ts';
 import { type Ended, type Finished, type Inputs, nodesUpTo, type Stage, type StageRun } from './stage.ts';
 
-/** Longer than BCM takes to issue a certificate and start a member. */
+/**
+ * The seconds to wait for the platform to settle. This is longer than BCM takes to issue a certificate and start a
+ * member.
+ */
 const SETTLE_S = 90;
 const MEGABYTE = 'x'.repeat(2 ** 20);
 
@@ -183,7 +186,7 @@ export function memoryStage(cluster: MemoryCluster, runOn: RunOn): Stage {
   };
 }
 
-/** On a host that is off, that is left to the next boot. */
+/** Restarts etcd on a node. If the host is off, etcd starts at the next boot instead. */
 function restart(cluster: MemoryCluster, node: string): void {
   const machine = cluster.machine(node);
   machine.stop();

@@ -1,4 +1,5 @@
-// The driver behind which the scenarios and the faults are written once, for the in-memory cluster and for the practice cluster.
+// The test driver interface that lets the same scenarios and faults run on both the in-memory cluster and the practice
+// cluster.
 import type { PlatformName } from '../core/cluster.ts';
 import type { StampedEvent } from '../core/event.ts';
 import type { Json } from '../core/value.ts';
@@ -29,14 +30,14 @@ export interface StageRun extends Ended {
 /** The outcome of the client's writes. */
 export interface Written {
   readonly acknowledged: number;
-  /** How many of them a voter lacks. */
+  /** The number of acknowledged writes that are missing on a voter. */
   readonly lost: number;
   readonly hashesEqual: boolean;
-  /** Absent in memory, where an election takes no time. */
+  /** The longest pause between writes. It is absent for the in-memory cluster, in which elections take no time. */
   readonly longestGapMs?: number | undefined;
 }
 
-/** The nodes on which the platform runs etcd. Only BCM keeps those of learners apart. */
+/** The nodes on which the platform runs etcd. Only BCM lists the learners' nodes separately. */
 export interface Configured {
   readonly members: readonly string[];
   readonly learners: readonly string[];
@@ -46,7 +47,10 @@ export interface Stage {
   readonly platform: PlatformName;
   /** The nodes of the members that the cluster began with. */
   readonly members: readonly string[];
-  /** Findings that say more about the machine on which the test runs, or about a young cluster, than about a fault. */
+  /**
+   * The findings to ignore, because they are caused by the test machine or a newly created cluster rather than by a
+   * fault.
+   */
   readonly noise: readonly FindingKind[];
   readonly backupDirectory: string;
   dataDirectory(node: string): string;
@@ -54,37 +58,40 @@ export interface Stage {
   unitFolder(node: string): string;
   peerUrl(node: string): string;
 
-  // quorate.
+  // These methods run quorate.
 
-  /** With `--yes`. */
+  /** Runs a playbook with `--yes`. */
   run(playbook: string, inputs?: Inputs, allow?: readonly string[]): Promise<StageRun>;
   status(): Promise<StatusReport>;
   /** Types a command that `status` has printed. */
   type(command: string): Promise<Ended>;
 
-  // Other eyes and hands than quorate's.
+  // These methods inspect and change the cluster without going through quorate.
 
   exec(host: string, argv: readonly string[]): Promise<Finished>;
-  /** Creates the directory of the file, too. */
+  /** Writes a file on a host, creating its directory if necessary. */
   writeFile(host: string, path: string, text: string): Promise<void>;
-  /** Asks the member on `node`. */
+  /** Runs etcdctl against the member on `node`. */
   etcdctl(node: string, words: readonly string[]): Promise<Finished>;
   configured(): Promise<Configured>;
   /** The arguments and the environment of the etcd that runs there. */
   launchOf(node: string): Promise<string>;
-  /** Runs the comparison of the members' keys that an advice has in it, and throws unless that shows the spoilt value. It needs a shell. */
+  /**
+   * Runs the key comparison suggested in the advice, and throws unless it reveals the corrupted value. It needs a
+   * shell.
+   */
   compareData?(advice: string): Promise<void>;
   startWriting(): Promise<void>;
   /** Stops the client, and looks for its writes on all voters. */
   checkWrites(): Promise<Written>;
 
-  // Time.
+  // These methods let time pass.
 
   pause(seconds: number): Promise<void>;
   /** Lets the platform finish what it has begun. On the practice cluster, time passes by itself. */
   settle(): Promise<void>;
 
-  // These events can happen to a cluster.
+  // These methods inject faults and other events into the cluster.
 
   /** Switches the node off. On `local`, where hosts are folders, it only stops etcd. */
   takeAway(node: string): Promise<void>;
@@ -92,7 +99,7 @@ export interface Stage {
   setCut(node: string, isCut: boolean): Promise<void>;
   /** Stops etcd so that the platform does not start it again. */
   stop(...nodes: readonly string[]): Promise<void>;
-  /** Has the platform no longer run etcd on the node, which stays a member. */
+  /** Configures the platform to stop running etcd on the node, without removing its member. */
   retire(node: string): Promise<void>;
   /** Undoes `retire`. */
   enlist(node: string): Promise<void>;
@@ -100,11 +107,11 @@ export interface Stage {
   startLearner(node: string): Promise<void>;
   /** Sets a flag of etcd on all members, and restarts them. */
   configure(flag: string, value: string): Promise<void>;
-  /** The platform starts etcd there without data. */
+  /** Deletes the node's data, so that the platform starts etcd there without any. */
   loseData(node: string): Promise<void>;
-  /** The platform starts etcd there on garbage. */
+  /** Corrupts the node's database or log, so that the platform starts etcd on damaged data. */
   damage(node: string, part: 'database' | 'log'): Promise<void>;
-  /** A full disk ends etcd. */
+  /** Fills or frees the node's disk. A full disk makes etcd exit. */
   setFull(node: string, isFull: boolean): Promise<void>;
   /** Changes a value in the database of one member, which does not notice. */
   spoilValue(node: string): Promise<void>;
@@ -113,7 +120,7 @@ export interface Stage {
   /** Overwrites one key with a megabyte, twenty times or until etcd refuses. */
   fillHistory(): Promise<void>;
   breakApiServer(how: 'hangs' | 'stopped'): Promise<void>;
-  /** Puts a later etcd in the place of 3.4 on all hosts, without restarting anything. */
+  /** Replaces etcd 3.4 with a later version on all hosts, without restarting anything. */
   installLaterEtcd(): Promise<void>;
 }
 
