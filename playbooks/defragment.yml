@@ -41,7 +41,7 @@
           etcd_compact: { history: "{{ 0 if before.nospace or before.percent >= 100 else 10 }}" }
           register: compacted
 
-    # In check mode, the module only tells whether it could begin.
+    # In check mode, the module only reports whether defragmentation could begin.
     - name: Check that {{ item.name }} has room for a second copy
       etcd_defragment: { member: "{{ item.name }}", always: true }
       loop: "{{ worthwhile }}"

@@ -30,7 +30,7 @@
       vars: { node: "{{ to }}" }
       when: to in plan.to_add
 
-    # An API server that knows only the old member would lose etcd with it.
+    # An API server that lists only the old member would lose access to etcd when that member is removed.
     - import_tasks: steps/update-api-servers.yml
 
     - name: Hand over to {{ to }}

@@ -25,12 +25,12 @@
             that: lowest_quota <= quota
             fail_msg: "the quota is already at least {{ gib }} GiB: {{ before.summary }}"
 
-    # Once all members have the quota, a platform may still have to keep it.
+    # Even if all members already run with the quota, the platform may still have to store it permanently.
     - import_tasks: steps/set-options.yml
       when: lowest_quota < quota or site.other_role_nodes != []
       vars:
         options: { quota-backend-bytes: "{{ quota }}" }
-        # A platform that writes the settings also does so for a member that is down.
+        # A platform that manages the members' settings also updates a member that is down.
         nodes: "{{ plan.leader_last | reject('in', plan.unhealthy_nodes if site.traits.writes_settings else []) | list }}"
         may_restart_all: true
 

@@ -21,7 +21,7 @@
 
     - name: Restart the API servers
       block:
-        # Its own list may have only members that are gone.
+        # Pass the current voters, because the API server's own list may contain only removed members.
         - name: Restart the API server on {{ item }}
           api_server: { state: restarted, etcd_servers: "{{ plan.voter_nodes | map('extract', site.client_urls) | list }}" }
           delegate_to: "{{ item }}"

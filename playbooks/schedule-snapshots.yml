@@ -35,7 +35,7 @@
     unit: etcd-snapshot-{{ plan.etcd_cluster }}
     units: /etc/systemd/system
     script: /usr/local/sbin/{{ unit }}
-    # The start of the names of the schedule's files among the snapshots.
+    # The common prefix of the schedule's files in the snapshot directory.
     prefix: "{{ backup_dir }}/etcd-{{ plan.etcd_cluster }}"
   tasks:
     - name: Check the cluster

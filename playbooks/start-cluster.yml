@@ -40,7 +40,7 @@
         - include_tasks: platforms/{{ site.steps }}/start-members.yml
           vars: { refill: "{{ earlier.refill }}" }
           when: nodes is not subset(site.nodes)
-        # A platform that writes the settings also starts an etcd that was only stopped.
+        # A platform that manages the members' settings starts a stopped etcd by itself.
         - include_tasks: platforms/{{ site.steps }}/start-etcd.yml
           when: nodes is subset(site.nodes) and not site.traits.writes_settings
         # Check mode still sees the stopped members.

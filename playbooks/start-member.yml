@@ -17,7 +17,7 @@
 
     - name: Start {{ node | join(', ') }}
       block:
-        # With quorum, add-member does this, one node after the other.
+        # If the cluster has quorum, add-member handles such nodes instead, one at a time.
         - when: not plan.has_quorum and node is not subset(groups.etcd | default([]))
           block:
             - include_tasks: steps/read-site.yml
@@ -33,7 +33,7 @@
           vars:
             nodes: "{{ node }}"
             repairs: true
-            # Otherwise the platform has just started them.
+            # Unhealthy members count as hanging, unless the platform has only just started them.
             hanging: "{{ plan.unhealthy_nodes if plan.has_quorum or node is subset(groups.etcd | default([])) else [] }}"
 
     - name: Verify

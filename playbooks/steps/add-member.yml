@@ -1,5 +1,5 @@
-# Adds `node` as a learner, and promotes it last. Whatever restarts its etcd comes before that: it costs nothing while the member has no
-# vote, but as the second of two voters it would stop all writes. Every step looks first, so a partly added node is completed.
+# Adds `node` as a learner, and promotes it last. All restarts of its etcd come before the promotion: restarting a learner is harmless, but
+# restarting one of two voters stops all writes. Every step checks the current state first, so a partial addition is completed.
 - name: Add {{ node }}
   vars:
     peer_url: "{{ site.peer_urls[node] }}"
@@ -34,7 +34,7 @@
       vars: { db_size: "{{ seen.members | map(attribute='db_size') | max }}" }
       when: not added.started
 
-    # If the platform restarts a new learner once more, its sync is watched after that.
+    # If the platform restarts a new learner again, the check that it stays in sync comes after that restart.
     - name: Wait until {{ node }} is in sync
       wait_for_learner:
         peer_url: "{{ peer_url }}"
@@ -49,7 +49,7 @@
       etcdctl_member: { name: "{{ node }}", peer_url: "{{ peer_url }}", state: voter }
       register: promoted
 
-    # What follows watches for longer: the next addition, or the verification.
+    # A brief check is enough, because the next addition or the final verification observes the cluster for longer.
     - name: Wait until all voters are healthy
       etcd_health: { stable_for: 0, timeout: "{{ settle_timeout }}" }
       when: promoted is changed

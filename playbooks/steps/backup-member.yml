@@ -3,7 +3,7 @@
 - name: Stop {{ node }}
   when: node in site.configured_nodes
   block:
-    # A copy keeps its owners, so storage on which root cannot set them must be found while the member still runs.
+    # The copy preserves file owners, so check that root can set owners on this storage before stopping the member.
     - block:
         - name: Create the directory for the copy of {{ node }}
           directory: { path: "{{ copies_dir }}/{{ node }}", mode: "0700", owner: root }

@@ -1,4 +1,4 @@
-# Each API server of Kubernetes must be ready, and know every voter of `seen`, the result of etcd_health.
+# Checks that each Kubernetes API server is ready and lists every voter in `seen`, the result of etcd_health.
 - name: Check the API servers
   block:
     - name: Read the state of the API servers

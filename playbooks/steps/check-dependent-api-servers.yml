@@ -1,4 +1,5 @@
-# Only BCM tells API servers of new members, so one that uses the member on `node` must know another already. `seen` is the cluster now.
+# Only BCM adds new members to the API servers' lists, so an API server that uses the member on `node` must already list another member.
+# `seen` is the current state of the cluster.
 - name: Read the members that the API servers know
   api_server_status: { hosts: "{{ site.api_hosts }}" }
   register: clients

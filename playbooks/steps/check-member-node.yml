@@ -1,4 +1,4 @@
-# What preflight checks on `node`.
+# Runs the preflight checks for `node`.
 - name: Check that etcd runs on {{ node }}
   wait_for_etcd: { timeout: 0 }
   delegate_to: "{{ node }}"

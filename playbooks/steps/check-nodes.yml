@@ -1,4 +1,4 @@
-# What a change of members needs of other hosts, before its first step. `plan` is the result of etcd_preconditions.
+# Checks that the other hosts are ready before a membership change begins. `plan` is the result of etcd_preconditions.
 - name: Check that etcd is stopped on {{ item }}
   wait_for_etcd: { state: inactive, timeout: 0 }
   delegate_to: "{{ item }}"

@@ -1,4 +1,4 @@
-# `member` does not answer meanwhile, so it must not lead, and the next one must wait until it is healthy again.
+# `member` does not respond while it is defragmented, so it must not be the leader, and the next member must wait until it is healthy again.
 - name: Defragment {{ member }}
   block:
     - name: Move leadership away from {{ member }}

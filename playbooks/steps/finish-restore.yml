@@ -1,4 +1,4 @@
-# What is left of restore-cluster once the new cluster runs.
+# Runs the final steps of restore-cluster, once the new cluster is up.
 - name: Verify
   block:
     - import_tasks: read-site.yml
@@ -37,7 +37,7 @@
 
 - name: Start the API servers
   block:
-    # BCM 9 may have started one again meanwhile, which must not keep what it has cached of the old cluster.
+    # BCM 9 may have restarted an API server in the meantime. That server must drop its cache of the old cluster.
     - import_tasks: start-api-servers.yml
       vars: { serving_nodes: "{{ restore.voters }}", forget_cache: "{{ not restore.record.finished }}" }
     # The snapshot may hold an older list of members.

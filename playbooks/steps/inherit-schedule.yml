@@ -1,5 +1,5 @@
-# Without a head node, the hosts of the members take the scheduled snapshots. This gives the `heirs` the schedule that any of the `holders`
-# has. The members are healthy by now, so a failure here is reported and does not fail the run.
+# Without a head node, the members' hosts take the scheduled snapshots. This copies the schedule from any of the hosts in `holders` to those
+# in `heirs`. The members are healthy by now, so a failure here is reported and does not fail the run.
 - name: Pass on the schedule of snapshots
   when: not site.traits.has_head_node and not check_mode
   block:

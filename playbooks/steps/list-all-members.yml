@@ -1,4 +1,4 @@
-# After an addition. A platform that writes the settings of members keeps their lists up to date itself.
+# Updates the member list in each voter's settings after an addition. A platform that manages those settings does this itself.
 - name: Update the settings of the voters
   when: not site.traits.writes_settings
   block:

@@ -1,4 +1,4 @@
-# A write-ahead log in a directory of its own (--wal-dir) goes wherever the data of `node` goes: with it, etcd would start as the old member.
+# Moves a separate write-ahead log (--wal-dir) aside along with the data of `node`. Otherwise etcd would start as the old member.
 - name: Read where {{ node }} keeps its write-ahead log
   etcd_settings:
   delegate_to: "{{ node }}"

@@ -1,4 +1,4 @@
-# Everything that restore-cluster finds out before its first change. Registers `site`, `file`, `plan`, `api` and `restore`.
+# Gathers everything that restore-cluster needs before its first change. Registers `site`, `file`, `plan`, `api` and `restore`.
 - name: Check the snapshot and the nodes
   block:
     - import_tasks: read-site.yml

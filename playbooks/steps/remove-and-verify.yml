@@ -1,4 +1,4 @@
-# What remove-member and cancel-add do once their preconditions hold. `plan` is the result of etcd_preconditions.
+# The steps that remove-member and cancel-add share once their preconditions hold. `plan` is the result of etcd_preconditions.
 - include_tasks: remove-member.yml
   loop: "{{ plan.to_remove }}"
   loop_control: { loop_var: node }
@@ -14,7 +14,7 @@
     - name: Report that its host is unknown
       debug: { msg: "the host of {{ plan.unplaced_url }} is not in the inventory: if etcd runs there, stop it yourself, and move its data aside" }
 
-# Their configuration is stored in etcd, which takes no writes under an alarm. They work with a member too many in their list.
+# The API servers' configuration is stored in etcd, which rejects writes during an alarm. They still work if they list a removed member.
 - import_tasks: update-api-servers.yml
   when: plan.alarms == []
 - name: Report that the API servers must be updated later

@@ -1,5 +1,5 @@
-# Takes `node` out of etcd, and stops it for good. Every step looks first, so a partly removed node is completed, and one that is gone is left
-# alone. A node that does not answer is removed too: etcd is no longer set up to start there.
+# Removes `node` from etcd and stops it permanently. Every step checks the current state first, so a partial removal is completed and a
+# finished one is left alone. An unreachable node is removed too: etcd is no longer set up to start there.
 - name: Remove {{ node }}
   block:
     - name: Read the members

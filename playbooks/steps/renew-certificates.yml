@@ -1,10 +1,9 @@
-# Renews the wrong certificates among those on `nodes`, all at the same time, and starts these members. `found` are the results of
-# etcd_certificate.
+# Renews the faulty certificates on `nodes`, all at once, and starts those members. `found` holds the results of etcd_certificate.
 - name: Renew the certificate of {{ nodes | join(', ') }}
   vars:
     replaced: "{{ found.results | rejectattr('good') | selectattr('item', 'in', nodes) | list }}"
   block:
-    # A leader whose certificate clients reject cannot be asked to.
+    # A leader cannot be asked to hand over leadership if clients reject its certificate.
     - name: Move leadership away from {{ nodes | first }}
       etcd_move_leader: { away_from: "{{ nodes | first }}" }
       when: replaced != [] and plan.has_quorum and plan.quorum_status.healthy > 1 and nodes[0] in plan.healthy_voter_nodes

@@ -1,4 +1,4 @@
-# Has `host`, a head node or the host of a member, take snapshots of an etcd cluster, and takes the first.
+# Schedules snapshots of an etcd cluster on `host`, a head node or a member's host, and takes the first snapshot.
 - vars:
     member_addresses: "{{ groups.etcd | map('extract', hostvars, 'address') | list if plan.has_head_node else [] }}"
   block:

@@ -1,5 +1,5 @@
-# Gives the members on `nodes` the `options`, in that order, or else leaves them all with their old ones. `may_restart_all` lets a platform
-# restart them at the same moment if it has no other way.
+# Applies `options` to the members on `nodes`, in order. On failure, all members keep their old options. `may_restart_all` lets a platform
+# restart them all at once if it has no other way.
 - name: Check the options
   block:
     - name: Try the options on {{ item }}

@@ -1,5 +1,5 @@
-# The end of a procedure that has added the nodes `voters`. Only comparing the data reveals a lost write: members can differ although their
-# terms and indexes are equal. The time since the last promotion counts, unless the caller wants a watch of its own (`watch_for`).
+# Verifies the cluster after the nodes `voters` were added. Only comparing the data reveals a lost write: members can differ although their
+# terms and indexes are equal. The time since the last promotion counts toward the observation period, unless the caller sets `watch_for`.
 - name: Verify
   block:
     - name: Wait until all voters are healthy and hold the same data

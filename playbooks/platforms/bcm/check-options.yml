@@ -1,4 +1,4 @@
-# Finds what would keep set-options.yml from changing the members in turn. `checked` has the results of etcd_options_check.
+# Checks that set-options.yml can change the members one at a time. `checked` holds the results of etcd_options_check.
 - vars:
     role_options: "{{ checked.results[0].role_options }}"
     trial: "{{ overlays.overlays[1] }}"

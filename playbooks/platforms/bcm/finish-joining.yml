@@ -12,7 +12,7 @@
     - name: Move leadership to {{ node }}, which keeps running
       etcd_move_leader: { to: "{{ node }}" }
 
-# It has a vote already if it was added by hand.
+# The member is already a voter, and may be the leader, if it was added by hand.
 - name: Move leadership away from {{ node }}, which restarts
   etcd_move_leader: { away_from: "{{ node }}" }
   when: node in seen.voter_nodes and node in site.joining_nodes
@@ -31,7 +31,7 @@
     - name: Wait until BCM runs etcd on {{ node }}
       systemd_check: { unit: etcd, other_than_pid: "{{ running.main_pid if restarts else omit }}", timeout: "{{ start_timeout }}" }
       delegate_to: "{{ node }}"
-    # These three waits cover the same seconds.
+    # These three waits share one observation period.
     - name: Wait until {{ node }} is in sync again
       wait_for_learner: { peer_url: "{{ peer_url }}", data_dir: "{{ site.data_dirs[node] }}", stall: "{{ stall_timeout }}", timeout: 0 }
     - name: Wait until etcd runs steadily on {{ node }}

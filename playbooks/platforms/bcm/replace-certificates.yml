@@ -1,4 +1,5 @@
-# BCM issues a certificate where there is none. If it does not, the old ones are put back. `replaced` are results of etcd_certificate.
+# BCM issues a certificate if it finds none. If it fails to, the old certificates are put back. `replaced` holds results of
+# etcd_certificate.
 - vars:
     wrong: "{{ replaced | map(attribute='item') | list }}"
     # Pairs of a result and one of its files.

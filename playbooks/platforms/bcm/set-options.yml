@@ -1,5 +1,5 @@
-# Has etcd on `node` run with the options of `change`, a result of etcd_options_check; with `undoes`, with the former ones. BCM restarts all
-# nodes of an overlay at once if its role changes, so the members get the options in turn from a trial overlay with a higher priority.
+# Applies the options of `change`, a result of etcd_options_check, to etcd on `node`; `undoes` restores the former options. BCM restarts all
+# nodes of an overlay at once if its role changes, so the members get the options one at a time from a trial overlay with a higher priority.
 - name: Read the priority of the overlay
   cmsh_overlay: { overlays: [{ name: "{{ site.overlay }}" }] }
   register: usual

@@ -1,4 +1,5 @@
-# BCM restarts all voters at once when an overlay gains a node, so the guard wants a snapshot. One from the start of the procedure serves.
+# BCM restarts all voters at once when an overlay gains a node, so the guard requires a snapshot. One taken at the start of the procedure is
+# enough.
 - name: Take a snapshot before BCM restarts the voters
   etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}", reuse: true }
 
@@ -13,7 +14,7 @@
         nodes: ["{{ node }}"]
         roles: [{ name: Etcd::Host, options_present: [--initial-cluster-state=existing] }]
 
-# Whether both last is watched before the promotion.
+# The next two conditions only have to be met once here. Their stability is checked before the promotion.
 - name: Wait until etcd runs on {{ node }}
   systemd_check: { unit: etcd, timeout: "{{ start_timeout }}", data_dir: "{{ site.data_dirs[node] }}", db_size: "{{ db_size }}" }
   delegate_to: "{{ node }}"

@@ -1,5 +1,5 @@
-# Has BCM start the members on `nodes` with the data that they have, in one commit. It restarts all members that run meanwhile, which needs
-# --allow voters-down. After a restore, `refill` says how the overlay had its nodes before.
+# Makes BCM start the members on `nodes` with their existing data, in one commit. BCM also restarts all running members, which needs --allow
+# voters-down. After a restore, `refill` describes how the nodes were assigned to the overlay before.
 - name: Put {{ nodes[0] if nodes | length == 1 else 'the nodes' }} into the overlay
   cmsh_overlay:
     overlays:

@@ -5,7 +5,7 @@
   when: node in site.configured_nodes
   ignore_unreachable: true
 
-# That record permits a reset, so a node whose member has had a vote must not keep it.
+# The join record permits resetting the node, so it must be removed from a node whose member has been a voter.
 - name: Remove the record of an interrupted join from {{ node }}
   file: { path: /etc/kubernetes/quorate-join, state: absent }
   delegate_to: "{{ node }}"

@@ -1,4 +1,4 @@
-# quorate itself writes the unit and the certificates of `new_nodes`. This finds what it could not write, and changes nothing.
+# Checks that quorate will be able to write the unit and the certificates on `new_nodes`. Changes nothing.
 - check_mode: true
   block:
     - name: Check that {{ item }} can get a unit

@@ -1,4 +1,4 @@
-# Has etcd on `node` run with `options`, now and after every later start.
+# Configures etcd on `node` to run with `options`, now and after every later start.
 - name: Write the options on {{ node }}
   etcd_unit: { options: "{{ options }}" }
   delegate_to: "{{ node }}"

@@ -1,4 +1,4 @@
-# `old_nodes` may run members of the old cluster.
+# Stops etcd on `old_nodes`, which may still run members of the old cluster.
 - name: Stop and disable etcd
   etcd_stop_units:
     nodes: "{{ old_nodes | intersect(site.configured_nodes) }}"
