@@ -1,6 +1,4 @@
-/**
- * What a module of the user's own imports as `quorate`. A type or a value that is not here is not for modules.
- */
+/** The API that custom modules import as `quorate`. Modules must not use types or values that are not exported here. */
 
 export { type Static, Type } from 'typebox';
 export { AnswerLost, Cancelled, Failure, Unreachable } from './core/failure.ts';
