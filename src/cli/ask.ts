@@ -24,7 +24,7 @@ export async function ask(
       done();
     },
   });
-  // As a terminal, readline echoes the input itself, to the output that discards it.
+  // In terminal mode, readline echoes the input itself, to a stream that discards it.
   const lines = createInterface({ input: io.input, output, terminal: secret });
   // Print the question only now: anything typed earlier would be visible.
   if (secret) io.out.write(text);

@@ -19,7 +19,8 @@ export async function checkProcedure(
   const found = checkProcedures(playbook.sequences()).map(({ diagnostic }) => diagnostic);
   if (found.length === 0) return true;
   const { withoutIgnored } = await import('../lint/ignores.ts');
-  // What a selection leaves out may be the mistake. About a refusal, the guard decides on the live cluster.
+  // With tags or a start task, the faulty step may not run at all, so it is only a warning. So is a predicted refusal,
+  // because the guard decides on the live cluster.
   const isWhole = tags.length === 0 && skipTags.length === 0 && startAtTask === undefined;
   const shown = withoutIgnored(found, files).map((finding): Diagnostic => {
     return isWhole && finding.code === 'impossible-step' ? finding : { ...finding, severity: 'warning' };

@@ -44,7 +44,7 @@ export function callerOf(options: LoginOptions & Pick<RunCommandOptions, 'invent
 /** Returns how an option was typed, or nothing if it was not given or must not be repeated. */
 function optionWords({ flags, type, suggested }: RunOption, value: unknown): readonly string[] {
   if (suggested === 'never' || value === undefined || value === false) return [];
-  // Of several names, the last one is the usual one.
+  // If an option has several names, the last one is the usual one.
   const flag = (suggested === 'short' ? flags.match(/^-\w/) : flags.match(/--[a-z-]+/g))?.at(-1) ?? '';
   if (type === 'flag') return [flag];
   if (type === 'level') return [`-${flag.slice(1).repeat(Number(value))}`];

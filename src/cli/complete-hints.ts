@@ -1,4 +1,4 @@
-// Gives the commands in the hints of a run the options with which the run was called.
+// Adds the run's command-line options to the commands that its hints suggest.
 
 import { type Caller, completeCommands } from '../core/commands/next-command.ts';
 import type { RunEvent } from '../core/event.ts';

@@ -7,7 +7,7 @@ import type { ParsedInventory } from '../language/inventory/parsed-inventory.ts'
 
 export const isControlPlaneNode = (): boolean => [ETCD_MANIFEST, STOPPED_ETCD_MANIFEST].some(path => existsSync(path));
 
-/** The other nodes are left out, because nothing says that this one can log in to them. */
+/** Returns an inventory of only this node, because it may not be able to log in to the others. */
 export function thisControlPlaneNode(): ParsedInventory {
   const name = hostname().toLowerCase();
   const group = { hosts: new Set([name]), children: new Set<string>(), vars: new Map() };

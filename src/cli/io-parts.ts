@@ -3,12 +3,12 @@ import type { Semantics } from '../core/ansible/semantics.ts';
 import type { ReadOptions } from '../language/analysis/analyze-playbook.ts';
 import type { RunSettings } from '../modules/ansible/settings.ts';
 
-/** What options, the environment, quorate.yml and ansible.cfg say of how a playbook runs. */
+/** The settings for running a playbook, gathered from options, the environment, quorate.yml and ansible.cfg. */
 export interface Conventions {
-  /** Absent if nobody has chosen: then quorate's holds, with notices. */
+  /** Absent if the user has not chosen. quorate's semantics then apply, with notices about differences from Ansible. */
   readonly semantics?: Semantics | undefined;
   readonly settings: RunSettings;
-  /** Typed, or read from a file. */
+  /** The password for `become`, typed at a prompt or read from a file. */
   readonly becomePassword?: string | undefined;
   /** Folders with modules of Ansible, from `-M`. */
   readonly modulePath?: readonly string[] | undefined;
@@ -16,16 +16,19 @@ export interface Conventions {
 
 export type Reading = ReadOptions & Required<Pick<ReadOptions, 'kindOf' | 'varsFolders'>>;
 
-/** What Ansible Vault encrypted, as far as the given passwords open it. */
+/** Decrypts Ansible Vault data with the given passwords. */
 export interface Vault {
   /** The plain text; undefined if no password opens it. Listeners get the secret before it is returned. */
   open(text: string): string | undefined;
-  /** The same for a file that is sent to hosts. */
+  /** Like `open`, but returns bytes, for a file that is sent to hosts. */
   openBytes(text: string): Uint8Array | undefined;
-  /** The same file with only its texts encrypted, so that nothing else than a text is a secret. Undefined if no password opens it. */
+  /**
+   * Returns an encrypted file with only its strings still encrypted, so that only strings become secrets. Undefined if
+   * no password decrypts it.
+   */
   openFile(text: string): string | undefined;
-  /** True for a text that was opened. */
+  /** True for a string that this vault has decrypted. */
   hasOpened(text: string): boolean;
-  /** Is called with every secret, also with those that were opened before. */
+  /** Registers `hide` to be called with every secret, including those decrypted earlier. */
   listen(hide: (secret: string) => void): void;
 }

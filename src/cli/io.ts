@@ -30,13 +30,13 @@ export interface Io {
   readonly user: string;
   /** Returns `bytes` random bytes in hexadecimal. */
   random(bytes: number): string;
-  /** Opens what Ansible Vault encrypted; absent without a password. */
+  /** Decrypts Ansible Vault data. Absent if no password was given. */
   readonly vault?: Vault;
-  /** Absent outside of runs. */
+  /** The settings for running a playbook. Absent outside of runs. */
   readonly conventions?: Conventions;
   /** Set while a playbook is tested, so that nothing of it runs on this machine. */
   readonly sandbox?: Sandbox;
-  /** What random values of expressions are made from; a resume gives that of its run. */
+  /** Returns the seed for random values in expressions. A resumed run reuses its original seed. */
   seed?(): string;
   /** From this call on, Ctrl-C and SIGTERM don't end the process: the first fires `stop`, the second `abort`. */
   catchInterrupts(): { readonly stop: AbortSignal; readonly abort: AbortSignal };

@@ -10,9 +10,9 @@ import { readText } from './text-file.ts';
 /** A command line of `run` or `plan`, taken apart. */
 interface Words {
   readonly playbooks: readonly string[];
-  /** Those that the command knows, with their values, except for inputs. */
+  /** The options that the command accepts, with their values, except for inputs. */
   readonly options: readonly string[];
-  /** What follows `-e`, and all that the command does not know. */
+  /** The values of `-e`, and all words that the command does not recognize. */
   readonly others: readonly string[];
   /** False if all of `others` follow an `-e`. */
   readonly hasStrays: boolean;
@@ -67,7 +67,10 @@ function takeApart(io: Io, command: CommandUnknownOpts, argv: readonly string[])
   return { playbooks, options, others, hasStrays };
 }
 
-/** Values by name; undefined if a word can't be placed. A word without a name continues nodes, or is the only required input. */
+/**
+ * Parses stray words into input values by name; undefined if a word fits no input. An unnamed word continues a list of
+ * nodes, or is the value of the only required input.
+ */
 function inputsIn(words: readonly string[], params: readonly Param[]): ReadonlyMap<string, string> | undefined {
   const inputs = new Map<string, string>();
   const required = params.filter(param => !param.default && !words.some(word => word.startsWith(`${param.name}=`)));

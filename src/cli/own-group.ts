@@ -27,7 +27,7 @@ export function isOwnGroup(uid: number, gid: number, accounts: Accounts): boolea
   if (gid === 0 && uid !== 0) return true;
   const members = [...listed, ...users.filter(({ primary }) => primary === `${gid}`).map(({ name }) => name)];
   if (!members.every(isHarmless)) return false;
-  // The files do not list the users of a directory service, so there only a group that was made for the user counts.
+  // The files do not list the users of a directory service. With such a service, only the user's personal group counts.
   if (gid === uid || groups.some(([name = '']) => own.includes(name))) return true;
   return members.some(name => own.includes(name)) && hasOnlyLocalUsers(accounts);
 }

@@ -399,7 +399,7 @@ export function createProgram(argv: readonly string[], io: Io) {
       io.err.write((await adviceOnInputs()) ?? complaint);
       if (error.code === 'commander.unknownCommand') io.err.write(await adviceOnPlaybook());
       if (argv[0] !== 'status' || !/--format[ =]nagios\b/.test(argv.join(' '))) return exit.usage;
-      // To Nagios, the code of a usage error would say that the cluster is critical.
+      // Nagios would interpret the exit code of a usage error as CRITICAL.
       const { nagiosResult } = await import('./status/monitoring.ts');
       const unknown = nagiosResult('UNKNOWN', error.message.replace(/^error: |\n.*/gs, ''));
       io.out.write(unknown.line);

@@ -3,7 +3,7 @@ import { chmod, chown, mkdir, rename, rm, stat, writeFile } from 'node:fs/promis
 import { basename, dirname, join, resolve } from 'node:path';
 import type { Io } from './io.ts';
 
-/** Creates the folder of the file, too. Returns the reason if it could not be written. */
+/** Writes a report, creating its folder if needed. Returns the reason if it could not be written. */
 export async function writeReport(io: Io, path: string, report: string): Promise<string | undefined> {
   try {
     await mkdir(dirname(resolve(io.cwd, path)), { recursive: true });

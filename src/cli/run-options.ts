@@ -37,7 +37,7 @@ function commanderOption(row: RunOption): Option {
   return option;
 }
 
-/** A command that takes flags of ansible-playbook says what to do instead of the others. */
+/** Rejects the unsupported flags of ansible-playbook, with advice on what to use instead. */
 function refuseOtherFlags(command: Command): void {
   for (const [flags, instead] of Object.entries(refusedFlags)) {
     const option = new Option(flags).hideHelp();

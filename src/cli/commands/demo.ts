@@ -1,4 +1,4 @@
-// The main job on a cluster of its own: one member becomes three, while a client writes all the time.
+// The demo grows a throwaway cluster from one member to three, while a client writes continuously.
 import { homedir, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
@@ -19,7 +19,7 @@ import { whyDistrusted } from '../trust.ts';
 export interface DemoOptions {
   readonly platform?: 'bcm' | 'systemd' | 'local';
   readonly install?: true;
-  /** False: only set up the first member. */
+  /** If false, the demo only sets up the first member. */
   readonly run: boolean;
   readonly down?: true;
   /** Further options of `lab up`. */
@@ -29,11 +29,11 @@ export interface DemoOptions {
 interface Demo extends DemoOptions {
   readonly io: Io;
   readonly machine: Machine;
-  /** Of the platform `local`. */
+  /** The folder that holds the cluster on the platform `local`. */
   readonly folder: string;
   /** Runs quorate with its output shown, and returns its exit code. */
   quorate(...words: string[]): Promise<number>;
-  /** Prints commands for the user, each after what it is for. */
+  /** Prints suggested commands, each preceded by its purpose. */
   offer(commands: Readonly<Record<string, readonly string[]>>): void;
 }
 
@@ -98,7 +98,7 @@ async function runAnywhere(demo: Demo): Promise<number> {
 
 async function startLab({ machine, quorate, platform = 'bcm', install, labOptions }: Demo): Promise<number> {
   machine.say('making a practice cluster of a head node and three nodes, one of them an etcd member');
-  // That of an earlier demo has three members already.
+  // A lab left by an earlier demo already has three members, so it is removed.
   if (await hasLab(machine)) await quorate('lab', 'down', ...LAB);
   const options = ['--platform', platform, '--nodes', '3', '--members', '1', ...(install ? ['--install'] : [])];
   return await quorate('lab', 'up', ...LAB, ...options, ...labOptions);
@@ -169,7 +169,7 @@ async function runLocally(demo: Demo): Promise<number> {
   }
 }
 
-/** Its name can be guessed, and removing it runs the programs in it. */
+/** Removes the demo's folder only if it is trusted: its name can be guessed, and the removal runs programs in it. */
 async function removeOwnFolder({ machine, folder }: Demo): Promise<boolean> {
   const why = /^[\w./@+-]+$/.test(folder) ? whyDistrusted(resolve(folder)) : 'its path has special characters';
   if (why === undefined) return await removeLocalCluster(machine, folder);

@@ -76,7 +76,7 @@ export function labProgram(io: Io, stop: AbortSignal) {
     .enablePositionalOptions();
 
   lab.hook('preAction', (_, action) => {
-    // `up` lists everything that is missing, not only this.
+    // `up` is exempt, because it reports all missing requirements itself.
     if (action.name() !== 'up' && (thisProcess.platform !== 'linux' || thisProcess.uid !== 0)) {
       throw new LabProblem('missing', 'the practice cluster needs Linux and root');
     }

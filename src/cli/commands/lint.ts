@@ -121,7 +121,7 @@ async function show(io: Io, options: LintCommandOptions, checked: Checked, maxWa
   if (format !== 'human') {
     const report = (await formatter(format))({
       ...checked,
-      // Programs annotate lines and compare fingerprints, so they get every place.
+      // Reports for programs include every occurrence, because those programs annotate lines and compare fingerprints.
       judged: all.filter(({ suppressed }) => options.suppressed || !suppressed),
       excess,
       version: await packageVersion(io),

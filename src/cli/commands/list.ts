@@ -26,7 +26,7 @@ interface Chosen {
   readonly number: number;
   readonly tasks: readonly Step[];
   readonly hosts?: readonly string[];
-  /** The known values of its params, except secrets. */
+  /** The known values of the play's params, except secrets. */
   readonly params: Scope;
 }
 

@@ -49,7 +49,7 @@ const item = (name: string, text: string): readonly string[] => ['.TP', `.B ${es
 const sentence = (text: string): string =>
   `${text.charAt(0).toUpperCase()}${text.slice(1)}${/[.!?]$/.test(text) ? '' : '.'}`;
 
-/** Text that roff prints as it is, on one line. */
+/** Escapes a string so that roff prints it literally, on one line. */
 function escaped(text: string): string {
   const line = text.replaceAll(/\s+/g, ' ').replaceAll('\\', '\\e').replaceAll('-', '\\-');
   return /^['.]/.test(line) ? `\\&${line}` : line;

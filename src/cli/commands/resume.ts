@@ -54,7 +54,7 @@ export async function resumeCommand(
   }
   const id = before.run;
   const { about } = before.header;
-  // Relative paths of password files are those of the run.
+  // Relative paths of password files are resolved against the directory in which the run began.
   const { vault } = await withVault(asBegunIn(process, about), about.options);
   const io = await withConventionsOf(vault ? { ...process, vault } : process, about);
   if (!io) return exit.invalid;
@@ -135,7 +135,7 @@ function refuse(io: Io, why: string, hint: string): number {
   return exit.usage;
 }
 
-/** Paths and random values are those of the run. */
+/** Returns an `Io` with the working directory and the random seed of the original run. */
 const asBegunIn = (io: Io, { cwd, seed }: About): Io => ({
   ...io,
   cwd,
@@ -180,7 +180,10 @@ function asBegun(now: Outcome<Inventory>, { options, inventory }: About): Outcom
   return { ...now, value: { ...now.value, groups } };
 }
 
-/** Undefined if there is only one head node, or if the hosts come from a file, which then decides. */
+/**
+ * Returns the active and passive head nodes. Undefined if there is only one, or if the hosts come from an inventory
+ * file.
+ */
 function headNodes({ groups }: Inventory, { options }: About): HeadNodes | undefined {
   const [[active], others] = [groups.get('headnode') ?? [], groups.get('passive_headnode') ?? []];
   return options.inventory !== undefined || active === undefined || others.length === 0

@@ -124,7 +124,7 @@ export async function planOf(io: Io, name: string, options: PlanOptions): Promis
   return await planFrom(io, name, options, seen ? { ...hosts, value: seen } : hosts, inputs);
 }
 
-/** Does the same with hosts and inputs that were already read. */
+/** Builds the plan like `planOf`, from hosts and inputs that were already read. */
 export async function planFrom(
   io: Io,
   name: string,
@@ -188,7 +188,10 @@ function statusOf(findings: readonly Diagnostic[]): number {
   return errors.length > 0 && errors.every(({ code }) => code === 'unknown-node') ? exit.failed : exit.invalid;
 }
 
-/** For a user who has not chosen whose meaning holds. A playbook that declares params is not one of Ansible's. */
+/**
+ * Returns notices about differences from Ansible, unless the user has chosen the semantics. A playbook that declares
+ * params was not written for Ansible and gets none.
+ */
 function notices(
   { conventions }: Io,
   plan: Plan | undefined,
@@ -199,7 +202,7 @@ function notices(
   return noticesOf(plan.plays, sources, conventions.settings.ansible_managed === undefined ? [] : ['managed']);
 }
 
-/** Shipped playbooks, which have plain names, name every host. */
+/** True if the playbook is given as a path. Shipped playbooks have plain names, and need no implicit localhost. */
 const isPath = (name: string): boolean => /[/.]/.test(name);
 
 /** `20261123-104215-extend-to-three-9f3c`: sorts by time, names the playbook, and is safe as a file name. */
@@ -209,8 +212,8 @@ export function runId(io: Io, plan: Plan): string {
 }
 
 /**
- * Lint can do without what is encrypted, and a run can't. Only if passwords are given, a single value that none of them opens may be
- * for other playbooks.
+ * Turns a finding about an undecrypted value into an error, because a run, unlike lint, needs the value. If passwords
+ * are given, a single value that none of them decrypts is tolerated: it may be for other playbooks.
  */
 const mustBeOpen =
   ({ vault }: Io) =>

@@ -77,10 +77,10 @@ async function list(io: Io, probe: Probe, options: SnapshotsOptions): Promise<nu
   return unasked.size > 0 ? exit.unreachable : exit.done;
 }
 
-/** Enough for a month of nightly tests. */
+/** The number of earlier runs to read, enough for a month of nightly tests. */
 const RUNS_READ = 40;
 
-/** The default folder, that of the schedule, and those that runs were given. */
+/** Returns the folders to search for snapshots: the default one, the schedule's, and those given to earlier runs. */
 async function usualFolders(probe: Probe, runs: readonly EarlierRun[]): Promise<readonly string[]> {
   const heads = probe.group('headnode').map(head => otherHost(probe, head));
   const schedules = await Promise.all(
@@ -90,13 +90,13 @@ async function usualFolders(probe: Probe, runs: readonly EarlierRun[]): Promise<
   return [...new Set([...snapshotFolders(probe.cluster, runs), ...scheduled])];
 }
 
-/** A host that cannot read it is added to `unasked`. */
+/** Verifies the checksum of a snapshot. A host that cannot read the file is added to `unasked`. */
 async function verified(probe: Probe, snapshot: ListedSnapshot, unasked: Map<string, string>): Promise<ListedSnapshot> {
   const [host = probe.name] = snapshot.hosts;
   if (snapshot.damage !== null) return snapshot;
   try {
     const damage = (await whyChecksumFailsOn(otherHost(probe, host), snapshot.path)) ?? null;
-    // A whole file can still be one with which etcd does not start.
+    // Keep an earlier failed check: etcd may fail to start from a file whose checksum is correct.
     if (damage === null && snapshot.lastCheck?.passed === false) return snapshot;
     return { ...snapshot, damage, lastCheck: { kind: 'checksum', atMs: probe.clock.now(), passed: damage === null } };
   } catch (error) {

@@ -98,7 +98,7 @@ async function runAll(
   }
   if (format === 'junit') await writeJunit(io, results, output);
   if (results.some(({ failures }) => failures.length > 0)) return exit.failed;
-  // A lab lacks much by its nature. In memory, a skipped test is one that its author expects to run.
+  // Skipped tests are normal in a lab, which lacks many features. In memory, the author expects every test to run.
   const skipped = results.filter(result => result.skipped !== undefined).length;
   if (skipped === 0 || (options.lab && skipped < results.length)) return exit.done;
   throw new Misuse(skipped === results.length ? 'no test could be run' : 'not all tests could be run');

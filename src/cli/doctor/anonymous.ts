@@ -1,11 +1,11 @@
 import { isIPv4 } from 'node:net';
 
-/** Addresses that tell nothing of a site. */
+/** Addresses that reveal nothing about a site. */
 const COMMON = /^(127\.|0\.0\.0\.0$|255\.)/;
 
 /**
- * Returns a function that replaces `names` (at least one) and addresses in a text, the same ones always by the same words, and removes what
- * looks like a key, a certificate, or the value of a secret option.
+ * Returns a function that replaces `names` (at least one) and addresses with consistent placeholders, and removes
+ * anything that resembles a key, a certificate, or the value of a secret option.
  */
 export function anonymizer(names: readonly string[]): (text: string) => string {
   const words = new Map<string, string>();

@@ -6,17 +6,17 @@ import type { PlatformNodes } from '../../platforms/platform.ts';
 export interface ExaminedSite {
   /** This machine, which is a head node. */
   readonly head: Probe;
-  /** Where cmsh is. */
+  /** The path of cmsh. */
   readonly cmsh: string;
   /** All nodes that BCM names; none if its list can't be read. */
   readonly nodes: readonly string[];
   readonly bcm: PlatformNodes;
-  /** Runs commands that only look, in one process of cmsh. */
+  /** Runs read-only commands in a single cmsh process. */
   ask(commands: readonly string[]): Promise<CmshOutput>;
 }
 
 export interface Answer {
-  /** Absent: it can't be told here, for example because the site does not have what it is about. */
+  /** Whether the assumption holds. Absent if it can't be checked, for example because the site lacks the feature. */
   readonly asExpected?: boolean;
   /** The answer, as it was given. */
   readonly said: string;
@@ -26,12 +26,12 @@ export interface Answer {
 export interface Assumption {
   /** One sentence in the present tense. */
   readonly text: string;
-  /** Where it is known from, by the letters of docs/operate/bcm.md. */
+  /** The source of the assumption, as one of the letters defined in docs/operate/bcm.md. */
   readonly source: 'S' | 'D' | 'C' | 'I';
   check(site: ExaminedSite): Promise<Answer>;
 }
 
-/** As text for a report: output, then complaints, then a status other than 0. */
+/** Formats a cmsh result for the report: stdout, then stderr, then the exit status unless it is 0. */
 export function shown({ code, stdout, stderr }: CmshOutput): string {
   return [stdout.trim(), stderr.trim(), ...(code === 0 ? [] : [`status ${code}`])].filter(Boolean).join('\n');
 }

@@ -105,11 +105,11 @@ export const aboutCmsh: readonly Assumption[] = [
   },
 ];
 
-/** Where the first node with the role Etcd::Host has it from. */
+/** Returns the source of the role Etcd::Host on the first node that has it. */
 export const etcdSource = (roles: ReadonlyMap<string, EtcdRoleSource | null>): EtcdRoleSource | undefined =>
   [...roles.values()].find(role => role !== null) ?? undefined;
 
-/** Whether the answer to one of quorate's own questions can be read. */
+/** Sends one of quorate's queries to cmsh and checks that the output can be parsed. */
 async function isUnderstood<T>({ ask }: ExaminedSite, { commands, parse }: Question<T>): Promise<Answer> {
   const out = await ask(commands);
   const asExpected = !problemIn(out) && parse(out.stdout) !== undefined;

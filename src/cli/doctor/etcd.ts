@@ -71,7 +71,7 @@ export const aboutEtcd: readonly Assumption[] = [
     async check(site) {
       const seen = await readMembers({ ...site.head, cluster: clusterNamed(site.head, cluster(site)) });
       if ('failure' in seen) return { said: 'etcd does not answer' };
-      // This learns the addresses of nodes in another network.
+      // As a side effect, this call discovers the addresses that nodes have in another network.
       await describeCluster(site.head, { etcd_cluster: cluster(site) });
       const names = seen.cluster.members.map(member => nodeOf(site.head, member) ?? member.name).toSorted();
       const nodes = [...site.bcm.clusters].flatMap(([node, name]) => (name === cluster(site) ? [node] : [])).toSorted();
@@ -83,5 +83,5 @@ export const aboutEtcd: readonly Assumption[] = [
   },
 ];
 
-/** Of several without a default, the first. */
+/** Returns the name of the cluster to examine. If there are several and no default, it is the first. */
 const cluster = ({ head }: ExaminedSite): string => head.clusters.find(({ name }) => name !== '')?.name ?? '';

@@ -8,7 +8,7 @@ const NONE = { said: 'no API server is found' };
 
 const isBefore10 = ({ bcm }: ExaminedSite): boolean => Number(bcm.version?.split('.')[0] ?? 0) < 10;
 
-/** Where BCM says that API servers are, and where they could be. */
+/** Searches for API servers on the hosts that BCM lists for them, on the head node and on the etcd nodes. */
 const find = ({ head, bcm }: ExaminedSite): Promise<ApiServers> =>
   findApiServers(head, [...new Set([...bcm.apiHosts, head.name, ...bcm.clusters.keys()])]);
 

@@ -9,7 +9,7 @@ import type { Answer, Assumption, ExaminedSite } from './assumption.ts';
 
 const SHARED = '/cm/shared';
 
-/** Checks each host on which BCM runs etcd, of whichever cluster. A host with nothing to tell does not count. */
+/** Checks each host on which BCM runs etcd, in any cluster. Hosts with an inconclusive result do not count. */
 async function onEachMember(site: ExaminedSite, check: (host: Probe) => Promise<Answer>): Promise<Answer> {
   const hosts = [...site.bcm.clusters.keys()];
   if (hosts.length === 0) return { said: 'BCM runs etcd on no node' };
@@ -19,7 +19,7 @@ async function onEachMember(site: ExaminedSite, check: (host: Probe) => Promise<
   return verdicts.length === 0 ? { said } : { asExpected: !verdicts.includes(false), said };
 }
 
-/** What a directory has in common with itself on another host. */
+/** Returns the inode of a directory, which is the same on all hosts that share the directory. */
 async function identityOf(host: Probe, directory: string): Promise<string> {
   const { stdout, stderr } = await host.read(readCommand(['stat', '-L', '--format=inode %i', '--', directory]));
   return `${stdout}${stderr}`.trim();

@@ -21,7 +21,9 @@ export interface Report {
   readonly unexpected: number;
 }
 
-/** Checks all assumptions, one after the other, so that the site has little to do. `heading`: lines about the site. */
+/**
+ * Checks the assumptions one at a time, to keep the load on the site low. `heading` holds lines that describe the site.
+ */
 export async function examineSite(site: ExaminedSite, heading: readonly string[]): Promise<Report> {
   const lines = [...heading];
   const counts = { expected: 0, unexpected: 0, untold: 0 };
@@ -47,7 +49,9 @@ export async function examineSite(site: ExaminedSite, heading: readonly string[]
 
 const SIGNS = { expected: '✔', unexpected: '✖', untold: '?' } as const;
 
-/** An answer that quorate itself trips over is the most interesting one. */
+/**
+ * Checks an assumption and reports an exception as an unexpected answer, since output that breaks quorate matters most.
+ */
 async function checkOrTell(assumption: Assumption, site: ExaminedSite): Promise<Answer> {
   try {
     return await assumption.check(site);

@@ -26,7 +26,10 @@ export function clusterMemory(io: Io, subject: Subject): ClusterMemory {
   };
 }
 
-/** Inventory files can describe different sites under the same name. */
+/**
+ * Returns the name of a cluster's state file. It includes a hash of the inventory path, because different inventories
+ * can use the same cluster name.
+ */
 function memoryFile(io: Io, { cluster, inventory }: Subject): string {
   const site =
     inventory === undefined ? '' : `@${digest('sha256', resolve(io.cwd, inventory)).toString('hex').slice(0, 12)}`;
@@ -47,13 +50,16 @@ export async function rememberedClusters(io: Io): Promise<readonly string[]> {
 
 const folderOf = (io: Io): string => resolve(stateDirectory(io), 'clusters');
 
-/** Empty if there is no such file, or if another user could have written it. */
+/** Reads a state file. Returns an empty string if it is missing, or if another user could have written it. */
 export async function readState(io: Io, name: string): Promise<string> {
   const path = join(folderOf(io), name);
   return existsSync(path) && whyDistrusted(path) === undefined ? await readFile(path, 'utf8').catch(() => '') : '';
 }
 
-/** False if it can't be written. The report does not depend on it, and says what the next look then lacks. */
+/**
+ * Writes a state file, and returns false on failure. The report still works then, and states what the next check will
+ * lack.
+ */
 export async function writeState(io: Io, name: string, text: string): Promise<boolean> {
   const path = join(folderOf(io), name);
   const temporary = `${path}.${io.random(4)}`;

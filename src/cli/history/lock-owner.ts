@@ -53,7 +53,7 @@ export function stoppedPid(holder: string): string | undefined {
   }
 }
 
-/** Undefined for a process on another host, or from an earlier boot of this one. */
+/** Returns the holder's process ID, or undefined if it is on another host or from an earlier boot of this one. */
 function pidHere(holder: string): string | undefined {
   const [boot, host, number = ''] = holder.split(':');
   const own = processName('self')?.split(':');

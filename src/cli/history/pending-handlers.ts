@@ -23,7 +23,8 @@ export function playbookSlug({ source }: Plan): string {
  * and does not notify them again, so the service would silently keep its old configuration.
  */
 export async function tellPendingHandlers(io: Io, state: string, plan: Plan): Promise<void> {
-  // The journals can be large. Steps that are read late, for which a plan needs confirmation, may bring handlers too.
+  // Avoid reading the journals, which can be large, if there are no handlers. A plan that needs confirmation may load
+  // more steps, and thus handlers, at run time.
   if (plan.plays.every(({ handlers }) => handlers.length === 0) && !needsConfirmation(plan)) return;
   const left = await pendingFrom({ state, cwd: io.cwd }, plan);
   if (!left) return;

@@ -12,12 +12,12 @@ const SHIPPED = 'playbooks/';
  */
 export async function recordedShippedFiles(io: Io, { version, files }: About): Promise<ReadonlyMap<string, string>> {
   if (version === (await packageVersion(io))) return new Map();
-  // A text in which a secret was masked is not what ran.
+  // Skip files in which a secret was masked, because they differ from what ran.
   const shipped = Object.entries(files).filter(([path, text]) => path.startsWith(SHIPPED) && !text.includes(MASK));
   return new Map(shipped.map(([path, text]) => [join(io.packageRoot, path), text]));
 }
 
-/** The playbook of a run. A shipped one that was named by its path is in this installation now. */
+/** Returns the playbook of a recorded run. The path of a shipped playbook is mapped to the current installation. */
 export function recordedPlaybook(io: Io, { playbook, cwd, files }: About): string {
   const shipped = `${SHIPPED}${basename(playbook)}`;
   const wasShipped = Object.hasOwn(files, shipped) && !Object.hasOwn(files, resolve(cwd, playbook));

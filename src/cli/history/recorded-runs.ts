@@ -67,7 +67,7 @@ async function runNamed(state: string, name: string): Promise<string> {
   });
 }
 
-/** Of a larger journal, long output is only shown in part. */
+/** If a journal is larger than this, long output is shown only in part. */
 const MOST_SHOWN_BYTES = 64 * 2 ** 20;
 
 /** Reads the journal of the run that a user names. If that fails, prints why and returns undefined. */
@@ -175,7 +175,7 @@ function eventIn(line: string): StampedEvent | undefined {
   }
 }
 
-/** With long output cut. Undefined if the run was deleted meanwhile, or its journal is damaged. */
+/** Reads a journal, truncating long output. Returns undefined if the run was deleted or its journal is damaged. */
 export async function readableJournal(state: string, run: string): Promise<JournalContents | undefined> {
   try {
     return await readTrusted(state, run, withShortOutput);

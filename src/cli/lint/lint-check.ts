@@ -63,7 +63,7 @@ export interface Watch extends Pick<LintOptions, 'limited' | 'hasTime' | 'begin'
   readonly announce?: (characters: number) => void;
 }
 
-/** What a file counts before its size is known. */
+/** The size assumed for a file until its real size is known. */
 const CHARACTERS_OF_FILE = 1000;
 
 /**
@@ -153,10 +153,10 @@ export async function checkAll(io: Io, paths: readonly string[], settings: Setti
   const { baseline } = settings;
   const all =
     baseline === undefined ? judged : await (await import('./lint-baseline.ts')).knownIn(io, baseline, judged, read);
-  // Only now, so that a comment or a baseline that accepts such a warning is not reported as unused.
+  // Minor warnings are dropped last, so that a comment or a baseline that accepts one is not reported as unused.
   const isNoise = (finding: Diagnostic): boolean => {
     if (finding.severity === 'error' || config.rules.get(finding.code)?.severity) return false;
-    // --fix corrects these too.
+    // Keep minor findings that --fix can correct.
     if (settings.withPlans && finding.fix) return false;
     return finding.isMinor === true || (!inventory && isAnswered(finding, project));
   };
@@ -173,7 +173,7 @@ function limitFinding(source: Source, limit: string, strict: boolean | undefined
     span: startOf(source),
     hint: 'the file was left out, so that the others could be checked',
   };
-  // The file may be too much even for the parser.
+  // Detect `params` with a regular expression, because the file may be too large even for the parser.
   return withSeverity(finding, strict, /^[ -]{1,9}(?:common_)?params:/m.test(source.text));
 }
 
@@ -193,7 +193,7 @@ function nothingIn(paths: readonly string[], passedOver: number): Diagnostic {
   return { code: 'file-not-found', severity: 'warning', message, hint };
 }
 
-/** A file can be reached by several paths, such as `a.yml`, `./a.yml` and a link. */
+/** Removes duplicate findings. A file can be reached by several paths, such as `a.yml`, `./a.yml` and a link. */
 function onceEach(tree: LintTree, findings: readonly Diagnostic[]): readonly Diagnostic[] {
   const keyOf = ({ code, message, span }: Diagnostic): string =>
     JSON.stringify([code, message, span && tree.realPath(span.source.name), span?.start]);

@@ -73,7 +73,7 @@ function isFromGalaxy(folder: string): boolean {
   return isCollection || existsSync(join(folder, 'meta/.galaxy_install_info'));
 }
 
-/** Does not follow links to folders. */
+/** Lists the files below a folder, without following links to folders. */
 async function below(
   io: Io,
   folder: string,

@@ -69,7 +69,7 @@ export async function fixAll(io: Io, paths: readonly string[], given: Settings, 
   return { checked, output: dry ? patches.join('') : lines.map(line => `${line}\n`).join('') };
 }
 
-/** Texts are read without it. */
+/** Returns the file's byte order mark, if any, which is stripped when the file is read for linting. */
 async function byteOrderMarkOf(io: Io, file: string): Promise<string> {
   const text = await readFile(resolve(io.cwd, file), 'utf8').catch(() => '');
   return text.startsWith('\ufeff') ? '\ufeff' : '';

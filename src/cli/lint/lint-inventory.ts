@@ -40,7 +40,7 @@ export async function inventoryText(
   return { diagnostics: [{ code: 'file-not-found', severity: 'error', message } satisfies Diagnostic] };
 }
 
-/** Its hosts and their variables are then not known. */
+/** Warns that lint does not run an inventory program, so its hosts and their variables are unknown. */
 function notRun(name: string): Outcome<readonly Source[]> {
   const message = `${name} is a program, and lint runs none`;
   return {

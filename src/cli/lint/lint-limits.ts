@@ -43,7 +43,7 @@ export interface LintWork {
   readonly longestMs: number;
 }
 export type LintAnswer =
-  /** The file that it begins to check. */
+  /** The file that the worker is starting to check. */
   | { readonly at: string }
   /** That file includes so many more. */
   | { readonly included: number }
@@ -72,7 +72,7 @@ export async function check(
   }
 }
 
-/** Limits the time of work, together with the work inside of it. A tenth of the time is for files that take less. */
+/** Puts a time limit on work, including nested work. `hasTime` is true during the first tenth of the limit. */
 export function timeLimit(
   limitMs: number,
   { clock }: Pick<Io, 'clock'>,
@@ -99,10 +99,10 @@ export function timeLimit(
 
 /** A limit that ended the process. */
 interface Exceeded {
-  /** The file that it was checking; undefined before the first one. */
+  /** The file that the worker was checking; undefined before the first one. */
   readonly path: string | undefined;
   readonly limit: string;
-  /** The number of checks that it had finished. */
+  /** The number of checks that the worker had finished. */
   readonly checks: number;
 }
 
@@ -138,7 +138,7 @@ async function checkApart(
 
 const overallLimit = ({ allMs }: LintLimits): string => `all files take more than ${allMs / 60_000} minutes`;
 
-/** A thread could take this process down with it, a process can be ended. */
+/** Runs lint in a child process, which can be killed safely. A worker thread could crash this process too. */
 async function runWorker(
   io: Io,
   { paths, settings }: Pick<LintWork, 'paths' | 'settings'>,
@@ -185,7 +185,7 @@ async function runWorker(
   child.on('error', reject);
   // Node aborts if its heap is full, and the system kills a process that takes all memory.
   child.on('close', (code, signal) => {
-    // Only now, because it keeps its compiled code while it exits.
+    // Resolve only after the worker has exited, because it caches its compiled code on exit.
     if (checked) resolve(checked);
     else if (signal !== null || code === 134) end(`it takes more than ${megabytes} MiB of memory`);
     else reject(new Error(`lint ended with status ${code}: ${said}`));
@@ -227,7 +227,7 @@ function queuedMsOf(pid: number | undefined): number {
   }
 }
 
-/** For a limit that no single file explains, such as one that the inventory exceeds. */
+/** Builds the result for an exceeded limit that no single file explains, such as one that the inventory exceeds. */
 function nothingChecked(limit: string): Checked {
   const message = `lint was stopped, and no file was checked: ${limit}`;
   const finding = {

@@ -6,7 +6,7 @@ import type { Io } from '../io.ts';
 import type { LintTree } from './lint-tree.ts';
 import { isIgnoredByGit } from './repository.ts';
 
-/** Limits for the search of a project. Beyond them, lint merely finds fewer signs. */
+/** Limits for searching a project. If they are exceeded, lint merely has less evidence to work with. */
 const MOST_ENTRIES = 100_000;
 const MOST_CHARACTERS = 50_000_000;
 const MOST_QUESTIONS_TO_GIT = 100;
@@ -25,7 +25,9 @@ const SAMPLE = /[._-](?:example|sample|dist|default|template|tmpl)\b|^(?:example
 const DEFINITION = /^(?:# ?)?(\w{1,99}):|(?<![\w.])([a-z]\w{0,49}_\w{1,99})["']?:|(?<![\w.])(\w{1,99}) ?=(?!=)/gim;
 const REGISTRATION = /\b(?:register|loop_var|index_var): {1,9}["']?(\w+)/g;
 
-/** The project in the folders that lint may read. Nothing is read until a finding raises a question. */
+/**
+ * Returns a lazy view of the project in the folders that lint may read. Files are read only when a finding needs them.
+ */
 export function projectIn(io: Io, tree: LintTree, readFile: (path: string) => string | undefined): Project {
   const paths = once(() => tree.roots.flatMap(root => [root, ...pathsBelow(root)]));
   const byName = once(() => Map.groupBy(paths(), path => basename(path)));

@@ -59,7 +59,7 @@ export function lintReading(
 /** Gives access to the files and folders in `tree`. */
 export function foldersIn(io: Io, tree: LintTree): VarsFolders {
   const all = varsFolders(io);
-  // Most paths at which a role could be do not exist, which is much faster to find out than where they lead.
+  // Check existence first: most candidate paths of a role do not exist, and resolving links is much slower.
   const isReadable = (path: string) => existsSync(resolve(io.cwd, path)) && tree.has(path);
   return {
     readFile: path => (isReadable(path) ? all.readFile(path) : undefined),

@@ -65,7 +65,7 @@ export class LintTree {
     return repository === undefined ? [folder] : [repository, folder].filter(root => this.#leadsInto(root, repository));
   }
 
-  /** A folder that is a link in the repository itself does not count. */
+  /** True if the folder is still inside the repository after links are resolved. */
   #leadsInto(folder: string, repository: string): boolean {
     const real = this.#real(folder);
     const top = this.#real(repository);
@@ -130,7 +130,7 @@ export function isInside(path: string, folder: string): boolean {
   return isBelow(resolve(path), resolve(folder));
 }
 
-/** The same for paths that are absolute and normalized. */
+/** Like `isInside`, for paths that are already absolute and normalized. */
 function isBelow(path: string, folder: string): boolean {
   return folder === '/' || path === folder || path.startsWith(`${folder}/`);
 }

@@ -6,12 +6,12 @@ import type { Io } from '../io.ts';
 import { readText } from '../text-file.ts';
 import { whyDistrusted } from '../trust.ts';
 
-/** A setting as it is given. */
+/** The raw value of a setting, and where it came from. */
 export interface GivenSetting {
   readonly text: string;
-  /** The key or the variable of the environment. */
+  /** The key in ansible.cfg, or the name of the environment variable. */
   readonly name: string;
-  /** What its relative paths are relative to. */
+  /** The folder against which relative paths in the value are resolved. */
   readonly folder: string;
   readonly span?: Span;
 }
@@ -34,7 +34,7 @@ export class AnsibleConfig {
     const key = keys.findLast(one => this.#entries.get(one)?.text);
     const entry = key === undefined ? undefined : this.#entries.get(key);
     if (key === undefined || !entry) return undefined;
-    // Only the text for templates can have a `#` of its own.
+    // Strip trailing comments, except from `ansible_managed`, whose value may contain `#`.
     const text = key.endsWith('.ansible_managed') ? entry.text : entry.text.replace(/\s#.*/, '').trimEnd();
     return { text: unquoted(text), name: key.replace(/^\w+\./, ''), folder: this.#folder, span: entry.span };
   }
@@ -97,7 +97,7 @@ export function ansibleConfig(io: Io): AnsibleConfig {
   return new AnsibleConfig('ansible.cfg', '', io.env);
 }
 
-/** The file that Ansible would use, if quorate does not because others can change it. */
+/** Returns the configuration file that Ansible would use but quorate ignores, because other users can change it. */
 export function distrustedConfig(io: Io): { readonly path: string; readonly why: string } | undefined {
   const path = configPaths(io).find(one => readText(io)(one) !== undefined);
   const why = path === undefined ? undefined : whyDistrusted(resolve(io.cwd, path));

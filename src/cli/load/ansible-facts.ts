@@ -10,8 +10,9 @@ import { resultMap } from '../../runner/values.ts';
 const MENTION = new RegExp(`\\bansible_(?:facts(?:\\.|\\[["']|\\.get\\(["']))?(${factsOfAnsible.join('|')})\\b`, 'g');
 
 /**
- * A module that gathers facts, with those of Ansible's `setup` that quorate does not gather and that one of the texts names. Under
- * Ansible's meanings, all come from there. Any other module stays as it is. `texts` are asked for when it runs, because more may have been read by then.
+ * Wraps a fact-gathering module so that Ansible's `setup` supplies the facts that `texts` mention and quorate does not
+ * gather. With Ansible's semantics, `setup` supplies all facts. Other modules are returned unchanged. `texts` is called
+ * when the module runs, because more files may have been read by then.
  */
 export function withAnsibleFacts(
   module: Module,
@@ -33,7 +34,7 @@ export function withAnsibleFacts(
       try {
         return { ansible_facts: await factsFrom(await findSetup(), probe, resultMap(params), needed) };
       } catch (error) {
-        // Without ansible-core here, or Python there, quorate's own facts serve.
+        // Fall back to quorate's own facts if this machine lacks ansible-core or the host lacks Python.
         if (needed.length > 0 || !(error instanceof Failure) || error.code !== 'task-failed') throw error;
       }
     }
@@ -45,7 +46,7 @@ export function withAnsibleFacts(
   return { ...module, observe };
 }
 
-/** Named without `ansible_`. */
+/** Gathers facts with Ansible's `setup`, and strips the prefix `ansible_` from their names. */
 async function factsFrom(
   setup: Awaited<ReturnType<FindModule>>,
   probe: Probe,

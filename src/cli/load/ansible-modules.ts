@@ -12,13 +12,13 @@ import type { Io } from '../io.ts';
 import { ansibleConfig } from './ansible-config.ts';
 import { installCommand } from './install-ansible.ts';
 
-/** They change the inventory or the order of tasks, so they cannot run on a host. */
+/** Actions that change the inventory or the order of tasks, and so cannot run on a host. */
 const NOT_OF_HOSTS = /^(?:add_host|group_by|meta|(?:import|include)(?:_\w+)?)$/;
 
-/** Other files in `library/`, as for Ansible: programs in any language are modules. */
+/** Files in `library/` that are not Ansible modules. As in Ansible, any other file is one, whatever its language. */
 const NO_MODULE = /^(?:README|__\w+__|\..*|.*(?:~|\.(?:py[co]|swp|bak|rpm|md|txt|rst|ya?ml|ini|json|ts|js)))$/;
 
-/** Finds what `findModule` finds, and modules of Ansible, as far as they are known without ansible-core. */
+/** Extends `findModule` with Ansible's modules, as far as they are known without ansible-core. */
 export function withAnsibleModules(io: Io, findModule: FindModule): FindModule {
   const isOfAnsible = ansibleNames(librariesOf(io));
   return async (name, playbook, roles = []) => {
@@ -35,7 +35,7 @@ async function knownTraits(name: string): Promise<ModuleTraits | undefined> {
   return collections.map(collection => knownModules[`${collection}${name}`]).find(Boolean);
 }
 
-/** Finds what `findModule` finds, and modules of Ansible, which the ansible-core of this machine runs. */
+/** Extends `findModule` with Ansible's modules, run through the ansible-core on this machine. */
 export function withRunnableModules(io: Io, findModule: FindModule): FindModule {
   const libraries = librariesOf(io);
   const isOfAnsible = ansibleNames(libraries);
@@ -103,7 +103,7 @@ async function runnableModule(name: string, bridge: Bridge): Promise<Module | Mo
   try {
     const traits = await bridge.describe(name);
     if (canRun(traits)) {
-      // While the hosts are connected. An error is reported when the module runs.
+      // Pack the module in the background while connecting to the hosts. An error is reported when the module runs.
       if (!actions[traits.name]?.choose) bridge.pack(name).catch(() => {});
       return ansibleModule({ name, bridge, traits });
     }

@@ -53,7 +53,8 @@ export async function readBcmInventory(
     findActiveHead(devices, local, asking),
   ]);
   if (typeof roles === 'string') return refused(`cmsh does not list the roles: ${roles}`);
-  // The list also has a cluster without members, as during a restore. Without it, the roles tell.
+  // BCM's list includes clusters without members, as during a restore. If it is unavailable, the names come from the
+  // roles.
   const known = typeof listed === 'string' ? [] : listed;
   const members = await clusterOfEachNode(roles, known, asking);
   if (typeof members === 'string') return refused(`cmsh does not list the etcd clusters: ${members}`);
@@ -103,7 +104,8 @@ interface Asking {
 }
 
 /**
- * Undefined if there is only one head node, or BCM does not say which is active; this machine then counts as active.
+ * Returns the active head node, or undefined if there is only one. If BCM does not report which is active, this machine
+ * counts as active.
  */
 async function findActiveHead(
   devices: readonly Device[],

@@ -22,7 +22,7 @@ export function changesSinceStart(io: Io, about: About, { plan, inventory, files
   const paths = new Set([...Object.keys(about.files), ...now.keys()]);
   const texts = [...paths].map(path => ({ what: path, before: about.files[path] ?? '', after: now.get(path) ?? '' }));
   const own = about.options.inventory !== undefined;
-  // The names of this machine, which need no inventory, are not in the journals of the first release.
+  // Journals of the first release do not record the implicit names of this machine.
   const recorded = new Set(about.inventory.hosts.map(host => host.name));
   const compared = new Map([...inventory.hosts].filter(([name, host]) => !host.isImplicit || recorded.has(name)));
   const hosts = {

@@ -4,7 +4,7 @@ import { withHostDefaults } from '../../language/inventory/connection-defaults.t
 import { type HonouredSetting, runSettings } from '../../modules/ansible/settings.ts';
 import type { Io } from '../io.ts';
 
-/** The settings that have a value, with their rows. */
+/** Returns each setting that has a value, as a pair of its definition and that value. */
 function givenSettings({ conventions }: Io): readonly (readonly [HonouredSetting, string])[] {
   const values = new Map(Object.entries(conventions?.settings ?? {}));
   return Object.entries(runSettings).flatMap(([name, setting]) => {
@@ -27,8 +27,8 @@ export function withRunDefaults(io: Io, inventory: Inventory, via: Carrier | und
 }
 
 /**
- * The same for a command that has no play to carry `--become`. It then counts like `ansible_become` for all hosts that are reached by ssh and
- * do not set that themselves.
+ * Like `withRunDefaults`, for a command that has no play to carry `--become`. The flag then acts like `ansible_become`
+ * for all ssh hosts that do not set that variable.
  */
 export function withLoginDefaults(io: Io, inventory: Inventory): Inventory {
   const completed = withRunDefaults(io, inventory, undefined);
@@ -39,7 +39,7 @@ export function withLoginDefaults(io: Io, inventory: Inventory): Inventory {
   return { ...completed, hosts: new Map([...completed.hosts].map(([name, host]) => [name, asRoot(host)])) };
 }
 
-/** The keywords that hold for a play that does not have them. */
+/** Returns the default values of play keywords, taken from the run's settings. */
 export function playDefaultsOf(io: Io): Readonly<Record<string, string | number | boolean>> {
   const defaults = givenSettings(io).flatMap(([{ keyword, kind }, text]): [string, string | number | boolean][] => {
     if (keyword === undefined) return [];

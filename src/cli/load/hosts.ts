@@ -24,7 +24,7 @@ const CMSH = '/cm/local/apps/cmd/bin/cmsh';
 /** An inventory, with the roles of the nodes if it came from cmsh, so that they need not be read again. */
 export interface LoadedInventory extends Outcome<Inventory> {
   readonly roles?: Roles | undefined;
-  /** The folders of its files. */
+  /** The folders that contain the inventory's files. */
   readonly folders?: readonly string[];
 }
 
@@ -79,7 +79,10 @@ export async function loadInventory(io: Io, file: string | undefined, playbook?:
   });
 }
 
-/** Without BCM, procedures run on this machine. No host is contacted. */
+/**
+ * Adds the etcd clusters that the inventory describes, without contacting any host. Without BCM, it also adds
+ * localhost, on which procedures run.
+ */
 async function withPlatform(io: Io, inventory: Inventory): Promise<Outcome<Inventory>> {
   const { withEtcdVars } = await import('../../language/inventory/etcd-vars.ts');
   const isOnHeadNode = (await findCmsh(io)) !== undefined;

@@ -45,14 +45,14 @@ export async function readInputs(io: Pick<Io, 'cwd' | 'vault'>, given: readonly 
   };
 }
 
-/** What one `-e` gives. */
+/** The inputs from a single `-e` option. */
 interface Given {
   readonly values: Record<string, Json>;
   readonly text: string;
   readonly isYaml?: true;
 }
 
-/** The values of which Ansible reads more than JSON has. */
+/** Returns the YAML source of the inputs that JSON cannot represent fully, such as those with expressions. */
 function writtenIn(
   { vault }: Pick<Io, 'vault'>,
   { values, text, isYaml }: Given,
@@ -80,7 +80,10 @@ async function readInput(io: Pick<Io, 'cwd' | 'vault'>, text: string): Promise<G
   return pairs ? { values: Object.fromEntries(pairs), text } : `-e ${text} gives no value`;
 }
 
-/** As in Ansible, `a=1 b='two words'` sets two. A text with other words in it is one value. */
+/**
+ * Parses name=value pairs as Ansible does: `a=1 b='two words'` sets two inputs. If there are other words, everything
+ * after the first `=` is one value.
+ */
 function pairsIn(text: string): readonly (readonly [string, string])[] | undefined {
   const span = { source: { name: '-e', text }, start: 0, end: text.length };
   const pairs = parsePairs({ kind: 'scalar', span, value: text, locate: () => span });
@@ -91,12 +94,12 @@ function pairsIn(text: string): readonly (readonly [string, string])[] | undefin
 
 function objectIn({ vault }: Pick<Io, 'vault'>, text: string, name: string): Given | string {
   const opened = (_key: unknown, value: unknown): unknown => {
-    // As text, a whole number beyond 2^53 stays exact.
+    // An integer beyond 2^53 becomes a string, so that it stays exact.
     if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
     return typeof value === 'string' && isEncrypted(value) ? (vault?.open(value) ?? value) : value;
   };
   try {
-    // It would warn of the tag `!vault`.
+    // The log level keeps the parser from warning about the tag `!vault`.
     const values: unknown = parse(text, opened, { version: '1.2', logLevel: 'error', intAsBigInt: true });
     if (isObject(values)) return { values, text, isYaml: true };
     return pastedFault(name, text) ?? `${name} does not contain names and values`;
@@ -106,7 +109,7 @@ function objectIn({ vault }: Pick<Io, 'vault'>, text: string, name: string): Giv
   }
 }
 
-/** Without the line itself, which may hold a secret. */
+/** Formats a syntax problem without quoting its line, which may contain a secret. */
 const inWords = ({ span: { source, start }, message, hint }: Cause): string =>
   `${source.name}, line ${source.text.slice(0, start).split('\n').length}: ${message}; ${hint}`;
 

@@ -11,11 +11,11 @@ import type { Io } from '../io.ts';
 import { ansibleConfig } from './ansible-config.ts';
 import { varsFolders } from './vars-folders.ts';
 
-/** Files in a folder of inventories that are none, as in Ansible. */
+/** Files to skip in an inventory folder, as in Ansible. */
 const NO_INVENTORY = /^\.|~$|\.(?:pyc|pyo|swp|bak|rpm|md|txt|rst|orig|cfg|retry)$/;
 const BESIDE = new Set(['group_vars', 'host_vars']);
 
-/** The longest time and the largest output of a program that is an inventory. */
+/** The time and output limits for a dynamic inventory program. */
 const PROGRAM = { timeout: 60_000, maxBuffer: 64 * 2 ** 20 };
 
 type RunProgram = (io: Io, path: string) => Promise<string | undefined>;
@@ -44,7 +44,9 @@ export async function inventorySources(
   return { value: [...sources, ...named], diagnostics: [] };
 }
 
-/** Undefined if nothing can be read there. Those of a folder are in alphabetical order. */
+/**
+ * Reads the inventory sources at a path, in alphabetical order for a folder. Undefined if nothing can be read there.
+ */
 async function sourcesAt(io: Io, path: string, runProgram: RunProgram): Promise<readonly Source[] | undefined> {
   const names = varsFolders(io)
     .list(path)
@@ -78,7 +80,7 @@ function isIgnored(io: Io, name: string): boolean {
   }
 }
 
-/** As in Ansible, a script that can be executed is one, and anything else is read. */
+/** True for an executable script. As in Ansible, such an inventory is run, and any other file is parsed. */
 function isProgram(text: string, path: string): boolean {
   return text.startsWith('#!') && ((statSync(path, { throwIfNoEntry: false })?.mode ?? 0) & 0o111) !== 0;
 }

@@ -9,8 +9,8 @@ import type { Io } from '../io.ts';
 const VAULT_HEADER = '$ANSIBLE_VAULT;';
 
 /**
- * The absolute path of a file or directory of this machine: that in the first folder that has it, or else in the last one, which is
- * that of the playbook. A slash at its end stays.
+ * Resolves a local path against the first folder that contains it, or else against the last folder, which is the
+ * playbook's. A trailing slash is kept.
  */
 export function localPath(io: Io, name: string, folders: readonly string[]): string {
   const paths = pathsOf(name.replace(/^~(?=\/|$)/, io.env.HOME ?? '~'), folders);
@@ -18,7 +18,7 @@ export function localPath(io: Io, name: string, folders: readonly string[]): str
   return resolve(io.cwd, path) + (name.endsWith('/') ? '/' : '');
 }
 
-/** The file is held in memory and sent through a pipe. */
+/** The size limit for a file to send, because it is held in memory and sent through a pipe. */
 const MOST_BYTES = 64 * 2 ** 20;
 
 export function kindOfLocal(io: Io): KindOf {
@@ -56,7 +56,7 @@ export async function readLocalFile(
   throw new Failure('file-not-found', message, hint);
 }
 
-/** Undefined if it cannot be read. `path` is the name that the result has. */
+/** Reads a local file or directory, and names the result `path`. Returns undefined if it cannot be read. */
 async function readPath(
   absolute: string,
   path: string,
@@ -84,7 +84,7 @@ async function readEntries(directory: string): Promise<readonly LocalFile[]> {
   return entries;
 }
 
-/** What Ansible Vault encrypted, as it is to be on hosts. Any other file stays as it is. */
+/** Decrypts an Ansible Vault file for sending to hosts. Any other file is returned unchanged. */
 function decrypted({ vault }: Io, file: LocalFile): LocalFile {
   const beginning = Buffer.from(file.bytes.subarray(0, VAULT_HEADER.length)).toString('latin1');
   if (beginning !== VAULT_HEADER) return file;

@@ -61,7 +61,7 @@ function realMachine(io: Io): Machine {
   };
 }
 
-/** Node's arguments for a request whose answer is awaited: expressions are worked out without interruption. */
+/** Node's arguments for making an HTTP request in a child process, because expressions are evaluated synchronously. */
 const REQUEST = [
   '--input-type=module',
   '--eval',

@@ -48,10 +48,10 @@ export async function promptForInputs(
   return { ...inputs, values };
 }
 
-/** At a prompt, only the value is typed. */
+/** Removes `-e name=` from a hint, because only the value is typed at a prompt. */
 const atPrompt = (name: string, hint: string): string => hint.replace(`-e ${name}=`, '');
 
-/** What is typed for an item of `vars_prompt`; undefined if its default is used. */
+/** Prompts for an item of `vars_prompt`. Returns undefined if its default is used. */
 async function promptedValue(io: Io, param: Param, prompt: Prompt): Promise<string | undefined> {
   const { isHidden: secret, isConfirmed, hash } = prompt;
   for (;;) {
@@ -73,7 +73,7 @@ async function promptedValue(io: Io, param: Param, prompt: Prompt): Promise<stri
 const defaultOf = ({ default: usual }: Pick<Param, 'default'>): string | undefined =>
   usual?.literal ? String(usual.render({ get: () => undefined })) : undefined;
 
-/** As Ansible asks: `Which unit? [etcd]: `. */
+/** Formats a prompt in Ansible's style: `Which unit? [etcd]: `. */
 function promptText(param: Param): string {
   const { name, description = name } = param;
   const usual = defaultOf(param);

@@ -67,7 +67,7 @@ interface Candidate {
   readonly shown: string;
 }
 
-/** In the order of the folders, and in each by the order of the endings. */
+/** Lists the files that may be modules, ordered by folder and then by file extension. */
 async function candidatesIn(io: Io, folders: readonly string[]): Promise<readonly Candidate[]> {
   const found = folders.map(async folder => {
     const files = await readdir(resolve(io.cwd, folder)).catch(() => []);

@@ -73,7 +73,7 @@ function needsHandlers(io: Io): boolean {
   return switchOf(ansibleConfig(io).reading('error_on_missing_handler') ?? true) !== false;
 }
 
-/** What Ansible's configuration says of when facts are gathered. */
+/** Reads Ansible's `gathering` setting, which decides when facts are gathered. */
 function gatheringOf(io: Io): Gathering {
   const named = ansibleConfig(io).reading('gathering');
   return named === 'smart' || named === 'explicit' ? named : 'implicit';
@@ -100,7 +100,7 @@ export function displayPath(io: Io, path: string): string {
 }
 
 export interface LoadOptions {
-  /** Absent if none was given. */
+  /** Absent if no inventory was given. */
   readonly inventory?: Outcome<Inventory> | undefined;
   readonly inputs?: Inputs | undefined;
   /** Receives the texts that are read, by path. */
@@ -109,7 +109,7 @@ export interface LoadOptions {
   readonly folders?: readonly string[] | undefined;
   /** Texts that stand in for files, by absolute path. */
   readonly texts?: ReadonlyMap<string, string> | undefined;
-  /** The paths of playbooks that run after it. */
+  /** The paths of the playbooks that run after this one. */
   readonly following?: readonly string[] | undefined;
 }
 
@@ -122,7 +122,10 @@ export function inventoryOptions(
   return { ...(read.value ? { inventory: read.value } : {}), ...(isInventoryBroken ? { isInventoryBroken } : {}) };
 }
 
-/** True for a step of a platform that was added after these texts were recorded: it need not fit them. */
+/**
+ * True for a step file of a platform that was added after the run's files were recorded. It may be incompatible with
+ * them.
+ */
 function isOfNewPlatform(path: string, texts: LoadOptions['texts']): boolean {
   const folders = [...(texts?.keys() ?? [])].map(dirname);
   const platforms = folders.filter(folder => basename(dirname(folder)) === 'platforms');

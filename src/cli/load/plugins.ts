@@ -8,7 +8,7 @@ import { foldersAround } from './ansible-modules.ts';
 import { installCommand } from './install-ansible.ts';
 import { varsFolders } from './vars-folders.ts';
 
-/** One thread for the whole process. */
+/** Caches the plugin thread, which the whole process shares. */
 const started = new WeakMap<Io['env'], Plugins>();
 
 function pluginsOf({ env, packageRoot }: Io): Plugins {
@@ -19,7 +19,10 @@ function pluginsOf({ env, packageRoot }: Io): Plugins {
   return plugins;
 }
 
-/** Asks the ansible-core of this machine. Without one, the files of the project tell whether it would help. */
+/**
+ * Returns a function that asks the local ansible-core whether a plugin exists. Without ansible-core, it suggests
+ * installing it if the project has the plugin.
+ */
 export function runnablePlugins(io: Io): KnowsPlugin {
   const isInProject = projectPlugins(varsFolders(io));
   const find: KnowsPlugin = (plugin, file) => {

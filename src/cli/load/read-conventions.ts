@@ -58,7 +58,10 @@ export async function withLogin(process: Io, options: LoginOptions): Promise<Io 
   return io && hasVault ? await withVault(io, options) : io;
 }
 
-/** The process with the conventions with which a run began. A journal that records none has quorate's meaning, and no settings. */
+/**
+ * Adds the conventions with which a run began to `io`. If the journal records none, quorate's semantics apply, with no
+ * settings.
+ */
 export async function withConventionsOf(
   io: Io,
   { semantics = 'quorate', settings = {}, options }: About,
@@ -103,7 +106,10 @@ function refusals(config: AnsibleConfig): readonly Diagnostic[] {
   });
 }
 
-/** Ansible passes over these in silence, and the run would have another user, say, than the file seems to give it. */
+/**
+ * Warns about misspelled or misplaced keys in ansible.cfg. Ansible ignores them silently, so a run could, for example,
+ * log in as an unintended user.
+ */
 function misplacedKeys({ entries }: AnsibleConfig): readonly Diagnostic[] {
   const honoured = [...Object.values(readingSettings), ...Object.values(runSettings)].flatMap(({ keys }) => keys);
   const known = new Set([...honoured, ...refusedSettings.flatMap(({ keys }) => keys)]);

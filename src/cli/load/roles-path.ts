@@ -17,7 +17,7 @@ export function configIn(readFile: ReadFile): AnsibleConfig {
   return new AnsibleConfig('ansible.cfg', readFile('ansible.cfg') ?? '', {});
 }
 
-/** The folders of `rolesPathOf` that such a configuration names. */
+/** Like `rolesPathOf`, but returns only the folders that `config` names, without defaults. */
 export function rolesPathIn(config: AnsibleConfig): readonly string[] {
   return foldersOf(config, '', '');
 }

@@ -108,7 +108,10 @@ export function inventoryReader(
   };
 }
 
-/** Other playbooks must not contact the hosts of etcd merely because the inventory lists them. */
+/**
+ * True if the plan works with etcd. Other playbooks must not contact etcd's hosts merely because the inventory lists
+ * them.
+ */
 function isAboutEtcd(plan: Plan): boolean {
   const modules = plan.plays.flatMap(play => [...tasksOfPlay(play)].map(({ module }) => module));
   return (
@@ -125,7 +128,7 @@ function clusterIn({ plays }: Plan): string | undefined {
 }
 
 function validate(module: Module, params: Json): Readonly<Record<string, Json>> {
-  // A copy, because the validator converts what it checks.
+  // Copy the parameters, because the validator converts them in place.
   const given = jsonOf(params);
   const filled = isMap(given) ? { ...runClusterDefaults(module), ...given } : given;
   const [error] = paramsValidator(module, validators)(filled);

@@ -21,7 +21,7 @@ export function varsFolders(io: Io): VarsFolders {
   };
 }
 
-/** Undefined for a link that leads nowhere. */
+/** Describes a directory entry. Returns undefined for a dangling link. */
 function listedAt(folder: string, name: string): Listed | undefined {
   const found = statSync(join(folder, name), { throwIfNoEntry: false });
   return found && { name, isFolder: found.isDirectory() };
@@ -42,7 +42,7 @@ export function otherVarsFolders(
       .flatMap(path => (existsSync(path) ? realpathSync(path) : []));
   const shared = ofInventory.flatMap(varsIn);
   const first = varsIn(dirname(source.name));
-  // A playbook with params is not one of Ansible's.
+  // Skip plays that declare params, because they were not written for Ansible.
   const spans = plays.filter(play => play.extraVars).map(({ span }) => span);
   return [...Map.groupBy(spans, span => dirname(span.source.name))].flatMap(([folder, [span]]) => {
     const own = varsIn(folder);

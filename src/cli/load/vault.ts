@@ -31,7 +31,10 @@ export async function withVault(
 
 const withoutLabel = (id: string): string => id.replace(/^[^@]*@/, '');
 
-/** Those that Ansible uses besides the given ones. A file of others must not decide what is executed. */
+/**
+ * Returns the vault password files from Ansible's configuration. They can be programs, so a configuration that other
+ * users can change is ignored.
+ */
 function usualPasswordFiles(io: Io): readonly string[] {
   const config = ansibleConfig(io);
   const identities = config.reading('vault_identity_list')?.split(',') ?? [];
@@ -105,7 +108,10 @@ function vaultOf(passwords: readonly string[]): Vault {
   };
 }
 
-/** Larger numbers are no ports, sizes of clusters or the like, but may be secrets. */
+/**
+ * The largest number that is left unencrypted. Larger ones are not ports, cluster sizes or the like, and may be
+ * secrets.
+ */
 const LARGEST_PLAIN = 65_535;
 
 /** `no` without quotes is a boolean for Ansible. */
@@ -113,8 +119,9 @@ const isBooleanWord = ({ type, value }: Scalar): boolean =>
   type === 'PLAIN' && /^(?:yes|no|on|off)$/i.test(String(value));
 
 /**
- * Encrypts each text of a YAML file by itself, so that the journal and messages can hold the file. Texts with expressions stay, because
- * they have to be evaluated. Of large numbers it makes expressions. The same file gives the same result, so that a resume does not take it for changed.
+ * Encrypts each string of a YAML file separately, so that the journal and messages can include the file. Strings with
+ * expressions stay readable, because they must be evaluated. Large numbers become expressions. The output is
+ * deterministic, so that a resume does not consider the file changed.
  */
 function withEncryptedTexts(plain: string, { password, salt }: { password: string; salt: string }): string {
   const document = parseDocument(plain, { version: '1.2' });
@@ -141,7 +148,10 @@ function withEncryptedTexts(plain: string, { password, salt }: { password: strin
   return document.toString();
 }
 
-/** Reads text files, and opens those that are encrypted. What can't be opened stays as it is. */
+/**
+ * Returns a function that reads text files and decrypts encrypted ones. A file that can't be decrypted is returned
+ * unchanged.
+ */
 export function readOpened(io: Pick<Io, 'cwd' | 'vault'>): (path: string) => string | undefined {
   const read = readText(io);
   return path => {

@@ -35,7 +35,7 @@ interface Outcome {
   readonly text?: string;
 }
 
-/** True if a step has something to tell even though it is folded: a failure that counts, or a text for the user. */
+/** True if a folded step must be shown anyway, because it has a failure that counts or a message for the user. */
 export function needsAttention({ status, text }: Outcome): boolean {
   if (status === 'unknown') return false;
   return text !== undefined || ['failed', 'unreachable', 'rescued', 'stopped'].includes(status);

@@ -80,6 +80,6 @@ const isOfHost = (event: StampedEvent): event is OfHost => FOLDED.some(type => t
 
 const withHost = ({ where }: OfHost, host: string): OfHost['where'] => ({ ...where, host, on: host });
 
-/** The values in the condition that skipped a task differ from host to host. */
+/** Drops the values from the condition that skipped a task, because they differ from host to host. */
 const withoutValues = (event: OfHost): OfHost =>
   event.type === 'ended' && event.condition ? { ...event, condition: { ...event.condition, values: {} } } : event;

@@ -37,7 +37,7 @@ export function renderMembers(view: MembershipView, { paint, columns, isBrief }:
   return `${labelledRows(memberRows('members', view, paint), columns).join('\n')}\n`;
 }
 
-/** The members in two rows, for `labelledRows`. */
+/** Formats the members and the quorum as two rows for `labelledRows`. */
 export function memberRows(label: string, view: MembershipView, paint: Paint): (readonly [string, string])[] {
   return [
     [label, memberNames(view)],
@@ -53,7 +53,7 @@ export function quorumLine(quorumStatus: QuorumStatus, paint: Paint = unpainted)
   return `${countOf(voters, 'voter')}${sick}, ${countOf(learners, 'learner')}; quorum ${quorum}; ${stands}`;
 }
 
-/** One line: `node001 (leader), node002, node003 (learner)`. */
+/** Lists the members on one line: `node001 (leader), node002, node003 (learner)`. */
 export function memberNames(view: MembershipView): string {
   return inOrder(view)
     .map(member => {

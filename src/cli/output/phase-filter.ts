@@ -1,12 +1,12 @@
 import { executionKey, type InPhase, type StampedEvent, type Where } from '../../core/event.ts';
 import { type Detail, foldedInto, isChange, needsAttention } from './detail.ts';
 
-/** A log does not mention shorter waits of a folded step. */
+/** Waits of a folded step that are shorter than this are not logged. */
 const SHORT_WAIT_MS = 10_000;
-/** The time after which it says again that nothing has changed. */
+/** The interval at which the log repeats an unchanged wait message. */
 const SAME_WAIT_MS = 60_000;
 
-/** Selects what a log says of a shipped procedure: its phases, its changes, long waits, and what needs attention. */
+/** Selects the events of a shipped procedure to log: phases, changes, long waits, and anything that needs attention. */
 export class PhaseFilter {
   readonly #detail: Detail;
   #phase: string | undefined;
@@ -18,7 +18,7 @@ export class PhaseFilter {
     this.#detail = detail;
   }
 
-  /** The phase in which this event is the first sign of work. A folded phase that is skipped entirely never begins. */
+  /** Returns the phase that this event begins, if any. A folded phase that is skipped entirely never begins. */
   begunBy(event: StampedEvent): string | undefined {
     const step = stepOf(event);
     const { phase } = step;

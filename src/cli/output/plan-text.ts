@@ -55,7 +55,7 @@ export function renderPlan(report: PlanReport, options: Detail & Partial<Omit<La
   return `${texts.join('\n\n')}\n`;
 }
 
-/** Groups neighbours that are folded into the same phase, or into none. */
+/** Groups consecutive steps that are folded into the same phase, or into none. */
 function byPhase(steps: readonly PlannedStep[], detail: Detail) {
   const groups: { readonly phase: string | undefined; readonly steps: PlannedStep[] }[] = [];
   for (const step of steps) {
@@ -67,11 +67,11 @@ function byPhase(steps: readonly PlannedStep[], detail: Detail) {
   return groups;
 }
 
-/** A phase with the names of its changes, and whatever else its steps have to tell. */
+/** Renders a phase with the names of its changes and the messages of its steps. */
 function phaseLines(phase: string, steps: readonly PlannedStep[], { paint, columns }: Layout): string[] {
   const below = steps.flatMap(step => {
     if (step.error && needsAttention(step)) return stepLines(step, paint, columns - 2);
-    // Files that quorate derives are for the user to check.
+    // Show the files that quorate generates, so that the user can check them.
     if (isChange(step) && step.where.module === 'etcd_unit') return stepLines(step, paint, columns - 2);
     if (isChange(step)) return [`${paint('yellow', 'would change'.padEnd(WORD))}${titleOf(step.where)}`];
     return needsAttention(step) && step.text !== undefined ? visible(step.text).trimEnd().split('\n') : [];

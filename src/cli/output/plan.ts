@@ -40,7 +40,7 @@ export interface PlannedStep {
   readonly answer?: 'yes' | 'no';
   readonly text?: string;
   readonly error?: ErrorReport | undefined;
-  /** Each with the quorum status before and after the change. */
+  /** The guard's verdicts, each with the quorum status before and after the change. */
   readonly verdicts: readonly PlannedVerdict[];
   readonly byHand: readonly ManualStep[];
 }
@@ -55,7 +55,7 @@ export interface PlanReport {
   /** Absent if the playbook can't change the membership, or the members can't be read. */
   readonly members?: MembershipView | undefined;
   readonly steps: readonly PlannedStep[];
-  /** What a run shows, and asks to confirm, before its first change. */
+  /** The changes that a run asks the user to confirm before it makes the first one. */
   readonly plannedChanges: readonly PlannedChange[];
   /** Estimated duration of the run; absent if nothing is known. */
   readonly runTime?: RunTime;

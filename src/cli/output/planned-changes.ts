@@ -45,7 +45,10 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: P
 /** The width of the columns that are always there, except the step and the host, including separators. */
 const BESIDE_STEP = 36;
 
-/** What is safe for the quorum can still cost something else, as a compaction does. */
+/**
+ * True for a safe change that needs no explanation. Other changes, such as a compaction, have a cost even if they are
+ * safe for the quorum.
+ */
 function isRoutine({ verdict: { kind, risk } }: PlannedChange): boolean {
   return kind === 'safe' && ['membership', 'service', 'leadership'].includes(risk.kind);
 }

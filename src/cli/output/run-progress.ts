@@ -5,10 +5,10 @@ import type { MembershipView } from '../../core/guard.ts';
 
 export type RunEnded = StampedEvent & { readonly type: 'run-ended' };
 
-/** If a task ends so, it is unknown whether it has made its change. */
+/** Error codes that leave it unknown whether a task has made its change. */
 const inconclusive: ReadonlySet<Code> = new Set(['interrupted', 'answer-lost', 'unknown-state'] as const);
 
-/** What the summary at the end of a run needs to know. Each event takes the same time, however long the run is. */
+/** Collects the data for the summary at the end of a run, in constant time per event. */
 export class RunProgress {
   /** Empty until the run has started. */
   run = '';

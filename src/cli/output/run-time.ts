@@ -2,7 +2,7 @@
 import type { Where } from '../../core/event.ts';
 import type { PlannedStep } from './plan.ts';
 
-/** In ms. `open`: the run takes longer, because the time of some tasks is unknown. */
+/** An estimated range of durations. `open` means that the run may take longer, because some tasks have no estimate. */
 export interface RunTime {
   readonly fromMs: number;
   readonly toMs: number;
@@ -41,7 +41,7 @@ const usual: Readonly<Record<string, Range>> = {
 /** Modules that contact no host take no time. */
 const atOnce: ReadonlySet<string> = new Set(['assert', 'debug', 'fail', 'include_vars', 'set_fact']);
 
-/** Undefined if nothing is known, or nothing will be changed. */
+/** Estimates the duration of a run. Returns undefined if there is no data, or if nothing will be changed. */
 export function runTimeOf(
   steps: readonly PlannedStep[],
   before: (where: Where, changes: boolean) => readonly number[],
@@ -83,7 +83,7 @@ function rangeOf({ status, where, durationMs }: PlannedStep, measured: readonly 
   return usual[where.module];
 }
 
-/** `about 2 min`, `40 s to 3 min`, `at least 2 min`. */
+/** Formats an estimate, such as `about 2 min`, `40 s to 3 min` or `at least 2 min`. */
 export function runTimeText({ fromMs, toMs, open }: RunTime): string {
   const [from, to] = [roughly(fromMs), roughly(toMs)];
   if (open) return `at least ${from}`;

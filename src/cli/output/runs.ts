@@ -28,7 +28,10 @@ interface Row {
 
 const styles: Readonly<Record<string, Style>> = { done: 'green', running: 'cyan', failed: 'red', defect: 'red' };
 
-/** Renders one line for each recorded run. Times are UTC. The name of a run has its start too, so that column goes first. */
+/**
+ * Renders one line for each recorded run, with times in UTC. In a narrow terminal the start time is dropped first,
+ * because the run's name contains it.
+ */
 export function renderRuns(runs: readonly Row[], paint: Paint = unpainted, columns = Number.POSITIVE_INFINITY): string {
   const head = ['RUN', 'BEGUN (UTC)', 'TOOK', 'WHO', 'OUTCOME'].map(title => paint('dim', title));
   const rows = runs.map(({ run, begunAtMs, lastAtMs, user, host, outcome }) => [

@@ -43,7 +43,10 @@ export function renderSummary(story: RunProgress, end: RunEnded, options: Partia
 
 const WIDEST_NAMES = 50;
 
-/** The column of interrupted tasks appears only if there is one; others with only zeros go if the table is too wide. */
+/**
+ * Renders the totals per host. The column of interrupted tasks appears only if there are any; other all-zero columns
+ * are dropped if the table is too wide.
+ */
 function hosts(totals: Readonly<Record<string, HostTotals>>, paint: Paint, columns: number): string[] {
   const each = Object.entries(totals);
   if (each.length === 0) return [];

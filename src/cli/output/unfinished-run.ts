@@ -17,7 +17,7 @@ const MOST = 5;
 
 type Row = readonly [label: string, text: string];
 
-/** Returns sections of lines. */
+/** Renders the summary of a run that did not succeed, as sections of lines. */
 export function renderUnfinished(
   story: RunProgress,
   end: RunEnded,
@@ -85,7 +85,7 @@ function cause({ failures }: RunProgress, { error }: RunEnded, paint: Paint, isB
   ];
 }
 
-/** The error of the run can add a likely reason to the error of the task. */
+/** True if a task's failure caused the run's error, which may append a likely reason to the task's message. */
 function isOf(failure: ErrorReport, cause: ErrorReport): boolean {
   return cause.message.startsWith(failure.message);
 }

@@ -1,4 +1,4 @@
-// What the reference and the schemas for editors say of Ansible's modules, from the table that lint uses.
+// Describes Ansible's modules for the reference and the editor schemas, from the table that lint uses.
 
 import type { Module } from '../../core/module.ts';
 import type { Schema } from '../../language/schemas/schema-walk.ts';
@@ -7,16 +7,16 @@ import type { ModuleTraits, Parameter } from '../../modules/ansible/bridge.ts';
 import { knownModules } from '../../modules/ansible/known-modules.ts';
 import { ref } from './module-schema.ts';
 
-/** They are steps of a playbook. */
+/** Actions that control the playbook and are not modules. */
 const NO_MODULE = /\.(?:meta|(?:import|include)_\w+)$/;
 
 export interface AnsibleModule {
-  /** As playbooks usually name it: without `ansible.builtin`. */
+  /** The name as playbooks usually write it, without `ansible.builtin`. */
   readonly name: string;
   readonly traits: ModuleTraits;
 }
 
-/** The known modules of Ansible that run, besides those of which quorate has its own. */
+/** Returns the known Ansible modules that quorate can run, except those that it implements natively. */
 export function ansibleModules(native: readonly Module[]): readonly AnsibleModule[] {
   const own = new Set(native.map(({ name }) => name));
   return Object.values(knownModules)
@@ -26,7 +26,7 @@ export function ansibleModules(native: readonly Module[]): readonly AnsibleModul
     .filter(({ name }) => !own.has(name));
 }
 
-/** Accepts what Ansible converts: it reads booleans and numbers from texts. */
+/** Returns the schema of a parameter. Like Ansible, it accepts booleans and numbers written as strings. */
 function parameterSchema({ type = 'str', choices }: Parameter): Schema {
   if (type === 'bool') return ref('boolean');
   if (type !== 'str' || !choices) return {};

@@ -1,4 +1,4 @@
-// What the manual page and the reference of commands say, besides the help of each command.
+// Content shared by the manual page and the command reference, in addition to each command's help.
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { labProgram } from '../commands/lab.ts';
 import { exit, type Io } from '../io.ts';

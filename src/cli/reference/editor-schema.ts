@@ -79,7 +79,9 @@ export const shapes: Readonly<Record<Shape, Schema>> = {
 const text: Schema = { type: 'string' };
 const scalars: Schema = { type: 'array', items: ref('scalar') };
 
-/** What the language accepts besides, mostly for Ansible. The reference does not list it. */
+/**
+ * Additional forms that the language accepts, mostly for compatibility with Ansible. The reference does not list them.
+ */
 const alsoAccepted: Partial<Readonly<Record<Shape, readonly Schema[]>>> = {
   boolean: [ref('booleanText')],
   'boolean-or-expression': [ref('booleanText')],
@@ -175,10 +177,13 @@ const kinds: Readonly<Record<string, readonly [Keywords, Schema]>> = {
 /** Ansible's older forms, which have a module or a file in their value. */
 const OLDER_FORMS = `^(action|local_action|(${PREFIX})?include)$`;
 
-/** What a schema knows of. */
+/** The modules and procedures that a schema describes. */
 export interface Vocabulary {
   readonly modules: readonly Module[];
-  /** Editors complete the parameters of Ansible's collections too, and do not count modules in a task that is being typed. */
+  /**
+   * If true, the schema includes the parameters of Ansible's collections, and does not require exactly one module in a
+   * task, which may be half typed.
+   */
   readonly isForEditors: boolean;
   /** The procedures whose names and inputs are known. Without any, all names and inputs are accepted. */
   readonly procedures: readonly ProcedureInputs[];
@@ -218,7 +223,7 @@ function taskDefs({ modules, isForEditors }: Vocabulary): Schema {
     [OLDER_FORMS]: {},
     ...Object.fromEntries(short.map(name => [prefixed(name), ref(`module.${name}`)])),
   });
-  // Offered while a step has no key that identifies its kind.
+  // Editors offer these keys while a step has no key that identifies its kind.
   const starters = Object.entries(kinds).map(([key, [keywords]]) => [key, { description: keywords[key]?.about }]);
   const block = { description: blockKeywords.block.about };
   const properties = { ...task.properties, block, ...Object.fromEntries(starters), ...refs(short) };

@@ -82,7 +82,7 @@ export function argsOf(module: Module): Schema {
     description: module.summary,
     markdownDescription: `${module.summary}\n\n${module.description}${shown}`,
     ...map,
-    // A text has the free form, or `name=value` pairs, or an expression for all parameters.
+    // A string can hold the free-form argument, `name=value` pairs, or an expression for all parameters.
     ...(module.freeForm
       ? { type: ['object', 'string', 'number', 'boolean', 'null'] }
       : { type: ['object', 'string', 'null'], pattern: '=|\\{[{%]' }),

@@ -80,7 +80,7 @@ const kinds = {
 export function moduleReference(module: Module): string {
   const params: TSchema & SchemaSummary = module.params;
   const returns: TSchema & SchemaSummary = module.returns;
-  // Those of Ansible describe it themselves.
+  // Ansible's modules describe their effect themselves.
   const effect = module.kind === 'act' && module.isOfAnsible ? '' : kinds[module.kind];
   const parts = [`## ${module.name}`, module.summary, effect, module.description.trim()];
   const inputs = [...rows(params, '')];

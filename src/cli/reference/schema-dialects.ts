@@ -27,7 +27,10 @@ export function forEditors(schema: Schema): Schema {
   return { markdownDescription: description, ...inner, description: description.replaceAll('`', '') };
 }
 
-/** What a strict validator loads without an error or a warning. Annotations of quorate's own move into `$comment`. */
+/**
+ * Converts a schema to a form that a strict validator loads without warnings. quorate's own annotations move into
+ * `$comment`.
+ */
 export function standard(schema: Schema): Schema {
   const { markdownDescription: _, doNotSuggest: __, deprecationMessage, ...rest } = mapSubschemas(schema, standard);
   const own = Object.entries(rest).filter(([key]) => isOwnKeyword(key));
@@ -50,7 +53,7 @@ const TYPE_OF_KEYWORD: Readonly<Record<string, string>> = {
   minProperties: 'object',
 };
 
-/** Ajv warns about a list of types, except for one type and null. */
+/** Rewrites a list of types as `anyOf`. Ajv warns about such lists, except for one type and null. */
 function withoutUnionType(schema: Schema): Schema {
   const { type: types, ...rest } = schema;
   if (!Array.isArray(types) || types.filter(type => type !== 'null').length < 2) return schema;

@@ -73,7 +73,10 @@ export function publishedSchema(name: SchemaName, modules: readonly Module[], ed
   return { $schema: DRAFT, $id: `urn:quorate:schema:editor:${name}:${version}`, ...forEditors(schema) };
 }
 
-/** Does the same for the parameters of a single module. */
+/**
+ * Prepares a schema for publishing, such as a single module's parameters: adds an `$id` and keeps only standard
+ * keywords.
+ */
 export function schemaWithId(id: string, schema: Schema): Schema {
   return { $schema: DRAFT, $id: `urn:quorate:schema:${id}`, ...standard(schema) };
 }

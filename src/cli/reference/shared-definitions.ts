@@ -1,7 +1,7 @@
 import { isSchema, type Schema } from '../../language/schemas/schema-walk.ts';
 import { mapSubschemas } from './schema-dialects.ts';
 
-/** A reference to a shorter schema saves nothing. */
+/** Schemas shorter than this stay inline, because a reference would save nothing. */
 const MIN_LENGTH = 36;
 
 /** Moves each schema that occurs several times into `$defs`, under the name of the first property that has it. */
@@ -27,7 +27,7 @@ export function withSharedDefinitions(root: Schema): Schema {
     while (Object.hasOwn(shared, `${word}.${number}`)) number += 1;
     const name = `${word}.${number}`;
     names.set(text, name);
-    // Takes the name before the schemas inside choose theirs.
+    // Reserve the name before the nested schemas choose theirs.
     shared[name] = schema;
     shared[name] = mapSubschemas(schema, share);
     return { $ref: `#/$defs/${name}` };

@@ -36,7 +36,7 @@ const FAILED: ReadonlySet<Status> = new Set(['failed', 'ignored', 'rescued', 'un
 export function changesOf(events: readonly StampedEvent[]): readonly ReportedChange[] {
   const executions: Execution[] = [];
   const open = new Map<string, Execution>();
-  /** By execution, then by risk: after a prompt, the guard judges the same risk again. */
+  /** Verdicts keyed by execution and then by risk, because the guard judges the same risk again after a prompt. */
   const judged = new Map<string, Map<string, Verdict>>();
   for (const event of events) {
     if (event.type === 'resumed') {

@@ -50,7 +50,10 @@ function section(title: string, lines: readonly string[]): string {
   return lines.length === 0 ? '' : `### ${title}\n\n${lines.join('\n')}`;
 }
 
-/** A template whose values stay text: they can't begin a line, end a cell, or form a tag, a link or an emphasis. */
+/**
+ * A template tag that escapes its values, so that they can't begin a line, end a cell, or form a tag, a link or
+ * emphasis.
+ */
 function markdown(parts: TemplateStringsArray, ...values: readonly string[]): string {
   const escaped = values.map(value =>
     value

@@ -17,13 +17,13 @@ export type MemberState = 'leader' | 'voter' | 'learner' | 'not started' | 'down
 /** The cluster at one moment. */
 export interface ClusterState {
   readonly atMs: number;
-  /** In the order of `MembershipHistory.members`. */
+  /** The state of each member, in the order of `MembershipHistory.members`. */
   readonly members: readonly MemberState[];
   /** Negative without a quorum. */
   readonly faultTolerance: number;
-  /** What differs from the state before. */
+  /** Describes the difference from the previous state. */
   readonly caption: string;
-  /** It was not read from the cluster: the guard expected it during a change. */
+  /** True if the state is the guard's forecast for a change, and was not read from the cluster. */
   readonly isExpected: boolean;
 }
 
@@ -64,7 +64,10 @@ export function membershipOf(
   return { members, states };
 }
 
-/** A playbook may look at other clusters too. The run's own is read first, and a restore keeps its addresses. */
+/**
+ * Returns the membership readings of the run's own cluster, since a playbook may read others too. The own cluster is
+ * the first one read, and is recognized by its peer URLs, which a restore keeps.
+ */
 function readingsOf(events: readonly StampedEvent[]): readonly Sample[] {
   const readings: Sample[] = [];
   const peerUrls = new Set<string>();
@@ -85,7 +88,9 @@ function namer(all: readonly Member[]): (member: Member) => string {
     name || (named.find(other => other.id === id || other.peerUrl === peerUrl)?.name ?? peerUrl);
 }
 
-/** The cluster is not read in the middle of a change, which is when it is weakest. The verdicts say how weak. */
+/**
+ * Derives the cluster's states during a change from the guard's verdicts. The cluster is weakest then, but is not read.
+ */
 function expectedDuring({ begunAtMs: atMs, verdicts }: ReportedChange, readings: readonly Sample[]): readonly Sample[] {
   let view = readings.findLast(reading => reading.atMs <= atMs)?.view;
   const samples: Sample[] = [];

@@ -1,4 +1,4 @@
-// What the report of a run says. html.ts and markdown.ts only decide how it looks.
+// Builds the content of a run's report. html.ts and markdown.ts only format it.
 import type { RunResult, StampedEvent } from '../../core/event.ts';
 import { refusalsOf } from '../../core/guard.ts';
 import { isMap } from '../../core/value.ts';
@@ -15,9 +15,9 @@ import { killedAt, type TimelineEntry, timelineOf } from './timeline.ts';
 export interface RunReport {
   readonly playbook: string;
   readonly outcome: RunResult | 'running' | 'killed';
-  /** Why it did not succeed. */
+  /** The reason why the run did not succeed. */
   readonly message?: string;
-  /** Who, when and why. */
+  /** Labelled facts about the run, such as who started it, when and why. */
   readonly facts: readonly { readonly label: string; readonly text: string }[];
   readonly membership: MembershipHistory;
   readonly timeline: readonly TimelineEntry[];
@@ -27,7 +27,7 @@ export interface RunReport {
   readonly warnings: readonly string[];
 }
 
-/** A refusal, or a decision of the user against a check. */
+/** A refusal, or the user's override of a check. */
 interface Decision {
   readonly atMs: number;
   readonly kind: 'override' | 'refusal';
@@ -45,7 +45,7 @@ interface Snapshot {
   readonly revision: number;
 }
 
-/** The journal holds no secrets, so neither does the report. */
+/** Builds the report from a journal. The journal holds no secrets, so neither does the report. */
 export function reportOf({ header, events }: JournalContents, isRunning: boolean): RunReport {
   const last = events.at(-1);
   const end = last?.type === 'run-ended' && !isRunning ? last : undefined;
@@ -66,7 +66,7 @@ export function reportOf({ header, events }: JournalContents, isRunning: boolean
   });
 }
 
-/** `2026-04-01 08:30:00 UTC`. */
+/** Formats a time like `2026-04-01 08:30:00 UTC`. */
 export function dateAndTime(atMs: number): string {
   return `${new Date(atMs).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
 }

@@ -23,7 +23,7 @@ export function timelineOf(events: readonly StampedEvent[]): readonly TimelineEn
   return entries;
 }
 
-/** Neighbours of the same title become one entry. */
+/** Adds a step to the timeline, merging consecutive steps with the same title. */
 function addStep(entries: TimelineEntry[], event: Ended): void {
   const { phase, name, within, on } = event.where;
   const task = titleWithItem(name, within);
@@ -61,7 +61,7 @@ function momentsOf(event: StampedEvent, before: StampedEvent | undefined, isLast
   }
 }
 
-/** `last` is the last event of a process. */
+/** Returns a "Killed" entry if `last`, the last event of a process, is not the end of the run. */
 export function killedAt(last: StampedEvent | undefined): readonly TimelineEntry[] {
   if (!last || last.type === 'run-ended') return [];
   return [{ atMs: last.atMs, title: 'Killed: its process recorded nothing after this', kind: 'interruption' }];

@@ -1,4 +1,4 @@
-// What `quorate snapshots` says of each file.
+// Builds the entries that `quorate snapshots` lists.
 import type { StampedEvent } from '../../core/event.ts';
 import { isMap, type Json } from '../../core/value.ts';
 import { isOfHosts, newestFirst, ownerInName } from '../../diagnosis/backups/choose.ts';
@@ -6,7 +6,7 @@ import type { ClusterLineage } from '../../diagnosis/backups/lineage.ts';
 import type { PlacedSnapshot } from '../../diagnosis/backups/on-hosts.ts';
 
 export interface Check {
-  /** `restore`: `test-restore` has started etcd with it. */
+  /** `restore` means that `test-restore` has started etcd from the snapshot. */
   readonly kind: 'checksum' | 'restore';
   readonly atMs: number;
   readonly passed: boolean;
@@ -15,21 +15,21 @@ export interface Check {
 /** `--json` prints a list of these. */
 export interface ListedSnapshot {
   readonly path: string;
-  /** Null if it is of none of the known clusters. */
+  /** The snapshot's cluster, or null if it belongs to none of the known clusters. */
   readonly cluster: string | null;
-  /** True if the cluster has none of its members any more, as after a restore. */
+  /** True if none of the snapshot's members is still in the cluster, as after a restore. */
   readonly isOfFormerMembers: boolean;
   readonly revision: number;
   readonly takenMs: number;
   readonly sizeBytes: number;
-  /** The hosts that see it. */
+  /** The hosts on which the file is visible. */
   readonly hosts: readonly string[];
   readonly lastCheck: Check | null;
-  /** Why it cannot be restored. */
+  /** The reason why the snapshot cannot be restored. */
   readonly damage: string | null;
 }
 
-/** Each cluster's snapshots together, and among them the newest first: by revision, with those of former members last. */
+/** Lists snapshots grouped by cluster, highest revision first. Snapshots of former members come last. */
 export function listSnapshots(
   snapshots: readonly PlacedSnapshot[],
   lineages: readonly ClusterLineage[],
@@ -54,10 +54,13 @@ export function listSnapshots(
 /** Saving a snapshot may take this long. A file that was written later is a copy, or was changed. */
 const LONGEST_SAVE_MS = 3_600_000;
 
-/** The time of a file is by another clock than that of a journal. */
+/** The tolerated clock skew between file times and journal times. */
 const CLOCKS_MS = 2000;
 
-/** A check says nothing of a file that was written after it. The schedule has no journal, and names a file only after it has verified it. */
+/**
+ * Returns the last check of a snapshot, unless the file was written after it. Scheduled snapshots have no journal, but
+ * count as checked because they get their name only after verification.
+ */
 function lastCheckOf(snapshot: PlacedSnapshot, cluster: string | null, recorded: Check | undefined): Check | null {
   const { path, takenMs, writtenMs, damage } = snapshot;
   if (recorded && recorded.atMs + CLOCKS_MS >= writtenMs) return recorded;
@@ -65,14 +68,14 @@ function lastCheckOf(snapshot: PlacedSnapshot, cluster: string | null, recorded:
   return isAsScheduled && damage === undefined ? { kind: 'checksum', atMs: writtenMs, passed: true } : null;
 }
 
-/** By the module that makes it. */
+/** The kind of snapshot check that each module performs. */
 const CHECK_KINDS: ReadonlyMap<string, Check['kind']> = new Map([
   ['etcd_snapshot', 'checksum'],
   ['etcd_snapshots', 'checksum'],
   ['etcd_test_restore', 'restore'],
 ]);
 
-/** The last check of each snapshot that these events tell of, by its path. */
+/** Returns the last check of each snapshot in these events, keyed by path. */
 export function recordedChecks(events: readonly StampedEvent[]): ReadonlyMap<string, Check> {
   const checks = events.flatMap(event => {
     if (event.type !== 'ended') return [];

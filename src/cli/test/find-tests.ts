@@ -19,7 +19,7 @@ export interface FoundTests {
   readonly modules: Set<string>;
 }
 
-/** The command line cannot be followed. */
+/** A usage error on the command line. */
 export class Misuse extends Error {
   readonly hint: string | undefined;
 
@@ -32,7 +32,7 @@ export class Misuse extends Error {
 const HOW_TO_BEGIN =
   'a test is a file NAME.test.yml or NAME.test.ts; quorate new playbook NAME and quorate new module NAME write one';
 
-/** Without paths, it searches the working directory and `modules`. Throws `Misuse`. */
+/** Finds the tests in `paths`, or by default in the working directory and `modules`. Throws `Misuse`. */
 export async function findTests(io: Io, paths: readonly string[]): Promise<FoundTests> {
   const found: FoundTests = { ofPlaybooks: [], ofModules: [], modules: new Set() };
   if (paths.length === 0) {
@@ -74,7 +74,7 @@ async function addFile(io: Io, path: string, found: FoundTests): Promise<void> {
   found.ofPlaybooks.push({ name: path, text });
 }
 
-/** Returns the number of files. */
+/** Adds the playbook tests in a folder to `found`, and returns the number of files. */
 async function addPlaybookTests(io: Io, folder: string, found: FoundTests): Promise<number> {
   const { files } = await filesToLint(io, [folder], path => !hasTestName(path));
   const before = found.ofPlaybooks.length;

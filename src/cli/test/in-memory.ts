@@ -61,7 +61,7 @@ export class MemoryTrials {
     this.#planner = plannerFor(this.#sandbox.io, testCase, options.modules ?? []);
   }
 
-  /** Each trial has a cluster of its own. Throws `Cancelled` once `stop` has fired. */
+  /** Runs one trial on a fresh cluster. Throws `Cancelled` once `stop` has fired. */
   async play(repetition?: Repetition): Promise<MemoryTrial> {
     const cluster = await clusterFor(this.#testCase, this.#options.cluster);
     this.#sandbox.reset(cluster.clock);
@@ -104,7 +104,7 @@ export class MemoryTrials {
       if (moments > MOST_MOMENTS) throw new TestFailure({ message: `the run does not get past ${watch.step}` });
       return last === first ? first : { ...last, events: [...first.events, ...last.events] };
     };
-    // A missing answer is the cause of whatever else has gone wrong.
+    // If the test lacks a stubbed answer, report that, because it is the cause of any other failure.
     return (...given) =>
       runOn(...given).finally(() => {
         if (this.#answers.missing) throw this.#answers.missing;

@@ -17,10 +17,10 @@ export interface ProcessOptions {
   readonly allow?: readonly string[];
   readonly check?: boolean;
   readonly repeated?: boolean | undefined;
-  /** Without them there is no terminal, and `--yes` is given. */
+  /** If absent, the run behaves as if it had no terminal and `--yes` were given. */
   readonly prompts?: Prompts;
   readonly at?: AtMoment;
-  /** For a resume: the events of the earlier processes, instead of those that they wrote. */
+  /** For a resume: events to use in place of the journal that the earlier processes wrote. */
   readonly journal?: readonly StampedEvent[];
 }
 
@@ -30,7 +30,7 @@ export interface MemoryRun {
   readonly error: ErrorReport | undefined;
   /** The events that this process has written to the journal. */
   readonly events: readonly StampedEvent[];
-  /** Each as `host: command`. */
+  /** The executed commands, each as `host: command`. */
   readonly commands: readonly string[];
   resume(options?: ProcessOptions): Promise<MemoryRun>;
 }
@@ -41,11 +41,13 @@ export interface PlannedRun {
   readonly inventory: Inventory;
   /** Returns the inventory as it is now, for `meta: refresh_inventory`. */
   readInventory(): Inventory;
-  /** By default, a host has only the programs of the model. */
+  /**
+   * Overrides how hosts are connected. By default, a host has only the programs that the in-memory cluster simulates.
+   */
   readonly connect?: (host: InventoryHost) => Promise<Connection>;
 }
 
-/** All processes of a run share this. */
+/** The state that all processes of a run share. */
 export interface BegunRun extends PlannedRun {
   readonly id: string;
   readonly allow: readonly string[];

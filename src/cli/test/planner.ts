@@ -17,7 +17,7 @@ import { chosenSemantics } from '../load/semantics.ts';
 import { varsFolders } from '../load/vars-folders.ts';
 import { printDiagnostics } from '../print-diagnostics.ts';
 
-/** `quorate run` would have ended before the first task, with this exit code and this output. */
+/** Thrown if `quorate run` would have ended before the first task. Carries the exit code and the output. */
 export class NotStarted extends Error {
   readonly exitCode: number;
 
@@ -32,7 +32,7 @@ export interface Planned extends LoadedPlan {
   readInventory(cluster: MemoryCluster): Inventory;
 }
 
-/** Throws `NotStarted`. */
+/** Builds the plan of a playbook for a cluster. Throws `NotStarted`. */
 export type Planner = (cluster: MemoryCluster, playbook: string, inputs: Inputs) => Promise<Planned>;
 
 /** The planner keeps its plans for all trials, because it takes longer to read a playbook than to run it. */

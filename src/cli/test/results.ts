@@ -5,7 +5,7 @@ import type { Problem } from '../../playbook-tests/problem.ts';
 import type { TimelineRow } from '../../playbook-tests/trial.ts';
 
 export interface FailedTrial {
-  /** Describes the disturbance of a repetition. */
+  /** Describes the fault that was injected in this repetition. */
   readonly disturbance?: string | undefined;
   readonly problems: readonly Problem[];
   readonly timeline: readonly TimelineRow[];
@@ -19,7 +19,7 @@ export interface TestResult {
   readonly trials: number;
   readonly durationMs: number;
   readonly failures: readonly FailedTrial[];
-  /** The reason why it was not run. */
+  /** The reason why the test was not run. */
   readonly skipped?: string | undefined;
 }
 

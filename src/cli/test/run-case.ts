@@ -12,7 +12,7 @@ export interface CaseOptions {
   readonly lab?: boolean | undefined;
   readonly modules?: readonly string[] | undefined;
   readonly vaultPasswordFile?: readonly string[] | undefined;
-  /** `PLATFORM`, `PLATFORM/MEMBERS` or `PLATFORM/MEMBERS/REPETITION`. */
+  /** Selects trials, as `PLATFORM`, `PLATFORM/MEMBERS` or `PLATFORM/MEMBERS/REPETITION`. */
   readonly trial?: string | undefined;
 }
 

@@ -12,7 +12,7 @@ import type { Io } from '../io.ts';
 import type { Reading } from '../io-parts.ts';
 import { withAnsibleModules } from '../load/ansible-modules.ts';
 
-/** The commands with which a template describes its own file. */
+/** Canned output for the commands that supply a template's metadata: host, owner and date. */
 const ABOUT_TEMPLATES = [
   [/^uname -n$/, 'headnode'],
   [/^stat -Lc '?%U'? -- /, 'root'],
@@ -36,7 +36,7 @@ export function sandboxed(outer: Io, answers: Answers): Sandboxed {
       .slice(0, 2 * bytes);
   };
   const machine = (real: Machine): Machine => ({
-    // Each part is named, so that a new one does not get into the sandbox unnoticed.
+    // Each property is listed explicitly, so that a new one does not enter the sandbox unnoticed.
     semantics: real.semantics,
     managedText: real.managedText,
     mergesMaps: real.mergesMaps === true,

@@ -45,7 +45,7 @@ export abstract class Board implements Drawing {
   abstract readonly holdsBackText: boolean;
   abstract liveLines(nowMs: number, look: TaskStyle): readonly string[];
   abstract endedLines(look: TaskStyle): readonly string[];
-  /** A step, or an item of its loop, has ended on a host. */
+  /** Records that a step, or an item of its loop, has ended on a host. */
   abstract end(host: string, on: string, ended: Ended): void;
 
   /** Puts the board on the screen. */

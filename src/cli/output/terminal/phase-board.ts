@@ -29,7 +29,7 @@ export class PhaseBoard extends Board {
     this.#startedMs = board.nowMs;
   }
 
-  /** A phase takes minutes, and a warning can't wait that long. */
+  /** A running phase does not delay other output, because it can take minutes and a warning can't wait that long. */
   get holdsBackText(): boolean {
     return !this.isOpen;
   }
@@ -62,7 +62,7 @@ export class PhaseBoard extends Board {
     if ([ended, ...row.items].some(isKept)) this.#kept.push(rowOf(subtask));
   }
 
-  /** The run ends in this phase. */
+  /** Marks the phase as the one in which the run stopped or failed. */
   cutShort(status: 'stopped' | 'failed'): void {
     if (this.#status !== 'unreachable') this.#count(status);
   }
@@ -121,7 +121,7 @@ export class PhaseBoard extends Board {
   }
 }
 
-/** What a procedure ignores, or only asks in order to decide, does not mark its phase. */
+/** Returns the status that a step contributes to its phase. Ignored failures and yes/no checks count as `ok`. */
 function statusInPhase(ended: Ended): Ended['status'] {
   if (isChange(ended)) return 'changed';
   return WEIGHT.includes(ended.status) ? ended.status : 'ok';

@@ -18,7 +18,7 @@ export class RunTree {
   readonly #screen: Screen;
   readonly #clock: Clock;
   readonly #detail: Detail;
-  /** Until listr2 has finished them. */
+  /** The boards that listr2 has not finished yet. */
   readonly #running = new Set<Board>();
   readonly #tasks = new Map<string, TaskBoard>();
   #phase: PhaseBoard | undefined;
@@ -76,7 +76,7 @@ export class RunTree {
     for (const board of this.#running) if (board instanceof TaskBoard) board.stop(nowMs);
   }
 
-  /** Writes all that has ended, including what the current phase has to tell: a question may refer to it. */
+  /** Prints all finished work, including the messages of the current phase, because a prompt may refer to them. */
   async flush(): Promise<void> {
     for (const line of this.#phase?.takeKeptLines(this.#screen.look) ?? []) this.#screen.say(`${line}\n`);
     await Promise.allSettled([...this.#running].filter(board => !board.isOpen).map(board => board.run));
@@ -87,7 +87,7 @@ export class RunTree {
     if (this.#broken !== undefined) throw this.#broken;
   }
 
-  /** Begins the task if no event has, as for a skipped include. */
+  /** Returns the board of a task, and creates it if no event has started the task, as for a skipped include. */
   #boardOf(where: Where): Board {
     const phase = foldedInto(where, this.#detail);
     const board = phase === undefined ? this.#tasks.get(keyOf(where)) : this.#phase;
@@ -117,7 +117,7 @@ export class RunTree {
     const board = this.#start(new TaskBoard({ screen: this.#screen, title: oneLine(name), hosts, nowMs }, position));
     const key = keyOf(step);
     this.#tasks.set(key, board);
-    // Otherwise each task would keep the rows of all its hosts until the end of the run.
+    // Forget finished boards, or each task would keep the rows of all its hosts until the end of the run.
     const forget = () => this.#tasks.get(key) === board && this.#tasks.delete(key);
     board.run.then(forget, forget);
     return board;

@@ -30,7 +30,7 @@ export interface TaskStyle {
 
 const WIDEST = 110;
 const BAR = 20;
-/** Of many hosts that are still at a task, so many are shown. */
+/** The number of hosts shown when many are still running a task. */
 const LIVE_HOSTS = 5;
 
 export interface Marks {
@@ -114,7 +114,7 @@ export function endedLines(task: TaskState, look: TaskStyle): string[] {
   ];
 }
 
-/** Renders only what a step has to tell the user, below its phase. */
+/** Renders only a step's messages for the user, below its phase. */
 export function textLines({ items, ended }: RowState): string[] {
   const texts = (items.length > 0 ? items : [ended]).flatMap(end => end?.text ?? []);
   return texts.flatMap(text => visible(text).trimEnd().split('\n')).map(text => `    ${text}`);

@@ -20,7 +20,7 @@ export interface RowState extends Readonly<RowDetails> {
   readonly output: string | undefined;
 }
 
-/** What a listr2 task has no field for, and keeps as its options for the renderer. */
+/** Row data for which a listr2 task has no field. It is stored in the task's renderer options. */
 export interface RowDetails {
   readonly host: string;
   on: string;

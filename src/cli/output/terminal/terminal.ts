@@ -59,7 +59,7 @@ export function terminalView(out: Output, { colour, clock, unicode = true, ...de
         if (!event.again) tree.end(event.where, recalledEnd(event));
         break;
       case 'decided':
-        // What the hosts' records tell needs no attention: it shows as the result of the task.
+        // A decision taken from the hosts' job records needs no message, because it appears as the task's result.
         if (event.how !== 'record') screen.say(`  ${paint('yellow', decisionText(event))}\n`);
         break;
       case 'dry-run':

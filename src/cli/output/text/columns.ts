@@ -1,18 +1,18 @@
 /** The colours of `paint`; all other escape sequences are removed before the width matters. */
 const COLOURS = /\u001b\[\d*m/g;
 
-/** Returns the number of columns that a text takes, without colours. */
+/** Returns the width of a string in columns, ignoring colour codes. */
 export function width(text: string): number {
   return [...text.replaceAll(COLOURS, '')].length;
 }
 
-/** Pads a text with spaces on the right, or on the left for `right`. */
+/** Pads a string with spaces on the right, or on the left for `right`. */
 export function pad(text: string, columns: number, side: 'left' | 'right' = 'left'): string {
   const space = ' '.repeat(Math.max(0, columns - width(text)));
   return side === 'left' ? text + space : space + text;
 }
 
-/** Cuts a text to a width. Does not support coloured text. */
+/** Truncates a string to a width. Does not support colour codes. */
 export function cut(text: string, columns: number): string {
   const characters = [...text];
   return characters.length <= columns ? text : `${characters.slice(0, Math.max(0, columns - 1)).join('')}…`;
@@ -68,7 +68,7 @@ export interface TableFit {
   readonly optional: readonly number[];
 }
 
-/** A table that fits a terminal, if it can do without enough of its columns. */
+/** Renders a table, dropping optional columns until it fits the terminal. */
 export function fittedTable(
   rows: readonly (readonly string[])[],
   { columns, right = [], optional }: TableFit,

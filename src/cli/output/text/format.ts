@@ -14,10 +14,10 @@ export function visible(text: string): string {
   return visibleText(text).replaceAll('\t', '  ');
 }
 
-/** Does the same, and joins the text to one line. */
+/** Makes a string safe to display, like `visible`, and joins it into one line. */
 export const oneLine = visibleLine;
 
-/** `12ms`, `1.2s`, `1m 42s`. */
+/** Formats a duration, such as `12ms`, `1.2s` or `1m 42s`. */
 export function formatDuration(ms: number): string {
   if (ms < 1000) return `${Math.round(ms)}ms`;
   return prettyMilliseconds(ms, { secondsDecimalDigits: ms < 60_000 ? 1 : 0 });
@@ -45,7 +45,10 @@ export function titleWithItem(name: string, within: readonly string[], item?: st
   return rounds.length === 0 ? text : `${text} (${rounds.join(', ')})`;
 }
 
-/** Only words like the name of a node (`node002`) identify an item; `a`, `2` or `peer` can be any word. */
+/**
+ * True if a title already names the loop item. Only items like `node002` count, because `a`, `2` or `peer` could match
+ * by chance.
+ */
 function saysRound(text: string, round: string): boolean {
   return (
     /^(?=[^a-z]*[a-z].*\d)[\w.-]{4,}$/i.test(round) &&
@@ -53,7 +56,7 @@ function saysRound(text: string, round: string): boolean {
   );
 }
 
-/** `headnode`, or `headnode on node002` if the task is delegated. */
+/** Formats a task's host: `headnode`, or `headnode on node002` if the task is delegated. */
 export function hostOf(where: Where): string {
   return where.on === where.host ? where.host : `${where.host} on ${where.on}`;
 }
@@ -66,12 +69,12 @@ export function titleOf(where: Where): string {
   return `${title}${title.endsWith('?') ? '' : ','} ${hostOf(where)}`;
 }
 
-/** `Promote node002: it is behind`, or `Is node002 in sync? it is behind`. */
+/** Puts a title before a message: `Promote node002: it is behind`, or `Is node002 in sync? it is behind`. */
 export function titled(title: string, text: string): string {
   return `${title}${isQuestion(title) ? '' : ':'} ${text}`;
 }
 
-/** `nodes: node001 → node001,node002`. The ends of a script's lines stay visible. */
+/** Formats a change on one line: `nodes: node001 → node001,node002`. Line breaks in a script are shown as ⏎. */
 export function changeLine({ what, before, after }: Change): string {
   const subject = what.trim().split('\n').map(oneLine).join(' ⏎ ');
   if (before === undefined && after === undefined) return subject;
@@ -94,7 +97,7 @@ export function errorLines(error: ErrorReport): { readonly message: readonly str
 /** A status for display: a check whose name is a question has an answer. */
 export type ShownStatus = Status | 'yes' | 'no';
 
-/** Returns true for the name of a check. A question claims nothing that may turn out to be false. */
+/** True if a task's name is a question. Checks are named that way so that the name claims nothing that may be false. */
 export function isQuestion(name: string): boolean {
   return name.trimEnd().endsWith('?');
 }
@@ -132,7 +135,7 @@ export const verdictStyle: Readonly<Record<VerdictKind, Style>> = {
   refused: 'red',
 };
 
-/** `1 voter`, `3 voters`. */
+/** Formats a count with its noun: `1 voter`, `3 voters`. */
 export function countOf(n: number, one: string, many = `${one}s`): string {
   return `${n} ${n === 1 ? one : many}`;
 }

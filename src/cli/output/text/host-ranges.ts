@@ -1,10 +1,10 @@
-/** Ranges of fewer names are longer than the names, or harder to read. */
+/** The minimum number of hosts in a range. Fewer are shorter or easier to read as a list. */
 const SHORTEST = 3;
 
-/** With more hosts, those that are alike share a line. */
+/** If there are more hosts than this, hosts with the same result share a line. */
 export const MOST_LINES = 20;
 
-/** Hosts for a person: all names, or ranges of many. */
+/** Formats hosts for display: as a list of names, or as ranges if there are many. */
 export const hostList = (names: readonly string[]): string =>
   names.length > MOST_LINES ? hostRanges(names) : names.join(', ');
 

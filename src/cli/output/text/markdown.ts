@@ -50,7 +50,7 @@ function itemLines(item: string, columns: number, paint: Paint): readonly string
   return lines.map((line, i) => `${i === 0 ? '- ' : '  '}${ticks(line, paint)}`);
 }
 
-/** `name  string, default 3`, with the meaning below. */
+/** Renders each table row as `name  string, default 3`, with its description below. */
 function tableLines([head = '', , ...rows]: readonly string[], columns: number, paint: Paint): readonly string[] {
   const titles = cellsOf(head);
   return rows.flatMap(row => {
