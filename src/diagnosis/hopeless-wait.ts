@@ -13,7 +13,7 @@ export async function whyWaitIsHopeless(host: Probe, members: readonly ObservedM
   if (!report?.host) return undefined;
   const settings = report.host;
   if (!report.unit.hasProcess) {
-    // Such a platform may be about to write what is missing.
+    // A platform that manages the settings may be about to write the missing files.
     if (platformOf(host.cluster).traits.writes_settings) return undefined;
     const [obstacle] = valueIfRead(await attempt(() => readNextStart(host, settings)))?.obstacles ?? [];
     return obstacle?.why ?? (report.recentFailures > MANY_FAILURES ? report.lastFailure : undefined);

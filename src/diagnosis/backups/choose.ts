@@ -1,4 +1,5 @@
-// Which snapshot is the newest that can be restored. "Newest" goes by revision: copying a file back makes it look young.
+// Chooses the newest snapshot that can be restored. Snapshots are compared by revision, because copying a file changes
+// its date.
 import type { DatabaseSummary } from '../../etcd/model/database/database.ts';
 
 export interface Snapshot extends DatabaseSummary {
@@ -6,51 +7,60 @@ export interface Snapshot extends DatabaseSummary {
   readonly sizeBytes: number;
   /** The peer URLs of the members that the snapshot lists. It is empty if the file cannot be read. */
   readonly peerUrls: readonly string[];
-  /** By the time in its name, which copying does not change, or else by the date of the file. */
+  /** When the snapshot was taken: the time in its name, which survives copying, or else the date of the file. */
   readonly takenMs: number;
   readonly writtenMs: number;
-  /** A digest of its last change, by which the data that it was taken from can be recognized. */
+  /** A digest of the snapshot's last change, which identifies the data that it was taken from. */
   readonly lastChange?: string | undefined;
-  /** Why it is no snapshot, if that shows without reading all of it. Its revision is then 0. */
+  /** The reason why the file is not a valid snapshot, if a partial read reveals one. The revision is then 0. */
   readonly damage?: string;
 }
 
 /** The disks on which snapshots are looked for. */
 export interface SnapshotDisks {
   list(folders: readonly string[]): Promise<readonly Snapshot[]>;
-  /** Reads all of it. Undefined if its content matches its checksum. */
+  /** Reads the whole snapshot, and returns why its checksum fails, or undefined if it matches. */
   whyChecksumFails(snapshot: Snapshot): Promise<string | undefined>;
 }
 
 /** Where snapshots are kept. */
 export interface SnapshotStore {
   readonly folders: readonly string[];
-  /** The mount point below which they should lie on every node. */
+  /** The mount point of the shared storage that should hold the snapshots on every node. */
   readonly sharedStorage?: string | undefined;
   list(): Promise<readonly Snapshot[]>;
-  /** Why its content does not match its checksum; undefined if it does. */
+  /** Returns why the snapshot's checksum fails, or undefined if it matches. */
   verify(snapshot: Snapshot): Promise<string | undefined>;
 }
 
 export interface Backups extends Pick<SnapshotStore, 'folders' | 'sharedStorage'> {
   /** The snapshots of this cluster or of its hosts, the newest first. Their checksums are not verified. */
   readonly all: readonly Snapshot[];
-  /** The newest of this cluster that is proven to be whole. */
+  /** The newest snapshot of this cluster that is verified to be intact. */
   readonly newest?: Snapshot | undefined;
-  /** If there is none: the same among those of its hosts but with other members, such as from before a restore. */
+  /**
+   * If `newest` is absent: the newest intact snapshot from the same hosts but with other members, such as from before a
+   * restore.
+   */
   readonly former?: Snapshot | undefined;
-  /** One that would be newer than `newest`. */
+  /** A damaged snapshot that is newer than `newest`. */
   readonly unusable?: { readonly path: string; readonly why: string } | undefined;
 }
 
-/** How the snapshots of a cluster are told from those of others in the same folder. */
+/** The data that distinguishes a cluster's snapshots from others in the same folder. */
 export interface Lineage {
   readonly memberIds: readonly string[];
-  /** The names and addresses of its hosts, as they may stand in peer URLs. */
+  /** The names and addresses of the cluster's hosts, as they may appear in peer URLs. */
   readonly addresses: readonly string[];
-  /** Of the cluster, its members and their nodes. Only a file that cannot be read is known by its name. */
+  /**
+   * The names of the cluster, its members and their nodes. They are matched against a file's name only if the file
+   * cannot be read.
+   */
   readonly names: readonly string[];
-  /** When it was restored, or accepted as it is: what was taken before is of another cluster, whatever its IDs. */
+  /**
+   * When the cluster was restored or accepted as it is. Earlier snapshots belong to another cluster, whatever their
+   * IDs.
+   */
   readonly sinceMs?: number;
 }
 

@@ -1,4 +1,4 @@
-// What a file says about itself as a snapshot, wherever it lies and whoever took it.
+// Reads the metadata of a snapshot file, wherever it is stored and whoever took it.
 import { basename } from 'node:path/posix';
 import { digest } from '../../core/digest.ts';
 import { NoDatabase, type ReadAt } from '../../etcd/model/database/bolt.ts';
@@ -7,22 +7,28 @@ import type { Snapshot } from './choose.ts';
 
 export const CHECKSUM_BYTES = 32;
 
-/** The names that the playbooks and the schedule give. */
+/** Matches the file names of snapshots taken by the playbooks and the schedule. */
 const OWN_NAME = /^etcd-[\w.-]+-(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)(-\d+)?$/;
 
-/** Four pages, which even a database without keys has. */
+/** The minimum size of a snapshot: even an empty database has four pages. */
 const SMALLEST_BYTES = 16_384;
 
 export type SnapshotFile = Pick<Snapshot, 'path' | 'sizeBytes' | 'writtenMs'>;
 
 const hasOwnName = (path: string): boolean => OWN_NAME.test(basename(path));
 
-/** A snapshot that is still being written is hidden by quorate, and ends in `.part` with etcdctl. */
+/**
+ * Filters files by name and size. An unfinished snapshot is a dotfile if quorate writes it, and ends in `.part` if
+ * etcdctl does.
+ */
 export function mayBeSnapshot({ path, sizeBytes }: SnapshotFile): boolean {
   return hasOwnName(path) || (sizeBytes >= SMALLEST_BYTES && !/^\.|\.part$/.test(basename(path)));
 }
 
-/** Reads only a few pages. Undefined for any other kind of file. Throws what `readAt` throws. */
+/**
+ * Describes a snapshot by reading a few pages. Returns undefined for any other kind of file. Errors of `readAt`
+ * propagate.
+ */
 export async function describeSnapshot(file: SnapshotFile, readAt: ReadAt): Promise<Snapshot | undefined> {
   if (file.sizeBytes === 0) return unreadable(file, 'it is empty');
   // A database is whole pages, and etcd appends its SHA-256.
@@ -42,7 +48,10 @@ export async function describeSnapshot(file: SnapshotFile, readAt: ReadAt): Prom
   }
 }
 
-/** Within one history, a revision always stands for the same change. Undefined if the database no longer has that change. */
+/**
+ * Hashes the change at a revision, which is always the same within one history. Undefined if the database no longer has
+ * that change.
+ */
 export async function digestOfChange(database: Database, revision: number): Promise<string | undefined> {
   const change = await database.changeUpTo(revision);
   return change?.revision === revision ? digest('sha256', change.record).toString('hex') : undefined;
@@ -52,7 +61,10 @@ export function unreadable(file: SnapshotFile, damage: string): Snapshot {
   return { ...file, takenMs: takenAt(file), revision: 0, memberIds: [], peerUrls: [], damage };
 }
 
-/** A snapshot holds no time. The one in its name survives copying. */
+/**
+ * Returns when a snapshot was taken. Its content has no timestamp, so this prefers the time in its name, which survives
+ * copying.
+ */
 function takenAt({ path, writtenMs }: SnapshotFile): number {
   const [, year, month, day, hour, minute, second] = OWN_NAME.exec(basename(path)) ?? [];
   return Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`) || writtenMs;

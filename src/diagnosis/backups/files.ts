@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Snapshot } from './choose.ts';
 import { CHECKSUM_BYTES, describeSnapshot, mayBeSnapshot, unreadable } from './describe.ts';
 
-/** The snapshots of whatever cluster. A folder that can't be read has none. */
+/** Lists the snapshots of all clusters in these folders, skipping unreadable folders. */
 export async function listSnapshotFiles(folders: readonly string[]): Promise<readonly Snapshot[]> {
   const found: (Snapshot | undefined)[] = [];
   for (const folder of folders) {
@@ -15,7 +15,7 @@ export async function listSnapshotFiles(folders: readonly string[]): Promise<rea
   return found.filter(snapshot => snapshot !== undefined);
 }
 
-/** Reads only a few pages. Undefined if the file is no snapshot, or was deleted meanwhile. */
+/** Describes a snapshot by reading a few pages. Undefined if the file is not a snapshot, or has been deleted. */
 async function readSnapshotFile(path: string): Promise<Snapshot | undefined> {
   const entry = await stat(path).catch(() => undefined);
   const described = entry && { path, sizeBytes: entry.size, writtenMs: entry.mtimeMs };
@@ -27,7 +27,7 @@ async function readSnapshotFile(path: string): Promise<Snapshot | undefined> {
   }
 }
 
-/** Reads all of it. Undefined if its content matches the checksum at its end. */
+/** Reads the whole snapshot, and returns why its trailing checksum fails, or undefined if it matches. */
 export async function whyChecksumFails({ path, sizeBytes }: Snapshot): Promise<string | undefined> {
   try {
     return await withFile(path, async file => {
@@ -48,7 +48,7 @@ const readerOf = (file: FileHandle) => async (position: number, length: number) 
   return buffer.subarray(0, bytesRead);
 };
 
-/** Whoever can write to the folder could put a pipe there, which would block. */
+/** Opens the file without blocking, because anyone who can write to the folder could put a pipe there. */
 async function withFile<T>(path: string, read: (file: FileHandle) => Promise<T>): Promise<T> {
   const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {

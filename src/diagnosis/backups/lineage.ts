@@ -10,11 +10,11 @@ import { hostsInUrls, type Lineage } from './choose.ts';
 
 export interface ClusterLineage extends Lineage {
   readonly cluster: string;
-  /** Undefined if the cluster is down, which is when snapshots matter most. Only the peer URLs in them then tell whose they are. */
+  /** The running cluster, or undefined if it is down. Its snapshots can then be identified only by their peer URLs. */
   readonly live?: Cluster | undefined;
 }
 
-/** How the snapshots of a cluster are told from others. */
+/** Reads the data that distinguishes a cluster's snapshots from others. */
 export async function readLineage(probe: Probe, { name, group, access }: EtcdCluster): Promise<ClusterLineage> {
   const live = (await orNothing(() => readCluster(probe, access)))?.cluster;
   const members = live?.members ?? [];

@@ -1,4 +1,4 @@
-// Snapshots in folders of hosts. This finds those that the machine on which quorate runs does not see: on a member's own disk.
+// Finds snapshots on remote hosts, including those on a member's local disk, which this machine cannot see.
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { describeFailure, lastLine, otherHost } from '../../etcd/client/client.ts';
@@ -8,7 +8,7 @@ import type { Snapshot, SnapshotDisks } from './choose.ts';
 import { describeSnapshot, mayBeSnapshot, type SnapshotFile } from './describe.ts';
 
 export interface PlacedSnapshot extends Snapshot {
-  /** Those of the hosts that see this file. */
+  /** The hosts on which this file is visible. */
   readonly hosts: readonly string[];
 }
 
@@ -18,10 +18,13 @@ export interface SnapshotsOnHosts {
   readonly unasked: ReadonlyMap<string, string>;
 }
 
-/** A shared file system whose server is gone blocks for ever. The messages are parsed. */
+/**
+ * The timeout is needed because a shared file system blocks forever if its server is gone. The locale is fixed because
+ * messages are parsed.
+ */
 const OPTIONS = { timeoutMs: 20_000, environment: { LC_ALL: 'C' } };
 
-/** The snapshots of whatever cluster. Reads only a few pages of each. */
+/** Lists the snapshots of all clusters on these hosts, reading only a few pages of each. */
 export async function snapshotsOn(
   probe: Probe,
   hosts: readonly string[],
@@ -70,7 +73,10 @@ export function disksOf(probe: Probe, hosts: readonly string[]): SnapshotDisks {
   };
 }
 
-/** Reads all of it, on a host that has it. Undefined if its content matches its checksum. Throws Failure if it cannot be read. */
+/**
+ * Reads the whole snapshot on `host`, and returns why its checksum fails, or undefined if it matches. Throws Failure if
+ * it cannot be read.
+ */
 export async function whyChecksumFailsOn(host: Probe, path: string): Promise<string | undefined> {
   const out = await host.read(readCommand(['sh', '-c', SNAPSHOT_SUMS, 'sh', path]));
   if (out.code !== 0) throw new Failure('command-failed', lastLine(out.stderr));
@@ -78,7 +84,7 @@ export async function whyChecksumFailsOn(host: Probe, path: string): Promise<str
   return sum === end ? undefined : 'its content does not match its checksum';
 }
 
-/** A folder that does not exist has none. */
+/** Lists the possible snapshot files in a host's folders, skipping folders that do not exist. */
 async function filesIn(host: Probe, folders: readonly string[]): Promise<readonly SnapshotFile[]> {
   const conditions = ['-maxdepth', '1', '-type', 'f'];
   const starts = folders.map(folder => (folder.endsWith('/') ? folder : `${folder}/`));

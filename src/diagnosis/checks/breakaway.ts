@@ -1,5 +1,6 @@
-// A member that has left its cluster for one of its own keeps the IDs of both, and looks healthy. The survey sees that only
-// while both clusters serve. The logs and data of all nodes show it at any time.
+// Detects a member that has split off into a cluster of its own. It keeps its member ID and cluster ID, and looks
+// healthy. The survey notices the split only while both clusters serve, but the nodes' logs and data show it at any
+// time.
 import type { NodeReport } from '../node-report.ts';
 import type { NodeState } from '../situation.ts';
 
@@ -14,8 +15,8 @@ const isRunning = ({ report }: WithData): boolean =>
   report.unit.state === 'active' || report.unit.state === 'activating';
 
 /**
- * True if `breakaway` was started with --force-new-cluster: its log removes `other`, which has never heard of that. etcd removes
- * nobody without a quorum, so a majority would know of a proper removal.
+ * True if `breakaway` was started with --force-new-cluster: its log shows `other` as removed, but the log of `other`
+ * does not. A proper removal needs a quorum, so a majority would have recorded it.
  */
 const hasForcedOut = (breakaway: WithData, other: WithData): boolean =>
   breakaway.report.removed.sinceStart.has(other.memberId) && !other.report.removed.ever.has(other.memberId);
@@ -46,15 +47,18 @@ function findBreakaway(
   return undefined;
 }
 
-/** The node whose member has broken away from the others and runs: it answers in their place, and may have them end. */
+/**
+ * Returns the node of a running breakaway member. It answers in place of the real cluster, and may make the other
+ * members exit.
+ */
 export function runningBreakaway(nodes: readonly NodeState[]): NodeState | undefined {
   const found = findBreakaway(nodes);
   return found && isRunning(found.breakaway) ? found.breakaway.node : undefined;
 }
 
 /**
- * The nodes, with what their logs say set right: one that has broken away tells the others that they were removed, and they end. Its own data
- * are those that are of no use any more.
+ * Corrects the conclusions drawn from the logs after a breakaway. The breakaway member falsely tells the others that
+ * they were removed, and they exit. In fact it is the breakaway's data that is no longer usable.
  */
 export function withoutHearsay(nodes: readonly NodeState[]): readonly NodeState[] {
   const found = findBreakaway(nodes);

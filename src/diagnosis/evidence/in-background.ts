@@ -1,4 +1,7 @@
-/** For work that begins early, and whose result may turn out not to be needed: it is cancelled when the command ends. */
+/**
+ * Suppresses the unhandled rejection of work that starts early and may never be awaited. Such work is cancelled when
+ * the command ends.
+ */
 export function inBackground<T>(work: Promise<T>): Promise<T> {
   work.catch(() => undefined);
   return work;

@@ -10,7 +10,7 @@ export interface PathFault {
   readonly layer: PathEnd | 'address' | 'listener';
   /** The host on which the cause lies, if this path alone shows that. */
   readonly side?: string | undefined;
-  /** A clause that can follow a colon. */
+  /** The cause, as a clause that can follow a colon. */
   readonly why: string;
   readonly hint: string;
 }

@@ -1,4 +1,4 @@
-// Selects the broken paths that no other finding explains, and finds the host that they have in common.
+// Selects the broken network paths that no other finding explains, and finds the host that they have in common.
 
 import { isStarted } from '../../etcd/model/cluster.ts';
 import { certificateObstacles } from '../checks/certificates.ts';
@@ -12,7 +12,7 @@ import type { PlacedMember } from '../situation.ts';
 import { explainPath, type PathFault } from './explain.ts';
 import { isBroken, type Path } from './follow.ts';
 
-/** A process that is younger may not have opened its ports yet. */
+/** A process younger than this may not have opened its ports yet. */
 const OPENING_MS = 5000;
 
 export function targetOfPath(
@@ -81,7 +81,7 @@ export function pathEvidence(faults: readonly PathFault[], evidence: ClusterEvid
   ];
 }
 
-/** The gaps of a check of paths. No path has led to the `unproven` members. */
+/** Lists what a path check could not verify. `unproven` holds the members that no connection has reached. */
 export function pathGaps(
   user: Path['user'],
   unproven: readonly PlacedMember[],

@@ -30,7 +30,7 @@ export interface Path extends Route {
   readonly end: PathEnd;
   /** The error, in the words of curl and of the kernel. */
   readonly message: string;
-  /** The address for which the host of the URL stands at the source. */
+  /** The address to which the URL's host name resolves on the source host. */
   readonly address?: string | undefined;
 }
 
@@ -68,7 +68,7 @@ export function parseAttempt(line: string, url: string): Pick<Path, 'end' | 'mes
   };
 }
 
-/** `status` is the exit status of curl. */
+/** Determines at which step a connection failed. `status` is the exit status of curl. */
 function endOf(status: number, line: string, url: string): PathEnd {
   const isPlain = url.startsWith('http:');
   switch (status) {

@@ -1,4 +1,4 @@
-// Chooses the paths to follow. Those to a member that does not run would only take time.
+// Chooses the network paths to test. Paths to stopped members are skipped, because they would only waste time.
 
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
@@ -64,7 +64,10 @@ function withoutSpareUrls(paths: readonly Path[]): readonly Path[] {
   return [...groups.values()].flatMap(group => group.find(({ end }) => end === 'open') ?? group.slice(0, 1));
 }
 
-/** A site may close the client port between its members only. A connection from this machine shows that; a failure shows nothing. */
+/**
+ * Retries blocked client ports from this machine, because a site may block them only between members. Only a successful
+ * connection is conclusive.
+ */
 async function fromOutside(probe: Probe, paths: readonly Path[]): Promise<readonly Path[]> {
   const [control] = probe.platform.controlHosts(probe);
   if (control === undefined || paths.some(({ from }) => from === control)) return [];

@@ -1,4 +1,4 @@
-// Whether each member would come back from a restart or a reboot.
+// Checks whether each member would come back from a restart or a reboot.
 
 import { onNode, shellCommand } from '../../../core/manual-steps.ts';
 import { certainSettings, type StartObstacle } from '../../../etcd/model/restart/obstacles.ts';
@@ -58,7 +58,10 @@ export function startFindings(node: ExaminedNode, evidence: ClusterEvidence): re
   });
 }
 
-/** A read-only disk and a missing certificate have findings with better remedies. A node without data is set up anew. */
+/**
+ * True if another finding covers this obstacle with a better remedy: a read-only disk, a missing certificate, or a node
+ * without data, which is set up again anyway.
+ */
 function isReportedElsewhere({ path }: StartObstacle, node: ExaminedNode, evidence: ClusterEvidence): boolean {
   const { data, host } = node.report;
   if (path === undefined || path === host?.nextStart?.program) return false;

@@ -1,4 +1,4 @@
-// Faults that only the present process of a member has.
+// Faults that affect only the currently running process of a member.
 
 import { onNode } from '../../../core/manual-steps.ts';
 import { RESERVED_FILES } from '../../../etcd/model/restart/obstacles.ts';
@@ -11,7 +11,7 @@ import { certificateObstacles } from '../certificates.ts';
 import type { ClusterEvidence, ExaminedNode } from '../check.ts';
 import { pendingSettings } from './next-start.ts';
 
-/** Set if the repair has been made on disk, and only the process still has the old settings. */
+/** Returns a finding if the settings on disk were repaired, but the running process still has the old ones. */
 export function pendingRestart(
   member: PlacedMember,
   node: ExaminedNode,
@@ -40,7 +40,7 @@ export function restartCommand(node: ExaminedNode, site: SiteInputs): string {
   return onNode(node, node.report.unit.needsReload ? `systemctl daemon-reload; ${restart}` : restart);
 }
 
-/** Set if the process accepts no more clients. */
+/** Returns a finding if etcd has run out of file descriptors and accepts no more clients. */
 export function outOfFiles(node: ExaminedNode): Finding | undefined {
   const { openFiles = 0, openFilesLimit = Number.NaN } = node.nextStart?.facts ?? {};
   if (!(openFiles >= openFilesLimit - RESERVED_FILES)) return undefined;

@@ -1,4 +1,4 @@
-// The lines of the logs that say why a member does not take part.
+// Selects the log lines that explain why a member does not participate in the cluster.
 
 import type { PlacedMember } from '../../situation.ts';
 import { type ClusterEvidence, type ExaminedNode, examinedMembers } from '../check.ts';
@@ -14,7 +14,7 @@ export function quotesFrom(
   return [...byMessage.values()].slice(0, MOST_QUOTES).map(([line]) => `${name} logs: ${line}`);
 }
 
-/** Returns the member's own complaints, and the latest of each peer about it. */
+/** Returns the errors in the member's own log, and the latest error that its peers logged about it. */
 export function quotesAbout(member: PlacedMember, node: ExaminedNode, evidence: ClusterEvidence): readonly string[] {
   const marks = [member.id, ...node.report.addresses];
   const isAboutIt = (line: string): boolean => line.split(/[^\w.]+/).some(word => word !== '' && marks.includes(word));

@@ -1,4 +1,4 @@
-// Why a member does not take part although its etcd runs.
+// Explains why a member does not participate in the cluster although its etcd is running.
 
 import { onNode } from '../../../core/manual-steps.ts';
 import { etcdCommands } from '../../commands.ts';
@@ -17,20 +17,20 @@ import { quotesAbout, quotesFrom } from './quotes.ts';
 /** How long a start may take before etcd that does not answer counts as hanging. */
 const STARTING_MS = 30_000;
 
-/** For a member on whose node nothing is wrong. */
+/** Explains why a member does not respond although no fault was found on its node. */
 export function whySilent(member: PlacedMember, node: ExaminedNode, evidence: ClusterEvidence): readonly Finding[] {
   const { name, report } = node;
   const { unit, clockMs, recentFailures } = report;
   const { cluster, site } = evidence;
   const cause = wrongPeerUrl(member, node) ?? cutFromLeader(member, evidence);
   if (cause) return [cause];
-  // The checks of the paths report these, and a restart would not help.
+  // The network path checks report a member that is cut off, and a restart would not help it.
   const isCutOff = faultsOf('peer', evidence).some(({ path }) => endsOf(path, evidence).includes(name));
   if (isCutOff || whyUnreachable(member, evidence)) return [];
   const isStarting = clockMs - unit.sinceMs < STARTING_MS;
-  // Started again and again, it always seems to have just started.
+  // In a crash loop, etcd always seems to have just started.
   if (isStarting && recentFailures > MANY_FAILURES && cluster.linearizable) return [crashes(node, evidence)];
-  // Until it has found a leader once, it answers nobody.
+  // After a start, etcd answers no requests until it has found a leader.
   if (!cluster.linearizable && (isStarting || unit.state !== 'active' || evidence.cannotAsk)) return [];
   if (isStarting)
     return [{ kind: 'etcd-starting', text: `etcd on ${name} has just started`, hint: 'Wait until it answers' }];
@@ -55,7 +55,7 @@ export function whySilent(member: PlacedMember, node: ExaminedNode, evidence: Cl
   return [{ kind: 'etcd-hangs', text, evidence: lines, command }];
 }
 
-/** A failure that no check explains: the log and the comparison with the other members lead a person to it. */
+/** Reports a crash that no check explains, with log lines and differences from the other members as clues. */
 export function crashes(node: ExaminedNode, evidence: ClusterEvidence): Finding {
   const { name, report } = node;
   const { site } = evidence;

@@ -1,4 +1,4 @@
-// Whether clients on other hosts reach the members.
+// Checks whether clients on other hosts can reach the members.
 
 import { onNode } from '../../../core/manual-steps.ts';
 import { votersOf } from '../../../etcd/model/cluster.ts';
@@ -44,7 +44,8 @@ export function whyUnreachable(member: PlacedMember, evidence: ClusterEvidence):
   const fault = faultsOf('client', evidence).find(({ path }) => path.memberId === member.id);
   if (!fault || (member.health === 'healthy' && isReached(member.id, evidence))) return undefined;
   const { path, layer, why, hint } = fault;
-  // The peers of one of the two hosts have the same trouble, which is reported there.
+  // Skip the fault if peer connections between the same two hosts fail in the same way, because the peer check reports
+  // that.
   const hosts = faultsOf('peer', evidence)
     .filter(peer => peer.layer === layer)
     .map(peer => endsOf(peer.path, evidence));
@@ -59,7 +60,7 @@ export function whyUnreachable(member: PlacedMember, evidence: ClusterEvidence):
   };
 }
 
-/** The check of certificates reports these. */
+/** True if the path uses a faulty client certificate, which the certificate check reports. */
 function hasWrongCertificate({ from, files }: Path, { clientCertificates = [], nowMs }: ClusterEvidence): boolean {
   return clientCertificates.some(
     ({ node, certificate }) =>

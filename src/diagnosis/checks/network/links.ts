@@ -22,7 +22,7 @@ import { quotesFrom } from '../member/quotes.ts';
 /** After a start, connections take a moment, and the peers may not have noticed yet that the old ones are gone. */
 const CONNECTING_MS = 10_000;
 
-/** True if either says that it has no connection with the other. */
+/** True if the metrics of either member report no connection to the other. */
 export function isLinkDown({ metrics }: Pick<ClusterEvidence, 'metrics'>, a: PlacedMember, b: PlacedMember): boolean {
   return metrics?.get(a.id)?.links.get(b.id) === false || metrics?.get(b.id)?.links.get(a.id) === false;
 }
@@ -95,7 +95,10 @@ function aboutPeers(
 
 const PROXY_ERROR = /proxyconnect|Proxy Authentication|Forbidden|Bad Gateway|Service Unavailable|Gateway Time/;
 
-/** quorate's own connections use no proxy, so only etcd's log shows that this layer fails. */
+/**
+ * Finds members whose connections fail at an HTTP proxy. quorate's own probes use no proxy, so only etcd's log reveals
+ * this.
+ */
 function behindProxy(evidence: ClusterEvidence): readonly Finding[] {
   return examinedMembers(evidence).flatMap(({ member, node }): readonly Finding[] => {
     const variable = [...node.report.traits.keys()].find(trait => /(https?|all)_proxy$/i.test(trait));
