@@ -8,17 +8,18 @@ import { labNamespaces, namespaceDirectory } from './network.ts';
 import { labPaths, labsDirectory } from './paths.ts';
 import { LabProblem } from './problem.ts';
 
-// Clearing goes by what is there, not by what was recorded, because `up` may have been killed between making a thing
-// and saying so. Processes of a lab are known by their control group, by the mark in their environment (what `up` was
-// running when it was killed), and by their network namespace (what a user started in it).
+// Cleanup removes what actually exists, not what was recorded, because `up` may have been killed between creating
+// something and recording it. A lab's processes are recognized by their control group, by a marker in their environment
+// (commands of a killed `up`), and by their network namespace (commands that a user started).
 
 /** Removes all that there is of a lab: processes, network namespaces, mounts, control groups, directories. */
 export async function sweep(machine: Machine, lab: string): Promise<void> {
   const deadlineMs = machine.nowMs() + 20_000;
-  // Killing a process may let another one that waited for it go on, so it is looked for until nothing is found twice.
+  // Killing a process may unblock another one, so keep searching until two passes in a row find nothing.
   for (let quiet = 0; quiet < 2; ) {
     const found = await labProcesses(machine, lab);
-    // One that has ended meanwhile, as with the first process of its host, may have given its pid to another process.
+    // Check again before killing: the process may have exited, for example with its host's init, and its pid may have
+    // been reused.
     for (const one of found) if (await isAlive(one)) machine.kill(one.pid);
     quiet = found.length === 0 ? quiet + 1 : 0;
     if (found.length > 0) await machine.sleep(20);
@@ -42,7 +43,7 @@ export async function sweep(machine: Machine, lab: string): Promise<void> {
   await clearPartialImages(machine);
 }
 
-/** All processes that belong to a lab, its hosts' included; never this process or those it runs below. */
+/** Returns all processes of a lab and its hosts, except this process and its ancestors. */
 export async function labProcesses(machine: Machine, lab: string): Promise<ProcessIdentity[]> {
   const [all, exempt, networks] = await Promise.all([processIds(), ancestors(machine.pid), networkInodes(lab)]);
   const found = await Promise.all(
@@ -61,7 +62,7 @@ export async function hostProcesses(lab: string, host: string): Promise<number[]
   return [...(await cgroupProcesses(join(cgroupName(lab), host)))];
 }
 
-/** Whether any host of the lab lives. */
+/** True if any host of the lab is running. */
 export async function anyHostAlive(lab: string): Promise<boolean> {
   return (await cgroupProcesses(cgroupName(lab))).size > 0;
 }
@@ -137,7 +138,7 @@ async function hasMark(pid: number, lab: string): Promise<boolean> {
   return text.split('\0').includes(`${markVariable}=${lab}`);
 }
 
-// Not from the group's own list: that leaves out who is about to end, and still holds things.
+// Read /proc, because the control group's own list omits exiting processes that still hold resources.
 async function inCgroup(pid: number, lab: string): Promise<boolean> {
   const text = await readFile(`/proc/${pid}/cgroup`, 'utf8').catch(() => '');
   return text.includes(`:/${cgroupName(lab)}/`);

@@ -8,7 +8,7 @@ import { type HostRecord, hasBcm, hostOf, nameOption, nodeOf, writeRecord } from
 import { skewClock } from './skew.ts';
 import type { Profile } from './standin/state.ts';
 
-/** What can be done to a host. */
+/** The faults that can be injected into a host, and the actions that undo them. */
 export const faults = [
   'power-off',
   'power-on',
@@ -31,7 +31,7 @@ const faultsOfEtcd: readonly Fault[] = ['kill-etcd', 'freeze-etcd', 'thaw-etcd']
 /** Applies the fault and returns a line about the new state. */
 export async function inflict(lab: Lab, fault: Fault, hostName: string): Promise<string> {
   const { machine, record, paths } = lab;
-  // The disk of the head node is what makes the lab one.
+  // A head node cannot be wiped, because the lab depends on its disk.
   const isForNodes = fault === 'wipe' || (faultsOfEtcd.includes(fault) && !record.members.includes(hostName));
   const host = isForNodes ? nodeOf(record, hostName) : hostOf(record, hostName);
   const { name } = host;
@@ -41,7 +41,7 @@ export async function inflict(lab: Lab, fault: Fault, hostName: string): Promise
       await powerOff(lab, [host]);
       return `${name} is off, as after a power cut; switch it on with ${powerOnCommand}`;
     case 'power-on':
-      // One that was shut down from within is off too, whatever the record says.
+      // Power off first: the host may have shut itself down while the record still lists it as on.
       await powerOff(lab, [host]);
       await powerOn(lab, [host]);
       await waitForSsh({ ...lab, record: { ...record, hosts: headAnd(lab, name) } }, 60_000);
@@ -75,7 +75,8 @@ export async function inflict(lab: Lab, fault: Fault, hostName: string): Promise
       await free(lab, host);
       return `there is room on ${name} again`;
     case 'drop-ssh':
-      // sshd's own first process has another name; 1 is "there was none".
+      // The pattern matches sessions but not the main sshd process. Exit status 1 only means that there were no
+      // sessions.
       await runIn(lab, host, ['pkill', '-KILL', '-f', '^sshd: root']);
       return `all ssh connections to ${name} are broken`;
     case 'skew-clock':
@@ -89,7 +90,7 @@ function signalEtcd(lab: Lab, host: HostRecord, signal: 'KILL' | 'STOP' | 'CONT'
   return mustIn(lab, host, ['systemctl', 'kill', `--signal=${signal}`, '--kill-who=main', 'etcd.service']);
 }
 
-/** Tells the stand-in of CMDaemon how cmsh is to answer errors. */
+/** Sets how the cmsh stand-in reports errors. */
 export async function setProfile(lab: Lab, profile: Profile): Promise<string> {
   await setSwitch(lab, `profile=${profile}`);
   return `cmsh answers errors as "${profile}" says`;

@@ -1,14 +1,14 @@
-// Full file systems of a host, without filling the machine's own disk: over each directory of the host's disk an overlay is mounted
-// whose upper layer, a small memory file system, has neither a block nor an inode left. So all that was there can be read, whatever
-// is written fails with ENOSPC, and files that are open go on, as those of a service do that has reserved its space. What hides the
-// directories is taken away again by `free`, or goes with the host's mounts when it is switched off.
+// Simulates full file systems on a host without filling the machine's disk. Each directory gets an overlay whose upper
+// layer is a small tmpfs with no free blocks or inodes. Existing files stay readable and new writes fail with ENOSPC.
+// Files that are already open keep working, as for a service that has reserved its space. The overlays are removed by
+// `free`, or when the host is switched off.
 import { type Lab, mustIn } from './hosts.ts';
 import { isHeadNode } from './names.ts';
 import type { HostRecord } from './record.ts';
 
-/** What lies on a host's disk and is written to while it runs. */
+/** The directories on a host's disk that are written to while it runs. */
 const DISK = ['/etc', '/var', '/root', '/cm/local'];
-/** The head node's disk has it, and all nodes mount it. */
+/** The shared directory, which lives on the head node's disk and is mounted by all nodes. */
 const SHARED = '/cm/shared';
 
 const FILL = `set -e
@@ -24,7 +24,8 @@ for directory; do
   while touch "$full/$number" 2> /dev/null; do number=$((number + 1)); done
 done`;
 
-// /run is a memory file system of its own, so it can be made as small as what is in it, which may grow meanwhile.
+// /run is a separate tmpfs, so it is filled by shrinking it to its current usage. That usage may grow, hence the
+// retries.
 const FILL_RUN = `for try in 1 2 3 4 5 6 7 8 9; do
   used=$(df --output=used --block-size=1K /run | tail -n 1)
   ! mount -o "remount,size=$((used))k" /run || exit 0
@@ -41,19 +42,19 @@ for full in /run/full_*; do
   rmdir "$full"
 done`;
 
-/** No byte can be written to the host's disk any more; the head node's has the directory that all hosts share. */
+/** Makes the host's disk full. For the head node, this includes the directory that all hosts share. */
 export async function fillDisk(lab: Lab, host: HostRecord): Promise<void> {
   await fill(lab, host, DISK);
   if (!isHeadNode(host)) return;
   for (const one of running(lab)) await fill(lab, one, [SHARED]);
 }
 
-/** Nothing more can be put below /run, where quorate records the jobs that it runs on a host. */
+/** Fills /run, where quorate records the jobs that it runs on a host. */
 export async function fillRun(lab: Lab, host: HostRecord): Promise<void> {
   await mustIn(lab, host, ['sh', '-c', FILL_RUN]);
 }
 
-/** There is room again. */
+/** Undoes `fillDisk` and `fillRun`. */
 export async function free(lab: Lab, host: HostRecord): Promise<void> {
   for (const one of isHeadNode(host) ? running(lab) : [host]) await mustIn(lab, one, ['sh', '-c', FREE]);
 }

@@ -1,5 +1,5 @@
-// Two head nodes, as BCM has them: its database is replicated, so here both see one directory, and shared storage is mounted on the
-// active one alone, which its CMDaemon sees to (standin/head-role.ts).
+// Models BCM's pair of head nodes. BCM replicates its database, so here both share one directory. CMDaemon mounts the
+// shared storage only on the active head node (standin/head-role.ts).
 import { isHeadNode } from './names.ts';
 import type { LabPaths } from './paths.ts';
 import type { HostRecord, LabRecord } from './record.ts';
@@ -16,7 +16,7 @@ export function headOf({ hosts }: LabRecord): HostRecord {
   return head;
 }
 
-/** The lab's own directories that a host sees, by where it sees them. */
+/** Returns the lab directories that are mounted into a host, keyed by mount point. */
 export function commonDirectories(paths: LabPaths, host: string, heads: number): ReadonlyMap<string, string> {
   if (heads < 2 || !isHeadNode({ name: host })) return new Map([[SHARED, paths.shared]]);
   return new Map([

@@ -23,7 +23,7 @@ export function cgroupRoots(): string[] {
 
 export const cgroupName = (lab: string): string => `quorate.${lab}`;
 
-/** Where a host has a real kube-apiserver. */
+/** The path of the real kube-apiserver inside a host. */
 export const API_SERVER_PROGRAM = '/opt/kube-apiserver';
 
 export interface BootPlan {
@@ -31,17 +31,20 @@ export interface BootPlan {
   readonly host: string;
   readonly image: Image;
   readonly paths: HostPaths;
-  /** Directories of this machine, by where the host sees them. */
+  /** Directories of this machine, keyed by their mount point in the host. */
   readonly common: ReadonlyMap<string, string>;
   readonly packageRoot: string;
   readonly nodeBinary: string;
-  /** Where an API server runs there as a static pod: a real one, if its program is given. */
+  /** Set if the host runs an API server as a static pod. It is a real one if `program` is given. */
   readonly controlPlane?: { readonly program: string | undefined };
   /** Set if the host can run a real kubelet. */
   readonly kubernetes?: KubeadmInstallation | undefined;
 }
 
-/** What boots the host as a container: its own processes, mounts and host name, in the network namespace made for it. */
+/**
+ * Returns the command that boots the host as a container, with its own processes, mounts, host name and network
+ * namespace.
+ */
 export function nspawnArgv(plan: BootPlan): string[] {
   const { host, image, lab, paths } = plan;
   const programs = image.etcdPrograms;
@@ -78,7 +81,7 @@ const kubernetesBinds = ({ programs, images }: KubeadmInstallation, { containerd
   `--bind=${escaped(containerd)}:${CONTAINERD_ROOT}`,
 ];
 
-// A colon parts the two sides of --bind.
+// Escapes colons, which separate the two paths of --bind.
 const escaped = (path: string): string => path.replace(/[\\:]/g, '\\$&');
 
 /**
@@ -102,7 +105,7 @@ while :; do
 done
 `;
 
-/** Switches a host on; its network must be there. */
+/** Switches a host on. Its network namespace must already exist. */
 export async function boot(machine: Machine, plan: BootPlan): Promise<ProcessIdentity> {
   const pid = machine.detach(
     [
@@ -141,7 +144,7 @@ async function children(pid: number): Promise<number[]> {
   return text.trim().split(' ').filter(Boolean).map(Number);
 }
 
-/** Who has this pid now; undefined where nobody has, or only a zombie. */
+/** Identifies the process that has this pid now. Undefined if there is none, or only a zombie. */
 export async function identityOf(pid: number): Promise<ProcessIdentity | undefined> {
   const startTime = await processStartTime(pid);
   return startTime === undefined ? undefined : { pid, startTime };

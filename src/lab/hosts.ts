@@ -44,7 +44,7 @@ async function hideFromImage({ machine, record }: Lab, path: string): Promise<vo
   await must(machine, ['mknod', path, 'c', '0', '0'], { lab: record.name });
 }
 
-/** Switches hosts on; they answer some time later. */
+/** Switches hosts on, without waiting for them to boot. */
 export async function powerOn(lab: Lab, hosts: readonly HostRecord[]): Promise<void> {
   const { machine, paths, record } = lab;
   for (const host of hosts) await disconnectHost(machine, record.name, host);
@@ -80,12 +80,13 @@ export async function powerOff(lab: Lab, hosts: readonly HostRecord[]): Promise<
       // The pid of a host that is already off may belong to another process by now.
       if (host.supervisor === undefined || !(await isAlive(host.supervisor))) return;
       const leader = await findLeader(host.supervisor);
-      // The kernel ends all processes of a host with its first; without one there is only the supervisor to end.
+      // Killing a host's init makes the kernel kill all its processes. If there is no init, only the supervisor is left
+      // to kill.
       machine.kill(leader ?? host.supervisor.pid);
       const startedMs = machine.nowMs();
       while (await isAlive(host.supervisor)) {
         const waitedMs = machine.nowMs() - startedMs;
-        // It may have been in the middle of a reboot, and have another first process now.
+        // The host may have been rebooting, and have a new init process by now.
         if (waitedMs > 1000) for (const pid of await hostProcesses(record.name, host.name)) machine.kill(pid);
         if (waitedMs > 20_000) throw new LabProblem('failed', `${host.name} does not end`);
         await machine.sleep(20);
@@ -108,7 +109,9 @@ export async function isOn(host: HostRecord): Promise<boolean> {
   return host.supervisor !== undefined && (await findLeader(host.supervisor)) !== undefined;
 }
 
-/** The pid of the host's first process; a host that is off is an error that says how to switch it on. */
+/**
+ * Returns the pid of the host's init process. If the host is off, throws an error that explains how to switch it on.
+ */
 export async function leaderOf(lab: Lab, host: HostRecord): Promise<number> {
   const leader = host.supervisor === undefined ? undefined : await findLeader(host.supervisor);
   if (leader !== undefined) return leader;
@@ -126,7 +129,7 @@ export async function runIn(
   return lab.machine.run(inHostArgv(await leaderOf(lab, host), argv), { ...options, lab: lab.record.name });
 }
 
-/** The same for a command that must succeed. Returns its stdout. */
+/** Like `runIn`, but throws if the command fails. Returns its stdout. */
 export async function mustIn(
   lab: Lab,
   host: HostRecord,

@@ -12,9 +12,9 @@ interface KeyPair {
 
 /** The lab's keys. They are made once and outlive the disks of the hosts, as BCM keeps them on the head node. */
 export interface Identities {
-  /** By host name: what its sshd shows. */
+  /** The ssh host keys, by host name. */
   readonly hostKeys: ReadonlyMap<string, KeyPair>;
-  /** The head node's root; every host lets it in. */
+  /** The key of root on the head node, which every host accepts. */
   readonly root: KeyPair;
 }
 
@@ -45,7 +45,7 @@ export async function readIdentities(paths: LabPaths, hosts: readonly string[]):
   return { hostKeys: new Map(pairs), root: await read(rootKey) };
 }
 
-/** The same lab and host always have the same machine id; an empty one would make systemd think of a first boot. */
+/** Derives a stable machine ID from the lab and host names. With an empty ID, systemd would assume a first boot. */
 export function machineId(lab: string, host: string): string {
   return digest('sha256', `quorate ${lab} ${host}`).toString('hex').slice(0, 32);
 }

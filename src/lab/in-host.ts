@@ -1,6 +1,6 @@
 import { shellCommand } from '../core/manual-steps.ts';
 
-/** The environment of a command in a host: root's, with nothing of the caller's but the kind of its terminal. */
+/** Returns root's environment for a command in a host. Only the terminal type is taken from the caller. */
 function hostEnvironment(terminal: string | undefined): string[] {
   return [
     'HOME=/root',
@@ -14,8 +14,8 @@ function hostEnvironment(terminal: string | undefined): string[] {
 }
 
 /**
- * What runs `argv` in the host whose first process is `leader`. It ends with its caller, however that ends.
- * With a `terminal` it gets a terminal of the host's own, because the caller's has no name there.
+ * Returns a command that runs `argv` in the host whose init process is `leader`, and that dies with its caller. With
+ * `terminal`, it allocates a terminal inside the host, because the caller's has no device name there.
  */
 export function inHostArgv(leader: number, argv: readonly string[], terminal?: string): string[] {
   const program =

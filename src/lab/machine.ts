@@ -16,7 +16,7 @@ export interface Finished {
 export interface RunOptions {
   readonly input?: string;
   readonly timeoutMs?: number;
-  /** Ends with the machine's signal: for what takes long and leaves nothing behind. */
+  /** If true, the machine's abort signal kills the command. Meant for long commands that leave nothing behind. */
   readonly cancellable?: boolean;
   /** Set for whatever is started on behalf of a lab, so that `lab down` finds it after a crash. */
   readonly lab?: string;
@@ -37,21 +37,21 @@ export interface Machine {
   readonly nodeBinary: string;
   readonly signal: AbortSignal;
   run(argv: readonly string[], options?: RunOptions): Promise<Finished>;
-  /** Starts a process that outlives this one, in a session of its own; answers its pid. */
+  /** Starts a process in its own session, so that it outlives this one. Returns its pid. */
   detach(argv: readonly string[], options: { lab: string; outputFile: string }): number;
-  /** This process's own. */
+  /** The pid of this process. */
   readonly pid: number;
-  /** Ends a process at once; one that has ended since is no error. */
+  /** Kills a process immediately. It is not an error if the process has already exited. */
   kill(pid: number): void;
   nowMs(): number;
   sleep(ms: number): Promise<void>;
   say(line: string): void;
 }
 
-/** The variable by which processes that work for a lab are known, see cleanup.ts. */
+/** The environment variable that marks the processes of a lab; see cleanup.ts. */
 export const markVariable = 'QUORATE_LAB_WORK';
 
-/** Runs a command that must succeed; answers what it printed on stdout. */
+/** Runs a command that must succeed, and returns its stdout. */
 export async function must(machine: Machine, argv: readonly string[], options: RunOptions = {}): Promise<string> {
   const finished = await machine.run(argv, options);
   if (finished.exitCode === 0) return finished.stdout;
@@ -60,7 +60,7 @@ export async function must(machine: Machine, argv: readonly string[], options: R
   throw new LabProblem('failed', `${argv.join(' ')} ended with ${finished.exitCode}${said === '' ? '' : `: ${said}`}`);
 }
 
-/** What this process is, for labRequirements; and the Node.js that runs it. */
+/** The platform and user of this process, for `labRequirements`, and the path of its Node.js. */
 export const thisProcess = { platform, uid: getuid?.() ?? -1, nodeBinary: execPath } as const;
 
 /** The machine this process runs on. `environment` is what its commands get. */

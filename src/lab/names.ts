@@ -10,7 +10,7 @@ export interface HostName {
 export const prefixLength = 16;
 export const mostNodes = 7;
 export const headNode: HostName = { name: 'headnode', ip: '10.141.255.254' };
-/** Passive at first. */
+/** The second head node, which starts as the passive one. */
 export const secondHeadNode: HostName = { name: 'headnode2', ip: '10.141.255.253' };
 export const isHeadNode = ({ name }: { readonly name: string }): boolean =>
   name === headNode.name || name === secondHeadNode.name;
@@ -24,7 +24,7 @@ export function nodeNames(count: number): HostName[] {
 }
 
 /**
- * Reads `--nodes`: a number, or names parted by commas, each with its address after `=` where it is to have a certain one:
+ * Parses `--nodes`: a number, or comma-separated names, each with an optional address:
  * `etcd-a=10.141.7.20,gpu-rack2-17`.
  */
 export function readNodes(text: string): HostName[] {
@@ -63,7 +63,9 @@ export function checkCheckpointName(name: string): string {
   throw new LabProblem('usage', `"${name}" cannot be the name of a checkpoint: letters, digits and "_.-"`);
 }
 
-/** Dots part lab and host because neither has one: lab `a` and lab `a-node001` can never be mistaken for each other. */
+/**
+ * Dots separate lab and host because neither name can contain one, so the labs `a` and `a-node001` cannot be confused.
+ */
 export const namespacePrefix = (lab: string): string => `quorate.${lab}.`;
 export const hostNamespace = (lab: string, host: string): string => `${namespacePrefix(lab)}${host}`;
 export const bridgeNamespace = (lab: string): string => `${namespacePrefix(lab)}bridge`;

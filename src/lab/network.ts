@@ -13,7 +13,6 @@ link add br0 type bridge
 link set br0 up
 `;
 
-/** Makes the switch. */
 export async function makeSwitch(machine: Machine, lab: string): Promise<void> {
   const namespace = bridgeNamespace(lab);
   await must(machine, ['ip', 'netns', 'add', namespace], { lab });
@@ -30,7 +29,7 @@ export async function connectHost(
 ): Promise<void> {
   const namespace = hostNamespace(lab, host.name);
   await must(machine, ['ip', 'netns', 'add', namespace], { lab });
-  // The same hardware address after every power-on, or the others send to the old one for as long as they remember it.
+  // Keep the MAC address across power cycles, or other hosts would send to the old one until their ARP caches expire.
   const atSwitch = [
     `link add ${cableOf(host)} type veth peer name eth0 address ${macFor(host.ip)} netns ${namespace}`,
     `link set ${cableOf(host)} master br0`,

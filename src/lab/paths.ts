@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 
-/** Where a lab keeps its things. Everything below `root` goes with the lab. */
+/** The paths of a lab's files. Everything below `root` is removed with the lab. */
 export interface LabPaths {
   readonly root: string;
   readonly record: string;
   /** /cm/shared of all hosts. */
   readonly shared: string;
-  /** What two head nodes have in common. */
+  /** The directory with CMDaemon's state, which two head nodes share. */
   readonly database: string;
   readonly identities: string;
   readonly checkpoints: string;

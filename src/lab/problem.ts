@@ -1,7 +1,6 @@
 /**
- * An error of the practice cluster, which the user sees without a stack trace.
- * `usage`: asked for something that cannot be (exit 2) · `missing`: the machine lacks something (exit 2) ·
- * `failed`: it was tried and did not come about (exit 4).
+ * An error of the practice cluster, shown without a stack trace. Its kind is `usage` for an invalid request (exit 2),
+ * `missing` if the machine lacks something (exit 2), or `failed` if the operation failed (exit 4).
  */
 export class LabProblem extends Error {
   readonly kind: 'usage' | 'missing' | 'failed';

@@ -16,7 +16,7 @@ import type { EtcdPorts } from './standin/state.ts';
 import { systemdHostFiles } from './systemd/host-files.ts';
 import type { SystemdInstallation } from './systemd/installation.ts';
 
-/** A file of a host's own; `mode` is that of the file, directories are 0755 unless they are named. */
+/** A file, link or directory on one host. Parent directories get mode 0755 unless they are listed themselves. */
 export type HostFile =
   | { readonly path: string; readonly text: string; readonly mode?: number }
   | { readonly path: string; readonly linkTo: string }
@@ -49,7 +49,8 @@ export function hostFiles(plan: HostPlan): HostFile[] {
     { path: '/etc/hosts', text: hostsFile(plan) },
     ...(lacksEtcd(plan, host) ? [] : [{ path: CURRENT_ETCD, linkTo: plan.etcdVersion }]),
     ...olderPrograms(plan.site),
-    // Dozens of etcd share the machine's few cores; each would keep a thread a core busy looking for work.
+    // Dozens of etcd processes share a few cores. Without this limit, each would keep one thread per core spinning for
+    // work.
     { path: '/etc/systemd/system.conf.d/practice.conf', text: '[Manager]\nDefaultEnvironment=GOMAXPROCS=1\n' },
     { path: '/etc/ssh/ssh_host_ed25519_key', text: key.privateKey, mode: 0o600 },
     { path: '/etc/ssh/ssh_host_ed25519_key.pub', text: `${key.publicKey}\n` },
@@ -83,15 +84,15 @@ function bcmFiles(plan: HostPlan): HostFile[] {
   ];
 }
 
-// Where BCM runs on Red Hat, root's .bashrc makes `module` known in every command run by ssh, and the article's lines for
-// pdsh rely on that. Debian's doesn't. Here it is there, and only it: etcdctl still is on no PATH without it, and a
-// command that doesn't call it is not slowed down.
+// With BCM on Red Hat, root's .bashrc defines `module` for every ssh command, and the pdsh commands in the vendor's
+// article rely on that. Debian's does not, so this adds a lazy definition. etcdctl stays off the PATH until its module
+// is loaded, and other commands are not slowed down.
 const moduleOverSsh = `if [ -z "$PS1" ] && [ -n "$SSH_CONNECTION" ]; then
   module() { unset -f module; . /etc/profile.d/modules.sh; module "$@"; }
 fi
 `;
 
-/** Writes them to the upper directory of a host that is off. */
+/** Writes files to the upper overlay directory of a host that is off. */
 export async function provision(upper: string, files: readonly HostFile[]): Promise<void> {
   for (const file of files) {
     const path = join(upper, file.path);
@@ -111,7 +112,10 @@ export async function provision(upper: string, files: readonly HostFile[]): Prom
   }
 }
 
-/** Of two head nodes either can be the active one, which BCM gives an address of its own for that name; there is none here. */
+/**
+ * True if the host gets the alias `master`. With two head nodes, BCM gives that name a floating address, which the lab
+ * does not model.
+ */
 const isMaster = (host: HostName, hosts: readonly HostName[]): boolean =>
   isHeadNode(host) && headNodes(hosts).length === 1;
 
@@ -137,7 +141,7 @@ function knownHosts(hosts: readonly HostName[], identities: Identities): string 
 
 function moduleFiles(plan: HostPlan): HostFile[] {
   const { host, site, etcdVersion: version, etcdPorts } = plan;
-  // There CMDaemon writes the module when it gives a host the role.
+  // At such a site, CMDaemon writes the environment module when it gives a host the etcd role.
   if (site.includes('cluster-name') || lacksEtcd(plan, host)) return [];
   const cluster = etcdClusterOf(site);
   // On the head node there is no local member to point at.
@@ -151,7 +155,7 @@ function moduleFiles(plan: HostPlan): HostFile[] {
   ];
 }
 
-/** ssh to all hosts, and quorate. */
+/** Returns the files that let root run quorate and ssh to all hosts. */
 function operatorFiles({ hosts, identities, site }: HostPlan): HostFile[] {
   return [
     { path: '/root/.ssh/id_ed25519', text: identities.root.privateKey, mode: 0o600 },
@@ -184,13 +188,13 @@ function headNodeFiles({ hosts, controlPlane, site }: HostPlan): HostFile[] {
   ];
 }
 
-/** As a site's public notes have it. */
+/** The path of cmha, according to one site's public notes. */
 const CMHA = '/cm/local/apps/cluster-tools/bin/cmha';
 
 const wrapper = (program: string, settings = ''): string =>
   `#!/bin/sh\n${settings}exec /opt/quorate-node ${program} "$@"\n`;
 
-/** Of the head node with BCM 10 and 11. */
+/** Returns the Kubernetes files of a head node with BCM 10 or 11. */
 const kubernetesFiles = (controlPlane: readonly HostName[], site: Site): HostFile[] => [
   {
     path: site.includes('no-kubeadm-manage') ? '/root/cm-kubeadm-manage' : KUBEADM_MANAGE,
@@ -211,7 +215,7 @@ const controlPlaneFiles = ({ apiServerProgram }: HostPlan): HostFile[] => [
 
 const UNITS = '/etc/systemd/system';
 
-/** A unit that runs a stand-in from the start of the host on. */
+/** Returns a systemd unit that starts a stand-in at boot. */
 const service = (name: string, what: string, program: string): HostFile[] => [
   {
     path: `${UNITS}/${name}.service`,

@@ -10,11 +10,11 @@ import type { EtcdPorts, Profile } from './standin/state.ts';
 import type { SystemdInstallation } from './systemd/installation.ts';
 
 export interface HostRecord extends HostName {
-  /** Whether it should be on. Its process tells whether it is. */
+  /** The intended power state. The supervisor process shows the actual one. */
   power: 'on' | 'off';
-  /** Its cable is dead. */
+  /** True if the host is cut off from the network. */
   cut: boolean;
-  /** Absent while it was never on. */
+  /** Absent until the host is first switched on. */
   supervisor?: ProcessIdentity;
 }
 
@@ -40,10 +40,10 @@ export interface LabRecord {
   readonly etcdPorts: EtcdPorts;
   /** The hosts whose API servers are static pods; none with BCM 9. */
   readonly controlPlane: readonly string[];
-  /** A real kube-apiserver to run there; absent where the stand-in does. */
+  /** The path of a real kube-apiserver for those hosts. Absent if the stand-in is used. */
   readonly apiServerProgram?: string;
   readonly imageRoot: string;
-  /** Where etcd's programs are bound from; absent where the image's own are used. */
+  /** The directory from which etcd's programs are mounted. Absent if the image's own are used. */
   readonly etcdPrograms?: string;
 }
 
@@ -53,7 +53,7 @@ export async function writeRecord(paths: LabPaths, record: LabRecord): Promise<v
   await rename(fresh, paths.record);
 }
 
-/** What a lab is that was made before its record told. */
+/** Defaults for fields that the records of older labs lack. */
 const asBefore = { bcmVersion: releases['9'].version, etcdPorts: releases['9'].ports, controlPlane: [], site: [] };
 
 export async function readRecord(paths: LabPaths): Promise<LabRecord | undefined> {
@@ -61,7 +61,7 @@ export async function readRecord(paths: LabPaths): Promise<LabRecord | undefined
   return text === undefined ? undefined : { ...asBefore, ...JSON.parse(text) };
 }
 
-/** The record of a lab that must be there, and whole. */
+/** Reads the record of a lab. Throws if the lab does not exist or is unfinished. */
 export async function mustReadRecord(paths: LabPaths, name: string): Promise<LabRecord> {
   const record = await readRecord(paths);
   if (record === undefined)
@@ -83,7 +83,7 @@ export function hostOf(record: LabRecord, host: string): HostRecord {
   throw new LabProblem('usage', `lab "${record.name}" has no host "${host}": it has ${names}`);
 }
 
-/** Nodes may, and a head node that was a member at first. */
+/** True for all nodes, and for a head node that was an initial member. */
 export const mayRunEtcd = ({ members }: LabRecord, host: HostName): boolean =>
   !isHeadNode(host) || members.includes(host.name);
 
@@ -95,10 +95,10 @@ export function nodeOf(record: LabRecord, host: string): HostRecord {
   throw new LabProblem('usage', 'this fault is for nodes, not for head nodes');
 }
 
-/** The names of all labs, whole or not. */
+/** Returns the names of all labs, including unfinished ones. */
 export async function labNames(stateDir: string): Promise<string[]> {
   return (await readdir(labsDirectory(stateDir)).catch(() => [])).sort();
 }
 
-/** What must be added to a command so that it means this lab. */
+/** Returns the `--name` option that selects this lab in a command, or '' for the default lab. */
 export const nameOption = (name: string): string => (name === 'default' ? '' : ` --name ${name}`);

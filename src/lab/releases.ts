@@ -3,7 +3,7 @@ import type { EtcdPorts } from './standin/state.ts';
 
 export interface Release {
   readonly version: string;
-  /** Where its role Etcd::Host has etcd listen by default. */
+  /** The default ports of the release's Etcd::Host role. */
   readonly ports: EtcdPorts;
   /** Whether the API servers are static pods, and not a unit on the head node. */
   readonly staticPods: boolean;

@@ -7,7 +7,7 @@ export interface Missing {
   readonly what: string;
   /** How to get it. */
   readonly remedy: string;
-  /** The Debian package that brings it, where one does. */
+  /** The Debian package that provides it, if there is one. */
   readonly debianPackage?: string;
 }
 
@@ -26,7 +26,7 @@ export const tools: readonly Tool[] = [
   { command: 'ssh-keygen', debianPackage: 'openssh-client' },
 ];
 
-/** What was found out about a machine; apart from the looking, so that the judgement can be tested. */
+/** Facts about a machine. They are gathered separately, so that `judge` can be tested. */
 export interface Findings {
   readonly platform: string;
   readonly root: boolean;
@@ -78,7 +78,7 @@ export async function labRequirements(at: { platform: string; uid: number; path:
   });
 }
 
-/** Installs what Debian packages can bring; answers what is missing still. */
+/** Installs the requirements that Debian packages provide, and returns those still missing. */
 export async function installMissing(machine: Machine, missing: readonly Missing[]): Promise<Missing[]> {
   const packages = [...new Set(missing.flatMap(one => one.debianPackage ?? []))];
   if (packages.length === 0) return [...missing];

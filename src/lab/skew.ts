@@ -6,7 +6,7 @@ import type { HostRecord } from './record.ts';
 const DATE = '/usr/local/bin/date';
 const CHRONYC = '/usr/local/bin/chronyc';
 
-// A date that is given, or is that of a file, is no question for the clock.
+// Calls that pass a date or read a file's date do not depend on the clock, so they are passed through.
 const date = `#!/bin/sh
 for word; do
   case $word in -[dfrs]* | --date* | --file* | --reference* | --set*) exec /bin/date "$@" ;; esac

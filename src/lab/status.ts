@@ -9,7 +9,9 @@ interface HostStatus {
   readonly ip: string;
   readonly power: 'on' | 'off';
   readonly cut: boolean;
-  /** `serving` where etcd answers a linearizable read, else what systemd says of its unit; absent where it is off. */
+  /**
+   * `serving` if etcd answers a linearizable read, or else the state of its systemd unit. Absent if the host is off.
+   */
   readonly etcd?: string;
 }
 
@@ -38,7 +40,7 @@ export async function labStatus(lab: Lab): Promise<LabStatus> {
   };
 }
 
-/** Of a lab whose `up` is under way, or was interrupted. */
+/** Returns the status of a lab whose `up` is in progress or was interrupted. */
 export function unfinishedStatus(name: string): LabStatus {
   return { name, state: 'unfinished', hosts: [], checkpoints: [] };
 }
@@ -49,7 +51,7 @@ async function hostStatus(lab: Lab, host: HostRecord): Promise<HostStatus> {
   if (!mayRunEtcd(lab.record, host)) return { name, ip, power: 'on', cut };
   const etcd = await etcdState(lab, host).catch(async error => {
     if (await isOn(host)) throw error;
-    // It went off while it was asked.
+    // The host was switched off during the query.
     return undefined;
   });
   return etcd === undefined ? { name, ip, power: 'off', cut } : { name, ip, power: 'on', cut, etcd };
@@ -77,7 +79,7 @@ async function podState(lab: Lab, host: HostRecord): Promise<string> {
   return (await succeeds('test', '-e', '/etc/kubernetes/kubelet.conf')) ? 'inactive' : 'none';
 }
 
-/** For people: a line on the lab, one a host. */
+/** Formats the status for display: one line for the lab, and one per host. */
 export function statusText(status: LabStatus): string {
   const width = Math.max(...status.hosts.map(host => host.name.length));
   const lines = status.hosts.map(host => {

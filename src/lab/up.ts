@@ -26,16 +26,16 @@ export interface UpOptions {
   readonly name: string;
   readonly nodes: readonly HostName[];
   readonly heads: 1 | 2;
-  /** How many of them, the first ones, are etcd members at first. */
+  /** The number of nodes, counted from the first, that start as etcd members. */
   readonly members: number;
   readonly profile: Profile;
-  /** Factor on the delays that the vendor's article shows; 1 is as it was. */
+  /** Multiplies the delays shown in the vendor's article; 1 is real time. */
   readonly scale: number;
-  /** Another etcd than that of the machine's own Debian. */
+  /** An etcd version to use instead of the one in the machine's Debian release. */
   readonly etcd?: EtcdChoice | undefined;
   readonly bcm: ReleaseName;
   readonly site: Site;
-  /** Instead of BCM. */
+  /** Set to run etcd with plain systemd units instead of BCM. */
   readonly systemd?: SystemdInstallation;
   /** Set for a control plane of kubeadm instead of BCM. */
   readonly isKubeadm?: boolean;
@@ -80,7 +80,7 @@ export async function down(machine: Machine, name: string): Promise<boolean> {
   });
 }
 
-/** One `up`, `down`, fault, checkpoint at a time on a lab. */
+/** Runs `work` under the lab's lock, so that only one `up`, `down`, fault or checkpoint runs at a time. */
 export async function withLabLock<T>(machine: Machine, name: string, work: () => Promise<T>): Promise<T> {
   const { lock } = labPaths(machine.stateDir, name);
   await mkdir(dirname(lock), { recursive: true });

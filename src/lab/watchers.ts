@@ -1,13 +1,13 @@
 import { readdir, readFile, readlink } from 'node:fs/promises';
 import { LabProblem } from './problem.ts';
 
-/** inotify instances of one user, which is root: those of all hosts of all labs count together. */
+/** The usage and limit of root's inotify instances, which all hosts of all labs share. */
 export interface Watchers {
   readonly used: number;
   readonly limit: number;
 }
 
-/** systemd has three and dbus one; a host that gets none does not come up, and nothing says why. */
+/** The inotify instances per host: three for systemd and one for dbus. Without them, a host silently fails to boot. */
 const PER_HOST = 4;
 
 /** Why this many more hosts cannot start; undefined if they can. The kernel's default limit is 128. */
@@ -21,7 +21,7 @@ export function watchersProblem({ used, limit }: Watchers, hosts: number): LabPr
   );
 }
 
-/** Counts them, in all processes that can be seen; in about 10 ms for a hundred processes. */
+/** Counts the inotify instances of all visible processes. This takes about 10 ms per hundred processes. */
 export async function readWatchers(): Promise<Watchers> {
   const limit = await readFile('/proc/sys/fs/inotify/max_user_instances', 'utf8').catch(() => 'Infinity');
   const pids = (await readdir('/proc')).filter(name => /^\d+$/.test(name));
@@ -29,7 +29,7 @@ export async function readWatchers(): Promise<Watchers> {
   return { used: counts.reduce((sum, one) => sum + one, 0), limit: Number(limit) };
 }
 
-/** A process may end meanwhile. */
+/** Counts the inotify instances of one process, which may exit during the count. */
 async function watchersOf(pid: string): Promise<number> {
   const open = await readdir(`/proc/${pid}/fd`).catch((): string[] => []);
   const targets = await Promise.all(open.map(fd => readlink(`/proc/${pid}/fd/${fd}`).catch(() => '')));

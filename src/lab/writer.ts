@@ -1,5 +1,5 @@
-// A program of its own, run on the practice cluster's head node or by the demo: `writer run` puts keys into etcd all the time and notes
-// what was acknowledged, `writer check` looks whether all of that is there. Each prints one line of JSON.
+// A separate program, run on the practice cluster's head node or by the demo. `writer run` continuously puts keys into
+// etcd and logs the acknowledged ones; `writer check` verifies that they all exist. Each prints one line of JSON.
 import { execFile } from 'node:child_process';
 import { createWriteStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -76,7 +76,7 @@ async function verify(file: string): Promise<number> {
   }
 }
 
-// By etcdctl, because 3.4's gateway answers another hash on this path, one that the members need not have in common.
+// Uses etcdctl, because the gateway of etcd 3.4 returns a different hash, which need not match between members.
 async function hashAt(voter: Voter, revision: string): Promise<string> {
   const options = [`--endpoints=${voter.endpoint}`, ...tls, '--write-out=json'];
   const argv = [...options, 'endpoint', 'hashkv', `--rev=${revision}`];

@@ -7,9 +7,12 @@ import { type HostRecord, mayRunEtcd, nameOption } from './record.ts';
 import type { CheckReport } from './writer/check.ts';
 import type { WriteReport } from './writer/write.ts';
 
-// The client that writes all the time runs on the head node as a unit of its systemd, so it goes on when we end.
+// The continuous writer runs as a systemd unit on the head node, so it outlives this process.
 
-/** Of two head nodes the one that is passive at first, so that it goes on where the other one fails. */
+/**
+ * Returns the writer's host. With two head nodes it is the initially passive one, so that the writer survives a failure
+ * of the active one.
+ */
 function writingHost({ record }: Lab): HostRecord {
   return headNodes(record.hosts).at(-1) ?? headOf(record);
 }
@@ -26,7 +29,7 @@ export async function startWriter(lab: Lab): Promise<string> {
   if (await isWriting(lab))
     throw new LabProblem('usage', 'it is writing already', `quorate lab writer stop${nameOption(lab.record.name)}`);
   await mustIn(lab, head, ['sh', '-c', `rm -rf ${directory} && mkdir -m 700 ${directory}`]);
-  // Each start has keys of its own, so that an earlier one's are not taken for its.
+  // Each start uses its own key prefix, so that keys from an earlier start are not counted.
   const prefix = `quorate-writer-${lab.machine.nowMs()}`;
   await mustIn(lab, head, ['sh', '-c', `echo ${prefix} > ${directory}/prefix`]);
   await mustIn(lab, head, [
@@ -47,7 +50,7 @@ export async function startWriter(lab: Lab): Promise<string> {
   return 'a client on the head node writes to etcd all the time';
 }
 
-/** Stops it and returns its report; undefined if it died with its host, where its log remains. */
+/** Stops the writer and returns its report. Returns undefined if it died with its host; its log still exists then. */
 export async function stopWriter(lab: Lab): Promise<WriteReport | undefined> {
   const head = writingHost(lab);
   await mustIn(lab, head, ['sh', '-c', `systemctl stop ${unit} 2>/dev/null || true`]);
@@ -61,7 +64,7 @@ export async function stopWriter(lab: Lab): Promise<WriteReport | undefined> {
   );
 }
 
-/** After it was ended: whether each voter has all that was acknowledged. */
+/** Checks that each voter has all acknowledged writes. Call it after the writer has stopped. */
 export async function checkWriter(lab: Lab): Promise<CheckReport> {
   const head = writingHost(lab);
   const result = await runIn(lab, head, [...program, 'check', ...(await writerArguments(lab))]);

@@ -10,7 +10,7 @@ import { containedArgv, extractArgv, reachOptions } from './recipe.ts';
 /** Versions of etcd that a lab can have besides the image's own, and the suite of Debian that has them. */
 const suites = { '3.5': 'trixie' } as const;
 
-/** One of those versions, or a folder with the programs. */
+/** A version from `suites`, or a folder with etcd's programs. */
 export type EtcdChoice = keyof typeof suites | { readonly folder: string };
 
 const PROGRAMS = ['etcd', 'etcdctl', 'etcdutl'];
@@ -21,7 +21,10 @@ interface EtcdPrograms {
   readonly version: string;
 }
 
-/** The image with the programs of another etcd, which are made unless they are there, and kept like the image. */
+/**
+ * Returns the image combined with another version of etcd. Its programs are fetched if needed, and cached like the
+ * image.
+ */
 export async function withEtcd(machine: Machine, lab: string, image: Image, choice: EtcdChoice): Promise<Image> {
   if (typeof choice !== 'string') return imageWith(image, await copyPrograms(machine, lab, choice.folder));
   const suite = suites[choice];
@@ -105,8 +108,8 @@ async function readPrograms(directory: string): Promise<EtcdPrograms | undefined
 }
 
 /**
- * The machine's apt sources of its own suite, as those of another suite of the same mirrors with the same keys, in apt's
- * format of stanzas; '' where there are none. Updates and security of the own suite are left out.
+ * Rewrites the machine's apt sources for another Debian suite, with the same mirrors and keys, in apt's stanza format.
+ * Update and security sources are left out. Returns '' if there are no matching sources.
  */
 export function sourcesMovedTo(files: readonly { path: string; text: string }[], own: string, other: string): string {
   const stanzas = files.flatMap(({ path, text }) => (path.endsWith('.sources') ? inStanzas(text) : inLines(text)));
@@ -122,7 +125,7 @@ function inStanzas(text: string): string[] {
   return uncommented.split(/\n\s*\n/).map(stanza => stanza.trim());
 }
 
-/** `deb [signed-by=…] URI suite component …` */
+/** Converts apt's one-line format, `deb [signed-by=…] URI suite component …`, to stanzas. */
 function inLines(text: string): string[] {
   return text.split('\n').flatMap(line => {
     const parts = /^deb\s+(?:\[([^\]]*)\]\s+)?(\S+)\s+(\S+)\s+(.+)$/.exec(line.trim());

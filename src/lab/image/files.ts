@@ -1,4 +1,4 @@
-// What is put into the image beside Debian's packages: trimming, and the places where BCM keeps things.
+// Changes to the image on top of Debian's packages: removing unneeded parts, and adding BCM's directory layout.
 
 /** One change to the image's tree; paths are absolute in it. Applied in order. */
 export type ImageChange =
@@ -8,7 +8,7 @@ export type ImageChange =
   | { readonly move: string; readonly to: string }
   | { readonly remove: string };
 
-/** Units that cost time or noise at boot; and Debian's own etcd, in whose place CMDaemon's unit comes. */
+/** Units that slow down or clutter the boot, and Debian's etcd unit, which CMDaemon's unit replaces. */
 const masked = [
   'etcd.service',
   'systemd-logind.service',
@@ -26,7 +26,7 @@ const masked = [
   'systemd-tmpfiles-clean.timer',
   'dev-hugepages.mount',
   'sys-fs-fuse-connections.mount',
-  // Each watches a directory, and the machine has few watchers (../watchers.ts).
+  // These units each use inotify, and the machine has few inotify instances (../watchers.ts).
   'systemd-ask-password-console.path',
   'systemd-ask-password-wall.path',
 ];
@@ -65,9 +65,12 @@ const profile = `[ -n "$BASH" ] && [ -f ~/.bashrc ] && . ~/.bashrc
 
 export const etcdHome = '/cm/local/apps/etcd';
 
-/** Where BCM keeps an etcd's programs; apart from /usr/bin, so that etcdctl needs its environment module. */
-/** What the package cm-etcd points to the version that is installed; etcd's unit and its environment module use it (public notes of sites). */
+/**
+ * The link that the package cm-etcd points at the installed version. etcd's unit and environment module use it,
+ * according to sites' public notes.
+ */
 export const CURRENT_ETCD = `${etcdHome}/current`;
+/** Returns BCM's directory for etcd's programs. It is not /usr/bin, so etcdctl needs its environment module. */
 export const etcdBinDirectory = (version: string): string => `${etcdHome}/${version}/bin`;
 export const etcdConfigDirectory = `${etcdHome}/var/etc`;
 

@@ -6,16 +6,16 @@ import { LabProblem } from '../problem.ts';
 import { type ImageChange, imageChanges } from './files.ts';
 import { containedArgv, mmdebstrapArgv, reachOptions, recipeHash, sourcesOfSuite } from './recipe.ts';
 
-/** The one read-only tree below all hosts. */
+/** The read-only root file system that all hosts share as their lower layer. */
 export interface Image {
   readonly root: string;
   /** Such as `3.4.23`. */
   readonly etcdVersion: string;
-  /** The directory whose bin/ has etcd's programs, where they are others than the image's. */
+  /** The directory whose bin/ holds etcd's programs, if they differ from the image's. */
   readonly etcdPrograms?: string;
 }
 
-/** An image that is not whole has this in its name, until it is renamed. */
+/** Marks the name of an incomplete image, which is renamed when it is finished. */
 export const partialMark = '.partial';
 export const imageLock = '/run/lock/quorate-image';
 

@@ -9,8 +9,8 @@ import { CURRENT_ETCD, etcdBinDirectory } from './files.ts';
 import { ensureImage } from './image.ts';
 
 /**
- * Puts the programs of another etcd on nodes that are on, beside those that run, and has the next start use them: what BCM's package
- * cm-etcd does when a node gets a new software image. Returns a line about it.
+ * Installs another etcd version next to the current one on running nodes, to be used from the next start. BCM's package
+ * cm-etcd does the same when a node gets a new software image. Returns a line for the user.
  */
 export async function installEtcd(lab: Lab, choice: EtcdChoice | '3.4', names: readonly string[]): Promise<string> {
   const { machine, record } = lab;
@@ -26,7 +26,7 @@ export async function installEtcd(lab: Lab, choice: EtcdChoice | '3.4', names: r
   for (const host of hosts) {
     const root = `/proc/${await leaderOf(lab, host)}/root`;
     await mustIn(lab, host, ['mkdir', '-p', bin]);
-    // Those of the lab's first version are there already, and can't be written.
+    // Don't overwrite: the programs of the lab's original version already exist and are read-only.
     await must(machine, ['cp', '--no-clobber', '--recursive', `${programs}/.`, `${root}${bin}`], { lab: record.name });
     await mustIn(lab, host, ['ln', '-sfn', version, CURRENT_ETCD]);
   }

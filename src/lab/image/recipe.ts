@@ -66,9 +66,7 @@ export function extractArgv(options: {
   ];
 }
 
-/**
- * Runs it where its processes and mounts vanish with it: when it is killed, nothing of it goes on.
- */
+/** Wraps a command in its own namespaces, so that its processes and mounts disappear when it is killed. */
 export function containedArgv(argv: readonly string[]): string[] {
   return ['unshare', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc', '--', ...argv];
 }
@@ -83,13 +81,13 @@ export function recipeHash(suite: string): string {
   return digest('sha256', JSON.stringify(recipe)).toString('hex').slice(0, 12);
 }
 
-/** Of the machine's apt sources (path and text), those that have to do with its own suite. */
+/** Returns the paths of the apt source files that mention this Debian suite. */
 export function sourcesOfSuite(files: readonly { path: string; text: string }[], suite: string): string[] {
   const word = new RegExp(`^(?!\\s*#).*\\b${suite}\\b`, 'm');
   return files.filter(file => word.test(file.text)).map(file => file.path);
 }
 
-/** Of `apt-config dump`, the settings without which a site's mirror may be out of reach. */
+/** Extracts the proxy and CA settings from `apt-config dump`, which may be needed to reach a site's mirror. */
 export function reachOptions(dump: string): string[] {
   return dump.split('\n').filter(line => /^Acquire::\S*(proxy|cainfo|capath)\S* ".+";$/i.test(line));
 }

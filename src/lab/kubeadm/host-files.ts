@@ -26,7 +26,7 @@ export function kubeadmHeadFiles(hosts: readonly HostName[]): HostFile[] {
   ];
 }
 
-/** Like a real node, it has neither etcd nor etcdctl. */
+/** Returns the files of a kubeadm node. Like a real one, it has neither etcd nor etcdctl. */
 export function kubeadmNodeFiles(): HostFile[] {
   return [
     ...linked(['kubeadm', 'kubectl']),

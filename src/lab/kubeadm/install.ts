@@ -11,7 +11,7 @@ const API_VERSION = 'kubeadm.k8s.io/v1beta4';
 const ENDPOINT = `${CONTROL_PLANE_NAME}:6443`;
 const ADMIN_CONF = '/etc/kubernetes/admin.conf';
 
-/** Makes the first members, on hosts that are on. */
+/** Creates the initial members. Their hosts must be running. */
 export async function installControlPlane(lab: Lab): Promise<void> {
   const [first, ...others] = lab.record.hosts.filter(({ name }) => lab.record.members.includes(name));
   if (first === undefined) throw new Error('a lab has a member');

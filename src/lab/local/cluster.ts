@@ -11,7 +11,7 @@ import type { EtcdPrograms } from './programs.ts';
 
 export interface LocalCluster {
   readonly inventory: string;
-  /** Of all nodes, members or not. */
+  /** The client URLs of all nodes, including those that are not members. */
   readonly clientUrls: readonly string[];
 }
 
@@ -45,7 +45,7 @@ export async function startLocalCluster(
     LISTEN_PEER_URLS: peer,
     INITIAL_ADVERTISE_PEER_URLS: peer,
     INITIAL_CLUSTER: `${name}=${peer}`,
-    // etcd 3.4 does not start on Arm without it.
+    // etcd 3.4 does not start on Arm without this setting.
     ...(arch() === 'arm64' && { UNSUPPORTED_ARCH: 'arm64' }),
   };
   const variables = Object.entries(settings).map(([setting, value]) => `ETCD_${setting}=${value}\n`);
@@ -62,7 +62,7 @@ export async function startLocalCluster(
 /** Stops all members, and removes the folder. Returns whether there was one. */
 export async function removeLocalCluster(machine: Machine, folder: string): Promise<boolean> {
   const hosts = await readdir(folder).catch(() => undefined);
-  // Stopped one by one, the last would wait for the others to take over.
+  // Kill the members together. If they stopped one by one, the last would wait for the others to take over.
   const stop = async (host: string) => {
     const systemctl = join(folder, host, 'bin/systemctl');
     await machine.run([systemctl, 'kill', '--signal=KILL', 'etcd']);
@@ -82,7 +82,7 @@ async function makeHost(host: string, { etcd, etcdctl }: EtcdPrograms): Promise<
     await symlink(program, join(host, 'bin', name));
 }
 
-/** The usual ones may belong to a real etcd. */
+/** Finds two free ports, because a real etcd may be using the default ones. */
 async function freePorts(address: string): Promise<readonly number[]> {
   const servers = [createServer().listen(0, address), createServer().listen(0, address)];
   await Promise.all(servers.map(server => once(server, 'listening')));

@@ -11,7 +11,7 @@ export interface EtcdPrograms {
 
 const DEBIAN_PACKAGES = ['etcd-server', 'etcd-client'];
 
-/** By the package manager that a machine has. */
+/** The command that installs etcd, for each package manager. */
 const INSTALL_COMMANDS = {
   'apt-get': `sudo apt-get install ${DEBIAN_PACKAGES.join(' ')}`,
   dnf: 'sudo dnf install etcd',
@@ -19,7 +19,10 @@ const INSTALL_COMMANDS = {
   brew: 'brew install etcd',
 };
 
-/** `cache`: the folder that keeps the unpacked packages. Throws a LabProblem that names the command which installs etcd. */
+/**
+ * Finds etcd on the PATH, or unpacks its packages into `cache`. On failure, throws a LabProblem with the command that
+ * installs etcd.
+ */
 export async function findEtcd(machine: Machine, cache: string): Promise<EtcdPrograms> {
   const [etcd, etcdctl] = await Promise.all([which(machine, 'etcd'), which(machine, 'etcdctl')]);
   if (etcd && etcdctl) return { etcd, etcdctl };
@@ -42,7 +45,10 @@ async function which(machine: Machine, program: string): Promise<string | undefi
   return exitCode === 0 && stdout.startsWith('/') ? stdout.trim() : undefined;
 }
 
-/** Returns why it failed. apt gets lists of its own, because a container has none, and those of a laptop may be outdated. */
+/**
+ * Downloads and unpacks etcd's packages, and returns the reason if that fails. apt uses private package lists, because
+ * a container has none and a laptop's may be outdated.
+ */
 async function unpack(machine: Machine, cache: string): Promise<string | undefined> {
   machine.say(`unpacking ${DEBIAN_PACKAGES.join(' and ')} in ${cache} (once, about 10 s)`);
   await mkdir(dirname(cache), { recursive: true });
@@ -56,7 +62,8 @@ async function unpack(machine: Machine, cache: string): Promise<string | undefin
       'APT::Sandbox::User=root',
     ];
     const apt = ['env', `--chdir=${work}`, 'apt-get', '--quiet', ...own.flatMap(option => ['-o', option])];
-    // One source may fail, and the hooks of the machine's apt need root: the download tells whether it was enough.
+    // Ignore errors here, because one source may fail and apt's hooks need root. The download shows whether the update
+    // was sufficient.
     await machine.run([...apt, 'update'], { cancellable: true });
     await must(machine, [...apt, 'download', ...DEBIAN_PACKAGES], { cancellable: true });
     for (const name of (await readdir(work)).filter(file => file.endsWith('.deb')))

@@ -14,7 +14,7 @@ export interface Written<T> {
   readonly found: CheckReport;
 }
 
-/** Runs `work` while a client writes, and then looks whether every voter has all that was acknowledged. */
+/** Runs `work` while a client writes, and then checks that every voter has all acknowledged writes. */
 export async function whileWriting<T>(
   machine: Machine,
   to: { readonly folder: string; readonly endpoints: readonly string[]; readonly etcdctl: string },

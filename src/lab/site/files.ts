@@ -12,7 +12,10 @@ const GREETING = String.raw`printf 'Authorized use only.\n\033[1mwelcome\033[0m'
 export const loginSettings = (site: Site): string =>
   `${proxySettings(site)}${site.includes('noisy-login') ? `${GREETING}\n` : ''}`;
 
-/** OpenSSH 7.4, systemd 219 and coreutils 8.22: what each does before it passes its arguments to Debian's program. */
+/**
+ * Shell code that imitates OpenSSH 7.4, systemd 219 and coreutils 8.22 before passing the arguments to Debian's
+ * program.
+ */
 const RHEL_7 = {
   ssh: `for word; do
   case $word in RemoteCommand[=\\ ]* | -oRemoteCommand* | SetEnv[=\\ ]* | -oSetEnv*)

@@ -23,7 +23,7 @@ export const traits = {
 
 export type Trait = keyof typeof traits;
 
-/** Empty for the site of the article. */
+/** The traits of a site. The site in the vendor's article has none. */
 export type Site = readonly Trait[];
 
 const isTrait = (word: string): word is Trait => Object.hasOwn(traits, word);
@@ -54,7 +54,7 @@ export const etcdClusterOf = (site: Site): string => `kube-${kubeClusterOf(site)
 export const etcdAddressOf = (site: Site, ip: string): string =>
   site.includes('second-network') ? ip.replace(/^10\.141\./, '10.142.') : ip;
 
-/** All addresses of that host. */
+/** Returns all addresses of the host with this `ip`. */
 export const addressesOf = (site: Site, ip: string): readonly string[] => [...new Set([ip, etcdAddressOf(site, ip)])];
 
 /** The hosts that are members in a new lab. */

@@ -1,4 +1,4 @@
-// The entry point of the practice cluster's CMDaemon. A process of its own: it may use `process`.
+// The entry point of the practice cluster's CMDaemon. It runs as a separate program, so it may use `process`.
 import { mkdirSync } from 'node:fs';
 import { after } from '../../core/timer.ts';
 import { etcdClusterOf } from '../site/traits.ts';
@@ -58,7 +58,7 @@ async function serve(store: Store): Promise<void> {
   const ending = new AbortController();
   mkdirSync('/run/cmd', { recursive: true, mode: 0o700 });
   const state = await store.update(state => {
-    // What was so when CMDaemon last ran says nothing now.
+    // Reset the device states, which are stale after a restart of CMDaemon.
     for (const device of state.objects.device) device.values.status = device.name === state.headNode ? 'UP' : 'DOWN';
     return true;
   });
@@ -82,7 +82,8 @@ async function serve(store: Store): Promise<void> {
   for (const { name } of nodes) monitor(name, news => attempt(reconciler.heard(name, news)), ending.signal);
   const { promise, resolve } = Promise.withResolvers<void>();
   const changed = async (): Promise<void> => {
-    // Another head node was made the active one: systemd starts this anew, to wait for its turn.
+    // If the other head node has become active, exit. systemd restarts this daemon, which then waits as the passive
+    // one.
     if (passiveHost(await store.load()) === undefined) await reconciler.stateChanged();
     else resolve();
   };

@@ -1,6 +1,6 @@
-// The entry point of the practice cluster's `cmha`. A process of its own: it may use `process`. The layout of `cmha status` is that of
-// the vendor's manual for BCM 11; the word "passive" in its first line is from a site's script. What `makeactive` prints, and that it
-// asks nothing, was chosen.
+// The entry point of the practice cluster's `cmha`. It runs as a separate program, so it may use `process`. The layout
+// of `cmha status` follows the BCM 11 manual, and the word "passive" in its first line comes from a site's script. The
+// output of `makeactive`, and its lack of a prompt, are guesses.
 import { hostname } from 'node:os';
 import { runScript } from './cmdaemon/remote-shell.ts';
 import { headNodesIn, passiveHost, SHARED, STORAGE } from './head-role.ts';
@@ -42,7 +42,7 @@ async function isUp(host: string): Promise<boolean> {
   return (await runScript(undefined, `ping -c 1 -W 1 ${host} > /dev/null`, PING_MS)).status === 0;
 }
 
-/** CMDaemon of both head nodes sees who is active now; this waits until this one has taken over. */
+/** Marks this head node as active in the shared state, and waits until its CMDaemon has taken over. */
 async function makeActive(state: State): Promise<number> {
   const own = passiveHost(state);
   if (own === undefined) {

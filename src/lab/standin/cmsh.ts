@@ -1,4 +1,4 @@
-// The entry point of the practice cluster's `cmsh`. A process of its own: it may use `process`.
+// The entry point of the practice cluster's `cmsh`. It runs as a separate program, so it may use `process`.
 import { readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
@@ -19,7 +19,7 @@ const output: Output = {
 };
 
 process.exitCode = await main(process.argv.slice(2)).catch((error: NodeJS.ErrnoException) => {
-  // What the system refused: a file that is not there, a disk that is full.
+  // Report system errors, such as a missing file or a full disk, without a stack trace.
   if (error.syscall === undefined) throw error;
   output.err(`cmsh: ${error.message}`);
   return 1;

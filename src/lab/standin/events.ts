@@ -14,7 +14,7 @@ export function logEvent(state: State, timeMs: number, event: NewEvent): void {
   state.events.splice(0, state.events.length - KEPT);
 }
 
-/** The number of the newest event; 0 where there was none yet. */
+/** Returns the sequence number of the newest event, or 0 if there is none. */
 export function lastSequence(state: State): number {
   return state.events.at(-1)?.sequence ?? 0;
 }

@@ -4,11 +4,13 @@ import { runScript } from './cmdaemon/remote-shell.ts';
 import type { State } from './state.ts';
 import type { Store } from './store.ts';
 
-/** What all hosts share; of two head nodes only the active one has it mounted (the vendor's manual). */
+/**
+ * The directory that all hosts share. According to the vendor's manual, only the active head node of a pair mounts it.
+ */
 export const SHARED = '/cm/shared';
-/** Where two head nodes reach the storage that is behind it. */
+/** The path at which both head nodes reach the storage behind /cm/shared. */
 export const STORAGE = '/opt/cm-storage';
-/** What two head nodes have in common: the state of CMDaemon, and the authorities of etcd's certificates. */
+/** The directory that both head nodes share, with CMDaemon's state and etcd's certificate authorities. */
 export const DATABASE = '/opt/cm-database';
 
 const SCRIPT_MS = 20_000;
@@ -23,12 +25,12 @@ const UNMOUNT = `systemctl disable --now kube-apiserver 2>/dev/null
 export const headNodesIn = ({ objects }: State): readonly string[] =>
   objects.device.filter(({ values }) => values.type === 'HeadNode').map(({ name }) => name);
 
-/** The name of this host where it is the passive one of two head nodes. */
+/** Returns the name of this host if it is the passive head node. */
 export function passiveHost(state: State, own = hostname()): string | undefined {
   return headNodesIn(state).includes(own) && state.headNode !== own ? own : undefined;
 }
 
-/** Waits while this host is the passive head node; then it has what the active one has. */
+/** Waits until this host is the active head node, and then mounts the shared storage. */
 export async function becomeActive(store: Store): Promise<void> {
   if (passiveHost(await store.load()) !== undefined) {
     await runScript(undefined, UNMOUNT, SCRIPT_MS);

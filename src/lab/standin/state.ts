@@ -1,11 +1,11 @@
-// What the stand-in for CMDaemon knows, in one JSON file. cmsh changes the objects, CMDaemon the rest; both go through
-// store.ts, which locks.
+// The state of the CMDaemon stand-in, kept in one JSON file. cmsh changes the objects and CMDaemon the rest, both under
+// the lock in store.ts.
 import { etcdClusterOf, type Site } from '../site/traits.ts';
 
-/** On the head node. */
+/** The path of the state file on the head node. */
 export const STATE_FILE = '/var/spool/cmd/state.json';
 
-/** How cmsh answers errors; the truth about the real one is not known, so tests run under each. */
+/** How cmsh reports errors. The real cmsh's behaviour is unknown, so tests run under each profile. */
 export type Profile = 'strict' | 'lax' | 'silent';
 
 export type Value = string | number | boolean | readonly string[];
@@ -43,13 +43,13 @@ export interface Faults {
   notConnected: boolean;
   /** Event lines appear in cmsh's output, even with `--hide-events`. */
   eventsInOutput: boolean;
-  /** Delays times this factor; 0 means that CMDaemon never acts on a commit. */
+  /** Multiplies all delays. 0 means that CMDaemon never acts on a commit. */
   slowdown: number;
   /** Certificates are requested and never issued. */
   certificateNeverIssued: boolean;
   /** This node's etcd stays down when all peers are restarted together. '' is none. */
   peerStaysDown: string;
-  /** An etcd that has ended is given up at once, and not only after ten starts in vain. */
+  /** CMDaemon gives up on an exited etcd immediately, instead of after ten failed starts. */
   givesUp: boolean;
   /** A commit reports success and drops the change of its first property. */
   commitLosesChange: boolean;
@@ -59,7 +59,10 @@ export interface Faults {
   cellWidth: number;
   /** Tables come without their two header lines. */
   noHeaders: boolean;
-  /** `overlay:property:value`, set by somebody else just before the next commit; then cleared. '' is none. */
+  /**
+   * A change, as `overlay:property:value`, that another user makes just before the next commit. It is then reset to '',
+   * which means none.
+   */
   otherEditor: string;
 }
 
@@ -79,27 +82,27 @@ export interface State {
   bootstrapped: boolean;
   site: Site;
   profile: Profile;
-  /** Factor on the delays that the vendor's article shows; 1 is as it was. */
+  /** Multiplies the delays shown in the vendor's article; 1 is real time. */
   scale: number;
   etcdVersion: string;
-  /** BCM's own, such as `9.2`. */
+  /** The version of BCM, such as `9.2`. */
   bcmVersion: string;
   /** The hostname of the head node; of two, the active one's. */
   headNode: string;
   objects: Record<ObjectKind, CmObject[]>;
-  /** By node; none where it never booted. */
+  /** Boot records by node name. A node that never booted has none. */
   boots: Record<string, BootRecord>;
   events: EventRecord[];
-  /** How many commits changed something: a test's answer to whether anything was done twice. */
+  /** The number of commits that changed something. Tests use it to detect work that was done twice. */
   commits: number;
   /** The number that the next certificate request gets. */
   nextRequest: number;
   faults: Faults;
 }
 
-/** As in the article. */
+/** The default name of the etcd cluster, as in the vendor's article. */
 export const ETCD_CLUSTER = etcdClusterOf([]);
-/** The hosts with API servers, with BCM 10 and 11. */
+/** Returns the name of the overlay that holds the API server hosts in BCM 10 and 11. */
 export const controlPlaneOverlayOf = (site: Site): string => `${etcdClusterOf(site)}-master`;
 
 const NO_FAULTS: Faults = {
@@ -198,8 +201,7 @@ function device(host: { name: string; ip: string }, type: string, category: stri
   };
 }
 
-/** The hardware address of a host: a locally administered one, made of the IPv4 address. */
-/** A host keeps its hardware address when it is switched on again. */
+/** Derives a locally administered MAC address from the IPv4 address, so that a host keeps it across power cycles. */
 export function macFor(ip: string): string {
   const bytes = ip.split('.').map(byte => Number(byte).toString(16).padStart(2, '0').toUpperCase());
   return ['02', '00', ...bytes].join(':');
@@ -217,7 +219,7 @@ function controlPlaneOverlay(nodes: readonly string[], site: Site): CmObject {
   };
 }
 
-/** On which etcd listens. */
+/** The ports on which etcd listens. */
 export interface EtcdPorts {
   readonly client: number;
   readonly peer: number;
@@ -247,7 +249,7 @@ export function etcdHostRole({ client, peer }: EtcdPorts = { client: 2379, peer:
   };
 }
 
-/** What cmsh works on where it reaches no CMDaemon: nothing. */
+/** The empty state that cmsh uses if it cannot reach CMDaemon. */
 export const NO_STATE: State = initialState({
   nodes: [],
   headnode: { name: 'headnode', ip: '' },

@@ -6,7 +6,7 @@ import { basename, dirname } from 'node:path';
 import lockfile from 'proper-lockfile';
 import type { State } from './state.ts';
 
-/** How often a change is looked for where the file system doesn't tell. */
+/** The polling interval, for file systems that do not report changes. */
 const POLL_MS = 1_000;
 
 export interface Store {
@@ -51,7 +51,7 @@ export function openStore(path: string): Store {
   };
 }
 
-/** Only the holder of the lock comes here, so one temporary name is enough. */
+/** Replaces the file atomically. Only the lock holder calls this, so one temporary name is enough. */
 async function replace(path: string, text: string): Promise<void> {
   await writeFile(`${path}.new`, text, { mode: 0o600 });
   await rename(`${path}.new`, path);

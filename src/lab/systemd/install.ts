@@ -13,7 +13,7 @@ import {
   type SystemdInstallation,
 } from './installation.ts';
 
-/** Makes the first members, on hosts that are on. They answer some time later. */
+/** Creates the initial members on running hosts, without waiting until they serve. */
 export async function installMembers(lab: Lab, installation: SystemdInstallation): Promise<void> {
   const members = lab.record.hosts.filter(({ name }) => lab.record.members.includes(name));
   if (installation.tls) await issueCertificates(lab, installation, members);

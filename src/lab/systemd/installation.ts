@@ -11,7 +11,7 @@ export interface SystemdInstallation {
 }
 
 const CERTIFICATES = '/etc/ssl/etcd/ssl';
-/** Its key is on the head node only. */
+/** The files of the certificate authority. Its key exists only on the head node. */
 export const AUTHORITY = { cert: `${CERTIFICATES}/ca.pem`, key: `${CERTIFICATES}/ca-key.pem` } as const;
 export const OWN_UNIT = '/etc/systemd/system/etcd.service';
 

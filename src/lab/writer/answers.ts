@@ -1,4 +1,4 @@
-// The shapes of the gateway's answers that are used; whatever is not of the shape is undefined.
+// Parses the responses of etcd's JSON gateway. A value with an unexpected shape becomes undefined.
 
 const record = (value: unknown): Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null ? { ...value } : {};
@@ -26,7 +26,7 @@ export function votersOf(body: unknown): Voter[] {
 }
 
 export interface StoredKey {
-  /** As it is on the wire. */
+  /** The key in base64, as the gateway sends it. */
   readonly base64Key: string;
   readonly revision: string;
 }
@@ -41,7 +41,7 @@ export function keysOf(body: unknown): { readonly keys: readonly StoredKey[]; re
   return { keys, more: record(body).more === true };
 }
 
-/** Of `etcdctl endpoint hashkv`: the hash of the keys up to a revision, and since which compaction. */
+/** Extracts the hash and the compaction revision from the output of `etcdctl endpoint hashkv`. */
 export function hashOf(body: unknown): string | undefined {
   const { hash, compact_revision: compacted } = record(record(list(body)[0]).HashKV);
   return typeof hash === 'number' ? `${hash} since ${typeof compacted === 'number' ? compacted : 0}` : undefined;

@@ -4,7 +4,7 @@ import { base64, fromBase64, type Gateway } from './gateway.ts';
 export interface CheckReport {
   readonly acknowledged: number;
   readonly voters: readonly string[];
-  /** Acknowledged keys that some voter has not, or has at another revision. */
+  /** The number of acknowledged keys that some voter lacks, or has at another revision. */
   readonly lost: number;
   readonly examples: readonly string[];
   /** Keys that are there though they were not acknowledged: puts whose outcome was unknown. */
@@ -20,7 +20,7 @@ export class CannotCheck extends Error {}
 const timeoutMs = 10_000;
 const page = 5000;
 
-/** Reads the lines `timeMs key revision` that the writer wrote; a last line without its end is no acknowledgement. */
+/** Parses the writer's `timeMs key revision` lines, ignoring an incomplete last line. */
 export function readAcknowledgements(text: string): Map<string, string> {
   const lines = text.slice(0, text.lastIndexOf('\n') + 1).split('\n');
   return new Map(
@@ -84,7 +84,7 @@ async function storedKeys(
   prefix: string,
 ): Promise<{ keys: Map<string, string>; revision: string }> {
   const keys = new Map<string, string>();
-  // "0" is what follows "/".
+  // "0" follows "/" in ASCII, so the range covers all keys under the prefix.
   const rangeEnd = base64(`${prefix}0`);
   let from = base64(`${prefix}/`);
   let revision: string | undefined;

@@ -3,7 +3,9 @@ import { Agent, request } from 'node:http';
 import { Agent as TlsAgent, request as tlsRequest } from 'node:https';
 import { after } from '../../core/timer.ts';
 
-/** What came of a request: `answer` from etcd, `refused` where it certainly was not done, else `unknown`. */
+/**
+ * The outcome of a request: `answer` if etcd replied, `refused` if it certainly had no effect, and otherwise `unknown`.
+ */
 export type Outcome =
   | { readonly kind: 'answer'; readonly body: unknown }
   | { readonly kind: 'refused'; readonly why: string }
@@ -15,7 +17,7 @@ export interface Gateway {
   close(): void;
 }
 
-/** With TLS, it takes the paths of the authority's certificate, and of the client's and its key. */
+/** Opens a client for the gateway. For TLS, `paths` names the CA certificate, the client certificate and its key. */
 export async function openGateway(paths: { ca: string; cert: string; key: string } | undefined): Promise<Gateway> {
   const [ca, cert, key] = await Promise.all(
     (paths ? [paths.ca, paths.cert, paths.key] : []).map(path => readFile(path)),
@@ -30,7 +32,7 @@ export async function openGateway(paths: { ca: string; cert: string; key: string
 
 function post(agent: Agent, url: URL, body: string, timeoutMs: number): Promise<Outcome> {
   return new Promise(resolve => {
-    // Nothing can have been done unless a connection stood.
+    // The request cannot have had an effect unless a connection was established.
     let connected = false;
     const lost = (why: string) => resolve({ kind: connected ? 'unknown' : 'refused', why });
     const headers = { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) };
@@ -43,7 +45,7 @@ function post(agent: Agent, url: URL, body: string, timeoutMs: number): Promise<
         incoming.on('error', error => lost(error.message));
         incoming.on('end', () => {
           const text = Buffer.concat(parts).toString();
-          // An error of etcd's may come from a request that is still under way in it, such as a time-out.
+          // After an error such as a timeout, etcd may still apply the request.
           if (incoming.statusCode !== 200) lost(`${incoming.statusCode} ${text.slice(0, 200)}`);
           else resolve(parsed(text));
         });

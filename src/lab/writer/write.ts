@@ -3,7 +3,7 @@ import { base64, type Gateway } from './gateway.ts';
 
 export interface WriteOptions {
   readonly gateway: Gateway;
-  /** Where to begin; from then on the voters that the members' list names are used. */
+  /** The initial endpoints. Later requests go to the voters in the member list. */
   readonly endpoints: readonly string[];
   readonly prefix: string;
   readonly writers: number;
@@ -29,7 +29,7 @@ export interface WriteReport {
   readonly seconds: number;
 }
 
-/** Puts keys that nobody else has, each once, in several lines at once, until the signal fires. */
+/** Puts unique keys, each once, from several concurrent writers until the signal fires. */
 export async function write(options: WriteOptions): Promise<WriteReport> {
   const { gateway, signal } = options;
   const startedMs = options.nowMs();

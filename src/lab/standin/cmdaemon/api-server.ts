@@ -15,13 +15,13 @@ const ownAuthority = (site: Site): string => `${DIRECTORY}/kubeca-${kubeClusterO
 const PROGRAM = '/opt/quorate-node /opt/quorate/dist/kube-apiserver.js';
 
 export interface ApiServer {
-  /** False where CMDaemon leaves the list of etcd servers alone after the first start. */
+  /** False if CMDaemon does not update the list of etcd servers after the first start. */
   readonly followsMembers: boolean;
-  /** Writes the list of etcd servers; it is used from the next restart on. Resolves to whether it was another one. */
+  /** Writes the list of etcd servers, which takes effect at the next restart. Resolves to true if it changed. */
   setEtcdServers(urls: readonly string[]): Promise<boolean>;
-  /** The list as written; empty before the first. */
+  /** Returns the configured etcd servers, or an empty list if none were written yet. */
   etcdServers(): Promise<readonly string[]>;
-  /** Starts it, or restarts it; from then on it also starts with its host. */
+  /** Starts or restarts the API server, and enables it at boot. */
   restart(): Promise<void>;
 }
 
@@ -43,12 +43,16 @@ export function localApiServer(
       await systemctl('systemctl daemon-reload');
       return true;
     },
-    // Enabled each time: the head node may have gone down between the first list and its restart.
+    // Enable the unit each time, because the head node may have gone down between writing the unit and the first
+    // restart.
     restart: () => systemctl('systemctl --quiet enable kube-apiserver && systemctl restart kube-apiserver'),
   };
 }
 
-/** It serves with a certificate of etcd's authority, under the name that BCM gives to that of Kubernetes. */
+/**
+ * Writes the API server's certificates. etcd's CA signs them, and is stored under BCM's file name for the Kubernetes
+ * CA.
+ */
 async function writeCertificates(
   authority: CertificateAuthority,
   host: { name: string; ip: string },
@@ -98,7 +102,7 @@ async function replaceFile(path: string, text: string, mode: number): Promise<vo
   await rename(`${path}.new`, path);
 }
 
-/** What goes wrong there, its unit and its journal tell. */
+/** Runs systemctl commands and ignores failures, which show in the unit's status and journal. */
 async function systemctl(script: string): Promise<void> {
   await runScript(undefined, script, SYSTEMCTL_MS);
 }

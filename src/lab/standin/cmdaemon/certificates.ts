@@ -1,5 +1,5 @@
-// Certificates for etcd, made by openssl on the head node: one authority and one client certificate an etcd cluster, and for each
-// member one for its peers, which serves clients too unless the site has a second one for them.
+// Creates etcd's certificates with openssl on the head node. Each cluster has one CA and one client certificate. Each
+// member has a peer certificate, which also serves clients unless the site uses a separate one.
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -49,7 +49,7 @@ export function openAuthority(directory: string, etcdVersion: string): Certifica
           file(`${client}.pem`, `${client}.pem`, 0o644),
           file(`${client}.key`, `${client}.key`, 0o600),
           file(`${work}/member.key`, key, 0o600),
-          // Last: where it is, all is there.
+          // This file is written last, so its presence means that all the others exist.
           file(`${work}/member.pem`, certificate, 0o644),
         ]);
       } finally {
@@ -72,13 +72,13 @@ chmod 644 '${authority}.pem' '${client}.pem'
 `);
   for (const { path, text, mode } of environmentModules({ cluster, version, endpoints: [] })) {
     await mkdir(dirname(path), { recursive: true });
-    // A head node that is a member has the module with its endpoint.
+    // Don't overwrite the module: on a head node that is a member, it contains that member's endpoint.
     if (!existsSync(path)) await writeFile(path, text, { mode });
   }
 }
 
 interface Request {
-  /** The path of the certificate and its key, without their endings. */
+  /** The path of the certificate and its key, without the file extension. */
   readonly into: string;
   readonly subject: string;
   readonly alternatives: string;

@@ -13,9 +13,9 @@ export interface EffectiveRole {
 }
 
 /**
- * The roles of a device, one a name, by name. An overlay applies to its nodes, to the nodes of its categories and, where
- * it says so, to the head node; a priority below 0 switches it off. At equal priorities the first overlay by name wins
- * (what the real one does then isn't known).
+ * Returns the winning role of each name for a device, sorted by name. An overlay applies to its nodes, to the nodes of
+ * its categories and, if so configured, to the head node. A negative priority disables it. At equal priorities the
+ * first overlay by name wins; the real CMDaemon's behaviour is unknown.
  */
 export function effectiveRoles(state: State, device: CmObject): EffectiveRole[] {
   const category = state.objects.category.find(candidate => candidate.name === device.values.category);

@@ -3,12 +3,15 @@ import { CURRENT_ETCD, etcdConfigDirectory } from '../../image/files.ts';
 import { ETCD_CLUSTER } from '../state.ts';
 import type { NodeFile } from './node-file.ts';
 
-/** `etcd/kube-default/3.4.13` is there whatever etcd is, so that the vendor's article can be typed as it is written. */
+/**
+ * The module `etcd/kube-default/3.4.13` exists with any etcd version, so that the commands in the vendor's article work
+ * as written.
+ */
 const ARTICLE_VERSION = '3.4.13';
 
 export const MODULE_DIRECTORY = '/cm/local/modulefiles/etcd';
 
-/** The clients' certificate, without its ending. A head node has that of several clusters. */
+/** Returns the path of a cluster's client certificate, without the extension. A head node has one for each cluster. */
 export const clientCertificate = (cluster: string): string =>
   `${etcdConfigDirectory}/${cluster === ETCD_CLUSTER ? 'client' : `client-${cluster}`}`;
 

@@ -1,4 +1,4 @@
-// From roles to etcd.service: what CMDaemon wants on each node, and how two versions of it differ.
+// Derives each node's etcd.service from its roles, and compares two versions of that unit.
 
 import { CURRENT_ETCD } from '../../image/files.ts';
 import { etcdAddressOf, type Site } from '../../site/traits.ts';
@@ -7,12 +7,12 @@ import { effectiveRoles } from './effective-roles.ts';
 import { environmentModules } from './environment-module.ts';
 import type { NodeFile } from './node-file.ts';
 
-/** Where the environment module and the article have certificates. */
+/** The certificate directory that the environment module and the vendor's article use. */
 export const CERTIFICATE_DIR = '/cm/local/apps/etcd/var/etc';
 export const UNIT_PATH = '/etc/systemd/system/etcd.service';
 /** The manual names the file and not its form; here it is an environment file. */
 const SETTINGS_FILE = '/cm/local/apps/etcd/var/cm-etcd.conf';
-/** Where the settings are in a file, CMDaemon keeps the unit that has them as flags here, to compare with. */
+/** If the settings are in a separate file, CMDaemon keeps an equivalent unit with flags here, for comparisons. */
 export const UNIT_RECORD = '/var/lib/cmd/etcd.service';
 const SERVER_FILES = { certificate: `${CERTIFICATE_DIR}/server.pem`, key: `${CERTIFICATE_DIR}/server.key` };
 
@@ -24,7 +24,7 @@ export interface CertificateOwner {
   readonly cluster: string;
   readonly certificate: string;
   readonly key: string;
-  /** The certificate for clients, where that is another one. */
+  /** The certificate that serves clients, if it differs from the peer certificate. */
   readonly server?: typeof SERVER_FILES;
 }
 
@@ -34,7 +34,7 @@ export interface EtcdUnit extends CertificateOwner {
   readonly environmentModules: readonly NodeFile[];
   /** etcd.service with all settings as flags. */
   readonly text: string;
-  /** The unit, and what it reads. */
+  /** The unit file and the files that it reads. */
   readonly files: readonly NodeFile[];
 }
 
@@ -157,7 +157,7 @@ WantedBy=multi-user.target
 
 export type UnitDifference = 'none' | 'peers-shrank' | 'peers-grew' | 'own-flags';
 
-/** How the unit on a node differs from the wanted one. Growing peers outweigh the node's own flags. */
+/** Classifies how a node's unit differs from the desired one. Added peers take precedence over changed flags. */
 export function compareUnits(present: string, wanted: string): UnitDifference {
   if (present === wanted) return 'none';
   const before = initialClusterOf(present);
@@ -165,7 +165,7 @@ export function compareUnits(present: string, wanted: string): UnitDifference {
   return withoutInitialCluster(present) === withoutInitialCluster(wanted) ? 'peers-shrank' : 'own-flags';
 }
 
-/** False where a node was a member of another etcd cluster, whose certificate is of no use in this one. */
+/** False if the node was a member of another etcd cluster, whose certificate is useless in this one. */
 export function hasSameAuthority(present: string, wanted: string): boolean {
   const authority = /--trusted-ca-file=\S+/;
   return authority.exec(present)?.[0] === authority.exec(wanted)?.[0];

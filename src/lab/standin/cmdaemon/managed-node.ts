@@ -1,13 +1,13 @@
-// What CMDaemon does on a node. Every answer is undefined or false where the node can't be reached.
+// The operations that CMDaemon performs on a node. Each returns undefined or false if the node is unreachable.
 import type { CertificateOwner, EtcdUnit } from './etcd-unit.ts';
 import type { NodeFile } from './node-file.ts';
 
 export interface Inspection {
-  /** The contents of etcd.service; undefined where there is none that CMDaemon wrote. */
+  /** The contents of etcd.service, or undefined if CMDaemon has not written one. */
   readonly unit: string | undefined;
-  /** True where etcd runs, or is on its way to. */
+  /** True if etcd is running or starting. */
   readonly running: boolean;
-  /** True where the member's certificate is there. */
+  /** True if the member's certificate exists. */
   readonly certificate: boolean;
   /** The kernel's identifier of this boot. */
   readonly bootId: string;
@@ -17,24 +17,32 @@ export interface ManagedNode {
   readonly name: string;
   inspect(): Promise<Inspection | undefined>;
   writeFiles(files: readonly NodeFile[]): Promise<boolean>;
-  /** Writes etcd.service and the environment module, makes the spool directory where it is missing; etcd isn't touched. */
+  /**
+   * Writes etcd.service and the environment module, and creates the spool directory if needed. Does not restart etcd.
+   */
   installUnit(unit: EtcdUnit): Promise<boolean>;
-  /** Starts etcd, or restarts it, and waits until it serves or has ended; still waiting for a quorum is running. */
+  /**
+   * Starts or restarts etcd, and waits until it serves or exits. An etcd that is still waiting for a quorum counts as
+   * running.
+   */
   restart(): Promise<'running' | 'died' | undefined>;
   /** Stops and disables etcd. */
   stop(): Promise<boolean>;
-  /** Reboots it in order, or by a reset; resolves when that was begun. */
+  /** Reboots the node cleanly or with a hard reset. Resolves once the reboot has begun. */
   reboot(how: 'reboot' | 'reset'): Promise<void>;
-  /** Removes what a FULL install leaves nothing of: certificates, units, data of etcd (`spool` where it is elsewhere). */
+  /**
+   * Removes what a FULL install erases: certificates, units and etcd's data. `spool` names a non-default data
+   * directory.
+   */
   wipe(spool: string | undefined): Promise<boolean>;
 }
 
-/** What is heard from a node: it came up or went down, etcd runs there or doesn't. */
+/** A report from a node's monitor: the node came up or went down, or its etcd is running or stopped. */
 export type News = 'up' | 'down' | 'running' | 'stopped';
 
 /** Issues certificates for etcd. */
 export interface CertificateAuthority {
-  /** Makes the authority of an etcd cluster, and on this host what its clients need, where they are missing. */
+  /** Creates the CA of an etcd cluster and the client files on this host, unless they exist. */
   prepare(cluster: string): Promise<void>;
   /** A new certificate, with all other files that a node needs to be a member and to use etcdctl. */
   issue(owner: CertificateOwner): Promise<readonly NodeFile[]>;

@@ -2,6 +2,6 @@ export interface NodeFile {
   readonly path: string;
   readonly text: string;
   readonly mode: number;
-  /** Written only where there is no such file. */
+  /** If true, an existing file is not overwritten. */
   readonly ifMissing?: true;
 }

@@ -14,10 +14,10 @@ export interface NodeRecord {
   unit: string | undefined;
   certificate: boolean;
   pending: Pending | undefined;
-  /** What was scheduled under an older number is void. */
+  /** Incremented to cancel the actions scheduled for the node so far. */
   generation: number;
   attempts: number;
-  /** How often in a row etcd was heard to be stopped. */
+  /** The number of consecutive reports that etcd is stopped. */
   stoppedHeard: number;
 }
 
@@ -28,7 +28,7 @@ export function renew(record: NodeRecord, pending: Pending): NodeRecord {
   return record;
 }
 
-/** Nothing is known of the node yet. */
+/** Creates the record of a node that has not been inspected yet. */
 export function newRecord(node: ManagedNode): NodeRecord {
   return {
     node,
@@ -43,7 +43,7 @@ export function newRecord(node: ManagedNode): NodeRecord {
   };
 }
 
-/** What an inspection tells. */
+/** Converts an inspection into fields of the node's record. */
 export function takeStock({ unit, running, certificate }: Inspection): Partial<NodeRecord> {
   return {
     unit,

@@ -1,6 +1,7 @@
-// A node boots: the node installer provisions it as its install mode says. Only FULL changes anything here: it empties the
-// node's disk of what the node made itself. Where the node is a data node it waits for a confirmation first. Times in
-// seconds, chosen (the article has none), times the lab's scale: 5 until it asks (10 real ones at a site with a late installer, as in the manual), 20 for the disk, 5 until init is called.
+// Simulates the node installer at boot. Only the install mode FULL has an effect: it erases the files that the node
+// created, after a confirmation if it is a data node. The vendor's article gives no times, so these were chosen, and
+// are multiplied by the lab's scale: 5 s until the question (10 real seconds at a site with a late installer, as in the
+// manual), 20 s for the disk, and 5 s until init is called.
 
 import type { BootRecord, CmObject, State } from '../state.ts';
 import { desiredUnits } from './etcd-unit.ts';
@@ -8,7 +9,7 @@ import type { NodeRecord } from './node-record.ts';
 
 const NEVER_BOOTED: BootRecord = { provisionedBoot: '', wanted: '', installer: '' };
 
-/** How often an installer looks whether it was confirmed. */
+/** The interval at which the installer checks for its confirmation. */
 const ASK_MS = 200;
 const LATE_QUESTION_MS = 10_000;
 
@@ -19,7 +20,7 @@ export interface ProvisioningContext {
   pause(seconds: number, leastMs?: number): Promise<void>;
 }
 
-/** What is known of a node's boots; may be written to. */
+/** Returns the mutable boot record of a node, creating it if needed. */
 export function bootOf(state: State, node: string): BootRecord {
   const found = state.boots[node] ?? { ...NEVER_BOOTED };
   state.boots[node] = found;
@@ -32,7 +33,7 @@ export const categoryOf = (state: State, device: CmObject): CmObject | undefined
 const isDataNode = (state: State, device: CmObject): boolean =>
   device.values.datanode === true || categoryOf(state, device)?.values.datanode === true;
 
-/** The mode of the next boot: once, else the node's own, else its category's. */
+/** Returns the install mode for the next boot: the one-time mode, or else the node's, or else its category's. */
 function installModeOf(state: State, device: CmObject): string {
   const category = categoryOf(state, device);
   const modes = [device.values.nextinstallmode, device.values.installmode, category?.values.installmode];
@@ -60,8 +61,8 @@ export class Provisioning {
   }
 
   /**
-   * Provisions a node that answers after a boot of this identifier. Resolves to false where the node went down meanwhile;
-   * then it is begun anew at its next boot. A boot that was provisioned already is left alone.
+   * Provisions a node after the boot `bootId`, unless that was already done. Resolves to false if the node goes down in
+   * the meantime; provisioning then starts over at its next boot.
    */
   async provision(record: NodeRecord, bootId: string): Promise<boolean> {
     const { generation } = record;

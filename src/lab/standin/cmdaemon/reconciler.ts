@@ -81,7 +81,7 @@ export class Reconciler {
     }
   }
 
-  /** Call with what a node lets hear of itself. */
+  /** Handles a report from a node's monitor. */
   async heard(name: string, news: News): Promise<void> {
     const record = this.#records.get(name);
     if (record === undefined) return;
@@ -96,7 +96,7 @@ export class Reconciler {
         return;
       case 'stopped':
         record.stoppedHeard += 1;
-        // What was heard once may have been said before the last restart was over.
+        // Require two reports, because the first may date from before the last restart finished.
         if (record.stoppedHeard >= 2 && record.hasRole && record.up && record.pending === undefined)
           return this.#died(record);
     }
@@ -111,7 +111,7 @@ export class Reconciler {
     record.generation += 1;
     Object.assign(record, takeStock(found));
     if (state.bootstrapped && desiredUnits(state).has(record.node.name) && !record.hasRole && record.certificate) {
-      // It was switched on again: there is nothing to wait for.
+      // The node was switched on again and has its certificate, so etcd can start right away.
       record.pending = 'restart';
       this.#after(record, 1, () => this.#start(record));
     }
@@ -138,7 +138,7 @@ export class Reconciler {
     else await this.#followMembers(state);
   }
 
-  /** Schedules what one node needs, and tells if it should be restarted together with its peers. */
+  /** Schedules the actions for one node. Returns 'peers-grew' if it must be restarted together with its peers. */
   #settle(state: State, record: NodeRecord, wanted: EtcdUnit | undefined): 'peers-grew' | undefined {
     if (wanted === undefined) this.#settleWithout(record);
     else if (!record.hasRole && (record.pending === undefined || record.pending === 'stop')) {
@@ -160,7 +160,7 @@ export class Reconciler {
     if (record.pending === 'stop' || (record.pending === undefined && !record.hasRole)) return;
     this.#after(renew(record, 'stop'), 1, async () => {
       const backAgain = desiredUnits(await this.#store.load()).has(record.node.name);
-      // Until it is over, that etcd was heard to be stopped is no death.
+      // Keep `pending` set until the stop is complete, so that the stopped etcd is not mistaken for a crash.
       const stopped = !backAgain && (await record.node.stop());
       record.pending = undefined;
       if (backAgain) return this.stateChanged();
@@ -206,8 +206,9 @@ export class Reconciler {
   }
 
   /**
-   * A list that only became shorter is written and, like the peers' units, used from the next restart on. Where members were started
-   * without peers that had to restart for them, the API server is restarted once all of them run.
+   * Updates the API server's list of etcd servers. A list that only shrank takes effect at the next restart, like the
+   * peers' units. If members were added without a restart of their peers, the API server is restarted once they all
+   * run.
    */
   async #followMembers(state: State): Promise<void> {
     if (!this.#apiServer.followsMembers) return;
@@ -241,7 +242,10 @@ export class Reconciler {
     else this.#retryLater(record);
   }
 
-  /** Its disk was emptied while it ran, or its certificate taken away: then it is issued one as a new member is. */
+  /**
+   * Checks whether the certificate was deleted or the disk emptied while the node ran. If so, the node gets a
+   * certificate like a new member.
+   */
   async #lacksCertificate(record: NodeRecord): Promise<boolean> {
     const { certificate } = (await record.node.inspect()) ?? record;
     if (certificate) return false;

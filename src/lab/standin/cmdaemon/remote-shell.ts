@@ -1,4 +1,4 @@
-// Scripts on other hosts, through the machine's own ssh: one connection a node, shared by everything that runs there.
+// Runs scripts on other hosts over ssh, with one shared connection per node.
 import { spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
@@ -6,11 +6,13 @@ import { after } from '../../../core/timer.ts';
 import type { News } from './managed-node.ts';
 
 const RUN_DIR = '/run/cmd';
-/** Nothing heard for so long: the node is taken for down. */
+/** A node that is silent for this long is considered down. */
 const SILENCE_MS = 4_000;
 const RECONNECT_MS = 300;
 
-/** The real CMDaemon needs no login. So what a login prints is dropped, and the programs that a site puts first are passed over. */
+/**
+ * The real CMDaemon does not log in, so login output before this marker is dropped, and the site's PATH is bypassed.
+ */
 const BEGIN = '== cmd\n';
 const PREAMBLE = `PATH=/usr/sbin:/usr/bin; printf '${BEGIN}'\n`;
 
@@ -23,12 +25,12 @@ const OPTIONS = [
 ];
 
 export interface ScriptResult {
-  /** The exit status; undefined where the host could not be reached or didn't answer in time. */
+  /** The exit status, or undefined if the host was unreachable or timed out. */
   readonly status: number | undefined;
   readonly output: string;
 }
 
-/** Runs a script by sh on `host`, or here where `host` is undefined. */
+/** Runs a script with sh on `host`, or locally if `host` is undefined. */
 export async function runScript(host: string | undefined, script: string, timeoutMs: number): Promise<ScriptResult> {
   const [program, ...args] = host === undefined ? ['sh', '-s'] : ['ssh', ...sshOptions(host, 'no'), host, 'sh', '-s'];
   const child = spawn(program ?? 'sh', args, { stdio: ['pipe', 'pipe', 'inherit'] });
@@ -48,9 +50,9 @@ export async function runScript(host: string | undefined, script: string, timeou
 }
 
 /**
- * Says twice a second whether etcd runs; ends by itself when nobody listens any more. systemd keeps this link as long as the
- * unit is neither inactive nor failed. Nothing is started for it: to ask systemctl, and to sleep, would cost a tenth of a core
- * on a lab of five nodes.
+ * Reports twice a second whether etcd runs, and exits when its output is closed. systemd keeps the tested link while
+ * the unit is neither inactive nor failed. The loop starts no processes, because systemctl and sleep would cost a tenth
+ * of a core in a five-node lab.
  */
 const MONITOR = `
 echo

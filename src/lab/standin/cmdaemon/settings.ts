@@ -7,7 +7,7 @@ interface Setting {
   readonly name: string;
   readonly wants: string;
   get(state: State): string | number | boolean;
-  /** False where the text isn't a value for it. */
+  /** Applies the value. Returns false if `text` is not valid for this setting. */
   set(state: State, text: string): boolean;
 }
 
@@ -55,7 +55,7 @@ export function applySetting(state: State, assignment: string): string | undefin
   return setting.set(state, rest.join('=')) ? undefined : `${name} takes ${setting.wants}`;
 }
 
-/** All settings, one `name=value` a line. */
+/** Formats all settings, one `name=value` per line. */
 export function formatSettings(state: State): string {
   return SETTINGS.map(setting => `${setting.name}=${setting.get(state)}`).join('\n');
 }

@@ -5,7 +5,7 @@ import { runScript } from './remote-shell.ts';
 
 const SPOOL = '/var/lib/etcd';
 const QUICK_MS = 10_000;
-/** How long etcd may wait for a quorum before its start counts as one. */
+/** If etcd is still waiting for a quorum after this time, its start counts as successful. */
 const START_WAIT_S = 15;
 
 /** A node that CMDaemon reaches by ssh, as root. */
@@ -33,7 +33,7 @@ export function sshNode(name: string): ManagedNode {
     },
     stop: () => succeeds('systemctl stop etcd && systemctl --quiet disable etcd'),
     reboot: async how => {
-      // A reset answers no more: its connection breaks.
+      // The result is ignored, because a reset breaks the connection.
       await runScript(name, how === 'reset' ? 'systemctl reboot --force --force' : 'systemctl reboot', QUICK_MS);
     },
     wipe: spool => succeeds(wipeScript(spool ?? SPOOL)),
@@ -52,7 +52,7 @@ cat /proc/sys/kernel/random/boot_id
 if [ -f $unit ]; then cat $unit; fi
 `;
 
-// A start that waits for a quorum goes on after \`timeout\` has ended the waiting.
+// If etcd is waiting for a quorum, its start continues after `timeout` has killed systemctl.
 const RESTART = `
 timeout ${START_WAIT_S} systemctl restart etcd
 status=$?
@@ -60,8 +60,8 @@ status=$?
 exit $status
 `;
 
-// What a node made itself lies in few places, and the image that a FULL install copies holds none of it. Its identity
-// (host keys, root's authorized_keys) is put there again by BCM, so it stays.
+// Imitates a FULL install by deleting the few places where a node keeps its own files. Host keys and root's
+// authorized_keys stay, because BCM would restore them.
 function wipeScript(spool: string): string {
   return `set -e
 systemctl stop etcd 2>/dev/null || true
@@ -80,7 +80,7 @@ systemctl daemon-reload
 `;
 }
 
-/** Each file appears whole, with its mode, or not at all. */
+/** Returns a script that writes each file atomically, with its mode. */
 function writeScript(files: readonly NodeFile[]): string {
   const writes = files.map(({ path, text, mode, ifMissing }) => {
     const directory = path.slice(0, path.lastIndexOf('/'));

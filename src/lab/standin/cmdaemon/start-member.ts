@@ -9,7 +9,7 @@ import { desiredUnits } from './etcd-unit.ts';
 import type { CertificateAuthority } from './managed-node.ts';
 import type { NodeRecord } from './node-record.ts';
 
-/** How long a withheld certificate is waited for before looking again, in the article's seconds. */
+/** The interval between checks for a withheld certificate, in seconds before the lab's scale is applied. */
 const LOOK_AGAIN_S = 10;
 const SHORTEST_LOOK_MS = 500;
 
@@ -61,7 +61,7 @@ export class Gain {
     ]);
   }
 
-  /** Each step so many seconds after the one before. */
+  /** Schedules the steps in sequence, each delayed by its number of seconds after the previous one. */
   #schedule(record: NodeRecord, steps: readonly (readonly [number, StartPhase])[]): void {
     const [first, ...rest] = steps;
     if (first === undefined) return;
@@ -119,7 +119,7 @@ function notice(record: NodeRecord, text: string): NewEvent {
   return { level: 'notice', host: record.node.name, text };
 }
 
-/** The article's own words. */
+/** The wording, including its grammar, is copied from the vendor's article. */
 function notAllowed(record: NodeRecord): NewEvent {
   return notice(record, 'Service etcd was not allowed start');
 }

@@ -1,5 +1,5 @@
-// cmsh without a person: commands from -c, -f or standard input, and the exit status. How the real one reports errors
-// is its least known side; the profiles are three ways that people have seen or the manual suggests.
+// Non-interactive cmsh, with commands from -c, -f or standard input. Little is known about how the real cmsh reports
+// errors, so the profiles model three behaviours that users have seen or the manual suggests.
 
 import { newEvents, printableEvents } from './event-output.ts';
 import { execute } from './execute.ts';
@@ -48,5 +48,5 @@ function print(session: Session, { text, failed }: Answer, output: Output): void
   else output.out(text);
 }
 
-/** What cmsh says where CMDaemon doesn't answer; it then goes on without modes. */
+/** The message that cmsh prints if CMDaemon doesn't respond. cmsh then continues without modes. */
 export const NOT_CONNECTED: Answer = answer("CMMain::verifyAPI, rpc: Couldn't resolve host name.\nNot connected!");

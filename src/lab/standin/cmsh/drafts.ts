@@ -8,7 +8,9 @@ export interface Draft {
   readonly committedName: string | undefined;
   /** The private copy. */
   object: CmObject;
-  /** Keys of properties, `name`, `roles/NAME` for one assigned or unassigned, `roles/NAME/KEY`. */
+  /**
+   * The changed parts: property keys, `name`, `roles/NAME` for an assigned or unassigned role, and `roles/NAME/KEY`.
+   */
   readonly touched: Set<string>;
   removed: boolean;
 }
@@ -46,7 +48,7 @@ export class Drafts {
     return draft;
   }
 
-  /** Marks as removed; a new object is just forgotten. False where there is none of that name. */
+  /** Marks an object as removed, or discards it if it was never committed. Returns false if it does not exist. */
   remove(state: State, kind: ObjectKind, name: string): boolean {
     const draft = this.open(state, kind, name);
     if (draft === undefined) return false;
@@ -55,7 +57,7 @@ export class Drafts {
     return true;
   }
 
-  /** What would be committed, of one kind or object where given. */
+  /** Returns the drafts with uncommitted changes, optionally only for one kind or object. */
   dirty(kind?: ObjectKind, name?: string): Draft[] {
     return this.#drafts.filter(
       draft =>
@@ -71,15 +73,15 @@ export class Drafts {
   }
 }
 
-/** True where the role itself differs from what is committed. */
+/** True if the role has uncommitted changes. */
 export function isRoleDirty(draft: Draft, role: string): boolean {
   const prefix = `roles/${role}`;
   return draft.committedName === undefined || [...draft.touched].some(key => `${key}/`.startsWith(`${prefix}/`));
 }
 
 /**
- * Writes what a draft touched into `state`. Returns false where the object it changes is gone.
- * `loseOne` drops the first change, as a CMDaemon would that reports success and keeps the old value.
+ * Writes a draft's changes into `state`. Returns false if the object no longer exists. `loseOne` drops the first
+ * change, to simulate a CMDaemon that reports success but keeps the old value.
  */
 export function mergeDraft(state: State, draft: Draft, loseOne: boolean): boolean {
   const objects = state.objects[draft.kind];

@@ -1,9 +1,9 @@
-// Events among cmsh's output.
+// Prints CMDaemon's events between the lines of cmsh's output.
 import { formatEvent, lastSequence } from '../events.ts';
 import type { Invocation } from './invocation.ts';
 import type { Session } from './session.ts';
 
-/** The lines of events that came since the last call; none where events are hidden. */
+/** Returns the lines for the events since the last call, or none if events are hidden. */
 export function newEvents(session: Session, invocation: Invocation): string[] {
   const fresh = session.state.events.filter(event => event.sequence > session.eventsSeen);
   session.eventsSeen = lastSequence(session.state);

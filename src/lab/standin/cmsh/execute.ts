@@ -1,4 +1,4 @@
-// From a command to its answer: which command it is, whether it exists here, and `mode command` in one line.
+// Dispatches a cmsh command, if it is available at the current location. Also handles `mode command` on one line.
 
 import type { ObjectKind } from '../state.ts';
 import type { CommandDescription } from './commands/command.ts';
@@ -25,7 +25,7 @@ const COMMANDS: readonly CommandDescription[] = [
   ...otherCommands,
 ];
 
-/** Runs one command on the newest state. Never rejects but where the state can't be read or written. */
+/** Runs one command on the latest state. Rejects only if the state can't be read or written. */
 export async function execute(session: Session, command: Command): Promise<Answer> {
   if (command.problem !== undefined) return failure(command.problem);
   session.state = await session.store.load();

@@ -1,4 +1,4 @@
-// cmsh with a person at it.
+// The interactive mode of cmsh.
 
 import { createInterface, type Interface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';

@@ -70,7 +70,7 @@ const VALUED: Record<string, (draft: Draft, value: string) => void> = {
   spool: (draft, directory) => (draft.spool = directory),
 };
 
-/** Reads the arguments after the program's name. A text says what is wrong with them. */
+/** Parses the arguments after the program's name. Returns an error string if they are invalid. */
 export function parseInvocation(argv: readonly string[]): Invocation | string {
   const draft: Draft = {
     source: undefined,

@@ -1,4 +1,4 @@
-// Where in cmsh's tree of modes a session stands, and the prompt that says so.
+// A session's position in cmsh's tree of modes, and the prompt that shows it.
 
 import type { ObjectKind } from '../state.ts';
 import { type Drafts, isRoleDirty } from './drafts.ts';
@@ -6,10 +6,10 @@ import { type Drafts, isRoleDirty } from './drafts.ts';
 export interface Location {
   readonly mode?: ObjectKind;
   readonly object?: string;
-  /** In the submode roles, of the object. */
+  /** True inside the object's `roles` submode. */
   readonly roles?: true;
   readonly role?: string;
-  /** In the submode interfaces, of a device. */
+  /** True inside a device's `interfaces` submode. */
   readonly interfaces?: true;
 }
 
@@ -40,7 +40,10 @@ export function parentOf(location: Location): Location {
   }
 }
 
-/** `[headnode->configurationoverlay*[kube-default-etcd*]->roles*[Etcd::Host*]]%`; a star where something is uncommitted. */
+/**
+ * Formats the prompt, with stars for uncommitted changes:
+ * `[headnode->configurationoverlay*[kube-default-etcd*]->roles*[Etcd::Host*]]%`.
+ */
 export function formatPrompt(headNode: string, location: Location, drafts: Drafts): string {
   const { mode, object, roles, role } = location;
   if (mode === undefined) return `[${headNode}]%`;

@@ -3,7 +3,7 @@
 import { formatNodeList, parseNodeList } from '../../../host/node-list.ts';
 import type { CmObject, ObjectKind, Role, Value } from '../state.ts';
 
-/** `role` is Etcd::Host, `kubernetes` any other. */
+/** The kind of an object or role: `role` stands for Etcd::Host, and `kubernetes` for any other role. */
 export type Kind = ObjectKind | 'role' | 'kubernetes';
 
 export const kindOfRole = ({ name }: Role): Kind => (name === 'Etcd::Host' ? 'role' : 'kubernetes');
@@ -129,7 +129,7 @@ export function findProperty(kind: Kind, key: string): Property | undefined {
   return KINDS[kind].properties.find(property => propertyKey(property) === key.toLowerCase());
 }
 
-/** True where `key` is what the object's own name is called: `name`, or `hostname` of a device. */
+/** True if `key` is the property that holds the object's name: `name`, or `hostname` for a device. */
 export function isNameKey(kind: Kind, key: string): boolean {
   return key.toLowerCase() === KINDS[kind].nameLabel.toLowerCase();
 }
@@ -150,8 +150,8 @@ export function valueLines(object: CmObject | Role, property: Property, ranges: 
 }
 
 /**
- * Reads the words typed after a property's name; none of them empties it where it can be empty.
- * Returns the value, or what is wrong.
+ * Parses the words after a property's name into a value or a problem. With no words, the property is cleared if it may
+ * be empty.
  */
 export function readValue(property: Property, words: readonly string[]): { value: Value } | { problem: string } {
   switch (property.type) {
@@ -159,7 +159,7 @@ export function readValue(property: Property, words: readonly string[]): { value
       return { problem: `${property.label} is read only` };
     case 'list': {
       if (property.refersTo !== 'device') return { value: words.flatMap(splitCommas) };
-      // What isn't a list of nodes stays as it is, so that the commit complains of it.
+      // Keep malformed node names, so that the commit rejects them.
       const { nodes, malformed } = parseNodeList(words.join(' '));
       return { value: [...nodes, ...malformed] };
     }

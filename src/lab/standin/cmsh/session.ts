@@ -1,4 +1,4 @@
-// One cmsh process: where it stands, what it changed, and how a command finds its object.
+// The state of one cmsh process: its location and its uncommitted changes. Also resolves the target of a command.
 
 import { lastSequence } from '../events.ts';
 import type { CmObject, ObjectKind, Role, State } from '../state.ts';
@@ -10,14 +10,14 @@ import { KINDS, type Kind, kindOfRole } from './properties.ts';
 export interface Session {
   readonly store: Store;
   readonly drafts: Drafts;
-  /** As last read; private copies lie over it. */
+  /** CMDaemon's state as last read. Drafts take precedence over it. */
   state: State;
   location: Location;
-  /** False where commands come from -c, -f or standard input. */
+  /** False if commands come from -c, -f or standard input. */
   readonly interactive: boolean;
-  /** False where CMDaemon can't be reached, or shouldn't be: then there are no modes. */
+  /** False if CMDaemon is unreachable or connecting was disabled. No modes are available then. */
   readonly connected: boolean;
-  /** The name of this host where it is the passive one of two head nodes. */
+  /** The name of this host, if it is the passive head node. */
   readonly passiveHost?: string;
   /** The last event that was printed. */
   eventsSeen: number;
@@ -26,7 +26,7 @@ export interface Session {
 }
 
 export interface Answer {
-  /** Without a line end; '' prints nothing. */
+  /** The output, without a trailing newline. An empty string prints nothing. */
   readonly text: string;
   readonly failed: boolean;
 }
@@ -54,7 +54,7 @@ export function notFound(kind: Kind, name: string): Answer {
 
 /** What `show`, `get`, `set` and the like work on. */
 export interface Target {
-  /** The kind whose properties are meant: that of the role inside roles. */
+  /** The kind whose properties apply. Inside the `roles` submode, it is the role's kind. */
   readonly kind: Kind;
   readonly mode: ObjectKind;
   /** The object that is committed: a role's overlay, device or category. */

@@ -13,12 +13,12 @@ export interface Column {
   readonly width: number;
 }
 
-/** `Parameter  Value`, as in the article's `show`. */
+/** Renders the Parameter/Value table of `show`, as in the vendor's article. */
 export function parameterTable(rows: readonly (readonly [string, string])[], style: TableStyle): string {
   return columns([32, 48], ['Parameter', 'Value'], rows, style.headers);
 }
 
-/** A row an object; a cell wider than its column ends in `+`. */
+/** Renders one row per object. A cell that is wider than its column is cut and ends in `+`. */
 export function listTable(header: readonly Column[], rows: readonly (readonly string[])[], style: TableStyle): string {
   const widths = header.map(({ header: label, width }, index) => {
     if (style.cellWidth > 0) return style.cellWidth;

@@ -2,7 +2,7 @@
 
 export interface Word {
   readonly text: string;
-  /** True for `( … )`, whose text is what stood between. */
+  /** True for a `( … )` group. `text` is then the content between the parentheses. */
   readonly group: boolean;
 }
 
@@ -10,7 +10,7 @@ export interface Command {
   readonly words: readonly Word[];
   /** The command as typed, blanks around it removed. */
   readonly source: string;
-  /** What is wrong with it; then it isn't run. */
+  /** A syntax error, which keeps the command from running. */
   readonly problem?: string;
 }
 

@@ -11,7 +11,7 @@ export interface Problem {
 const NAME = /^[A-Za-z0-9_.:-]+$/;
 const INSTALL_MODES = ['', 'AUTO', 'FULL', 'NOSYNC', 'SKIP', 'MAIN'];
 
-/** What is wrong with `object`, were it part of `state`. */
+/** Returns the problems that `object` would have as part of `state`. */
 export function validateObject(state: State, kind: ObjectKind, object: CmObject): Problem[] {
   const problems = validateReferences(state, kind, object);
   if (!NAME.test(object.name)) problems.push({ field: 'name', message: `Invalid name: ${object.name}` });

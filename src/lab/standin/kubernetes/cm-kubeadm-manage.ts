@@ -1,4 +1,5 @@
-// The entry point of BCM's script cm-kubeadm-manage, as far as the members of etcd concern it. A process of its own: it may use `process`.
+// A stand-in for the etcd-related commands of BCM's script cm-kubeadm-manage. It runs as a separate program, so it may
+// use `process`.
 import { etcdClusterOf, kubeClusterOf } from '../../site/traits.ts';
 import { desiredUnits } from '../cmdaemon/etcd-unit.ts';
 import { runScript } from '../cmdaemon/remote-shell.ts';

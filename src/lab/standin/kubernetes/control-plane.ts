@@ -11,7 +11,7 @@ import { makeCertificates } from './pki.ts';
 
 const START_MS = 60_000;
 const RETRY_MS = 200;
-/** As sites add them by hand, for logins. */
+/** API server options of the kind that sites add by hand for OIDC logins. */
 const EDITS = { 'oidc-client-id': 'portal', 'oidc-issuer-url': 'https://login.cm.cluster' };
 
 export interface ControlPlaneHost {
@@ -19,7 +19,7 @@ export interface ControlPlaneHost {
   readonly ip: string;
 }
 
-/** Empty with BCM 9. */
+/** Returns the hosts that run API servers as static pods. BCM 9 has none. */
 export function controlPlaneHosts({ objects, site }: State): readonly ControlPlaneHost[] {
   const overlay = objects.configurationoverlay.find(({ name }) => name === controlPlaneOverlayOf(site));
   const names = overlay?.values.nodes;
@@ -48,7 +48,7 @@ export function staticApiServers(
         node.writeFiles([
           ...certificates,
           { path: initFileOf(site), text: initConfiguration(host, configuration), mode: 0o600 },
-          // Last: the kubelet starts it at once.
+          // Write the manifest last, because the kubelet starts the pod immediately.
           { path: MANIFEST, text: apiServerManifest(host.ip, urls, pki, edits), mode: 0o600 },
         ]),
       );

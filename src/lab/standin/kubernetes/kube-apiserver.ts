@@ -1,5 +1,6 @@
-// The entry point of the practice cluster's kube-apiserver. A process of its own: it may use `process`. Of Kubernetes it serves its health and
-// the map `kubeadm-config`: a real client of etcd that asks with a linearizable read whether etcd can be used.
+// The practice cluster's stand-in for kube-apiserver. It serves only its health and the ConfigMap `kubeadm-config`, but
+// it is a real etcd client and checks etcd with a linearizable read. It runs as a separate program, so it may use
+// `process`.
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { createServer } from 'node:https';
@@ -9,14 +10,14 @@ import { parseArgs } from 'node:util';
 import { base64, fromBase64, openGateway } from '../../writer/gateway.ts';
 import { CONFIG_MAPS, KUBEADM_CONFIG } from './kubeadm-config.ts';
 
-/** As long as the real one waits for etcd's answer. */
+/** The timeout for etcd requests, the same as in the real kube-apiserver. */
 const ETCD_MS = 2_000;
 const STORED = '/registry/configmaps/kube-system/kubeadm-config';
 
-// The name by which the real one is found among the processes.
+// Use the process name of the real kube-apiserver, so that searches for it find this process.
 writeFileSync('/proc/self/comm', 'kube-apiserver');
 
-// Of the real one's options, those that mean something here.
+// Accept all options of the real kube-apiserver, and use only the relevant ones.
 const { values } = parseArgs({ strict: false });
 const option = (name: string, fallback = ''): string => String(values[name] ?? fallback);
 const etcd = await openGateway({
@@ -41,7 +42,7 @@ async function askEtcd(path: string, body: object): Promise<unknown> {
   return undefined;
 }
 
-/** The stored map as it was written; undefined where there is none. */
+/** Returns the stored ConfigMap, or undefined if there is none. */
 async function readStored(): Promise<string | undefined> {
   const answer = (await askEtcd('/v3/kv/range', { key: base64(STORED) })) as { kvs?: { value: string }[] } | undefined;
   const value = answer?.kvs?.[0]?.value;

@@ -7,7 +7,7 @@ export const CONFIG_MAPS = '/api/v1/namespaces/kube-system/configmaps';
 export const KUBEADM_CONFIG = `${CONFIG_MAPS}/kubeadm-config`;
 const LIMIT_MS = 10_000;
 
-/** Replaces it, or makes it. Rejects where no API server does that. */
+/** Replaces or creates the ConfigMap `kubeadm-config`. Rejects if no API server accepts it. */
 export async function writeKubeadmConfig(clusterConfiguration: string, pki: string): Promise<void> {
   const body = JSON.stringify({
     apiVersion: 'v1',
@@ -20,7 +20,7 @@ export async function writeKubeadmConfig(clusterConfiguration: string, pki: stri
   if (status >= 300) throw new Error(`the API server answers ${status}`);
 }
 
-/** Resolves to the status of the answer. */
+/** Sends a request to the API server, and resolves to the HTTP status. */
 async function send(method: 'PUT' | 'POST', path: string, body: string, pki: string): Promise<number> {
   const files = ['ca.crt', 'apiserver-kubelet-client.crt', 'apiserver-kubelet-client.key'];
   const [ca, cert, key] = await Promise.all(files.map(file => readFile(`${pki}/${file}`)));

@@ -1,5 +1,5 @@
-// The entry point of the practice cluster's kubelet. A process of its own: it may use `process`. Of the real one's work it does this alone:
-// it runs the static pods whose manifests lie in a directory, as processes instead of containers.
+// The practice cluster's stand-in for the kubelet. It only runs the static pods in the manifest directory, as processes
+// instead of containers. It runs as a separate program, so it may use `process`.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -8,9 +8,9 @@ import { after } from '../../../core/timer.ts';
 import { MANIFESTS } from './manifest.ts';
 
 const LOOK_MS = 300;
-/** The real one gives a pod 30 s to end. */
+/** The time that a pod gets to terminate. The real kubelet allows 30 s. */
 const GRACE_MS = 3_000;
-/** The real one waits longer from failure to failure. */
+/** The fixed delay before a pod is restarted. The real kubelet waits longer after each failure. */
 const RESTART_MS = 1_000;
 
 interface Pod {

@@ -6,7 +6,7 @@ import { kubeClusterOf, type Site } from '../../site/traits.ts';
 export const MANIFESTS = '/etc/kubernetes/manifests';
 export const MANIFEST = `${MANIFESTS}/kube-apiserver.yaml`;
 export const pkiOf = (site: Site): string => `/etc/kubernetes/pki/${kubeClusterOf(site)}`;
-/** On each host of the control plane. */
+/** Returns the path of kubeadm's init file on each control-plane host. */
 export const initFileOf = (site: Site): string => `/root/.kube/kubeadm-init-${kubeClusterOf(site)}.yaml`;
 export const SECURE_PORT = 6443;
 export const PROXY_PORT = 10443;
@@ -115,7 +115,7 @@ nodeRegistration:
 ${cluster}`;
 }
 
-/** The manifest that kubeadm makes of kubeadm's init file; undefined where that is not whole. */
+/** Returns the manifest that kubeadm would generate from its init file, or undefined if that file is incomplete. */
 export function manifestFrom(init: string): string | undefined {
   const [host, cluster] = parseAllDocuments(init).map(document => document.toJS());
   const ip = host?.localAPIEndpoint?.advertiseAddress;

@@ -1,5 +1,5 @@
-// The entry point of what stands for the NGINX that BCM puts before the API servers. A process of its own: it may use `process`. It passes
-// each connection to the first API server that takes it.
+// A stand-in for the NGINX that BCM puts in front of the API servers. It passes each connection to the first API server
+// that accepts it. It runs as a separate program, so it may use `process`.
 import { connect, createServer, type Socket } from 'node:net';
 import { after } from '../../../core/timer.ts';
 import { PROXY_PORT, SECURE_PORT } from './manifest.ts';

@@ -8,9 +8,9 @@ export interface CommandDescription {
   readonly names: readonly [string, ...string[]];
   readonly usage: string;
   readonly summary: string;
-  /** At which levels; all where left out. */
+  /** The levels at which the command is available; all by default. */
   readonly levels?: readonly Level[];
-  /** In which modes; all where left out. */
+  /** The modes in which the command is available; all by default. */
   readonly modes?: readonly ObjectKind[];
   run(session: Session, words: readonly Word[], execute: Execute): Answer | Promise<Answer>;
 }

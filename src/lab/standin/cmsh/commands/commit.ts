@@ -63,7 +63,7 @@ export const commitCommands: readonly CommandDescription[] = [
   },
 ];
 
-/** What a commit here takes: the object's draft, the mode's, or at the main level all. */
+/** Returns the drafts that a commit covers: those of the current object or mode, or all at the main level. */
 function inScope(session: Session): Draft[] {
   return session.drafts.dirty(session.location.mode, session.location.object);
 }
@@ -97,7 +97,7 @@ function mergeAndValidate(state: State, drafts: readonly Draft[], loseOne: boole
   return problems.length === 0 ? answer() : failure(problemTable(problems, !state.site.includes('cmsh-forms')));
 }
 
-/** `Successfully committed 2 ConfigurationOverlays`, by kind. */
+/** Summarizes a commit for each kind of object: `Successfully committed 2 ConfigurationOverlays`. */
 function summarise(drafts: readonly Draft[]): string {
   const lines: string[] = [];
   for (const kind of new Set(drafts.map(draft => draft.kind))) {
@@ -109,7 +109,7 @@ function summarise(drafts: readonly Draft[]): string {
   return lines.join('\n');
 }
 
-/** The fault of the same name: somebody else's commit lands just before this one. */
+/** Implements the fault `otherEditor`: somebody else's commit lands just before this one. */
 function letOtherEditorIn(state: State): void {
   const [name, key = '', value = ''] = state.faults.otherEditor.split(':');
   const overlay = state.objects.configurationoverlay.find(candidate => candidate.name === name);

@@ -61,7 +61,7 @@ function listed(session: Session): { kind: Kind; objects: readonly (CmObject | R
   return object === undefined ? notFound(mode, name) : { kind: 'role', objects: object.roles };
 }
 
-/** The columns asked for, or those of the kind; a text says which property there isn't. */
+/** Returns the requested columns, or the kind's default ones. Returns an error string for an unknown property. */
 function chooseColumns(kind: Kind, format: string | undefined): (Column & { key: string })[] | string {
   const { nameLabel, columns } = KINDS[kind];
   const wanted: readonly (readonly [string, number])[] =
@@ -87,7 +87,7 @@ function cell(session: Session, kind: Kind, object: CmObject | Role, key: string
   return property === undefined ? '' : valueLines(object, property, session.state.faults.collapsedRanges).join(',');
 }
 
-/** `[   UP   ]`, `[  DOWN  ]`, `[ INSTALLING ]`. */
+/** Formats a device's status: `[   UP   ]`, `[  DOWN  ]` or `[ INSTALLING ]`. */
 export function formatStatus(device: CmObject | Role): string {
   const status = String(device.values.status ?? '');
   const left = Math.floor((8 - status.length) / 2);

@@ -99,7 +99,7 @@ function defaults(mode: ObjectKind): CmObject['values'] {
   return Object.fromEntries(own.map(property => [propertyKey(property), property.default]));
 }
 
-/** Only the role that the article is about can be assigned here. */
+/** The stand-in can assign only the role Etcd::Host. */
 function newRole(name: string): Role | undefined {
   const role = etcdHostRole();
   return role.name.toLowerCase() === name.toLowerCase() ? role : undefined;

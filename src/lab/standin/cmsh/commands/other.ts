@@ -106,7 +106,7 @@ export const otherCommands: readonly CommandDescription[] = [
   },
 ];
 
-/** `node001 .............. [   UP   ]` */
+/** Formats a status line: `node001 .............. [   UP   ]`. */
 function statusLine(device: CmObject): string {
   return `${device.name} ${'.'.repeat(Math.max(24 - device.name.length, 2))} ${formatStatus(device)}`;
 }

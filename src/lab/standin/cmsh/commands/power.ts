@@ -62,7 +62,7 @@ export const powerCommands: readonly CommandDescription[] = [
   },
 ];
 
-/** Nodes by `-n`, by name, or the one the session is in; head nodes are left alone. */
+/** Returns the nodes given with `-n` or by name, or else the session's current node. Head nodes are not accepted. */
 function nodesOf(session: Session, words: readonly string[]): { names: readonly string[] } | Answer {
   const { options, rest, illegal } = takeOptions(words, [], ['-n', '--nodes']);
   if (illegal !== undefined) return failure(`Illegal option: ${illegal}`);

@@ -51,7 +51,7 @@ export const propertyCommands: readonly CommandDescription[] = [
       const category = categoryOf(session.state, target.object);
       if (lines.length === 0 && propertyKey(property) === 'installmode' && category)
         return answer(`${valueLines(category, property, false).join()} (${category.name})`);
-      // How the real one prints a list of nodes isn't known: one a line as with options, or as `show` does.
+      // It is unknown whether the real cmsh prints nodes one per line or separated by commas, so the profile decides.
       return answer(lines.join(property.refersTo === 'device' && session.state.profile === 'strict' ? ',' : '\n'));
     },
   },
