@@ -3,7 +3,7 @@ import type { Machine } from './machine.ts';
 
 export const API_SERVER_UNIT = 'kube-apiserver.service';
 
-/** The list in the unit of the API server on this machine. */
+/** Returns the etcd servers listed in the unit of this machine's API server. */
 export function etcdServersOn(machine: Machine): readonly string[] {
   return machine.unit(API_SERVER_UNIT)?.command.at(-1)?.replace('--etcd-servers=', '').split(',') ?? [];
 }

@@ -11,7 +11,7 @@ const FOLLOW_S = 90;
 export const peerUrlOf = (cluster: MemoryCluster, node: string): string =>
   `${cluster.platform.scheme}://${cluster.machine(node).address}:2380`;
 
-/** Throws without a quorum. */
+/** Returns the leader's process. Throws if there is no quorum. */
 export function leadingServer({ healthyVoters: [server] }: MemoryCluster): Server {
   if (!server) throw new Error('the cluster has no quorum');
   return leaderOf(server).server;
@@ -43,7 +43,7 @@ export async function addVoter(cluster: MemoryCluster, node: string): Promise<vo
   await cluster.pass(FOLLOW_S);
 }
 
-/** Removes the member from etcd, and then has the platform no longer run it. Its data stay. */
+/** Removes the member from etcd, and then tells the platform to stop running it. Its data is kept. */
 export async function removeNode(cluster: MemoryCluster, node: string): Promise<void> {
   removeMember(cluster.etcd, leadingServer(cluster), memberOn(cluster, node).id);
   await cluster.platform.retire(cluster, cluster.machine(node));
@@ -55,7 +55,7 @@ export function stopForGood(cluster: MemoryCluster, node: string): Promise<void>
   return cluster.platform.stop(cluster, cluster.machine(node));
 }
 
-/** As with a new disk: the platform starts etcd there, and it dies. */
+/** Simulates a replaced disk: the member's data is deleted, and etcd is started there and crashes. */
 export async function loseData(cluster: MemoryCluster, node: string): Promise<void> {
   emptyDisk(cluster, node);
   cluster.machine(node).start();

@@ -15,7 +15,7 @@ export interface CertificateRequest {
 
 const OIDS = { commonName: '550403', alternativeNames: '551d11', ecdsaWithSha256: '2a8648ce3d040302' };
 
-/** One element in the encoding DER. */
+/** Encodes one DER element. */
 function element(tag: number, ...parts: readonly Buffer[]): Buffer {
   const body = Buffer.concat(parts);
   const long = body.length < 0x100 ? [0x81, body.length] : [0x82, body.length >> 8, body.length & 0xff];
@@ -69,7 +69,7 @@ export const issueCertificate = (request: CertificateRequest, signer?: string): 
 
 export const newPrivateKey = (): string => pemOf(newKey());
 
-/** Returns a certificate that its own key has signed. */
+/** Returns a self-signed CA certificate. */
 export const issueAuthority = (privateKey: string, request: CertificateRequest): string =>
   certificateFor(createPrivateKey(privateKey), request, createPrivateKey(privateKey));
 

@@ -45,7 +45,7 @@ export class ClusterClock implements Clock {
     return work.finally(() => this.#realWork.delete(work));
   }
 
-  /** For the cluster's own work, which does not make time pass. */
+  /** Schedules the cluster's own work. Unlike `sleep`, this does not advance the clock. */
   after(delayMs: number, action: () => void): void {
     void this.#clock.sleep(delayMs, new AbortController().signal).then(action);
   }

@@ -47,7 +47,7 @@ export class MemoryCluster {
   readonly acknowledged: string[] = [];
   /** The events of each run on this cluster, by the name of the run, oldest first. */
   readonly journals = new Map<string, readonly StampedEvent[]>();
-  /** A process of the API server that runs and no longer answers. */
+  /** The pid of an API server process that runs but no longer responds. */
   hungApiServerPid: number | undefined;
   #writes = 0;
 
@@ -72,7 +72,7 @@ export class MemoryCluster {
     expireLeases();
   }
 
-  /** By name or address. `localhost` is the machine on which quorate runs. */
+  /** Finds a machine by name or address. `localhost` is the machine on which quorate runs. */
   findMachine(host: string): Machine | undefined {
     if (['localhost', '127.0.0.1', '::1'].includes(host)) return this.machines[0];
     return this.machines.find(({ name, address }) => host === name || host === address);

@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 export class EtcdError extends Error {}
 
 export interface Member {
-  /** In hex. */
+  /** The member ID, in hexadecimal. */
   readonly id: string;
   /** Empty until the member has started. */
   readonly name: string;
@@ -14,7 +14,7 @@ export interface Member {
   readonly isLearner: boolean;
 }
 
-/** The write-ahead log: whose it is, how far it goes, and the membership at its end. */
+/** The write-ahead log: its owner, its last term and index, and the membership at its end. */
 export interface Log {
   readonly memberId: string;
   readonly clusterId: string;
@@ -50,9 +50,9 @@ export interface Database {
   /** Earlier revisions cannot be read. */
   readonly compactedAt: number;
   readonly keys: ReadonlyMap<string, KeyValue>;
-  /** Kept until the history is compacted. */
+  /** Earlier changes, which are kept until the history is compacted. */
   readonly past: readonly PastChange[];
-  /** The time to live in seconds, by ID. */
+  /** The time to live of each lease in seconds, by lease ID. */
   readonly leases: ReadonlyMap<string, number>;
   readonly roles: readonly string[];
   /** This describes the members at the time of the last write. */
@@ -63,7 +63,7 @@ export interface Database {
   readonly historyBytes: number;
   /** The file shrinks only when it is defragmented. */
   readonly fileBytes: number;
-  /** Damage that only the hash shows. Replication leaves it where it is, and copies it to a new member. */
+  /** Corruption that only the hash reveals. Replication does not repair it, and copies it to a new member. */
   readonly flaw?: string | undefined;
 }
 

@@ -23,7 +23,7 @@ export interface SharedStorage {
   readonly entries: Map<string, Entry>;
 }
 
-/** A file system of its own. */
+/** A separately mounted file system. */
 interface Mount {
   isMounted: boolean;
   /** The hidden entries by relative path: those of the file system if it is not mounted, and otherwise those beneath it. */
@@ -48,7 +48,7 @@ export class Disk {
     this.wipe();
   }
 
-  /** Leaves what a new installation has. */
+  /** Resets the disk to the state of a fresh installation. */
   wipe(): void {
     this.#own.clear();
     this.#mounts.clear();
@@ -76,7 +76,7 @@ export class Disk {
     return this.isSquashed(path) ? 'nobody' : this.get(path).owner;
   }
 
-  /** With the contents of a directory. */
+  /** Sets the owner recursively. */
   setOwner(path: string, owner: string): void {
     this.set(path, { ...this.get(path), owner });
     for (const [name, entry] of this.below(path)) this.set(`${path}/${name}`, { ...entry, owner });
@@ -91,7 +91,7 @@ export class Disk {
     this.set(path, { ...content, mode, owner, modifiedAtMs: this.#now() });
   }
 
-  /** Creates the directories of the file too. */
+  /** Writes a text file, creating its parent directories. */
   writeText(path: string, text: string, mode = 0o644, owner = 'root'): void {
     this.makeDirectory(posix.dirname(path));
     this.write(path, { kind: 'text', text }, mode, owner);
@@ -103,7 +103,7 @@ export class Disk {
     this.#entriesFor(name).set(name, entry);
   }
 
-  /** With its parents. One that exists keeps its mode. */
+  /** Creates a directory and its parents. An existing directory keeps its mode. */
   makeDirectory(path: string, mode = 0o755, owner = 'root'): void {
     if (this.find(path)) return;
     if (path !== '/') this.makeDirectory(posix.dirname(path), 0o755, owner);
@@ -124,14 +124,14 @@ export class Disk {
     return [...this.below(path).keys()].filter(name => !name.includes('/'));
   }
 
-  /** With its contents; it need not exist. */
+  /** Removes a path recursively, if it exists. */
   remove(path: string): void {
     if (!this.find(path)) return;
     const paths = [...this.below(path).keys()].map(name => `${path}/${name}`);
     for (const name of [path, ...paths].map(plain)) this.#entriesFor(name).delete(name);
   }
 
-  /** Keeps modes and times, and what only `to` has. */
+  /** Copies recursively, preserving modes and times. Files that exist only in `to` are kept. */
   copy(from: string, to: string): void {
     this.set(to, this.get(from));
     for (const [name, entry] of this.below(from)) this.set(`${to}/${name}`, entry);
@@ -147,7 +147,10 @@ export class Disk {
     return new Map([...this.#mounts].map(([path, { isMounted }]) => [path, isMounted]));
   }
 
-  /** From its first use on, the directory is a mount point. Whatever is written there while it is not mounted stays beneath it. */
+  /**
+   * Mounts or unmounts a directory, which is a mount point from then on. Files written while it is unmounted are hidden
+   * by the next mount.
+   */
   setMounted(path: string, isMounted: boolean): void {
     const mount = this.#mounts.get(path) ?? { isMounted: true, hidden: new Map() };
     if (mount.isMounted === isMounted) return;

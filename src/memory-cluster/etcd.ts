@@ -20,11 +20,14 @@ export interface Settings {
   readonly version: string;
   readonly peerUrls: readonly string[];
   readonly clientUrls: readonly string[];
-  /** For clients and for peers. */
+  /** The URLs on which etcd listens for clients and peers. */
   readonly listenUrls: readonly string[];
   readonly initialCluster: InitialCluster;
   readonly token: string;
-  /** `--initial-cluster-state=existing`. Like the two before it, it counts only without data. */
+  /**
+   * True for `--initial-cluster-state=existing`. Like `initialCluster` and `token`, it matters only if the member has
+   * no data.
+   */
   readonly joins: boolean;
   readonly quotaBytes: number;
 }
@@ -32,10 +35,10 @@ export interface Settings {
 /** The parts of its host that a process of etcd uses. */
 export interface EtcdHost {
   readonly name: string;
-  /** True while it has no network. */
+  /** True while the host is cut off from the network. */
   readonly isCut: boolean;
   save(data: Data): void;
-  /** The process has ended by itself. */
+  /** Called when the process exits on its own. */
   exited(message: string): void;
 }
 
@@ -44,11 +47,14 @@ export interface Server {
   readonly host: EtcdHost;
   readonly settings: Settings;
   data: Data;
-  /** Until it has found a leader once, it answers no client, and systemd calls it `activating`. */
+  /**
+   * False until the process first finds a leader. Until then it answers no client, and systemd shows it as
+   * `activating`.
+   */
   isReady: boolean;
-  /** It answers all but the question for its hash, as during a compaction. */
+  /** If true, the process answers all requests except those for its hash, as during a compaction. */
   givesNoHash?: boolean;
-  /** Since when it has had a network without a break. */
+  /** The time since which the process has been continuously connected to the network. */
   connectedAtMs: number;
   /** Undefined without a quorum. */
   leader: Leader | undefined;
@@ -76,7 +82,7 @@ const knows = ({ members, removedIds }: Log, server: Server): boolean =>
   members.some(({ id }) => id === idOf(server)) || removedIds.includes(idOf(server));
 
 export class Etcd {
-  /** By host. */
+  /** The running etcd processes, by host name. */
   readonly servers = new Map<string, Server>();
   readonly now: () => number;
   /** If it is set, a process that starts reaches no peer until this function has called `finish`. */
@@ -113,13 +119,13 @@ export class Etcd {
     if (this.servers.delete(host)) this.settle();
   }
 
-  /** The processes of the same cluster that `server` reaches, with itself. */
+  /** Returns the processes of the same cluster that `server` can reach, including itself. */
   peersOf(server: Server): readonly Server[] {
     const { clusterId } = server.data.log;
     return this.#reachedFrom(server.host, server.settings).filter(({ data }) => data.log.clusterId === clusterId);
   }
 
-  /** Draws the consequences after a process has started or ended, or the network has changed. */
+  /** Runs elections and replication after a process has started or exited, or the network has changed. */
   settle(): void {
     const open = new Set(this.#loaded());
     for (const server of open) {
@@ -146,7 +152,7 @@ export class Etcd {
     this.commit(server, ({ database }) => ({ database: change(database) }));
   }
 
-  /** The same for a change that needs space. A member whose file has reached its quota raises NOSPACE instead. */
+  /** Like `update`, for a change that needs space. A member whose file has reached its quota raises NOSPACE instead. */
   write(server: Server, change: (database: Database) => Database): void {
     const { fileBytes, fullIds } = server.data.database;
     if (fullIds.length === 0 && fileBytes >= server.settings.quotaBytes)
@@ -169,7 +175,7 @@ export class Etcd {
     if (next !== server) this.#elect(next);
   }
 
-  /** A new leader gives every lease its whole time again. */
+  /** Returns the seconds left on a lease. A new leader resets every lease to its full time to live. */
   leaseLeftS(leader: Leader, lease: string): number {
     const renewedAtMs = leader.leasesRenewedAtMs.get(lease) ?? leader.sinceMs;
     return (leader.server.data.database.leases.get(lease) ?? 0) - Math.floor((this.now() - renewedAtMs) / 1000);
@@ -188,7 +194,10 @@ export class Etcd {
     return [...this.servers.values()].filter(server => !this.#loading.has(server));
   }
 
-  /** The processes that exchange messages with one on `host`, with that one. A peer URL on localhost leads to no other host. */
+  /**
+   * Returns the processes that can exchange messages with the one on `host`, including itself. A peer URL on localhost
+   * reaches no other host.
+   */
   #reachedFrom(host: EtcdHost, settings: Settings): readonly Server[] {
     const isOpen = (one: EtcdHost, { peerUrls }: Settings): boolean => !one.isCut && !peerUrls.every(isLoopback);
     return this.#loaded().filter(
@@ -272,7 +281,7 @@ export class Etcd {
       const { name, clientUrls } = group.find(server => idOf(server) === member.id)?.settings ?? member;
       return { ...member, name, clientUrls };
     });
-    // Publishing is an entry of its own.
+    // Each starting member publishes its name and URLs in a log entry of its own.
     const index = log.index + group.filter(server => !server.isReady).length;
     const inUse = bytesInUse(database);
     for (const server of group) {
@@ -308,7 +317,7 @@ function inOtherHistory({ data: own, leader }: Server, replicated: Data, before:
   };
 }
 
-/** Throws what a client sees of a member without a quorum. */
+/** Returns the server's leader. Without a quorum, throws the error that a client would see. */
 export function leaderOf({ leader }: Server): Leader {
   if (!leader) throw new EtcdError('context deadline exceeded');
   return leader;

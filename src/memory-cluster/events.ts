@@ -32,7 +32,9 @@ function setMounted(cluster: MemoryCluster, node: string, isMounted: boolean): v
   machine.disk.setMounted(machine.dataPaths.directory, isMounted);
 }
 
-/** `waits`: it has founded a cluster, or has its data, and there is no quorum yet. */
+/**
+ * The result of starting etcd. `waits` means that it has founded a cluster or loaded its data, but has no quorum yet.
+ */
 export type StartOutcome = 'serves' | 'waits' | 'fails';
 
 /**

@@ -27,7 +27,10 @@ export const FLAG_VALUES: ReadonlyMap<string, RegExp> = new Map(
   KINDS.flatMap(([values, names]) => names.split(/\s+/).map(name => [name, values] as const)),
 );
 
-/** Returns the message with which etcd rejects these settings. Only on the command line, `argv`, does it mind an unknown name. */
+/**
+ * Returns the message with which etcd rejects these settings. An unknown name is an error only on the command line,
+ * `argv`.
+ */
 export function whyRejected(flags: Flags, argv: readonly string[]): string | undefined {
   const unknown = argv.map(word => /^--([\w-]+)/.exec(word)?.[1]).find(name => name && !FLAG_VALUES.has(name));
   if (unknown) return `flag provided but not defined: -${unknown}`;

@@ -2,7 +2,7 @@
 import { EtcdError, type Log, type Member, memberId, sortedById } from './database.ts';
 import { type Etcd, idOf, isVoter, leaderOf, majorityOf, type Server, votersOf } from './etcd.ts';
 
-/** For so long a voter must have been connected before it counts as healthy. */
+/** How long a voter must have been connected before it counts as healthy. */
 const HEALTH_INTERVAL_MS = 5000;
 const UNHEALTHY = 'etcdserver: unhealthy cluster';
 const TOO_FEW_STARTED = 'etcdserver: re-configuration failed due to not enough started members';
@@ -82,7 +82,7 @@ function hasStartedMajority(voters: readonly Member[]): boolean {
   return voters.filter(({ name }) => name !== '').length >= majorityOf(voters.length);
 }
 
-/** How many voters have been connected to `server` for long enough, with itself. */
+/** Counts the voters that have been connected to `server` for long enough, including `server` itself. */
 function steadyVoters(etcd: Etcd, server: Server): number {
   const isSteady = (peer: Server): boolean =>
     peer === server || etcd.now() - Math.max(peer.connectedAtMs, server.connectedAtMs) >= HEALTH_INTERVAL_MS;

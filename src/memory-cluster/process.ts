@@ -7,7 +7,10 @@ import type { Connection, Job } from '../core/transport.ts';
 import type { MemoryCluster } from './cluster.ts';
 import { connect } from './connection.ts';
 
-/** A line was written to the journal, or a host has run a command whose answer has not arrived yet. */
+/**
+ * A point at which a test can intervene: a journal line was written, or a host has run a command whose result has not
+ * arrived yet.
+ */
 export type Moment = { readonly event: StampedEvent } | { readonly host: string; readonly job: Job };
 
 /** Called at every moment of a process. It may change the cluster. `stop` is the first Ctrl-C. */
@@ -22,7 +25,7 @@ export class RunProcess {
   readonly #at: AtMoment | undefined;
   readonly #stop = new AbortController();
   readonly #death = Promise.withResolvers<undefined>();
-  /** One for each sleep and each job that is under way. */
+  /** An abort controller for each sleep and job in progress. */
   readonly #waits = new Set<AbortController>();
   #isDead = false;
 
@@ -48,7 +51,7 @@ export class RunProcess {
     }
   }
 
-  /** As the journal. */
+  /** Records an event, standing in for the journal. */
   event(event: StampedEvent): void {
     if (this.#isDead) return;
     this.events.push(event);
@@ -93,7 +96,10 @@ export class RunProcess {
     }
   }
 
-  /** An error of the model ends the process, because the engine goes on after some errors. */
+  /**
+   * Runs `work` unless the process is dead. An error in the model kills the process, because the engine would swallow
+   * some errors.
+   */
   #whileAlive<T>(work: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       if (this.#isDead) return;

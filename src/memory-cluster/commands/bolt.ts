@@ -10,7 +10,7 @@ const ROOT_PAGE = 3;
 
 type Entry = readonly [key: Buffer, value: Buffer];
 
-/** The pages that are in use. Each bucket is one leaf, however long. */
+/** Encodes the used pages of a database. Each bucket is a single leaf, whatever its size. */
 export function pagesOf(database: Database): Buffer {
   const members = (database.members ?? []).map(({ id, name, peerUrls, clientUrls, isLearner }): Entry => {
     const stored = { peerURLs: peerUrls, isLearner, name, clientURLs: clientUrls };

@@ -9,7 +9,7 @@ const CHECKSUM_BYTES = 32;
 
 const pages = new WeakMap<Database, Buffer>();
 
-/** A file as it is on a real disk. Of a database, the free pages at its end and the checksum of a snapshot are left out. */
+/** Returns a file's bytes as on a real disk, but without a database's trailing free pages or a snapshot's checksum. */
 export function bytesOf(content: Content): Buffer {
   switch (content.kind) {
     case 'directory':
@@ -28,7 +28,10 @@ export function bytesOf(content: Content): Buffer {
 
 const sent = new WeakMap<Uint8Array, Content>();
 
-/** The bytes of a file that quorate reads. If it writes them to another host, `contentOf` knows what they are. */
+/**
+ * Returns the bytes of a file that quorate reads, and remembers them so that `contentOf` can restore the content on
+ * another host.
+ */
 export function bytesToSend(content: Content): Uint8Array {
   const bytes = bytesOf(content).subarray();
   sent.set(bytes, content);
@@ -58,7 +61,9 @@ function segmentOf({ memberId, clusterId, term, index }: Log): Buffer {
   ]);
 }
 
-/** Padded to eight bytes; the top byte of the length says by how many. */
+/**
+ * Encodes a WAL record, padded to a multiple of eight bytes. The top byte of the length holds the amount of padding.
+ */
 function record(type: number, ...fields: readonly Buffer[]): Buffer {
   const message = Buffer.concat([numberField(1, type), bytesField(3, Buffer.concat(fields))]);
   const padding = (8 - (message.length % 8)) % 8;

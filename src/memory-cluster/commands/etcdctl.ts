@@ -97,7 +97,7 @@ const requests: Readonly<Record<string, Handler>> = {
   ),
 };
 
-/** These ask each endpoint. They return undefined for one that refuses. */
+/** Handlers for requests that go to each endpoint. They return undefined if the endpoint refuses. */
 const endpointRequests: Readonly<Record<string, (server: Server, url: string, flags: Flags) => object | undefined>> = {
   status: (server, Endpoint) => {
     const { log, database } = server.data;

@@ -34,7 +34,7 @@ export const listCertificates: Program = (paths, { machine: { disk } }) => {
   return shown.join('');
 };
 
-/** The request that it prints is just the subject. */
+/** Simulates creating a key and a certificate request. The printed request is just the subject. */
 export const requestCertificate: Program = ([key = '', ...words], { machine }) => {
   machine.disk.writeText(`${key}.new`, MEMBER_KEY, 0o600);
   return words.at(-1) ?? '';
@@ -72,7 +72,7 @@ export const installFile: Program = ([path = '', mode = '', owner = ''], { machi
   return '';
 };
 
-/** Keeps the old file under the next free number. */
+/** Replaces a file, and keeps the old one as a numbered backup. */
 function replaceFile(disk: Disk, path: string, text: string, mode: string, owner: string): void {
   let number = 1;
   while (disk.find(`${path}.~${number}~`)) number += 1;

@@ -18,20 +18,20 @@ export interface Exit {
   readonly stderr: string;
 }
 
-/** Gets the words after its name. A text is the output of a success. */
+/** A simulated program, which receives its arguments. Returning a string means success with that output. */
 export type Program = (words: readonly string[], shell: Shell) => string | Exit | Promise<string | Exit>;
 
 export const failed = (code: number, message = ''): Exit => ({ code, stdout: '', stderr: message && `${message}\n` });
 export const succeedsIf = (holds: boolean): Exit => failed(holds ? 0 : 1);
 export const lines = (texts: Iterable<string>): string => [...texts].map(text => `${text}\n`).join('');
 
-/** For whatever the model has no rule for. It fails the test, so that no answer is ever made up. */
+/** Fails the test for anything that the model does not implement, so that no answer is ever made up. */
 export function unknown(what: string): never {
   throw new Error(`unknown ${what}`);
 }
 
 export interface Options {
-  /** By name or letter. An option without a value has an empty one. */
+  /** Option values by long name or letter. An option without a value maps to ''. */
   readonly flags: ReadonlyMap<string, string>;
   readonly operands: readonly string[];
 }

@@ -15,7 +15,7 @@ export const KUBEADM = '/usr/bin/kubeadm';
 
 export type FlagValues = Readonly<Record<string, string>>;
 
-/** The paths without their endings, by the names that `kubeadm certs renew` takes. */
+/** Certificate paths without their extensions, keyed by the names that `kubeadm certs renew` accepts. */
 export const CERTIFICATES: Readonly<Record<string, string>> = {
   'etcd-server': `${PKI}/etcd/server`,
   'etcd-peer': `${PKI}/etcd/peer`,

@@ -29,7 +29,7 @@ export type InstallMember = (machine: Machine, members: readonly Machine[]) => v
 /** All that differs between the platforms of the in-memory cluster. */
 export interface MemoryPlatform {
   readonly name: PlatformName;
-  /** The first is the machine on which quorate runs. */
+  /** The hosts of the cluster. The first is the machine on which quorate runs. */
   readonly hosts: readonly [Omit<HostSpec, 'version'>, ...Omit<HostSpec, 'version'>[]];
   /** All hosts see the same files below this path. */
   readonly sharedPrefix: string;
@@ -47,7 +47,9 @@ export interface MemoryPlatform {
   install(cluster: MemoryCluster): void;
   /** The data directory that a member on this host has or would get. */
   dataDirectory(machine: Machine): string;
-  /** The nodes on which it runs etcd, as far as an administrator can see now. Only BCM keeps those of learners apart. */
+  /**
+   * Returns the nodes on which the platform is currently configured to run etcd. Only BCM lists learners separately.
+   */
   configured(cluster: MemoryCluster): { members: readonly string[]; learners: readonly string[] };
   /** The inventory that quorate would read now. */
   inventory(cluster: MemoryCluster): Inventory;
@@ -58,9 +60,9 @@ export interface MemoryPlatform {
 
   /** Starts etcd on the node of a learner that was added. */
   startLearner(cluster: MemoryCluster, machine: Machine): Promise<void>;
-  /** Makes the node of a promoted learner like the others. */
+  /** Configures the node of a promoted learner like those of the other voters. */
   finishJoining(cluster: MemoryCluster, machine: Machine): Promise<void>;
-  /** Has the platform no longer run etcd on the node. */
+  /** Tells the platform to stop running etcd on the node. */
   retire(cluster: MemoryCluster, machine: Machine): Promise<void>;
   /** Undoes `retire`. */
   enlist(cluster: MemoryCluster, machine: Machine): Promise<void>;

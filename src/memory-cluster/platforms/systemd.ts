@@ -29,7 +29,7 @@ ExecStart=/usr/bin/etcd $DAEMON_ARGS
 Restart=on-abnormal
 `;
 
-/** Leaves the files of Debian's package, without starting its etcd. */
+/** Installs the files of Debian's package, without starting its etcd. */
 export function installDebianPackage(machine: Machine): void {
   installPrograms(machine);
   machine.disk.writeText(`/usr/lib/systemd/system/${machine.etcdUnit}`, DEBIAN_UNIT.replace('%p', 'etcd'));

@@ -58,7 +58,7 @@ export async function typedEtcdctl(
   return isKnown ? await run([`--endpoints=${endpoints}`, ...rest]) : undefined;
 }
 
-/** IDs do not fit into numbers. */
+/** Parses a member list. IDs become hexadecimal strings, because they exceed the precision of numbers. */
 function membersIn({ stdout }: Exit): readonly ListedMember[] {
   return JSON.parse(stdout.replace(/"ID":(\d+)/g, (_, id) => `"ID":"${BigInt(id).toString(16)}"`)).members;
 }

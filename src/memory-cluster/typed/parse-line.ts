@@ -1,6 +1,6 @@
 export interface SimpleCommand {
   readonly words: readonly string[];
-  /** The operator before it. */
+  /** The operator that precedes this command. */
   readonly after: '&&' | '||' | ';';
 }
 

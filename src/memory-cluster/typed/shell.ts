@@ -15,7 +15,9 @@ export interface Terminal {
   readonly cluster: MemoryCluster;
   readonly machine: Machine;
   readonly job: Job;
-  /** It is asked first for every command, and for each part of a command line. */
+  /**
+   * Can answer a command before the model does. It is called for every command, and for each part of a command line.
+   */
   answer(argv: readonly string[], terminal: Terminal): Promise<Exit | undefined>;
 }
 
@@ -30,7 +32,7 @@ export class UnknownCommand extends Error {
   }
 }
 
-/** Returns undefined if it does not know these words. */
+/** Simulates a program as users call it. Returns undefined for unsupported arguments. */
 type TypedProgram = (words: readonly string[], terminal: Terminal) => Promise<Exit | undefined> | Exit | undefined;
 
 /** The model rejects the options of these programs that it does not know. */
