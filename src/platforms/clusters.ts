@@ -18,14 +18,14 @@ type ClusterInventory = Pick<Inventory, 'groups' | 'clusters'>;
 /** Where snapshots go on hosts without shared storage. */
 export const BACKUP_DIRECTORY = '/var/backups/etcd';
 
-/** No etcd cluster has more members: a larger group only has a similar name. */
+/** The largest plausible etcd cluster. A larger inventory group is assumed to have a similar name by chance. */
 const MOST_MEMBERS = 9;
 
-/** Stands for the cluster of a command that names none, on a site that has several. Whatever tries to reach it fails. */
+/** The placeholder used if a site has several clusters and the command names none. Any attempt to reach it fails. */
 const UNDECIDED: EtcdCluster = { name: '', platform: 'bcm', group: ETCD_GROUP, access: {}, isDefault: true };
 
 interface Wanted {
-  /** Empty or absent if the user has named none. */
+  /** The cluster's name. Empty or absent if the user did not give one. */
   readonly name?: string | undefined;
   /** The hosts that the command works on. */
   readonly hosts?: readonly string[];
@@ -43,7 +43,7 @@ export function clustersOf(site: ClusterInventory, { name, hosts = [] }: Wanted 
 function namedCluster(name: string, known: readonly EtcdCluster[], site: ClusterInventory): EtcdCluster {
   const found = known.find(cluster => cluster.name === name);
   if (found) return found;
-  // No group has the hosts of a cluster that is not among several.
+  // On a site with several clusters, an unknown name gets its own empty group instead of the group `etcd`.
   const isAmongSeveral = site.clusters !== undefined && known.length > 1;
   return assumedCluster(name, isAmongSeveral ? `${CLUSTER_GROUP_PREFIX}${name}` : ETCD_GROUP);
 }
@@ -54,7 +54,10 @@ function unnamedCluster(hosts: readonly string[], known: readonly EtcdCluster[],
   return known.find(({ isDefault }) => isDefault) ?? UNDECIDED;
 }
 
-/** Without a platform to ask. A group that shares hosts with the group `etcd` is taken for a part of that cluster. */
+/**
+ * Infers the clusters from inventory groups, if there is no platform to query. A group that shares hosts with the group
+ * `etcd` counts as part of that cluster.
+ */
 function clustersInGroups({ groups }: ClusterInventory): readonly EtcdCluster[] {
   const others = [...groups]
     .filter(([group, hosts]) => group.startsWith(CLUSTER_GROUP_PREFIX) && hosts.length <= MOST_MEMBERS)
@@ -110,13 +113,16 @@ const assumedCluster = (name: string, group: string): EtcdCluster => ({ ...bcmCl
 const sharesHosts = (hosts: readonly string[], others: readonly string[] = []): boolean =>
   hosts.some(host => others.includes(host));
 
-/** The cluster that a task names; that of the run if it names none. */
+/** Returns the cluster that a task names, or the run's cluster by default. */
 export function clusterNamed({ cluster, clusters }: Pick<Probe, 'cluster' | 'clusters'>, name = ''): EtcdCluster {
   if (name === '') return cluster;
   return clusters.find(known => known.name === name) ?? bcmCluster(name);
 }
 
-/** The inventory as work on one cluster sees it: where there are groups for several, `etcd` is that of the one that is meant. */
+/**
+ * Returns the inventory with the group `etcd` set to the selected cluster's hosts, if it has groups for several
+ * clusters.
+ */
 export function inventoryForCluster(inventory: Inventory, name: string | undefined): Inventory {
   const hosts = inventory.groups.get(`${CLUSTER_GROUP_PREFIX}${name || USUAL_NAME}`);
   const hasSeveral = inventory.groups.keys().some(group => group.startsWith(CLUSTER_GROUP_PREFIX));

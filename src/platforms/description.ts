@@ -25,7 +25,10 @@ export const traits = Type.Object(
 
 export type Traits = Static<typeof traits>;
 
-/** How its platform runs a cluster. The live members come from `readCluster`, what each runs with from `readSettings`. */
+/**
+ * Describes how the platform runs a cluster. The live members come from `readCluster`, and their settings from
+ * `readSettings`.
+ */
 export const clusterDescription = Type.Object({
   etcd_cluster: Type.String(),
   platform: Type.String({ description: 'What starts and stops the members, such as `bcm`.' }),
@@ -95,7 +98,7 @@ export type ClusterDescription = Static<typeof clusterDescription>;
 /** The part of a description that a platform reads. It may name another platform that turns out to run the cluster. */
 export type Layout = Omit<ClusterDescription, 'platform' | 'steps' | 'traits'> & { readonly platform: PlatformName };
 
-/** What a user knows better than the platform. An empty value counts as absent. */
+/** Values from the user that override those read from the platform. An empty value counts as absent. */
 export interface Overrides {
   readonly etcd_cluster?: string;
   readonly overlay?: string;

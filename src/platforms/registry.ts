@@ -1,4 +1,4 @@
-// The platforms by name. No code outside this folder asks which one it has.
+// The platforms by name. No code outside this folder branches on the platform.
 
 import { type EtcdCluster, PLATFORM_NAMES, type PlatformName } from '../core/cluster.ts';
 import type { Procedure } from '../etcd/model/preconditions/procedures.ts';

@@ -1,6 +1,6 @@
 import { CLUSTER_GROUP_PREFIX, ETCD_GROUP, type EtcdCluster } from '../../core/cluster.ts';
 
-/** The name that BCM's setup proposes. Of several clusters, a command that names none means this one. */
+/** The cluster name that BCM's setup proposes. If there are several clusters, this one is the default. */
 export const USUAL_NAME = 'kube-default';
 
 /** The storage that the head nodes share with the nodes. */
@@ -17,7 +17,7 @@ export function bcmCluster(name: string, group = ETCD_GROUP): EtcdCluster {
   return { name, platform: 'bcm', group, access: { module: `etcd/${name}` }, isDefault: name === USUAL_NAME };
 }
 
-/** The clusters that BCM has. The only one needs no name. */
+/** Describes BCM's etcd clusters. If there is only one, it is the default. */
 export function bcmClusters(names: readonly string[]): readonly EtcdCluster[] {
   if (names.length === 1) return names.map(name => ({ ...bcmCluster(name), isDefault: true }));
   return names.map(name => bcmCluster(name, `${CLUSTER_GROUP_PREFIX}${name}`));

@@ -3,11 +3,14 @@ import { type RoleSource, rolePathAt } from './etcd-role.ts';
 import { parseTogether, readTogether } from './reading.ts';
 import { readYesNo } from './values.ts';
 
-/** In BCM 9, the API server of Kubernetes has a role of its own; since BCM 10, the role of the kubelet tells whether its node has one. */
+/**
+ * In BCM 9, the Kubernetes API server has its own role. Since BCM 10, a property of the kubelet's role shows whether
+ * the node runs one.
+ */
 const API_SERVER = /^kubernetes::apiserver$/i;
 const KUBELET = /^(\w+::)?kubelet$/i;
 
-/** The nodes on which BCM runs an API server. `ask` resolves to undefined where cmsh gives no answer that can be read. */
+/** Returns the nodes on which BCM runs an API server. `ask` resolves to undefined if cmsh's output cannot be parsed. */
 export async function nodesWithApiServer(
   roles: ReadonlyMap<string, readonly EffectiveRole[]>,
   ask: <T>(question: Question<T>) => Promise<T | undefined>,

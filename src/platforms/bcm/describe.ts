@@ -147,7 +147,7 @@ async function apiHosts(
 ): Promise<string[]> {
   if (given.length > 0) return given.filter(host => host !== 'none');
   const named = await readNodesWithApiServer(probe, cmsh, roles);
-  // Of two head nodes, BCM may name the one that is passive now.
+  // Always include this head node, because BCM may list the one that is now passive.
   return [...new Set([probe.name, ...(named.length > 0 ? named : members)])];
 }
 

@@ -4,14 +4,14 @@ import { command } from './script.ts';
 /** A head node or a node. */
 export interface Device {
   readonly name: string;
-  /** '' where BCM knows none. */
+  /** The IP address, or '' if BCM has none for the device. */
   readonly ip: string;
-  /** '' for a head node. */
+  /** The node's category, or '' for a head node. */
   readonly category: string;
   readonly kind: 'head' | 'node';
 }
 
-/** One way of asking for something: the commands, and how their answer is read; undefined where it isn't understood. */
+/** A cmsh query: its commands, and a parser that returns undefined for output that it does not recognize. */
 export interface Question<T> {
   readonly commands: readonly string[];
   parse(stdout: string): T | undefined;
@@ -21,8 +21,8 @@ const COLUMNS = 'hostname,ip,category,type';
 const DELIMITER = '@';
 
 /**
- * Ways of asking for all devices, the surest first: JSON, cells divided by a character, the table for people. Ask the
- * next one where cmsh complains of one or its answer isn't understood (older cmsh, a cell that was cut).
+ * Queries that list all devices, the most reliable first: JSON, delimited cells, and the human-readable table. Try the
+ * next one if cmsh rejects a query or its output can't be parsed (an older cmsh, or a truncated cell).
  */
 export const deviceQuestions: readonly Question<readonly Device[]>[] = [
   { commands: ['device', `list -d {} -f ${COLUMNS}`], parse: text => devicesFrom(jsonRows(text)) },
@@ -33,7 +33,7 @@ export const deviceQuestions: readonly Question<readonly Device[]>[] = [
   },
 ];
 
-/** Cells in the order of COLUMNS, or, of a table, in any; undefined where the answer isn't understood. */
+/** Rows of cells in the order of COLUMNS, or undefined if the output can't be parsed. */
 type Rows = readonly (readonly string[])[] | undefined;
 
 function jsonRows(text: string): Rows {
@@ -46,7 +46,7 @@ function jsonRows(text: string): Rows {
   }
 }
 
-/** Keyed by labels such as `Hostname (key)`, so by how the label begins. */
+/** Extracts the cells of a JSON row. Its keys are labels such as `Hostname (key)`, so they are matched by prefix. */
 function cellsOf(row: unknown): string[] {
   const entries = typeof row === 'object' && row !== null ? Object.entries(row) : [];
   return COLUMNS.split(',').map(column => {
@@ -64,7 +64,7 @@ function tableRows(text: string): Rows {
   const rows = cleanLines(text).filter(line => !isRule(line) && !/^hostname\b/i.test(line));
   const cells = rows.map(line => line.trim().split(/\s+/));
   if (cells.flat().some(cell => cell.endsWith('+'))) return undefined;
-  // No cell holds a blank, and only the category may be empty: then what is left tells itself by its form.
+  // No cell contains a space and only the category may be empty, so the cells can be identified by position and format.
   return cells.map(([name = '', ...rest]) => {
     const ip = rest.find(isAddress) ?? '';
     const type = rest.at(-1) ?? '';
@@ -87,16 +87,19 @@ function isAddress(text: string): boolean {
   return /^\d{1,3}(\.\d{1,3}){3}$|^[0-9a-f]*:[0-9a-f:.]+$/i.test(text);
 }
 
-/** What decides how a node boots. Modes are '' where those of its category hold. */
+/** The settings that decide how a node boots. A mode is '' if it is inherited from the category. */
 export interface Provisioning {
-  /** In cmsh's word: `UP`, `DOWN`, `INSTALLING`, `INSTALLER_CALLINGINIT`, `CLOSED` …; '' where it can't be read. */
+  /**
+   * The status that cmsh reports, such as `UP`, `DOWN`, `INSTALLING`, `INSTALLER_CALLINGINIT` or `CLOSED`; '' if it
+   * can't be read.
+   */
   readonly status: string;
   readonly installMode: string;
-  /** That of its category, where it holds and cmsh names it. */
+  /** The install mode of the node's category, if it applies and cmsh reports it. */
   readonly inheritedInstallMode: string;
-  /** Of the next boot alone. */
+  /** The install mode for the next boot only. */
   readonly nextInstallMode: string;
-  /** True: a FULL install waits for a confirmation. */
+  /** If true, a FULL install waits for a confirmation. */
   readonly dataNode: boolean;
 }
 
@@ -125,7 +128,7 @@ export const deviceStatusesQuestion: Question<ReadonlyMap<string, string>> = {
 
 export interface NodeInterface {
   readonly ip: string;
-  /** BCM's name of it, such as `internalnet`. */
+  /** BCM's name for the network, such as `internalnet`. */
   readonly network: string;
 }
 
@@ -152,10 +155,10 @@ export function interfacesQuestion(nodes: readonly string[]): Question<ReadonlyM
   };
 }
 
-/** A role that a node has, and where from. */
+/** A role of a node, and the object that assigns it. */
 export interface EffectiveRole {
   readonly role: string;
-  /** `overlay`, `category`, `node` or whatever cmsh calls it; '' where it doesn't say. */
+  /** The kind of source as cmsh names it, such as `overlay`, `category` or `node`; '' if it is not reported. */
   readonly from: string;
   /** The name of that overlay, category or node. */
   readonly source: string;
@@ -208,7 +211,7 @@ function parseEffectiveRoles(
   return next === nodes.length ? found : undefined;
 }
 
-/** The role of that name (in any case) that wins on a node: the one of the highest priority. */
+/** Returns the node's highest-priority role with this name, ignoring case. */
 export function winningRole(roles: readonly EffectiveRole[], name: string): EffectiveRole | undefined {
   const named = roles.filter(({ role }) => role.toLowerCase() === name.toLowerCase());
   return named.reduce<EffectiveRole | undefined>(

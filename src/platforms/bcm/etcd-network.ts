@@ -1,4 +1,5 @@
-// A node with several interfaces: no source says which of their addresses BCM puts for `$ip` in the URLs of the role, so the members tell.
+// For a node with several interfaces, it is undocumented which address BCM substitutes for `$ip` in the role's URLs. So
+// the network is inferred from the existing members.
 import type { Probe } from '../../core/host.ts';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { describeFailure, otherHost } from '../../etcd/client/client.ts';
@@ -24,12 +25,12 @@ export async function withEtcdAddresses(
     ...device,
     ip: interfaces.get(device.name)?.find(one => one.network === network)?.ip ?? device.ip,
   }));
-  // The inventory has the other addresses, and a member's name need not tell its node.
+  // Remember these addresses: the inventory has different ones, and a member's name may not identify its node.
   for (const { ip, name } of addressed) probe.clusterCache.addresses.set(ip, name);
   return addressed;
 }
 
-/** The devices by the addresses of all their interfaces. Empty if the active head node does not tell. */
+/** Maps the address of every interface to its device's name. Empty if the active head node cannot be queried. */
 export async function devicesByAddress(probe: Probe): Promise<ReadonlyMap<string, string>> {
   const [active] = probe.group('headnode');
   if (active === undefined) return new Map();
@@ -44,7 +45,7 @@ export async function devicesByAddress(probe: Probe): Promise<ReadonlyMap<string
   }
 }
 
-/** Undefined if the first member that tells uses the `ip` of its device. */
+/** Returns the network that etcd uses, or undefined if the first readable member uses the main `ip` of its device. */
 async function otherNetworkOf(probe: Probe, cmsh: string, members: readonly Device[]): Promise<string | undefined> {
   const interfaces = await readInterfaces(
     probe,
@@ -60,7 +61,7 @@ async function otherNetworkOf(probe: Probe, cmsh: string, members: readonly Devi
   return undefined;
 }
 
-/** Those of a node's interfaces that are in the peer URLs which BCM has written for its etcd. */
+/** Returns the node's interfaces whose addresses appear in the peer URLs that BCM wrote for its etcd. */
 async function peerInterfaces(
   probe: Probe,
   node: string,

@@ -3,12 +3,12 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { PATTERN_MATCHES, readCommand } from '../../host/read-command.ts';
 
-/** The first is known from sites; the others are how BCM's packages are laid out otherwise. */
+/** Possible paths of etcd. The first is confirmed by real sites; the others follow the layout of other BCM packages. */
 const PROGRAMS = ['current/bin/etcd', '*/bin/etcd', 'bin/etcd'].map(path => `/cm/local/apps/etcd/${path}`);
 
 export const PACKAGED_ETCDCTL = '/cm/local/apps/etcd/current/bin/etcdctl';
 
-/** `program` is what the unit of the host starts, if it has one. */
+/** Checks whether etcd is installed on the host. `program` is the path in the host's unit, if it has one. */
 export async function hasEtcdPackage(probe: Probe, program?: string): Promise<boolean> {
   for (const pattern of program === undefined ? PROGRAMS : [...PROGRAMS, program]) {
     const { code } = await probe.read(readCommand(['sh', '-c', PATTERN_MATCHES, 'sh', pattern]));

@@ -10,23 +10,23 @@ export interface RoleSource {
   readonly name: string;
 }
 
-/** What the role Etcd::Host says of how its members run. */
+/** The member settings that the role Etcd::Host defines. */
 export interface EtcdRole {
   /** BCM's name of the etcd cluster. */
   readonly etcdCluster: string;
-  /** `$hostname` stands for that of each node. */
+  /** The pattern for member names, in which `$hostname` stands for the node's host name. */
   readonly memberName: string;
-  /** BCM calls it the spool. */
+  /** The data directory, which BCM calls the spool. */
   readonly dataDir: string;
-  /** `$ip` and `$hostname` stand for those of each node. */
+  /** Patterns for the peer URLs, in which `$ip` and `$hostname` stand for the node's address and name. */
   readonly advertisePeerUrls: readonly string[];
-  /** Likewise. */
+  /** Patterns for the client URLs, with the same placeholders as the peer URLs. */
   readonly advertiseClientUrls: readonly string[];
-  /** Where the members' certificate lies; '' where BCM puts it into its own directory. */
+  /** The path of the members' certificate, or '' if BCM uses its default directory. */
   readonly certificate: string;
   /** Flags for etcd besides those that BCM makes itself. */
   readonly options: readonly string[];
-  /** True where its members join a cluster that is there, as learners do. */
+  /** True if the role's members join an existing cluster, as learners do. */
   readonly joinsExisting: boolean;
 }
 
@@ -36,7 +36,7 @@ const modes: Readonly<Record<string, string>> = {
   node: 'device',
 };
 
-/** A role in the object that it comes from. */
+/** Returns the cmsh path to a role inside the object that assigns it. */
 export function rolePathAt({ from, name }: RoleSource, role: string): ObjectPath {
   return {
     enter: [modes[from] ?? from, command(['use', name]), 'roles', command(['use', role])],
@@ -52,7 +52,7 @@ export const etcdRoleProperties = [
   ...['membername', 'membercertificate', 'options'],
 ];
 
-/** Undefined where a property that every such role has is empty. */
+/** Parses the properties of an Etcd::Host role. Returns undefined if a required one is empty. */
 export function readEtcdRole(values: Values): EtcdRole | undefined {
   const [etcdCluster, dataDir] = ['etcdcluster', 'spool'].map(name => values.get(name)?.[0]?.trim() ?? '');
   const advertisePeerUrls = readNames(values.get('advertisepeerurls') ?? []);
@@ -96,7 +96,7 @@ export const overlayNamesQuestion = namesQuestion('configurationoverlay');
 
 export const etcdClusterNamesQuestion = namesQuestion('etcd');
 
-/** A URL or the member name of a role, on one node. */
+/** Fills in `$hostname` and `$ip` in a role's URL or member name for one node. */
 export function urlOn(pattern: string, { name, ip }: { readonly name: string; readonly ip: string }): string {
   return pattern.replaceAll('$hostname', name).replaceAll('$ip', ip);
 }

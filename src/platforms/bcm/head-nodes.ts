@@ -5,11 +5,10 @@
 export const CMHA_PATHS = ['/cm/local/apps/cluster-tools/bin/cmha', 'cmha'] as const;
 
 /**
- * Which of two head nodes is the active one, by what `cmha status` prints on `own`. Undefined where it does not tell.
- *
- * The vendor's administrator manual shows for BCM 11, and public scripts of sites rely on: "Node Status: running in active master mode"
- * in the first line, and for each pair `head1* -> head2` with a star at the active one. That the first line has the word "passive" on
- * the other head node is known from one such script; the rest of that line there is an assumption, so only the word counts.
+ * Finds the active head node in the output of `cmha status` on `own`, or returns undefined. The BCM 11 administrator
+ * manual and sites' public scripts show the format: "Node Status: running in active master mode" in the first line, and
+ * pairs like `head1* -> head2` with a star at the active node. One such script shows that the first line contains
+ * "passive" on the other head node. The rest of that line is an assumption, so only that word counts.
  */
 export function activeHead(status: string, own: string, heads: readonly string[]): string | undefined {
   const starred = heads.find(name => status.split(/\s+/).includes(`${name}*`));

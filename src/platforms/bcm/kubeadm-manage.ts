@@ -1,9 +1,9 @@
-// BCM's own script for the control plane, the only one that tells static pods of other members.
+// Runs BCM's control-plane script, its only tool for updating the etcd member list of API servers in static pods.
 import { Failure } from '../../core/failure.ts';
 import type { Host, Probe } from '../../core/host.ts';
 import { readCommand } from '../../host/read-command.ts';
 
-/** It is not in the PATH. */
+/** The full path of the script, which is not on the PATH. */
 export const KUBEADM_MANAGE = '/cm/local/apps/cmd/scripts/cm-kubeadm-manage';
 
 /** Throws Failure `task-failed` if the host lacks the script. `otherwise` is another way out, for the hint. */

@@ -1,4 +1,4 @@
-/** What a process of cmsh gave. */
+/** The exit status and output of a cmsh process. */
 export interface CmshOutput {
   readonly code: number;
   readonly stdout: string;
@@ -8,14 +8,14 @@ export interface CmshOutput {
 export interface CmshProblem {
   /** `missing`: an object that was named does not exist. `no-cmsh`: there is no such program here. */
   readonly kind: 'missing' | 'not-connected' | 'no-cmsh' | 'refused';
-  /** In cmsh's own words, one line. */
+  /** cmsh's own error message, on one line. */
   readonly message: string;
 }
 
 // biome-ignore lint/complexity/useRegexLiterals: a literal would hold a control character.
 const ANSI = new RegExp('\\x1b\\[[0-9;?]*[A-Za-z]', 'g');
 
-/** An event, which may come at any time, also behind the text of another line. */
+/** Matches an event message, which cmsh can print at any time, even at the end of another line. */
 const EVENT = /(Mon|Tue|Wed|Thu|Fri|Sat|Sun) [A-Z][a-z]{2} +\d{1,2} \d\d:\d\d:\d\d \d{4} \[[a-z]+\] .*$/;
 
 const ERRORS: readonly (readonly [CmshProblem['kind'], RegExp])[] = [
@@ -24,7 +24,7 @@ const ERRORS: readonly (readonly [CmshProblem['kind'], RegExp])[] = [
   ['refused', /Command not found|Illegal option|No such property/],
 ];
 
-/** The lines that carry something: without colours, events and blanks at their end; empty ones are left out. */
+/** Returns the non-empty lines of cmsh's output, without colours, event messages and trailing spaces. */
 export function cleanLines(text: string): string[] {
   return text
     .replace(ANSI, '')
@@ -34,8 +34,8 @@ export function cleanLines(text: string): string[] {
 }
 
 /**
- * What went wrong, if anything. The exit status alone doesn't tell: cmsh was seen to end with 0 and its complaint on
- * standard output. That nothing is found wrong doesn't mean that a change was made: read it back.
+ * Finds an error in cmsh's output. The exit status is not enough: cmsh has been seen to exit with 0 and print its error
+ * on stdout. The absence of an error does not prove that a change was made, so read the change back.
  */
 export function problemIn({ code, stdout, stderr }: CmshOutput): CmshProblem | undefined {
   const lines = [...cleanLines(stderr), ...cleanLines(stdout)];
@@ -51,7 +51,7 @@ export function problemIn({ code, stdout, stderr }: CmshOutput): CmshProblem | u
   return { kind: 'refused', message: lines[0] ?? `cmsh ended with status ${code} and no output` };
 }
 
-/** The rows of the table with which cmsh answers a commit that it finds fault with, as `FIELD: MESSAGE`. */
+/** Returns the rows of cmsh's table of validation problems for a commit, as `FIELD: MESSAGE`. */
 function validationRows(lines: readonly string[]): readonly string[] {
   const header = lines.findIndex(line => /^(Code\s+)?Field\s+Message/.test(line));
   if (header < 0) return [];

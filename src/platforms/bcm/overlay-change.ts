@@ -1,14 +1,14 @@
 import { type Overlay, type OverlayRole, sameMembers, sameName } from './overlay.ts';
 import { command } from './script.ts';
 
-/** A difference, as people read it. */
+/** A change to an overlay, formatted for display. */
 export interface OverlayDifference {
   readonly what: string;
   readonly before?: string;
   readonly after?: string;
 }
 
-/** An overlay before and after; `clonedFrom` where it is to be made. */
+/** An overlay before and after a change. `clonedFrom` is set if the overlay must be created. */
 export interface OverlayStep {
   readonly name: string;
   readonly before: Overlay | undefined;
@@ -42,7 +42,7 @@ function difference(what: string, before: string | undefined, after: string): Ov
   return [{ what, after, ...(before === undefined ? {} : { before }) }];
 }
 
-/** An overlay line by line, for a comparison; empty where there is none. */
+/** Formats an overlay as lines for a diff. Returns an empty string if it does not exist. */
 export function overlayText(overlay: Overlay | undefined): string {
   if (!overlay) return '';
   const lines = [
@@ -55,14 +55,14 @@ export function overlayText(overlay: Overlay | undefined): string {
   return lines.map(line => `${line}\n`).join('');
 }
 
-/** In the order in which cmsh has it doesn't matter, so sorted. */
+/** Formats a list in sorted order, because the order in cmsh does not matter. */
 const listed = (items: readonly string[] = []): string => (items.length === 0 ? 'none' : [...items].sort().join(','));
 const yesNo = (value: boolean): string => (value ? 'yes' : 'no');
 
 /**
- * The commands that make all the steps in one commit, as the article types them (sections 6.3 and 6.5): what one commit
- * holds takes effect at once, so that a node that moves between overlays is restarted once. `cloned` gives the overlays
- * that are cloned, whose roles a clone begins with. Empty where there is nothing to do.
+ * Returns the cmsh commands that apply all steps in one commit, as in sections 6.3 and 6.5 of the vendor's article. A
+ * commit takes effect as a whole, so a node that moves between overlays is restarted only once. `cloned` holds the
+ * source overlays, whose roles a clone inherits. Empty if there is nothing to do.
  */
 export function changeCommands(steps: readonly OverlayStep[], cloned: ReadonlyMap<string, Overlay>): readonly string[] {
   const commands = steps.flatMap(step => stepCommands(step, cloned));
@@ -78,7 +78,7 @@ function stepCommands(step: OverlayStep, cloned: ReadonlyMap<string, Overlay>): 
   }
   const source = clonedFrom === undefined ? undefined : cloned.get(clonedFrom);
   if (clonedFrom === undefined || source === undefined) return [];
-  // Emptied whatever was seen there: the clone must apply to nothing but what is asked for.
+  // Always clear the clone's nodes and categories, so that it applies only to those requested.
   return [
     command(['clone', clonedFrom, name]),
     command(['set', 'priority', String(after.priority)]),

@@ -2,22 +2,25 @@ import type { Probe } from '../../core/host.ts';
 
 /** A role of an overlay, as far as it was read. */
 export interface OverlayRole {
-  /** As the playbook writes it; cmsh takes any case. */
+  /** The role's name as the playbook spells it. cmsh ignores case. */
   readonly name: string;
   readonly options: readonly string[];
-  /** Of Etcd::Host: BCM's name of the etcd cluster. */
+  /** BCM's name for the etcd cluster. Only the role Etcd::Host has it. */
   readonly etcdCluster?: string | undefined;
 }
 
-/** A configuration overlay that exists. It applies to its nodes, the nodes of its categories and, if so, head nodes. */
+/**
+ * An existing configuration overlay. It applies to its nodes, the nodes of its categories and, optionally, all head
+ * nodes.
+ */
 export interface Overlay {
   readonly name: string;
-  /** 500 by default; the highest wins; below 0 it is switched off. */
+  /** The overlay with the highest priority wins. The default is 500, and a negative value disables the overlay. */
   readonly priority: number;
   readonly allHeadNodes: boolean;
   readonly nodes: readonly string[];
   readonly categories: readonly string[];
-  /** Those that were asked about and are there. */
+  /** The queried roles that the overlay has. */
   readonly roles: readonly OverlayRole[];
 }
 
@@ -28,7 +31,7 @@ interface WantedRole {
   readonly options_absent?: readonly string[];
 }
 
-/** What is wanted of an overlay; what is left out stays as it is. */
+/** The desired state of an overlay. Omitted properties stay unchanged. */
 export interface WantedOverlay {
   readonly name: string;
   readonly state: 'present' | 'absent';
@@ -42,7 +45,7 @@ export interface WantedOverlay {
   readonly roles?: readonly WantedRole[];
 }
 
-/** The list that is wanted where `now` is what is there: exactly `exactly`, or `now` with some more and some less. */
+/** Returns the desired list: `exactly` if it is given, or else `now` plus `present` and minus `absent`. */
 function wantedList(
   now: readonly string[],
   exactly: readonly string[] | undefined,
@@ -63,9 +66,9 @@ export function sameName(a: string, b: string): boolean {
 }
 
 /**
- * The overlay as it is to be. One that does not exist is made from `clone_from`, which gives it its priority and roles,
- * and no node, category or head node: those it is asked to apply to, and only those. Undefined where it is to be gone, or
- * does not exist and nothing is cloned.
+ * Computes the desired overlay. A new one inherits the priority and roles of `clone_from`, but applies only to the
+ * requested nodes, categories and head nodes. Returns undefined if the overlay is to be removed, or does not exist and
+ * has nothing to be cloned from.
  */
 export function wantedOverlay(
   wanted: WantedOverlay,

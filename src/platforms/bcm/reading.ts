@@ -4,7 +4,10 @@
 import { cleanLines } from './output.ts';
 import { command } from './script.ts';
 
-/** An object: the commands that lead into it, and its name as `get name` (of a device `get hostname`) prints it, in any case. */
+/**
+ * Locates a cmsh object: the commands that enter it, and its name as `get name` prints it (`get hostname` for a
+ * device), ignoring case.
+ */
 export interface ObjectPath {
   readonly enter: readonly string[];
   readonly name: string;
@@ -32,7 +35,10 @@ export function readTogether({ enter, nameProperty }: ObjectPath, properties: re
   return [...enter, mark, ...properties.flatMap(property => [command(['get', property]), mark])];
 }
 
-/** The values, or undefined where it can't be told which line belongs to which. */
+/**
+ * Parses the output of `readTogether`. Returns undefined if the lines can't be assigned to the properties
+ * unambiguously.
+ */
 export function parseTogether({ name }: ObjectPath, properties: readonly string[], stdout: string): Values | undefined {
   const lines = cleanLines(stdout);
   const marks = lines.flatMap((line, index) => (line.toLowerCase() === name.toLowerCase() ? [index] : []));

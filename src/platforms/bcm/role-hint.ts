@@ -1,4 +1,5 @@
-// quorate stops etcd on a node by taking its name out of an overlay. That does nothing where the role comes from elsewhere.
+// quorate stops etcd on a node by removing the node from an overlay. That has no effect if the role comes from another
+// source.
 import type { RoleSource } from './etcd-role.ts';
 import { etcdRolePath } from './etcd-role.ts';
 
@@ -6,13 +7,16 @@ export interface RoleSources {
   readonly overlay: string;
   /** Members that the overlay does not name. */
   readonly unnamed: readonly string[];
-  /** What gives members the role besides the overlay. */
+  /** The other sources that give members the etcd role. */
   readonly others: readonly RoleSource[];
-  /** Those of `others` that start members with other settings than the overlay would. */
+  /** The sources in `others` whose settings differ from the overlay's. */
   readonly differing: readonly RoleSource[];
 }
 
-/** How to get a site on which only the overlay gives the members their role, and by name. Empty if it is so. */
+/**
+ * Explains how to make the overlay list all members by name and be the only source of their role. Empty if that is
+ * already the case.
+ */
 export function roleHint({ overlay, unnamed, others, differing }: RoleSources): string {
   const [first] = differing;
   if (first) {

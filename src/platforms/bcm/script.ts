@@ -1,22 +1,28 @@
-/** What cmsh takes as a plain word: names of objects, properties and nodes. A leading dash would make it an option. */
+/**
+ * Matches the names of objects, properties and nodes that cmsh accepts unquoted. A leading dash would make one an
+ * option.
+ */
 const WORD = /^[A-Za-z0-9_.:][A-Za-z0-9_.:-]*$/;
 
-/** What would end a quoted value, run a command or begin another one. `$1` is an argument of a script. */
+/**
+ * Matches characters that would end a quoted value, run a command or begin another one, and script arguments such as
+ * `$1`.
+ */
 const UNQUOTABLE = /["`;\p{Cc}]|\$\d/u;
 
-/** True for what may stand as a name in a command of cmsh. */
+/** True if the string can be used as a name in a cmsh command. */
 export function isName(text: string): boolean {
   return WORD.test(text);
 }
 
-/** True for what may stand as a value in a command of cmsh, quoted. */
+/** True if the string can be used as a quoted value in a cmsh command. */
 export function isValue(text: string): boolean {
   return text !== '' && !UNQUOTABLE.test(text);
 }
 
 /**
- * One command: its words, then values that are quoted whatever they hold (options of etcd). Throws a RangeError where a
- * word is no name or a value can't be quoted: callers check what users wrote with `isName` and `isValue` first.
+ * Builds a cmsh command from plain words and quoted values, such as etcd options. Throws a RangeError if a word is not
+ * a valid name or a value can't be quoted, so callers check user input with `isName` and `isValue` first.
  */
 export function command(words: readonly string[], values: readonly string[] = []): string {
   const wrong = words.find(word => !isName(word) && !/^-\d+$/.test(word)) ?? values.find(value => !isValue(value));
@@ -25,9 +31,9 @@ export function command(words: readonly string[], values: readonly string[] = []
 }
 
 /**
- * Runs a file of commands, one a line: no start-up files (`-n`), no question on leaving (`-Q`), stop at the first error
- * (`-q`), so that a `commit` in the last line is only reached where all before it went well. `-f` and not `-c`: over ssh
- * without a terminal `-c` was seen to fail.
+ * Returns the cmsh command line that runs a file of commands. It skips start-up files (`-n`) and the exit prompt
+ * (`-Q`), and stops at the first error (`-q`), so that a final `commit` runs only if everything else succeeded. It uses
+ * `-f` because `-c` has been seen to fail over ssh without a terminal.
  */
 export function invocation(file: string, cmsh: string): string[] {
   return [cmsh, '-n', '-Q', '-q', '--color', 'no', '--hide-events', '-f', file];

@@ -47,7 +47,9 @@ const INSTALLED = '/cm/local/apps/cmd/bin/cmsh';
 const READ_LIMIT_MS = 60_000;
 const COMMIT_LIMIT_MS = 180_000;
 
-/** Long enough for a dry run. Each change reads again before it is made. */
+/**
+ * How long the results of reads are reused, which is enough for a dry run. Each change reads again before it is made.
+ */
 const SHARED_MS = 10_000;
 
 /** cmsh did not run, or its output could not be parsed. */
@@ -97,13 +99,13 @@ function pathOf(probe: Probe, cmsh: string): Promise<string> {
   });
 }
 
-/** Waits for `read`, and for one that is made at the same time because it will probably be needed. Only the errors of `read` count here. */
+/** Waits for `read` and for the speculative read `ahead`, which runs concurrently. Only errors of `read` are thrown. */
 export async function alongside<T>(ahead: Promise<unknown> | undefined, read: Promise<T>): Promise<T> {
   await Promise.allSettled([ahead, read]);
   return await read;
 }
 
-/** True where BCM has installed cmsh. */
+/** True if BCM has installed cmsh on the host. */
 export const hasCmsh = async (probe: Probe): Promise<boolean> => (await pathOf(probe, 'cmsh')) === INSTALLED;
 
 /** The values of all `properties`; undefined if the object does not exist. */
@@ -211,7 +213,7 @@ export function readDevices(probe: Probe, cmsh: string): Promise<readonly Device
   return askFirstSupported(probe, cmsh, deviceQuestions, 'the list of devices');
 }
 
-/** Reads on which nodes BCM runs an API server of Kubernetes; empty if cmsh does not tell. */
+/** Reads the nodes on which BCM runs a Kubernetes API server. Empty if cmsh does not report them. */
 export function readNodesWithApiServer(
   probe: Probe,
   cmsh: string,
@@ -227,7 +229,7 @@ export function readNodesWithApiServer(
   });
 }
 
-/** Reads the interfaces of `nodes`; empty if cmsh does not tell. */
+/** Reads the interfaces of `nodes`. Empty if cmsh does not report them. */
 export async function readInterfaces(
   probe: Probe,
   cmsh: string,

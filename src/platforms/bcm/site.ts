@@ -20,7 +20,10 @@ import { RELEASE_FILE, versionInRelease, versionQuestion } from './version.ts';
 
 const LIMIT_MS = 5000;
 
-/** Asks `cmsh` (a path) on the head node, for all at once. `known`: the roles of the nodes, where they were asked for a moment ago. */
+/**
+ * Reads BCM's view of the nodes, with concurrent cmsh queries on the head node. `cmsh` is the program's path. `known`
+ * holds the nodes' roles if they were just read.
+ */
 export async function readBcmSite(
   head: Probe,
   cmsh: string,
@@ -32,7 +35,7 @@ export async function readBcmSite(
     return out && !problemIn(out) ? parse(out.stdout) : undefined;
   };
   const asked = ask(deviceStatusesQuestion);
-  // The file is there at once; cmsh takes a process more.
+  // Try the release file first, because that is faster than another cmsh process.
   const versionAsked = readOrNothing(head, ['cat', RELEASE_FILE]).then(
     out => versionInRelease(out?.stdout ?? '') ?? ask(versionQuestion),
   );
@@ -64,7 +67,7 @@ export async function readBcmSite(
   };
 }
 
-/** Which etcd cluster the role of a source makes members of. */
+/** Queries the etcd cluster to which the role of `source` belongs. */
 function clusterQuestion(source: EtcdRoleSource): Question<string> {
   const path = etcdRolePath(source);
   return {

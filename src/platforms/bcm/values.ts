@@ -1,17 +1,17 @@
 import { parseNodeList } from '../../host/node-list.ts';
 
-/** Nodes as `get nodes` prints them, whichever way it does; undefined where it isn't a list of nodes. */
+/** Parses the output of `get nodes` in any of its formats. Returns undefined if it isn't a list of nodes. */
 export function readNodes(lines: readonly string[]): readonly string[] | undefined {
   const { nodes, malformed } = parseNodeList(lines.join(' '));
   return malformed.length === 0 ? nodes : undefined;
 }
 
-/** Names divided by commas, blanks or line ends. */
+/** Parses names separated by commas, spaces or newlines. */
 export function readNames(lines: readonly string[]): readonly string[] {
   return lines.flatMap(line => line.split(/[\s,]+/)).filter(name => name !== '');
 }
 
-/** A value that is inherited has its origin behind it: `AUTO (default)`. */
+/** Distinguishes an object's own value from an inherited one, which cmsh prints with its origin: `AUTO (default)`. */
 export function readInherited(lines: readonly string[]): { readonly own: string; readonly inherited: string } {
   const text = lines.join(' ').trim();
   const origin = text.indexOf(' (');
@@ -20,7 +20,7 @@ export function readInherited(lines: readonly string[]): { readonly own: string;
     : { own: text, inherited: '' };
 }
 
-/** cmsh's yes and no, and what it takes for them. */
+/** Parses a boolean in any spelling that cmsh accepts. */
 export function readYesNo(lines: readonly string[]): boolean | undefined {
   const { own, inherited } = readInherited(lines);
   const word = (own || inherited).toLowerCase();

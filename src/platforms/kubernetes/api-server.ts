@@ -6,9 +6,9 @@ import { FIND_API_SERVER, MANIFEST, STOPPED_MANIFEST, UNIT } from '../../host/sc
 
 export interface ApiServer {
   readonly runsAs: 'systemd unit' | 'static pod';
-  /** Of a static pod: false if its manifest was moved away. */
+  /** False if the API server is a static pod whose manifest was moved away. */
   readonly isEnabled: boolean;
-  /** Absent if it does not run. */
+  /** Absent if the API server is not running. */
   readonly pid?: number;
   /** Its options, without the dashes. */
   readonly options: ReadonlyMap<string, string>;
@@ -58,11 +58,14 @@ export function listsAll(servers: readonly string[], members: Readonly<Record<st
 export const listsExactly = (servers: readonly string[], members: Readonly<Record<string, string>>): boolean =>
   listsAll(servers, members) && servers.length === Object.keys(members).length;
 
-/** BCM 9 has the authority of the API server's certificate here. */
+/** The path of the API server's CA certificate in BCM 9. */
 const AUTHORITY = '/cm/local/apps/kubernetes/var/etc/kubeca-default.pem';
 const READY_S = 5;
 
-/** `silent`: it does not answer, or says that it is not ready, which is so while it waits for etcd. `unknown`: it could not be asked. */
+/**
+ * `silent` means that the API server does not respond or reports that it is not ready, as while it waits for etcd.
+ * `unknown` means that it could not be queried.
+ */
 export type Readiness = 'ready' | 'silent' | 'unknown';
 
 /** curl's statuses for: nothing listens, not ready, no answer in time, an empty answer, a broken connection. */
@@ -70,14 +73,17 @@ const SILENT = [7, 22, 28, 52, 56];
 
 export async function askIfReady(probe: Probe, server: ApiServer, limitS = READY_S): Promise<Readiness> {
   const once = await get(probe, server, '/readyz', { limitS });
-  // It may want to know who asks; it also says so in its first second.
+  // After a 401 or 403, retry with a client certificate. The API server may require one, and also responds this way in
+  // its first second.
   const isRefused = once.code === 22 && /\b40[13]\b/.test(once.stderr);
   const { code } = isRefused ? await get(probe, server, '/readyz', { limitS, asClient: true }) : once;
   if (code === 0) return 'ready';
   return SILENT.includes(code) ? 'silent' : 'unknown';
 }
 
-/** The etcd servers in the configuration of kubeadm, which Kubernetes stores. Undefined if this API server does not tell. */
+/**
+ * Reads the etcd servers from kubeadm's configuration in Kubernetes. Undefined if this API server does not return it.
+ */
 export async function readKubeadmServers(probe: Probe, server: ApiServer): Promise<readonly string[] | undefined> {
   const path = '/api/v1/namespaces/kube-system/configmaps/kubeadm-config';
   const { code, stdout } = await get(probe, server, path, { limitS: READY_S, asClient: true });
@@ -105,7 +111,10 @@ export function urlOf({ options }: ApiServer): string {
   return `https://${host}:${options.get('secure-port') ?? '6443'}`;
 }
 
-/** `asClient`: with the certificate with which it asks kubelets, which is that of an administrator. */
+/**
+ * Sends a GET request to the API server. `asClient` authenticates with its kubelet client certificate, which has
+ * administrator rights.
+ */
 function get(probe: Probe, server: ApiServer, path: string, o: { limitS: number; asClient?: true }): Promise<Out> {
   const { options } = server;
   const url = `${urlOf(server)}${path}`;
@@ -120,7 +129,10 @@ function get(probe: Probe, server: ApiServer, path: string, o: { limitS: number;
   );
 }
 
-/** The commands that start or stop it. A kubelet needs some time for it after them. `etcdServers` replaces the list of a stopped static pod. */
+/**
+ * Returns the commands that start or stop an API server. The kubelet takes some time to react to them. `etcdServers`
+ * replaces the list in a stopped static pod.
+ */
 export function commandsToSwitch(
   { runsAs, isEnabled, pid, options }: ApiServer,
   to: 'started' | 'stopped',

@@ -3,14 +3,17 @@ import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { type ApiServer, etcdServersOf, readApiServer } from './api-server.ts';
 
 export interface ApiServers {
-  /** Those that use this etcd cluster, by host. */
+  /** The API servers that use this etcd cluster, by host. */
   readonly found: ReadonlyMap<string, ApiServer>;
   /** Hosts whose API server uses another etcd cluster. */
   readonly others: readonly string[];
   readonly unreachable: readonly string[];
 }
 
-/** Looks on all `hosts` at once. API servers with a URL that begins like one of `otherUrls` use another etcd cluster. */
+/**
+ * Searches all `hosts` concurrently. An API server uses another etcd cluster if one of its etcd URLs begins with one of
+ * `otherUrls`.
+ */
 export async function findApiServers(
   probe: Probe,
   hosts: readonly string[],

@@ -16,7 +16,7 @@ export function lostSettings(before: string, after: string): readonly string[] {
 }
 
 interface Setting {
-  /** For messages; a value may be secret. */
+  /** The setting's name, which messages show because its value may be secret. */
   readonly name: string;
   readonly text: string;
 }

@@ -6,7 +6,10 @@ import { endpointsIn } from './api-server.ts';
 
 const KEY = '/registry/configmaps/kube-system/kubeadm-config';
 
-/** The etcd servers that it names, by the first of `memberHosts` that can be asked. Undefined also if it is stored encrypted. */
+/**
+ * Reads the etcd servers in kubeadm's configuration through the first reachable host of `memberHosts`. Undefined if
+ * that fails or the data is encrypted.
+ */
 export async function readStoredKubeadmServers(
   probe: Probe,
   memberHosts: readonly string[],

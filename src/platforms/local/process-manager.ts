@@ -1,5 +1,5 @@
-// A host of the platform `local` is a folder on this machine. Its `bin` comes first on the PATH of all commands for that host, and has
-// these two programs, so that modules and playbooks manage its one etcd process in the same words as a unit of systemd.
+// A host of the platform `local` is a folder on this machine. Its `bin` comes first on the PATH and holds stand-ins for
+// systemctl and journalctl, so that modules and playbooks manage its etcd process like a systemd unit.
 
 /** Where the unit of a host lies in its folder. Only `ExecStart` without arguments and `EnvironmentFile` count. */
 export const LOCAL_UNIT = 'units/etcd.service';

@@ -1,4 +1,5 @@
-// Certificates by openssl. A private key stays on its host: a request goes to the authority's key, and a certificate comes back.
+// Issues certificates with openssl. Private keys never leave their hosts: only the request travels to the CA's host,
+// and the certificate back.
 import type { X509Certificate } from 'node:crypto';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
@@ -9,7 +10,7 @@ import type { FileAccess } from '../../host/read-file.ts';
 
 const crypto = () => process.getBuiltinModule('node:crypto');
 
-/** A private key that can issue what the members trust. */
+/** A certificate authority that the members trust, with the location of its private key. */
 export interface Authority {
   readonly host: string;
   readonly key: string;
@@ -18,7 +19,7 @@ export interface Authority {
 }
 
 export interface CertificateRequest {
-  /** As openssl takes it: `/O=etcd/CN=node004`. */
+  /** The subject in openssl's format: `/O=etcd/CN=node004`. */
   readonly subject: string;
   readonly names: readonly string[];
   readonly days: number;
@@ -43,7 +44,10 @@ export async function readPublicKey(probe: Probe, key: string): Promise<string> 
   return out.code === 0 ? out.stdout : '';
 }
 
-/** Where the key of the authority `path` is looked for: where the inventory says, else beside it on this machine and on the members. */
+/**
+ * Returns where to search for the key of the CA certificate `path`: the place set in the inventory, or else next to the
+ * certificate, on this machine and on the members.
+ */
 export function authorityPlaces(probe: Probe, path: string): { hosts: readonly string[]; keys: readonly string[] } {
   const [host, key] = [probe.setting('etcd_ca_host'), probe.setting('etcd_ca_key')];
   const stem = path.replace(/\.(pem|crt|cert)$/, '');
@@ -95,7 +99,7 @@ export function requestLike(
   };
 }
 
-/** Makes the key `KEY.new`, and prints the request for it. */
+/** Returns the command that creates the key `KEY.new` and prints its certificate request. */
 export const requestArgv = (key: string, { subject, keyOptions }: CertificateRequest): readonly string[] => [
   ...[
     'sh',
@@ -114,7 +118,10 @@ printf '%s\\n' "$2" > "$work/authority"
 printf '%s\\n' "$3" > "$work/extensions"
 openssl x509 -req -sha256 -CAkey "$1" -CA "$work/authority" -extfile "$work/extensions" -days "$4" -set_serial "0x$(openssl rand -hex 16)"`;
 
-/** Reads a request, and prints its certificate. A member is a client of its peers and of its own gateway. */
+/**
+ * Returns the command that signs a request from stdin. Members also need clientAuth, as clients of their peers and of
+ * their own gateway.
+ */
 export function signArgv(
   { key, certificate }: Authority,
   { names, days, usages = ['serverAuth', 'clientAuth'] }: CertificateRequest,
@@ -141,7 +148,7 @@ sync "$1.new" "$2.new" 2>/dev/null || sync
 mv -fT --backup=numbered -- "$2.new" "$2"
 mv -fT --backup=numbered -- "$1.new" "$1"`;
 
-/** Reads the certificate, and puts it in place together with `KEY.new`. */
+/** Returns the command that installs a certificate from stdin together with the key `KEY.new`. */
 export const putInPlaceArgv = (cert: string, key: string, { owner, mode }: FileAccess): readonly string[] => [
   ...['sh', '-c', PUT_IN_PLACE, 'install'],
   ...[cert, key, owner, mode],

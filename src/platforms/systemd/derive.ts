@@ -8,12 +8,15 @@ import { type HostIdentity, hostOfUrl, memberName, type Renaming, rename, renami
 import { settingsOf, type UnitFiles, withoutSetting, withSetting } from './unit-files.ts';
 
 export interface Derived {
-  /** Each file stands where its original does in the template's list. */
+  /** The derived files, in the same order as the template's. */
   readonly unit: UnitFiles;
   readonly renaming: Renaming;
 }
 
-/** Throws Failure `task-failed` if the files of `from` do not tell where the new member is to be reached. */
+/**
+ * Derives the unit files for the host `to`. Throws Failure `task-failed` if the new member's address cannot be derived
+ * from the files of `from`.
+ */
 export function deriveUnit(template: UnitFiles, from: HostIdentity, to: HostIdentity): Derived {
   const original = settingsOf(template);
   const renaming = renamingOf(original, from, to);

@@ -1,4 +1,5 @@
-// An etcd that the unit `etcd` runs, with nobody above systemd. Everything is read from the hosts themselves.
+// Describes a cluster that is run by the systemd unit `etcd` alone, without a cluster manager. Everything is read from
+// the hosts.
 
 import { posix } from 'node:path';
 import { CONTROL_PLANE_GROUP, type EtcdCluster } from '../../core/cluster.ts';
@@ -26,9 +27,9 @@ import { settingsOf } from './unit-files.ts';
 /** A host of the cluster's group, as far as it is known. */
 interface Node {
   readonly name: string;
-  /** Undefined if it does not answer. */
+  /** Undefined if the host is unreachable. */
   readonly host: EtcdHost | undefined;
-  /** Its own, or those that it would get. */
+  /** The host's etcd settings, or those that it would get as a new member. */
   readonly settings: EtcdSettings | undefined;
   readonly member: Member | undefined;
 }
@@ -113,7 +114,7 @@ export function isRunByOthers(services: readonly SeenService[]): boolean {
   return services.some(runsWithoutUnit) || (services.length > 0 && !services.some(({ exists }) => exists));
 }
 
-/** CMDaemon would undo whatever is changed in its unit. */
+/** Throws if BCM manages etcd on a host, because CMDaemon would undo any change to the unit. */
 function refuseBcm(hosts: readonly EtcdHost[]): void {
   const managed = hosts.find(({ member }) => member?.program?.startsWith('/cm/'));
   if (!managed) return;
@@ -137,17 +138,20 @@ function noEtcd({ group }: EtcdCluster, hosts: Hosts): Failure {
   });
 }
 
-/** Undefined if no member tells. */
+/** Reads the member list. Returns undefined if no member responds. */
 async function readMembers(probe: Probe, { access }: EtcdCluster): Promise<readonly Member[] | undefined> {
   return await orNothing(async () => (await readCluster(probe, access)).cluster.members);
 }
 
 export type Hosts = ReadonlyMap<string, EtcdHost | undefined>;
 
-/** Long enough for a host that has come back meanwhile. */
+/** How long to wait for a previously unreachable host, in case it has come back. */
 const GRACE_MS = 500;
 
-/** A spare host that is known to be silent delays nothing, and one that cannot be read counts as silent. */
+/**
+ * Reads all hosts, without waiting long for spare hosts that are known to be unreachable. An unreadable spare host
+ * counts as unreachable.
+ */
 async function readHosts(
   probe: Probe,
   names: readonly string[],
@@ -170,7 +174,10 @@ async function readHosts(
   return new Map(found);
 }
 
-/** Without a list of members, any host may run one, unless the databases and the last look at the cluster both say otherwise. */
+/**
+ * Returns the hosts that may run a member when no member list is available. A host is ruled out only if neither the
+ * databases nor the last known membership include it.
+ */
 async function possibleMembers(probe: Probe, { access }: EtcdCluster, hosts: Hosts): Promise<readonly string[]> {
   const known = await readKnownCluster(probe, access);
   const isDecidable = known.hosts.length > 0 && [...hosts.values()].includes(undefined);
@@ -192,10 +199,10 @@ async function deriver(template: EtcdHost) {
   };
 }
 
-/** In a dry run: whether the planned changes leave etcd running on a host; undefined if none is about it. */
+/** Returns whether the changes planned in a dry run leave etcd running on a host, or undefined if none affects it. */
 function assumedToRun({ assumed }: Probe, { name, settings }: Node): boolean | undefined {
   const outcomes = assumed.flatMap(risk => {
-    // The start of a new member is no risk while its files are still to be written.
+    // A new member whose files are not written yet has no `start` risk, so its promotion counts instead.
     if (risk.kind === 'membership')
       return risk.change === 'promote' && risk.member.peerUrl === settings?.peerUrls[0] ? [true] : [];
     if (risk.kind === 'start') return risk.hosts.includes(name) ? [true] : [];
@@ -207,7 +214,7 @@ function assumedToRun({ assumed }: Probe, { name, settings }: Node): boolean | u
 function layoutOf(nodes: readonly Node[], usual: EtcdSettings | undefined, overrides: Overrides) {
   const byNode = <T>(value: (node: Node) => T): Record<string, T> =>
     Object.fromEntries(nodes.map(node => [node.name, value(node)]));
-  // What is derived for a host that does not answer is a guess.
+  // For an unreachable host, prefer the member list, because derived settings are only a guess.
   const known = ({ host, settings, member }: Node) => (host ? (settings ?? member) : (member ?? settings));
   const dataDir = (settings: EtcdSettings | undefined): string =>
     overrides.data_dir || (settings ?? usual)?.dataDir || '/var/lib/etcd';

@@ -1,4 +1,4 @@
-// What a host says about itself and about its unit `etcd`.
+// Reads a host's identity and its unit `etcd`.
 import { posix } from 'node:path';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
@@ -14,12 +14,12 @@ export interface EtcdHost {
   readonly probe: Probe;
   readonly identity: HostIdentity;
   readonly etcd: HostSettings;
-  /** Its settings, if they are those of a member of a cluster. */
+  /** The host's etcd settings, if they configure a cluster member. */
   readonly member: EtcdSettings | undefined;
   readonly isEnabled: boolean;
 }
 
-/** All that is known of a host without asking it. */
+/** Returns a host's identity from the inventory alone, without contacting it. */
 export function inventoryIdentity(probe: Probe): HostIdentity {
   const plain = (variable: string): string | undefined => {
     const text = probe.setting(variable);

@@ -2,9 +2,9 @@
 import type { EtcdSettings } from '../../etcd/model/settings.ts';
 
 export interface HostIdentity {
-  /** In the inventory. */
+  /** The host's name in the inventory. */
   readonly node: string;
-  /** What the host calls itself. */
+  /** The host name that the host itself reports. */
   readonly hostname: string;
   readonly machineId?: string | undefined;
   /** Where the inventory reaches it: a name or an address. */
@@ -14,7 +14,7 @@ export interface HostIdentity {
   readonly wanted: { readonly name: string | undefined; readonly address: string | undefined };
 }
 
-/** Words of one member's files, and those that stand for them in another's. */
+/** Maps names and addresses in one member's files to their replacements for another member. */
 export type Renaming = ReadonlyMap<string, string>;
 
 /** The family of an address; 0 for a name. */
@@ -23,7 +23,9 @@ function ipFamily(host: string): 0 | 4 | 6 {
   return /^[\d.]+$/.test(host) ? 4 : 0;
 }
 
-/** As a name they would match the program, or Debian's data directory. */
+/**
+ * Generic names and addresses that are never replaced. They could match the program's name or Debian's data directory.
+ */
 const GENERIC = new Set(['', 'etcd', 'default', 'localhost', '127.0.0.1', '0.0.0.0', '::', '::1']);
 
 /** The hosts in the URLs at which a member listens or is reached. */
@@ -53,7 +55,7 @@ export function renamingOf(settings: EtcdSettings, from: HostIdentity, to: HostI
   });
   const renamed = rename(settings.name, names);
   const name = to.wanted.name ?? (renamed === settings.name ? to.node : renamed);
-  // A member that is named after its host must not rename what is named after the host.
+  // If a member is named after its host, the host's replacement wins, so that other uses of that name follow the host.
   return specific([[settings.name, name], ...names, ...hosts]);
 }
 
@@ -73,8 +75,9 @@ const ORDINARY_WORDS: ReadonlySet<string> = new Set(
 );
 
 /**
- * Replaces whole words only: `node1` is no part of `node10`, nor `10.0.0.1` of `10.0.0.12`. A name that is an ordinary word, such as `data`,
- * is replaced only where it must mean the host: in a URL, in the list of members, and as a whole name in a certificate.
+ * Replaces whole words only, so `node1` does not match in `node10`, nor `10.0.0.1` in `10.0.0.12`. A name that is an
+ * ordinary word, such as `data`, is replaced only where it must mean the host: in a URL, in the member list, and as a
+ * whole name in a certificate.
  */
 export function rename(text: string, renaming: Renaming): string {
   if (renaming.size === 0) return text;
@@ -87,7 +90,10 @@ function patternOf(word: string): string {
   return `(?<![A-Za-z0-9])${word.replace(/\W/g, '\\$&')}(?![A-Za-z0-9])`;
 }
 
-/** Of a host with several networks, the address that has most leading groups in common with `address`, if it has any. */
+/**
+ * Returns the candidate address that shares the longest prefix with `address`, if any shares one. This matters for
+ * hosts with several networks.
+ */
 function nearestAddress(address: string, candidates: readonly string[]): string | undefined {
   const groups = address.split(/[.:]/);
   const shared = (other: string): number => other.split(/[.:]/).findIndex((group, at) => group !== groups[at]);

@@ -9,7 +9,7 @@ import type { UnitFiles } from './unit-files.ts';
 
 export type ReadHost = (probe: Probe) => Promise<EtcdHost>;
 
-/** By name; undefined for a host that does not answer. */
+/** Reads the hosts into a map by name, with undefined for an unreachable host. */
 export async function surveyHosts(
   probe: Probe,
   names: readonly string[],
@@ -38,7 +38,10 @@ export function templateAmong(hosts: Iterable<EtcdHost | undefined>): EtcdHost |
   return members.find(({ etcd }) => etcd.unit.state === 'active') ?? members.find(runsMember) ?? members[0];
 }
 
-/** Another member of the cluster than the probe's. It does not wait for hosts that are off once a running one has answered. */
+/**
+ * Finds another member whose files can serve as a template. It stops at the first running one, to avoid waiting for
+ * hosts that are off.
+ */
 export async function findTemplate(probe: Probe, readOne: ReadHost = readHost): Promise<EtcdHost | undefined> {
   const others = probe.group(probe.cluster.group).filter(name => name !== probe.name);
   const found: (EtcdHost | undefined)[] = [];
@@ -53,7 +56,7 @@ export async function findTemplate(probe: Probe, readOne: ReadHost = readHost): 
 export interface PlannedUnit {
   readonly host: EtcdHost;
   readonly unit: UnitFiles;
-  /** Absent if the host has the settings of a member already. */
+  /** The member from which the unit was derived. Absent if the host already has a member's settings. */
   readonly origin?: { readonly host: EtcdHost; readonly unit: UnitFiles; readonly renaming: Renaming };
 }
 

@@ -10,7 +10,7 @@ export interface UnitFile {
   readonly path: string;
   readonly text: string;
   readonly mode: string;
-  /** `user:group`. */
+  /** The file's owner, as `user:group`. */
   readonly owner: string;
 }
 
@@ -19,7 +19,7 @@ export interface UnitFiles extends UnitHost {
   readonly files: readonly UnitFile[];
 }
 
-/** What etcd would run with. */
+/** Returns the settings that etcd would get from these files. */
 export function settingsOf({ files, ...host }: UnitFiles): EtcdSettings {
   const texts = (wanted: UnitFile['kind']) =>
     new Map(files.filter(({ kind }) => kind === wanted).map(({ path, text }) => [path, text]));
@@ -28,8 +28,8 @@ export function settingsOf({ files, ...host }: UnitFiles): EtcdSettings {
 }
 
 /**
- * Sets the flag `name` where it is written, and a new one in the form of the peer URL, which every member of a cluster has.
- * Undefined if etcd would not run with that value afterwards.
+ * Changes the flag `name` where it is defined. A new flag is added in the same file and form as the peer URL, which
+ * every member has. Returns undefined if etcd would not run with that value afterwards.
  */
 export function withSetting(unit: UnitFiles, name: string, value: string): UnitFiles | undefined {
   const { values, shadowed } = settingsOf(unit);

@@ -6,7 +6,7 @@ import type { Launch, Sourced } from '../../etcd/model/settings.ts';
 export interface Service {
   readonly command: readonly Sourced[];
   readonly environment: ReadonlyMap<string, Sourced>;
-  /** Paths or patterns. */
+  /** The paths or glob patterns from `EnvironmentFile=`. */
   readonly environmentFiles: readonly string[];
   /** `NAME` or `NAME=VALUE`, from `UnsetEnvironment=`. */
   readonly unset: readonly string[];
@@ -59,7 +59,10 @@ const MANAGED_DIRECTORIES = [
   { directive: 'ConfigurationDirectory', variable: 'CONFIGURATION_DIRECTORY', parent: '/etc' },
 ];
 
-/** `valuesOf` returns the values of a directive. A name may be followed by a colon and that of a link. */
+/**
+ * Returns the variables that systemd sets for the directories it manages. `valuesOf` returns the values of a directive.
+ * A `:link` suffix on a name is ignored.
+ */
 function directoryVariables(valuesOf: (directive: string) => readonly string[]): readonly [string, Sourced][] {
   return MANAGED_DIRECTORIES.flatMap(({ directive, variable, parent }): [string, Sourced][] => {
     const paths = valuesOf(directive)
@@ -73,7 +76,7 @@ function directoryVariables(valuesOf: (directive: string) => readonly string[]):
 export function loadedService(properties: string): Service {
   const all = (name: string): readonly string[] =>
     properties.split('\n').flatMap(line => (line.startsWith(`${name}=`) ? [line.slice(name.length + 1)] : []));
-  // The quotes of the unit are lost here, so a value with a blank falls apart.
+  // `systemctl show` drops the unit's quotes, so a value with a space is split into several words.
   const command = /argv\[\]=(.*?) ; ignore_errors=/.exec(all('ExecStart').at(-1) ?? '')?.[1] ?? '';
   return {
     command: splitWords(command).map(value => ({ value, file: undefined })),
@@ -90,7 +93,7 @@ export function loadedService(properties: string): Service {
   };
 }
 
-/** The drop-ins that count, in systemd's order: by name; of two with one name, the first of the search path. */
+/** Sorts drop-ins by file name, as systemd does. If two have the same name, the first in the search path wins. */
 export function orderDropIns(dropIns: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   const byName = Map.groupBy(dropIns, ([path]) => posix.basename(path));
   return new Map([...byName.keys()].sort().flatMap(name => byName.get(name)?.slice(0, 1) ?? []));
@@ -143,7 +146,7 @@ export function launchOf(service: Service, files: ReadonlyMap<string, string>): 
   return { words, environment, workingDirectory: service.workingDirectory };
 }
 
-/** `NAME=VALUE` texts. */
+/** Parses `NAME=VALUE` strings. */
 export function assignments(texts: readonly string[], file: string | undefined): ReadonlyMap<string, Sourced> {
   return new Map(
     texts.flatMap((text): [string, Sourced][] => {
