@@ -5,7 +5,7 @@ import type { Inputs, Stage } from '../stage/stage.ts';
 import { faultsOf, type TestCase } from './cases.ts';
 import { TestFailure } from './problem.ts';
 
-/** An input with such a value gets a fact of the prepared cluster. */
+/** Matches an input such as `{{ given.leader }}`, which is replaced by a value from the prepared cluster. */
 export const PLACEHOLDER = /^\{\{ *given\.([\w.]+) *\}\}$/;
 
 export const GIVEN_VALUES: Readonly<Record<string, (stage: Stage, host: string) => Promise<Json>>> = {
@@ -15,7 +15,7 @@ export const GIVEN_VALUES: Readonly<Record<string, (stage: Stage, host: string) 
   boot_id: bootOf,
 };
 
-/** Returns the inputs of the run. */
+/** Sets up the test's files, services and faults, and returns the inputs of the run. */
 export async function prepareCluster(stage: Stage, { test, nodes }: TestCase): Promise<Inputs> {
   const { files = {}, services = [] } = test.given ?? {};
   for (const node of nodes) {

@@ -36,12 +36,14 @@ export function labWatch(stage: LabStage, nodes: readonly string[]): Watch {
   };
 }
 
-/** Returns the longest time without an acknowledged write. */
+/** Stops the writer, and returns the longest time without an acknowledged write. */
 async function stopClient({ lab }: LabStage): Promise<number> {
   return JSON.parse(succeeded(await lab.lab('writer', 'stop', '--json')).stdout).longestGapMs ?? 0;
 }
 
-/** Unlike `lab writer check`, this also works while a voter is down. */
+/**
+ * Counts the acknowledged writes that a voter lacks. Unlike `lab writer check`, this also works while a voter is down.
+ */
 async function lostWrites(stage: LabStage, voters: readonly string[]): Promise<number> {
   const acknowledged = readAcknowledgements(`${await stage.lab.must('headnode', ['cat', WRITER_LOG])}\n`);
   const listings = voters.map(node => etcdctl(stage, node, 'get', 'quorate-writer-', '--prefix', '--keys-only'));

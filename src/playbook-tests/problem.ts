@@ -1,7 +1,7 @@
 /** A reason why a trial has failed. */
 export interface Problem {
   readonly message: string;
-  /** It may have several lines, such as the YAML to add to the test. */
+  /** Advice for the test's author. It may have several lines, such as the YAML to add. */
   readonly hint?: string | undefined;
 }
 

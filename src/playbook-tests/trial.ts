@@ -7,7 +7,7 @@ import { prepareCluster } from './given.ts';
 import { type Problem, TestFailure } from './problem.ts';
 import type { Expectations } from './schema.ts';
 
-/** The members from one moment on. */
+/** The state of the members from a given time on. */
 export interface TimelineRow {
   readonly atMs: number;
   /** The state of each node that is a member or runs etcd. */
@@ -25,9 +25,9 @@ export interface Observations {
   readonly lostWrites: number;
 }
 
-/** Observes the cluster with other means than quorate's. */
+/** Observes the cluster independently of quorate. */
 export interface Watch {
-  /** It is called when the cluster is prepared. */
+  /** Called once the cluster has been prepared. */
   start(isClientWriting: boolean): Promise<void>;
   finish(runs: readonly StageRun[]): Promise<Observations>;
   /** The node of a voter that fails during the run. */
@@ -65,7 +65,7 @@ export async function playTrial(stage: Stage, watch: Watch, testCase: TestCase):
       await stage.settle();
       if (wrongEnd.length === 0) problems.push(...(await checkMembers(expect, stage, nodes)));
     } else {
-      // The playbook may well stop now. It only must not make things worse.
+      // After a voter has failed, the playbook is allowed to stop, as long as it does not make things worse.
       if (outcomeOf(first) === 'defect') problems.push({ message: `the run ${describeEnd(first)}` });
       await stage.bringBack(watch.failingVoter);
       await stage.settle();
@@ -79,7 +79,10 @@ export async function playTrial(stage: Stage, watch: Watch, testCase: TestCase):
   return { problems: [...harm, ...problems], timeline: observed.timeline, inputs, hadClient };
 }
 
-/** This only reads, because a write that is left over without a quorum would change the state under test. */
+/**
+ * Checks whether the cluster would accept writes. It only reads, because a write left pending without a quorum would
+ * change the state under test.
+ */
 async function acceptsWrites(stage: Stage): Promise<boolean> {
   for (const node of stage.members) {
     if (!(await serves(stage, node))) continue;

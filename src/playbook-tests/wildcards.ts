@@ -1,4 +1,4 @@
-/** Compares a whole text with a pattern in which `*` stands for any text. */
+/** Matches a whole string against a pattern in which `*` stands for any characters. */
 export function matches(pattern: string, text: string): boolean {
   const [first = '', ...parts] = pattern.split('*');
   const last = parts.pop();

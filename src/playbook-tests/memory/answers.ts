@@ -12,7 +12,10 @@ export type Params = Readonly<Record<string, Json>>;
 export const shortName = (name: string): string => name.replace(/^.*\./, '');
 
 export class Answers {
-  /** The first question without an answer. It is kept, because an expression can swallow the error. */
+  /**
+   * The error for the first command, module or lookup that the test has no answer for. It is kept because an expression
+   * can swallow it.
+   */
   missing: TestFailure | undefined;
   readonly #answers: readonly Answer[];
   readonly #uses = new Map<string, number>();

@@ -70,7 +70,7 @@ export class TestHosts {
       }
     }
     const startMs = this.#cluster.clock.now();
-    // A host that is away or hangs answers nothing.
+    // Run a no-op first, so that an unreachable or hung host does not answer.
     await connection.execute({ ...job, argv: ['true'] });
     const terminal = this.#terminalOn(machine, job);
     let exit: Exit = { code: 0, stdout: factsOf(machine, startMs), stderr: '' };

@@ -1,5 +1,5 @@
-// The modules of a tested playbook. They talk to `hosts.ts` through commands with a mark as their first word, so that a
-// plan can serve many trials, and so that a host that is away answers nothing.
+// Adapts the modules of a tested playbook. They talk to `hosts.ts` through commands that begin with a marker, so that
+// one plan can serve many trials, and so that an unreachable host does not answer.
 import { Failure } from '../../core/failure.ts';
 import type { Host, Probe } from '../../core/host.ts';
 import type { ActModule, Module } from '../../core/module.ts';

@@ -1,4 +1,5 @@
-// The repetitions of a test. An undisturbed trial numbers the moments of the run, and each repetition strikes at one of them.
+// Plans the repetitions of a test. An undisturbed trial numbers the moments of the run, and each repetition injects a
+// fault at one of them.
 import { executionKey } from '../../core/event.ts';
 import type { Moment } from '../../memory-cluster/process.ts';
 import type { PlaybookTest } from '../schema.ts';
@@ -16,7 +17,7 @@ export interface Repetition {
   /** Its name for `--trial`. */
   readonly name: string;
   readonly description: string;
-  /** The number of the moment at which it strikes. */
+  /** The number of the moment at which the fault is injected. */
   readonly at: number;
   /** The voter that fails then. Without one, the run is killed and resumed. */
   readonly failingVoter?: string;

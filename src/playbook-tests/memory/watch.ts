@@ -43,7 +43,7 @@ export class MemoryWatch implements Watch {
     if (event.type === 'run-ended') this.step = 'after the run';
   }
 
-  /** If the failure itself costs the quorum, the playbook is not to blame for that. */
+  /** Takes the chosen voter down. If that alone loses the quorum, the playbook is not blamed. */
   failVoter(): void {
     if (this.failingVoter === undefined) return;
     const { step } = this;
