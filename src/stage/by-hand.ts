@@ -2,7 +2,7 @@
 import { READ_POD_LOG } from '../host/scripts/static-pod.ts';
 import { type Finished, node, type Stage, UNITS } from './stage.ts';
 
-/** etcd has refused what was asked of it. */
+/** Thrown if etcd rejects a request. */
 export class Refused extends Error {}
 
 const PATIENCE_S = 60;
@@ -40,7 +40,10 @@ async function askJson(stage: Stage, asked: string, ...words: readonly string[])
 
 export interface ListedMember {
   readonly id: string;
-  /** By the last number of the address in its peer URL; the URL itself if that has none. */
+  /**
+   * The node's name, derived from the last number of the address in the peer URL. Without such an address, it is the
+   * URL itself.
+   */
   readonly node: string;
   readonly isLearner: boolean;
 }
@@ -58,7 +61,7 @@ export async function membersAt(stage: Stage, asked: string): Promise<readonly L
   });
 }
 
-/** Sorted. A learner is marked as one. */
+/** Returns the members' nodes in sorted order, with ` learner` appended to learners. */
 export async function memberNodes(stage: Stage, asked: string): Promise<readonly string[]> {
   return (await membersAt(stage, asked)).map(one => (one.isLearner ? `${one.node} learner` : one.node)).sort();
 }
@@ -127,14 +130,14 @@ export async function announce(
   );
 }
 
-/** Its data stay where they are. */
+/** Stops a member and removes it from the cluster, leaving its data in place. */
 export async function removeByHand(stage: Stage, removed: string): Promise<void> {
   const id = await idOn(stage, removed, node(1));
   await stage.retire(removed);
   await etcdctl(stage, node(1), 'member', 'remove', id);
 }
 
-/** Lists a member at a peer URL that leads nowhere. */
+/** Changes a member's peer URL to one that does not resolve. */
 export async function misplace(stage: Stage, misplaced: string): Promise<void> {
   const url = stage.peerUrl(misplaced).replace(/\/\/[\d.]+/, `//wrong-${misplaced}`);
   await etcdctl(stage, misplaced, 'member', 'update', await idOn(stage, misplaced), `--peer-urls=${url}`);

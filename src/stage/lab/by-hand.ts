@@ -39,7 +39,10 @@ export async function serve(lab: LabDriver, nodes: readonly string[]): Promise<v
   for (const node of nodes) await until(lab, `${node} serves`, () => answers(node));
 }
 
-/** Types section 6.3 of the vendor's article: BCM starts a learner, by the name of its node or another, and restarts all voters. */
+/**
+ * Runs the commands of section 6.3 of the vendor's article. BCM then starts a learner called `name`, and restarts all
+ * voters.
+ */
 export async function startLearnerByHand(
   lab: LabDriver,
   node: string,

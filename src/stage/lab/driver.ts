@@ -14,7 +14,7 @@ export interface LabDriver {
   lab(verb: string, ...words: string[]): Promise<Finished>;
   /** Runs a command on a host as root, like `quorate lab exec`. */
   exec(host: string, argv: readonly string[], input?: string): Promise<Finished>;
-  /** Does the same with a command that must succeed, and returns its output. */
+  /** Like `exec`, but throws if the command fails. Returns its output. */
   must(host: string, argv: readonly string[], input?: string): Promise<string>;
   /** Runs etcdctl on a node of BCM, with the environment module, and returns its output. */
   etcdctl(host: string, words: string): Promise<string>;

@@ -33,7 +33,8 @@ export async function kubeadmOnLab(lab: LabDriver, record: LabRecord): Promise<L
       const access = [`--endpoints=${clientUrlOf(record, host)}`, ...tlsOptions(record, host)];
       return ['bash', '-c', `${ETCDCTL} ${access.join(' ')} ${words}`];
     },
-    // kubeadm renews a certificate with the names that it has, so this one keeps them and only loses its issuer.
+    // Self-sign the existing certificate, so that only its issuer is wrong. Its names must stay, because kubeadm reuses
+    // them on renewal.
     spoilCertificate: node =>
       whileStopped(node, `cd ${PKI}; openssl x509 -in server.crt -signkey server.key -days 1 -out server.crt`),
     setFlag(flag, value) {

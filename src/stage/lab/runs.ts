@@ -11,7 +11,7 @@ export async function runPlaybook(lab: LabDriver, words: readonly string[]): Pro
   return runFrom(exitCode, stdout, stderr);
 }
 
-/** A process that crashes may leave half a line. */
+/** Parses an event, ignoring the incomplete line that a crashed process may leave. */
 export function eventIn(line: string): StampedEvent | undefined {
   return line.startsWith('{') && line.endsWith('}') ? JSON.parse(line) : undefined;
 }
