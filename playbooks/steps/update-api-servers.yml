@@ -2,8 +2,9 @@
 - name: Update the API servers
   when: site.traits.updates_api_servers
   block:
+    # After a restore onto other nodes, the group of the inventory has none of the members.
     - name: Read the voters
-      etcd_status:
+      etcd_status: { via: "{{ restore.voters | default(omit) }}" }
       register: current
     - name: Update the API servers' list of members
       api_server_members:
