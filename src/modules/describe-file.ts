@@ -2,9 +2,9 @@ import { diffArrays } from 'diff';
 import type { Change } from '../core/module.ts';
 
 interface Comparison {
-  /** The text that the host has now. */
+  /** The current content of the file on the host. */
   readonly present: string | undefined;
-  /** The file of another member from which it is derived. */
+  /** The file on another member from which the new file is derived. */
   readonly from: { readonly host: string; readonly text: string } | undefined;
   readonly withTexts: boolean;
 }
@@ -26,6 +26,9 @@ export function describeFile(
   return [{ what: path, after: from ? like : 'edited', ...(withTexts && { texts }) }, ...lines];
 }
 
-/** Changes are journalled, and an environment file may hold the password of etcdctl. */
+/**
+ * Splits a file into lines and hides secrets, because changes are journalled and an environment file may hold etcdctl's
+ * password.
+ */
 const linesOf = (text: string): string[] =>
   text.split('\n').map(line => (/password|secret|ETCDCTL_USER/i.test(line) ? '(a line with a secret)' : line.trim()));

@@ -1,4 +1,5 @@
-// `keep`: deletes older snapshots and data directories, but only those whose data a newer one is proven to continue.
+// Implements the `keep` parameter. An older snapshot or data directory is deleted only if a newer one provably
+// continues its history.
 import { posix } from 'node:path';
 import type { Host } from '../core/host.ts';
 import { shellCommand } from '../core/manual-steps.ts';
@@ -9,7 +10,10 @@ import { readKnownCluster } from '../etcd/client/survey/evidence.ts';
 import { diskUsage } from '../host/disk-usage.ts';
 import { readCommand } from '../host/read-command.ts';
 
-/** `20260401083000`, `20260401083000-2` for a second file of the same second, or `20260401T083000Z`. These sort by time. */
+/**
+ * Matches the timestamps in names, which sort chronologically: `20260401083000`, `20260401083000-2` (a second file in
+ * the same second) or `20260401T083000Z`.
+ */
 const TIMESTAMP = /^\d{8}T?\d{6}(Z|-\d)?$/;
 
 export const keepParam = (what: string) =>
@@ -62,7 +66,7 @@ export async function applyRetention(host: Host, series: Series): Promise<Retent
   };
 }
 
-/** The newest comes first. */
+/** Lists the earlier entries of a series, newest first. */
 async function olderEntries(host: Host, { fresh, prefix }: Series): Promise<readonly string[]> {
   const directory = posix.dirname(fresh);
   const { stdout } = await host.read(readCommand(['ls', '-A', '-1', '--', directory]));
@@ -109,7 +113,7 @@ async function hasDatabase(host: Host, directory: string): Promise<boolean> {
   return (await host.read(readCommand(['test', '-e', databaseIn(directory)]))).code === 0;
 }
 
-/** Says what was deleted, and what was kept beyond `keep`; undefined if there is neither. */
+/** Describes what was deleted and what was kept beyond `keep`. Returns undefined if there is nothing to report. */
 export function describeRetention({ deleted, kept }: Retention, host: string): string | undefined {
   const deletion = deleted.length > 0 ? [`because of \`keep\`, deleted on ${host}: ${deleted.join(', ')}`] : [];
   if (kept.length === 0) return deletion[0];

@@ -14,27 +14,27 @@ type Params = Readonly<Record<string, Json>>;
 export interface Work {
   readonly module: string;
   readonly params: Params;
-  /** The host on which it runs without `become`, instead of the task's. */
+  /** If set, the module runs on this host, without `become`, instead of on the task's host. */
   readonly on?: string;
 }
 
-/** What Ansible's action plugin does on the control side before the module runs. */
+/** The work that Ansible's action plugin does on the control node before the module runs. */
 export interface Action {
-  /** Which module runs on this host. By default, that of the task. */
+  /** Chooses the module to run on this host. The default is the task's module. */
   readonly choose?: (params: Params, probe: Probe) => Promise<Work>;
-  /** The parameters that name files of this machine, which travel to the host first. */
+  /** Returns the parameters that name local files, which are copied to the host first. */
   readonly sends?: (params: Params) => readonly ParameterPath[];
-  /** The result if nothing is left to do, so that the module does not run. */
+  /** Returns a result if there is nothing to do, in which case the module is not run. */
   readonly done?: (params: Params, probe: Probe) => Promise<ModuleResult | undefined>;
-  /** Set if its check mode is that of the module that it chooses. */
+  /** Set if the action supports check mode through the module that it chooses. */
   readonly hasCheckMode?: true;
 }
 
-/** `src` is a file of this machine, unless the task says that the host has it. */
+/** Selects `src` for upload, unless it is a URL or `remote_src` is set. */
 const sendsSource = (params: Params): readonly ParameterPath[] =>
   isTrue(params.remote_src) || String(params.src ?? '://').includes('://') ? [] : [['src']];
 
-/** Besides `src`, the files of a form: those with a `filename` and without `content`. */
+/** Selects the files to upload: `src`, or the parts of a multipart form that have a `filename` and no `content`. */
 function sendsForm(params: Params): readonly ParameterPath[] {
   const { body, body_format, remote_src } = params;
   if (body_format !== 'form-multipart' || isTrue(remote_src)) return sendsSource(params);
@@ -82,12 +82,12 @@ const managers = [
   ['/usr/bin/pacman', 'community.general.pacman'],
 ] as const;
 
-/** `copy` is the former opposite of `remote_src`, which the module itself ignores. */
+/** Converts the legacy parameter `copy`, which the module ignores, to its opposite, `remote_src`. */
 function withoutCopy({ copy, ...params }: Params): Params {
   return copy === undefined ? params : { ...params, remote_src: !isTrue(copy) };
 }
 
-/** The module itself ignores `creates`. */
+/** Returns a skipped result if the path in `creates` exists. The module itself ignores that parameter. */
 async function whyCreated({ creates }: Params, probe: Probe): Promise<ModuleResult | undefined> {
   if (typeof creates !== 'string') return undefined;
   const { code } = await probe.read(readCommand(['test', '-e', await absolutePath(creates, probe)]));

@@ -13,13 +13,13 @@ import { paramsSchema, paramsValidator, undocumentedFindings } from './parameter
 import { runPacked } from './run-module.ts';
 import { filesAt, withSentFiles } from './sent-files.ts';
 
-/** A module of Ansible, as far as it is known. */
+/** The available information about an Ansible module. */
 export interface Foreign {
   /** The module's name as written in the playbook. */
   readonly name: string;
-  /** Absent: only the name is known. */
+  /** Absent if only the module's name is known. */
   readonly traits?: ModuleTraits | undefined;
-  /** Absent: the module can only be checked. */
+  /** Without a bridge, the module can be validated but not run. */
   readonly bridge?: Bridge;
 }
 
@@ -57,7 +57,10 @@ export function ansibleModule(foreign: Foreign): Module {
   return { ...module, checkParams: paramsValidator(parameters, traits?.action === false ? traits : undefined) };
 }
 
-/** `package` hands its names on to the module of a package manager, which takes a list. */
+/**
+ * Returns the documented parameters with corrections. For example, `name` of `package` may be a list, because it is
+ * passed on to the package manager's module.
+ */
 function parametersIn({ name, traits }: Foreign): ModuleTraits['parameters'] {
   const parameters = traits?.parameters ?? {};
   // The documentation of a project's own module is often behind its code.
@@ -127,7 +130,7 @@ async function workOf(module: string, { choose }: Action, params: Params, probe:
   return choose ? await choose(params, probe) : { module, params };
 }
 
-/** Undefined if the module turns out to have no check mode. */
+/** Runs the module in check mode. Returns undefined if it turns out not to support that. */
 async function runInCheckMode(
   foreign: Foreign,
   probe: Probe,

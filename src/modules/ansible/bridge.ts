@@ -3,16 +3,16 @@ import type { Json, Value, ValueMap } from '../../core/value.ts';
 
 /** A parameter as Ansible documents it. */
 export interface Parameter {
-  /** Ansible's name of the type; absent: `str`. */
+  /** Ansible's name for the type. The default is `str`. */
   readonly type?: string;
-  /** The type of the items of a list; absent: `str`. */
+  /** The type of a list's items. The default is `str`. */
   readonly elements?: string;
   readonly required?: boolean;
   readonly choices?: readonly (string | number | boolean)[];
   readonly aliases?: readonly string[];
 }
 
-/** If a parameter has this value, others are needed: all of them, or any. */
+/** A rule that requires other parameters (all or any of them) when one parameter has a certain value. */
 export interface Condition {
   readonly name: string;
   readonly value: Json;
@@ -22,7 +22,7 @@ export interface Condition {
   readonly usual: boolean;
 }
 
-/** Rules between parameters, each a group of names; absent: none. */
+/** Constraints between parameters. Each applies to a group of parameter names. */
 export interface ParameterRules {
   readonly mutually_exclusive?: readonly (readonly string[])[];
   readonly required_together?: readonly (readonly string[])[];
@@ -32,13 +32,13 @@ export interface ParameterRules {
 
 /** The properties of a module, taken from its documentation and its code. */
 export interface ModuleTraits extends ParameterRules {
-  /** With its collection: `ansible.builtin.user`. */
+  /** The full name, including the collection, such as `ansible.builtin.user`. */
   readonly name: string;
-  /** Ansible's `support` of check mode. */
+  /** How well the module supports check mode, according to Ansible. */
   readonly check_mode: 'full' | 'partial' | 'none' | 'unknown';
   /** Parameters whose values are secret. */
   readonly no_log: readonly string[];
-  /** True if Ansible runs code on the control side for it. */
+  /** True if the module has an action plugin, which Ansible runs on the control node. */
   readonly action: boolean;
   /** Empty if the module has no documentation. */
   readonly parameters: Readonly<Record<string, Parameter>>;
@@ -46,7 +46,7 @@ export interface ModuleTraits extends ParameterRules {
 
 /** A module as a Python program. */
 export interface PackedModule {
-  /** Differs if the program does. */
+  /** An identifier that changes whenever the program changes. */
   readonly id: string;
   readonly program: string;
   /** Parameters that ansible-core adds to those of the task. */
@@ -86,7 +86,7 @@ interface Pending {
 
 const ERROR_BYTES = 4_000;
 
-/** A process of `ansible-bridge/bridge.py`. It ends with this process, and does not keep it from ending. */
+/** A child process running `ansible-bridge/bridge.py`. It exits with quorate and does not keep quorate alive. */
 export class Bridge {
   readonly version: string;
   readonly #channel: BridgeProcess;
@@ -97,7 +97,10 @@ export class Bridge {
     this.version = version;
   }
 
-  /** Throws BridgeError if this Python has no ansible-core. `folders` may have modules and collections of their own. */
+  /**
+   * Starts the bridge, which also searches `folders` for modules and collections. Throws BridgeError if this Python has
+   * no ansible-core.
+   */
   static async start(
     python: string,
     script: string,
@@ -132,7 +135,7 @@ export class Bridge {
   }
 }
 
-/** Answers come in the order of the requests. */
+/** The channel to the Python process, which answers requests in order. */
 class BridgeProcess {
   readonly #child: ChildProcess;
   readonly #pending: Pending[] = [];
@@ -151,7 +154,7 @@ class BridgeProcess {
     child.stderr.on('data', data => {
       this.#errors = `${this.#errors}${data}`.slice(-ERROR_BYTES);
     });
-    // Lint loads this file too, and starts no bridge.
+    // Imported lazily, because lint also loads this file and never starts a bridge.
     const { createInterface } = process.getBuiltinModule('node:readline');
     createInterface({ input: child.stdout }).on('line', line => this.#answer(line));
     this.#keepAlive(false);

@@ -1,6 +1,6 @@
 import type { Source, Span } from '../../core/source.ts';
 
-/** A value in ansible.cfg, and where its key stands. */
+/** A value in ansible.cfg, with the position of its key. */
 export interface ConfigEntry {
   readonly text: string;
   readonly span: Span;

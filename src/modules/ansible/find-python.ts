@@ -3,8 +3,8 @@ import { delimiter, join } from 'node:path';
 import { Bridge, BridgeError } from './bridge.ts';
 
 /**
- * Starts the bridge with the first Python that has ansible-core: only `QUORATE_ANSIBLE_PYTHON` if that is set. Undefined if
- * there is none.
+ * Starts the bridge with the first Python that has ansible-core, or returns undefined if none does. If
+ * `QUORATE_ANSIBLE_PYTHON` is set, only that Python is tried.
  */
 export async function startBridge(
   env: Readonly<Record<string, string | undefined>>,
@@ -28,7 +28,9 @@ async function pythons({ QUORATE_ANSIBLE_PYTHON: chosen, PATH = '' }: Readonly<R
   return new Set([...(own === undefined ? [] : [own]), 'python3', '/usr/bin/python3']);
 }
 
-/** The Python in the first line of the command `ansible`: that of its virtual environment, if it has one. */
+/**
+ * Returns the Python in the shebang of the `ansible` command, which is that of its virtual environment if it has one.
+ */
 async function pythonOfAnsible(path: string): Promise<string | undefined> {
   for (const folder of path.split(delimiter)) {
     const text = await readFile(join(folder, 'ansible'), 'utf8').catch(() => undefined);

@@ -4,8 +4,8 @@ import type { Json } from '../../core/value.ts';
 export type ModuleResult = Readonly<Record<string, Json>>;
 
 /**
- * The result that a module printed, as Ansible registers it. Some modules, and libraries that they use, print other lines
- * before or after it. Undefined if there is none.
+ * Parses a module's result as Ansible registers it, or returns undefined if there is none. Some modules and their
+ * libraries print other lines around it.
  */
 export function parseResult({ stdout }: Pick<Out, 'stdout'>): ModuleResult | undefined {
   const printed = parseMap(stdout) ?? parseMap(longestObject(stdout));
@@ -27,7 +27,7 @@ function withPlainMessages(value: Json): Json {
 const isRecord = (value: Json | undefined): value is ModuleResult =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** Ansible's rule: `failed`, or an exit status other than 0 if the module does not say. */
+/** Applies Ansible's rule: `failed` decides if it is present. Otherwise a nonzero exit status means failure. */
 export function hasFailed({ failed, rc }: ModuleResult): boolean {
   return failed === undefined ? rc !== undefined && rc !== 0 && rc !== '0' : failed === true;
 }
@@ -41,7 +41,7 @@ function parseMap(text: string): ModuleResult | undefined {
   }
 }
 
-/** From the first line that begins with a brace to the last one that ends with one. */
+/** Returns the text from the first line that begins with a brace to the last line that ends with one. */
 function longestObject(text: string): string {
   const lines = text.split('\n');
   const first = lines.findIndex(line => line.trimStart().startsWith('{'));
@@ -52,6 +52,6 @@ function longestObject(text: string): string {
 function linesOf(name: 'stdout' | 'stderr', result: ModuleResult): ModuleResult {
   const text = result[name];
   if (typeof text !== 'string') return {};
-  // As Python's splitlines: a newline at the end begins no other line.
+  // As in Python's splitlines, a trailing newline does not add an empty line.
   return { [`${name}_lines`]: text === '' ? [] : text.replace(/\r?\n$/, '').split(/\r?\n/) };
 }

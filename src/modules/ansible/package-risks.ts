@@ -3,7 +3,7 @@ import type { Json } from '../../core/value.ts';
 
 const MANAGERS = /(?:^|\.)(?:apt|dnf5?|package|yum|zypper)$/;
 
-/** The beginnings of the names of packages whose installation restarts a member of etcd, or has BCM do so. */
+/** Name prefixes of the packages whose installation restarts an etcd member, directly or through BCM. */
 const RESTARTING = ['etcd', 'cmdaemon', 'cm-'];
 
 /** Returns the risks of a package module, since a package manager restarts the services that it updates. */
@@ -14,7 +14,10 @@ export function packageRisks(module: string, params: Readonly<Record<string, Jso
   return [{ kind: 'service', effect: 'restart', hosts: [host], ifRunning: true, together: false, access: {} }];
 }
 
-/** For a name, the path or the URL of a package, or a pattern. `*` is on too many hosts to ask each time. */
+/**
+ * Whether a package name, path, URL or pattern matches a package that restarts etcd. A bare `*` does not count, because
+ * it is too common to ask for confirmation each time.
+ */
 function restarts(named: string): boolean {
   const name = named.trim().replace(/^.*\//, '');
   const [beginning = ''] = name.split(/[*?[]/);

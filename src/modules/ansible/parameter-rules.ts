@@ -3,7 +3,7 @@ import type { Condition, Parameter, ParameterRules } from './bridge.ts';
 
 type Rules = ParameterRules & { readonly parameters: Readonly<Record<string, Parameter>> };
 
-/** Parameters that must not be given together. */
+/** Reports mutually exclusive parameters that are given together. */
 export function exclusionFindings(rules: Rules, params: Readonly<Record<string, unknown>>): readonly ModuleFinding[] {
   return (rules.mutually_exclusive ?? []).flatMap(group => {
     const [first, second] = mainNames(rules, group).filter(name => Object.hasOwn(params, name));
@@ -41,7 +41,7 @@ function applies({ name, value, usual }: Condition, given: ReadonlyMap<string, u
   return given.has(name) ? given.get(name) === value : usual;
 }
 
-/** The rules of a module may use aliases. */
+/** Resolves parameter aliases, which a module's rules may use, to their main names. */
 function mainNames({ parameters }: Rules, names: readonly string[]): readonly string[] {
   const main = (name: string) =>
     Object.keys(parameters).find(key => key === name || parameters[key]?.aliases?.includes(name)) ?? name;

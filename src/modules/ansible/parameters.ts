@@ -79,7 +79,7 @@ export function undocumentedFindings(
 ): readonly ModuleFinding[] {
   const names = Object.keys(parameters);
   const unknown = Object.keys(given).filter(one => !names.includes(one) && !isMisspelt(one, names));
-  // `package` hands the others to the module of the host's package manager.
+  // `package` passes unknown parameters on to the module of the host's package manager.
   if (names.length === 0 || name === 'ansible.builtin.package') return [];
   return unknown.map(one => ({
     at: [one],

@@ -9,7 +9,7 @@ export interface PluginsWork {
   /** The path of `ansible-bridge/bridge.py`. */
   readonly script: string;
   readonly port: MessagePort;
-  /** Becomes 1 with each answer. */
+  /** A shared flag that the thread sets to 1 when it has answered. */
   readonly answered: Int32Array;
 }
 
@@ -26,12 +26,12 @@ export type PluginAnswer =
 /** Loaded when a plugin is needed, because lint loads this file too. */
 const threads = () => process.getBuiltinModule('node:worker_threads');
 
-/** Longest time that a plugin may take: nothing else happens meanwhile. */
+/** The time limit for a plugin, which blocks the main thread while it runs. */
 const TIMEOUT_MS = 60_000;
 
 /**
- * Runs plugins of Ansible while the caller waits, because expressions are evaluated without interruption. A thread talks to the
- * bridge meanwhile. It starts with the first question.
+ * Runs Ansible plugins synchronously, because expressions are evaluated synchronously. A worker thread, started on the
+ * first request, talks to the bridge.
  */
 export class Plugins {
   readonly #file: string;
@@ -44,7 +44,7 @@ export class Plugins {
     this.#work = work;
   }
 
-  /** Undefined if there is no ansible-core on this machine. */
+  /** Checks whether the plugin exists. Returns undefined if ansible-core is not installed on this machine. */
   exists(plugin: PluginName): boolean | undefined {
     const answer = this.#ask({ ask: 'exists', plugin });
     return 'exists' in answer ? answer.exists : false;

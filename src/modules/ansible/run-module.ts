@@ -19,7 +19,7 @@ export interface Place {
   readonly host: Probe;
   /** Starts a command on the host. */
   readonly start: (argv: readonly string[], options: RunOptions) => Promise<Out>;
-  /** Ansible's check mode. */
+  /** True to run the module in Ansible's check mode. */
   readonly check: boolean;
 }
 
@@ -37,7 +37,7 @@ export async function runPacked(
     ...options,
     _ansible_check_mode: check,
     _ansible_diff: host.diff === true,
-    // Otherwise the module writes its parameters to the host's log.
+    // Without this option, the module writes its parameters to the host's log.
     _ansible_no_log: true,
     _ansible_remote_tmp: '/var/tmp',
   };
@@ -50,7 +50,7 @@ export async function runPacked(
   const first = {};
   const isFirst = (await host.memo(`ansible ${id}`, async () => first)) === first;
   const out = await run(isFirst ? head + program : head);
-  // Another task is still sending it, or it has been removed.
+  // The program can be missing because another task is still sending it, or because it was removed.
   const result = out.code === NO_PROGRAM ? await run(head + program) : out;
   if (result.code === NO_PYTHON && python !== '') {
     throw new Failure('task-failed', `${host.name} has no ${python}, which ansible_python_interpreter names`, {

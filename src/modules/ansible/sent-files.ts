@@ -7,7 +7,7 @@ type Params = Readonly<Record<string, Json>>;
 /** Where a value is within the parameters: `['body', 'photo', 'filename']`. */
 export type ParameterPath = readonly string[];
 
-/** Files that parameters name, by the joined path of each. */
+/** Returns the file names in the given parameters, keyed by each parameter's path joined with slashes. */
 export function filesAt(params: Params, paths: readonly ParameterPath[]): Readonly<Record<string, string>> {
   return Object.fromEntries(
     paths.flatMap(path => {
@@ -42,7 +42,10 @@ export async function withSentFiles<T>(
   }
 }
 
-/** Returns the path on the host. The file keeps its name, which some modules use; of a folder, only its own files are sent. */
+/**
+ * Uploads a file and returns its path on the host. The file keeps its name, which some modules use. A folder is sent
+ * without its subfolders.
+ */
 async function send(host: Host, folder: string, { path, bytes, entries }: LocalFile): Promise<string> {
   if (!entries) {
     const sent = `${folder}/${path.replace(/^.*\//, '')}`;

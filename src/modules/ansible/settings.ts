@@ -1,8 +1,10 @@
 // What quorate does with each setting of ansible.cfg and of `ANSIBLE_*`. The lists in docs/reference/ansible-settings.md are generated from these tables.
 
-/** Where a setting is given. Of several places, the last counts; the environment wins over the file. */
+/**
+ * The config keys and environment variables of a setting. Later entries win, and the environment wins over the file.
+ */
 export interface SettingPlaces {
-  /** `SECTION.KEY`. */
+  /** The keys in ansible.cfg, written as `SECTION.KEY`. */
   readonly keys: readonly string[];
   readonly env: readonly string[];
 }
@@ -25,7 +27,7 @@ export interface RefusedSetting extends SettingPlaces {
   readonly why: string;
 }
 
-/** A setting whose variable of the environment is named after its key, unless `env` says otherwise. */
+/** Describes a setting. Its environment variable is named after its key, unless `env` is given. */
 function at(key: string, ...env: readonly string[]): SettingPlaces {
   const names = env.length > 0 ? env : [key.replace(/^\w+\./, '').toUpperCase()];
   return { keys: [key], env: names.map(name => `ANSIBLE_${name}`) };
@@ -62,7 +64,10 @@ export const readingSettings = {
   error_on_missing_handler: { ...at('defaults.error_on_missing_handler'), kind: 'switch' },
 } as const satisfies Readonly<Record<string, HonouredSetting>>;
 
-/** Settings that say where, as whom and which tasks run. The journal keeps them, and shipped playbooks take them only from options. */
+/**
+ * Settings that control which tasks run, where, and as which user. The journal records them. For shipped playbooks,
+ * only command-line options set them.
+ */
 export const runSettings = {
   remote_user: { ...at('defaults.remote_user'), kind: 'text', variable: 'ansible_user' },
   remote_port: { ...at('defaults.remote_port'), kind: 'count', variable: 'ansible_port' },
@@ -113,7 +118,7 @@ export const runSettings = {
   ansible_managed: { keys: ['defaults.ansible_managed'], env: [], kind: 'text' },
 } as const satisfies Readonly<Record<string, HonouredSetting>>;
 
-/** The values of the settings of a run, as texts, with absolute paths. */
+/** The settings of a run as strings, with paths made absolute. */
 export type RunSettings = { readonly [Name in keyof typeof runSettings]?: string };
 
 const OFF = /^(?:n|no|f|false|off|0)$/i;
@@ -121,7 +126,7 @@ const ON = /^(?:y|yes|t|true|on|1)$/i;
 const NOTHING = /^$/;
 const BY_KEY = 'quorate logs in with a key or a ticket, never with a password';
 
-/** Settings with which Ansible would do something else than quorate does. A run refuses to begin. */
+/** Settings that would make Ansible behave differently from quorate. They prevent a run from starting. */
 export const refusedSettings: readonly RefusedSetting[] = [
   { ...at('defaults.ask_pass'), accepted: OFF, why: BY_KEY },
   { ...at('defaults.connection_password_file'), accepted: NOTHING, why: BY_KEY },

@@ -9,8 +9,8 @@ type Params = Readonly<Record<string, Json>>;
 const MODULE = 'ansible.posix.synchronize';
 
 /**
- * What Ansible does for `synchronize` before rsync runs: on this machine, or where the task is delegated to. rsync connects to the
- * task's host by ssh, and `become` applies only there.
+ * Prepares `synchronize` as Ansible does. rsync runs on this machine or the delegate, and connects to the task's host
+ * by ssh. `become` applies only on the task's host.
  */
 export async function synchronize(
   { mode = 'push', use_ssh_args: usesSshArgs = false, ...given }: Params,
@@ -44,7 +44,7 @@ export async function synchronize(
   };
 }
 
-/** Parameters that the task itself can override. */
+/** Returns the default connection parameters, which the task can override. */
 function connectionParams({ connection, port, identityFile, become, isDelegated, checksHostKey }: TaskHost): Params {
   return {
     // This machine is connected to the host, so it knows its key.

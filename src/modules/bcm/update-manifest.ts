@@ -1,4 +1,4 @@
-// Gives the API server of one host another list of etcd servers, and loses nothing else of its manifest.
+// Updates the list of etcd servers of one API server, and preserves the rest of its manifest.
 
 import { commandFor } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
@@ -11,8 +11,8 @@ import { askIfReady, readApiServer } from '../../platforms/kubernetes/api-server
 import { lostSettings, withEtcdServers } from '../../platforms/kubernetes/manifest.ts';
 import { runChecked } from '../run-checked.ts';
 
-// Outside the directory of manifests: the kubelet would start every file in it.
-/** The old manifest, until the new one has been compared with it. */
+// These copies are kept outside the manifests directory, because the kubelet would start every file in it.
+/** A copy of the old manifest is kept here until the new one has been compared with it. */
 const UNCOMPARED = '/etc/kubernetes/kube-apiserver.yaml.uncompared';
 export const PREVIOUS = '/etc/kubernetes/kube-apiserver.yaml.previous';
 const NEXT = '/etc/kubernetes/kube-apiserver.yaml.next';
@@ -48,7 +48,7 @@ export async function regenerateManifest(head: Host, node: string, update: Manif
   );
 }
 
-/** Changes the list in the manifest, and nothing else. */
+/** Changes only the list of etcd servers in the manifest. */
 export async function editManifest(head: Host, node: string, update: ManifestUpdate): Promise<void> {
   const host = head.peer(node);
   const before = await readManifest(host);

@@ -14,7 +14,7 @@ import { type Params, params, type Result, returns } from './cmsh_device-schema.
 
 interface State {
   readonly device: Provisioning;
-  /** '' if the node does not answer. */
+  /** The ID of the node's current boot. It is empty if the node does not answer. */
   readonly bootId: string;
   /** The commands that set all changed properties, in one commit. */
   readonly sets: readonly string[];
@@ -128,11 +128,11 @@ export const cmshDevice = converge<typeof params, typeof returns, State>({
   settleMs: given => (given.provision === undefined ? 30_000 : given.timeout * 1000),
 });
 
-/** True if nothing but `data_node` is asked of a head node, which no installer provisions. */
+/** True if the task only sets `data_node` and targets a head node, which the installer never provisions. */
 async function isOnlyForNodes(probe: Probe, given: Params): Promise<boolean> {
   const hasOthers = (given.install_mode ?? given.next_install_mode ?? given.provision ?? given.status) !== undefined;
   if (given.data_node === undefined || hasOthers) return false;
-  // No node becomes a head node during a run.
+  // The list can be cached, because no node becomes a head node during a run.
   const devices = await probe.memo(`devices of ${given.cmsh}`, () => readDevices(probe, given.cmsh));
   return devices.some(({ name, kind }) => name === given.node && kind === 'head');
 }
@@ -207,7 +207,10 @@ async function waitForStatus(probe: Probe, given: Params): Promise<Provisioning>
   });
 }
 
-/** Asks the node itself. `left` are the files of `gone` that still exist; undefined if the node does not answer. */
+/**
+ * Reads the boot ID from the node. `left` lists the files of `gone` that still exist, and is undefined if the node does
+ * not answer.
+ */
 async function readNode(probe: Probe, given: Params): Promise<{ bootId: string; left: readonly string[] | undefined }> {
   const asked = given.provision !== undefined;
   try {
@@ -248,7 +251,10 @@ function setting(property: 'installmode' | 'nextinstallmode' | 'datanode', befor
   return { property, before, after, command: after === '' ? `clear ${property}` : command(['set', property, after]) };
 }
 
-/** cmsh may not report a failed commit, and a reboot in the wrong mode would be useless. */
+/**
+ * Reads the install mode back, because cmsh may not report a failed commit and a reboot in the wrong mode would be
+ * useless.
+ */
 async function verifyInstallMode(host: Host, given: Params): Promise<void> {
   const { nextInstallMode } = await read(host, given);
   if (nextInstallMode === given.provision) return;
@@ -265,8 +271,8 @@ async function verifyInstallMode(host: Host, given: Params): Promise<void> {
 const confirmation = (node: string): string => `installerinteractions -w -n ${node} --confirm`;
 
 /**
- * Confirms the install until it is over. `-w` writes an answer only to a question that is open, and the installer asks some time after the
- * status has changed. A node also waits if only its category is one of data nodes.
+ * Keeps confirming the install until it is over, because `-w` answers only an open question, and the installer asks
+ * some time after the status changes. A node also waits for confirmation if only its category marks it as a data node.
  */
 async function confirmInstall(host: Host, given: Params): Promise<void> {
   const startedMs = host.clock.now();

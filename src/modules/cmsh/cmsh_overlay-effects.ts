@@ -63,7 +63,10 @@ export interface Effects {
   readonly stop: readonly string[];
   readonly restart: readonly string[];
   readonly shadowed: readonly Shadowed[];
-  /** The options of the role on the nodes that get it, or get it with other options: BCM writes their units anew. */
+  /**
+   * The role's options for each node that gains the role or whose options change. BCM rewrites the units of these
+   * nodes.
+   */
   readonly roleOptions: Readonly<Record<string, readonly string[]>>;
 }
 
@@ -119,7 +122,7 @@ export function effectRisks(effects: Effects, after: KnownOverlays, access: Clus
       kind: 'configuration',
       overlay,
       ...(becomes === undefined ? {} : { becomes, summary: summarizeOverlay(becomes) }),
-      // Only once, because all changes are in one commit.
+      // The starts are reported with one overlay only, because all changes are in one commit.
       ...(index === after.size - 1 && start.length > 0 ? { starts: start, roleOptions } : {}),
     }),
   );

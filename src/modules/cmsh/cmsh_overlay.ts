@@ -262,7 +262,7 @@ function knownOf(found: KnownOverlays): Map<string, Overlay> {
   return new Map([...found].flatMap(([name, overlay]) => (overlay === undefined ? [] : [[name, overlay] as const])));
 }
 
-/** The environment module has the name of the etcd cluster in BCM. */
+/** Returns the access settings for the overlays' etcd cluster. BCM names the environment module after the cluster. */
 function accessOf(steps: readonly OverlayStep[], etcdRole: string): ClusterAccess {
   const roles = steps.flatMap(({ before, after }) => [...(after?.roles ?? []), ...(before?.roles ?? [])]);
   const cluster = roles.find(role => sameName(role.name, etcdRole) && role.etcdCluster !== undefined)?.etcdCluster;

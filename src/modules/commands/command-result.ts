@@ -61,7 +61,7 @@ export function resultOf(
   };
 }
 
-/** Times as Python writes them, in microseconds. */
+/** Formats the start, end and duration as Python does, with microseconds. */
 export function timesOf(startMs: number, { durationMs }: Out): Pick<CommandResult, 'start' | 'end' | 'delta'> {
   const time = (ms: number): string => `${new Date(ms).toISOString().replace('T', ' ').replace('Z', '')}000`;
   const hours = Math.floor(durationMs / 3_600_000);
@@ -73,8 +73,9 @@ export function timesOf(startMs: number, { durationMs }: Out): Pick<CommandResul
 }
 
 /**
- * The result if the command could not start: there is no such program or working directory, or it cannot be run. As in
- * Ansible, nothing was changed then. `setsid` or `timeout`, which start each command, report a missing program.
+ * Returns the result for a command that could not start because its program or working directory is missing or
+ * unusable. As in Ansible, that is not a change. A missing program is reported by `setsid` or `timeout`, which start
+ * each command.
  */
 export function whyNotStarted([program = '']: readonly string[], { code, stderr }: Out) {
   const noDirectory = code === 125 ? /^\S+: (?:line )?\d+: cd: (.+)\n$/.exec(stderr)?.[1] : undefined;
@@ -94,7 +95,7 @@ const ERRORS: Readonly<Record<number, string>> = {
   13: 'Permission denied',
 };
 
-/** Not a regular expression: one that ends with `+$` would take hours for a million blank lines. */
+/** Removes trailing newlines. A regular expression ending in `+$` would take hours for a million blank lines. */
 function trimNewlines(text: string): string {
   let end = text.length;
   while (end > 0 && '\r\n'.includes(text.charAt(end - 1))) end -= 1;

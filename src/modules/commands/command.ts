@@ -202,8 +202,8 @@ async function pathExists(pattern: string, { chdir }: Params, probe: Probe): Pro
 }
 
 /**
- * Expands variables and `~`. The text that a shell gets with `-c` stays unchanged: the shell expands it itself, and so the
- * values don't reach its arguments, which every user of the host can see.
+ * Expands variables and `~`. A script passed to a shell with `-c` is left for the shell to expand, which keeps the
+ * values out of the process arguments that every user of the host can see.
  */
 async function expandWords(
   words: readonly string[],

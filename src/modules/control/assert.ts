@@ -65,7 +65,7 @@ export const assert = control({
     }
     const which = conditions.length === 1 ? undefined : `condition ${failed + 1} of ${conditions.length} is false`;
     const text = fail_msg === undefined ? undefined : textOf(fail_msg);
-    // In parentheses: `fail_msg` often ends with a command to copy.
+    // The condition's number goes in parentheses, because `fail_msg` often ends with a command to copy.
     let message = text ?? which ?? 'the condition is false';
     if (text !== undefined && which) message = `${text} (${which})`;
     const fields = { msg: text ?? 'Assertion failed', evaluated_to: false };

@@ -51,7 +51,7 @@ export const setFact = control({
         hint: HINT,
       })),
   control: ({ cacheable: _cacheable, ...facts }) => {
-    // A name can come from an expression.
+    // The names are checked at run time because they can come from expressions.
     const wrong = Object.keys(facts).find(name => !NAME.test(name));
     if (wrong !== undefined)
       throw new Failure('invalid-value', `\`${wrong}\` is not a valid name for a variable`, { hint: HINT });

@@ -75,7 +75,7 @@ export const etcdHealth = observe<typeof params, typeof returns>({
   foresees: true,
   members: 'judged',
   byHand(p, { cluster, etcdHosts: [first = ''] }) {
-    // Not `endpoint health --cluster`, which reports learners as unhealthy.
+    // Avoid `endpoint health --cluster`, which reports learners as unhealthy.
     const host = p.via?.[0] ?? first;
     return [
       { host, command: etcdctlLine(accessOf({ cluster }, p), 'endpoint health'), until: 'it is healthy' },

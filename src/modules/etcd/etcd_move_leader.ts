@@ -123,7 +123,10 @@ export const etcdMoveLeader = converge<typeof params, typeof returns, Move>({
   settleMs: () => 10_000,
 });
 
-/** Throws Failure `ambiguous-member` if several members have the name. */
+/**
+ * Whether the current leader already satisfies the task. Throws Failure `ambiguous-member` if several members have the
+ * given name.
+ */
 function isWanted(probe: Probe, leader: ObservedMember, { members }: Cluster, { to, away_from }: Params): boolean {
   if (to !== undefined) return findMemberOrNode(probe, members, to, 'to')?.id === leader.id;
   return away_from === undefined || findMemberOrNode(probe, members, away_from, 'away_from')?.id !== leader.id;

@@ -113,7 +113,10 @@ function moveAside(node: string, path: string): string {
   return `move it aside, so that BCM issues a new one: ${shellCommand(['ssh', node, 'mv', '--backup=numbered', path, `${path}.old`])}`;
 }
 
-/** Undefined if the certificate is valid, does not exist yet, or is not configured. */
+/**
+ * Explains what is wrong with a certificate. Returns undefined if it is valid, does not exist yet, or is not
+ * configured.
+ */
 async function certificateProblem(
   probe: Probe,
   { cert, authority }: CertificateFiles,

@@ -142,10 +142,10 @@ export const etcdSnapshot = act<typeof params, typeof returns>({
   },
 });
 
-/** The snapshots behind the evidence of this process. */
+/** Maps each piece of snapshot evidence that this process recorded to the result of the task that took the snapshot. */
 const results = new WeakMap<Evidence, Static<typeof returns>>();
 
-/** Half of the time for which the guards accept a snapshot. */
+/** A snapshot may be reused for this long, which is half the maximum age that the guards accept. */
 const REUSABLE_MS = 5 * 60_000;
 
 /** Returns the run's last snapshot, with the current membership, if it can still be reused. */
@@ -157,14 +157,14 @@ async function reusable(probe: Probe, p: Static<typeof params>): Promise<Static<
   const { cluster } = await readCluster(probe, accessOf(probe, p));
   if (earlier?.cluster_id !== cluster.id || earlier.unmounted !== '') return undefined;
   const { dir, base } = posix.parse(earlier.path);
-  // The host that took it may be the one that has been removed since.
+  // Check that the snapshot is still readable, because the host that took it may have been removed since.
   const bytes = await bytesIn(otherHost(probe, earlier.host), dir, base).catch(describeFailure);
   return bytes === earlier.size
     ? { ...earlier, membership: fingerprint(cluster.members), ...NOTHING_DELETED }
     : undefined;
 }
 
-/** In check mode, for a snapshot that an earlier task would have taken. */
+/** The placeholder result in check mode for a snapshot that an earlier task would have taken. */
 const NOT_TAKEN_YET: Static<typeof returns> = {
   path: '',
   sha256: '',
@@ -202,7 +202,10 @@ export async function takeSnapshot(host: Host, p: Static<typeof params>): Promis
 
 type Taken = Omit<Static<typeof returns>, keyof Retention>;
 
-/** Tries another voter if one fails, because it can be the one with the problem. `failed` are the IDs of those that did. */
+/**
+ * Takes a snapshot, and tries another voter on failure because the first may be faulty. `failed` holds the IDs of the
+ * voters already tried.
+ */
 async function take(host: Host, p: Static<typeof params>, failed: readonly string[]): Promise<Taken> {
   const { cluster, client } = await readCluster(host, accessOf(host, p));
   const member = selectMember(host, cluster, p, failed, await suspectsIn(cluster, client));
@@ -258,7 +261,7 @@ async function takeAlone(host: Host, { member = host.name, ...p }: Static<typeof
 const healthyVoters = (cluster: Cluster, except: readonly string[]): readonly ObservedMember[] =>
   votersOf(cluster.members).filter(m => m.health === 'healthy' && !except.includes(m.id));
 
-/** The IDs of the voters whose data may be the corrupt ones. The alarm itself may name any member, or none. */
+/** Returns the IDs of the voters whose data may be corrupt. The CORRUPT alarm itself may name any member, or none. */
 async function suspectsIn(cluster: Cluster, client: Client): Promise<readonly string[]> {
   const alarmed = cluster.alarms.filter(({ kind }) => kind === 'CORRUPT').map(({ memberId }) => memberId);
   if (alarmed.length === 0) return [];

@@ -18,7 +18,10 @@ export const joinParams = {
   }),
 };
 
-/** Returns no flags if neither parameter is set. `own` are the settings that the member has so far. */
+/**
+ * Returns the flags for joining, or none if neither `joins` nor `members` is set. `own` holds the member's current
+ * settings.
+ */
 export async function joiningFlags(
   probe: Probe,
   given: { readonly joins: boolean; readonly members: readonly string[] },

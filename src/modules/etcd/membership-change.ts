@@ -14,7 +14,7 @@ export const MIN_VERSION = '3.4.4';
 interface WantedMember {
   readonly name?: string;
   readonly peer_url?: string;
-  /** `peer_url` is on the host that the task names, so another member with that name is not meant. */
+  /** True if `peer_url` is on the host that the task names. Another member with the same name is then ignored. */
   readonly isPlaced?: boolean;
   readonly state: 'learner' | 'voter' | 'absent';
 }

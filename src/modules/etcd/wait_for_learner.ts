@@ -167,7 +167,7 @@ async function find(probe: Probe, p: Params): Promise<Found | { readonly why: st
   try {
     seen = await readCluster(probe, accessOf(probe, p));
   } catch (error) {
-    // BCM restarts the voters when an overlay gains a node.
+    // A loss of quorum may be temporary, because BCM restarts the voters when an overlay gains a node.
     if (error instanceof Failure && error.code === 'no-quorum') return { why: error.message };
     throw error;
   }
@@ -205,7 +205,7 @@ function follow(
   wait.best = Math.max(wait.best, progress.match);
 }
 
-/** Undefined if the learner is not receiving the database. */
+/** Returns the progress of the database transfer to the learner, or undefined if there is no transfer. */
 async function followSnapshot(
   probe: Probe,
   { cluster, member }: Found,
@@ -243,7 +243,7 @@ function failIfStuck(
   const name = look.kind === 'found' ? displayName(look.found.member) : (p.name ?? p.peer_url ?? '');
   const last = describeProgress(look, p, wait).text;
   if (nowMs - wait.movedMs >= p.stall * 1000) {
-    // Only the name in the task is a known host: a member can choose any name for itself.
+    // The hint uses the host name from the task, because a member can choose any name for itself.
     const logs = `to see why: ${p.name === undefined ? 'on its host,' : `ssh ${p.name}`} ${platformOf(cluster).etcd.commands.log}`;
     const isLearner = look.kind === 'found' && look.found.member.role === 'learner';
     throw new Failure('stalled', `${name} has made no progress for ${p.stall} s: ${last}`, {

@@ -53,12 +53,12 @@ export async function observeCopy(
 
 /** An entry of the source directory. A file has either its content or its path on the host. */
 export type Entry = Pick<LocalFile, 'path' | 'mode'> & {
-  /** True if not every user may read it. */
+  /** True if the entry is not world-readable. */
   readonly isPrivate: boolean;
   readonly isDirectory: boolean;
   readonly bytes?: Uint8Array;
   readonly hostFile?: string;
-  /** Where a symbolic link leads. */
+  /** The target, if the entry is a symbolic link. */
   readonly target?: string;
 };
 

@@ -1,11 +1,11 @@
 /** The value of each permission letter within the three bits of a user class. */
 const BITS: Readonly<Record<string, number>> = { r: 4, w: 2, x: 1 };
 
-/** How far the bits of a class are shifted. */
+/** The bit offset of the permissions for user, group and others. */
 const SHIFTS = { u: 6, g: 3, o: 0 } as const;
 type Class = keyof typeof SHIFTS;
 
-/** A symbolic mode as of chmod(1), such as `u=rwX,g-w`. */
+/** Matches a symbolic mode in the syntax of chmod(1), such as `u=rwX,g-w`. */
 export const SYMBOLIC_MODE = '[ugoa]*([-+=]([rwxXst]*|[ugo]))+(,[ugoa]*([-+=]([rwxXst]*|[ugo]))+)*';
 
 /** The permissions of a file, as `stat` prints them: octal, without leading zeros. */

@@ -53,7 +53,7 @@ export function permissionCommands(
   const owned = `${owner ?? ''}${group === undefined ? '' : `:${group}`}`;
   return [
     ...(owned === '' ? [] : [['chown', ...(ofLink ? ['-h'] : []), owned, '--', ...paths]]),
-    // After `chown`, which clears setuid and setgid.
+    // `chmod` must follow `chown`, which clears setuid and setgid.
     ...(mode === undefined || ofLink ? [] : [['chmod', mode, '--', ...paths]]),
   ];
 }

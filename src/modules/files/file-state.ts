@@ -31,7 +31,7 @@ export interface PathState {
   readonly destination?: FileStatus | undefined;
   /** The directories that `mkdir -p` creates on the way, outermost first. */
   readonly missingParents: readonly string[];
-  /** With `recurse`: the number of entries with another mode or owner. */
+  /** The number of entries whose mode or owner must change, if `recurse` is set. */
   readonly differing: number;
   /** True if `recurse` goes through the links in the directory. */
   readonly followsLinks: boolean;
@@ -87,7 +87,7 @@ function refuseOtherType(probe: Probe, { path, state, force }: Wanted, status: F
 const targetPath = ({ path, src = '' }: Wanted): string =>
   src.startsWith('/') ? src : `${path.slice(0, path.lastIndexOf('/') + 1)}${src}`;
 
-/** A link to nothing is nearly always a mistake, so Ansible wants `force` for it. */
+/** Refuses a dangling link, which is nearly always a mistake. Ansible also requires `force` for one. */
 async function refuseMissingTarget(probe: Probe, given: Wanted): Promise<void> {
   const { path } = given;
   const target = targetPath(given);
@@ -165,7 +165,10 @@ async function refuseLinksToSystem(probe: Probe, path: string): Promise<void> {
   });
 }
 
-/** Resolves the path first, because a parent directory may be a link. Throws if it is a system directory. */
+/**
+ * Whether the path overlaps an etcd member's data. It is resolved first, because a parent may be a link. Throws for a
+ * system directory.
+ */
 async function touchesMember(probe: Probe, path: string, status: FileStatus): Promise<boolean> {
   const plain = plainPath(path);
   const cut = plain.lastIndexOf('/');

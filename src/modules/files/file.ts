@@ -176,7 +176,10 @@ function permissionsFor({ path, follow, state, mode, owner, group, recurse }: Pa
   ];
 }
 
-/** `touch` with the times of a file; nothing if it exists and keeps both. A new file has the time now. */
+/**
+ * Returns the `touch` commands that set a file's times, or none if it exists and both times are preserved. A new file
+ * starts with the current time.
+ */
 function touchCommands({ path, access_time, modification_time }: Params, status: FileStatus | undefined): Commands {
   const times = [
     ['-a', access_time],
@@ -190,7 +193,7 @@ function touchCommands({ path, access_time, modification_time }: Params, status:
   return status === undefined ? [['touch', '--', path], ...changes] : changes;
 }
 
-/** The system needs these directories, but nothing that is in them. */
+/** System directories in which `recurse` is allowed, because the system does not depend on their contents. */
 const OF_SITE = /^\/usr\/local\/(?:bin|sbin|lib|share|etc)$/;
 
 function findings(given: Readonly<Record<string, Json>>): readonly ModuleFinding[] {

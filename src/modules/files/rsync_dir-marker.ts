@@ -13,7 +13,7 @@ import { digestOf, type Listing, list, segmentOf } from './rsync_dir-compare.ts'
 export interface Marker {
   readonly format: 1;
   readonly host: string;
-  /** IDs and checksums in hex. */
+  /** The IDs and checksums in a marker are hexadecimal. */
   readonly member_id: string;
   readonly cluster_id: string;
   /** The last entry of the raft log in the copy. */
@@ -23,7 +23,7 @@ export interface Marker {
   readonly term: number;
   readonly commit: number;
   readonly files_sha256: string;
-  /** In ISO 8601 and UTC, for people. */
+  /** When the copy was taken, in ISO 8601 and UTC. It is meant for human readers. */
   readonly taken_at: string;
 }
 

@@ -1,4 +1,4 @@
-// Longer than most files, because it is one thing: how `copy` and `template` bring a file to a host.
+// Writes a file to a host for `copy` and `template`. This is a single procedure, so it stays in one long file.
 
 import { isAsInAnsible } from '../../core/ansible/semantics.ts';
 import { digest } from '../../core/digest.ts';
@@ -71,14 +71,14 @@ export interface FileToWrite extends WantedPermissions {
   readonly dest: string;
   /** The file name to use if `dest` is a directory. Undefined for inline content. */
   readonly name: string | undefined;
-  /** Absent: it is copied from `hostFile`. */
+  /** The content to write. If it is absent, the content is copied from `hostFile`. */
   readonly bytes?: Uint8Array;
   readonly hostFile?: string;
   /** True if `bytes` are text from the playbook, which a person could type. */
   readonly isTyped: boolean;
   /** True if not every user may read the source. */
   readonly isPrivate: boolean;
-  /** The mode that it gets if it is new and the task gives none. */
+  /** The mode for a new file if the task does not specify one. */
   readonly newMode?: string;
   readonly force: boolean;
   readonly follow: boolean;
@@ -93,12 +93,12 @@ export interface FileState {
   readonly path: string;
   /** Undefined if the file does not exist. */
   readonly status: FileStatus | undefined;
-  /** A directory that must be created for it. */
+  /** The parent directory, if it must be created first. */
   readonly newDirectory?: string | undefined;
   readonly same: boolean;
   /** The SHA-256 of the new content. */
   readonly wanted: string;
-  /** Summary of the changed lines, if both are texts. */
+  /** A summary of the changed lines, if both the old and the new content are text. */
   readonly lines: string;
   /** The permissions that the file will have. */
   readonly mode: string;
@@ -221,7 +221,9 @@ export function stepsOfWriting(given: FileToWrite, host: string, found: FileStat
 
 type Target = Pick<FileState, 'path' | 'status' | 'newDirectory'>;
 
-/** The path to write: in `dest` if that is a directory, and at the end of a link with `follow`. */
+/**
+ * Resolves the path to write. It is inside `dest` if that is a directory. With `follow`, a link resolves to its target.
+ */
 async function findTarget(
   probe: Probe,
   dest: string,

@@ -2,19 +2,19 @@ import type { Probe } from '../../core/host.ts';
 import { absolutePath } from '../../host/host-path.ts';
 import { readCommand } from '../../host/read-command.ts';
 
-/** Where systemd looks for files of units; the first one with a name wins. */
+/** The roots under which systemd searches for unit files, in order of precedence. */
 const FOLDERS = ['/etc', '/run', '/usr/local/lib', '/usr/lib', '/lib'];
 
 /**
- * Whether a unit has drop-ins that systemd does not know: it notices new files by itself, but not new directories. Takes the
- * properties of the unit.
+ * Whether a unit has drop-ins that systemd has not loaded. systemd notices new files by itself, but not new
+ * directories.
  */
 export async function hasNewDropIns(
   probe: Probe,
   { Id: unit = '', DropInPaths = '' }: Readonly<{ Id?: string; DropInPaths?: string }>,
   scope: 'system' | 'user' | 'global',
 ): Promise<boolean> {
-  // No systemd manages the units of all users.
+  // The global scope, which covers all users, has no systemd instance of its own.
   if (unit === '' || scope === 'global') return false;
   const home = scope === 'user' ? [await absolutePath('~/.config/systemd/user', probe)] : [];
   const folders = [...home, ...FOLDERS.map(folder => `${folder}/systemd/${scope}`)];

@@ -67,7 +67,7 @@ export const reboot = act({
   },
 });
 
-/** The host may go down before it can answer. */
+/** Runs the reboot command. A lost connection is not an error, because the host may go down before it answers. */
 async function restart(host: Host, words: readonly string[]): Promise<void> {
   try {
     const { code, stderr } = await host.run(words);

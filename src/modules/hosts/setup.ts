@@ -25,7 +25,7 @@ const params = Type.Object(
 
 const returns = Type.Object({ ansible_facts: factsSchema });
 
-/** The names that Ansible has for parts of the facts. */
+/** The values that Ansible accepts in `gather_subset`. */
 const SUBSETS: ReadonlySet<string> = new Set(
   [
     'all min network hardware virtual facter ohai all_ipv4_addresses all_ipv6_addresses apparmor architecture caps chroot cmdline',

@@ -105,7 +105,7 @@ const PROPERTIES = [
   ...['ExecMainPID', 'ExecMainCode', 'ExecMainStatus', 'ActiveEnterTimestamp', 'ExecMainStartTimestamp', 'DropInPaths'],
 ].join(',');
 
-/** systemctl waits for its job; this is for units that need a moment longer. */
+/** Extra time for units that reach their state shortly after systemctl has finished waiting for its job. */
 const SETTLE_MS = 10_000;
 
 export const systemdService = converge<typeof params, typeof returns, Unit>({
@@ -193,7 +193,10 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
   settleMs: () => SETTLE_MS,
 });
 
-/** The states to which this process has applied its commands with success. A state from the journal is never among them. */
+/**
+ * The unit states for which this process has run all commands successfully. States loaded from the journal are never
+ * included.
+ */
 const completed = new WeakSet<Unit>();
 
 /** The placeholder state for a task that names no unit. */
@@ -310,7 +313,7 @@ function effectOf(given: Params, unit: Unit): ServiceRisk['effect'] | undefined 
 function changesFrom(unit: Unit, given: Params, applied: Unit | undefined): readonly Change[] {
   const { name = 'systemd', enabled, masked, state } = given;
   const changes: Change[] = [];
-  // Without a unit, nothing shows whether this was done.
+  // If the task names no unit, there is no way to check that systemd was reloaded or restarted.
   const isFirst = applied === undefined;
   if (given.daemon_reexec && isFirst) changes.push({ what: 'systemd', after: 'restarted' });
   if (given.name === undefined) {
@@ -326,9 +329,9 @@ function changesFrom(unit: Unit, given: Params, applied: Unit | undefined): read
   if (mustSwitch(unit, enabled)) {
     changes.push({ what: `${name}: start at boot`, before: unit.file, after: enabled ? 'enabled' : 'disabled' });
   }
-  // Such a unit is inactive again when it has done its work.
+  // A oneshot unit becomes inactive again after it has done its work.
   const hasEnded = unit.status.Type === 'oneshot' && unit.active === 'inactive' && unit.status.Result === 'success';
-  // Only Ansible's full status has this property.
+  // `ConditionResult` is present only if the full status was read, as in Ansible.
   const isPassedOver = !unit.etcd && unit.active === 'inactive' && unit.status.ConditionResult === 'no';
   const done =
     ((hasEnded || isPassedOver) && applied !== undefined && completed.has(applied)) ||

@@ -28,7 +28,10 @@ export async function countConnections(
   }).length;
 }
 
-/** The IPv4 address in `0100007F:0BB8`, whose bytes are in reverse order; also one that IPv6 contains. */
+/**
+ * Decodes the IPv4 address in an entry such as `0100007F:0BB8`, whose bytes are reversed. It also handles an IPv4
+ * address embedded in IPv6.
+ */
 function addressIn(written: string): string {
   const [hex = ''] = written.split(':');
   const bytes = hex.slice(-8).match(/../g) ?? [];

@@ -115,7 +115,7 @@ async function look(probe: Probe, service: Service, unit: string): Promise<Unit>
   return { unit, exists, state, sub_state: detail, enabled: isEnabled, main_pid: pid, restarts };
 }
 
-/** BCM restarts a failed etcd until its certificates exist. */
+/** Whether a failed unit may still come up. BCM keeps restarting a failed etcd until its certificates exist. */
 function mayRecover(unit: Unit, given: Params): boolean {
   return given.state === 'active' && unit.state === 'failed';
 }

@@ -68,7 +68,7 @@ const returns = Type.Object({
 
 type Params = Static<typeof params>;
 
-/** Undefined if the condition is not met yet. */
+/** The captured groups of a match, or undefined if the awaited condition is not met yet. */
 type Match = { readonly groups: readonly string[]; readonly named: Readonly<Record<string, string>> } | undefined;
 const PLAIN: NonNullable<Match> = { groups: [], named: {} };
 

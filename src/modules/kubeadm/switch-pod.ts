@@ -10,7 +10,9 @@ import { runChecked } from '../run-checked.ts';
 
 const POLL_MS = 250;
 
-/** Throws unless moving the manifest will have its effect. */
+/**
+ * Throws if moving the manifest would not start or stop etcd, because the kubelet is down or the manifest has copies.
+ */
 export function checkKubelet({ name }: Probe, { hasKubelet, copies }: PodState): void {
   if (copies.length > 0)
     throw new Failure(

@@ -114,7 +114,7 @@ export const apiServerStatus = observe<typeof params, typeof returns>({
   },
 });
 
-/** The API server of a host, as soon as it is ready, or when the time is over. */
+/** Returns the status of a host's API server once it is ready or the deadline has passed. */
 async function untilReady(probe: Probe, deadlineMs: number, asks: boolean): Promise<Server> {
   return await poll(probe, POLL_MS, async () => {
     const server = await readApiServer(probe);

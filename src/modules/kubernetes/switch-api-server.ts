@@ -11,15 +11,16 @@ import { runChecked } from '../run-checked.ts';
 const POLL_MS = 500;
 
 /**
- * An API server stops taking requests at once, but it waits for its watches, or for an etcd that is down, until the kubelet kills it
- * after 30 s. It stores nothing, so this is enough for the requests that are under way.
+ * The time that a stopping API server gets to finish its requests before it is killed, which is safe because it stores
+ * nothing. It refuses new requests at once, but would wait for its watches, or for an etcd that is down, until the
+ * kubelet kills it after 30 s.
  */
 const GRACE_MS = 2000;
 
-/** An ordinary pod may run an API server too. Only the node's own uses the network of the host. */
+/** Kills a process only if it uses the host's network, so that an API server in an ordinary pod is spared. */
 const KILL = '[ "$(readlink "/proc/$1/ns/net")" = "$(readlink /proc/self/ns/net)" ] && kill -KILL "$1"';
 
-/** Waits until the process has ended, because its manifest must not come back before that. */
+/** Stops the API server and waits for its process to exit, because the manifest must not be put back before that. */
 export async function stopApiServer(host: Host, timeoutS: number): Promise<void> {
   const startMs = host.clock.now();
   const mayKill = platformOf(host.cluster).traits.local_api_servers;
@@ -32,13 +33,16 @@ export async function stopApiServer(host: Host, timeoutS: number): Promise<void>
     if (waitedMs > timeoutS * 1000)
       throw new Failure('timed-out', `the API server on ${host.name} still runs after ${timeoutS} s`);
     host.progress({ text: `the API server on ${host.name} is stopping` });
-    // The command fails if the process has ended since, which the next round finds.
+    // The kill fails if the process has already exited, which the next poll detects.
     if (mayKill && waitedMs > GRACE_MS) await host.run(['sh', '-c', KILL, 'kill', String(server.pid)]);
     return AGAIN;
   });
 }
 
-/** Does not wait for the process. `etcdServers` replaces the list of a static pod, unless it is meant to use only its own member. */
+/**
+ * Starts the API server without waiting for it. `etcdServers` replaces a static pod's list of etcd servers, unless it
+ * should use only the local member.
+ */
 export async function startApiServer(host: Host, etcdServers: readonly string[] = []): Promise<void> {
   const server = await readApiServer(host);
   if (server === undefined) return;

@@ -1,6 +1,6 @@
 import { Type } from '../../core/schema.ts';
 
-/** The schema of a map of etcd's flags. Its patterns admit only what every file of settings can hold without quotes. */
+/** The schema for a map of etcd flags. It allows only values that need no quoting in any kind of settings file. */
 export const optionsParam = (description: string) =>
   Type.Record(
     Type.String({ pattern: '^[a-z][a-z0-9-]*$' }),

@@ -1,4 +1,5 @@
-// Most procedures read the cluster through its usual hosts. This table has those that need other hosts, each with its own inputs.
+// Most procedures read the cluster through its usual hosts. This file chooses other hosts for the remaining procedures,
+// based on their inputs.
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import type { Procedure, ProcedureInputs } from '../../etcd/model/preconditions/procedures.ts';
@@ -10,7 +11,7 @@ import type { SiteParameter } from './situation.ts';
 type BootIds = Readonly<Record<string, string>>;
 
 export interface HostsToRead {
-  /** The nodes for which it matters whether they answer. */
+  /** The boot IDs of the nodes whose reachability matters to the procedure. */
   readonly bootIds?: BootIds;
   /** The hosts through which the cluster is read. The inventory may not list those of members that are stopped. */
   readonly via?: readonly string[];
@@ -26,7 +27,7 @@ type Finder<Given> = (given: Given, probe: Probe, site: SiteParameter) => HostsT
 
 export const answeringNodes = (bootIds: BootIds): string[] => Object.keys(bootIds).filter(node => bootIds[node] !== '');
 
-/** Without a cluster, only the nodes that answer can show what is left of it. */
+/** A restore may have no working cluster to ask, so it reads from whichever nodes answer. */
 const forRestore: Finder<ProcedureInputs<'restore-cluster'> & FormerNodes> = async (given, probe, site) => {
   const stopped = site.nodes.length === 0 ? await hostsWithData(probe) : [];
   const all = new Set([...given.nodes, ...site.nodes, ...site.joining_nodes, ...given.former_nodes, ...stopped]);

@@ -77,7 +77,7 @@ export function findingsOf(probe: Probe, { quorum_status, alarms, members }: Clu
   };
 }
 
-/** The failure of the task, with complete commands as its hint. */
+/** Converts an unmet precondition to a Failure whose hint lists the commands to run next. */
 export function failureOf(probe: Probe, { reason, remedies }: UnmetPrecondition, site: SiteParameter): Failure {
   const hints = remedies.map(({ purpose, command }) => `${purpose}: ${commandFor(probe, nextCommand(command, site))}`);
   const next = remedies.map(({ command }) => nextCommand(command, site));

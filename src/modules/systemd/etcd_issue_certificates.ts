@@ -44,7 +44,7 @@ const returns = Type.Object({
 const USES = ['peerCertificate', 'serverCertificate', 'peerClientCertificate', 'clientCertificate'] as const;
 type Use = (typeof USES)[number];
 
-/** A certificate that etcd is to present, and the hosts in the URLs at which it does. */
+/** A certificate and key that etcd uses, with the hosts that the certificate must be valid for. */
 interface Pair {
   readonly use: Use;
   readonly cert: string;
@@ -53,7 +53,7 @@ interface Pair {
   readonly hosts: readonly string[];
 }
 
-/** A pair that is missing or would be refused. */
+/** A certificate and key pair that is missing or would be rejected. */
 interface Faulty extends Pair {
   readonly fault: string;
   readonly trusted: string;
@@ -62,7 +62,7 @@ interface Faulty extends Pair {
 }
 
 interface State {
-  /** The certificates of authorities that the host lacks, by path. */
+  /** The CA certificates that the host lacks, keyed by path. */
   readonly trusted: ReadonlyMap<string, string>;
   readonly issues: readonly (Faulty & { readonly authority: Authority })[];
   readonly owner: string;

@@ -91,7 +91,7 @@ export const etcdUnit = converge<typeof params, typeof returns, State>({
       fileWrites(planned, unit),
       directorySteps(probe, settings, userOf(unit)),
     ]);
-    // etcd may end at once; whoever waits for the member reports why.
+    // The start is attempted only once. If etcd exits immediately, the task that waits for the member reports why.
     const start = given.started && applied === undefined ? startSteps(planned) : [];
     const changesOf = (steps: readonly SetupCommand[]) => steps.map(({ change }) => change);
     const changes = [
@@ -121,7 +121,8 @@ export const etcdUnit = converge<typeof params, typeof returns, State>({
   },
   async apply(host, _given, { before, writes, after }) {
     for (const command of before) await runChecked(host, command);
-    // The file with the peer URL goes last: until then the host has no settings of a member, and all are derived again.
+    // Write the file with the peer URL last. Until it exists the host counts as unconfigured, so a retry derives all
+    // files again.
     const isLast = ({ text }: UnitFile): number => Number(/initial.advertise.peer.urls/i.test(text));
     for (const file of writes.toSorted((a, b) => isLast(a) - isLast(b)))
       await runChecked(host, installArgv(file.path, file), { input: file.text });
@@ -158,7 +159,7 @@ async function checkChangedOptions({ host, origin, unit }: PlannedUnit, options:
     ([name, value]) => before.values.get(name)?.value !== value?.toString(),
   );
   if (changed.length === 0) return;
-  // A new host will run the program that its template runs.
+  // A new host will run the same etcd program as the host from which its settings are copied.
   const program = await findRunnableEtcd(host.probe, { ...(origin?.host ?? host).etcd, nextStart: before });
   if (program !== undefined) await checkOptions(host.probe, program, before, Object.fromEntries(changed));
 }

@@ -8,7 +8,7 @@ export interface SetupCommand {
   readonly command: readonly string[];
 }
 
-/** Creates the user as which etcd runs, if the host lacks it. */
+/** Returns the command that creates etcd's system user, if the host lacks it. */
 export async function userSteps(probe: Probe, user: string | undefined): Promise<readonly SetupCommand[]> {
   if (user === undefined || (await probe.read(readCommand(['id', '-u', '--', user]))).code === 0) return [];
   const command = ['useradd', '--system', '--user-group', '--no-create-home', '--shell', '/sbin/nologin', '--', user];

@@ -11,12 +11,12 @@ import { identityIn, type NewMember, newIdentity } from './new-member.ts';
 import { BUMP_VERSIONS, findRestoreTool, restoreWords } from './restore-command.ts';
 import { TEMPORARY } from './restore-target.ts';
 
-/** The snapshot as a host sees it, and the program that restores it there. */
+/** The snapshot as read on a host, and the program that restores it there. */
 export interface RestoreSource {
   readonly tool: string;
   readonly hasChecksum: boolean;
   readonly sha256: string;
-  /** In bytes. */
+  /** The size of the snapshot in bytes. */
   readonly size: number;
 }
 
@@ -32,7 +32,10 @@ export async function checkSource(probe: Probe, given: NewMember): Promise<Resto
   return { ...checked, tool: tool.path };
 }
 
-/** Replaces whatever an earlier attempt has built. If it fails, it frees the space again, which a running member may need. */
+/**
+ * Builds the new member's data, replacing any earlier attempt. On failure it frees the disk space, which a running
+ * member may need.
+ */
 export async function buildData(
   host: Host,
   given: NewMember,
@@ -47,7 +50,7 @@ export async function buildData(
   const words = restoreWords(given, { peerUrls, dataDir: fresh, hasChecksum });
   const transfer = {
     what: `restoring the snapshot on ${host.name}`,
-    // etcd cuts off the checksum.
+    // etcd removes the snapshot's trailing checksum, so the database is slightly smaller.
     total: size - (size % 512),
     measure: () => bytesIn(host, `${fresh}/member/snap`, 'db'),
   };
@@ -74,7 +77,9 @@ export async function discardData(host: Host, dest: string): Promise<void> {
   await runChecked(host, discardCommand(dest));
 }
 
-/** This file is written last, so it proves that the data are complete. It says what they were built from. */
+/**
+ * This file is written last, so it proves that the data is complete. It records the snapshot that the data came from.
+ */
 const MARKER = `${TEMPORARY}/prepared`;
 
 function markerText(given: NewMember, { sha256 }: RestoreSource): string {

@@ -44,7 +44,7 @@ const returns = Type.Object({
 
 interface State {
   readonly host: string;
-  /** Empty if the log lies in `member/wal`. */
+  /** Empty if the write-ahead log is in its default place, `member/wal`. */
   readonly walDir: string;
   /** The directories whose contents are moved aside. */
   readonly occupied: readonly string[];

@@ -64,7 +64,7 @@ export const etcdRestoreCompare = observe<typeof params, typeof returns>({
       return { host, revision: 0, written_at };
     });
     const held = await Promise.all(reads);
-    // A member without data could found a new cluster.
+    // Hosts without data are not restarted, because they could bootstrap a new cluster.
     const empty = held.filter(({ written_at }) => written_at === '').map(({ host }) => host);
     const startable = record.old_nodes.filter(node => !empty.includes(node));
     return {

@@ -18,10 +18,10 @@ import { dataDirOf, type Params, params, returns } from './restore-plan-schema.t
 import { RECORD_FORMAT, type RestoreRecord, refillOverlay } from './restore-record.ts';
 import { readTarget } from './restore-target.ts';
 
-/** etcd's recovery guide recommends this distance: about a week of 1,500 writes a second. */
+/** The revision bump that etcd's recovery guide recommends. It covers about a week at 1,500 writes a second. */
 const REVISION_MARGIN = 1_000_000_000;
 
-/** A restore that was left unfinished for longer has been completed by hand. */
+/** A restore that has been unfinished for longer than this is assumed to have been completed by hand. */
 const UNFINISHED_MS = 24 * 60 * 60 * 1000;
 
 export const etcdRestorePlan = observe<typeof params, typeof returns>({
@@ -85,7 +85,8 @@ export const etcdRestorePlan = observe<typeof params, typeof returns>({
     await checkApiServers(probe, given);
 
     const tools = await Promise.all(nodes.map(node => checkNode(otherHost(probe, node), given)));
-    // Members whose revisions differ would answer differently, so all bump or none.
+    // Either all members bump the revision or none does, because members with different revisions would answer
+    // differently.
     const tooOld = tools.find(({ canBump }) => !canBump);
     const revision = tooOld ? snapshot.revision : bumpedRevision(given);
     const record: RestoreRecord = {
@@ -127,7 +128,10 @@ function isRestoredCluster({ cluster, snapshot, earlier: { record } }: Params): 
   return hasQuorum && record.cluster_id === cluster.cluster_id && record.sha256 === snapshot.sha256;
 }
 
-/** A node that has joined the restored cluster since no longer has the old data. */
+/**
+ * Returns the fenced nodes, except those that have since joined the restored cluster and so no longer have the old
+ * data.
+ */
 function stillFenced({ earlier, cluster }: Params): string[] {
   return earlier.record.fenced.filter(node => !cluster.members.some(member => member.node === node));
 }
@@ -205,7 +209,7 @@ async function checkApiServers(probe: Probe, given: Params): Promise<void> {
 async function checkNode(node: Probe, { snapshot, site, environment_module }: Params): Promise<RestoreTool> {
   const dataDir = plainPath(dataDirOf(site, node.name));
   const { unit, nextStart } = await readSettings(node);
-  // BCM writes the unit anew for a node that gets the role, also in place of a mask, but not its drop-ins.
+  // BCM rewrites the unit of a node that gains the role, even a masked unit, but leaves its drop-ins alone.
   const file = nextStart?.values.get('data-dir')?.file ?? '';
   const counts = file.includes('.service.d/') || (unit.load === 'loaded' && site.nodes.includes(node.name));
   if (nextStart && counts && nextStart.dataDir !== dataDir)
@@ -229,7 +233,7 @@ async function checkNode(node: Probe, { snapshot, site, environment_module }: Pa
 const isSecondAttempt = ({ earlier: { record }, snapshot }: Params): boolean =>
   !record.finished && record.sha256 === snapshot.sha256;
 
-/** The data on the nodes, without those that an interrupted run has restored: they only look newer. */
+/** Returns the data on the nodes, except data restored by an interrupted run, which only appears to be newer. */
 function oldData(given: Params): Params['data'] {
   return given.data.filter(({ revision }) => !isSecondAttempt(given) || revision !== given.earlier.record.revision);
 }
@@ -257,7 +261,10 @@ function overlayBefore({ overlay, site, earlier: { record } }: Params) {
   return { categories, all_head_nodes, old_nodes: site.nodes, bound_nodes: site.bound_nodes };
 }
 
-/** A watch from a revision that the new cluster has not reached stays open, and misses the writes up to there. */
+/**
+ * Explains how to restart the clients that watch etcd. A watch from a revision that the new cluster has not reached
+ * stays open and misses all writes before that revision.
+ */
 function watcherRestarts({ api_servers, site }: Params): string {
   const { onAllNodes } = platformOf(site).advice;
   const why = `the revision went back, because only ${BUMP_VERSIONS} can bump it. Clients that watch etcd miss writes until they are restarted`;

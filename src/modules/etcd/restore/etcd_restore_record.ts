@@ -57,7 +57,7 @@ export const etcdRestoreRecord = observe<typeof params, typeof returns>({
   },
 });
 
-/** Of two copies of the same record, one may have missed the end of the restore. */
+/** Returns the more recent record. Two copies can describe the same restore while only one records that it finished. */
 function laterOf(a: RestoreRecord, b: RestoreRecord): RestoreRecord {
   if (a.started_at !== b.started_at) return a.started_at > b.started_at ? a : b;
   const isOutdated = a.cluster_id === '' || !a.finished;

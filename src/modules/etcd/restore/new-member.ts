@@ -74,17 +74,17 @@ export function newIdentity({ dest, members, name, token }: NewMember) {
   };
 }
 
-/** A segment has 64 MB. What a restore writes to it takes less than a kilobyte. */
+/** How much of a 64 MB WAL segment is read. A restore writes less than a kilobyte to it. */
 const LOG_START_BYTES = 65_536;
 
 interface Identity extends DataOwner {
-  /** Unknown for a long log. */
+  /** The index of the last log entry. It is absent if the log is too long to be read in full. */
   readonly lastIndex?: number;
 }
 
 /**
- * Reads from the log whose data a directory holds. Returns undefined without a database or a readable log. `separate` is
- * the log's own directory, if it has one.
+ * Reads the member and cluster IDs from a data directory's write-ahead log. Returns undefined without a database or a
+ * readable log. `separate` is the log's own directory, if it has one.
  */
 export async function identityIn(
   probe: Probe,

@@ -10,8 +10,8 @@ type Order = Pick<Result, 'builds_ahead' | 'order_note'>;
 export const STOP_FIRST: Order = { builds_ahead: false, order_note: '' };
 
 /**
- * A member that still serves must not run out of space. Besides the room of the new member, it needs its own: for the next
- * files of its log, and for the copy of its database that a defragmentation or its leader may write.
+ * Chooses to build ahead only if no running member would run out of disk space. Besides space for the new data, a
+ * member needs space for its next log files, and for a database copy from a defragmentation or from its leader.
  */
 export async function orderOfWork(probe: Probe, { nodes, cluster, site, snapshot }: Params): Promise<Order> {
   if (cluster.quorum_status.spare_voters < 0) return STOP_FIRST;

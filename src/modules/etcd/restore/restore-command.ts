@@ -40,7 +40,7 @@ export interface RestoreOptions {
   readonly bump_revision: number;
 }
 
-/** `hasChecksum`: false for a bare copy of a database. */
+/** Returns the arguments of the restore command. `hasChecksum` is false for a plain copy of a database. */
 export function restoreWords(
   { snapshot, name, members, token, bump_revision }: RestoreOptions,
   target: { readonly peerUrls: readonly string[]; readonly dataDir: string; readonly hasChecksum: boolean },

@@ -78,7 +78,10 @@ export const refillSchema = Type.Object(
   { description: 'The settings of `cmsh_overlay` with which the emptied overlay starts etcd on `nodes`.' },
 );
 
-/** Categories and head nodes come back only if that starts no old member that is left out. Otherwise the overlay names its nodes. */
+/**
+ * Returns the settings that refill the emptied overlay. Its categories and head nodes are restored only if that would
+ * not start an excluded old member. Otherwise the nodes are listed by name.
+ */
 export function refillOverlay(record: RestoreRecord, nodes: readonly string[]): Static<typeof refillSchema> {
   const { finished, categories, all_head_nodes, old_nodes, bound_nodes } = record;
   const wasBound = !finished && (categories.length > 0 || all_head_nodes);

@@ -9,7 +9,7 @@ export const TEMPORARY = '.quorate-restore';
 
 export interface RestoreTarget {
   readonly dataDir: string;
-  /** Empty if the write-ahead log lies in `member/wal`. */
+  /** Empty if the write-ahead log is in its default place, `member/wal`. */
   readonly walDir: string;
   readonly data: Listing;
   readonly wal: Listing;

@@ -1,4 +1,4 @@
-// Which snapshot `etcd_test_restore` tests, and on which host.
+// Chooses the snapshot that `etcd_test_restore` tests, and the host for the test.
 
 import { posix } from 'node:path';
 import { commandFor } from '../../../core/commands/next-command.ts';
@@ -36,7 +36,7 @@ export async function chooseSnapshot(probe: Probe, { snapshot, directory, node }
 
   const { snapshots, unasked } = await snapshotsOn(probe, hosts, [directory]);
   const { newest, former, unusable } = await chooseBackups(
-    // The test itself verifies the one that is chosen.
+    // Verification is skipped here, because the test restore verifies the chosen snapshot.
     { folders: [directory], list: async () => snapshots, verify: async () => undefined },
     lineage,
   );
@@ -55,7 +55,7 @@ export async function chooseSnapshot(probe: Probe, { snapshot, directory, node }
   });
 }
 
-/** A restore loads the disk, which delays all writes if it is the leader's. */
+/** Sorts the leader's host last, because a restore loads the disk, and a busy disk on the leader delays all writes. */
 function followersFirst(probe: Probe, cluster: Cluster | undefined): readonly string[] {
   const leader = cluster?.members.find(({ id }) => id === cluster.leaderId);
   const leading = leader && nodeOf(probe, leader);

@@ -17,7 +17,7 @@ export const stopTogetherParams = Type.Object(
 export interface MemberToStop {
   readonly node: string;
   readonly runs: boolean;
-  /** True if the platform would start it again. */
+  /** True if the platform would start the member again. */
   readonly isEnabled: boolean;
 }
 

@@ -38,7 +38,7 @@ export const etcdctlEnvironment = converge<typeof params, typeof returns, string
   settleMs: () => 0,
 });
 
-/** etcdctl takes a snapshot only from a single endpoint. */
+/** Returns the file's content. It names only one endpoint, because etcdctl requires that for a snapshot. */
 function textFor({ etcdctl, endpoints: [endpoint], tls, login }: Client): string {
   const variables = {
     ETCDCTL_API: '3',

@@ -86,7 +86,7 @@ export function mountsOf(section: Sections): NonNullable<Facts['mounts']> {
   return [...new Map(mounts.map(one => [one.mount, one])).values()];
 }
 
-/** The kernel writes a space as `\040`, and findmnt as `\x20`. */
+/** Decodes the escapes in mount paths. The kernel writes a space as `\040`, and findmnt as `\x20`. */
 const unescaped = (text: string): string =>
   text.replace(/\\(?:([0-7]{3})|x([0-7][\da-f]))/g, (_all, octal?: string, hex = '') =>
     String.fromCharCode(octal ? Number.parseInt(octal, 8) : Number.parseInt(hex, 16)),

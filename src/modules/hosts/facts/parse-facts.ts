@@ -69,7 +69,7 @@ function systemFacts(section: Sections): Facts {
   };
 }
 
-/** Kernel parameters; those without a value are true. */
+/** Parses the kernel's command line. Parameters without a value become true. */
 function commandLine(text: string): Readonly<Record<string, Json>> {
   return Object.fromEntries(
     text.split(/\s+/).flatMap(word => {
@@ -125,7 +125,7 @@ function distributionFacts(section: Sections, semantics: Semantics): Facts {
   const release = settings(section('os-release'));
   const { ID = '', ID_LIKE = '', NAME = '', VERSION = '', VERSION_CODENAME = '' } = release;
   const [, code = ''] = /\(([^()]+)\)/.exec(VERSION) ?? [];
-  // Debian's minor version is only in its own file.
+  // Debian's minor version is not in os-release, but in a separate file.
   const exact = ID === 'debian' ? section('debian-version') : '';
   const version = /^\d/.test(exact) ? exact : (release.VERSION_ID ?? '');
   const [major = '', minor] = version.split('.');
@@ -213,7 +213,7 @@ function userFacts(section: Sections): Facts {
   };
 }
 
-/** `/etc/ansible/facts.d/NAME.fact`: JSON, or an ini file. */
+/** Parses the local facts from `/etc/ansible/facts.d/NAME.fact`, which are JSON or INI files. */
 function localFacts(text: string): Readonly<Record<string, Json>> {
   return Object.fromEntries(
     text

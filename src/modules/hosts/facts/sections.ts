@@ -1,4 +1,4 @@
-/** The output of one command of the script `gather-facts`. */
+/** Returns the output of one command of the `gather-facts` script, by section name. */
 export type Sections = (name: string) => string;
 
 export const linesOf = (text: string): readonly string[] => (text === '' ? [] : text.split('\n'));
@@ -9,7 +9,7 @@ export function pairOf(line: string, separator: string): readonly [string, strin
   return at < 0 ? [line.trim(), ''] : [line.slice(0, at).trim(), line.slice(at + 1).trim()];
 }
 
-/** `NAME=VALUE` lines, whose values may be quoted. */
+/** Parses `NAME=VALUE` lines, whose values may be quoted. */
 export function settings(text: string): Readonly<Record<string, string>> {
   return Object.fromEntries(
     linesOf(text).flatMap(line => {
