@@ -1,4 +1,5 @@
-// Baselines of versions 1 and 2 do not list their rules. These are the rules of the last release that wrote each.
+// Baselines of versions 1 and 2 do not list their lint rules. These are the rules of the last release that wrote each
+// version.
 
 const OF_VERSION_1 = `
   file-not-found outside-file unreadable-file lint-limit yaml-syntax encrypted-value unquoted-expression

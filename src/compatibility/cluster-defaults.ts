@@ -1,5 +1,5 @@
-// Releases have published the name of the usual cluster as the default of some parameters, so the schemas keep it. In a run, a
-// task that omits such a parameter gets the run's own cluster, which on the usual site is the same.
+// Earlier releases published `kube-default` as the default of some parameters, so the schemas keep it. At run time, a
+// task that omits such a parameter gets the run's own cluster, which on a typical site is the same.
 import type { Module } from '../core/module.ts';
 import type { Json } from '../core/value.ts';
 
@@ -8,7 +8,7 @@ const MARK = 'x-quorate-run-cluster';
 export const CLUSTER_NAME_DEFAULT = { default: 'kube-default', [MARK]: true };
 export const CLUSTER_MODULE_DEFAULT = { default: 'etcd/kube-default', [MARK]: true };
 
-/** The parameters of a module that name a cluster, each with the value that stands for the run's own. */
+/** Returns the parameters of a module that name a cluster, each with the value that selects the run's own cluster. */
 export function runClusterDefaults({ params }: Pick<Module, 'params'>): Record<string, Json> {
   const properties: Readonly<Record<string, object>> = Reflect.get(params, 'properties') ?? {};
   return Object.fromEntries(

@@ -1,5 +1,5 @@
-// Every name that a release had and today's code does not. The table is applied where text enters or leaves quorate, so nothing
-// else knows these names. docs/upgrading.md lists them for users.
+// Lists the names from earlier releases that the code no longer uses. They are translated on input and output, so no
+// other code depends on them. docs/upgrading.md lists them for users.
 import type { Code } from '../core/codes.ts';
 import type { RunEvent } from '../core/event.ts';
 
@@ -55,7 +55,7 @@ export const resultFields: ReadonlyMap<string, Renames> = new Map([
   ['etcd_status', { quorum_status: { was: 'standing', inside: { spare_voters: { was: 'margin' } } } }],
 ]);
 
-/** A custom module may use either name. */
+/** The renamed fields of a module definition. A custom module may use either name. */
 export const moduleFields = {
   guarded: { was: 'weighed' },
   expectedRisks: { was: 'foretells' },
@@ -70,14 +70,20 @@ export const formerInputs = [
   },
 ];
 
-/** Plays of the first release whose goal is to take a voter away. `lowers_fault_tolerance` came later, so copies of them lack it. */
+/**
+ * The plays of the first release that take a voter away on purpose. Users' copies of them lack
+ * `lowers_fault_tolerance`, which was added later.
+ */
 export const loweringPlays: ReadonlySet<string> = new Set([
   'Back up a member with rsync, which stops it',
   'Remove a member from an etcd cluster',
   'Restore an etcd cluster from a snapshot',
 ]);
 
-/** The modules of the first release. Any other name was free then, so a custom module that has it wins over a built-in one. */
+/**
+ * The module names of the first release. Any other name was free then, so a custom module with such a name overrides a
+ * built-in module added later.
+ */
 export const reservedModules: ReadonlySet<string> = new Set(
   `assert cmsh_device cmsh_overlay command copy debug directory etcd_health etcd_move_leader etcd_restore etcd_snapshot
   etcd_snapshot_check etcd_status etcdctl_member fail file include_vars pause read_file rsync_dir script set_fact shell stat

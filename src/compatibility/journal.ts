@@ -2,8 +2,8 @@ import { type Fields, isFields, withBothNames } from './both-names.ts';
 import { currentCode, formerEvents, jsonFields, resultFields } from './former-names.ts';
 
 /**
- * An event of any release's journal in today's form. Today's events pass unchanged in meaning: a resume appends them to the journal
- * that an older version began, so the header does not tell which version wrote a line.
+ * Converts a journal event from any release to the current format. It is safe for current events too: a resume appends
+ * them to a journal that an older version began, so the header does not show which version wrote a line.
  */
 export function currentEvent(line: Fields): Fields {
   const { type, where, result, error, totals } = line;

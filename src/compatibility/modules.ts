@@ -4,7 +4,7 @@ import type { Json } from '../core/value.ts';
 import { isFields, schemaWithBothNames, withBothNames } from './both-names.ts';
 import { moduleFields, resultFields } from './former-names.ts';
 
-/** A built-in module whose result also has the fields that it had in a release. */
+/** Wraps a built-in module so that its result also has the field names of earlier releases. */
 export function withFormerResults(module: Module): Module {
   const renames = resultFields.get(module.name);
   if (renames === undefined || module.kind !== 'observe') return module;

@@ -1,14 +1,14 @@
 import { withBothNames } from './both-names.ts';
 import { jsonFields } from './former-names.ts';
 
-/** The parts of the report of `quorate status` from which its former fields follow. */
+/** The parts of the `quorate status` report from which its former fields are derived. */
 interface StatusReport {
   readonly advice: { readonly command: string | null; readonly reason: string };
   readonly causes: readonly { readonly severity: string; readonly text: string; readonly command?: string }[];
   readonly notes: readonly string[];
 }
 
-/** The report for `--json`, with `standing`, `findings` and `remedy`. */
+/** Adds the former fields `standing`, `findings` and `remedy` to the report for `--json`. */
 export function withFormerStatusFields(report: StatusReport): object {
   const { advice, causes, notes } = report;
   const findings = [
