@@ -9,7 +9,7 @@ import { readCommand, WITHOUT_PROXY } from '../../host/read-command.ts';
 export interface EtcdctlOptions {
   /** The standard input, such as a value that must not appear on a command line. */
   readonly input?: string;
-  /** By default 10. */
+  /** The timeout in seconds. The default is 10. */
   readonly timeoutS?: number;
 }
 

@@ -23,8 +23,8 @@ export interface ModuleFile {
 }
 
 /**
- * Imports a module that the user wrote: runs its file, which finds `quorate` in `dist`, the folder of the running program. Node
- * itself strips the types of a .ts file.
+ * Imports a custom module by running its file. Its imports of `quorate` resolve to `dist`, the folder of the running
+ * program. Node itself strips the types of a .ts file.
  */
 export async function loadModule({ name, path, shown }: ModuleFile, dist: string): Promise<Module | NoModule> {
   let exported: { readonly default?: unknown };

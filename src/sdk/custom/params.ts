@@ -3,11 +3,11 @@ import type { AnyValidateFunction } from 'ajv/dist/types/index.js';
 import { PARAMETER_KEYWORDS } from '../../core/parameters/convert.ts';
 import type { Validate } from '../../core/validate.ts';
 
-/** The schema as plain JSON; properties that have a default need not be given. */
+/** Converts a schema to plain JSON, and makes the properties that have a default optional. */
 export function plainSchema(schema: unknown): Record<string, unknown> {
   return JSON.parse(JSON.stringify(schema), (_key, value) => {
     if (value?.type === 'array' && Array.isArray(value.items)) {
-      // TypeBox writes a tuple as draft 7 does.
+      // TypeBox writes tuples in the syntax of JSON Schema draft 7, so convert them to draft 2020-12.
       const { items, additionalItems = false, ...rest } = value;
       return { ...rest, prefixItems: items, items: additionalItems };
     }

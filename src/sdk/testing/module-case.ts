@@ -59,7 +59,10 @@ export interface ModuleCase {
     readonly runs?: readonly string[];
     /** Files that `apply` writes: `host: path` and their text. */
     readonly writes?: Readonly<Record<string, string>>;
-    /** Parts of the result: `observe` of an observe module, `done` or `apply` of an act, `observe` after `apply` of a converge. */
+    /**
+     * The expected fields of the result. It comes from `observe` for an observe module, from `done` or `apply` for an
+     * act module, and from the `observe` after `apply` for a converge module.
+     */
     readonly result?: Readonly<Record<string, Json>>;
     readonly evidence?: readonly Partial<Evidence>[];
     readonly failure?: { readonly code: string; readonly message?: RegExp; readonly hint?: RegExp };

@@ -1,4 +1,4 @@
-// Plays one case of a module, in the order in which the runner does things: lint, observe, risks, apply, observe.
+// Runs one test case of a module in the same order as the runner: lint, observe, risks, apply, observe.
 import assert from 'node:assert/strict';
 import { Failure } from '../../core/failure.ts';
 import type { ManualStepContext } from '../../core/manual-steps.ts';

@@ -95,7 +95,7 @@ export function scriptedHost(scene: ModuleCase): { host: Host; recording: Record
     memo: <T>(key: string, compute: () => Promise<T>): Promise<T> => {
       const kept = memos.get(`${name}\0${key}`) ?? compute();
       memos.set(`${name}\0${key}`, kept);
-      // A key always stands for values of one type.
+      // The cast is safe because each key is always used with the same type.
       return kept as Promise<T>;
     },
   });
@@ -137,7 +137,7 @@ function partOfFile(argv: readonly string[], fileAt: (path: string) => Uint8Arra
   return part && { code: 0, stdout: Buffer.from(part).toString('base64'), stderr: '', durationMs: 1 };
 }
 
-/** Nodes have the article's addresses: node001 is 10.141.0.1. */
+/** Finds the node at an address. Test nodes are numbered as in the vendor's article, so node001 is 10.141.0.1. */
 function nodeAt(address: string, hosts: object): string | undefined {
   return Object.keys(hosts).find(name => address === `10.141.0.${Number(name.slice(-3))}`);
 }
