@@ -1,4 +1,5 @@
-// The thread that asks the bridge for plugins of Ansible while the main thread waits (`ansible/plugins.ts`).
+// This worker thread runs Ansible plugins through the Python bridge while the main thread blocks (see
+// `ansible/plugins.ts`).
 import { workerData } from 'node:worker_threads';
 import type { Bridge } from '../modules/ansible/bridge.ts';
 import { startBridge } from '../modules/ansible/find-python.ts';

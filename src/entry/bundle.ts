@@ -1,4 +1,5 @@
-// All that quorate's own process can do, in one file: `dist/bundle.cjs`. Each part runs the modules that it needs, and no others.
+// The entry point of `dist/bundle.cjs`, which holds all the code of quorate's own process. Each export loads only the
+// modules that it needs.
 
 export const cli = () => import('./cli.ts');
 export const lintWorker = () => import('./lint-worker.ts');

@@ -1,4 +1,4 @@
-// argv → command → exit code. The only file that uses `process`.
+// Runs the command given on the command line and sets the exit code. This is the only file that uses `process`.
 import { closeSync, openSync, readSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { fileURLToPath } from 'node:url';
@@ -25,7 +25,7 @@ function terminal(stream: NodeJS.WriteStream): Terminal {
   });
 }
 
-/** Stops the current work in order, as the first Ctrl-C does; absent if nothing needs to be stopped in order. */
+/** Stops the current work gracefully, as the first Ctrl-C does. Undefined if nothing needs a graceful stop. */
 let stopInOrder: (() => void) | undefined;
 
 function catchInterrupts() {
@@ -40,7 +40,7 @@ function catchInterrupts() {
   return { stop: stop.signal, abort: abort.signal };
 }
 
-/** In a container the user can have any number, and the system then has no name for it. */
+/** Returns the user's name, or the numeric ID if it has no name, as can happen in a container. */
 function userName(): string {
   try {
     return userInfo().username;

@@ -1,5 +1,5 @@
-// Loads `dist/bundle.cjs` with the compiled code that an earlier process kept. Node's own cache holds a module as it is before it
-// runs; this one also holds the functions that ran, which saves a third of the time that lint takes.
+// Loads `dist/bundle.cjs` with compiled code cached by an earlier process. Node's own cache stores a module before it
+// runs. This cache also stores the functions that ran, which cuts lint's time by a third.
 
 // `import` would access every export, and so load modules that most commands do not need.
 const { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } = process.getBuiltinModule('node:fs');
@@ -21,7 +21,10 @@ const frequent: readonly (string | undefined)[] = ['lint', 'lint-worker', 'run',
 
 /** This many processes of a command add the functions that they ran to its cache. Later ones only read it. */
 const MOST_ADDITIONS = 5;
-/** In a process that lives longer, V8 has dropped the code of functions that ran only at the start. */
+/**
+ * A process that runs longer than this does not write the cache, because V8 has dropped the code that ran only at
+ * startup.
+ */
 const SHORT_S = 20;
 /**
  * The header holds the number of processes that have added to the cache (32 bits) and a checksum. The code after it
@@ -39,20 +42,23 @@ export function loadBundle(folder: string, command: string | undefined): typeof 
     join(folder, 'compiled', `${name}-${BUNDLE_DIGEST}-${process.version}-${process.arch}`);
   const kept = pathFor(use);
   const own = readKept(kept);
-  // Installers run a lint, so that users who cannot write there find compiled code too.
+  // Fall back to lint's cache. Installers run a lint to create it, for users who cannot write a cache themselves.
   const found = own ?? readKept(pathFor('lint'));
   const script = new Script(asFunction(file), { filename: file, ...(found && { cachedData: found.code }) });
   const additions = script.cachedDataRejected ? 0 : (own?.additions ?? 0);
   if (additions < (use === 'other' ? 1 : MOST_ADDITIONS)) process.once('exit', () => keep(kept, script, additions + 1));
   const require = createRequire(file);
   const module = new Module(file);
-  // `api.js` finds it there, so that a custom module throws the same `Failure` that the runner knows.
+  // `api.js` finds the bundle in this cache, so custom modules and the runner share one `Failure` class.
   require.cache[file] = module;
   script.runInThisContext()(module.exports, require, module, file, folder);
   return module.exports;
 }
 
-/** The bundle is ASCII. A large text in Latin-1 stays outside V8's heap, and is not copied again. */
+/**
+ * Wraps the bundle, which is ASCII, in a function. It is decoded as Latin-1, because such a large string stays outside
+ * V8's heap and is not copied again.
+ */
 function asFunction(file: string): string {
   const head = Buffer.from('(function (exports, require, module, __filename, __dirname) {');
   return Buffer.concat([head, readFileSync(file), Buffer.from('\n})')]).toString('latin1');

@@ -1,4 +1,5 @@
-// Loaded by `node --import` before the tests of modules of the user's own: they find `quorate` where it runs from.
+// `node --import` loads this before the tests of custom modules, so that their imports of `quorate` resolve to the
+// running installation.
 import { resolveQuorate } from '../sdk/custom/resolve.ts';
 
 resolveQuorate(import.meta.dirname);
