@@ -1,4 +1,4 @@
-// Runs the command given on the command line and sets the exit code. This is the only file that uses `process`.
+// Runs the command given on the command line and sets the exit code. Commands reach `process` only through this file.
 import { closeSync, openSync, readSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { fileURLToPath } from 'node:url';
