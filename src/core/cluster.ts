@@ -24,7 +24,10 @@ export const ETCD_VARIABLES = [
   ],
 ] as const;
 
-/** How to reach etcdctl on a host: through an environment module, by the settings of its etcd, or with explicit flags. Without any of these, as the run's cluster is reached. */
+/**
+ * How to run etcdctl on a host: through an environment module, with the settings of the host's etcd, or with explicit
+ * flags. If none is given, the access settings of the run's cluster apply.
+ */
 export interface ClusterAccess {
   /** The environment module: `etcd/NAME` (its newest version) or `etcd/NAME/3.4.13`. */
   readonly module?: string;
@@ -48,7 +51,7 @@ export interface EtcdCluster {
   /** The inventory group of the hosts that run its members. */
   readonly group: string;
   readonly access: ClusterAccess;
-  /** The defaults of the common inputs that name directories, where BCM's shared storage does not exist. */
+  /** The default backup directories for sites without BCM's shared storage. */
   readonly directories?: Readonly<Record<'backup_dir' | 'copies_dir', string>>;
   /** True if a command that names no cluster means this one. */
   readonly isDefault: boolean;
@@ -58,7 +61,7 @@ export interface EtcdCluster {
   readonly isPlatformAssumed?: true;
 }
 
-/** The clusters of a site, first the one that a command is about. */
+/** The clusters of a site. The first is the one that the current command targets. */
 export type Clusters = readonly [EtcdCluster, ...EtcdCluster[]];
 
 /** A way to reach a cluster, with the hosts that run its members. */
@@ -84,9 +87,12 @@ export const namesCluster = ({ module, group, endpoints }: ClusterAccess): boole
 export const isSameRoute = (a: ClusterAccess, b: ClusterAccess): boolean =>
   a.module === b.module && a.group === b.group;
 
-/** Completes an access that names no cluster, so that it leads to this one. */
+/** Fills in the access settings of `cluster`, unless the given settings already identify a cluster. */
 export const accessTo = (cluster: EtcdCluster, given: ClusterAccess): ClusterAccess =>
   namesCluster(given) ? given : { ...cluster.access, ...given };
 
-/** In the `hosts` of a play: the hosts that run a member when the play begins, unless the inventory has this name itself. */
+/**
+ * A group name for a play's `hosts` that selects the hosts running a member when the play begins. If the inventory
+ * defines the same name, the inventory wins.
+ */
 export const MEMBERS_GROUP = 'etcd_members';

@@ -11,7 +11,7 @@ export interface Diagnostic {
   readonly related?: readonly { readonly span: Span; readonly message: string }[] | undefined;
   /** Present if there is exactly one obvious correction. */
   readonly fix?: Fix | undefined;
-  /** The filter, test or lookup that does not exist: a project or a collection may have it. */
+  /** The filter, test or lookup that was not found. A project or a collection may still provide it. */
   readonly plugin?: MissingPlugin | undefined;
   /** Set if the finding does not prove that the playbook is wrong. `severity` is then what it means for a run. */
   readonly doubt?: Doubt | undefined;

@@ -72,7 +72,7 @@ export interface Progress {
 export interface LocalFile {
   /** The path at which it was found. */
   readonly path: string;
-  /** Empty for a directory. */
+  /** The file's contents. Empty for a directory. */
   readonly bytes: Uint8Array;
   /** For a directory, all files and directories below it, with paths relative to it. */
   readonly entries?: readonly LocalFile[];
@@ -107,7 +107,7 @@ export interface ClusterCache {
   readonly rivalHosts: Map<string, ReadonlySet<string>>;
   /** The hosts on which members or their data were found, by member ID. */
   readonly memberHosts: Map<string, string>;
-  /** The record of the command's own cluster that outlasts this process. */
+  /** The record of the target cluster, which persists between commands. */
   readonly memory: ClusterMemory | undefined;
   /** Endpoints that did not answer last time. They are tried again, with a shorter timeout. */
   readonly unresponsive: Set<string>;

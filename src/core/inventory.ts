@@ -51,7 +51,7 @@ export interface InventoryHost extends SshSettings {
   readonly identityFile?: string;
   /** If absent, ssh connects from this machine. */
   readonly via?: Carrier;
-  /** Set by tasks only, never by an inventory. */
+  /** The user to switch to with sudo. Only tasks set this, never an inventory. */
   readonly become?: Become | undefined;
   /** The password for sudo. It is a secret, and is sent only on the stdin of a shell. */
   readonly becomePassword?: string;
@@ -82,7 +82,7 @@ export interface Inventory {
   readonly clusters?: readonly EtcdCluster[];
   /** The variables of a group, also of one without hosts: a run can add hosts to it. */
   readonly varsOfGroup?: (group: string) => Pick<InventoryHost, 'vars' | 'templates'>;
-  /** The groups that a group is directly below. */
+  /** Returns the direct parents of a group. */
   readonly parentsOf?: (group: string) => readonly string[];
   /**
    * Returns an existing or new host with a run's additions applied. Its groups contribute variables, including

@@ -23,9 +23,12 @@ export interface Play {
   readonly id: string;
   readonly name: string;
   readonly span: Span;
-  /** Inventory hosts, in its order, after `--limit`. Empty only with `begin`. */
+  /**
+   * The play's hosts in inventory order, after `--limit`. The list can be empty only if `begin` selects the hosts
+   * later.
+   */
   readonly hosts: readonly string[];
-  /** If `order` is set, the hosts in their original order, which `ansible_play_hosts` uses. */
+  /** If `order` is set, this keeps the hosts in their original order for `ansible_play_hosts`. */
   readonly unordered?: readonly string[];
   /**
    * Set if Ansible would select other hosts or another order. It holds Ansible's list and the location of the pattern.
@@ -38,18 +41,18 @@ export interface Play {
   readonly begin?: (inventory: Inventory, hostvars: Value, members?: readonly string[]) => Play | undefined | Unknown;
   /** True if `begin` needs `members`: the hosts of the present members, the leader last. */
   readonly needsMembers?: boolean;
-  /** The first play of another playbook of the command line, which does not begin after a failure. */
+  /** Marks the first play of each later playbook on the command line. That playbook does not start after a failure. */
   readonly beginsPlaybook?: true;
   /** Defaults to quorate's semantics. */
   readonly semantics?: Semantics;
   /** Ansible's `hash_behaviour = merge`: a map is merged with those of the same name at lower levels. */
   readonly mergesMaps?: true;
   /**
-   * The values of `-e` in a playbook that declares no params, whose variables behave as in Ansible: these win over all others, and those of
-   * an include are evaluated where they are used. Absent if it declares params.
+   * The `-e` values for a playbook that declares no params; absent otherwise. Variables then behave as in Ansible: `-e`
+   * overrides everything, and an include's variables are evaluated when they are used.
    */
   readonly extraVars?: Readonly<Record<string, Json>> | undefined;
-  /** Those of `extraVars` that are evaluated at each use. */
+  /** The extra variables that are templates, which are evaluated at each use. */
   readonly extraTemplates?: ReadonlyMap<string, Template>;
   /** The play's own login keywords, which its tasks have already inherited. */
   readonly login?: LoginTemplates | undefined;
@@ -88,7 +91,10 @@ export interface Play {
   readonly lowersFaultTolerance?: boolean;
 }
 
-/** Returns the variables of the file that these names select; none while its name is undefined. Throws Failure. */
+/**
+ * Loads a `vars_files` entry whose name depends on the scope. Returns no variables while that name is undefined. Throws
+ * Failure.
+ */
 export type LateVarsFile = (scope: Scope) => ReadonlyMap<string, Template>;
 
 /** A number of hosts, or a percentage of the play's hosts; at least one host in any case. */
@@ -100,12 +106,12 @@ interface StepBase {
   /** `p0.t3`, `p0.t3.b1`: the position in the playbook. Stable as long as the text is the same. */
   readonly id: string;
   readonly span: Span;
-  /** Absent: the module's name is shown. */
+  /** The display name. If it is absent, the module's name is shown. */
   readonly name?: Template;
   /** All must be true. A block's conditions are evaluated for each task in it, an include's once, before its tasks. */
   readonly when: readonly Template[];
   readonly vars: ReadonlyMap<string, Template>;
-  /** Its own and the inherited ones. */
+  /** The step's own tags and those that it inherits. */
   readonly tags: readonly string[];
 }
 
@@ -118,14 +124,17 @@ interface TaskSetting {
 
 /** Settings that tasks inherit from the play, blocks and imports around them. */
 export const inheritedSettings = [
-  /** True: it never changes anything. False: it runs in check mode too, if it is known to only read. */
+  /**
+   * If true, the task never changes anything. If false, it also runs in check mode, provided that it is known to be
+   * read-only.
+   */
   { name: 'checkMode', keyword: 'check_mode', type: 'boolean' },
   { name: 'ignoreErrors', keyword: 'ignore_errors', type: 'boolean' },
   { name: 'diff', keyword: 'diff', type: 'boolean' },
   { name: 'ignoreUnreachable', keyword: 'ignore_unreachable', type: 'boolean' },
   /** Runs on one host; all hosts get its result. */
   { name: 'runOnce', keyword: 'run_once', type: 'boolean' },
-  /** Seconds for one attempt. */
+  /** The time limit for one attempt, in seconds. */
   { name: 'timeout', keyword: 'timeout', type: 'number' },
   /** The maximum number of hosts at once. */
   { name: 'throttle', keyword: 'throttle', type: 'integer' },
@@ -142,7 +151,7 @@ export const ownSettings = [
   { name: 'backoff', keyword: 'backoff', type: 'number' },
 ] as const satisfies readonly TaskSetting[];
 
-/** The rows of both tables. */
+/** An entry of `inheritedSettings` or `ownSettings`. */
 export type SettingRow = (typeof inheritedSettings | typeof ownSettings)[number];
 type TaskSettings = { readonly [Name in SettingRow['name']]?: Template };
 
@@ -155,7 +164,7 @@ export interface Task extends StepBase, TaskSettings {
   readonly register?: string;
   /** Repeats the task until all are true. Without `until`, `retries` repeats it after a failure. */
   readonly until: readonly Template[];
-  /** 0: the next task does not wait for this one. Present only with `async`. */
+  /** The `poll` keyword of an `async` task. With 0, the next task starts without waiting for this one. */
   readonly poll?: Template;
   readonly changedWhen?: readonly Template[];
   readonly failedWhen?: readonly Template[];
@@ -186,7 +195,10 @@ export interface Task extends StepBase, TaskSettings {
 export interface LateNotification {
   /** Renders to a name or a list of names. */
   readonly names: Template;
-  /** The IDs of the handlers of that name, whose own names may need these variables. Throws Failure `unknown-handler`. */
+  /**
+   * Returns the IDs of the handlers with this name. Templated handler names are rendered in `scope`. Throws Failure
+   * `unknown-handler`.
+   */
   idsOf(name: string, scope: Scope): readonly string[];
 }
 
@@ -197,20 +209,20 @@ export type Handler = Task | Include;
 export interface IncludedVars {
   /** The variables from the file that the task has named; its other parameters are worked out in `scope`. Throws `Failure`. */
   from(file: string, scope: Scope): ReadonlyMap<string, Template>;
-  /** The names that it is known to set, for one file or another. */
+  /** The variable names that the task is known to set, across all files that it might load. */
   readonly names: Iterable<string>;
 }
 
 /** The variables that a role adds for its tasks. */
 export interface RoleScope {
   readonly name: string;
-  /** Set beside the role's name; only magic variables take precedence. */
+  /** The parameters written next to the role's name. Only magic variables override them. */
   readonly params: ReadonlyMap<string, Template>;
   /** The `vars` of its `import_role`, which apply like those of a block around its tasks. */
   readonly blockVars: ReadonlyMap<string, Template>;
   /** The role's `vars`, including those of its entry point; above the play's, below registers. */
   readonly vars: ReadonlyMap<string, Template>;
-  /** The lowest precedence of all. */
+  /** The role's default variables, which have the lowest precedence. */
   readonly defaults: ReadonlyMap<string, Template>;
   /** Present if one of its arguments is a secret. */
   readonly argumentSpecs?: ArgumentSpecs;
@@ -235,11 +247,14 @@ export interface Loop {
   readonly label?: Template;
   /** Seconds between items. */
   readonly pause?: Template;
-  /** End the loop after an item if they are true; they see its result. */
+  /** Conditions that end the loop early. They are evaluated after each item and can use its result. */
   readonly breakWhen?: readonly Template[];
   /** The items run at the same time. */
   readonly isParallel?: boolean;
-  /** `ansible_loop` describes the position; `without-items`: it does not hold the whole list. */
+  /**
+   * Enables the variable `ansible_loop`, which describes the position in the loop. `without-items` omits the full item
+   * list from it.
+   */
   readonly extended?: 'all' | 'without-items';
 }
 
@@ -276,11 +291,14 @@ export interface Include extends StepBase {
   /** True if the role's variables are visible to the rest of the play afterwards. */
   readonly exposes?: true;
   readonly loop?: Loop;
-  /** Empty with `late`. */
+  /** The included steps. Empty if they are loaded at run time through `late`. */
   readonly body: readonly Step[];
   /** For a file or role whose name is only known when the step is reached. */
   readonly late?: LateSteps;
-  /** For the step of a platform: `body` has one import for each platform, and this renders to the `file` of the one to enter. */
+  /**
+   * Selects a platform-specific step. `body` has one import per platform, and this renders to the `file` of the one to
+   * run.
+   */
   readonly choice?: Template;
   /** For a call of a shipped procedure, whose tasks are the `body`. */
   readonly procedure?: Procedure;
@@ -296,13 +314,13 @@ export interface Procedure {
   readonly params: {
     /** The `inputs` of the call. */
     readonly given: ReadonlyMap<string, Template>;
-    /** Checks their values, and adds the caller's common params and the defaults. Throws Failure. */
+    /** Validates the inputs, and adds the caller's common params and the defaults. Throws Failure. */
     complete(values: Play['params'], ofCaller: Play['params'], inventory: Inventory): Play['params'];
   };
 }
 
 export interface LateSteps {
-  /** Renders to what `read` takes. */
+  /** Renders to the name of the file or role, which is passed to `read`. */
   readonly name: Template;
   /** Reads and checks the steps. Throws Failure. */
   read(name: Value): readonly Step[];
@@ -373,7 +391,7 @@ export function* tasksOf(steps: readonly Step[]): Generator<Task> {
   }
 }
 
-/** All steps, including nested ones, in written order, and whether a condition holds for each. */
+/** Yields all steps, including nested ones, in written order, and whether each has its own or an inherited `when`. */
 export function* stepsOf(
   steps: readonly Step[],
   isAroundConditional = false,
@@ -386,7 +404,7 @@ export function* stepsOf(
   }
 }
 
-/** The keyword of an include that is entered when it is reached. */
+/** Returns the playbook keyword for a dynamic include. */
 export function keywordOf({ role, procedure }: Include): string {
   if (procedure) return 'include_procedure';
   return role ? 'include_role' : 'include_tasks';

@@ -19,7 +19,10 @@ export interface RecordedResult {
   readonly notMade?: true;
   readonly error?: ErrorReport | undefined;
   readonly endedAtMs: number;
-  /** Only in a simulation: the evidence it is assumed to have. In a real run, the result has it. */
+  /**
+   * In a simulation, the evidence that the task is assumed to have produced. In a real run, the evidence is part of the
+   * result.
+   */
   readonly proved?: readonly Evidence[] | undefined;
 }
 
@@ -41,7 +44,7 @@ export interface InterruptedChange {
 export interface RecordedRun {
   /** When the run began. */
   readonly begunAtMs: number;
-  /** In the order in which they ended. Failed ones are included to keep that order. */
+  /** The finished executions, in the order in which they ended. Failed ones are included to preserve that order. */
   readonly ended: readonly RecordedResult[];
   readonly interrupted: readonly InterruptedChange[];
   /** The events from which `ClusterHistory` learns what the run has seen of its clusters, and done to them. */

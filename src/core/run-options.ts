@@ -16,7 +16,7 @@ interface ValueTypes {
 }
 
 export interface RunOption {
-  /** As `--help` shows them. The shell completes a `<file>` or `<folder>` with file names. */
+  /** The flags as `--help` shows them. The shell completes a `<file>` or `<folder>` with file names. */
   readonly flags: string;
   readonly help: string;
   readonly type: keyof ValueTypes;
@@ -26,7 +26,7 @@ export interface RunOption {
   readonly joined?: string;
   /** True if the journal keeps it, so that a resume uses it again. */
   readonly recorded: boolean;
-  /** How the commands that a run suggests repeat it (`next:`); `never` if they must not. */
+  /** Whether suggested commands (`next:`) repeat this option in its short form, in its long form, or not at all. */
   readonly suggested: 'short' | 'long' | 'never';
   /** The options that it excludes. */
   readonly conflicts?: readonly string[];
@@ -256,7 +256,7 @@ const insteadOfRun = {
   conflicts: ['check', 'diff', 'yes', 'json', 'allow'],
 } as const;
 
-/** All options of `run`. A new one is a row here and the code that uses its value. */
+/** All options of `run`. To add one, add an entry here and the code that uses its value. */
 export const runOptions = {
   ...playbookOptions,
   check: {
@@ -373,6 +373,6 @@ export type RecordedOptions = OptionValues<Recorded<typeof runOptions>>;
 export function recordedOptions(options: RunCommandOptions): RecordedOptions {
   const rows: RunOptionTable = runOptions;
   const recorded = Object.entries(options).filter(([name]) => rows[name]?.recorded);
-  // The type selects the same rows.
+  // The cast is safe because `RecordedOptions` selects the same options as this filter.
   return Object.fromEntries(recorded) as RecordedOptions;
 }

@@ -22,8 +22,8 @@ export interface Scope {
 export type Derived = (from: Value, to: Value) => void;
 
 /**
- * The machine that runs quorate, for lookups and for filters and tests that look at it. Paths are relative to the working
- * directory. Lint has none: it reads nothing for an expression and runs no command.
+ * Gives lookups, filters and tests access to the machine that runs quorate. Paths are relative to the working
+ * directory. Lint does not provide it, so expressions read no files and run no commands there.
  */
 export interface Machine {
   /** Defaults to quorate's semantics. */
@@ -75,7 +75,7 @@ export interface PluginCall {
 }
 
 export interface FoundFile {
-  /** Absolute. */
+  /** The absolute path. */
   readonly path: string;
   /** The file type after following links. Undefined for a dangling link. */
   readonly kind: 'file' | 'directory' | 'other' | undefined;
@@ -85,7 +85,7 @@ export interface FoundFile {
   readonly realPath: string;
 }
 
-/** Stands for all names, if the name is only known when the expression is evaluated. */
+/** A wildcard for an expression that could use any variable, because it computes the name at run time. */
 export const EVERY_NAME = '*';
 
 /** A template's use of a name, for the checks before the run. */

@@ -7,7 +7,10 @@ export interface Job extends RunOptions {
   readonly id: string;
   /** Kills the job's process group on the host, then throws `Cancelled`. */
   readonly signal: AbortSignal;
-  /** For a short read: it is sent without waiting for the answers to others of its kind. After a broken connection it may run twice. */
+  /**
+   * Set for a short read that is sent without waiting for replies to other such reads. After a broken connection it may
+   * run twice.
+   */
   readonly isPipelined?: boolean;
   /** Called from time to time with the last line that a long command has printed. */
   readonly onOutput?: (line: string) => void;
@@ -28,7 +31,7 @@ export interface Connection {
   execute(job: Job): Promise<Out>;
   readFile(path: string, signal: AbortSignal): Promise<Uint8Array | undefined>;
   writeFile(path: string, bytes: Uint8Array, mode: number, signal: AbortSignal): Promise<void>;
-  /** As in `JobRecord`. Absent if the host keeps no records. */
+  /** Identifies the directory of job records on the host (see `JobRecord`). Absent if the host keeps no records. */
   readonly directory?: string;
   /**
    * The result of a job that an earlier process of the run has sent. `never`: it was not started, and never will be. Undefined if the

@@ -24,7 +24,7 @@ export class ExactNumber {
     this.#text = /^0[0-7]+$/.test(written) ? String(Number.parseInt(written, 8)) : written;
   }
 
-  /** Undefined for a float. */
+  /** The value as an integer, or undefined if it is a float. */
   get whole(): bigint | undefined {
     return this.#text.includes('.') ? undefined : BigInt(this.#text);
   }
@@ -112,7 +112,7 @@ export function unknownIn(value: Value): Unknown | undefined {
   return undefined;
 }
 
-/** Merges two maps at every depth; of any other two values, the higher one counts. */
+/** Deep-merges two maps. If either value is not a map, `higher` wins. */
 export function mergedMaps(lower: Value | undefined, higher: Value): Value {
   if (lower === undefined || !isMap(lower) || !isMap(higher)) return higher;
   const merged = Object.entries(higher).map(([key, value]) => [

@@ -1,5 +1,5 @@
-// Parameters of modules and the journal are JSON, which has no `8.0`, no 64-bit integers and no keys that are numbers.
-// A form travels beside such JSON, and gives back the value that it was made from.
+// Module parameters and the journal are JSON, which cannot represent `8.0`, 64-bit integers or numeric keys. A `Form`
+// is metadata stored next to the JSON, so that the original value can be restored.
 import { ExactNumber, entriesOf, isList, isMap, mapFrom, type Value, type ValueMap } from '../value.ts';
 
 /**
@@ -8,7 +8,7 @@ import { ExactNumber, entriesOf, isList, isMap, mapFrom, type Value, type ValueM
  */
 export type Form = 'number' | readonly (readonly [key: string | number, Form | null])[];
 
-/** Null if JSON loses nothing. */
+/** Returns the information that a value would lose as JSON, or null if it would lose nothing. */
 export function formOf(value: Value): Form | null {
   if (value instanceof ExactNumber) return 'number';
   if (!isList(value) && !isMap(value)) return null;
@@ -23,7 +23,7 @@ export function isForm(value: unknown): value is Form {
   return value === 'number' || (Array.isArray(value) && value.every(isEntry));
 }
 
-/** The value that JSON was made from. Parts that have been changed since stay as they are. */
+/** Restores the original value from its JSON and its form. Parts that have changed since are left as they are. */
 export function withForm(json: Value, form: Form | null): Value {
   if (form === null) return json;
   if (form === 'number') return typeof json === 'string' && /^-?\d+(?:\.0)?$/.test(json) ? new ExactNumber(json) : json;
@@ -41,7 +41,7 @@ export function mapWithForm(map: ValueMap, form: Form | null | undefined): Value
   ]);
 }
 
-/** JSON with Python's spaces and escapes, in which exact numbers are numbers. */
+/** Serializes a value as JSON with Python's spacing and escapes. Exact numbers are written without quotes. */
 export function pythonJson(value: Value): string {
   if (value instanceof ExactNumber) return String(value);
   if (isList(value)) return `[${value.map(pythonJson).join(', ')}]`;

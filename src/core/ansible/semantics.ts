@@ -88,10 +88,10 @@ export const meanings = {
 
 export type MeaningName = keyof typeof meanings;
 
-/** The places at which the outcome can depend on the setting, by meaning. */
+/** The places in a playbook whose behaviour can depend on `semantics`, each with the name of the difference. */
 export type MeaningUses = readonly (readonly [MeaningName, Span])[];
 
-/** Tells a user who has not chosen that the outcome can differ from Ansible's. */
+/** Builds the warning that the outcome can differ from Ansible's, for users who have not set `semantics`. */
 export function noticeOf(name: MeaningName, span: Span): Diagnostic {
   const { subject, quorate, ansible } = meanings[name];
   return {
@@ -103,5 +103,5 @@ export function noticeOf(name: MeaningName, span: Span): Diagnostic {
   };
 }
 
-/** For modules: true if Ansible's meanings hold for their task. */
+/** True if the module's task runs with `semantics: ansible`. */
 export const isAsInAnsible = (probe: Probe): boolean => probe.setting('quorate_semantics') === 'ansible';

@@ -2,7 +2,7 @@
 import type { EtcdCluster } from '../cluster.ts';
 import { shellCommand } from '../manual-steps.ts';
 
-/** Inputs that are undefined, false or empty are left out. A list is written with commas. */
+/** The inputs of a suggested command. Undefined, false and empty ones are omitted, and lists are joined with commas. */
 export type NextInputs = Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>;
 
 interface AboutSite {
@@ -100,7 +100,7 @@ export function inputTexts(inputs: NextInputs): readonly (readonly [name: string
     .filter(([, text]) => text !== '');
 }
 
-/** Writes a command for the call that a probe belongs to. */
+/** Formats a suggested command with the inventory, login options and cluster of the current invocation. */
 export function commandFor(
   { caller, cluster }: { readonly caller?: Caller | undefined; readonly cluster: EtcdCluster },
   next: NextCommand,
@@ -108,7 +108,7 @@ export function commandFor(
   return formatCommand(next, { ...caller, cluster });
 }
 
-/** A command that has no options yet. The name of a shipped playbook has neither a dot nor a slash. */
+/** Matches a quorate command without options. The name of a shipped playbook contains no dot or slash. */
 const BARE_COMMAND = /\bquorate (?:(status|snapshots)|run ([a-z][a-z-]*))(?![\w/-]|\.\w| -)/g;
 
 /**

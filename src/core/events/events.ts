@@ -53,7 +53,7 @@ export const events = {
     underWay: list(where, 'Changes that were interrupted; their outcome is unknown.'),
     failed: list(where, 'Tasks that failed and are run again.'),
   },
-  /** The dry run before a run that changes a membership. Nothing is changed. */
+  /** Reports the progress of the dry run that precedes a membership change. */
   'dry-run': { at: optional(text('The task that it has reached, with its items. The first event has none.')) },
   membership: {
     moment: words(
@@ -102,7 +102,7 @@ export const events = {
     because: text(),
   },
   judged: { where, verdict },
-  /** The intent, which is written before every change. */
+  /** Announces a change. This event is written to the journal before the change is made. */
   changing: {
     where,
     changes,

@@ -21,7 +21,7 @@ export const moment = (description: string) =>
 /** A field that is either true or absent. */
 export const mark = (description: string) => optional(Type.Literal(true, { description }));
 
-/** One of quorate's own words. It is never masked, whereas any other string can contain a secret. */
+/** The schema of a string from a fixed set. It is never masked, whereas a free-form string can contain a secret. */
 export const words = <const W extends readonly string[]>(all: W, description?: string) =>
   Type.Unsafe<W[number]>(Type.Enum([...all], about(description)));
 

@@ -121,7 +121,7 @@ function convertTo(schema: ParameterSchema, value: Json): Json | undefined {
   switch (schema.enum ? 'string' : schema.type) {
     case 'string': {
       const words = typeof value === 'boolean' ? schema.enum?.filter(one => BOOLEANS.get(String(one)) === value) : [];
-      // As in Ansible, `state: on` means the word.
+      // YAML may have parsed a choice such as `state: on` as a boolean. Convert it back to the word, as Ansible does.
       if (words?.length === 1) return String(words[0]);
       const text = isScalar ? pythonText(value) : undefined;
       const isAllowed =

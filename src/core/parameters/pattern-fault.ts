@@ -1,4 +1,4 @@
-/** No variants of longer strings are tried, because a pattern may be slow. */
+/** The maximum length of a string for which corrections are tried, because matching a pattern may be slow. */
 const LONGEST = 200;
 
 const characterNames: Readonly<Record<string, string>> = {

@@ -9,7 +9,10 @@ export interface DataIdentity {
   readonly revision: number;
 }
 
-/** Neither method fails: a cluster without an identity is only harder to recognize. */
+/**
+ * Writes the cluster's identity key. Neither method throws, because a cluster without the key is merely harder to
+ * recognize.
+ */
 export interface IdentityWriter {
   /** True if the cluster has no identity, and can get one now. */
   isMissing(probe: Probe, access: ClusterAccess): Promise<boolean>;

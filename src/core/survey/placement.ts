@@ -1,6 +1,6 @@
 import type { Probe } from '../host.ts';
 
-/** Finds the inventory hosts of addresses and members. A probe is one. */
+/** The part of a `Probe` that maps addresses and members to inventory hosts. */
 export type HostLocator = Pick<Probe, 'hostAt' | 'clusterCache'>;
 
 /** Each of these addresses refers to the local machine, so none identifies a host. */
