@@ -13,7 +13,7 @@ export async function diskUsage(probe: Probe, paths: readonly string[]): Promise
   return new Map([...stdout.matchAll(/^(\d+)\t(.+)$/gm)].map(([, kib, path = '']) => [path, Number(kib) * 1024]));
 }
 
-/** Checks the parent directory if the directory does not exist yet. */
+/** Returns the free space for a directory. If it does not exist yet, its parent is checked. */
 export async function freeMegabytes(probe: Probe, directory: string): Promise<number> {
   const out = await probe.read(readCommand(['df', '--output=avail', '--block-size=1M', '--', directory]));
   if (out.code !== 0 && directory !== '/') return await freeMegabytes(probe, posix.dirname(directory));

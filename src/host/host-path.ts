@@ -19,8 +19,8 @@ export async function withAbsolutePaths(module: Pick<Module, 'params'>, params: 
 }
 
 /**
- * The path as the host's user means it, like Ansible: `~` is a home directory, `$NAME` a variable of the environment, and a
- * relative path begins in the directory in which commands run. A slash at the end stays.
+ * Makes a path absolute on the host, as Ansible does. It expands `~` and `$NAME`, resolves a relative path against the
+ * working directory, and keeps a trailing slash.
  */
 export async function absolutePath(path: string, probe: Probe): Promise<string> {
   const expanded = await expandWord(path, probe);
@@ -72,6 +72,6 @@ async function answerOf(argv: readonly string[], probe: Probe): Promise<string |
     const { code, stdout } = await probe.read(readCommand(argv));
     return code === 0 ? stdout.replace(/\n$/, '') : undefined;
   };
-  // Links and users can change during the run, the environment of a login cannot.
+  // Only the working directory and the environment are cached, because links and users can change during the run.
   return ['pwd', 'printenv'].includes(argv[0] ?? '') ? await probe.memo(argv.join('\0'), read) : await read();
 }

@@ -1,8 +1,8 @@
 import type { FileAccess } from './read-file.ts';
 
 /**
- * Puts its input in place as `$1`, with the mode `$2` and the owner `$3`, in one rename. A file that was there stays as `$1.~N~`.
- * New directories can be entered by all, because etcd may run as another user.
+ * Atomically installs stdin as the file `$1`, with the mode `$2` and the owner `$3`. An existing file is kept as
+ * `$1.~N~`. New directories are accessible to everyone, because etcd may run as another user.
  */
 const INSTALL_FILE = `set -e
 umask 022

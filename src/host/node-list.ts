@@ -1,4 +1,4 @@
-/** The most names one range may stand for; a longer one is taken for a typing error. */
+/** The maximum number of names in one range. A longer range is treated as a typo. */
 const LONGEST_RANGE = 10_000;
 
 const NAME = /^[A-Za-z0-9_.-]+$/;
@@ -76,7 +76,7 @@ function expandDots(first: string, last: string): string[] | undefined {
   return count(from[2] ?? '', to[2] ?? '')?.map(number => prefix + number);
 }
 
-/** The numbers from `first` to `last`, as wide as `first` is written. */
+/** Returns the numbers from `first` to `last`, zero-padded to the width of `first`. */
 function count(first: string, last: string): string[] | undefined {
   const from = Number(first);
   const length = Number(last) - from + 1;
@@ -84,7 +84,7 @@ function count(first: string, last: string): string[] | undefined {
   return Array.from({ length }, (_, index) => String(from + index).padStart(first.length, '0'));
 }
 
-/** The name that follows `name` in a range: its trailing number plus one, as wide. */
+/** Returns the next name in a range by incrementing the trailing number, keeping its zero padding. */
 function successor(name: string): string | undefined {
   const parts = /^(.*?)(?<!\d)(\d+)$/.exec(name);
   if (parts === null) return undefined;

@@ -2,7 +2,10 @@ import { Failure } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
 import { FILE_BYTES, readCommand } from './read-command.ts';
 
-/** A part of a file on a host; shorter than `length` where the file ends. Throws Failure `command-failed` if it can't be opened. */
+/**
+ * Reads part of a file on a host. The result is shorter than `length` if the file ends first. Throws Failure
+ * `command-failed` if the file cannot be opened.
+ */
 export async function readBytes(
   probe: Probe,
   path: string,
@@ -15,7 +18,7 @@ export async function readBytes(
   return Buffer.from(stdout, 'base64');
 }
 
-/** Two pages of a database, so that both of its headers take one command. */
+/** The minimum read size is two database pages, so that one command fetches both header pages. */
 const BLOCK_BYTES = 8192;
 
 /** Reads parts of one file on a host, in blocks. */

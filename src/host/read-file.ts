@@ -8,13 +8,13 @@ export async function readText(probe: Probe, path: string): Promise<string | und
 }
 
 export interface FileAccess {
-  /** In octal. */
+  /** The file permissions in octal. */
   readonly mode: string;
-  /** `user:group`. */
+  /** The file's owner, as `user:group`. */
   readonly owner: string;
 }
 
-/** Undefined if there is no such file. */
+/** Returns a file's mode and owner, or undefined if it does not exist. */
 export async function readAccess(probe: Probe, path: string): Promise<FileAccess | undefined> {
   const out = await probe.read(readCommand(['stat', '-L', '--format=%a %U:%G', '--', path]));
   const [mode, owner] = out.stdout.trim().split(' ');
@@ -24,6 +24,6 @@ export async function readAccess(probe: Probe, path: string): Promise<FileAccess
 /** True if one of the files was changed after the process had started, so that it may not have read their present contents. */
 export async function hasChangedSinceStart(probe: Probe, pid: number, paths: readonly string[]): Promise<boolean> {
   const out = await probe.read(readCommand(['sh', '-c', CHANGED_SINCE_START, 'changed', String(pid), ...paths]));
-  // A process that has ended reads them at its next start.
+  // If the process has ended, report no change, because it will read the files at its next start.
   return out.code === 0 && out.stdout !== '';
 }

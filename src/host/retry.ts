@@ -37,7 +37,7 @@ export async function retry<T>(
     signal: waiting.signal,
     async shouldRetry({ error, attemptNumber, retryDelay }) {
       if (!shouldRetry(error)) return false;
-      // p-retry knows only the timers of the process. The time of a simulation has to be moved on by hand.
+      // p-retry uses only real timers, so a simulated clock must be advanced explicitly.
       const waitMs = clock.isReal ? retryDelay : delayMs * factor ** (attemptNumber - 1);
       onWait?.(error, attemptNumber, waitMs);
       if (!clock.isReal) await clock.sleep(waitMs, signal);

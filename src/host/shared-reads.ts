@@ -1,4 +1,4 @@
-// A dry run asks the same questions for one task after the other, and nothing that it does changes the answers.
+// Caches reads during a dry run, in which successive tasks make the same queries and nothing changes the results.
 import type { ClusterCache, Probe } from '../core/host.ts';
 
 interface Read {

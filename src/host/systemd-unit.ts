@@ -5,7 +5,7 @@ import type { LogRange, Service, ServiceProcess } from '../core/platform/service
 import { readCommand } from './read-command.ts';
 import { processStartMs } from './sections.ts';
 
-/** A unit of systemd as a service. */
+/** Implements `Service` for a systemd unit. */
 export function systemdUnit(unit: string): Service {
   return {
     readState: host => readState(host, unit),
@@ -55,8 +55,8 @@ async function readJournal(probe: Probe, unit: string, range: LogRange): Promise
 }
 
 /**
- * For how long a systemd unit has been active with its present main process, by the host's own monotonic clocks. 0 if it is not active, or
- * if the host does not tell. Throws as `probe.read` does.
+ * Returns how long a systemd unit has been active with its current main process, by the host's monotonic clocks.
+ * Returns 0 if it is inactive or the time is unavailable. Passes on errors from `probe.read`.
  */
 async function unitAgeMs(probe: Probe, unit: string): Promise<number> {
   const read = async (...argv: string[]): Promise<string> =>
@@ -73,7 +73,8 @@ async function unitAgeMs(probe: Probe, unit: string): Promise<number> {
   if (!/^ActiveState=active$/m.test(shown) || pid === undefined || activeAtUs === undefined) return 0;
   const [uptime = '', stat = ''] = (await read('cat', '/proc/uptime', `/proc/${pid}/stat`)).split('\n');
   const startedAtMs = processStartMs(stat);
-  // systemd's clock stands still while a machine is suspended, and the start of the process comes before it is ready.
+  // Use the later of the two times, because systemd's clock stops during a suspend, and a process starts before it is
+  // ready.
   const ageMs = Number.parseFloat(uptime) * 1000 - Math.max(Number(activeAtUs) / 1000, startedAtMs);
   return ageMs > 0 ? ageMs : 0;
 }

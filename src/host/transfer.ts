@@ -1,4 +1,4 @@
-// Long transfers have no time limit: they show how far they have come, and fail only when they stand still.
+// Long transfers have no time limit. They report their progress, and fail only if they stall.
 import prettyMilliseconds from 'pretty-ms';
 import { Cancelled, Failure } from '../core/failure.ts';
 import type { Probe, Progress } from '../core/host.ts';
@@ -8,7 +8,7 @@ const LOOK_EVERY_MS = 1000;
 const STALL_MS = 5 * 60_000;
 
 export interface Transfer {
-  /** For example `taking a snapshot on node001`. */
+  /** The label shown with the progress, such as `taking a snapshot on node001`. */
   readonly what: string;
   /** The expected bytes; 0 if unknown. */
   readonly total: number;
@@ -16,7 +16,7 @@ export interface Transfer {
   measure(): Promise<number>;
 }
 
-/** `what: 120 of 800 MB, 34s left`. */
+/** Formats the progress of a transfer as `LABEL: 120 of 800 MB, 34s left`. */
 export function transferProgress(
   { what, total }: Omit<Transfer, 'measure'>,
   bytes: number,
@@ -30,8 +30,8 @@ export function transferProgress(
 }
 
 /**
- * Does `work`, which must end when its signal fires. Throws Failure `stalled` if no byte arrives for five minutes while some are still
- * expected. Trouble in measuring ends the watch, not the work.
+ * Runs `work` and reports its progress. `work` must stop when its signal fires. Throws Failure `stalled` if expected
+ * data fail to arrive for five minutes. If measuring fails, the work continues unmonitored.
  */
 export async function watchTransfer<T>(
   probe: Probe,
@@ -56,7 +56,7 @@ export async function watchTransfer<T>(
   }
 }
 
-/** Rejects when `ended` fires. */
+/** Reports progress and resolves once the transfer has stalled. Rejects when `ended` fires. */
 async function untilStalled({ clock, progress }: Probe, transfer: Transfer, ended: AbortSignal): Promise<void> {
   const startMs = clock.now();
   let [most, movedMs] = [0, startMs];

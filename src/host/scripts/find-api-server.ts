@@ -1,7 +1,7 @@
 /** Where the kubelet finds the manifest of the API server, and where quorate puts it while the API server must not run. */
 export const MANIFEST = '/etc/kubernetes/manifests/kube-apiserver.yaml';
 export const STOPPED_MANIFEST = '/etc/kubernetes/kube-apiserver.yaml.stopped';
-/** The unit that runs the API server where no kubelet does. */
+/** The systemd unit of the API server on hosts where the kubelet does not run it. */
 export const UNIT = 'kube-apiserver.service';
 
 /**

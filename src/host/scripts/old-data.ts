@@ -1,9 +1,9 @@
 /**
- * Prints what in the data directory `$1` and the write-ahead log `$2` of a running member keeps etcd 3.6 from working. It only
- * reads. The other arguments are the IDs of the present members. Lines:
- * - `snapshot NAME`: the newest snapshot of the v2 store; `v2-keys` if it has keys of clients.
+ * A read-only script that checks a running member's data directory `$1` and write-ahead log `$2` for leftovers that
+ * break etcd 3.6. The other arguments are the IDs of the current members. It prints these lines:
+ * - `snapshot NAME`: the newest snapshot of the v2 store, followed by `v2-keys` if it contains client keys.
  * - `v2-write BYTES`: the end of the raft indexes, as varints, of the v2 requests for such keys in the log.
- * - `removed ID`: the database has this member among the removed ones.
+ * - `removed ID`: the database lists this member as removed.
  */
 export const OLD_DATA = String.raw`data=$1 wal=$2
 shift 2

@@ -3,7 +3,7 @@ export const NO_PROGRAM = 97;
 /** The exit status of `RUN_ANSIBLE` if the host has no Python, or not the one that is named. */
 export const NO_PYTHON = 98;
 
-/** The path of a Python. */
+/** Matches the absolute path of a Python interpreter. */
 export const PYTHON_PATH = /^\/\S*python[\d.]*$/;
 
 /**

@@ -1,7 +1,10 @@
 /** The name of the scratch member, and its URL for peers: a socket in its directory. */
 export const SCRATCH = { name: 'scratch', peerUrl: 'unix://peer:0', dataDir: 'data' } as const;
 
-/** The exit status of `TEST_RESTORE` if etcd does not take the snapshot, as opposed to a host that lacks something. */
+/**
+ * The exit status of `TEST_RESTORE` if etcd rejects the snapshot. It distinguishes a bad snapshot from a problem with
+ * the host.
+ */
 export const SNAPSHOT_FAILS = 3;
 
 /**

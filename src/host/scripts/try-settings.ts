@@ -1,4 +1,6 @@
-/** The exit status of `TRY_SETTINGS` if etcd does not start, as opposed to a host that lacks something. */
+/**
+ * The exit status of `TRY_SETTINGS` if etcd does not start. It distinguishes bad settings from a problem with the host.
+ */
 export const SETTINGS_FAIL = 3;
 
 /** The scratch etcd has these settings in place of a member's identity. Its URLs are sockets in its own directory. */
@@ -62,7 +64,10 @@ head -c 65536 log
 exit ${SETTINGS_FAIL}
 `;
 
-/** Checks the arguments and the input of `TRY_SETTINGS`: with any others, it could change the host. */
+/**
+ * True if these arguments and input keep the scratch etcd of `TRY_SETTINGS` isolated, so that it cannot change the
+ * host.
+ */
 export function staysPrivate([program = '', ...words]: readonly string[], input = ''): boolean {
   const names = words.map(word => /^(?:--|ETCD_)([\w-]+)=/.exec(word)?.[1]?.toLowerCase().replaceAll('_', '-'));
   const identity = new Map<string, unknown>(Object.entries(SCRATCH_IDENTITY));

@@ -2,7 +2,7 @@ import { parseNodeList } from '../node-list.ts';
 import type { Hosts } from './effects.ts';
 import { alternatives, isOpen } from './shell-words.ts';
 
-/** Hosts as ssh, pdsh and cmsh take them: `root@node001`, `node00[1-3],node007`. */
+/** Parses host arguments of ssh, pdsh and cmsh, such as `root@node001` or `node00[1-3],node007`. */
 export function readHosts(words: readonly string[]): Hosts {
   const written = words.flatMap(alternatives).map(word => word.replace(/^ssh:(\/\/)?/, '').replace(/^[^@,[]+@/, ''));
   const lists = written.map(parseNodeList);

@@ -1,6 +1,6 @@
 /**
- * The options of a program, written as its manual has them: `-n -u: --user: --color?`. After `:` a value must follow, joined or as
- * the next word; after `?` it can only be joined; the others have none.
+ * A program's options in getopt style, such as `-n -u: --user: --color?`. A `:` marks a required value, attached or in
+ * the next word. A `?` marks an optional value, which must be attached. Other options take no value.
  */
 export type OptionTable = string;
 

@@ -11,7 +11,7 @@ const CERTIFICATES = [
   '/etc/ssl/etcd',
 ];
 
-/** etcd's own names for where its data are: `rm -rf "$ETCD_DATA_DIR"`. */
+/** Matches etcd's variables for its data directories, as in `rm -rf "$ETCD_DATA_DIR"`. */
 const OWN_VARIABLE = /\$\{?ETCD_(DATA|WAL)_DIR/;
 
 export type Holding = 'data' | 'certificates';
@@ -46,7 +46,7 @@ export function writtenAt(word: string, folder: string | undefined): Holding | u
   return pathsIn(word, folder).some(path => isInside(path) || isMemberData(path)) ? held : undefined;
 }
 
-/** The data of a member have this shape wherever they are. */
+/** Recognizes member data in any location by the subdirectories `member/wal` and `member/snap`. */
 const isMemberData = (path: string): boolean => /\/member\/(wal|snap)(\/|$)/.test(path);
 
 /**

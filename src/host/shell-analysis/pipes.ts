@@ -1,7 +1,7 @@
 import type { SimpleCommand } from './shell.ts';
 import { unescaped } from './shell-words.ts';
 
-/** How far a text is followed through `cat` and the like. */
+/** The maximum number of pipeline stages, such as `cat`, through which a command's input is traced. */
 const LONGEST_PIPE = 10;
 
 /** Returns a command's stdin, if the script reveals it. */

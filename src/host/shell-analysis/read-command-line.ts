@@ -33,7 +33,7 @@ interface Context {
   readonly depth: number;
 }
 
-/** Deeper than people nest `sudo ssh node001 bash -c …`. */
+/** The nesting limit for wrappers such as `sudo ssh node001 bash -c …`. It is deeper than people write. */
 const DEEPEST = 12;
 
 const NOTHING: CommandLine = { commands: [], effects: [], looks: true, changes: false, opaque: false };
@@ -66,7 +66,8 @@ function readProgram(words: readonly string[], context: Context): CommandLine {
   const [path = ''] = words;
   if (context.depth >= DEEPEST) return { ...NOTHING, commands: [words], looks: false, opaque: true };
   const inside = { ...context, depth: context.depth + 1 };
-  // The text of a command within that of another language: `os.system("systemctl stop etcd")`.
+  // A program name with spaces is treated as a shell command embedded in another language, as in `os.system("systemctl
+  // stop etcd")`.
   const isText = /\s/.test(path) && !/^[$`]/.test(path);
   const line = isText ? readText(path, inside) : (readWrapped(words, inside) ?? readCall(words, context));
   return isSystems(path) ? line : { ...line, looks: false, opaque: true };
@@ -115,7 +116,7 @@ const isAway = ({ hosts }: { readonly hosts?: Hosts | undefined }): boolean => h
 function readShell(args: readonly string[], context: Context): CommandLine | undefined {
   const at = args.findIndex(word => /^-(?=\w*c)\w+$/.test(word));
   const others = args.slice(at + 1);
-  // More options may follow, each of `-o` with its value.
+  // Skip any further shell options. `-o` also takes a value.
   while (/^[-+]\w|^--$/.test(others[0] ?? '')) others.splice(0, others[0] === '-o' ? 2 : 1);
   const [text, ...parameters] = others;
   if (at >= 0 && text !== undefined) return readText(text, context, parameters);
@@ -146,7 +147,7 @@ function readText(text: string, context: Context, parameters: readonly string[] 
   return script.understood ? all : { ...all, looks: false, opaque: true };
 }
 
-/** Output that goes to a file. */
+/** Analyses the effect of redirecting output to a file. */
 function readWrite(path: string, context: Context): CommandLine {
   if (/^\/dev\/(null|stdout|stderr|tty|fd\/\d+)$/.test(path)) return NOTHING;
   const { folder } = context;

@@ -1,4 +1,6 @@
-/** Characters of a value that is known only in a run: a variable, a substitution, an expression of a playbook. */
+/**
+ * Matches the markers of a value that is known only at run time: a variable, a substitution or a playbook expression.
+ */
 const OPEN = /[$`\u{E000}]/u;
 
 /** True if part of a word is known only at run time. */
@@ -38,7 +40,7 @@ export function couldBe(word: string, name: string): boolean {
   return alternatives(word).some(one => one === name || (/[*?[]/.test(one) && matches(one, name)));
 }
 
-/** Matches a pattern of a shell without regular expressions, which a hostile one could make slow. */
+/** Matches a shell glob without using regular expressions, which a malicious pattern could make slow. */
 function matches(pattern: string, text: string): boolean {
   const parts = withoutSets(pattern).replace(/\*+/g, '*');
   let reached = new Set([0]);
@@ -69,7 +71,7 @@ function withoutSets(pattern: string): string {
   }
 }
 
-/** The characters that `$'…'` stands for. */
+/** Decodes backslash escapes as the shell does in `$'…'`. */
 export function unescaped(text: string): string {
   return text.replace(
     /\\(?:x([0-9a-fA-F]{1,2})|([0-7]{1,3})|([\s\S]))/g,

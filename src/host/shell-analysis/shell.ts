@@ -1,4 +1,4 @@
-// Longer than most files, because it is one thing: a recursive-descent reader whose functions call each other.
+// This file is long because it holds a single recursive-descent parser whose functions call each other.
 import { isHarmlessVariable, isOpen, unescaped } from './shell-words.ts';
 
 /**
@@ -7,7 +7,7 @@ import { isHarmlessVariable, isOpen, unescaped } from './shell-words.ts';
  */
 export interface SimpleCommand {
   readonly words: readonly string[];
-  /** The directory that it runs in, where that is known. */
+  /** The command's working directory, if it is known. */
   readonly folder?: string;
   /** The files that its output goes to. */
   readonly writes: readonly string[];
@@ -18,7 +18,7 @@ export interface SimpleCommand {
 }
 
 export interface Script {
-  /** In the order of the text; those within a word (`$(…)`) come before the command that has the word. */
+  /** The commands in source order. A command substitution (`$(…)`) comes before the command that contains it. */
   readonly commands: readonly SimpleCommand[];
   /** False if something could not be parsed, such as a function, `case` or an unclosed quote. */
   readonly understood: boolean;
@@ -35,10 +35,10 @@ const LONGEST_VALUE = 200;
 const OPERATOR = /&>>|<<<|<<-|;;|&&|\|\||\|&|&>|<<|>>|>&|<&|>\||<>|[;&|\n()<>]/y;
 const REDIRECTION = /^(&?>>?|<<?<?-?|[<>]&|>\||<>)$/;
 const WRITES = /^(&?>>?|>&|>\||<>)$/;
-/** Words that only arrange commands; what follows is a command again. */
+/** Shell keywords for control flow and grouping. The next word begins a command. */
 const KEYWORDS = new Set('if then else elif fi do done while until { } ! time coproc'.split(' '));
 
-/** Reads a shell's text, as far as that can be done without running it. Never throws, and takes time in proportion to its length. */
+/** Parses a shell script as far as possible without running it. It never throws, and takes linear time. */
 export function readScript(
   text: string,
   {
@@ -89,14 +89,14 @@ class Reader {
     if (this.#depth > DEEPEST) this.#giveUp(0);
     while (this.#at < this.#text.length) {
       this.#list(0);
-      // A `)` that nothing opened: of a `case`, or a mistake.
+      // Any text that is left starts with an unmatched `)`, from a `case` pattern or a syntax error.
       if (this.#at < this.#text.length) this.#understood = false;
       this.#at += 1;
     }
     return { commands: this.#commands, understood: this.#understood };
   }
 
-  /** Commands up to the end, or to the `)` that closes them. */
+  /** Parses commands up to the end of the script or a closing `)`. */
   #list(depth: number): void {
     let draft: Draft = { words: [], writes: [] };
     const end = (piped: boolean): void => {
@@ -116,7 +116,7 @@ class Reader {
         this.#at -= 1;
         break;
       } else if (operator === '(') {
-        // After a word it is a function.
+        // A `(` after a word starts a function definition, which this parser does not support.
         if (draft.words.length > 0 || depth + this.#depth > DEEPEST) this.#understood = false;
         end(false);
         if (depth + this.#depth > DEEPEST) continue;
@@ -184,7 +184,7 @@ class Reader {
   }
 
   #redirect(operator: string, draft: Draft): void {
-    // `2>`: the number belongs to it.
+    // In `2>`, the file descriptor is part of the redirection, not an argument.
     const before = this.#text[this.#at - operator.length - 1] ?? '';
     if (/\d/.test(before) && /^\d$/.test(draft.words.at(-1) ?? '')) draft.words.pop();
     this.#skipBlanks();
@@ -195,7 +195,7 @@ class Reader {
     else if (WRITES.test(operator) && !(operator === '>&' && /^(\d+|-)$/.test(target))) draft.writes.push(target);
   }
 
-  /** The here-documents that the line which has just ended begins. */
+  /** Reads the bodies of the here-documents that were opened on the previous line. */
   #readDocuments(): void {
     for (const { of, end, indented } of this.#documents.splice(0)) {
       const lines: string[] = [];
@@ -221,14 +221,14 @@ class Reader {
   }
 
   #operator(): string | undefined {
-    // `<(…)` and `>(…)` are words.
+    // The process substitutions `<(…)` and `>(…)` are words, not redirections.
     if (/^[<>]\($/.test(this.#text.slice(this.#at, this.#at + 2))) return undefined;
     const found = matchAt(OPERATOR, this.#text, this.#at);
     this.#at += found.length;
     return found === '' ? undefined : found;
   }
 
-  /** One word; a variable without quotes can make several of it. */
+  /** Reads one word. An unquoted variable can expand it into several. */
   #word(): readonly string[] {
     const words = [''];
     const add = (text: string): void => {
@@ -329,7 +329,7 @@ class Reader {
     return this.#variables.get(name) ?? otherwise ?? written;
   }
 
-  /** `(…)` with commands in it; `#at` is on the parenthesis. */
+  /** Parses the commands of a substitution. `#at` must point at the opening parenthesis. */
   #substitution(): string {
     const from = this.#at;
     this.#at += 1;

@@ -10,7 +10,7 @@ export interface Inner {
   readonly text?: string;
   readonly hosts?: Hosts;
   readonly folder?: string;
-  /** It runs on this host, and the program that runs it changes nothing itself. */
+  /** True if the command runs on this host and its wrapper changes nothing itself. */
   readonly transparent: boolean;
 }
 
@@ -55,7 +55,7 @@ function ofWrapper(wrapper: Wrapper, args: readonly string[]): readonly Inner[] 
   const own = hosts === 'first' ? 1 : (wrapper.before ?? 0);
   const text = command.length === 0 ? undefined : lastValue(readOptions(args, options, 'anywhere'), command);
   const first = readOptions(args, options, 'leading');
-  // Some take more options after their own words: `ssh node001 -p 22 reboot`.
+  // Some wrappers accept more options after their operands, as in `ssh node001 -p 22 reboot`.
   const rest = own === 0 ? first : readOptions(first.operands.slice(own), options, 'leading');
   if (text === undefined && !(first.understood && rest.understood)) return undefined;
   const named = hosts === 'first' ? first.operands.slice(0, 1) : hosts?.flatMap(name => first.given.get(name) ?? []);
@@ -130,7 +130,7 @@ function ofXargs(args: readonly string[], given: () => readonly string[]): reado
   return [{ words: withArguments(command.length === 0 ? ['echo'] : command, given()), transparent: true }];
 }
 
-/** `parallel rm {} ::: a b` */
+/** Extracts the command that GNU parallel runs, as in `parallel rm {} ::: a b`. */
 function ofParallel(args: readonly string[], given: () => readonly string[]): readonly Inner[] | undefined {
   const { operands, understood } = readOptions(
     args,

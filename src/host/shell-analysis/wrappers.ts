@@ -3,22 +3,25 @@ import type { OptionTable } from './options.ts';
 /** A program that runs the command which follows its own options. */
 export interface Wrapper {
   readonly options: OptionTable;
-  /** How many words stand between its options and the command: the seconds of `timeout`, the container of `docker exec`. */
+  /**
+   * The number of operands between the wrapper's options and the command, such as the duration of `timeout` or the
+   * container of `docker exec`.
+   */
   readonly before?: number;
   /**
    * With `text`, the remaining words are joined into a shell script. With `arguments`, they are a shell's arguments. By
    * default they are an argv.
    */
   readonly gives?: 'text' | 'arguments';
-  /** The options whose value is the command, as a shell's text. */
+  /** The options whose value is a shell script to run. */
   readonly command?: readonly string[];
   /** The target hosts are named either by the first operand or by one of the listed options. */
   readonly hosts?: 'first' | readonly string[];
   /** The options that name the directory to run in. */
   readonly folder?: readonly string[];
-  /** Without a command it starts a shell, which reads one from its input. */
+  /** Set if the wrapper, when given no command, starts a shell that reads commands from stdin. */
   readonly isShell?: true;
-  /** It changes nothing itself, and what it runs is the system's own program of that name. */
+  /** Set if the wrapper changes nothing itself and runs the normal system program of the given name. */
   readonly transparent?: true;
   /** The options that cancel `transparent`, because they write a file or look for programs elsewhere. */
   readonly writes?: readonly string[];
@@ -156,7 +159,7 @@ export const WRAPPERS: Readonly<Record<string, Wrapper>> = {
   },
 };
 
-/** Options of programs that stand before the words of a name such as `docker exec`. */
+/** The global options that may come between a program and its subcommand, as in `docker -H HOST exec`. */
 export const OPTIONS_BEFORE: Readonly<Record<string, OptionTable>> = {
   ip: '-4 -6 -b: -batch: -br -brief -c? -color? -d -details -f: -family: -n: -netns: -o -oneline -r -resolve -s -statistics -j -json -p -pretty',
   docker:

@@ -1,4 +1,5 @@
-// The folders of connections: one holds the socket of an ssh master and the name of the process that opened it, so that the sockets of killed processes can be found.
+// Each connection has a folder with the ssh master's socket and the name of the process that opened it, so that sockets
+// left by killed processes can be found.
 import { lstat, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { join } from 'node:path';
@@ -8,7 +9,7 @@ import { after } from '../../core/timer.ts';
 
 /** The process that opens connections. */
 export interface Opener {
-  /** Its name, which no other process ever has. */
+  /** A unique identifier of the process, which is never reused. */
   readonly process: string;
   /** True if the process with that name has certainly ended. */
   hasEnded(process: string): boolean;
@@ -19,7 +20,10 @@ const PARENT = '/tmp';
 const PREFIX = 'quorate-ssh-';
 const END_LIMIT_MS = 3_000;
 
-/** A new folder for the socket of one master. Its owner removes it. Throws `Unreachable` if it cannot be created. */
+/**
+ * Creates a folder for the socket of one ssh master, which the caller must remove. Throws `Unreachable` if it cannot be
+ * created.
+ */
 export async function connectionFolder(host: string, opener: Opener | undefined, parent = PARENT): Promise<string> {
   const folder = await mkdtemp(join(parent, PREFIX)).catch((error: Error) => {
     const hint = `ssh keeps its sockets there: make room, or see that you may write there: df -h ${parent}; ls -ld ${parent}`;
@@ -32,7 +36,7 @@ export async function connectionFolder(host: string, opener: Opener | undefined,
 
 export const socketIn = (folder: string): string => join(folder, 'master');
 
-/** Ends the masters of processes of this user that were killed, and removes their folders. Never throws. */
+/** Stops the ssh masters left behind by this user's killed processes, and removes their folders. Never throws. */
 export async function clearAbandoned(opener: Opener): Promise<void> {
   const names = await readdir(PARENT).catch(() => []);
   const folders = names.filter(name => name.startsWith(PREFIX)).map(name => join(PARENT, name));

@@ -7,12 +7,13 @@ import { quote } from './quote.ts';
 type Becoming = Pick<InventoryHost, 'become' | 'becomePassword'>;
 
 /**
- * Shell text that runs a program as the user of `become`. sudo never asks at a terminal; with a password, stdin must begin with
- * `passwordLines`. The first line tries it, so that a wrong one counts as one failure, and sudo takes nothing else for a password.
+ * Builds the sudo command that runs a program as the `become` user, without a terminal prompt. With a password, stdin
+ * must begin with `passwordLines`. The first line is used to test the password, so that a wrong one fails only once and
+ * sudo never reads other input as a password.
  */
 export function sudoCommand({ user, flags }: Become, hasPassword: boolean, argv: readonly string[]): string {
   const text = (words: readonly string[]) => words.map(word => quote(word)).join(' ');
-  // Ansible's default flags, which users repeat, have `-n`.
+  // Users often copy Ansible's default flags. Drop `-n` and `-S`, which are added below as needed.
   const own = flags.filter(flag => flag !== '-n' && flag !== '-S');
   const sudo = (how: readonly string[], program = argv) => text(['sudo', ...own, ...how, '-u', user, '--', ...program]);
   if (!hasPassword) return sudo(['-n']);

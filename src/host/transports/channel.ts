@@ -39,7 +39,7 @@ export class Channel {
    * Identifies the records directory. A different value means that the host has rebooted or the directory was removed.
    */
   readonly records: string;
-  /** Other runs that have records there, finished or not. */
+  /** The other runs that have job records on the host, whether finished or not. */
   readonly others: readonly string[];
   readonly #child: Child;
   readonly #lines: AsyncIterator<Buffer>;
@@ -64,7 +64,7 @@ export class Channel {
     });
   }
 
-  /** Throws `NoDriver`. */
+  /** Starts the driver and waits for its greeting. Throws `NoDriver` if it does not start. */
   static async open(
     start: (command: string) => Child,
     of: RecordsOf,
@@ -87,7 +87,7 @@ export class Channel {
       const most = { lineBytes: HELLO_BYTES };
       const lines = linesOf(child, clock, over.signal, most);
       let bytes = 0;
-      // A profile at the far end may print whatever it likes before the driver speaks, also without a line break.
+      // Skip anything that a login profile prints before the driver's greeting, even on the same line.
       for (let line = await lines.next(); !line.done && bytes < HELLO_BYTES; line = await lines.next()) {
         bytes += line.value.length + 1;
         const start = line.value.indexOf('quorate-channel ');
@@ -112,7 +112,7 @@ export class Channel {
     throw new NoDriver('its shell did not answer', code, stderr);
   }
 
-  /** False after it broke. True does not guarantee that the next request succeeds. */
+  /** False once the channel has broken. True does not guarantee that the next request succeeds. */
   get usable(): boolean {
     return this.#usable;
   }
@@ -159,7 +159,7 @@ export class Channel {
     this.#child.kill();
   }
 
-  /** True while an answer is waited for, and for good once one was lost. */
+  /** True while a reply is pending, and permanently once a reply has been lost. */
   get asked(): boolean {
     return this.#unanswered > 0;
   }
@@ -211,7 +211,10 @@ const NEWLINE = Buffer.from('\n');
 /** How long after the end of the process the last lines may still be on their way. */
 const LAST_LINES_MS = 200;
 
-/** Room for the largest file that is read, packed and in base64. The output of a command has a lower limit. */
+/**
+ * The line length limit, which fits the largest readable file after compression and base64 encoding. Command output has
+ * a lower limit.
+ */
 const LONGEST_LINE = 2 ** 27;
 
 class TooLong extends Error {}
@@ -222,7 +225,7 @@ class TooLong extends Error {}
  */
 const isRun = (name: string): boolean => /^\w[\w.-]{0,100}$/.test(name);
 
-/** The lines of stdout, without their ends; an unfinished last one is dropped. Ends with the process. */
+/** Yields the lines of stdout without their newlines until the process ends. An incomplete last line is dropped. */
 async function* linesOf(
   child: Child,
   clock: Clock,

@@ -1,13 +1,13 @@
 import type { Readable, Writable } from 'node:stream';
 import { execa } from 'execa';
 
-/** The environment of the program itself, as `process.env` gives it. */
+/** The environment variables of quorate itself, as in `process.env`. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 export interface Ending {
   /** Undefined if a signal ended the process, or if it could not be started. */
   readonly code: number | undefined;
-  /** The end of what it wrote to stderr. */
+  /** The last part of the process's stderr. */
   readonly stderr: string;
 }
 
@@ -15,7 +15,7 @@ export interface Ending {
 export interface Child {
   readonly stdin: Writable;
   readonly stdout: Readable;
-  /** True if the program of the driver was sent to it already. */
+  /** True if the driver script has already been sent to this process. */
   readonly isLoaded?: true;
   /** Resolves when the process has ended, though others may still hold its pipes. Never rejects. */
   readonly ended: Promise<Ending>;
@@ -58,7 +58,7 @@ export function startChild(
     stderr = (stderr + bytes.toString()).slice(-KEPT_STDERR);
     onStderr?.(bytes);
   });
-  // The end of the process reports a broken pipe.
+  // Ignore a broken pipe here, because the exit of the process reports the failure.
   child.stdin.on('error', () => {});
   const exited = new Promise<number | undefined>(resolve => {
     child.nodeChildProcess.once('exit', code => resolve(code ?? undefined));

@@ -11,7 +11,7 @@ const DRIVER = readFileSync(new URL('./driver.sh', import.meta.url), 'utf8').rep
 
 /** Identifies the run and the host for which the driver keeps records. */
 export interface RecordsOf {
-  /** The run: safe as a file name. */
+  /** The run's ID, which is safe to use as a file name. */
   readonly run: string;
   /** The name of the host in the inventory. A machine can have several. */
   readonly host: string;
@@ -24,7 +24,7 @@ export interface Driver {
   readonly text: string;
 }
 
-/** After the program, the driver reads a line with the name of the host: `recordName`. */
+/** Builds the driver script for a run. After the script, the caller must send a line with the host's `recordName`. */
 export function driver(run: string, graceMs: number): Driver {
   const text = `run=${quote(run)}; grace=${Math.ceil(graceMs / 100)}; patience=${Math.ceil(graceMs / 1000)}\n${DRIVER}`;
   return { command: loaderOf(text), text };
@@ -44,7 +44,10 @@ const UNATTENDED_MS = 30_000;
 /** The options that affect the command line. The input is sent separately. */
 export type CommandOptions = Pick<RunOptions, 'cwd' | 'environment' | 'sharesSession' | 'timeoutMs'>;
 
-/** Shell text that sets variables. Never on a command line: everybody on a host can read those. Throws Failure `invalid-value`. */
+/**
+ * Builds `export` statements. They must never appear on a command line, which every user of the host can read. Throws
+ * Failure `invalid-value`.
+ */
 export function exportStatements(environment: CommandOptions['environment'] = {}): readonly string[] {
   return Object.entries(environment).map(([name, value]) => {
     if (!VARIABLE_NAME.test(name)) throw new Failure('invalid-value', `“${name}” cannot be the name of a variable`);

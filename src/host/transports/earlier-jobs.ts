@@ -3,7 +3,7 @@ import { type Channel, ChannelLost } from './channel.ts';
 
 const POLL_MS = 500;
 const LIST_BYTES = 2 ** 16;
-/** The jobs of so many hosts are reported one by one. */
+/** The maximum number of hosts whose jobs are reported individually. */
 const MOST_REPORTED_HOSTS = 5;
 
 interface EarlierOptions {
@@ -17,7 +17,10 @@ interface EarlierOptions {
 /** For a resume: deals with the jobs that earlier processes of the run left running on its hosts. */
 export class EarlierJobs {
   readonly #options: EarlierOptions;
-  /** A second connection to the same records must not end the drivers of the first. */
+  /**
+   * The record directories that were already handled, so that a second connection does not stop the drivers of the
+   * first.
+   */
   readonly #settled = new Set<string>();
   readonly #busyHosts: string[] = [];
 

@@ -29,7 +29,7 @@ code=$?
 [ -z "$part" ] || rm -f -- "$part"
 exit "$code"`;
 
-/** Files of a host, read and written by jobs like any other. */
+/** Reads and writes files on a host by running ordinary jobs. */
 export class Files {
   readonly #host: string;
   readonly #run: (job: ByteJob) => Promise<ByteOut>;

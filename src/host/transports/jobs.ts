@@ -13,9 +13,9 @@ import { Pool } from './pool.ts';
 export interface JobsOptions {
   readonly host: string;
   readonly clock: Clock;
-  /** Throws `Unreachable`. */
+  /** Opens a new channel to the host. Throws `Unreachable`. */
   readonly open: () => Promise<Channel>;
-  /** How long a host may be unreachable, with an answer due, until the answer counts as lost. */
+  /** How long to keep reconnecting for a pending reply before it counts as lost. */
   readonly reconnectMs: number;
   /** True if a second channel is too expensive just to show the output of long jobs. */
   readonly hasNoLiveOutput?: boolean;
@@ -286,7 +286,7 @@ export function textOf({ stdout, stderr, ...out }: ByteOut): Out {
   return { ...out, stdout: stdout.toString(), stderr: stderr.toString() };
 }
 
-/** A command as messages name it: short enough for a line. */
+/** Formats a command for messages, truncated to fit on a line. */
 function named(job: Pick<Job, 'argv'>): string {
   const text = job.argv.join(' ').replaceAll(/\s+/g, ' ');
   return '`' + (text.length > 60 ? text.slice(0, 59) + '…' : text) + '`';

@@ -5,12 +5,12 @@ const EVERY_MS = 2_000;
 /** How many bytes are read from the end of each stream. */
 const TAIL_BYTES = 2_000;
 
-/** The shell text of a job that reads the end of what another job has printed so far; `$base` is the driver's. */
+/** Builds the shell command that reads the end of a running job's output. The driver defines `$base`. */
 export function tailCommand(id: string): string {
   return `exec tail -q -c ${TAIL_BYTES} "$base/${id}.out" "$base/${id}.err"`;
 }
 
-/** The last whole line: half of one might hold half of a secret, which nothing would mask. */
+/** Returns the last complete line. A partial line could contain part of a secret, which would not be masked. */
 export function lastWholeLine(tail: string): string | undefined {
   const lines = tail.split(/[\r\n]/);
   const from = Buffer.byteLength(tail) < TAIL_BYTES ? 0 : 1;

@@ -10,17 +10,20 @@ import { type FindInactiveRuns, Jobs } from './jobs.ts';
 
 export interface OpenOptions {
   readonly clock: Clock;
-  /** The environment of the program itself. */
+  /** The environment variables of quorate itself. */
   readonly environment: Environment;
   /** Cancels the opening of the connection. An open connection stays open. */
   readonly signal?: AbortSignal;
   /** The delay between TERM and KILL. The default is 5 s. */
   readonly graceMs?: number;
-  /** How long a host may be unreachable, with an answer due, until the answer counts as lost. Default 30 s. */
+  /** How long to keep reconnecting for a pending reply before it counts as lost. The default is 30 s. */
   readonly reconnectMs?: number;
   /** Set when a run is resumed. */
   readonly earlier?: EarlierJobs;
-  /** Absent: the records of other runs on hosts are kept. */
+  /**
+   * Finds the inactive runs whose records may be removed from hosts. If it is absent, the records of other runs are
+   * kept.
+   */
   readonly over?: FindInactiveRuns;
 }
 

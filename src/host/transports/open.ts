@@ -13,7 +13,7 @@ export function openConnection(host: InventoryHost, run: string, options: SshOpt
   }
 }
 
-/** A host of the platform `local` is a folder, whose programs come first. */
+/** On the `local` platform, a host is a folder. This puts the folder's `bin` first on the PATH. */
 function inFolder({ etcdVars }: InventoryHost, options: SshOptions): SshOptions {
   const folder = etcdVars?.quorate_folder;
   if (folder === undefined) return options;

@@ -48,7 +48,7 @@ export function openPlain(
       () => 'cancelled' as const,
     );
     const result = await Promise.race([child, stopped]);
-    // The master holds the pipes of a killed ssh open until the far end is done, so its end is not waited for.
+    // Do not wait for a killed ssh, because the master keeps its pipes open until the remote command finishes.
     if (typeof result === 'string') child.kill('SIGKILL');
     if (result === 'cancelled') throw new Cancelled(`${host}: ${what} was stopped; it may go on there`);
     if (result === 'timed out') {
@@ -62,7 +62,7 @@ export function openPlain(
     return { code: result.exitCode, stdout, stderr, durationMs: clock.now() - startedMs };
   };
   const files = new Files(host, 'plain', run);
-  // Each takes a session, of which sshd allows only a few.
+  // Pipelined jobs run one at a time, because each needs an ssh session and sshd allows only a few.
   let pipeline: Promise<unknown> = Promise.resolve();
   return {
     async execute({ input, ...rest }: Job): Promise<Out> {
@@ -78,7 +78,7 @@ export function openPlain(
   };
 }
 
-/** Divides what the login prints from the output of the command. */
+/** A marker that separates login messages from the command's output. */
 const BEGIN = 'quorate-output:';
 
 function afterLogin(output: Uint8Array): Buffer {
@@ -87,7 +87,10 @@ function afterLogin(output: Uint8Array): Buffer {
   return start < 0 ? bytes : bytes.subarray(start + BEGIN.length);
 }
 
-/** Reads the command from the first line of stdin, and leaves it the rest: everybody on both machines can read command lines. */
+/**
+ * Reads the command from the first line of stdin and passes it the remaining input. This keeps it off the ssh command
+ * line, which all users of both machines can read.
+ */
 const READ_JOB = 'nl=$(printf "\\nx"); nl=${nl%x}; IFS= read -r job; eval "$job"';
 
 function startOf({ become, becomePassword }: Omit<InventoryHost, 'name'>): string {

@@ -2,12 +2,17 @@ import { Unreachable } from '../../core/failure.ts';
 import type { Clock } from '../../core/host.ts';
 import type { Channel } from './channel.ts';
 
-/** sshd allows ten sessions a connection (MaxSessions); some are left to the user and to `end`. */
+/**
+ * sshd allows ten sessions per connection (MaxSessions). This limit leaves some for the user and for `end` requests.
+ */
 const MOST_CHANNELS = 4;
 /** A busy host takes seconds to remove the records. */
 const CLOSE_LIMIT_MS = 10_000;
 
-/** The requests of one kind can wait for each other, but an `end` must not wait for the `run` that it ends. */
+/**
+ * Each kind of request has its own shared channel, because an `end` must not queue behind the `run` that it is meant to
+ * stop.
+ */
 type SharedUse = 'run' | 'settle' | 'end';
 
 /** The channels to one host: opened when needed, and lent to one job at a time or shared by pipelined ones. */
@@ -23,7 +28,7 @@ export class Pool {
   /** The number of channels that are in use or being opened. */
   #busy = 0;
   #closed = false;
-  /** Whether the records are removed at the end: no answer was still to come. */
+  /** True if the job records are removed on close, which requires that no reply is pending. */
   #forgets = true;
 
   constructor(host: string, open: () => Promise<Channel>, clock: Clock) {
@@ -85,15 +90,15 @@ export class Pool {
     return this.#closed;
   }
 
-  /** Never throws. */
+  /** Closes all channels. Never throws. */
   async close({ keepsRecords = false } = {}): Promise<void> {
     this.#closed = true;
     const all = [...this.#channels];
     this.#channels.clear();
     this.#idle.length = 0;
-    // An answer that nobody hears is left for the next process of the run.
+    // If a reply is still pending, keep the records so that a resume can find the result.
     this.#forgets = !keepsRecords && !all.some(channel => channel.asked);
-    // One after the other, so that the last one finds the directory of the records empty and can remove it.
+    // Close the channels in sequence, so that the last one finds the records directory empty and can remove it.
     for (const channel of all) await channel.close(this.#clock, CLOSE_LIMIT_MS, { forget: this.#forgets });
   }
 

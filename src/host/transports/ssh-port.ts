@@ -4,12 +4,12 @@ import type { InventoryHost } from '../../core/inventory.ts';
 import type { SshOptions } from './ssh.ts';
 
 const SSH_PORT = 22;
-/** TCP repeats a lost packet after one second. */
+/** The timeout allows for one lost packet, which TCP retransmits after a second. */
 const LIMIT_MS = 1500;
 
 /**
- * False if nothing at the host's address takes TCP connections for ssh. Tells a host that is off or cut off from one that is only
- * slow, long before ssh gives up. True where ssh itself would connect elsewhere, through a proxy for example.
+ * Checks whether the host's ssh port accepts TCP connections. This distinguishes an unreachable host from a slow one
+ * long before ssh gives up. Also returns true if ssh would connect elsewhere, such as through a proxy.
  */
 export async function takesSshConnections(
   host: InventoryHost,

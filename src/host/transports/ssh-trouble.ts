@@ -5,7 +5,7 @@ interface Known {
   /** The reason, or a function that builds it from the matched text. */
   readonly why: string | ((found: string) => string);
   readonly hint: (target: Target) => string;
-  /** Absent: the host may be off. */
+  /** What the error reveals about the host's state. If it is absent, the host may be off. */
   readonly presence?: Presence;
 }
 
@@ -86,7 +86,7 @@ const known: readonly Known[] = [
   { sign: /its shell did not answer/, ...tooSlow },
 ];
 
-/** Why ssh did not get through: reads what it wrote to stderr. */
+/** Explains why ssh failed to connect, based on its stderr. */
 export function troubleOf(stderr: string, target: Target): Trouble & Pick<Known, 'presence'> {
   for (const { sign, why, hint, ...more } of known) {
     const found = sign.exec(stderr)?.[0];

@@ -16,7 +16,7 @@ import { troubleOf } from './ssh-trouble.ts';
 export interface SshOptions extends OpenOptions {
   /** Options before all others, such as `['-F', '/path/to/config']`. */
   readonly sshArgs?: readonly string[];
-  /** Limits the handshakes of many hosts at once. */
+  /** Limits the number of concurrent ssh handshakes. */
   readonly takeTurn?: <T>(work: () => Promise<T>) => Promise<T>;
   /** For hosts that are reached through gateways. */
   readonly fleet?: Fleet;
@@ -24,11 +24,17 @@ export interface SshOptions extends OpenOptions {
   readonly opener?: Opener;
 }
 
-/** The user's configuration, keys, agent and known_hosts stay in force; these only keep ssh from asking, and its channels clean. */
+/**
+ * These options only prevent prompts and keep the channels clean. The user's ssh configuration, keys, agent and
+ * known_hosts still apply.
+ */
 const FIXED = ['BatchMode=yes', 'RequestTTY=no', 'ClearAllForwardings=yes', 'ForwardX11=no', 'PermitLocalCommand=no'];
-/** Sets aside a command in the user's configuration. OpenSSH before 7.6 has no such option, and refuses to start with it. */
+/**
+ * Overrides any `RemoteCommand` in the user's ssh configuration. OpenSSH before 7.6 lacks this option and refuses to
+ * start with it.
+ */
 const NO_REMOTE_COMMAND = 'RemoteCommand=none';
-/** These keep ssh quiet and bounded, unless options of the host say otherwise. */
+/** The default timeouts and log level for ssh. A host's own options override them. */
 const USUAL = ['ConnectTimeout=10', 'ServerAliveInterval=5', 'ServerAliveCountMax=3', 'LogLevel=ERROR'];
 /** An unused master ends by itself, so the master of a killed run does not stay. */
 const IDLE_S = 60;
@@ -52,7 +58,7 @@ export async function openSsh(host: InventoryHost, run: string, options: SshOpti
   const { fleet, takeTurn = work => work() } = options;
   const openThroughGateway = async (): Promise<Channel> => {
     const carried = await fleet?.open(host, driver(run, graceMs));
-    // All gateways may be lost, and many hosts come at once.
+    // Without a gateway, connect directly but throttled, because many hosts fall back at once if all gateways are lost.
     if (!carried) return await takeTurn(openDirect);
     try {
       return await openOver(() => carried.shell);
@@ -132,7 +138,7 @@ class Master {
     return new Master(host, options, await connectionFolder(host.name, options.opener));
   }
 
-  /** The arguments of an ssh that uses the connection. */
+  /** Builds the ssh arguments that run a command over the shared connection. */
   args(command: string): string[] {
     const shared = ['ControlMaster=auto', `ControlPersist=${IDLE_S}`, `ControlPath=${socketIn(this.#directory)}`];
     return [
@@ -144,7 +150,7 @@ class Master {
     ];
   }
 
-  /** True if ssh has complained of an option that is left out from now on. */
+  /** Stops passing `RemoteCommand` if ssh rejected that option, and returns true if so. */
   dropRefusedOption(stderr: string): boolean {
     if (this.#fixed === FIXED || !/Bad configuration option: remotecommand/i.test(stderr)) return false;
     this.#fixed = FIXED;
@@ -159,7 +165,7 @@ class Master {
     return new Unreachable(name, why, hint, presence);
   }
 
-  /** Never throws. */
+  /** Stops the ssh master and removes its folder. Never throws. */
   async stop(): Promise<void> {
     await closeConnection(this.#directory);
   }

@@ -5,7 +5,7 @@ import { isOpen } from '../shell-words.ts';
 
 const OPTIONS = '--kube-cluster: -h --help';
 
-/** BCM's own tool for the members of etcd: `cm-etcd-manage --kube-cluster NAME VERB NODE`. */
+/** Analyses BCM's tool for managing etcd members: `cm-etcd-manage --kube-cluster NAME VERB NODE`. */
 export const etcdManage: Judge = ({ args }) => {
   const [verb, node] = readOptions(args, OPTIONS, 'anywhere').operands;
   const change = (name: MembershipEffect['change']): readonly Effect[] => [

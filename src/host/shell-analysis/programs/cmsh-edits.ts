@@ -2,7 +2,9 @@ import { type Effect, type Hosts, restarts, stops } from '../effects.ts';
 import { readHosts } from '../hosts.ts';
 import { isOpen } from '../shell-words.ts';
 
-/** Where a line of a cmsh script is: `device; use node001; roles; use etcd::host`. */
+/**
+ * The current mode, object and role in a cmsh script, for example after `device; use node001; roles; use etcd::host`.
+ */
 export interface CmshPlace {
   readonly mode: string;
   readonly object?: string;
@@ -36,7 +38,10 @@ function ofRole(verb: string, role: string, { mode, object }: CmshPlace): readon
   return on(restarts, verb === 'assign' || verb === 'add' ? ALL : own);
 }
 
-/** `set nodes node001` of the overlay that is in use, or `set kube-default-etcd nodes node001`. */
+/**
+ * Returns the effect of an overlay edit. The overlay is either already selected (`set nodes node001`) or named (`set
+ * kube-default-etcd nodes node001`).
+ */
 function ofOverlay(verb: string, words: readonly string[], used: string | undefined): readonly Effect[] | undefined {
   const [overlay = '', property = '', ...values] = used === undefined ? words : [used, ...words];
   const isRemoved = verb === 'remove';
@@ -46,6 +51,6 @@ function ofOverlay(verb: string, words: readonly string[], used: string | undefi
   if (property === 'allheadnodes') return on(/^(no|0|off|false)$/i.test(values[0] ?? 'no') ? stops : restarts, ALL);
   if (property === 'priority') return on(values[0]?.startsWith('-') ? stops : restarts, ALL);
   if (!/^(nodes|categories)$/.test(property)) return undefined;
-  // Only BCM knows which nodes are in the overlay now and would leave it.
+  // The script does not show which nodes are in the overlay now, so assume that all members are affected.
   return on(verb === 'append' ? restarts : stops, ALL);
 }

@@ -21,7 +21,7 @@ const CHANGES =
   `put|del|txn|compact|compaction|auth|alarm disarm|lease|user|role|snapshot save|make-mirror|migrate|check|set|mk|mkdir|
   rm|rmdir|update|updatedir|import|backup|elect|lock`.split(/\|\s*/);
 
-/** etcdctl and etcdutl. */
+/** Analyses a call of etcdctl or etcdutl. */
 export const etcdctl: Judge = ({ args, folder }) => {
   const options = readOptions(args, OPTIONS, 'anywhere');
   const { operands, given, understood } = options;
@@ -34,9 +34,9 @@ export const etcdctl: Judge = ({ args, folder }) => {
     const holds = writtenAt(given.get('--data-dir')?.at(-1) ?? 'default.etcd', folder);
     return holds === undefined ? 'changes' : [{ kind: 'service', effect: 'restore' }];
   }
-  // It runs a command while it has the lock.
+  // `etcdctl lock NAME COMMAND` runs an arbitrary command, so its effect is unknown.
   if (noun === 'lock' && rest.length > 0) return undefined;
-  // Without a verb it prints its help.
+  // Without a subcommand, etcdctl only prints its help.
   if (noun === undefined || starts(LOOKS)) return understood ? 'looks' : undefined;
   return starts(CHANGES) ? 'changes' : undefined;
 };
@@ -45,7 +45,7 @@ export const kubeadm: Judge = ({ args }) => {
   const [verb, step, ...others] = args.filter(word => !word.startsWith('-'));
   if (verb === 'reset') return wipes;
   if (args.includes('--dry-run')) return undefined;
-  // These write etcd's manifest anew, upon which the kubelet restarts it.
+  // These kubeadm commands rewrite etcd's manifest, which makes the kubelet restart etcd.
   const isUpgrade = verb === 'upgrade' && (step === 'apply' || step === 'node');
   if (isUpgrade && !args.includes('--etcd-upgrade=false')) return restarts;
   if (verb === 'init' && step === 'phase' && others[0] === 'etcd') return restarts;
@@ -77,7 +77,7 @@ function memberChange(verb: string, [target, url]: readonly string[], options: O
   }
 }
 
-/** A member answers no requests while it rewrites its database. */
+/** Defragmentation counts as a restart, because a member answers no requests while it rewrites its database. */
 function defragments({ given }: Options): readonly Effect[] {
   if (given.has('--cluster'))
     return [{ kind: 'service', effect: 'restart', hosts: { names: ['all members'], known: false } }];

@@ -38,7 +38,7 @@ export const copyTo: Judge = ({ args, folder }) => {
   return written(targets, folder);
 };
 
-/** A mount hides the contents of its last path. */
+/** Mounting over a directory hides its contents, so it is treated like removing them. */
 export const mount: Judge = ({ args, folder }) => {
   const { operands, given } = readOptions(
     args,
@@ -74,7 +74,7 @@ function written(targets: readonly string[], folder: string | undefined): Meanin
   return 'changes';
 }
 
-/** tee, and editors that write in place: `sed -i`, `perl -i`. */
+/** Analyses programs that overwrite the named files: tee, `sed -i` and `perl -i`. */
 export const overwrite: Judge = ({ args, folder }) => lost(plain(args).map(path => writtenAt(path, folder)));
 
 export const sed: Judge = call => {
@@ -86,7 +86,7 @@ export const sed: Judge = call => {
     'anywhere',
   );
   const scripts = given.get('-e') ?? operands.slice(0, 1);
-  // Others of its commands write files (`w`) or run commands (`e`).
+  // Only these simple sed commands count as read-only, because others can write files (`w`) or run programs (`e`).
   const prints = /^(\d+|\$)?(,(\d+|\$))?[pdq]$|^s([/|,#])(?:(?!\4).)*\4(?:(?!\4).)*\4[gpiI\d]*$/;
   return understood && scripts.every(script => prints.test(script)) ? 'looks' : undefined;
 };
@@ -111,7 +111,7 @@ const KEEPS = /^(0?[67][0-7]{2}|([go]+[-+=][rwxX]*,?)+|u[+=]rwx?X?(,[go]+[-+=][r
 
 /** chmod, chown, chattr and setfacl stop etcd if it can no longer read or write its own files. */
 export const permissions: Judge = ({ args, folder }) => {
-  // `chmod -r` takes a right away.
+  // In `chmod -r`, the `-r` is a mode that removes a permission, not an option.
   const [mode = '', ...paths] = args.filter(word => !word.startsWith('-') || /^-[rwx]+$/.test(word));
   if (KEEPS.test(mode)) return 'changes';
   const isDeep = args.some(word => /^(-[a-zA-Z]*R[a-zA-Z]*|--recursive)$/.test(word));

@@ -25,7 +25,7 @@ export const iptables: Judge = ({ args }) => {
   return namesPort(args) || !isNarrow || (isAboutPorts && args.some(isOpen)) ? stops : 'changes';
 };
 
-/** nft, ufw and firewall-cmd. */
+/** Detects nft, ufw and firewall-cmd commands that block etcd's ports. */
 export const firewall: Judge = ({ program, args }) => {
   const text = args.join(' ');
   if (program === 'nft' && /^(-\w+ )*list /.test(text)) return 'looks';

@@ -20,7 +20,10 @@ export const HARMLESS: ReadonlySet<string> = new Set(words('logger mkdir sync to
 /** Describes the options and operands with which a program is read-only. */
 interface Reader {
   readonly options: OptionTable;
-  /** Which operands it may have: any, none, or those that begin with one of these verbs; with `$`, the verb alone. */
+  /**
+   * The allowed operands: any, none, or those that begin with a listed subcommand. A trailing `$` means that nothing
+   * may follow the subcommand.
+   */
   readonly operands: 'any' | 'none' | readonly string[];
 }
 
@@ -124,12 +127,12 @@ const READERS: Readonly<Record<string, Reader>> = {
 const outputs = (args: readonly string[], name: string): readonly string[] =>
   readOptions(args, CURL, 'anywhere').given.get(name) ?? [];
 
-/** Further conditions on what a program is given. */
+/** Extra conditions that a program's arguments must meet for the call to be read-only. */
 const ONLY: Readonly<Record<string, (args: readonly string[]) => boolean>> = {
   // With any other argument, `date` sets the time.
   date: args =>
     args.every((word, at) => /^[-+]/.test(word) || /^(-d|-r|--date|--reference|--rfc-3339)$/.test(args[at - 1] ?? '')),
-  // Its programs can write files and run commands.
+  // An awk script can write files and run commands.
   awk: args => !args.some(word => /[|>@]|system|getline/.test(word)),
   curl: args =>
     readOptions(args, CURL, 'anywhere').operands.every(url => /^(https?:\/\/)?[^:/]+(:\d+)?(\/|$)/.test(url)) &&

@@ -10,13 +10,15 @@ import { RemoteShell } from './remote-shell.ts';
 /** How often the hosts are asked for a sign of life, and how many pings in a row may go unanswered. */
 const PING_EVERY_MS = 5_000;
 const MOST_MISSED_PINGS = 3;
-/** How long a request waits for those of the other hosts, which are probably the same. */
+/**
+ * How long a request is held so that it can be batched with the requests for other hosts, which are probably identical.
+ */
 const BATCH_MS = 20;
 /** How long `clush` may take to end by itself. */
 const END_LIMIT_MS = 5_000;
 
 export interface CarrierOptions {
-  /** The file with the only route: this machine, the gateway, the hosts. */
+  /** The path of a topology file with a single route, from this machine through the gateway to the hosts. */
   readonly topology: string;
   /** The hosts, as ssh on the gateway knows them. */
   readonly addresses: readonly string[];
@@ -65,10 +67,10 @@ export class Carrier {
       ...(user === undefined ? [] : ['-l', user]),
       // The site's clush.conf must not change the output, or end the drivers.
       ...['-q', '--color=never', '-O', 'maxrc=no', '-O', 'command_timeout=0'],
-      // All hosts are connected at once, and no answer waits for others.
+      // Connect to all hosts at once, and forward each reply without waiting for the others.
       ...['-f', String(addresses.length), '--grooming=0.01', '-w', addresses.join(','), remote.command],
     ];
-    // Python would keep its output until there is more.
+    // clush is a Python program, and would otherwise buffer its output.
     const unbuffered = { ...environment, PYTHONUNBUFFERED: '1' };
     const onStderr = lineReader(line => this.#receiveError(line.toString()));
     this.#clush = startChild('clush', args, unbuffered, { onStderr, killDescendants: true });
@@ -77,11 +79,11 @@ export class Carrier {
     this.#clush.stdin.write(remote.input);
     void this.#clush.ended.then(() => this.#break(this.#complaint ?? 'the connection to it ended'));
     void this.#ping();
-    // The hosts that asked for it take their shells at once, unless they have moved to another gateway in the meantime.
+    // Close the carrier if no host claims a shell right away, which happens if they have all moved to another gateway.
     setImmediate(() => this.#closeIfUnused());
   }
 
-  /** The driver on a host; undefined if it was taken before, or has ended. */
+  /** Claims the driver shell of a host. Returns undefined if it is already claimed or has ended. */
   take(address: string): Child | undefined {
     return this.#over.signal.aborted ? undefined : this.#shells.get(address)?.take();
   }
@@ -149,7 +151,7 @@ export class Carrier {
       if (this.#over.signal.aborted) return;
       this.#missedPings += 1;
       if (this.#missedPings > MOST_MISSED_PINGS && !isGatewayAnswering()) this.#break('it does not answer');
-      // One ping later than a gateway, so that the hosts of a silent gateway are not blamed for it.
+      // A host may miss one more ping than the gateway, so that a gateway failure is not blamed on its hosts.
       for (const shell of this.#inUse())
         if (shell.countPing() > MOST_MISSED_PINGS + 1) shell.kill('the connection timed out');
       this.#clush.stdin.write('?\n');

@@ -18,7 +18,9 @@ export interface FleetOptions {
   readonly clock: Clock;
   readonly environment: Environment;
   readonly opener?: Opener;
-  /** Hosts that the run will need: they are connected with the first one. */
+  /**
+   * The hosts that the run will need. They are connected in advance, together with the first host that is requested.
+   */
   readonly planned: readonly InventoryHost[];
   /** Reports a gateway that is not used any longer. */
   readonly warn: (message: string) => void;
@@ -54,7 +56,10 @@ export class Fleet {
     this.#options = options;
   }
 
-  /** A driver on the host; undefined if no gateway leads there. Throws Failure `invalid-inventory`. */
+  /**
+   * Opens a driver on the host through a gateway, or returns undefined if no gateway leads there. Throws Failure
+   * `invalid-inventory`.
+   */
   async open(host: InventoryHost, driver: Driver): Promise<Carried | undefined> {
     this.#topology ??= readTopology(this.#options.environment);
     const topology = await this.#topology;
@@ -88,7 +93,7 @@ export class Fleet {
     return route;
   }
 
-  /** Hosts that find no place on this carrier ask for the next one. */
+  /** Starts a `clush` process for the waiting hosts. Hosts beyond its capacity request another one. */
   async #startCarrier(route: Route, topology: Topology): Promise<void> {
     const { clock, environment, opener } = this.#options;
     const { gateway, carriers, driver, command, user } = route;
@@ -120,7 +125,10 @@ export class Fleet {
     }
   }
 
-  /** Hosts that will probably ask later, as with `serial`: each would need a `clush` process of its own then. */
+  /**
+   * Returns the hosts that will probably need this route later, as with `serial`. Connecting them now saves a `clush`
+   * process for each.
+   */
   #expectedOn({ gateway, user, requested, carriers }: Route, topology: Topology): readonly string[] {
     return this.#options.planned
       .filter(host => host.via !== undefined && host.user === user && this.#gatewayFor(host, topology) === gateway)

@@ -10,7 +10,7 @@ export class Outbox {
   /** The tokens that the last `@` frame named. */
   #selected = '';
 
-  /** The number of hosts for which something waits. */
+  /** The number of hosts with queued input. */
   get hostCount(): number {
     return this.#queues.size;
   }
@@ -49,7 +49,7 @@ export class Outbox {
 
 function headerOf(bytes: Buffer): string {
   if (bytes.length === 0) return '.\n';
-  // A shell can read a line without starting a process, but no NUL.
+  // A single line can be read by the shell without starting a process, unless it contains a NUL byte.
   const isLine = bytes.indexOf(NEWLINE) === bytes.length - 1 && !bytes.includes(0);
   return isLine ? '= ' : `: ${bytes.length}\n`;
 }

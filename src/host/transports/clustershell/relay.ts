@@ -8,7 +8,10 @@ import { quote } from '../quote.ts';
  */
 const RELAY = readFileSync(new URL('./relay.sh', import.meta.url), 'utf8').replace(/^ *#.*\n/gm, '');
 
-/** A relay for a driver that `command` starts: what ClusterShell runs on the hosts, and what it gives them first. */
+/**
+ * Returns the command and initial stdin with which ClusterShell starts the relay on each host. The relay starts the
+ * driver with `command`.
+ */
 export function relay({ text }: Driver, command: string): { readonly command: string; readonly input: string } {
   const program = `size=${Buffer.byteLength(text)}; command=${quote(command)}\n${RELAY}`;
   return { command: `exec sh -c '${loaderOf(program)}'`, input: program + text };

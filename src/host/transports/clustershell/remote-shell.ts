@@ -8,12 +8,15 @@ const MOST_UNREAD_BYTES = 2 ** 27;
 export interface RemoteShellOptions {
   /** Sends bytes to the relay with this token. An empty buffer ends its input. */
   readonly send: (token: string, bytes: Buffer) => void;
-  /** False if another host has this token already: it would get the requests for this one. */
+  /**
+   * Reserves a token for this host. Returns false if another host has it, since both would then receive the same
+   * requests.
+   */
   readonly reserve: (token: string) => boolean;
   readonly onEnd: () => void;
 }
 
-/** The driver on one host behind a gateway, in the form of a process on this machine. */
+/** Presents the driver on a host behind a gateway as if it were a local child process. */
 export class RemoteShell implements Child {
   readonly isLoaded = true;
   readonly stdin: Writable;
@@ -61,7 +64,7 @@ export class RemoteShell implements Child {
     return this;
   }
 
-  /** A line of output, without its end. The relay's first one has the token. */
+  /** Handles a line of output, given without its newline. The relay's first line contains the token. */
   receiveOutput(line: Buffer): void {
     this.#missedPings = 0;
     if (this.#token !== undefined) {

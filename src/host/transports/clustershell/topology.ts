@@ -14,7 +14,10 @@ export interface Topology {
   gatewaysTo(host: InventoryHost): readonly string[];
 }
 
-/** Where ClusterShell looks for its topology, the last first (ClusterShell/Defaults.py, `config_paths`). */
+/**
+ * Returns the paths at which ClusterShell looks for its topology. Later ones take precedence (ClusterShell/Defaults.py,
+ * `config_paths`).
+ */
 function topologyFiles({ HOME = '/', XDG_CONFIG_HOME, CLUSTERSHELL_CFGDIR }: Environment): readonly string[] {
   return [
     '/etc/clustershell',
@@ -55,8 +58,9 @@ export async function readTopology(environment: Environment): Promise<Topology> 
 }
 
 /**
- * ClusterShell would use a port, a key or options of ssh for the gateway too, and read other characters of an address as a node set. A password
- * would reach all hosts behind the gateway.
+ * True if a host can be reached through a gateway. ClusterShell would apply a custom port, key or ssh option to the
+ * gateway too, read special characters in an address as a node set, and send a password to all hosts behind the
+ * gateway.
  */
 function isRoutable(host: InventoryHost): boolean {
   const {
@@ -100,7 +104,7 @@ function linesOf(text: string): readonly (readonly [string, string])[] {
   });
 }
 
-/** The hosts of a node set, as ClusterShell's own program reads it, with its groups. */
+/** Expands a node set, including groups, with ClusterShell's `nodeset` program. */
 async function expand(nodes: string, environment: Environment, file: string): Promise<readonly string[]> {
   const { stdout, stderr, exitCode, code } = await execa('nodeset', ['-e', '-S', '\n', nodes], {
     reject: false,
