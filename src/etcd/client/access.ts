@@ -1,4 +1,4 @@
-// Which cluster a task means, and on which hosts it can be reached.
+// Determines which cluster a task targets and how to reach it.
 import { accessTo, type ClusterAccess, type EtcdCluster } from '../../core/cluster.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
@@ -36,7 +36,7 @@ export function accessOf({ cluster }: Pick<Probe, 'cluster'>, params: AccessPara
   return accessTo(cluster, givenAccess(params));
 }
 
-/** The cluster of the site that an access leads to, with whichever version of its environment module. */
+/** Returns the site's cluster that the access settings identify, ignoring the version of the environment module. */
 export function clusterAt(
   { clusters }: Pick<Probe, 'clusters'>,
   { module = '', group }: ClusterAccess,
@@ -45,7 +45,7 @@ export function clusterAt(
   return clusters.find(({ access }) => access.module !== undefined && `${module}/`.startsWith(`${access.module}/`));
 }
 
-/** For a command that names no cluster, on a site that has several. */
+/** Builds the error for a command that selects no cluster although the site has several. */
 export function undecidedCluster({ clusters }: Pick<Probe, 'clusters'>): Failure {
   const names = clusters.flatMap(({ name }) => name || []);
   return new Failure('wrong-cluster', `this site has several etcd clusters: ${names.join(', ')}`, {

@@ -47,7 +47,10 @@ export async function askHost(probe: Probe, host: string, access: ClusterAccess)
  */
 export const loginTo = (host: string): string => `login to ${host}`;
 
-/** Spares later reads the wait for an election at these endpoints, for a caller that knows that there is no quorum. */
+/**
+ * Marks these endpoints as leaderless, so that later reads do not wait for an election. Call it if the quorum is known
+ * to be lost.
+ */
 export function noteLeaderless({ probe, endpoints }: Client): void {
   probe.clusterCache.unresponsive.add(`leader of ${endpoints.join()}`);
 }
@@ -87,7 +90,7 @@ async function attemptOn(probe: Probe, host: string, access: ClusterAccess): Pro
     }
     return { host, kind: 'no-read', client, why, status: reported };
   } catch (error) {
-    // The host is named beside the reason.
+    // Strip the host name from the reason, because it is reported separately.
     const why = describeFailure(error);
     const prefix = `${host}: `;
     return {
@@ -123,7 +126,7 @@ export async function firstAnswer(
   }
 }
 
-/** Resolves once most hosts have said that they know of no quorum, or all `lively` ones have ended. */
+/** Resolves once most hosts have reported no quorum, or the queries to all `lively` hosts have finished. */
 async function mostDeny(attempts: Attempts, lively: readonly string[]): Promise<void> {
   const enough = Promise.withResolvers<void>();
   let denying = 0;
@@ -132,7 +135,7 @@ async function mostDeny(attempts: Attempts, lively: readonly string[]): Promise<
     if (denying > attempts.size / 2) enough.resolve();
     return host;
   });
-  // A host that is not waited for may still be cancelled.
+  // Avoid an unhandled rejection if a query that is no longer awaited gets cancelled.
   Promise.all(ends).catch(() => undefined);
   const awaited = ends.filter((_, i) => lively.includes([...attempts.keys()][i] ?? ''));
   // If no host answered last time, the first answer now is enough.
@@ -152,7 +155,7 @@ function firstOf<K extends Attempt['kind']>(
     return done;
   });
   return Promise.any(wanted).catch(async (): Promise<undefined> => {
-    // A cancellation comes through here.
+    // If an attempt was cancelled, this rethrows the cancellation.
     await Promise.all(attempts.values());
     return undefined;
   });

@@ -37,7 +37,7 @@ function isElsewhere(risk: Risk, { id }: Cluster, { clusterIds }: ClusterCache):
   return reached !== undefined && reached !== id;
 }
 
-/** A learner that was started and waited for. */
+/** Marks a learner as healthy, as if it had started and caught up, unless a simulation left it unstarted. */
 export const startedLearner = (m: ObservedMember): ObservedMember =>
   m.role === 'learner' && !isAddedUnstarted(m) ? { ...m, health: 'healthy' } : m;
 
@@ -106,7 +106,7 @@ export function assumedData(probe: Pick<Probe, 'assumed'> & HostLocator, host: s
   return dataAfter(probe.assumed.slice(lastAddition + 1), host) ?? (lastAddition >= 0 || undefined);
 }
 
-/** The members after one change of them. One that is added has an ID that begins with `ASSUMED_ID`. */
+/** Returns the member list after one membership change. An added member gets an ID that begins with `ASSUMED_ID`. */
 export function membershipAfter(
   members: readonly ObservedMember[],
   { change, member, started, startsLearner }: MembershipRisk,

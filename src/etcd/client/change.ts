@@ -9,14 +9,20 @@ import type { Client } from './client.ts';
 import { etcdctlArgv, lastLine, otherHost } from './client.ts';
 import { readCluster } from './read-cluster.ts';
 
-/** Longer than the 7 s that the server takes at most, so that its answer is not missed. */
+/** The timeout for a change exceeds the server's own limit of 7 s, so that its answer is not missed. */
 const CHANGE_TIMEOUT_S = 10;
 
-/** The server looks back 5 s for connections before it adds a member, and says `unhealthy cluster` until then. */
+/**
+ * etcd refuses to add a member with `unhealthy cluster` until its peers have been connected for 5 s, so that error is
+ * retried.
+ */
 const UNHEALTHY_RETRIES = 5;
 const UNHEALTHY_PAUSE_MS = 2000;
 
-/** A member's ID is made of its URLs and the second: the same URL must not be added in the second it was removed in. */
+/**
+ * etcd derives a member ID from the peer URLs and the current second, so a URL must not be added again in the second of
+ * its removal.
+ */
 const AFTER_REMOVE_MS = 2000;
 
 /** When the run last removed a member. */
@@ -81,7 +87,7 @@ export async function removeMember(host: Host, access: ClusterAccess, id: string
     ['member', 'remove', id],
     through.length > 0 ? through : client.endpoints,
   );
-  // `server stopped` and `member not found` are answers to a removal that was made.
+  // etcd can answer `server stopped` or `member not found` even though the removal succeeded, so check the member list.
   if (outcome.kind !== 'done' && (await membersAfter(host, access)).some(m => m.id === id))
     throw new Failure('task-failed', `etcd did not remove ${displayName(target)}: ${outcome.why}`, {
       hint: 'to see the state of the cluster: quorate status',

@@ -7,7 +7,10 @@ import { MODULE_ENVIRONMENT, readCommand } from '../../host/read-command.ts';
 import { clusterAt, undecidedCluster } from './access.ts';
 import { loginVariables, readHostAccess } from './host-access.ts';
 
-/** How etcdctl is called on one host: everything by flags, because a variable and its flag together are an error. */
+/**
+ * The settings for running etcdctl on one host. They are passed as flags, because etcdctl rejects a setting given as
+ * both a variable and a flag.
+ */
 export interface Client {
   readonly probe: Probe;
   readonly etcdctl: string;
@@ -38,7 +41,9 @@ function clientWith(probe: Probe, access: ClusterAccess): Client {
   return { probe, etcdctl, endpoints, tls: tlsOf(access), login };
 }
 
-/** A host on which no etcd can be seen may still have an environment module for it. */
+/**
+ * Creates a client from the host's etcd settings. If no etcd is found there, it tries the environment module `etcd`.
+ */
 async function clientBySettings(probe: Probe, access: ClusterAccess): Promise<Client> {
   const own = clientWith(probe, { ...(await readHostAccess(probe)), ...access });
   if (own.endpoints.length > 0 || !probe.platform.mayHaveModules) return own;
@@ -138,7 +143,7 @@ export function readEtcdctl(
   );
 }
 
-/** Gets a page of a member at one of its URLs. */
+/** Builds the curl command that fetches an HTTP page, such as `/metrics`, from a member. */
 export function curlArgv(
   client: Client,
   url = '',

@@ -104,8 +104,8 @@ async function findLackingWrites(client: Client, voters: readonly Voter[]): Prom
 }
 
 /**
- * Takes the hashes at the newest revision that all voters have. That would hide a voter that has skipped the last writes, so such a voter
- * does not lower the revision: it gets the hash of what it has, which differs.
+ * Hashes the data at the newest revision that all voters have. A voter that has skipped committed writes must not lower
+ * that revision, or its loss would be hidden. It is hashed at its own revision instead, so that its hash differs.
  */
 async function compare(client: Client, voters: readonly Voter[]): Promise<Looked> {
   const lacking = await findLackingWrites(client, voters);

@@ -6,7 +6,7 @@ import type { ClusterCache, Probe } from '../../core/host.ts';
 import { certificateForClients, type EtcdSettings, effectiveSettings } from '../model/settings.ts';
 import { readSettings } from './read-settings.ts';
 
-/** Endpoints are empty on a host that has no etcd. */
+/** How etcdctl reaches a host's own member. `endpoints` is empty if the host has no etcd. */
 export type HostAccess = Omit<ClusterAccess, 'via' | 'module' | 'group'> & { readonly endpoints: readonly string[] };
 
 /**
@@ -15,7 +15,10 @@ export type HostAccess = Omit<ClusterAccess, 'via' | 'module' | 'group'> & { rea
  */
 const known = new WeakMap<ClusterCache, Map<string, HostAccess>>();
 
-/** Throws Failure `task-failed` if the user may not read the settings of etcd, and what `read` throws. */
+/**
+ * Determines how etcdctl reaches the host's own member. Throws Failure `task-failed` if the user may not read etcd's
+ * settings, and passes on errors from `read`.
+ */
 export async function readHostAccess(probe: Probe): Promise<HostAccess> {
   const cache = known.get(probe.clusterCache) ?? new Map<string, HostAccess>();
   known.set(probe.clusterCache, cache);

@@ -19,7 +19,7 @@ export function parseEtcdJson(text: string): Json | undefined {
   }
 }
 
-// etcdctl leaves fields out where they are zero or empty, so each reader has a value for "not there".
+// etcdctl omits fields that are zero or empty, so these accessors return a default for a missing field.
 
 export function mapIn(value: Json | undefined): JsonMap {
   return isMap(value) ? value : {};

@@ -12,7 +12,10 @@ const TIMEOUT_S = 1;
 /** The extra time given to a member that hung during the last read. */
 const GRACE_MS = 200;
 
-/** True if the cluster has a quorum, and each member either is healthy or says nothing at all. */
+/**
+ * True if a quick reread is possible: the cluster has a quorum, and each member is either healthy or completely
+ * unresponsive.
+ */
 export const canLookAgain = ({ linearizable, members }: Cluster): boolean =>
   linearizable && members.every(({ health, status }) => health === 'healthy' || status === undefined);
 
@@ -53,7 +56,10 @@ const isUp = ({ health }: ObservedMember): boolean => health === 'healthy';
 
 const withoutStatus = ({ status: _, ...member }: ObservedMember) => member;
 
-/** True if its port is still closed, or it still hangs. One that hangs has had its full time once, and now gets `limitMs`. */
+/**
+ * True if the member's port is still closed, or the member still hangs. A hanging member already had the full timeout
+ * once, so this waits only `limitMs`.
+ */
 async function isStillDown(
   client: Client,
   member: ObservedMember,
@@ -71,7 +77,9 @@ async function isStillDown(
   return await Promise.race([asking, clock.sleep(limitMs, signal).then(() => true)]);
 }
 
-/** All answers in one list: each is an object, or an array with one for each endpoint. Empty if they can't be had. */
+/**
+ * Runs all queries in one command and returns their JSON results as a flat list, which is empty if the command fails.
+ */
 async function askAll(
   client: Client,
   members: readonly ObservedMember[],

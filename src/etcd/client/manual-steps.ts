@@ -2,7 +2,7 @@ import type { ClusterAccess } from '../../core/guard.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import type { Client } from './client.ts';
 
-/** etcdctl and how it reaches the cluster, as it is typed; with an environment module, its name alone. */
+/** Formats `etcdctl` with its endpoint and TLS flags for a shell. With an environment module, no flags are needed. */
 export function etcdctlWord(access: ClusterAccess): string {
   const { endpoints, cacert, cert, key, etcdctl = 'etcdctl' } = access;
   return shellCommand([
@@ -14,11 +14,11 @@ export function etcdctlWord(access: ClusterAccess): string {
   ]);
 }
 
-/** A command of etcdctl as the article types it. */
+/** Formats an etcdctl command for a user to type, with `module load` first if needed. */
 export const etcdctlLine = (access: ClusterAccess, words: string): string =>
   withModule(access, `${etcdctlWord(access)} ${words}`);
 
-/** A command line, after the environment module that it needs. */
+/** Prefixes a command line with `module load` if the cluster is reached through an environment module. */
 export function withModule({ module }: ClusterAccess, line: string): string {
   return module === undefined ? line : `module load ${shellCommand([module])}; ${line}`;
 }

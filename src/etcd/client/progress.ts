@@ -14,9 +14,9 @@ export interface LearnerProgress {
   /** The raft index that the learner has reached. It grows as the learner catches up. */
   readonly match: number;
   readonly commit: number;
-  /** The leader replicates to it in the normal way: it is neither probing for it nor sending it a snapshot. */
+  /** True if the leader replicates to the learner normally, rather than probing it or sending it a snapshot. */
   readonly replicating: boolean;
-  /** It answered `endpoint status` just now. */
+  /** True if the learner has just answered `endpoint status`. */
   readonly answers: boolean;
   /**
    * Whether the leader is connected to the learner's peer URL. Undefined if the leader does not report it, or was not
@@ -110,7 +110,10 @@ async function readOwnProgress(client: Client, leader: Member, learner: Member):
   }
 }
 
-/** By `etcd_network_active_peers`: a learner whose client URL answers may still be cut off from its peers. */
+/**
+ * Checks the leader's metric `etcd_network_active_peers` for the learner, which may answer clients yet be cut off from
+ * its peers.
+ */
 async function readConnected(client: Client, leader: Member, learner: Member): Promise<boolean | undefined> {
   return await orNothing(async () => {
     const out = await client.probe.read(

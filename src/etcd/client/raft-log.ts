@@ -3,9 +3,8 @@ import { orNothing } from '../../core/limits/or-nothing.ts';
 import { otherHost } from './client.ts';
 
 /**
- * Whether raft itself has a member as a voter, by the log that etcd writes at each change of its configuration. The list of
- * members can say otherwise (etcd-io/etcd #18347). Undefined if the log of etcd on that host can't be read, or has no
- * change of the last minutes.
+ * Checks etcd's log for whether raft counts a member as a voter, since the member list can disagree (etcd-io/etcd
+ * #18347). Returns undefined if the log is unreadable or shows no recent configuration change.
  */
 export async function isVoterByLog(probe: Probe, host: string, id: string): Promise<boolean | undefined> {
   return await orNothing(async () => {

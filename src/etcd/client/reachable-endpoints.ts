@@ -1,9 +1,9 @@
 import type { Probe } from '../../core/host.ts';
 import { PORT_OPEN, readCommand } from '../../host/read-command.ts';
 
-/** Long enough for one lost packet: TCP repeats the first after a second. */
+/** The connection timeout allows for one lost packet, which TCP retransmits after a second. */
 const PATIENCE_S = 1.5;
-/** For endpoints that refused the last connection. If one is back, it answers within milliseconds. */
+/** A shorter timeout for endpoints that failed last time. One that has recovered answers within milliseconds. */
 const AGAIN_S = 0.5;
 
 /**
@@ -17,7 +17,7 @@ export async function reachableEndpoints(probe: Probe, urls: readonly string[]):
 
 async function isOpen(probe: Probe, url: string): Promise<boolean> {
   const address = addressOf(url);
-  // Another kind of socket: left to etcdctl.
+  // This is not an HTTP or HTTPS endpoint, so skip the check and let etcdctl try it.
   if (!address) return true;
   const { unresponsive } = probe.clusterCache;
   const door = `${url} from ${probe.name}`;

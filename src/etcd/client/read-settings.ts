@@ -5,7 +5,10 @@ import { type HostSettings, separateWalDir } from '../model/settings.ts';
 export const readSettings = (probe: Probe, unit?: string): Promise<HostSettings> =>
   probe.platform.readSettings(probe, unit);
 
-/** The directory in which the member with `dataDir` keeps its write-ahead log: `declared`, or else what its settings say; empty for `member/wal`. */
+/**
+ * Returns the member's separate WAL directory, from `declared` or else from its settings. Returns an empty string for
+ * the default, `member/wal`.
+ */
 export async function readWalDir(probe: Probe, dataDir: string, declared: string, unit: string): Promise<string> {
   if (declared === '') return separateWalDir((await readSettings(probe, unit)).nextStart, dataDir);
   return declared === `${dataDir}/member/wal` ? '' : declared;

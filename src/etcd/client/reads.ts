@@ -37,7 +37,9 @@ export async function readLinearizable(client: Client): Promise<Answer<true>> {
   });
 }
 
-/** The members. etcd 3.4 answers from the member's own copy, so read linearizably through the same endpoint first. */
+/**
+ * Lists the members. etcd 3.4 answers from its local copy, so make a linearizable read through the same endpoint first.
+ */
 export async function listMembers(
   client: Client,
   o: { readonly endpoints?: readonly string[]; readonly timeoutS?: number } = {},
@@ -59,7 +61,7 @@ export function memberIn(value: Json): Member {
     name: textIn(m.name),
     role: m.isLearner === true ? 'learner' : 'voter',
     peerUrls: textsIn(m.peerURLs),
-    // etcdctl 3.5 writes it in two ways.
+    // etcdctl 3.5 spells this field in two ways.
     clientUrls: textsIn(m.clientURLs ?? m.clientURLS),
   };
 }
@@ -87,7 +89,7 @@ async function readLearnerStatus(client: Client, urls: readonly string[]): Promi
   const { login: _, ...anonymous } = client;
   const told = await readStatus(anonymous, urls);
   if ('value' in told) return told;
-  // The pages do not name the cluster: another member has to list this one.
+  // The HTTP pages lack the cluster ID, so take it from another member that lists this learner.
   if (client.endpoints.every(url => urls.includes(url))) return undefined;
   const [status, listed] = await Promise.all([readStatusPages(client, urls[0] ?? ''), listMembers(client)]);
   if (!status || 'why' in listed || !listed.value.members.some(({ id }) => id === status.memberId)) return undefined;
@@ -129,7 +131,7 @@ async function readAlarmsInStatus(client: Client): Promise<Answer<readonly Alarm
 export async function readHealth(client: Client, endpoints: readonly string[]): Promise<readonly string[]> {
   if (endpoints.length === 0) return [];
   const answer = await attempt(async () => {
-    // Its status is 1 as soon as one is unhealthy; the JSON says which.
+    // etcdctl exits with 1 if any endpoint is unhealthy, so use the JSON output instead of the exit status.
     const out = await readEtcdctl(client, ['endpoint', 'health'], { endpoints, timeoutS: 3 });
     return { value: listIn(parseEtcdJson(out.stdout)).map(mapIn) };
   });
@@ -137,7 +139,10 @@ export async function readHealth(client: Client, endpoints: readonly string[]): 
   return answer.value.filter(isHealthy).map(e => textIn(e.endpoint));
 }
 
-/** From 3.5 on, etcdctl calls a member that answered unhealthy while there is an alarm. Alarms are looked at by themselves. */
+/**
+ * From 3.5 on, etcdctl reports a responsive member as unhealthy during an alarm. It counts as healthy here, because
+ * alarms are checked separately.
+ */
 export const isHealthy = ({ health, error }: Readonly<Record<string, Json>>): boolean =>
   health === true || textIn(error).startsWith('Active Alarm');
 
@@ -188,7 +193,7 @@ export async function readCommittedRevision(client: Client, endpoints: readonly 
   });
 }
 
-/** Turns a failure to reach the host into an answer. */
+/** Runs a read, and returns the reason instead of throwing if it fails, for example because the host is unreachable. */
 export async function attempt<T>(read: () => Promise<Answer<T>>): Promise<Answer<T>> {
   try {
     return await read();

@@ -8,7 +8,7 @@ import { readSettings } from './read-settings.ts';
 
 /** The space that a member's database uses, in bytes. */
 export interface Space {
-  /** The file, which never shrinks by itself. */
+  /** The size of the database file, which never shrinks by itself. */
   readonly size: number;
   /** The part that holds data. The rest is reused, and a defragmentation returns it to the file system. */
   readonly inUse: number;
@@ -34,7 +34,10 @@ export async function readSpace(client: Client, member: ObservedMember): Promise
   }
 }
 
-/** With `--listen-client-http-urls`, the client URL has no metrics. Undefined if the member's host does not tell its quota. */
+/**
+ * Reads the sizes from the member's status and settings, because with `--listen-client-http-urls` the client URL serves
+ * no metrics. Returns undefined if they are unavailable.
+ */
 async function spaceBySettings({ probe }: Client, member: ObservedMember): Promise<Answer<Space> | undefined> {
   const { dbSizeBytes: size = 0, dbInUseBytes: inUse } = member.status ?? {};
   const { running } = await readSettings(otherHost(probe, nodeOf(probe, member) ?? probe.name));
@@ -48,10 +51,13 @@ const MIB = 1024 * 1024;
 /** False if a defragmentation would free less than a tenth of the file, or next to nothing. */
 export const isFragmented = ({ size, inUse }: Space): boolean => size - inUse > Math.max(size / 10, MIB);
 
-/** `1843 MiB`. */
+/** Formats a size, for example as `1843 MiB`. */
 export const inMib = (bytes: number): string => `${Math.round(bytes / MIB)} MiB`;
 
-/** How much history a compaction may leave before another one is worth it: under the alarm revisions hardly go on, and Kubernetes compacts every five minutes. */
+/**
+ * The number of old revisions that may remain before another compaction is worthwhile. Under the NOSPACE alarm the
+ * revision barely advances; otherwise Kubernetes compacts every five minutes.
+ */
 const HISTORY = { nospace: 100, else: 20_000 } as const;
 
 /** True if almost no key history remains before `revision`, so that the space in use is live data. */

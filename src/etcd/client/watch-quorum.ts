@@ -8,7 +8,7 @@ import { readCluster } from './read-cluster.ts';
 /** A normal restart finishes before the first check, and an election finishes between two checks. */
 const LOOK_EVERY_MS = 4000;
 
-/** With fewer members, the restart of one costs the quorum by itself. */
+/** In a smaller cluster, restarting any member always interrupts the quorum. */
 const FEWEST_MEMBERS = 3;
 
 /**

@@ -14,7 +14,7 @@ export interface NoAnswer {
   readonly lacksProgram?: true;
 }
 
-/** For code that only looks for positive evidence, and draws no conclusion from its absence. */
+/** Returns the value, or undefined if the read failed. Use it only if no conclusion is drawn from a missing value. */
 export function valueIfRead<T>(answer: Answer<T>): T | undefined {
   return 'value' in answer ? answer.value : undefined;
 }

@@ -10,11 +10,11 @@ export type Health = 'healthy' | 'unhealthy' | 'unknown';
 /** A member as `member list` has it. IDs are hex, without padding. */
 export interface Member {
   readonly id: string;
-  /** Empty until it starts for the first time. */
+  /** The name is empty until the member first starts. */
   readonly name: string;
   readonly role: Role;
   readonly peerUrls: readonly string[];
-  /** None until it starts for the first time. */
+  /** The list is empty until the member first starts. */
   readonly clientUrls: readonly string[];
 }
 
@@ -41,13 +41,13 @@ export interface ObservedMember extends Member {
   readonly health: Health;
   /** Absent if the member did not answer. */
   readonly status?: MemberStatus;
-  /** Its client URLs took no TCP connection from where the cluster was read. */
+  /** Set if the member's client URLs accepted no TCP connection from the host that read the cluster. */
   readonly isClosed?: true;
 }
 
 export interface Alarm {
   readonly memberId: string;
-  /** `NOSPACE`, `CORRUPT`, or the number of another. */
+  /** `NOSPACE`, `CORRUPT`, or the numeric code of any other alarm. */
   readonly kind: string;
 }
 
@@ -85,7 +85,7 @@ export function hasPeerUrl(m: Member, url: string): boolean {
   return m.peerUrls.some(u => sameUrl(u, url));
 }
 
-/** Sorted `id:role`: the same as long as the membership is. */
+/** Returns the sorted `id:role` pairs as a string, which changes only when the membership does. */
 export function fingerprint(members: readonly Member[]): string {
   return members
     .map(m => `${m.id}:${m.role}`)

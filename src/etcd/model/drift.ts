@@ -1,7 +1,7 @@
 import type { Member } from './cluster.ts';
 import { displayName, hasPeerUrl } from './cluster.ts';
 
-/** A member as it is expected to be; of one that was only just added the ID is not known yet. */
+/** The expected state of a member. The ID is unknown if the member has only just been added. */
 export type Expected = Omit<Member, 'id'> & { readonly id?: string };
 
 /** Describes each difference between the expected and the actual members in a clause. */

@@ -4,7 +4,7 @@ export interface InitialMember {
   readonly peerUrl: string;
 }
 
-/** `node001=https://10.141.0.1:2380`, as etcd's `--initial-cluster` has it. */
+/** Parses an entry of `--initial-cluster`, such as `node001=https://10.141.0.1:2380`. */
 export function initialMember(text: string): InitialMember {
   const at = text.indexOf('=');
   return { name: text.slice(0, at), peerUrl: text.slice(at + 1) };

@@ -14,7 +14,7 @@ export function forcingSettings({ nextStart, afterReload }: HostSettings): reado
   });
 }
 
-/** Such as `ETCD_FORCE_NEW_CLUSTER in /etc/etcd.env`. */
+/** Describes where the setting comes from, for example `ETCD_FORCE_NEW_CLUSTER in /etc/etcd.env`. */
 export function describeForcing({ form, file }: Setting): string {
   const name = { flag: '--force-new-cluster', variable: 'ETCD_FORCE_NEW_CLUSTER', 'config-file': 'force-new-cluster' };
   return `${name[form]} in ${file ?? 'the unit as systemd has loaded it'}`;

@@ -51,7 +51,7 @@ export function withFlags(words: readonly string[], options: Options): string[] 
   const changed = Object.keys(options).filter(
     name => (present.get(name) ?? null) !== (options[name]?.toString() ?? null),
   );
-  // A value may be an entry of its own.
+  // A flag's value may be a separate list item, so find the flag that each item belongs to.
   const flagOf = (at: number): string => words.slice(0, at + 1).findLast(word => /^\s*--?[a-z]/.test(word)) ?? '';
   const kept = words.filter((_, at) => !changed.includes(/[a-z][\w-]*/.exec(flagOf(at))?.[0] ?? ''));
   return [...kept, ...changed.filter(name => options[name] !== null).map(name => `--${name}=${options[name]}`)];

@@ -48,7 +48,7 @@ function whyDown(member: ObservedMember): string {
     : `${displayName(member)} does not answer`;
 }
 
-/** Another identity that answers at the URLs of a member. */
+/** Describes the mismatch if a different member or cluster answers at this member's URLs. */
 function strangerAt(cluster: Cluster, { status, id, ...member }: ObservedMember): string | undefined {
   if (!status) return undefined;
   const name = displayName({ id, ...member });

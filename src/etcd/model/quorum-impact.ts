@@ -1,7 +1,7 @@
 import type { MemberState, QuorumStatus } from './quorum-status.ts';
 import { quorumStatusOf } from './quorum-status.ts';
 
-/** A change, by the IDs of the members it touches. An ID that is not a member's touches nothing. */
+/** A change to the cluster, with the IDs of the members that it affects. IDs that match no member are ignored. */
 export type MemberChange =
   | { readonly kind: 'add-learner' }
   | { readonly kind: 'add-voter' }
@@ -38,11 +38,11 @@ export type Reason =
 
 export interface Assessment {
   readonly kind: 'safe' | 'fragile' | 'interrupts' | 'refused';
-  /** If it is refused, the first of `refusals`. */
+  /** The main reason for the assessment. For a refused step, it is the first of `refusals`. */
   readonly reason: Reason;
   readonly refusals: readonly RefusalReason[];
   readonly before: QuorumStatus;
-  /** At the worst moment of the step: while members restart, not after it. */
+  /** The quorum status at the worst moment of the step, for example while members are restarting. */
   readonly after: QuorumStatus;
 }
 
@@ -114,7 +114,8 @@ function refusalsFor(
   const needsAllVoters =
     kind === 'add-voter' || kind === 'promote' || touched.some(m => m.role === 'voter' && m.health === 'healthy');
   const rules: readonly (readonly [RefusalReason, boolean])[] = [
-    // A snapshot is older than what a quorum still holds, and a member can get its data from there.
+    // With a quorum, a restore is refused: the live data are newer than any snapshot, and a member can get them from
+    // its peers.
     ['has-quorum', kind === 'restore' && hasQuorum],
     // The data of a dead voter may be the only way back to a quorum.
     ['only-copy', kind === 'wipe' && !hasQuorum],

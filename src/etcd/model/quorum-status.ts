@@ -6,7 +6,7 @@ export interface QuorumStatus {
   readonly healthy: number;
   readonly learners: number;
   readonly quorum: number;
-  /** Voters that may still fail: healthy − quorum. Negative: no quorum. */
+  /** The number of voters that may still fail (healthy minus quorum). It is negative if the quorum is lost. */
   readonly spareVoters: number;
 }
 
@@ -17,7 +17,7 @@ export interface MemberState {
   readonly health: Health;
 }
 
-/** The smallest majority of so many voters. */
+/** Returns the smallest majority for the given number of voters. */
 export const quorumOf = (voters: number): number => Math.floor(voters / 2) + 1;
 
 export function quorumStatusOf(members: readonly MemberState[]): QuorumStatus {

@@ -22,7 +22,7 @@ import { addLockRole, deleteLockRole, type LockRole, readLockRoles } from './rol
 
 /** The lock is renewed four times per TTL, so that it survives one outage of etcd. */
 const RENEW_EVERY_MS = (LOCK_TTL_S * 1000) / 4;
-/** If two runs try to take the lock at the same moment, one of them checks again. */
+/** The number of attempts to take the lock, in case two runs race for it. */
 const TRIES = 3;
 
 /** What the lock needs to know of the run that takes it. */
@@ -38,7 +38,7 @@ export interface LockOwner extends LockHolder {
  * run before a resume.
  */
 export function etcdLock(owner: LockOwner): MembershipLock {
-  /** By the cluster's ID, because a playbook may reach one cluster in several ways. */
+  /** The held locks are keyed by cluster ID, because a playbook may reach one cluster in several ways. */
   const held = new Map<string, Held>();
   return {
     take: async (host, access) => {

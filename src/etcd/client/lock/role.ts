@@ -11,7 +11,7 @@ import { runEtcdctl } from './key.ts';
  */
 const PREFIX = 'quorate-lock,';
 
-/** A role that is a lock. */
+/** An etcd auth role that serves as the lock while an alarm blocks writes. */
 export interface LockRole {
   readonly role: string;
   readonly holder: ClusterLockHolder;
@@ -41,7 +41,10 @@ export async function deleteLockRole(host: Host, client: Client, role: string): 
   await runEtcdctl(host, client, ['role', 'delete', role]);
 }
 
-/** `quorate-lock,run=…,who=root%20on%20headnode,…`: nothing that a shell would need quoted, because people may have to type it. */
+/**
+ * Encodes the lock holder as a role name, such as `quorate-lock,run=…,who=root%20on%20headnode,…`. It needs no shell
+ * quoting, because users may have to type it.
+ */
 export function roleNameOf({ run, who, sinceMs, process, cluster }: ClusterLockHolder): string {
   const encoded = (text: string) =>
     encodeURIComponent(text).replace(/[!~*'()]/g, c => `%${c.charCodeAt(0).toString(16).toUpperCase()}`);

@@ -23,8 +23,8 @@ export interface StartOutlook {
 }
 
 /**
- * It takes one command if nothing has changed since the process started. Otherwise the installed etcd judges the settings. Throws what
- * `read` throws.
+ * Finds anything that would keep etcd from starting again. If nothing has changed since the process started, this takes
+ * one command. Otherwise the settings are tried with the installed etcd. Passes on errors from `read`.
  */
 export async function readNextStart(probe: Probe, host: HostSettings): Promise<Answer<StartOutlook>> {
   const inspection = await inspectStart(probe, host);
@@ -78,7 +78,7 @@ function filesOpenedWith(settings: EtcdSettings | undefined): readonly string[] 
   return paths.filter(path => path !== undefined).filter(path => /^\/(?!run\/credentials\/)/.test(path));
 }
 
-/** The scratch etcd can also fail for reasons of its own. */
+/** Matches output of the trial etcd that does not show a bad setting, such as a full disk. */
 const ABOUT_THE_HOST =
   /no space|read-only|allocate|permission denied|resource|quota exceeded|no such file|no output|"level":"info"| [IN] \| /i;
 

@@ -1,4 +1,4 @@
-// A start with another version of etcd is an update, whoever makes it.
+// Starting a member with a different etcd version is an update, so it is checked like one, whichever task starts it.
 
 import type { Probe } from '../../../core/host.ts';
 import type { HostSettings } from '../../../core/platform/settings.ts';
@@ -28,7 +28,7 @@ interface VersionChange {
   readonly installed: string;
   /** Undefined if the member is stopped, or does not answer. */
   readonly running: string | undefined;
-  /** It is called only if the versions differ. */
+  /** Reads the cluster's members. It is called only if the version would change. */
   readMembers(): Promise<readonly ObservedMember[]>;
 }
 

@@ -11,7 +11,10 @@ export class Arrival {
   #mostBytes = 0;
   #first: { readonly atMs: number; readonly bytes: number } | undefined;
 
-  /** Looks into etcd's data directory on a host. Undefined if nothing is arriving, or the host can't be asked. `total` may be 0. */
+  /**
+   * Reports the progress of the transfer from the temporary files in the data directory. Returns undefined if nothing
+   * is arriving or the host cannot be read. `total` may be 0.
+   */
   async follow(node: Probe, dataDir: string, total: number): Promise<Progress | undefined> {
     const bytes = await bytesIn(node, `${dataDir}/member/snap`, 'tmp').catch(describeFailure);
     if (typeof bytes !== 'number' || bytes === 0) return undefined;

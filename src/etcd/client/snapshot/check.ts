@@ -8,7 +8,7 @@ import { mapIn, numberIn, parseEtcdJson } from '../json.ts';
 import { snapshotHolder } from './copy.ts';
 
 export interface SnapshotSums {
-  /** Bytes. */
+  /** The file size in bytes. */
   readonly size: number;
   /** The SHA-256 of the database inside the snapshot, in hex. */
   readonly sha256: string;
@@ -87,9 +87,12 @@ export async function checkSameSnapshot(
 
 interface Contents {
   readonly revision: number;
-  /** Up to etcd 3.5, an upper limit: every revision of a key counts, and so do etcd's own entries. */
+  /**
+   * The number of keys. Up to etcd 3.5 it is an upper bound, which counts every revision of a key and etcd's own
+   * entries.
+   */
   readonly keys: number;
-  /** The bytes that the database needs, by its own account. */
+  /** The size in bytes that the database itself reports. */
   readonly size: number;
 }
 
@@ -113,7 +116,10 @@ export async function snapshotContents(
   return { revision: 0, keys: 0, size: 0 };
 }
 
-/** Unless the platform or the inventory knows better, etcdutl lies beside etcdctl. */
+/**
+ * Returns the path of etcdutl. It is assumed to be next to etcdctl, unless the platform provides it and the inventory
+ * sets no `etcdctl_path`.
+ */
 export async function findEtcdutl({ etcdctl, probe }: Pick<Client, 'etcdctl' | 'probe'>): Promise<string> {
   const ofPlatform =
     probe.setting('etcdctl_path') === undefined ? await probe.platform.findEtcdutl?.(probe) : undefined;

@@ -53,12 +53,12 @@ export const COPY_DATABASE = [
   `printf "$(printf %s "\${sum%% *}" | sed 's/../\\\\x&/g')" >> "$2"`,
 ].join('\n');
 
-/** A member that answers, by its client URL, or the database of one that does not. */
+/** The source of a snapshot: the client URL of a responsive member, or the database file of an unresponsive one. */
 type SnapshotSource = { readonly endpoint: string } | { readonly database: string };
 
 export interface SavedSnapshot {
   readonly path: string;
-  /** Bytes. */
+  /** The file size in bytes. */
   readonly size: number;
   /** 0 if no tool on the host can read the revision. */
   readonly revision: number;

@@ -1,4 +1,4 @@
-// The evidence from outside the hosts' present state that says which cluster is the user's.
+// Reads the records of earlier observations and restores, which help to decide which cluster is the user's.
 import { posix } from 'node:path';
 import { type ClusterAccess, isSameRoute } from '../../../core/cluster.ts';
 import type { Probe } from '../../../core/host.ts';
@@ -11,20 +11,26 @@ import { cacheKey, etcdctlHosts, otherHost } from '../client.ts';
 import { mapIn, parseEtcdJson, textIn } from '../json.ts';
 import { attempt } from '../reads.ts';
 
-/** Undefined for any other cluster than the one that the command is about. */
+/** Returns the persistent record of the command's target cluster, or undefined if `access` leads to another cluster. */
 export function memoryOf(probe: Probe, access: ClusterAccess): ClusterMemory | undefined {
   const isOwn = access.endpoints === undefined && isSameRoute(access, probe.cluster.access);
   return isOwn ? probe.clusterCache.memory : undefined;
 }
 
-/** A record that has no host in common with the inventory describes another site with the same name. */
+/**
+ * Reads the stored record of the cluster. It is ignored if it shares no host with the inventory, because it then
+ * describes another site with the same name.
+ */
 export async function readKnownCluster(probe: Probe, access: ClusterAccess): Promise<KnownCluster> {
   const known = (await memoryOf(probe, access)?.read()) ?? UNKNOWN_CLUSTER;
   const isOfSite = known.hosts.length === 0 || known.hosts.some(({ name }) => probe.hostAt(name) !== undefined);
   return isOfSite ? known : UNKNOWN_CLUSTER;
 }
 
-/** The newer of this process's last read and the record of earlier commands, unless a restore has come after both. */
+/**
+ * Returns the latest observation of the cluster, from this process or an earlier command, unless a restore has replaced
+ * that cluster since.
+ */
 export async function readEarlierLook(probe: Probe, access: ClusterAccess): Promise<EarlierLook | undefined> {
   const { seen, memberIds, hosts, restore, acceptedMs } = await readKnownCluster(probe, access);
   const recorded = { ...seen, memberIds, hosts: hosts.map(({ name }) => name) };

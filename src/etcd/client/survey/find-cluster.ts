@@ -22,10 +22,10 @@ import {
   undecidedFailure,
 } from './survey.ts';
 
-/** How long the host that answered the last read is asked alone. */
+/** How long to wait for the host that answered last time before querying the others too. */
 const ALONE_MS = 1000;
 
-/** How long the other hosts may contradict a cluster that is already known. */
+/** How long to wait for conflicting answers from other hosts before a known cluster is accepted. */
 const OBJECTION_MS = 500;
 
 /**
@@ -159,7 +159,10 @@ async function observeWithoutQuorum(ends: readonly Attempt[]): Promise<ClusterVi
   return client && list && (await observeListed(client, list));
 }
 
-/** Later versions let the request time out. That is waited for only once, for as long as the member has no leader. */
+/**
+ * Lists the members of a cluster without quorum. After etcd 3.4 the request times out, so a failed one is not repeated
+ * until the member has a leader.
+ */
 async function listWithoutQuorum(client: Client, status: MemberStatus | undefined): Promise<MemberList | undefined> {
   if (status?.leaderId !== undefined) return valueIfRead(await listMembers(client));
   const { unresponsive } = client.probe.clusterCache;

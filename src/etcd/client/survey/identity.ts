@@ -53,7 +53,10 @@ export async function compareIdentity(client: Client, known: DataIdentity | unde
   return { identity, continuity: then.value?.value === known.value ? 'same' : 'other' };
 }
 
-/** A write takes milliseconds. A repair does not wait longer for one that is in trouble. */
+/**
+ * The time limit for writing the identity key. A write normally takes milliseconds, and a slow one must not delay a
+ * repair.
+ */
 const WRITE_MS = 1000;
 
 /** Gives a cluster the identity `value`, which must be random, if it has none. */

@@ -65,7 +65,7 @@ interface Circumstances {
   readonly emptyHosts: readonly string[];
 }
 
-/** Considers each cluster that has a founder, if it has the ID or the hosts of the cluster that was there before. */
+/** Finds clusters that were bootstrapped again from empty data, with the ID or on the hosts of the previous cluster. */
 function refoundingsAmong(
   hosts: readonly HostInstallation[],
   { known, voters, emptyHosts }: Circumstances,
@@ -90,7 +90,7 @@ function refoundingsAmong(
   });
 }
 
-/** The number of members with which these founders began. */
+/** Returns the size of the `--initial-cluster` with which these hosts bootstrapped. */
 function foundingVoters(founders: readonly HostInstallation[]): number {
   const settings = founders.flatMap(({ answer }) =>
     'value' in answer ? (startSettings(answer.value.settings) ?? []) : [],

@@ -12,15 +12,20 @@ import { attempt } from '../reads.ts';
 /** If the clock of a host is further off than this, the times of its files cannot be compared with others. */
 export const CLOCK_LIMIT_MS = 5000;
 
-/** The settings with which etcd would start; without a unit, those with which something else has started it. */
+/** Returns the settings for etcd's next start or, if there is no unit, the settings of the running process. */
 export const startSettings = ({ nextStart, running }: HostSettings): EtcdSettings | undefined => nextStart ?? running;
 
-/** A host without settings may still have data in the usual place. */
+/**
+ * Returns the configured data directories, or the default ones, which may hold data even on a host without settings.
+ */
 export function dataPathsIn(settings: EtcdSettings | undefined): DataPaths {
   return settings ?? { dataDir: DEFAULT_DATA_DIRECTORY, walDir: posix.join(DEFAULT_DATA_DIRECTORY, 'member/wal') };
 }
 
-/** Reads the settings of etcd on a host, and whose data lie there. `paths` replaces the directories in its settings. */
+/**
+ * Reads a host's etcd settings and identifies the member that owns its data. `paths` overrides the configured
+ * directories.
+ */
 export function readInstallation(probe: Probe, paths?: DataPaths): Promise<Answer<Installation>> {
   return attempt(async () => await readInstallationWith(probe, await readSettings(probe), paths));
 }

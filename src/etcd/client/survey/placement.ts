@@ -33,8 +33,8 @@ function noteAddresses({ clusterCache }: Probe, host: string, { settings, addres
 }
 
 /**
- * Places the members that the inventory alone cannot place. It tries the cheapest source first, and asks each source
- * only once per run. `via` is a host that answers. Returns the hosts that could not be asked.
+ * Finds the hosts of members whose addresses are not in the inventory. It tries the cheapest source first, and each
+ * source only once per run. `via` is a reachable host. Returns the hosts that could not be queried.
  */
 export async function placeMembers(
   via: Probe,
@@ -61,7 +61,7 @@ export async function placeMembers(
   return silent;
 }
 
-/** A host that is off is still known by the addresses that its name resolves to. */
+/** Resolves a host's name and records its addresses, which works even if the host is off. */
 async function resolveName(via: Probe, host: string): Promise<void> {
   const resolved = await attempt(async () => {
     const name = otherHost(via, host).setting('ansible_host') ?? host;
@@ -81,8 +81,8 @@ function hostWithData({ id }: Member, installations: Installations): string | un
 }
 
 /**
- * The last resort for a host that is off, if etcd has a network of its own: no host that answers has the member, the host
- * with its name has no other member, and no other member has that name.
+ * As a last resort, matches a member to the unreachable host of the same name, for sites with a separate etcd network.
+ * No other member may have that name or run on that host.
  */
 function silentNamesake(
   via: Probe,

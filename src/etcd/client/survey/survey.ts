@@ -111,10 +111,10 @@ export function storedClusterIn(survey: Survey): Cluster | undefined {
   return chosen && storedCluster(chosen, survey.hosts);
 }
 
-/** A dry run only shows these members, so one survey serves all its tasks. */
+/** How long the tasks of a dry run share one survey. That is safe because they only display its members. */
 const SHARED_MS = 60_000;
 
-/** The members of a cluster without quorum. */
+/** Reads the members from the database files, for a cluster without quorum. */
 export async function readStoredCluster(probe: Probe, access: ClusterAccess): Promise<Cluster | undefined> {
   const survey = () => surveyCluster(probe, access);
   return storedClusterIn(await sharedRead(probe, `survey of ${cacheKey(access)}`, SHARED_MS, survey));

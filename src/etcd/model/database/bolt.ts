@@ -1,7 +1,7 @@
 // Reads single pages of a bbolt file (format 2), which takes no lock and is quick for a file of any size.
 // Every offset comes from the file, so every read is bounded. A damaged or truncated file causes a `RangeError`.
 
-/** Returns fewer bytes than `length` where the file ends. */
+/** Reads bytes at an offset. Returns fewer than `length` if the file ends first. */
 export type ReadAt = (position: number, length: number) => Promise<Buffer>;
 
 export interface Entry {
@@ -25,7 +25,7 @@ const META_BYTES = 64;
 const ELEMENT_BYTES = 16;
 const BRANCH = 1;
 const LEAF = 2;
-/** etcd takes values of 1.5 MiB by default, and a page holds at least two. */
+/** The page size limit. etcd accepts values of 1.5 MiB by default, and a page holds at least two. */
 const LARGEST_PAGE_BYTES = 64 * 1024 * 1024;
 const DEEPEST = 16;
 const MOST_LEAVES = 16;
@@ -45,7 +45,7 @@ export async function openBolt(readAt: ReadAt): Promise<(name: string) => Promis
   return async name => {
     const value = buckets.find(({ key }) => key.toString() === name)?.value;
     if (!value) throw new RangeError(`it has no bucket ${name}`);
-    // A small bucket lies inside its entry.
+    // bbolt stores a small bucket inline in its entry, with page ID 0.
     const id = value.readBigUInt64LE(0);
     return bucketAt(id === 0n ? value.subarray(16) : await readPage(id), readPage);
   };

@@ -41,7 +41,7 @@ export async function coverageOf(data: Database, copy: Database, known: KnownKin
 /** The prefix of the lock and the identity key. */
 const OWN_KEYS = 'quorate/';
 
-/** Each run that takes the lock adds two changes. */
+/** The maximum number of quorate's own writes to skip. Each run that takes the lock adds two. */
 const MOST_OWN_CHANGES = 1000;
 
 /** The last change that neither quorate nor a restore has made. */

@@ -8,7 +8,7 @@ export function withPromotions(members: readonly Member[], meta: readonly Entry[
   return members.map(member => (member.role === 'learner' && voterIds.includes(member.id) ? asVoter(member) : member));
 }
 
-/** The IDs are too large for `JSON.parse`. */
+/** Extracts the voter IDs from raft's stored configuration. They are too large for `JSON.parse`. */
 function voterIdsIn(meta: readonly Entry[]): readonly string[] {
   const configuration = meta.find(({ key }) => key.toString() === 'confState')?.value.toString() ?? '';
   const [, voters = ''] = /^\{"voters":\[([\d,]*)\]/.exec(configuration) ?? [];

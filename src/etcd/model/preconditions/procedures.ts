@@ -5,11 +5,11 @@ import { type Inputs, NO_INPUTS, type Refusals, type StartingState, type UnmetPr
 
 interface Preconditions {
   readonly rules: (inputs: Inputs, situation: StartingState) => Refusals;
-  /** True if it needs no steps of a platform, so that every platform has it. */
+  /** True if the procedure has no platform-specific steps, and so works on every platform. */
   readonly apiOnly?: true;
-  /** True if it can begin although no member can list the others. */
+  /** True if the procedure can start even if no member can return the member list. */
   readonly withoutQuorum?: true;
-  /** True if the members are not even asked: it can begin although the cluster is gone. */
+  /** True if the procedure does not query the members, so it can start even if the cluster is gone. */
   readonly withoutMembers?: true;
   /**
    * Present if it matters whether the voters hold the same data. Procedures that add a member require the comparison.

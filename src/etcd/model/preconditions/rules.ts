@@ -37,7 +37,9 @@ export function* needsHealthyVoters(situation: StartingState, except = ''): Refu
   if (others.length > 0) yield refusal(`every voter must be healthy first; not healthy: ${listOf(others)}`, SEE_STATUS);
 }
 
-/** A new member gets the data of the leader, right or wrong, and can make the wrong ones those of the majority. */
+/**
+ * Requires the voters to hold identical data. A new member copies the leader, so it could give corrupt data a majority.
+ */
 export function* needsEqualData(situation: StartingState, leaving?: PlacedMember): Refusals {
   const labels = differingVoters(situation, leaving).map(member => labelOf(member, situation));
   if (labels.length > 0)
@@ -83,7 +85,10 @@ export function* needsAnotherVoter(leaving: PlacedMember | undefined, situation:
     : refusal(`${from} is the only voter`, run('To move it to another node', 'migrate-member', { from, to }));
 }
 
-/** An earlier run of the same command may have removed it. `instead` is the node that the user may want to add. */
+/**
+ * Requires the node to be a member, unless an earlier run of the same command may have removed it. The refusal suggests
+ * adding the node `instead`.
+ */
 export function* needsMember(node: string, situation: StartingState, instead = node): Refusals {
   if (memberOn(node, situation) || situation.isRepeated) return;
   const reason = `${node} is not a member; members are ${listOf(memberLabels(situation))}`;
@@ -99,7 +104,7 @@ export function addition(node: string, { members }: StartingState): SuggestedAct
   return run(`To add ${node}`, 'add-member', { node, even });
 }
 
-/** The cluster would only lose `leaving` if the node that is to take its place has a vote already. */
+/** Refuses a replacement node that is already a voter, because the cluster would lose `leaving` and gain nothing. */
 export function* needsNewVoter(
   node: string,
   leaving: string,

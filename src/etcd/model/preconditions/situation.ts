@@ -24,7 +24,7 @@ export interface SiteNodes {
 }
 
 export interface StartingState extends Pick<Cluster, 'alarms' | 'linearizable'> {
-  /** Empty if none of them can list the others. */
+  /** The cluster's members. Empty if no member could return the member list. */
   readonly members: readonly PlacedMember[];
   readonly site: SiteNodes;
   /** True if an earlier run of the same command has begun the work, so that an intermediate state is expected. */
@@ -47,7 +47,7 @@ export interface StartingState extends Pick<Cluster, 'alarms' | 'linearizable'> 
 /** The inputs of all procedures, under the names that `-e` has for them. */
 export interface Inputs {
   readonly node: string;
-  /** Also for `start-member` and `renew-certificate`, whose input `node` is a list. */
+  /** This also holds the `node` input of `start-member` and `renew-certificate`, which is a list. */
   readonly nodes: readonly string[];
   readonly id: string;
   readonly even: boolean;
@@ -91,11 +91,11 @@ export interface SuggestedAction {
 /** Why a procedure must not begin. */
 export interface UnmetPrecondition {
   readonly reason: string;
-  /** The most likely first. */
+  /** The suggested fixes, with the most likely one first. */
   readonly remedies: readonly SuggestedAction[];
 }
 
-/** Only the first counts: a later rule may rely on those before it. */
+/** The unmet preconditions, in order. Only the first is used, so each rule may assume that the earlier rules passed. */
 export type Refusals = Iterable<UnmetPrecondition>;
 
 export const run = (purpose: string, playbook: string, inputs: Partial<Inputs> = {}): SuggestedAction => ({
@@ -139,7 +139,10 @@ export const memberLabels = (situation: StartingState): readonly string[] =>
 export const voterLabels = (situation: StartingState): readonly string[] =>
   memberLabels({ ...situation, members: votersOf(situation.members) });
 
-/** The voters besides `leaving` that were compared, if they do not all hold the same data. */
+/**
+ * If the compared voters other than `leaving` hold different data, returns all of them. Otherwise returns an empty
+ * list.
+ */
 export function differingVoters(
   { members, hashes = [] }: StartingState,
   leaving?: PlacedMember,

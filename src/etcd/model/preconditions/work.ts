@@ -54,7 +54,10 @@ export function workOf(procedure: Procedure, inputs: Inputs, situation: Starting
   }
 }
 
-/** On its own node, a voter that does not answer is the failed member. A learner or a healthy voter there is its replacement. */
+/**
+ * Plans the replacement of a failed member. If the same node is reused, an unresponsive voter there is the failed
+ * member, and a learner or healthy voter is already its replacement.
+ */
 function replacing(failed: string, replacement: string, situation: StartingState): Work {
   if (failed !== replacement) return { ...adding([replacement], situation), toRemove: [failed] };
   if (!isVoter(failed, situation) || isHealthyVoter(failed, situation)) return adding([failed], situation);

@@ -1,18 +1,21 @@
 /** The state of everything on a host that the next start of etcd depends on. Lists hold paths, unless they say otherwise. */
 export interface StartFacts {
-  /** True if the installed program is not the one that runs. */
+  /** True if the installed etcd binary differs from the running one. */
   readonly hasOtherProgram: boolean;
   /** True if a script starts etcd, and so may add settings. */
   readonly hasWrapper: boolean;
   readonly missing: readonly string[];
   readonly empty: readonly string[];
   readonly unexecutable: readonly string[];
-  /** etcd's user may not read or write these. */
+  /** The paths that etcd's user cannot read and cannot write, respectively. */
   readonly unreadable: readonly string[];
   readonly unwritable: readonly string[];
-  /** Not even root can write these. */
+  /** The paths that not even root can write to. */
   readonly frozen: readonly string[];
-  /** The process has these data files open, but they were deleted, or are not where the next start would look. */
+  /**
+   * Data files that etcd has open but that were deleted (`deleted`) or are not where the next start expects them
+   * (`displaced`).
+   */
   readonly deleted: readonly string[];
   readonly displaced: readonly string[];
   /** Settings and certificates that were changed after the process had started. */

@@ -1,4 +1,5 @@
-// Decides whether etcd would start on a host. Only positive evidence counts, because the guard refuses restarts for it.
+// Decides whether etcd would start on a host. Only proven obstacles are reported, because each one makes the guard
+// refuse a restart.
 
 import { posix } from 'node:path';
 import { shellCommand } from '../../../core/manual-steps.ts';
@@ -7,17 +8,17 @@ import { describeShadowing } from '../settings.ts';
 import type { StartFacts } from './facts.ts';
 export interface StartObstacle {
   readonly kind: 'data' | 'settings' | 'file' | 'limit' | 'version' | 'starter';
-  /** A clause that can follow "because". */
+  /** The reason why etcd would not start, worded to follow "because". */
   readonly why: string;
-  /** The repair, in the imperative. */
+  /** An instruction that tells the user how to fix the problem. */
   readonly fix: string;
-  /** A line for a shell on the host that makes the repair. */
+  /** A shell command that fixes the problem when run on the host. */
   readonly command?: string;
   /** The file that is missing or unusable. */
   readonly path?: string;
 }
 
-/** The settings on disk, which count at the latest after a reboot. */
+/** Returns the settings on disk, which take effect after a reboot at the latest. */
 export const writtenSettings = ({ afterReload, nextStart }: HostSettings): EtcdSettings | undefined =>
   afterReload ?? nextStart;
 
@@ -34,7 +35,7 @@ export function findStartObstacles(host: HostSettings, facts: StartFacts): reado
   const settings = certainSettings(host, facts);
   const defects = settingsDefects(host, facts);
   const found = [...deletedData(facts), ...stoppedStarter(conditions), ...defects];
-  // Settings that are broken name the wrong files.
+  // Skip the file checks if the settings are broken, because their paths would be wrong.
   if (!settings || !conditions || defects.length > 0) return found;
   if (conditions.usesFilesAsTheyAre)
     found.push(

@@ -38,7 +38,9 @@ export async function findDamage(readAt: ReadAt): Promise<number | undefined> {
   return undefined;
 }
 
-/** Returns undefined if the record is malformed, or does not match its checksum. */
+/**
+ * Returns the running checksum after a record, or undefined if the record is malformed or does not match its checksum.
+ */
 function checksumAfter(record: Buffer, before: number): number | undefined {
   try {
     const { numbers, bytes } = fieldsOf(record);
@@ -52,7 +54,7 @@ function checksumAfter(record: Buffer, before: number): number | undefined {
   }
 }
 
-/** True if the part of the record in some sector of the disk was never written. */
+/** Detects a torn write: the part of the record in at least one disk sector is all zeros. */
 function isTorn(record: Buffer, offset: number): boolean {
   for (let start = -(offset % SECTOR_BYTES); start < record.length; start += SECTOR_BYTES)
     if (record.subarray(Math.max(0, start), start + SECTOR_BYTES).every(byte => byte === 0)) return true;

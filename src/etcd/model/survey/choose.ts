@@ -1,7 +1,7 @@
 // Decides which of the clusters on the hosts is the user's.
 import { type FoundCluster, isEmpty } from './clusters.ts';
 
-/** The cluster as an earlier command, or an earlier read of this one, saw it. */
+/** The cluster as it was last observed, by this command or an earlier one. */
 export interface EarlierLook {
   readonly clusterId: string;
   readonly memberIds: readonly string[];
@@ -45,7 +45,10 @@ export function chooseCluster(found: readonly FoundCluster[], evidence: ChoiceEv
   return strongestOf(withData.length > 0 ? withData : plausible);
 }
 
-/** An interrupted restore may have been given up, so it counts only if its cluster serves. */
+/**
+ * Returns the clusters created by the latest restore. An interrupted restore may have been abandoned, so it counts only
+ * if its cluster serves clients.
+ */
 function lastRestored(found: readonly FoundCluster[], restores: readonly RestoreEvidence[]): readonly FoundCluster[] {
   const madeBy = ({ clusterId, isFinished }: RestoreEvidence): readonly FoundCluster[] =>
     found.filter(({ id, servingHosts }) => id === clusterId && (isFinished || servingHosts.length > 0));
@@ -54,8 +57,8 @@ function lastRestored(found: readonly FoundCluster[], restores: readonly Restore
 }
 
 /**
- * The clusters that can be the one that was seen earlier. One that serves on most of its hosts has taken its place, as
- * after a restore by hand; `status` then reports whether data were lost.
+ * Returns the clusters that could be the one observed earlier. A cluster that serves on most of the old hosts counts as
+ * its replacement, as after a manual restore. `status` then reports whether data were lost.
  */
 function successorsOf(earlier: EarlierLook, found: readonly FoundCluster[]): readonly FoundCluster[] {
   const sharedHosts = (hosts: readonly string[]): number => hosts.filter(host => earlier.hosts.includes(host)).length;
@@ -69,7 +72,10 @@ function successorsOf(earlier: EarlierLook, found: readonly FoundCluster[]): rea
   return withItsId.length > 0 ? withItsId : found.filter(({ hosts }) => sharedHosts(hosts) > 0);
 }
 
-/** Narrows down clusters with the same ID. Members may have been added since the earlier look. */
+/**
+ * Narrows down clusters with the same ID by comparing their members with the earlier observation, allowing for members
+ * added since.
+ */
 function withMembersOf(earlier: EarlierLook, clusters: readonly FoundCluster[]): readonly FoundCluster[] {
   const unchanged = clusters.filter(({ memberIds }) => similarity(memberIds, earlier.memberIds) === 1);
   if (earlier.isAccepted && unchanged.length > 0) return unchanged;
@@ -77,7 +83,9 @@ function withMembersOf(earlier: EarlierLook, clusters: readonly FoundCluster[]):
   return complete.length > 0 ? complete : clusters;
 }
 
-/** The share of all members in either list that are in both. */
+/**
+ * Returns the overlap of two member lists, from 0 to 1: the size of their intersection divided by that of their union.
+ */
 export function similarity(a: readonly string[], b: readonly string[]): number {
   const all = new Set([...a, ...b]);
   return all.size === 0 ? 0 : new Set(a).intersection(new Set(b)).size / all.size;
@@ -89,7 +97,10 @@ function strongestOf(candidates: readonly FoundCluster[]): Choice {
   return cluster ? { kind: 'chosen', cluster } : { kind: 'undecided', candidates };
 }
 
-/** True if `a` has more hosts than `b` or serves while `b` does not, and nothing speaks for `b`. */
+/**
+ * True if cluster `a` has more hosts than `b` or is the only one serving, and is not behind `b` in hosts, service or
+ * revision.
+ */
 function outweighs(a: FoundCluster, b: FoundCluster): boolean {
   const hosts = a.hosts.length - b.hosts.length;
   const service = Math.sign(a.servingHosts.length) - Math.sign(b.servingHosts.length);

@@ -28,11 +28,11 @@ export interface Installation {
 export interface SurveyedHost {
   readonly name: string;
   readonly installation: Answer<Installation>;
-  /** How its etcd describes itself. This needs no quorum. */
+  /** The status that the host's etcd reports. Reading it needs no quorum. */
   readonly status: Answer<MemberStatus>;
-  /** The members of its cluster. They are only listed if its etcd has a quorum, and so serves clients. */
+  /** The member list from the host's etcd. It is read only if that etcd has a quorum and so serves clients. */
   readonly members: Answer<readonly Member[]>;
-  /** Its database file, which is only read if its etcd does not serve. */
+  /** The host's database file, which is read only if its etcd is not serving clients. */
   readonly database: Answer<Database>;
 }
 
@@ -48,7 +48,7 @@ export function ownerOn(host: SurveyedHost): DataOwner | undefined {
   return 'value' in host.status ? host.status.value : dataFoundOn(host);
 }
 
-/** Undefined if neither etcd nor its database could be read. */
+/** Returns the host's revision, or undefined if neither etcd nor its database could be read. */
 export function revisionOn({ status, database }: SurveyedHost): number | undefined {
   if ('value' in status) return status.value.revision;
   return 'value' in database ? database.value.revision : undefined;

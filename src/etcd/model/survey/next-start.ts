@@ -1,4 +1,4 @@
-// What etcd does when it starts, given its settings and its data directory.
+// Predicts what etcd will do when it starts, from its settings and its data directory.
 import { initialIds, initialMember } from '../initial-ids.ts';
 import type { EtcdSettings } from '../settings.ts';
 import type { DataOwner } from '../wal.ts';
@@ -7,7 +7,7 @@ import type { DataOwner } from '../wal.ts';
 const DEFAULT_TOKEN = 'etcd-cluster';
 
 export type NextStart =
-  /** It has data, and continues as the member to which they belong. */
+  /** etcd has data, and continues as the member that owns them. */
   | 'resume'
   /** It has no data, and asks its peers for them. That fails unless they have just added it as a member. */
   | 'join'

@@ -1,5 +1,5 @@
-// Members that start without data can found their cluster anew. It gets the same IDs as before and looks healthy, so
-// only the age of the data shows what has happened.
+// Members that start without data can bootstrap their cluster again ("refounding"). It gets the same IDs as before and
+// appears healthy, so only the age of the data reveals the loss.
 import type { Answer } from '../answer.ts';
 import { quorumOf } from '../quorum-status.ts';
 import type { MemberData } from './host.ts';
@@ -19,7 +19,7 @@ export interface HostData {
 export interface Past {
   /** The times at which the cluster was seen to hold data. */
   readonly sightingsMs: readonly number[];
-  /** The cluster was accepted, restored or verified at this time, which settles any earlier founding. */
+  /** When the cluster was last accepted, restored or verified. A bootstrap before this time is not reported. */
   readonly settledMs: number;
 }
 
@@ -27,11 +27,14 @@ export interface Refounding {
   /** The hosts whose members started empty. */
   readonly founders: readonly string[];
   readonly foundedMs: number;
-  /** The hosts that have data from before, the most recently written first. */
+  /** The hosts that still have data from before the new bootstrap, the most recently written first. */
   readonly survivors: readonly string[];
-  /** The hosts that could not be read, and may have such data. */
+  /** The hosts that could not be read, and so may still have the old data. */
   readonly unreadable: readonly string[];
-  /** False if only the age of the survivors' data suggests it. An unusually slow installation looks the same. */
+  /**
+   * False if the only evidence of a new bootstrap is the age of the surviving data. An unusually slow installation
+   * looks the same.
+   */
   readonly isProven: boolean;
 }
 
@@ -43,7 +46,10 @@ interface DatedData {
   readonly holdsNothing: boolean;
 }
 
-/** Returns undefined unless a quorum of the `voters` began empty after the cluster had already held data. */
+/**
+ * Detects that a quorum of the `voters` started empty after the cluster had already held data. Returns undefined
+ * otherwise.
+ */
 export function findRefounding(hosts: readonly HostData[], voters: number, past: Past): Refounding | undefined {
   const dated = hosts.flatMap(datedData).toSorted((a, b) => b.createdMs - a.createdMs);
   // A founder that joins its peers late gets their data. So the loss happens only when a quorum is empty at once.
@@ -51,7 +57,8 @@ export function findRefounding(hosts: readonly HostData[], voters: number, past:
   if (foundedMs === undefined || foundedMs <= past.settledMs) return undefined;
 
   const older = dated.filter(({ createdMs, holdsNothing }) => createdMs < foundedMs && !holdsNothing);
-  // A member that has written nothing since cannot have taken part in the founding.
+  // A member whose last write predates the bootstrap cannot have taken part in it, which proves that the cluster
+  // existed before.
   const proofsMs = [...past.sightingsMs, ...older.map(({ writtenMs }) => writtenMs)].filter(atMs => atMs < foundedMs);
   const isProven = proofsMs.length > 0;
   const lastOldMs = isProven ? Math.max(...proofsMs) : foundedMs - INSTALLATION_MS;
@@ -74,7 +81,7 @@ function datedData({ name, data, holdsNothing }: HostData): readonly DatedData[]
   return [{ name, createdMs, writtenMs, isFounder, holdsNothing }];
 }
 
-/** True for the data with which a member took part in the founding at `foundedMs`, or joined it later. */
+/** True if the data belong to an initial member that started empty at or after the new bootstrap at `foundedMs`. */
 export function isOfRefounding(
   data: Partial<Pick<MemberData, 'isFounder' | 'createdMs'>> | undefined,
   foundedMs: number | undefined,
