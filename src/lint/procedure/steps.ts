@@ -103,6 +103,10 @@ function actionsOf(at: TaskOccurrence, nodes: Nodes, overlays: OverlayReader): r
       // Without a start it only writes settings, which leaves the members as they are.
       if (params.started === false) return [];
       break;
+    case 'systemd_service':
+      // Neither a timer nor a task without a state starts or stops a member.
+      if (params.state === undefined || String(params.name).endsWith('.timer')) return [];
+      break;
     case 'directory':
       return params.state === 'empty' && isDataDirectory(params.path) ? [{ kind: 'wipe', node: here() }] : [];
     case 'rsync_dir':
@@ -138,7 +142,8 @@ function actionsOfRisk(risk: Risk, at: TaskOccurrence, nodes: Nodes): readonly A
 }
 
 /** Modules that change something, but neither which members run nor their data. */
-const HARMLESS = /^(?:copy|template|file|fetch|lineinfile|api_server|etcd_(?:compact|defragment|disarm|certificate))$/;
+const HARMLESS =
+  /^(?:copy|template|file|fetch|lineinfile|api_server|etcdctl_environment|etcd_(?:compact|defragment|disarm|certificate))$/;
 
 function unknownEffects({ task, params }: TaskOccurrence): readonly Action[] {
   const { name, kind } = task.module;
