@@ -30,10 +30,12 @@ export async function comeBackRefusals(
   const affected = votersOf(cluster.members).filter(({ id, health }) => step.ids.includes(id) && health === 'healthy');
   const refusals = affected.map(async member => {
     const host = nodeOf(probe, member);
-    // A change that the dry run has skipped may be the repair. The real run checks again.
-    if (host === undefined || hasSkippedChanges?.(host)) return [];
+    if (host === undefined) return [];
     if (step.kind === 'stop' && leavingHosts?.has(host)) return [];
     const found = await attempt(() => obstaclesOf(otherHost(probe, host), member, cluster));
+    // A change that the dry run has skipped may be the repair, so only the real run decides. The host is read all the
+    // same, because `plan --simulate` works with the answers of the dry run.
+    if (hasSkippedChanges?.(host)) return [];
     const isRewritten = risk.roleOptions?.[host] !== undefined;
     const lasting = (valueIfRead(found) ?? []).filter(({ kind }) => !isRewritten || kind !== 'settings');
     const atBoot = isReboot ? valueIfRead(await attempt(() => bootObstacles(otherHost(probe, host)))) : undefined;

@@ -149,8 +149,9 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
           hint: 'use the shipped playbook, or copy it again: quorate run schedule-snapshots',
         },
       );
-    const { bootIds = {}, via } = await findHostsToRead(given.of, given, probe, site);
+    const { askNodes, via } = await findHostsToRead(given.of, given, probe, site);
     const status = await readMembers(probe, given.of, via);
+    const bootIds = (await askNodes?.()) ?? {};
     const situation: StartingState = {
       ...situationOf(status, site),
       bootIds,

@@ -11,8 +11,8 @@ import type { SiteParameter } from './situation.ts';
 type BootIds = Readonly<Record<string, string>>;
 
 export interface HostsToRead {
-  /** The boot IDs of the nodes whose reachability matters to the procedure. */
-  readonly bootIds?: BootIds;
+  /** Asks the nodes for which it matters whether they answer. It is called after the cluster was read. */
+  readonly askNodes?: () => Promise<BootIds>;
   /** The hosts through which the cluster is read. The inventory may not list those of members that are stopped. */
   readonly via?: readonly string[];
 }
@@ -34,14 +34,14 @@ const forRestore: Finder<ProcedureInputs<'restore-cluster'> & FormerNodes> = asy
   const listed = [...all].filter(node => probe.group('all').includes(node));
   const bootIds = await readBootIds(probe, listed);
   const answering = answeringNodes(bootIds);
-  return { bootIds, via: answering.length > 0 ? answering : given.nodes };
+  return { askNodes: async () => bootIds, via: answering.length > 0 ? answering : given.nodes };
 };
 
 const finders = {
-  'replace-failed-member': async ({ node, replacement }, probe) => ({
-    bootIds: await readBootIds(probe, [replacement || node]),
+  'replace-failed-member': ({ node, replacement }, probe) => ({
+    askNodes: () => readBootIds(probe, [replacement || node]),
   }),
-  'replace-online-member': async ({ node }, probe) => ({ bootIds: await readBootIds(probe, [node]) }),
+  'replace-online-member': ({ node }, probe) => ({ askNodes: () => readBootIds(probe, [node]) }),
   'restore-cluster': forRestore,
   'start-cluster': ({ nodes }) => ({ via: nodes }),
   'start-member': ({ nodes }, _probe, site) =>
