@@ -34,7 +34,7 @@ export interface Io {
   readonly vault?: Vault;
   /** The settings for running a playbook. Absent outside of runs. */
   readonly conventions?: Conventions;
-  /** Set while a playbook is tested, so that nothing of it runs on this machine. */
+  /** The sandbox that keeps a playbook under test from running anything on this machine. Absent in other runs. */
   readonly sandbox?: Sandbox;
   /** Returns the seed for random values in expressions. A resumed run reuses its original seed. */
   seed?(): string;

@@ -49,7 +49,7 @@ export interface ConnectionOptions {
   /** Absent: the task names no local files. */
   readonly files?: LocalFiles;
   readonly paramsForm?: Form;
-  /** Set for the hosts that a module contacts besides that of its task. */
+  /** True if a module connects to a host other than its task's. That host's own `ansible_become` then applies. */
   readonly isPeer?: true;
   /** Absent outside of tasks. */
   readonly ofTask?: TaskContext;

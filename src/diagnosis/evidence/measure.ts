@@ -20,7 +20,7 @@ import { readApiServerPaths, readMemberPaths } from '../paths/read-paths.ts';
 import type { NodeState, PlacedCluster, PlacedMember, Situation } from '../situation.ts';
 import type { PlacedApiServer } from './clients.ts';
 import { inBackground } from './in-background.ts';
-/** Follows the paths between the members, and from their clients. */
+/** Tests the network connections between the members, and from their clients to them. */
 export async function readPaths(
   probe: Probe,
   cluster: PlacedCluster,

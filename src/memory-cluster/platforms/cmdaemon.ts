@@ -102,7 +102,7 @@ const authority: CertificateAuthority = {
   ],
 };
 
-/** As with BCM 9: a unit on the head node, whose list of members CMDaemon keeps up to date. */
+/** The API server of BCM 9 is a unit on the head node, whose list of members CMDaemon keeps up to date. */
 function apiServerOn(head: Machine): ApiServer {
   return {
     followsMembers: true,

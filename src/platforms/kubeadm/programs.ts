@@ -16,7 +16,8 @@ export async function findImageProgram(host: Probe, name: string): Promise<strin
   const { pod, running } = await readPod(host);
   if (!pod && !running) return undefined;
   const image = pod?.image ?? '';
-  // The data directory may have been moved away under the process, so the certificates identify it more reliably.
+  // The mount of the certificates proves that the process is the member's etcd. The data directory cannot prove it,
+  // because it may have been moved while etcd was running.
   const mount =
     pod?.mounts.find(({ onHost }) => running?.settings.peerCertificate.cert?.startsWith(onHost)) ?? CERTIFICATES;
   const argv = [

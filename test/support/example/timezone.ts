@@ -12,7 +12,7 @@ export default defineModule({
 
   async observe(probe) {
     const { code, stdout } = await probe.read(readCommand(['readlink', '/etc/localtime']));
-    if (code !== 0) throw new Failure('task-failed', `/etc/localtime on ${probe.name} is no link`);
+    if (code !== 0) throw new Failure('task-failed', `/etc/localtime on ${probe.name} is not a link`);
     return { name: stdout.trim().replace(/^.*\/zoneinfo\//, '') };
   },
 });

@@ -17,7 +17,7 @@ export function warnOfUnused(
 ): void {
   for (const span of unnotified) {
     const hint = 'remove it, or name it in a `notify`';
-    // Other playbooks can share a file of handlers, and tasks that were not read can notify any.
+    // The warning is minor if another playbook, or a task that was not read, may still notify the handler.
     const isMinor = span.source !== source || analysis.readsLater || analysis.lacksRoles;
     analysis.warning('unused-name', span, 'no task notifies this handler', { hint, isMinor });
   }
