@@ -99,6 +99,15 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
     expect(builtData(cluster)).toEqual([]);
   });
 
+  test('an unfinished restore is not taken for one onto other nodes', async () => {
+    const { cluster, inputs } = await prepared();
+    const at: AtMoment = moment => (isEvent(moment, 'ended', 'Take a first snapshot') ? 'kill' : undefined);
+    await runOn(cluster, 'restore-cluster', inputs, { ...ALLOW, at });
+    await cluster.pass(180);
+    expect(endOf(await runOn(cluster, 'restore-cluster', { ...inputs, nodes: ['node001'] }, RESTORING))).toBe('done');
+    expect(servingClusters(cluster)).toMatchObject([{ nodes: ['node001'], missing: [] }]);
+  });
+
   /** Kills the run at the given one of the moments around its changes. */
   function killAt(number: number): AtMoment {
     let left = number;

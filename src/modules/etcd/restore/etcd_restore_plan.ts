@@ -136,8 +136,11 @@ function stillFenced({ earlier, cluster }: Params): string[] {
   return earlier.record.fenced.filter(node => !cluster.members.some(member => member.node === node));
 }
 
+const areSameNodes = (a: readonly string[], b: readonly string[]): boolean =>
+  a.toSorted().join() === b.toSorted().join();
+
 function isPartlyStarted({ nodes, earlier: { record }, cluster: { quorum_status } }: Params): boolean {
-  const isOfNodes = record.nodes.toSorted().join() === nodes.toSorted().join();
+  const isOfNodes = areSameNodes(record.nodes, nodes);
   return !record.finished && isOfNodes && quorum_status.healthy < quorum_status.voters;
 }
 
@@ -152,6 +155,8 @@ function isOnlyToBeCompleted(given: Params, nowMs: number): boolean {
   const { nodes, snapshot, data, despite_quorum } = given;
   const { record } = given.earlier;
   if (!isRestoredCluster(given)) return false;
+  const isOfOtherNodes = !areSameNodes(nodes, record.nodes) && !areSameNodes(nodes, presentVoters(given));
+  if (!record.finished && isOfOtherNodes) return false;
   if (!record.finished && (!despite_quorum || nowMs - Date.parse(record.started_at) < UNFINISHED_MS)) return true;
   if (despite_quorum) return false;
   const restoredRevision = Math.max(record.revision, snapshot.revision, EMPTY_REVISION);
@@ -200,7 +205,7 @@ function refuseOtherRoles({ site: { other_role_nodes: nodes, overlay, role_hint 
 /** If the member nodes change, checks that the platform can update the API servers that run as static pods. */
 async function checkApiServers(probe: Probe, given: Params): Promise<void> {
   const { nodes, api_servers } = given;
-  const isSameNodes = overlayBefore(given).old_nodes.toSorted().join() === nodes.toSorted().join();
+  const isSameNodes = areSameNodes(overlayBefore(given).old_nodes, nodes);
   if (isSameNodes || !api_servers.some(({ runs_as }) => runs_as === 'static pod')) return;
   await platformOf(given.site).checkApiServersUpdatable?.(probe, '; or restore the cluster on the same nodes');
 }
