@@ -46,11 +46,11 @@ interface Rule {
 
 export const rules: readonly Rule[] = [
   {
-    row: 'Undefined is an error at once, also where nothing looks at it',
+    row: 'Undefined is an error at once, even if the value is never used',
     here: /is not defined|there is no item|the map has no|has no attribute|so it has no|is undefined$|there is no `else`/,
   },
   {
-    row: 'What is not needed is not worked out: arguments of `default`, `mandatory`, `ternary`',
+    row: 'Arguments that are not needed are not evaluated, in `default`, `mandatory`, `ternary`',
     jinja: /./,
     text: /\b(default|d)\(/,
   },
