@@ -56,7 +56,8 @@ function definedType({ types, report }: Walk, name: string, at: Place, view: Vie
  * externally.
  */
 function hintAtName(name: string, types: Walk['types']): string | undefined {
-  if (types.isStrict === false && name.includes('_') && surelyMeant(name, types.names()) === undefined) return types.hint;
+  if (types.isStrict === false && name.includes('_') && surelyMeant(name, types.names()) === undefined)
+    return types.hint;
   return didYouMean(name, types.names()) ?? types.hint;
 }
 
