@@ -38,4 +38,5 @@ export function printHead(...titles: readonly string[]): void {
 export const ratio = (ms: number | undefined, floorMs = Number.NaN): string =>
   ms === undefined ? '' : (ms / floorMs).toFixed(1);
 
-export const seconds = (ms = Number.NaN): string => `${(ms / 1000).toPrecision(2)} s`;
+export const seconds = (ms = Number.NaN): string =>
+  `${ms < 99_500 ? (ms / 1000).toPrecision(2) : Math.round(ms / 1000)} s`;

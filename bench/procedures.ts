@@ -24,7 +24,7 @@ interface Procedure {
 }
 
 const extend: Procedure = { name: 'extend-to-three', from: 'one', wiped: [], options: ['-e', NODES] };
-const RESTORE = ['-e', NODES, '-e', `snapshot=${SNAPSHOT}`, '--allow', 'quorum-lost,newer-data'];
+const RESTORE = ['-e', NODES, '-e', `snapshot=${SNAPSHOT}`, '--allow', 'quorum-lost,unseen,newer-data'];
 const replace: Procedure = {
   name: 'replace-failed-member',
   from: 'three',
