@@ -13,7 +13,7 @@ const RUNS: readonly (readonly [string, Inputs])[] = [
   ['set-options', { options: { 'max-wals': 9 } }],
 ];
 
-describe.runIf(full).each<PlatformName>(['bcm', 'systemd'])('on %s', platform => {
+describe.runIf(full).each<PlatformName>(['bcm', 'systemd', 'kubeadm'])('on %s', platform => {
   test.each(RUNS)(
     '%s %j restarts each member once, and keeps the quorum',
     { timeout: 300_000 },
