@@ -152,7 +152,7 @@ async function execute(name: string, connectionOptions: ConnectionOptions, job: 
  */
 export async function connectionTo(
   name: string,
-  { connections, login: given, signal, isPeer, ofTask }: ConnectionOptions,
+  { connections, login: given, signal, isPeer, ofTask, check, clock }: ConnectionOptions,
 ): Promise<Connection> {
   // A task's login includes `ansible_become` only for its own host, so apply it here for others.
   const asRoot = (isPeer || !ofTask) && connections.inventoryHost(name).becomesRoot;
@@ -162,8 +162,12 @@ export async function connectionTo(
     stop = () => reject(new Cancelled(`cancelled while connecting to ${name}`));
   });
   signal.addEventListener('abort', stop, { once: true });
+  const connect = () => connections.to(name, login);
   try {
-    return await Promise.race([connections.to(name, login), stopped]);
+    const connecting = check
+      ? connections.silentHosts.connect(JSON.stringify([name, login]), clock, connect)
+      : connect();
+    return await Promise.race([connecting, stopped]);
   } finally {
     signal.removeEventListener('abort', stop);
   }

@@ -37,3 +37,36 @@ describe('ignore_unreachable', () => {
     }
   });
 });
+
+describe('a host that does not answer', () => {
+  /** Counts the attempts to connect in three reads, with a pause before the last. */
+  async function attemptsOf({ check, attemptMs, pauseMs = 0 }) {
+    let attempts = 0;
+    const connect = async (host, signal) => {
+      attempts += 1;
+      await outside.deps.clock.sleep(attemptMs, signal);
+      throw new Unreachable(host.name, 'gone');
+    };
+    const outside = world({ connect, options: { check } });
+    const readsAfter = ms =>
+      looks(async probe => {
+        await probe.clock.sleep(ms, probe.signal);
+        await probe.readFile('/etc/hostname');
+        return {};
+      });
+    const steps = [0, 0, pauseMs].map(ms => task(readsAfter(ms), ignoring));
+    await run(plan(play(steps)), outside.deps);
+    expect(eventsOf(outside.events, 'ended').map(({ result }) => result.unreachable)).toEqual([true, true, true]);
+    return attempts;
+  }
+
+  test('is waited for only once in check mode', async () => {
+    expect(await attemptsOf({ check: true, attemptMs: 3000 })).toBe(1);
+  });
+
+  test('is tried again in a real run, after a quick refusal, and after a while', async () => {
+    expect(await attemptsOf({ check: false, attemptMs: 3000 })).toBe(3);
+    expect(await attemptsOf({ check: true, attemptMs: 10 })).toBe(3);
+    expect(await attemptsOf({ check: true, attemptMs: 3000, pauseMs: 11_000 })).toBe(2);
+  });
+});
