@@ -46,6 +46,7 @@ export const KINDS = {
   'lock-broken': error('remove the foreign lock'),
   'client-certificate-wrong': error('replace the certificate of the client', { outlastsRestore }),
   'members-unknown': error('find out why no member can be asked'),
+  'wrong-machine': error('give NODES the right address', { effect: 'stops', outlastsRestore, rulesOutNode }),
   'node-starting': error('wait for NODES to come up', { effect: 'stops', rulesOutNode }),
   'etcd-starting': error('wait for etcd on NODES', { effect: 'stops' }),
   'no-leader': error('wait for an election'),

@@ -38,6 +38,8 @@ export interface NodeReport extends NodeLog {
     readonly needsReload?: boolean;
     /** The reason why etcd's supervisor is not starting it, if the supervisor's log or settings show one. */
     readonly starterSays?: string | undefined;
+    /** True if the supervisor itself keeps failing, and systemd is about to start it again. */
+    readonly isStarterCrashing?: boolean;
     /** The failed units that etcd's unit depends on. */
     readonly failedNeeds: readonly string[];
     /** The running units that conflict with etcd's unit, so that systemd stops one when it starts the other. */
@@ -53,6 +55,7 @@ export interface NodeReport extends NodeLog {
     /** The time at which the unit entered its current state. */
     readonly sinceMs: number;
   };
+  readonly hostName?: string | undefined;
   /** All network addresses of the node. */
   readonly addresses: readonly string[];
   readonly listeners: readonly Listener[];
@@ -191,6 +194,7 @@ export function readNodeReport(output: string, host: HostSettings): NodeReport |
       atBoot: unit.get('UnitFileState'),
       needsReload: unit.get('NeedDaemonReload') === 'yes',
       starterSays: isDeclined ? log.declined.text : unit.get('starter-says'),
+      isStarterCrashing: unit.get('starter-state') === 'auto-restart',
       exists: unit.get('LoadState') === 'loaded' || Boolean(file),
       masked: unit.get('LoadState') === 'masked',
       file: file || undefined,
@@ -216,6 +220,7 @@ export function readNodeReport(output: string, host: HostSettings): NodeReport |
         ? (start.values.get('initial-cluster')?.file ?? file ?? 'its settings')
         : undefined,
     peerFiles: peerFilesIn(effectiveSettings(host)),
+    hostName: sections.get('host-name'),
     addresses: (sections.get('addresses') ?? '').split(' '),
     listeners,
     portUsers: parseFields(sections.get('port-users')),

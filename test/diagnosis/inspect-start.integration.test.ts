@@ -1,5 +1,5 @@
 // The script that inspects the next start, in a real shell. This process stands in for etcd.
-import { mkdir, mkdtemp, open, rename, rm, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, mkdtemp, open, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -49,4 +49,21 @@ test('another process that holds the lock on the database is named', async () =>
   const inspection = ['sh', '-c', INSPECT_START, 'inspect', '0', '', '', '', data, join(data, 'member/wal')];
   const holder = execa('flock', [join(data, 'member/snap/db'), ...inspection], { env: { QUORATE_FOLDER: data } });
   expect(parseStartFacts((await holder).stdout)?.lockHolder).toEqual({ pid: holder.pid, name: 'flock' });
+});
+
+test.each([
+  ['sh', undefined],
+  ['no-such-runc', 'no-such-runc'],
+  ['/no/such/crun', '/no/such/crun'],
+])('the runtime %s of the container is looked for', async (runtime, missing) => {
+  const bundle = await mkdtemp(join(tmpdir(), 'quorate inspect-'));
+  onTestFinished(() => rm(bundle, { recursive: true }));
+  const shim = join(bundle, 'containerd-shim-runc-v2');
+  await copyFile('/bin/sh', shim);
+  await writeFile(join(bundle, 'runtime'), runtime);
+  // The shell that the shim starts stands in for etcd, and inspects itself.
+  const inspectItself = `set -- $$ '' '' '' /none /none; ${INSPECT_START}`;
+  const options = { cwd: bundle, env: { QUORATE_FOLDER: bundle } };
+  const { stdout } = await execa(shim, ['-c', 'sh -c "$0"; exit', inspectItself], options);
+  expect(parseStartFacts(stdout)).toMatchObject({ missingRuntime: missing });
 });

@@ -95,6 +95,32 @@ const apiServerHangsAfter =
     hangingApiServers: [NODE],
   });
 
+const stoppedKubelet = node(({ report: old, nextStart }) => ({
+  nextStart: {
+    ...nextStart,
+    obstacles: findStartObstacles({ ...old.host, conditions: { stoppedStarter: 'kubelet' } }, nextStart.facts),
+  },
+}));
+
+/** The machine `name` has taken the address of `at`, and its etcd cannot start there. */
+export const answeredBy =
+  (name: string, at = NODE): Edit =>
+  situation => ({
+    ...situation,
+    nodes: situation.nodes.map(one => {
+      if (one.name !== at || !one.report) return one;
+      const { unit, data } = one.report;
+      const report = {
+        ...one.report,
+        hostName: `${name}.cm.cluster`,
+        unit: { ...unit, hasProcess: false, state: 'failed' },
+        settings: new Map([['initial-advertise-peer-urls', `https://10.141.0.${name.at(-1)}:2380`]]),
+        data: { ...data, owner: { ...data.owner, memberId: idOf(name) } },
+      };
+      return { ...one, report };
+    }),
+  });
+
 const trusting: Edit = situation => ({
   ...situation,
   nodes: situation.nodes.map(one => {
@@ -446,6 +472,29 @@ export const measuredCases: readonly {
       crashedWith('not a valid flag'),
       report(({ clockMs }) => ({ failedMs: clockMs })),
     ],
+  },
+  {
+    cause: 'cannot-start',
+    says: 'would not start again, because runc, which starts and stops its container, is missing',
+    platform: 'kubeadm',
+    edits: [inspected('missing-runtime=runc')],
+  },
+  {
+    cause: 'need-failed',
+    says: 'do next: start what etcd needs on node003. systemd keeps starting kubelet, and it exits each time',
+    platform: 'kubeadm',
+    edits: [silent, stoppedKubelet, unit({ hasProcess: false, isStarterCrashing: true })],
+  },
+  {
+    cause: 'need-failed',
+    says: 'type next: ssh node003 systemctl start kubelet',
+    platform: 'kubeadm',
+    edits: [silent, stoppedKubelet, unit({ hasProcess: false })],
+  },
+  {
+    cause: 'wrong-machine',
+    says: 'the address of node003, 10.141.0.3, leads to the machine node002',
+    edits: [silent, answeredBy('node002')],
   },
   {
     cause: 'prefixes-differ',

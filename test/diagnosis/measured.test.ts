@@ -5,7 +5,17 @@ import { parseAttempt } from '../../src/diagnosis/paths/follow.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
 import { describeListenClash } from '../../src/etcd/model/restart/listen-clash.ts';
 import { bcmCluster } from '../../src/platforms/bcm/cluster.ts';
-import { added, differing, type Edit, measuredCases, paths, report, silent, unit } from './measured-cases.ts';
+import {
+  added,
+  answeredBy,
+  differing,
+  type Edit,
+  measuredCases,
+  paths,
+  report,
+  silent,
+  unit,
+} from './measured-cases.ts';
 import { clusterOn, healthySite, idOf, NOW_MS, situationOf } from './world.ts';
 
 function statusOn(platform: PlatformName, edits: readonly Edit[]) {
@@ -159,4 +169,31 @@ test.each<Record<string, string>>([
 test('a harmless difference does not keep a hanging member from being restarted', () => {
   const { advice } = statusAfter(silent, differing({ '--log-level': 'debug' }, {}));
   expect(advice.command).toContain('start-member');
+});
+
+test.each([true, false])(
+  'swapped addresses are given back, and nothing else is changed (member list: %s)',
+  isListed => {
+    const site = healthySite(3);
+    for (const node of site.nodes.slice(1, 3)) node.etcd = 'stopped';
+    const swapped = answeredBy('node002', 'node003')(answeredBy('node003', 'node002')(situationOf(site)));
+    // Without a member list, each node that runs etcd is asked for its own status.
+    const nodes = swapped.nodes.map((node, i) => ({ ...node, status: swapped.cluster.members[i].status }));
+    const status = statusReport(
+      isListed ? swapped : { ...swapped, nodes, cluster: undefined },
+      { cluster: bcmCluster('kube-default') },
+      NOW_MS,
+    );
+    expect(status.causes.map(({ kind }) => kind)).toEqual(['wrong-machine', 'wrong-machine']);
+    expect(renderStatus(status)).not.toContain('quorate run');
+  },
+);
+
+test('an inventory may call a machine by the host name of another one', () => {
+  const { causes } = statusAfter(
+    silent,
+    unit({ hasProcess: false, state: 'inactive' }),
+    report(() => ({ hostName: 'node002' })),
+  );
+  expect(causes.map(({ kind }) => kind)).toEqual(['etcd-stopped']);
 });

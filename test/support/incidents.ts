@@ -57,7 +57,29 @@ while sleep 4; do
   pid=$(systemctl show --value -p MainPID etcd); [ "$pid" -gt 0 ] && { kill -STOP $pid; sleep 2.5; kill -CONT $pid; }
 done`;
 
+/** Gives node002 and node003 the addresses with these last numbers, and restarts their members. */
+async function setAddresses(stage: LabStage, ofNode002: number, ofNode003: number): Promise<void> {
+  const moved = { node002: ofNode002, node003: ofNode003 };
+  for (const [node, last] of Object.entries(moved))
+    await stage.sh(node, `ip -4 address flush dev eth0; ip address add 10.141.0.${last}/16 dev eth0`);
+  for (const host of ['headnode', ...THREE]) await stage.sh(host, 'ip neighbour flush all');
+  // The administrator accepts the changed host keys, as `status` advises first.
+  await stage.sh(
+    'headnode',
+    'for h in node002 node003 10.141.0.2 10.141.0.3; do ssh-keygen -R $h; ssh -o StrictHostKeyChecking=accept-new $h true; done',
+  );
+  await onEach(stage, Object.keys(moved), 'systemctl restart --no-block etcd');
+}
+
 export const incidents: readonly Incident[] = [
+  {
+    name: "two nodes have each other's addresses",
+    site: 'BCM 11',
+    comesAbout: stage => setAddresses(stage, 3, 2),
+    says: /the address of node002, 10.141.0.2, leads to the machine node003/,
+    repair: stage => repair('wrong-machine', () => setAddresses(stage, 2, 3)),
+    steps: /^(?!.*(renew|restore|replace)).*wrong-machine/s,
+  },
   {
     name: 'the certificate authority has expired, and the members restart',
     site: 'BCM 9',

@@ -25,6 +25,7 @@ import { currentSigns, isRepairedSince, lostSettings, obstaclesOn, whatHidesData
 import { unreachableAfterStart } from './peer-url.ts';
 import { suspectsOf, withSuspects } from './suspects.ts';
 import { MANY_FAILURES, pastFailures, threats } from './threats.ts';
+import { wrongMachine } from './wrong-machine.ts';
 
 export const checkMembers: Check = evidence => ({
   findings: votersOf(evidence.cluster.members).flatMap(member => findingsOf(member, evidence)),
@@ -45,6 +46,8 @@ function whyDown(member: PlacedMember, node: NodeState | undefined, evidence: Cl
   if (!isStarted(member) && !node?.report?.unit.hasProcess) return neverStarted(member, node, evidence);
   if (!node) return [hostUnknown(member, evidence)];
   if (!isExamined(node)) return [whyUnexamined(node)];
+  const mixUp = wrongMachine(node, evidence);
+  if (mixUp) return [mixUp];
   // Without a process or a unit, the member's data directory is unknown.
   if (!platformOf(evidence.site.cluster).traits.starts_members && !node.report.unit.hasProcess)
     return [{ ...notRunning([node.name]), shared: notRunning }];

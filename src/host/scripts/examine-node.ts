@@ -82,6 +82,7 @@ last_error() {
 }
 read -r uptime </proc/uptime
 section clock; date +%s.%N; echo "$uptime"
+section host-name; uname -n
 section addresses; hostname -I 2>/dev/null
 section mtus
 ip -4 address 2>/dev/null | awk '$4 == "mtu" { mtu = $5 } $1 == "inet" && n++ < 200 { split($2, address, "/"); print address[1] "=" mtu }'

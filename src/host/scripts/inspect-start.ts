@@ -41,6 +41,15 @@ if [ -d "/proc/$pid" ]; then
   # etcd replaces and deletes these files itself, and closes them a moment later.
   [ -z "$(printf '%s\n' "$opened" | lost_files)" ] || { sleep 0.5; open_files | lost_files; }
   while read -r line; do case $line in 0::* | *:name=systemd:*) echo "cgroup=$line"; esac; done <"/proc/$pid/cgroup"
+  # The shim of a container calls the runtime that its bundle names, both to stop that container and to start the next.
+  shim=/proc/$(awk '/^PPid:/ { print $2 }' "/proc/$pid/status")
+  case $(readlink "$shim/exe") in */containerd-shim-runc-*)
+    if runtime=$(cat "$shim/cwd/runtime") && path=$(tr '\0' '\n' <"$shim/environ" | grep '^PATH='); then
+      : "${'$'}{runtime:=runc}"
+      timeout 3 env "$path" "$runtime" --version </dev/null >/dev/null
+      case $? in 126 | 127) echo "missing-runtime=$runtime"; esac
+    fi
+  esac
   count() { echo "open-files=$#"; }
   count "/proc/$pid/fd"/*
   awk '/^Max open files/ { print "open-limit=" $4 } /^RssAnon:/ { print "memory-kib=" $2 } /^State:/ { print "state=" $2 }' "/proc/$pid/limits" "/proc/$pid/status"

@@ -149,7 +149,10 @@ if command -v containerd >/dev/null && ! grep -qsx -e containerd -e crio /proc/[
   last_error containerd.service
 fi
 kubelet=$(grep -lsx kubelet /proc/[0-9]*/comm | head -n 1 | cut -d / -f 3)
-[ -n "$kubelet" ] || last_error kubelet.service
+if [ -z "$kubelet" ]; then
+  last_error kubelet.service
+  systemctl show --property=SubState kubelet 2>/dev/null | sed 's/^SubState=/starter-state=/'
+fi
 arguments=$([ -z "$kubelet" ] || tr '\0' '\n' <"/proc/$kubelet/cmdline")
 config=$(printf '%s\n' "$arguments" | sed -n 's/^--config=//p')
 [ -n "$kubelet" ] || config=/var/lib/kubelet/config.yaml

@@ -56,6 +56,19 @@ mv expired $name.crt; done`;
     await expectChange('pgrep -x etcd', () => run('rolling-restart'));
   });
 
+  test('no member is restarted while runc is missing, and status names a kubelet that keeps failing', async () => {
+    const status = () => sh('headnode', 'quorate status || true');
+    await sh('node003', 'mv /usr/local/bin/runc /root/');
+    expect(await status()).toContain('which starts and stops its container, is missing');
+    await expectRefusal(['rolling-restart'], 'which starts and stops its container, is missing');
+    await sh('node003', 'mv /root/runc /usr/local/bin/');
+
+    await sh('node003', 'mv /var/lib/kubelet/config.yaml /root/; systemctl restart kubelet');
+    await expect.poll(status, { timeout: 60_000 }).toContain('systemd keeps starting kubelet');
+    await sh('node003', 'mv /root/config.yaml /var/lib/kubelet/');
+    await expect.poll(status, { timeout: 60_000 }).not.toContain('kubelet');
+  });
+
   test('set-options refuses a wrong option, or takes it back', async () => {
     await expectRefusal(options('snapshot-cuont: 5'), 'did you mean snapshot-count?');
     await expectRefusal(options('log-level: loud'), 'would not start with these options');

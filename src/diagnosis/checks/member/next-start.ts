@@ -48,17 +48,30 @@ export function startFindings(node: ExaminedNode, evidence: ClusterEvidence): re
   const state = report.unit.state === 'active' ? 'would not start again' : "can't start";
   const obstacles = nextStart?.obstacles.filter(one => !isReportedElsewhere(one, node, evidence)) ?? [];
   return obstacles.map(({ kind, why, fix, command }) => {
+    const text = `etcd on ${name} ${kind === 'version' ? 'must not be started' : state}, because ${why}`;
+    if (kind === 'starter' && report.unit.isStarterCrashing) return { ...crashingStarter(node, evidence), text };
     const hints = [sentence(fix)];
     if (kind === 'settings') hints.push(manualSteps(site, overlay).correctOptions(node).hint ?? '');
     if (kind === 'limit') hints.push(`To see where it is set: ${onNode(node, etcdCommands(site).settings)}`);
     const saveData = `Don't stop it. Save its data: ${runCommand(site, 'snapshot')}. Then restore the cluster from that snapshot`;
     return {
       kind: KIND_OF_OBSTACLE[kind],
-      text: `etcd on ${name} ${kind === 'version' ? 'must not be started' : state}, because ${why}`,
+      text,
       command: command && onNode(node, command),
       hint: kind === 'data' ? saveData : hints.join('. '),
     };
   });
+}
+
+/** Another start would fail like those that systemd makes, so this gives the error instead of a command. */
+function crashingStarter(node: ExaminedNode, { site }: ClusterEvidence): Omit<Finding, 'text'> {
+  const { bootUnit } = platformOf(site.cluster);
+  const log = onNode(node, `journalctl -u ${bootUnit} -n 30`);
+  return {
+    kind: 'need-failed',
+    evidence: node.report.unit.errorsOfNeeds,
+    hint: `systemd keeps starting ${bootUnit}, and it exits each time. Remove the cause, and it starts by itself. Its log has more: ${log}`,
+  };
 }
 
 /**

@@ -12,6 +12,8 @@ export interface StartFacts {
   readonly unexecutable: readonly string[];
   /** The program, if it crashes when it is asked for its version. */
   readonly crashing: readonly string[];
+  /** The program that runs etcd's container, such as runc, if it can no longer be run itself. */
+  readonly missingRuntime: string | undefined;
   /** The paths that etcd's user cannot read and cannot write, respectively. */
   readonly unreadable: readonly string[];
   readonly unwritable: readonly string[];
@@ -55,6 +57,7 @@ export function parseStartFacts(output: string): StartFacts | undefined {
     empty: all('empty'),
     unexecutable: all('unexecutable'),
     crashing: all('crashing'),
+    missingRuntime: all('missing-runtime')[0],
     unreadable: all('denied-r'),
     unwritable: all('denied-w'),
     frozen: all('frozen'),

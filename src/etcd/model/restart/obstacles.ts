@@ -35,7 +35,7 @@ export function findStartObstacles(host: HostSettings, facts: StartFacts): reado
   const { conditions } = host;
   const settings = certainSettings(host, facts);
   const defects = settingsDefects(host, facts);
-  const found = [...deletedData(facts), ...stoppedStarter(conditions), ...defects];
+  const found = [...deletedData(facts), ...stoppedStarter(conditions), ...missingRuntime(facts), ...defects];
   // Skip the file checks if the settings are broken, because their paths would be wrong.
   if (!settings || !conditions || defects.length > 0) return found;
   if (conditions.usesFilesAsTheyAre)
@@ -84,6 +84,12 @@ function stoppedStarter(conditions: StartConditions | undefined): readonly Start
   if (unit === undefined) return [];
   const fix = `start ${unit}. If it does not stay up, \`journalctl -u ${unit} -n 30\` shows why`;
   return [{ kind: 'starter', why: `${unit} does not run`, fix, command: `systemctl start ${unit}` }];
+}
+
+function missingRuntime({ missingRuntime: runtime }: StartFacts): readonly StartObstacle[] {
+  if (runtime === undefined) return [];
+  const why = `${runtime}, which starts and stops its container, is missing or cannot be run`;
+  return [{ kind: 'file', why, fix: `install ${runtime} again` }];
 }
 
 /** If a member runs with one of these settings, it also needs that setting to restart. */
