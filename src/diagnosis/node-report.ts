@@ -50,6 +50,8 @@ export interface NodeReport extends NodeLog {
     readonly state: string;
     /** True if an etcd process exists. It is false while systemd waits to restart etcd. */
     readonly hasProcess: boolean;
+    /** True if the program of etcd exists and is executable. */
+    readonly hasProgram?: boolean;
     /** How etcd last exited, such as `exit status 1` or `signal 9`. Absent if it is running or has never run. */
     readonly lastExit?: string | undefined;
     /** The time at which the unit entered its current state. */
@@ -205,6 +207,7 @@ export function readNodeReport(output: string, host: HostSettings): NodeReport |
       errorsOfNeeds: valuesOf(sections.get('unit'), 'need-error'),
       state: unit.get('ActiveState') ?? 'unknown',
       hasProcess: !hasEnded && (Number(unit.get('MainPID')) > 0 || host.running !== undefined),
+      hasProgram: unit.has('has-program'),
       lastExit,
       sinceMs: Math.min(clockMs, bootMs + Math.max(0, ...changes)),
     },

@@ -197,3 +197,19 @@ test('an inventory may call a machine by the host name of another one', () => {
   );
   expect(causes.map(({ kind }) => kind)).toEqual(['etcd-stopped']);
 });
+
+test.each([
+  [true, 'No such file or directory', 'etcd-stopped'],
+  [false, 'No such file or directory', 'etcd-crashes'],
+  [true, 'Permission denied', 'etcd-crashes'],
+])('the program is there (%s) after a start has failed with "%s": %s', (hasProgram, error, kind) => {
+  const { causes } = statusAfter(
+    silent,
+    unit({ hasProcess: false, state: 'failed', lastExit: 'exit status 203', hasProgram }),
+    report(({ clockMs }) => ({
+      failedMs: clockMs,
+      lastWords: `etcd.service: Failed at step EXEC spawning /opt/etcd: ${error}`,
+    })),
+  );
+  expect(causes.map(one => one.kind)).toEqual([kind]);
+});

@@ -33,6 +33,8 @@ export function isRepairedSince(report: NodeReport): boolean {
   // etcd logs "has already been bootstrapped" only if it finds no WAL. If the data are there now, they have been
   // mounted or copied back since.
   if (lastWords.includes('has already been bootstrapped') && data.owner) return true;
+  // A program that has come back with its mount has an old time of change.
+  if (unit.hasProgram && /step EXEC spawning \S+: No such file/.test(lastWords)) return true;
   const hasPortTwice = describeListenClash(flag => report.settings.get(flag)) !== undefined;
   if (signs.has('address-in-use') && takenUrl(report) === undefined && !hasPortTwice) return true;
   // The unit itself can make a directory read-only for etcd.

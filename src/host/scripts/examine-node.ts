@@ -89,6 +89,7 @@ ip -4 address 2>/dev/null | awk '$4 == "mtu" { mtu = $5 } $1 == "inet" && n++ < 
 # TCP sockets that listen (state 0A), in hexadecimal.
 section ports; cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '$4 == "0A" && !seen[$2]++ && n++ < 2000 { print $2 }'
 ${service}
+[ ! -x "$program" ] || echo has-program=yes
 
 # Values of variables may be secret.
 section drop-ins
