@@ -165,6 +165,8 @@ const onRealHosts: Readonly<Record<string, Fault<LabStage>>> = {
     platforms: BCM,
     isAlone: true,
     async strike(stage, node) {
+      // Otherwise the client may write more to the new cluster than to the old one, and then only a person can choose.
+      await stage.lab.lab('writer', 'stop');
       await stage.stop(node);
       await stage.sh(node, `rm -rf ${DATA}/member`);
       await startOnceWith(stage, node, `--initial-cluster=${node}=${stage.peerUrl(node)}`);
