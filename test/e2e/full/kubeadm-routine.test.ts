@@ -67,6 +67,7 @@ mv expired $name.crt; done`;
     await expect.poll(status, { timeout: 60_000 }).toContain('systemd keeps starting kubelet');
     await sh('node003', 'mv /root/config.yaml /var/lib/kubelet/');
     await expect.poll(status, { timeout: 60_000 }).not.toContain('kubelet');
+    expect(await sh('headnode', 'quorate status')).toContain('1 of 3 voters may fail');
   });
 
   test('set-options refuses a wrong option, or takes it back', async () => {
