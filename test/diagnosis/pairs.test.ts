@@ -125,6 +125,14 @@ describe.each(MANAGED)('on %s', platform => {
       await healsAlone(stage, fault);
     });
 
+  test('a single member beside a voter that never started is not said to have lost data', async () => {
+    const [cluster, stage] = await knownCluster(platform, 1);
+    await faults['with a voter that never started'].strike(stage, 'node001');
+    await cluster.pass(60);
+    const { causes } = await stage.status();
+    expect(causes.filter(({ severity }) => severity === 'error')).toMatchObject([{ kind: 'voter-not-joined' }]);
+  });
+
   const isTried = ({ title }: Trial, i: number): boolean =>
     full || i < SAMPLE || ALWAYS_TRIED[platform]?.test(title) === true;
   for (const trial of trialsOn(platform).filter(isTried)) test(trial.title, () => leadsToHealth(platform, trial));

@@ -66,9 +66,7 @@ export function presumedCluster(
 
 /** True if the database shows that every member but this one has published its client URLs, as each does at its start. */
 function isStoredAsNew(memberId: string | undefined, stored: PlacedCluster | undefined): boolean {
-  // A single member beside a new one has no quorum even once it runs, and a playbook can only restore that cluster.
-  if (!stored || stored.members.length <= 2) return false;
-  const [only, ...others] = stored.members.filter(({ clientUrls }) => clientUrls.length === 0);
+  const [only, ...others] = stored?.members.filter(({ clientUrls }) => clientUrls.length === 0) ?? [];
   return only !== undefined && others.length === 0 && only.id === memberId && !isStarted(only);
 }
 

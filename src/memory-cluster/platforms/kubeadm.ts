@@ -84,7 +84,10 @@ export function kubeadmPlatform(options: ClusterOptions): MemoryPlatform {
     dataDirectory: () => DATA_DIRECTORY,
     inventory: () => inventoryFrom(INVENTORY),
     configured: enabledMembers,
-    startLearner: async (cluster, machine) => startControlPlane(machine, joiningFlags(cluster, machine)),
+    async startLearner(cluster, machine) {
+      const quota = cluster.nodes.find(({ server }) => server)?.etcdFlags.get('quota-backend-bytes');
+      startControlPlane(machine, { ...joiningFlags(cluster, machine), ...(quota && { 'quota-backend-bytes': quota }) });
+    },
     finishJoining: async () => {},
     retire: moveManifestAway,
     stop: moveManifestAway,

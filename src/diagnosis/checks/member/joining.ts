@@ -62,6 +62,8 @@ function neverStarted(
         text: `${text}, and it can't join, because ${isolated.node.name} is registered on loopback; only a quorum could correct that`,
       },
     ];
+  if (started.some(other => nodeOfMember(evidence, other)?.report?.unit.hasProcess === false))
+    return [{ kind: 'voter-never-started', text: `${text}, and it can't join while the other voters are down` }];
   if (!node || !isJoining(node))
     return [
       {
@@ -70,9 +72,6 @@ function neverStarted(
         ...manualSteps(site, overlay).join(member.node),
       },
     ];
-  // The new voter cannot join while the other voters are down, and BCM gives up on it in the meantime.
-  if (started.some(other => nodeOfMember(evidence, other)?.report?.unit.hasProcess === false))
-    return [{ kind: 'voter-never-started', text: `${text}, and it can't join while the other voters are down` }];
   return [
     {
       kind: 'etcd-starting',
