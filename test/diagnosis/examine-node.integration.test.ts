@@ -24,6 +24,7 @@ beforeAll(async () => {
   await writeFile(at('data/member/wal/0000000000000000-0000000000000000.wal'), Buffer.from(WAL, 'base64'));
   // Like systemd 219.
   const journal = `case "$*" in *short-unix* | *--grep*) exit 1 ;; esac
+case "$*" in *--unit=a.mount*) exec cat ${at('journal')} ;; esac
 case "$*" in --unit*--lines=????) for last; do :; done; tail -n "\${last#*=}" ${at('journal')} ;; esac
 date -u '+%b %d %T.000000 node003 systemd[1]: Starting etcd...'`;
   await writeFile(at('journal'), '');
@@ -110,6 +111,14 @@ test('a running unit that conflicts with etcd is found, whichever of the two dec
     const report = await examineUnit(`LoadState=loaded\nActiveState=inactive\n${property}=a.mount b.target`);
     expect(report?.unit).toMatchObject({ rivals: ['b.target'], failedNeeds: [] });
   }
+});
+
+test('a failed unit that etcd needs is quoted with the last two errors of its last process', async () => {
+  const lines = ['mount[5]: an old error', 'mount[6]: cannot open a', 'mount[6]: failed'];
+  await writeFile(at('journal'), lines.map(line => `Dec 17 02:00:00 node003 ${line}\n`).join(''));
+  const report = await examineUnit('LoadState=loaded\nActiveState=inactive\nRequires=a.mount');
+  await writeFile(at('journal'), '');
+  expect(report?.unit.errorsOfNeeds).toEqual(['a.mount logs: cannot open a', 'a.mount logs: failed']);
 });
 
 test('a long error keeps its end, where Go puts the cause', async () => {

@@ -600,6 +600,11 @@ export const measuredCases: readonly {
     edits: [silent, inspected('', [...FLAGS, '--metrics=basic'])],
   },
   {
+    cause: 'restart-pending',
+    says: 'type next: quorate run rolling-restart -e nodes=node003',
+    edits: [inspected('', [...FLAGS, '--metrics=basic']), paths(toPeer, { end: 'scheme' })],
+  },
+  {
     cause: 'reload-pending',
     says: 'type next: ssh node003 systemctl daemon-reload',
     edits: [silent, unit({ hasProcess: false, state: 'failed', needsReload: true })],

@@ -24,7 +24,7 @@ import { whyNotJoined } from './member/joining.ts';
 import { startFindings } from './member/next-start.ts';
 import { outOfFiles, pendingRestart, proxyInFront } from './member/process.ts';
 import { ignoredLines, quotesFrom } from './member/quotes.ts';
-import { whySilent } from './member/running.ts';
+import { isCutOff, whySilent } from './member/running.ts';
 import { whyStopped } from './member/stopped.ts';
 import { currentSigns, isRepairedSince, obstaclesOn } from './obstacles.ts';
 import { misleadingName, unreachableAfterStart } from './peer-url.ts';
@@ -44,7 +44,9 @@ export function findingsOf(member: PlacedMember, evidence: ClusterEvidence): rea
   const node = nodeOfMember(evidence, member);
   if (evidence.paths?.some(({ memberId, hasEnded }) => hasEnded && memberId === member.id)) return [justEnded(member)];
   const found = member.health === 'healthy' ? threats(member, node, evidence) : whyDown(member, node, evidence);
-  return found.map(finding => ({ ...finding, ...about(member) }));
+  return found
+    .filter(({ kind }) => kind !== 'etcd-starting' || !isCutOff(member, evidence))
+    .map(finding => ({ ...finding, ...about(member) }));
 }
 
 const justEnded = (member: PlacedMember): Finding => ({

@@ -4,7 +4,6 @@ import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { openClient, otherHost } from '../../etcd/client/client.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { CHANGED_SINCE_START } from '../../host/scripts/changed-since-start.ts';
 import { type ApiServer, etcdFilesOf, etcdServersOf } from '../../platforms/kubernetes/api-server.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { type ExaminedNode, isExamined } from '../checks/check.ts';
@@ -79,7 +78,7 @@ async function withEndedTargets(
 async function hasEnded(probe: Probe, { name, report }: ExaminedNode): Promise<boolean> {
   const pid = report.host?.conditions?.pid;
   if (!pid) return false;
-  const command = readCommand(['sh', '-c', CHANGED_SINCE_START, 'exists', String(pid)]);
+  const command = readCommand(['test', '-d', `/proc/${pid}`]);
   return (await orNothing(() => otherHost(probe, name).read(command)))?.code === 1;
 }
 

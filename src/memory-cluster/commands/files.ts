@@ -59,6 +59,7 @@ function formatStatus(format: string, disk: Disk, path: string): string {
 const test: Program = ([operator, path = ''], { machine }) => {
   const entry = machine.disk.find(path);
   if (operator === '-x' && path.endsWith('/etcdutl')) return succeedsIf(hasEtcdutl(machine));
+  if (path.startsWith('/proc/')) return succeedsIf([...machine.pids.values()].some(pid => path === `/proc/${pid}`));
   if (operator === '-f') return succeedsIf(entry !== undefined && entry.kind !== 'directory');
   if (operator === '-d') return succeedsIf(entry?.kind === 'directory');
   return ['-e', '-s', '-x'].includes(operator ?? '') ? succeedsIf(entry !== undefined) : unknown('operator');

@@ -42,9 +42,7 @@ export function whySilent(member: PlacedMember, node: ExaminedNode, evidence: Cl
   if (isBeforeEtcd(node) && clockMs - unit.sinceMs >= SCRIPT_MS) return [stuckInScript(node, evidence)];
   const cause = wrongPeerUrl(member, node) ?? cutFromLeader(member, evidence);
   if (cause) return [cause];
-  // The network path checks report a member that is cut off, and a restart would not help it.
-  const isCutOff = faultsOf('peer', evidence).some(({ path }) => endsOf(path, evidence).includes(name));
-  if (isCutOff || whyUnreachable(member, evidence)) return [];
+  if (isCutOff(member, evidence) || whyUnreachable(member, evidence)) return [];
   const isStarting = clockMs - unit.sinceMs < STARTING_MS;
   // In a crash loop, etcd always seems to have just started.
   if (isStarting && isInCrashLoop(node, evidence)) return [crashes(node, evidence)];
@@ -57,6 +55,10 @@ export function whySilent(member: PlacedMember, node: ExaminedNode, evidence: Cl
 
   return [member.id === silentLeader(evidence)?.id ? busyLeader(member, evidence) : whyStuck(member, node, evidence)];
 }
+
+/** True if the check of the links reports a broken path to or from the member. No wait or restart would help it then. */
+export const isCutOff = ({ node = '' }: PlacedMember, evidence: ClusterEvidence): boolean =>
+  faultsOf('peer', evidence).some(({ path }) => endsOf(path, evidence).includes(node));
 
 function stuckInScript(node: ExaminedNode, evidence: ClusterEvidence): Finding {
   const { site } = evidence;
