@@ -15,6 +15,7 @@ import { checkClocks, ownClockOffset } from './checks/clocks.ts';
 import { changesSinceHealth } from './checks/clues/changes.ts';
 import { differencesOf } from './checks/clues/differences.ts';
 import { withNamedThings } from './checks/clues/named.ts';
+import { otherPrograms } from './checks/clues/other-programs.ts';
 import { withRecentChange } from './checks/clues/suspects.ts';
 import { checkSettings } from './checks/compare.ts';
 import { checkData } from './checks/data.ts';
@@ -98,7 +99,12 @@ export function diagnose(situation: Situation, site: SiteInputs, nowMs: number):
     impact: impactOf(evidence),
     loss: lossOf(evidence),
     checks,
-    remarks: [...outcomes.flatMap(({ remarks = [] }) => remarks), ...changes, ...nearbyData(start.open, evidence)],
+    remarks: [
+      ...outcomes.flatMap(({ remarks = [] }) => remarks),
+      ...changes,
+      ...otherPrograms(evidence),
+      ...nearbyData(start.open, evidence),
+    ],
     findings: start.open,
     steps: plan(start, evidence),
     fallback:
@@ -149,10 +155,7 @@ function startOf(found: readonly Finding[], evidence: ClusterEvidence): PlanStat
   const unfinishedRun = found.some(({ kind }) => kind === 'data-differ') ? undefined : evidence.unfinishedRun;
   const isHalfDone = ({ kind, node = '' }: Finding): boolean =>
     unfinishedRun ? HALF_DONE.has(kind) && unfinishedRun.nodes.includes(node) : kind === 'run-unfinished';
-  const isCutOff = (id?: string): boolean =>
-    found.some(({ kind, memberId }) => memberId === id && (kind === 'port-blocked' || kind === 'path-broken'));
-  const isVainWait = ({ kind, memberId }: Finding): boolean => kind === 'etcd-starting' && isCutOff(memberId);
-  const open = found.filter(finding => !isHalfDone(finding) && !isVainWait(finding));
+  const open = found.filter(finding => !isHalfDone(finding));
   const state = settled({ cluster, open, spares, givesUp: false });
   // The loss of quorum is unexplained if enough members are running and nothing visible prevents them from forming one.
   const isUnexplained = !cluster.linearizable && (state.cluster.linearizable || cluster.members.length === 0);

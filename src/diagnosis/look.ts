@@ -6,7 +6,8 @@ import { healthyStateOf } from './checks/clues/changes.ts';
 import { disputeAfter } from './checks/data.ts';
 import { hasFoundersData } from './checks/started-empty.ts';
 import type { SiteInputs } from './commands.ts';
-import { diagnose } from './diagnose.ts';
+import { type Diagnosis, diagnose } from './diagnose.ts';
+import { lookCloser } from './evidence/closer-look.ts';
 import type { Memory } from './evidence/memory.ts';
 import { samplesToKeep } from './evidence/metrics.ts';
 import { type Gathered, readSituation, type Surroundings } from './evidence/read-situation.ts';
@@ -24,7 +25,7 @@ export async function lookAt(probe: Probe, surroundings: Surroundings, site: Sit
   const askedMs = probe.clock.now();
   const { situation, readings, bcmVersion, failure } = await readSituation(probe, surroundings);
   const otherClusters = probe.clusters.slice(1).map(({ name }) => name);
-  const diagnosis = diagnose(situation, site, probe.clock.now());
+  const diagnosis = await diagnoseClosely(probe, situation, site);
   const report = reportOf(diagnosis, situation, site, { bcmVersion, otherClusters });
   const { memory } = await surroundings.records;
   const { cluster } = situation;
@@ -36,6 +37,14 @@ export async function lookAt(probe: Probe, surroundings: Surroundings, site: Sit
   const samples = readings.flatMap(reading => samplesToKeep(reading, memory.samples, isHealthy));
   const lastHealthy = isHealthy ? healthyStateOf(situation, askedMs) : memory.lastHealthy;
   return { report, memory: { ...soundMemory(memory, { ...situation, cluster }, askedMs), samples, lastHealthy } };
+}
+
+/** Looks for further clues if the first diagnosis finds a malfunction. A healthy cluster is spared that work. */
+async function diagnoseClosely(probe: Probe, situation: Situation, site: SiteInputs): Promise<Diagnosis> {
+  const nowMs = probe.clock.now();
+  const first = diagnose(situation, site, nowMs);
+  if (!first.findings.some(isMalfunction)) return first;
+  return diagnose({ ...situation, closerLooks: await lookCloser(probe, situation) }, site, nowMs);
 }
 
 const DOUBTS: readonly string[] = ['started-empty', 'empty-members-run', 'cluster-undecided'];

@@ -1,5 +1,5 @@
 import { LOG_SIGNS, type LogSign, SYMPTOM, USUAL_WARNING } from '../host/scripts/log-patterns.ts';
-import { byMessage, type LogLine, parseLines, plainText } from './log/lines.ts';
+import { byMessage, isFailure, type LogLine, parseLines, plainText } from './log/lines.ts';
 import { readSlowRequests, type SlowRequests } from './log/slow-requests.ts';
 
 /** The facts about etcd extracted from a node's journal. Times are by the node's clock, in ms since the epoch. */
@@ -75,10 +75,6 @@ function startsAmong(lines: readonly LogLine[]): readonly LogLine[] {
   const beginningWith = (word: string) => lines.filter(({ bySystemd, text }) => bySystemd && text.startsWith(word));
   return beginningWith('Starting ').length > 0 ? beginningWith('Starting ') : beginningWith('Started ');
 }
-
-/** True for a line in which systemd reports a failure. Older versions write "entered failed state". */
-const isFailure = ({ bySystemd, text }: LogLine): boolean =>
-  bySystemd && /Failed with result|entered failed state/.test(text);
 
 /**
  * Parses the log sections in the output of `EXAMINE_NODE`. `startedMs` is used as the time of the last start if the log

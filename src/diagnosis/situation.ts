@@ -95,6 +95,16 @@ export interface HealthyState {
   }[];
 }
 
+/** The clues that a second look at a host has found. Secrets are hidden in all of them. */
+export interface CloserLook {
+  /** The lines of each file that was asked for and may be shown, or null if the host lacks it. */
+  readonly files: ReadonlyMap<string, readonly string[] | null>;
+  /** The other units that have failed since the last healthy check, each with its last error. */
+  readonly failedUnits: ReadonlyMap<string, string>;
+  /** The other programs that have logged something about etcd since then, each with its decisive line. */
+  readonly mentions: ReadonlyMap<string, string>;
+}
+
 /** A member, with the host of the inventory on which it runs. */
 export interface PlacedMember extends ObservedMember {
   readonly node?: string | undefined;
@@ -192,6 +202,8 @@ export interface Situation {
   /** The hosts that had members at the previous status check. */
   readonly lastHosts?: readonly string[] | undefined;
   readonly lastHealthy?: HealthyState | undefined;
+  /** What a second look at each host has found. It is taken only if the cluster does not work as it should. */
+  readonly closerLooks?: ReadonlyMap<string, CloserLook> | undefined;
   /** The nodes that are up and not used for etcd. The nodes most similar to the current members come first. */
   readonly spares: readonly string[];
   /** How the platform runs the cluster; read only if a playbook may be needed. */

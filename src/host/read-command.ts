@@ -7,6 +7,7 @@ import { FOLLOW_PATHS } from './scripts/follow-paths.ts';
 import { GATHER_FACTS } from './scripts/gather-facts.ts';
 import { INSPECT_START } from './scripts/inspect-start.ts';
 import { LIST_CERTIFICATES } from './scripts/list-certificates.ts';
+import { LOOK_CLOSER } from './scripts/look-closer.ts';
 import { OLD_DATA } from './scripts/old-data.ts';
 import { READ_MEMBER_DATA } from './scripts/read-member-data.ts';
 import { READ_SETTINGS } from './scripts/read-settings.ts';
@@ -182,6 +183,7 @@ const READING_SCRIPTS: ReadonlyMap<string, ArgumentCheck> = new Map<string, Argu
   [INSPECT_START, anyArguments],
   [GATHER_FACTS, anyArguments],
   [LIST_CERTIFICATES, anyArguments],
+  [LOOK_CLOSER, anyArguments],
   [OLD_DATA, anyArguments],
   [PATTERN_MATCHES, anyArguments],
   [READ_MEMBER_DATA, anyArguments],

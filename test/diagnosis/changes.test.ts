@@ -78,7 +78,7 @@ test('a warning without a measured cause names the recent change, or else the ne
   }));
   const hintAfter = traits => statusSince(withTraits({}), elections(withTraits(traits))).causes[0].hint;
   expect(hintAfter({ CPUQuota: '5%' })).toContain('CPUQuota is 5%, and was not set');
-  expect(hintAfter({})).toContain('/etc/cron.d/defrag on node003 was written since');
+  expect(hintAfter({})).toContain('/etc/cron.d/defrag on node003 was written');
 });
 
 test.each(['node003', 'headnode'])('a changed option of an API server on %s is shown, but not an unread one', host => {

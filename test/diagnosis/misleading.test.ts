@@ -196,7 +196,12 @@ test.each([
     /etcd.old.*on node003.*nothing is lost/,
   ],
   ['an older database lies there', { nearbyMs: 1 }, /^quorate run restore-cluster/, /The newest data are in/],
-  ['it has no keys, although the cluster had some', { revision: 0 }, /^$/, /has no keys, but quorate status had/],
+  [
+    'it has no keys, although the cluster had some',
+    { revision: 0 },
+    /^$/,
+    /has no keys, but quorate status had.* find \/ /,
+  ],
 ])('all data are gone, and there is a snapshot: %s', (_, { nearbyMs, revision }, command, reason) => {
   const site = healthySite(3);
   for (const node of site.nodes) Object.assign(node, { data: undefined, etcd: 'stopped' });

@@ -2,6 +2,8 @@
 
 export interface LogLine {
   readonly atMs: number;
+  /** The name under which the line was logged, without the ID of the process. */
+  readonly program: string;
   readonly bySystemd: boolean;
   readonly text: string;
 }
@@ -22,13 +24,19 @@ export function parseLines(section: string, clockMs: number): readonly LogLine[]
   const year = new Date(clockMs).getUTCFullYear();
   return section.split('\n').flatMap((line): LogLine[] => {
     const [, written, stream, message = ''] = POD_LINE.exec(line) ?? [];
-    if (written !== undefined) return [{ atMs: Date.parse(written), bySystemd: stream === 'kubelet', text: message }];
+    if (written !== undefined)
+      return [{ atMs: Date.parse(written), program: 'etcd', bySystemd: stream === 'kubelet', text: message }];
     const [, day, time, program, text] = /^(\w{3} \d\d) ([\d:.]+) \S+ ([^\s:]+): (.*)$/.exec(line) ?? [];
     if (program === undefined || text === undefined) return [];
     const [thisYear = 0, lastYear = 0] = [year, year - 1].map(one => Date.parse(`${day} ${one} ${time} UTC`));
-    return [{ atMs: thisYear < clockMs + DAY_MS ? thisYear : lastYear, bySystemd: program === 'systemd[1]', text }];
+    const atMs = thisYear < clockMs + DAY_MS ? thisYear : lastYear;
+    return [{ atMs, program: program.replace(/\[\d+\]$/, ''), bySystemd: program === 'systemd[1]', text }];
   });
 }
+
+/** True for a line in which systemd reports a failure. Older versions write "entered failed state". */
+export const isFailure = ({ bySystemd, text }: LogLine): boolean =>
+  bySystemd && /Failed with result|entered failed state/.test(text);
 
 /**
  * Matches the fields of a JSON log line that are not shown as details, because they are secret, explain nothing or

@@ -18,6 +18,7 @@ import { API_SERVER_ERROR, FIND_API_SERVER } from '../../host/scripts/find-api-s
 import { FOLLOW_PATHS } from '../../host/scripts/follow-paths.ts';
 import { INSPECT_START } from '../../host/scripts/inspect-start.ts';
 import { LIST_CERTIFICATES } from '../../host/scripts/list-certificates.ts';
+import { LOOK_CLOSER } from '../../host/scripts/look-closer.ts';
 import { READ_MEMBER_DATA } from '../../host/scripts/read-member-data.ts';
 import { READ_SETTINGS } from '../../host/scripts/read-settings.ts';
 import { SNAPSHOT_SCHEDULE } from '../../host/scripts/snapshot-schedule.ts';
@@ -166,8 +167,9 @@ const scripts: readonly (readonly [text: string, Program])[] = [
   [EXAMINE_NODE, examineNode],
   [FOLLOW_PATHS, followPaths],
   [INSPECT_START, inspectStart],
-  // The machines have no load.
+  // The machines have no load, and run no other programs that could log something.
   [WATCH_LOAD, () => ''],
+  [LOOK_CLOSER, () => ''],
   [READ_MEMBER_DATA, readMemberData],
   [READ_SETTINGS, readSettings],
   [FIND_PLATFORM, (_, { machine }) => (machine.pids.has(machine.etcdUnit) ? 'unit\n' : '')],

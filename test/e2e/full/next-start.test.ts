@@ -37,6 +37,22 @@ describeOnLab('files that have changed', () => {
     expect(advice).toMatchObject({ command: null, reason: expect.stringMatching(/node004 systemctl status \d+/) });
   });
 
+  test('a new job that has stopped a member and failed is quoted, without its password', async () => {
+    const stage = await labStage(lab);
+    await stage.status();
+    const job = 'export ETCDCTL_USER=root:hunter2\nsystemctl stop etcd\ncp -a /var/lib/etcd /nowhere/copy\n';
+    await stage.writeFile('node002', '/usr/local/bin/backup', job);
+    await stage.sh(
+      'node002',
+      'chmod 644 /usr/local/bin/backup; ! systemd-run --wait -u backup sh /usr/local/bin/backup',
+    );
+    const notes = (await stage.status()).remarks.join('\n');
+    expect(notes).toContain('(new, and only on node002; it has "export ETCDCTL_USER=root:…", "systemctl stop etcd"');
+    expect(notes).toContain('on node002, backup.service has failed: cp: cannot create directory');
+    expect(await stage.run('start-member', { node: 'node002' })).toMatchObject({ exitCode: 0 });
+    expect((await stage.status()).remarks.join()).not.toContain('backup');
+  });
+
   test('rsync_dir without a marker copies a folder in which files come and go', async () => {
     const stage = await labStage(lab);
     await stage.writeFile(

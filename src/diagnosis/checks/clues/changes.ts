@@ -1,10 +1,13 @@
 // Compares the members with their own past. That reveals a mistake that was made on all of them, or outside etcd.
 
+import { writtenSinceHealth } from '../../evidence/closer-look.ts';
 import { nodesOf } from '../../finding.ts';
 import type { HealthyState, NodeState, Situation } from '../../situation.ts';
 import { timeOf } from '../../words.ts';
 import { type ClusterEvidence, type ExaminedNode, examinedMembers, isExamined } from '../check.ts';
 import { ALL_CERTIFICATE_PARTS, certificateTraits, isHiddenByScript, mayBeUnknown } from './differences.ts';
+import { type ChangedFile, compareFile, describeFile } from './files.ts';
+import { mentionIn } from './mentions.ts';
 import { changedSurroundings } from './surroundings.ts';
 
 /** A longer list of one node's changed properties would bury the errors. */
@@ -74,11 +77,19 @@ function describeChange(trait: string, before: string | undefined, now: string |
   return before === undefined ? `${trait} (${now}) is new` : `${trait} has ${now}, and had ${before}`;
 }
 
-/** Lists the files that were written since the last healthy check, the newest first. */
-export function changedFiles(node: ExaminedNode, { lastHealthy }: ClusterEvidence): readonly string[] {
-  if (!lastHealthy?.hosts.some(({ name }) => name === node.name)) return [];
-  const files = [...(node.report.newestFiles ?? [])];
-  return files.filter(([, writtenMs]) => writtenMs - node.clockOffsetMs > lastHealthy.atMs).map(([path]) => path);
+/**
+ * Lists the files that were written since the last healthy check, the newest first. Lines whose effect is already known
+ * as a changed property, or as a change around etcd, are left out.
+ */
+export function changedFiles(node: ExaminedNode, evidence: ClusterEvidence): readonly ChangedFile[] {
+  const traits = changedTraits(node, evidence);
+  const things = changedSurroundings(node, evidence).map(({ thing }) => thing.line);
+  const isKnown = (line: string): boolean =>
+    things.includes(line.trim().replace(/\s+/g, ' ')) ||
+    traits.some(({ trait, value }) => mentionIn([line], trait, value) === 'exact');
+  return writtenSinceHealth(node, evidence)
+    .filter(path => !traits.some(({ trait }) => trait === `the drop-in ${path}`))
+    .map(path => compareFile(path, node, evidence, isKnown));
 }
 
 /**
@@ -96,7 +107,7 @@ export function changesSinceHealth(evidence: ClusterEvidence, hasMalfunction: bo
     const parts = [
       ...firstFew(traits),
       ...firstFew(things.filter(({ thing }) => hasMalfunction || thing.isOfNetwork)),
-      ...(node && hasMalfunction ? changedFiles(node, evidence) : []),
+      ...(node && hasMalfunction ? changedFiles(node, evidence).map(file => describeFile(file)) : []),
     ];
     return parts.length > 0 ? [{ node: host.name, text: parts.join('; ') }] : [];
   });

@@ -116,21 +116,19 @@ export function suspicionOf({ trait, mention }: Pick<Difference, 'trait' | 'ment
   return mention === 'related' ? 2 : 1;
 }
 
-/**
- * Returns a node's properties for comparison. The node's own name and addresses in paths and URLs are replaced, so that
- * they do not count as differences.
- */
-function traitsOf(
-  { name, address, report, installedVersion }: ExaminedNode,
-  { cluster }: ClusterEvidence,
-): ReadonlyMap<string, string> {
+/** Replaces the node's own names and addresses in a text, so that they do not count as differences. */
+export function withoutOwnNames(text: string, { name, address, report }: ExaminedNode): string {
   const addresses = [address, ...report.addresses];
-  const neutral = (text: string): string =>
-    text
-      .replaceAll(name, 'NAME')
-      .replaceAll(report.settings.get('name') || name, 'NAME')
-      .replace(/[\d.]{7,}|(?<=\[)[\da-f:]+/g, found => (addresses.includes(found) ? 'ADDRESS' : found));
-  const version = cluster.members.find(({ node }) => node === name)?.status?.version;
+  return text
+    .replaceAll(name, 'NAME')
+    .replaceAll(report.settings.get('name') || name, 'NAME')
+    .replace(/[\d.]{7,}|(?<=\[)[\da-f:]+/g, found => (addresses.includes(found) ? 'ADDRESS' : found));
+}
+
+/** Returns a node's properties for comparison. */
+function traitsOf(node: ExaminedNode, { cluster }: ClusterEvidence): ReadonlyMap<string, string> {
+  const { name, report, installedVersion } = node;
+  const version = cluster.members.find(member => member.node === name)?.status?.version;
   const traits = new Map(MUST_AGREE);
   const described = {
     'the running version': version,
@@ -139,7 +137,7 @@ function traitsOf(
   };
   for (const [trait, value] of [...Object.entries(described), ...report.traits]) {
     const isDefault = MUST_AGREE.has(trait) && value === '0';
-    if (value !== undefined && !isDefault) traits.set(neutral(trait), neutral(value));
+    if (value !== undefined && !isDefault) traits.set(withoutOwnNames(trait, node), withoutOwnNames(value, node));
   }
   return traits;
 }

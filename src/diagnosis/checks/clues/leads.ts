@@ -1,10 +1,14 @@
 // Collects and ranks the things that may have caused a failure, and that a person can undo.
 
 import { tcpUrlsIn } from '../../../etcd/model/restart/listen-clash.ts';
+import { MANIFEST } from '../../../host/scripts/find-api-server.ts';
+import { ETCD_MANIFEST } from '../../../host/scripts/static-pod.ts';
+import { writtenSinceHealth } from '../../evidence/closer-look.ts';
 import type { Thing } from '../../evidence/surroundings.ts';
 import { type ClusterEvidence, type ExaminedNode, examinedMembers, nodesWhere } from '../check.ts';
-import { type Change, changedTraits, isOfApiServer, isOfCertificate } from './changes.ts';
+import { type Change, changedFiles, changedTraits, isOfApiServer, isOfCertificate } from './changes.ts';
 import { compareWithOthers, type Difference, suspicionOf } from './differences.ts';
+import { type ChangedFile, describeFile } from './files.ts';
 import { errorsOf, mentionIn } from './mentions.ts';
 import { changedSurroundings, type Oddity, oddSurroundings } from './surroundings.ts';
 
@@ -101,7 +105,7 @@ export const leadsInMember = (node: ExaminedNode, evidence: ClusterEvidence): re
   leadsInSettings(node, evidence).filter(({ place }) => place !== 'api-server');
 
 /** Nodes change in many harmless ways, so these leads rank below recent changes of etcd's own settings. */
-const SUSPICION_AROUND = { telling: 2.5, network: 0.6, host: 0.3 } as const;
+const SUSPICION_AROUND = { telling: 2.5, related: 1, network: 0.6, file: 0.4, host: 0.3 } as const;
 
 /** True for a change around etcd that nothing connects with the failure. */
 export const isWeak = ({ suspicion }: Lead): boolean => suspicion < 1;
@@ -139,6 +143,28 @@ function isMentioned({ line }: Thing, errors: readonly string[]): boolean {
   return words.some((word, at) => word === address || isBelow(word) || isLookedUp(word, at));
 }
 
+/** Returns the files that were written on the node. Only one that differs from that of the others can be undone. */
+function leadsInFiles(node: ExaminedNode, evidence: ClusterEvidence): readonly Lead[] {
+  const isRelated = ({ path, differences }: ChangedFile): boolean =>
+    differences !== undefined && /etcd|kubelet|containerd|23(79|80)\b/i.test(`${path} ${differences}`);
+  // The contents of manifests are compared as properties, and a run that moves one aside and back changes its time.
+  const files = changedFiles(node, evidence).filter(({ path }) => ![ETCD_MANIFEST, MANIFEST].includes(path));
+  return files.map(file => {
+    const nodes = file.differences
+      ? node.name
+      : nodesWhere(one => writtenSinceHealth(one, evidence).includes(file.path), evidence);
+    return {
+      subject: file.path,
+      text: describeFile(file, ` on ${nodes} was written`),
+      kind: 'change',
+      place: 'host',
+      isRecent: true,
+      isNamed: false,
+      suspicion: SUSPICION_AROUND[isRelated(file) ? 'related' : 'file'],
+    };
+  });
+}
+
 /**
  * Returns the leads outside etcd: what has changed on the member's node or in the network of any member, and what only
  * its node has, if its errors refer to that.
@@ -149,7 +175,7 @@ export function leadsAround(node: ExaminedNode, evidence: ClusterEvidence): read
   const named = oddSurroundings(node, evidence).filter(({ thing }) => isMentioned(thing, errors));
   const changes = [...changesAround(node, evidence, errors), ...ofPeers.filter(({ place }) => place === 'network')];
   const differences = named.map(oddity => aboutThing(oddity, node.name, 'difference', true));
-  return distinct(ranked(changes.length > 0 ? changes : differences));
+  return distinct(ranked([...(changes.length > 0 ? changes : differences), ...leadsInFiles(node, evidence)]));
 }
 
 /**

@@ -1,13 +1,10 @@
 // Names the most likely cause of a failure that no measurement explains: a difference from the other members, a change
 // since the last healthy check, or a setting that the error refers to.
 
-import { MANIFEST } from '../../../host/scripts/find-api-server.ts';
-import { ETCD_MANIFEST } from '../../../host/scripts/static-pod.ts';
 import { manualSteps, onNode, runCommand } from '../../commands.ts';
 import { type Finding, KINDS } from '../../finding.ts';
 import { type ClusterEvidence, type ExaminedNode, examinedMembers, nodesWhere } from '../check.ts';
 import { pendingSettings } from '../member/next-start.ts';
-import { changedFiles } from './changes.ts';
 import { differencesOf } from './differences.ts';
 import { distinct, isWeak, type Lead, leadsAround, leadsInSettings, leadsOf, networkLeads, ranked } from './leads.ts';
 import { errorsOf, mentionIn } from './mentions.ts';
@@ -38,17 +35,6 @@ function undo([first, ...others]: readonly Lead[]): readonly string[] {
 const undoUnlessAdvised = (leads: readonly Lead[], { hint }: Finding): readonly string[] =>
   leads[0] && hint?.includes(leads[0].text) ? [] : undo(leads);
 
-/** Names the file that was written last on one of the nodes. This is the weakest lead, because its effect is unknown. */
-function undoFile(nodes: readonly ExaminedNode[], evidence: ClusterEvidence): readonly string[] {
-  // The contents of manifests are compared, and a run that moves one aside and back only changes its time.
-  const [path] = nodes
-    .flatMap(node => changedFiles(node, evidence))
-    .filter(file => ![ETCD_MANIFEST, MANIFEST].includes(file));
-  if (path === undefined) return [];
-  const names = nodesWhere(node => changedFiles(node, evidence).includes(path), evidence);
-  return [`${path} on ${names} was written since the last healthy check, and a guess is that this is related`];
-}
-
 const joined = (...sentences: readonly (string | undefined)[]): string => sentences.filter(Boolean).join('. ');
 
 /**
@@ -60,11 +46,10 @@ export function withSuspects(finding: Finding, node: ExaminedNode, evidence: Clu
   const leads = leadsOf(node, evidence);
   const [first] = leads;
   if (!first || isWeak(first)) {
-    const more = first ? undoUnlessAdvised(leads, finding) : undoFile([node], evidence);
     return {
       ...finding,
       evidence: [...lines, ...settingsInErrors(node)],
-      hint: joined(finding.hint, ...more) || undefined,
+      hint: joined(finding.hint, ...undoUnlessAdvised(leads, finding)) || undefined,
     };
   }
   const where = first.place === 'etcd' ? manualSteps(evidence.site, evidence.overlay).correctOptions(node) : undefined;
@@ -85,18 +70,17 @@ export function withRecentChange(finding: Finding, evidence: ClusterEvidence): F
   const ofNodes = nodes.flatMap(node => [...leadsInSettings(node, evidence), ...leadsAround(node, evidence)]);
   const all = KINDS[finding.kind].mayBeNetwork ? [...networkLeads(names, evidence), ...ofNodes] : ofNodes;
   const leads = distinct(ranked(all.filter(lead => lead.isRecent && !movesData(lead))));
-  const advice = leads.length > 0 ? undoUnlessAdvised(leads, finding) : undoFile(nodes, evidence);
   const pending = nodesWhere(node => pendingSettings(node).length > 0, evidence);
   const restart =
     pending && evidence.cluster.linearizable
       ? `etcd on ${pending} does not run with its present settings yet. If they are the repair: ${runCommand(evidence.site, 'rolling-restart')}`
       : undefined;
-  return { ...finding, hint: joined(restart, finding.hint, ...advice) || undefined };
+  return { ...finding, hint: joined(restart, finding.hint, ...undoUnlessAdvised(leads, finding)) || undefined };
 }
 
 /** Data have been written to the present place and with the present keys, so going back would lose them. */
 const movesData = ({ subject }: Lead): boolean =>
-  /^--(data|wal)-dir$|^the mount |volume|^--encryption-provider/i.test(subject);
+  /^--(data|wal)-dir$|^the mount |volume|^--encryption-provider|^\/etc\/fstab$|[.]mount$/i.test(subject);
 
 const SHOW_NETWORK = 'nft list ruleset || iptables -S; ip rule; ip route; tc qdisc';
 

@@ -1,0 +1,77 @@
+// Takes a second look at the hosts of a cluster that has a malfunction: at the files that were written since it was
+// healthy, and at the logs of the programs beside etcd.
+
+import type { Probe } from '../../core/host.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
+import { within } from '../../core/limits/within.ts';
+import { otherHost } from '../../etcd/client/client.ts';
+import { readCommand } from '../../host/read-command.ts';
+import { LOOK_CLOSER } from '../../host/scripts/look-closer.ts';
+import { isExamined } from '../checks/check.ts';
+import { isFailure, type LogLine, parseLines, plainText } from '../log/lines.ts';
+import { mayHoldSecret, withoutSecrets } from '../log/secrets.ts';
+import type { CloserLook, NodeState, Situation } from '../situation.ts';
+
+/** These clues are a help and no check, so the report does not wait long for them. */
+const LIMIT_MS = 3000;
+/** The logs are read from the last healthy check on, but for no longer than this. */
+const LONGEST_MS = 3_600_000;
+
+/** Lists the files that were written on a node since the last healthy check, the newest first. */
+export function writtenSinceHealth(node: NodeState, { lastHealthy }: Situation): readonly string[] {
+  if (!lastHealthy?.hosts.some(({ name }) => name === node.name)) return [];
+  const files = [...(node.report?.newestFiles ?? [])];
+  return files.filter(([, writtenMs]) => writtenMs - node.clockOffsetMs > lastHealthy.atMs).map(([path]) => path);
+}
+
+export async function lookCloser(probe: Probe, situation: Situation): Promise<ReadonlyMap<string, CloserLook>> {
+  const { nodes, lastHealthy, apiServers = [] } = situation;
+  const nowMs = probe.clock.now();
+  const seconds = Math.ceil(Math.min(LONGEST_MS, nowMs - (lastHealthy?.atMs ?? 0)) / 1000);
+  const written = nodes.flatMap(node => writtenSinceHealth(node, situation)).filter(path => !mayHoldSecret(path));
+  const command = readCommand(['sh', '-c', LOOK_CLOSER, 'closer', String(Math.max(1, seconds)), ...new Set(written)]);
+  const hosts = new Set([...nodes.filter(isExamined).map(({ name }) => name), ...apiServers.map(({ host }) => host)]);
+  const looks = [...hosts].map(async (host): Promise<[string, CloserLook][]> => {
+    const reading = orNothing(() => otherHost(probe, host).read(command));
+    const output = await within(probe, LIMIT_MS, reading);
+    return output ? [[host, parseCloserLook(output.stdout, nowMs)]] : [];
+  });
+  return new Map((await Promise.all(looks)).flat());
+}
+
+/** Parses the output of `LOOK_CLOSER`. */
+export function parseCloserLook(output: string, nowMs: number): CloserLook {
+  const sections = output.split(/^== /m).map(section => {
+    const [heading = '', ...lines] = section.split('\n');
+    const [kind, ...name] = heading.split(' ');
+    return { kind, name: name.join(' '), lines: lines.filter(line => line !== '').map(line => line.slice(1)) };
+  });
+  const ofKind = (wanted: string) => sections.filter(({ kind }) => kind === wanted);
+  const logOf = (lines: readonly string[]): readonly LogLine[] => parseLines(lines.join('\n'), nowMs);
+  const mentions = Map.groupBy(logOf(ofKind('mentions')[0]?.lines ?? []), ({ program }) => program);
+  return {
+    files: new Map([
+      ...ofKind('absent').map(({ name }) => [name, null] as const),
+      ...ofKind('file').map(({ name, lines }) => [name, lines.map(withoutSecrets)] as const),
+    ]),
+    failedUnits: new Map(ofKind('failed').map(({ name, lines }) => [name, whyFailed(logOf(lines))])),
+    mentions: new Map([...mentions].map(([program, lines]) => [program, quote(lastWords(lines))])),
+  };
+}
+
+const ERROR = /error|fail|fatal|invalid|denied|refused|cannot|can't|not found|no such/i;
+
+const quote = (line: LogLine | undefined): string => withoutSecrets(plainText(line?.text ?? ''));
+
+/** Returns the last error of a program, or else its last line. */
+const lastWords = (lines: readonly LogLine[]): LogLine | undefined =>
+  lines.findLast(({ text }) => ERROR.test(text)) ?? lines.at(-1);
+
+/** Quotes the first error of a unit's last failed run and its last words, or else how systemd saw it end. */
+function whyFailed(log: readonly LogLine[]): string {
+  const ends = log.filter(isFailure).map(line => log.indexOf(line));
+  const run = log.slice((ends.at(-2) ?? -1) + 1, ends.at(-1));
+  const own = run.filter(({ bySystemd }) => !bySystemd);
+  const lines = [own.find(({ text }) => ERROR.test(text)), lastWords(own) ?? run.at(-1)];
+  return [...new Set(lines.filter(line => line !== undefined).map(quote))].join(' … ');
+}

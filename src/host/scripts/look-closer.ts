@@ -1,0 +1,41 @@
+/** The examination of a node has read the logs of most of these, and the lines of the others repeat users' commands. */
+const LEFT_OUT = '(etcd|kubelet|containerd|kube-apiserver|sshd[a-z-]*|sudo|su|audit[a-z]*|ansible[^[]*|quorate)';
+
+/**
+ * Prints what other programs have logged about etcd in the last `$1` seconds, the units that have failed in that time
+ * with their last errors, and the files `$2`, `$3` … It prints only short text files that every user of the host may
+ * read, and no keys or certificates. A section begins with `== KIND NAME`, and each of its lines with `|`.
+ */
+export const LOOK_CLOSER = String.raw`
+LC_ALL=C TZ=UTC; export LC_ALL TZ
+since=-$1s
+shift
+section() { printf '== %s %s\n' "$1" "$2"; awk '{ print "|" substr($0, 1, 500) }'; }
+journal() { timeout 1.5 journalctl --since="$since" --no-pager --output=short-precise "$@"; }
+is_public() {
+  [ -n "$(find -L "$1" -maxdepth 0 -type f -perm -o=r -size -65k)" ] || return
+  above=$(readlink -f -- "$1")
+  while above=$(dirname -- "$above") && [ "$above" != / ]; do
+    [ -n "$(find "$above" -maxdepth 0 -perm -o=x)" ] || return
+  done
+}
+is_text() { [ ! -s "$1" ] || { grep -qI '' -- "$1" && ! grep -q -e '-----BEGIN ' -- "$1"; }; }
+{
+  for path; do
+    if [ ! -e "$path" ]; then section absent "$path" </dev/null
+    elif is_public "$path" && is_text "$path"; then section file "$path" <"$path"; fi
+  done
+  journal _PID=1 --lines=5000 | sed -nE 's/.*\]: (Unit )?([^ ]+[.](service|mount)):? (Failed with result|entered failed state).*/\2/p' |
+    grep -vxE '${LEFT_OUT}[.]service' | tac | awk '!seen[$0]++ && n++ < 3' | while read -r unit; do
+      # A unit that has recovered has run for longer than one in a crash loop.
+      [ "$(systemctl show --property=ActiveState -- "$unit")" != ActiveState=active ] ||
+        journal _PID=1 --since=-15s | grep -F "$unit: Failed" >/dev/null || continue
+      journal --unit="$unit" --lines=30 | section failed "$unit"
+    done
+  journal --lines=10000 | awk '
+    /^-- / || $5 ~ /^(${LEFT_OUT}|systemd)(\[[0-9]+\])?:$/ { next }
+    # The name of the host may contain "etcd".
+    { $4 = "host" } tolower($0) ~ /etcd|:23(79|80)([^0-9]|$)|member +[0-9a-f]+ (added|removed|updated)/' |
+    tail -n 100 | section mentions ''
+} 2>/dev/null
+`;

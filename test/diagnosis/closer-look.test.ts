@@ -1,0 +1,107 @@
+// What status makes of its second look: the lines of changed files, and the logs of the programs beside etcd.
+import { expect, test } from 'vitest';
+import { healthyStateOf } from '../../src/diagnosis/checks/clues/changes.ts';
+import { parseCloserLook } from '../../src/diagnosis/evidence/closer-look.ts';
+import { withoutSecrets } from '../../src/diagnosis/log/secrets.ts';
+import { statusReport } from '../../src/diagnosis/report.ts';
+import { crashedWith, differing, report, silent } from './measured-cases.ts';
+import { healthySite, NOW_MS, situationOf } from './world.ts';
+
+const healthy = differing({}, {})(situationOf(healthySite(3)));
+const section = (heading, lines = []) => [`== ${heading}`, ...lines.map(line => `|${line}`), ''].join('\n');
+
+/** Returns the status after a crash on node003. `printedOn` gives the output of the second look at a host. */
+function statusWith(printedOn, ...edits) {
+  const now = [silent, crashedWith('it broke'), ...edits].reduce((situation, edit) => edit(situation), healthy);
+  const closerLooks = new Map(now.nodes.map(({ name }) => [name, parseCloserLook(printedOn(name), NOW_MS)]));
+  return statusReport({ ...now, closerLooks, lastHealthy: healthyStateOf(healthy, NOW_MS - 60_000) }, {}, NOW_MS);
+}
+
+function afterWriting(path, own, usual, ...edits) {
+  const linesOn = host => (host === 'node003' ? own : usual?.map(line => line.replace('HOST', host)));
+  return statusWith(
+    host => section(`${linesOn(host) ? 'file' : 'absent'} ${path}`, linesOn(host)),
+    report(() => ({ newestFiles: new Map([[path, NOW_MS]]) })),
+    ...edits,
+  );
+}
+
+const TOML = '/etc/containerd/config.toml';
+
+test.each([
+  ['a changed line', ['a', 'b = 2'], ['a', 'b = 1'], 'it has "b = 2", and lacks "b = 1"'],
+  ['a blank at the end', ['a \\ '], ['a \\'], 'it has "a \\ ", and lacks "a \\"'],
+  ['a carriage return', ['a', 'b\r'], ['a'], 'it has "b\\r"'],
+  ['many lines', ['a', 'b', 'c', 'd', 'e'], ['e'], 'it has "a", "b", 2 more'],
+  ['no contents', [], ['a'], 'it is empty'],
+])('%s in a file of the runtime is the guess for a crash', (_, own, usual, difference) => {
+  expect(afterWriting(TOML, own, usual).causes[0].hint).toContain(
+    `which undoing it would confirm: ${TOML} on node003 was written (unlike on node001, node002, ${difference})`,
+  );
+});
+
+test.each([
+  ['that now equals the others', TOML, ['b', '# repaired', 'a = node003'], ['a = HOST', 'b']],
+  ['that has nothing to do with etcd', '/etc/motd', ['a'], ['b']],
+])('a file %s is not to be undone', (_, path, own, usual) => {
+  expect(afterWriting(path, own, usual).causes[0].hint).toMatch(
+    /^Its log has more.*Nothing shows that this is related/,
+  );
+});
+
+test('a new file is shown with its lines about etcd', () => {
+  const { remarks } = afterWriting('/etc/cron.d/tidy', ['A=1', 'B=2', '* * * * * root pkill etcd'], undefined);
+  expect(remarks[0]).toContain('/etc/cron.d/tidy (new, and only on node003; it has "* * * * * root pkill etcd")');
+});
+
+test('a line is not shown a second time as that of a changed setting', () => {
+  const changed = differing({ '--max-wals': '9' }, {});
+  const { remarks } = afterWriting('/etc/etcd.env', ['A=1', 'ETCD_MAX_WALS=9'], ['A=1'], changed);
+  expect(remarks[0]).toMatch(/--max-wals is 9, and was not set; \/etc\/etcd.env$/);
+});
+
+const logged = (program, text) => `Dec 17 02:59:30.000000 host ${program}: ${text}`;
+
+test('a unit that has failed on all nodes is one note, with the errors of its last failed run', () => {
+  const run = error => [
+    logged('restore[7]', error),
+    logged('restore[7]', 'giving up after an error'),
+    logged('systemd[1]', "restore.service: Failed with result 'exit-code'."),
+  ];
+  const lines = [...run('an old error'), ...run('Error: snapshot missing hash'), logged('restore[9]', 'trying again')];
+  const printed = section('failed restore.service', lines) + section('mentions ', [lines[3]]);
+  expect(statusWith(() => printed).remarks).toEqual([
+    'on node001, node002, node003, restore.service has failed: Error: snapshot missing hash … giving up after an error',
+  ]);
+});
+
+test('a job is quoted with what it did to etcd, without its password', () => {
+  const job = logged('CRON[5]', '(root) CMD (etcdctl --user root:hunter2 member remove 1f)');
+  expect(statusWith(host => (host === 'node001' ? section('mentions ', [job]) : '')).remarks).toEqual([
+    'on node001, CRON has logged: (root) CMD (etcdctl --user root:… member remove 1f)',
+  ]);
+});
+
+test.each([
+  'ETCD_ROOT_PASSWORD=hunter2',
+  '  password = "my hunter2"',
+  '"auth": "hunter2"',
+  '      secret: hunter2',
+  'etcdctl --password hunter2 get a',
+  'curl -u root:hunter2 http://a',
+  'Environment=HTTPS_PROXY=http://me:hunter2@proxy:3128',
+  'Authorization: Bearer hunter2',
+  'aaaaaaaaaahunter2bbbbbbbbbbbb,admin,1',
+])('the secret in "%s" is hidden', line => {
+  expect(withoutSecrets(line)).not.toContain('hunter2');
+});
+
+test.each([
+  '--key-file=/etc/etcd/server.key',
+  '--client-cert-auth=false',
+  'open /etc/etcd/server.key: permission denied',
+  'ETCD_INITIAL_ADVERTISE_PEER_URLS=https://10.141.0.2:2380',
+  'authentication failed, key not found',
+])('"%s" is shown whole', line => {
+  expect(withoutSecrets(line)).toBe(line);
+});
