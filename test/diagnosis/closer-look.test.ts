@@ -105,3 +105,15 @@ test.each([
 ])('"%s" is shown whole', line => {
   expect(withoutSecrets(line)).toBe(line);
 });
+
+test('a failed etcd is quoted only from a host that has no member', () => {
+  const lines = [
+    logged('etcd[7]', 'member count is unequal'),
+    logged('systemd[1]', 'etcd.service: Failed with result'),
+  ];
+  const look = parseCloserLook(section('failed etcd.service', lines), NOW_MS);
+  const closerLooks = new Map(['node003', 'node004'].map(host => [host, look]));
+  expect(statusReport({ ...silent(healthy), closerLooks }, {}, NOW_MS).remarks).toEqual([
+    'on node004, etcd.service has failed: member count is unequal',
+  ]);
+});

@@ -447,6 +447,11 @@ export const measuredCases: readonly {
   },
   {
     cause: 'cannot-start',
+    says: 'may not enter /var/lib, and so cannot reach /var/lib/etcd',
+    edits: [inspected('denied-w=/var/lib/etcd\nclosed=/var/lib')],
+  },
+  {
+    cause: 'cannot-start',
     says: 'chmod -R u+rwX /var/lib/etcd/',
     edits: [inspected('denied-w=/var/lib/etcd/member/snap')],
   },

@@ -416,9 +416,10 @@ test('a mask comes before a restore, because the unit that can be read may not b
     unit: { ...unit, masked: true, hasProcess: false, state: 'inactive' },
     data: { ...data, owner: undefined },
   }));
-  expect(statusOf(after(silent, masked)).plan).toMatchObject([
-    { hint: expect.stringContaining('systemctl unmask etcd') },
-  ]);
+  expect(statusOf(after(silent, masked))).toMatchObject({
+    causes: [{ kind: 'unit-missing' }],
+    plan: [{ hint: expect.stringContaining('systemctl unmask etcd') }],
+  });
 });
 
 test('client URLs on loopback do not pass as reached from another host', () => {
@@ -436,4 +437,10 @@ test('an API server that has lost its option for encryption is not sent to edit 
   expect(statusOf({ ...after(), apiServers }).advice.reason).toMatch(
     /provider-config, which it lacks.*k8s:enc.*snap\/db/,
   );
+});
+
+test('a member with a peer certificate of its own does not differ from those that have one for both uses', () => {
+  const separate = report(({ certificate }) => ({ peerCertificate: certificate }));
+  const [cause] = statusOf(after(silent, crashedWith('it broke'), separate)).causes;
+  expect(cause.evidence.join()).not.toContain('peer certificate');
 });

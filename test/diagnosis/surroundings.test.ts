@@ -184,3 +184,17 @@ test('a certificate that fails with a changed key file is not renewed', () => {
   expect(causes).toMatchObject([{ kind: 'option-wrong', hint: expect.stringContaining('was /member.key') }]);
   expect(advice.command).toBeNull();
 });
+
+test('a peer that is rejected for its source address is not blamed for its certificate', () => {
+  const fromIt = paths(({ user, from }) => user === 'peer' && from === 'node003', { end: 'client-rejected' });
+  const complaints = ['rejected connection: tls: "10.141.0.153" does not match any of DNSNames ["node003"]'];
+  const logged = situation => ({
+    ...situation,
+    nodes: situation.nodes.map(node => ({ ...node, report: { ...node.report, complaints } })),
+  });
+  const rule = 'ip nat out snat to 10.141.0.153';
+  expect(status([fromIt, logged, surrounded({ node003: { nftables: [rule] } })]).causes[0]).toMatchObject({
+    text: expect.stringContaining('of node003 come from 10.141.0.153'),
+    hint: expect.stringMatching(/^A guess [^"]*"ip nat out snat/),
+  });
+});

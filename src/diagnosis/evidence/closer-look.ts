@@ -17,6 +17,9 @@ const LIMIT_MS = 3000;
 /** The logs are read from the last healthy check on, but for no longer than this. */
 const LONGEST_MS = 3_600_000;
 
+/** Somebody may have tried to set up a member on a spare node. Those most like the members come first. */
+const MOST_SPARES = 2;
+
 /** Lists the files that were written on a node since the last healthy check, the newest first. */
 export function writtenSinceHealth(node: NodeState, { lastHealthy }: Situation): readonly string[] {
   if (!lastHealthy?.hosts.some(({ name }) => name === node.name)) return [];
@@ -25,12 +28,13 @@ export function writtenSinceHealth(node: NodeState, { lastHealthy }: Situation):
 }
 
 export async function lookCloser(probe: Probe, situation: Situation): Promise<ReadonlyMap<string, CloserLook>> {
-  const { nodes, lastHealthy, apiServers = [] } = situation;
+  const { nodes, lastHealthy, spares, apiServers = [] } = situation;
   const nowMs = probe.clock.now();
   const seconds = Math.ceil(Math.min(LONGEST_MS, nowMs - (lastHealthy?.atMs ?? 0)) / 1000);
   const written = nodes.flatMap(node => writtenSinceHealth(node, situation)).filter(path => !mayHoldSecret(path));
   const command = readCommand(['sh', '-c', LOOK_CLOSER, 'closer', String(Math.max(1, seconds)), ...new Set(written)]);
-  const hosts = new Set([...nodes.filter(isExamined).map(({ name }) => name), ...apiServers.map(({ host }) => host)]);
+  const examined = nodes.filter(isExamined).map(({ name }) => name);
+  const hosts = new Set([...examined, ...apiServers.map(({ host }) => host), ...spares.slice(0, MOST_SPARES)]);
   const looks = [...hosts].map(async (host): Promise<[string, CloserLook][]> => {
     const reading = orNothing(() => otherHost(probe, host).read(command));
     const output = await within(probe, LIMIT_MS, reading);

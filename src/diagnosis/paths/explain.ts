@@ -50,7 +50,14 @@ export function explainPath(path: Path, target: ExaminedNode | undefined, eviden
           hint: `The certificate of ${to} must be valid for a server at ${hostname}, with a strong key and signature, and its chain must lead to an authority in ${files?.authority} on ${from}. Correct the setting or the file that is wrong`,
         }
       );
-    case 'client-rejected':
+    case 'client-rejected': {
+      const source = strangeSource(path, target, evidence);
+      if (source !== undefined)
+        return {
+          ...fault,
+          why: `${to} sees the connections of ${from} come from ${source}, which is not in the certificate of ${from}`,
+          hint: `Have ${from} connect from its own address, or add that one to its peer certificate. A route, a proxy or an address translation can change the source. To see the route: ${onNode({ name: from }, shellCommand(['ip', 'route', 'get', path.address ?? hostname]))}`,
+        };
       if (path.user === 'api-server' && files?.cert === undefined)
         return {
           ...fault,
@@ -62,6 +69,7 @@ export function explainPath(path: Path, target: ExaminedNode | undefined, eviden
         why: `${to} refuses the TLS connection from ${from}, which presents ${files?.cert ?? 'no certificate'}`,
         hint: `That certificate and the authorities above it must allow client authentication, and ${to} must accept its authority, its names and the cipher. Correct the certificate or the TLS settings${chainCheck(path)}${settingsOn(target, evidence)}`,
       };
+    }
     case 'connection':
       return misdirected(path, target) ?? misdelivered(path, target) ?? whyNotConnected(path, target, evidence);
     case 'own-files':
@@ -78,6 +86,17 @@ export function explainPath(path: Path, target: ExaminedNode | undefined, eviden
         hint: `A guess is that large packets get lost, because an MTU is wrong or a filter drops them. To confirm it: ${onNode({ name: from }, shellCommand(['ping', '-c', '3', '-M', 'do', '-s', '1472', hostname]))}`,
       };
   }
+}
+
+/** etcd accepts a peer only from an address in its certificate. This returns a rejected address that is no member's. */
+function strangeSource(
+  { user }: Path,
+  target: ExaminedNode | undefined,
+  { nodes }: ClusterEvidence,
+): string | undefined {
+  const lines = user === 'peer' ? (target?.report.complaints ?? []) : [];
+  const rejected = lines.flatMap(line => /tls: \\?"([\da-f.:]{3,45})\\?" does not match any of/.exec(line)?.[1] ?? []);
+  return rejected.find(source => !nodes.some(({ address }) => address === source));
 }
 
 const DAMAGED = /bad record mac|decryption failed/i;

@@ -55,7 +55,7 @@ ${service}
 # Values of variables may be secret.
 section drop-ins
 for path in $changed; do
-  printf '%s=%s\n' "$path" "$(grep -E '^ *[A-Za-z]+=' -- "$path" | sed -E 's/^( *(Environment="?[^=]*|Exec[A-Za-z]*))=.*/\1/' | uniq | tr '\n' ' ' | cut -c 1-200)"
+  printf '%s=%s\n' "$path" "$(grep -E '^ *[A-Za-z]+=' -- "$path" | sed -E 's/^( *(Environment="?[^=]*|Exec[A-Za-z]*))=.*/\1/; s/="([^"]*)$/=\1/' | uniq | tr '\n' ' ' | cut -c 1-200)"
 done 2>/dev/null
 section files
 stat -L -c '%n=owner %U, mode %a' -- "$data" "$data/member/snap/db" "$wal" "$@" 2>/dev/null

@@ -99,7 +99,14 @@ for path; do [ ! -e "$path" ] || { [ -w "$path" ] && writable="$writable$path
 if [ -n "$user" ] && [ "$user" != root ]; then
   if uid=$(id -u -- "$user" 2>/dev/null); then
     setpriv --reuid="$uid" --regid="${'$'}{group:-$(id -g -- "$user")}" --init-groups sh -c '
-      for path; do case $path in -?) right=$path ;; *) test "$right" "$path" || echo "denied$right=$path" ;; esac; done' sh -r $readable -w $writable 2>/dev/null
+      for path; do
+        case $path in -?) right=$path; continue; esac
+        test "$right" "$path" && continue
+        echo "denied$right=$path"
+        # Of the directories above it, the user sees only the highest one that is closed.
+        while path=$(dirname -- "$path") && [ ! -d "$path" ]; do :; done
+        [ -x "$path" ] || echo "closed=$path"
+      done' sh -r $readable -w $writable 2>/dev/null
   else case $user in *[!0-9]*) echo "unknown-user=$user"; esac; fi
 fi
 read -r anywhere </proc/sys/net/ipv4/ip_nonlocal_bind

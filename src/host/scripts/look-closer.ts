@@ -1,5 +1,5 @@
 /** The examination of a node has read the logs of most of these, and the lines of the others repeat users' commands. */
-const LEFT_OUT = '(etcd|kubelet|containerd|kube-apiserver|sshd[a-z-]*|sudo|su|audit[a-z]*|ansible[^[]*|quorate)';
+const LEFT_OUT = '(kubelet|containerd|kube-apiserver|sshd[a-z-]*|sudo|su|audit[a-z]*|ansible[^[]*|quorate)';
 
 /**
  * Prints what other programs have logged about etcd in the last `$1` seconds, the units that have failed in that time
@@ -25,15 +25,21 @@ is_text() { [ ! -s "$1" ] || { grep -qI '' -- "$1" && ! grep -q -e '-----BEGIN '
     if [ ! -e "$path" ]; then section absent "$path" </dev/null
     elif is_public "$path" && is_text "$path"; then section file "$path" <"$path"; fi
   done
-  journal _PID=1 --lines=5000 | sed -nE 's/.*\]: (Unit )?([^ ]+[.](service|mount)):? (Failed with result|entered failed state).*/\2/p' |
-    grep -vxE '${LEFT_OUT}[.]service' | tac | awk '!seen[$0]++ && n++ < 3' | while read -r unit; do
+  journal _PID=1 --lines=5000 | awk '
+    { unit = $6 == "Unit" ? $7 : $6; sub(/:$/, "", unit) }
+    unit !~ /[.](service|mount)$/ || unit ~ /^${LEFT_OUT}[.]service$/ { next }
+    /Failed with result|entered failed state/ { failed[unit] = NR }
+    /Deactivated successfully|Succeeded/ { delete failed[unit] }
+    END { for (unit in failed) print failed[unit], unit }' | sort -rn | head -n 4 | while read -r _ unit; do
       # A unit that has recovered has run for longer than one in a crash loop.
       [ "$(systemctl show --property=ActiveState -- "$unit")" != ActiveState=active ] ||
         journal _PID=1 --since=-15s | grep -F "$unit: Failed" >/dev/null || continue
       journal --unit="$unit" --lines=30 | section failed "$unit"
     done
-  journal --lines=10000 | awk '
-    /^-- / || $5 ~ /^(${LEFT_OUT}|systemd)(\[[0-9]+\])?:$/ { next }
+  # The processes of etcd's own unit may have any name.
+  { journal --unit=etcd --lines=3000; echo others; journal --lines=10000; } | awk '
+    !isOther { isOfEtcd[$5] = 1; isOther = $0 == "others"; next }
+    /^-- / || $5 in isOfEtcd || $5 ~ /^(${LEFT_OUT}|etcd|systemd)(\[[0-9]+\])?:$/ { next }
     # The name of the host may contain "etcd".
     { $4 = "host" } tolower($0) ~ /etcd|:23(79|80)([^0-9]|$)|member +[0-9a-f]+ (added|removed|updated)/' |
     tail -n 100 | section mentions ''

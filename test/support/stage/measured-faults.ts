@@ -80,6 +80,19 @@ export const measuredFaults: Readonly<Record<string, Fault<LabStage>>> = {
     advice: /on node002, the nftables rule "inet site in tcp dport 2379 reject" is/,
     repair: repairing('clients-blocked', onOne('nft delete table inet site')),
   },
+  'that connects to its peers from a second address': {
+    ...onSystemd,
+    strike: onOne(`ip address add 10.141.0.153/32 dev eth0
+for peer in 1 3; do ip route add 10.141.0.$peer dev eth0 src 10.141.0.153; done; ${RESTART}`),
+    advice: /sees the connections of node002 come from 10.141.0.153/,
+    repair: repairing('path-broken', onOne('ip address del 10.141.0.153/32 dev eth0')),
+  },
+  'whose certificates are below a closed directory': {
+    ...onSystemd,
+    strike: onOne(`chown root: /etc/ssl/etcd; chmod 700 /etc/ssl/etcd; ${RESTART}`),
+    advice: /its user, etcd, may not enter \/etc\/ssl\/etcd, /,
+    repair: repairing('cannot-start', onOne('chmod a+x /etc/ssl/etcd')),
+  },
   'whose client sends values that are too large': {
     ...onSystemd,
     strike: failingClient('yes | head -c 1700000 | etcdctl $tls --endpoints $ETCD_ADVERTISE_CLIENT_URLS put large'),

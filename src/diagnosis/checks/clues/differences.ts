@@ -80,7 +80,9 @@ export function compareWithOthers(node: ExaminedNode, evidence: ClusterEvidence)
     if (isUnknown && (OF_PROCESS.test(trait) || isHiddenByScript(trait, node.report))) return [];
     // Skip a file that only one side has. A different path shows up as a different setting, and a missing file is
     // reported separately.
-    if (isFile(trait) && (here === undefined || there === undefined)) return [];
+    // A member whose one certificate serves clients and peers has no properties of a peer certificate.
+    const isOfOneSide = isFile(trait) || trait.endsWith(' peer certificate');
+    if (isOfOneSide && (here === undefined || there === undefined)) return [];
     const where = agreeing.map(({ name }) => name).toSorted();
     const text = describe(trait, { nodes: node.name, value: here }, { nodes: where.join(', '), value: there });
     return [{ trait, text, agreeing: agreeing.length, mention: mentionIn(errors, trait, here) }];

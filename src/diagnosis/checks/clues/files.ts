@@ -35,7 +35,7 @@ export function compareFile(
   if (!own || !model) return { path };
   if (models.every(other => linesOn(other) === null)) {
     const aboutEtcd = own.filter(line => /etcd|23(79|80)\b/i.test(line));
-    const shown = own.length > MOST_LINES ? aboutEtcd : own;
+    const shown = aboutEtcd.length > 0 || own.length > MOST_LINES ? aboutEtcd : own;
     return { path, differences: [`new, and only on ${node.name}`, ...quoted('it has', shown)].join('; ') };
   }
   const has = (one: ExaminedNode, line: string, source: ExaminedNode): boolean =>
@@ -43,7 +43,7 @@ export function compareFile(
   const added = own.filter(line => !isKnown(line) && !models.some(other => has(other, line, node)));
   const missing = (linesOn(model) ?? [])
     .filter(line => !isKnown(line) && !has(node, line, model) && models.every(other => has(other, line, model)))
-    .map(line => withoutOwnNames(line, model));
+    .map(line => (models.every(other => linesOn(other)?.includes(line)) ? line : withoutOwnNames(line, model)));
   const parts = own.length === 0 ? ['is empty'] : [...quoted('has', added), ...quoted('lacks', missing)];
   if (added.length + missing.length === 0) return { path };
   const others = models.map(({ name }) => name).toSorted();
@@ -54,7 +54,8 @@ export function compareFile(
 function quoted(verb: string, lines: readonly string[]): readonly string[] {
   if (lines.length === 0) return [];
   const shown = lines.slice(0, MOST_LINES).map(line => {
-    const short = line.length > LONGEST_LINE ? `${line.slice(0, LONGEST_LINE)}…` : line;
+    const short =
+      line.length > LONGEST_LINE ? `${line.slice(0, LONGEST_LINE / 4)} … ${line.slice((-LONGEST_LINE * 3) / 4)}` : line;
     return `"${short.replace(/\p{Cc}/gu, character => JSON.stringify(character).slice(1, -1))}"`;
   });
   const more = lines.length > MOST_LINES ? [`${lines.length - MOST_LINES} more`] : [];

@@ -84,7 +84,7 @@ export function leadsInSettings(node: ExaminedNode, evidence: ClusterEvidence): 
   const others = changes
     .filter(change => !differences.some(({ subject }) => subject === change.trait) && !isProven(change, evidence))
     .map(({ trait, value, text }) => {
-      const nodes = nodesWhere(other => changedTraits(other, evidence).some(one => one.trait === trait), evidence);
+      const nodes = nodesWhere(other => changedTraits(other, evidence).some(one => one.text === text), evidence);
       const mention = mentionIn(errors, trait, value);
       return aboutTrait({ trait, mention, text: `on ${nodes}, ${text}` }, 'change', true);
     });
@@ -107,12 +107,15 @@ export const leadsInMember = (node: ExaminedNode, evidence: ClusterEvidence): re
 /** Nodes change in many harmless ways, so these leads rank below recent changes of etcd's own settings. */
 const SUSPICION_AROUND = { telling: 2.5, related: 1, network: 0.6, file: 0.4, host: 0.3 } as const;
 
+/** True if an error or a port connects the lead with the failure. */
+export const isTelling = ({ suspicion }: Lead): boolean => suspicion >= SUSPICION_AROUND.telling;
+
 /** True for a change around etcd that nothing connects with the failure. */
 export const isWeak = ({ suspicion }: Lead): boolean => suspicion < 1;
 
-function aboutThing({ thing, text }: Oddity, nodes: string, kind: Lead['kind'], isTelling = false): Lead {
+function aboutThing({ thing, text }: Oddity, nodes: string, kind: Lead['kind'], isConnected = false): Lead {
   const place = thing.isOfNetwork ? 'network' : 'host';
-  const suspicion = SUSPICION_AROUND[isTelling ? 'telling' : place];
+  const suspicion = SUSPICION_AROUND[isConnected ? 'telling' : place];
   const isRecent = kind === 'change';
   return { subject: text, text: `on ${nodes}, ${text}`, kind, place, isRecent, isNamed: false, suspicion };
 }
@@ -122,8 +125,11 @@ function changesAround(node: ExaminedNode, evidence: ClusterEvidence, errors: re
   const texts = new Map(examinedMembers(evidence).map(member => [member.node, textsOn(member.node)]));
   return changedSurroundings(node, evidence).map(change => {
     const nodes = nodesWhere(other => texts.get(other)?.has(change.text) === true, evidence);
-    const isTelling = isMentioned(change.thing, errors) || namesPortOfEtcd(change.thing, node);
-    return aboutThing(change, nodes, 'change', isTelling);
+    const isConnected =
+      isMentioned(change.thing, errors) ||
+      namesPortOfEtcd(change.thing, node) ||
+      hasLoggedAddress(change.thing, evidence);
+    return aboutThing(change, nodes, 'change', isConnected);
   });
 }
 
@@ -131,6 +137,15 @@ function namesPortOfEtcd({ line, isOfNetwork }: Thing, { report }: ExaminedNode)
   const urls = ['listen-peer-urls', 'listen-client-urls'].flatMap(flag => tcpUrlsIn(report.settings.get(flag)));
   const numbers = line.split(/\D+/);
   return isOfNetwork === true && urls.some(({ port }) => numbers.includes(port));
+}
+
+/** True if the thing has an address that is no member's, and about which a member complains. */
+function hasLoggedAddress({ line }: Thing, evidence: ClusterEvidence): boolean {
+  const nodes = examinedMembers(evidence).map(({ node }) => node);
+  const addressesIn = (text: string): readonly string[] => text.match(/\b\d{1,3}(\.\d{1,3}){3}\b/g) ?? [];
+  const usual = ['127.0.0.1', '0.0.0.0', ...nodes.map(({ address }) => address)];
+  const logged = nodes.flatMap(({ report }) => report.complaints.flatMap(addressesIn));
+  return addressesIn(line).some(address => !usual.includes(address) && logged.includes(address));
 }
 
 /** True if an error has the address or the mount point with which the thing begins, or the lookup of a name that it has. */
@@ -143,10 +158,16 @@ function isMentioned({ line }: Thing, errors: readonly string[]): boolean {
   return words.some((word, at) => word === address || isBelow(word) || isLookedUp(word, at));
 }
 
-/** Returns the files that were written on the node. Only one that differs from that of the others can be undone. */
+/** Returns the files that were written on the node. */
 function leadsInFiles(node: ExaminedNode, evidence: ClusterEvidence): readonly Lead[] {
-  const isRelated = ({ path, differences }: ChangedFile): boolean =>
-    differences !== undefined && /etcd|kubelet|containerd|23(79|80)\b/i.test(`${path} ${differences}`);
+  const errors = errorsOf(node.report);
+  // A file that does not differ from that of the others may be the repair.
+  const suspicionOfFile = ({ path, differences }: ChangedFile): number => {
+    if (differences === undefined) return SUSPICION_AROUND.file;
+    const isNamed = errors.some(error => error.includes(path));
+    const isRelated = isNamed || /etcd|kubelet|containerd|23(79|80)\b/i.test(`${path} ${differences}`);
+    return SUSPICION_AROUND[isRelated ? 'related' : 'file'];
+  };
   // The contents of manifests are compared as properties, and a run that moves one aside and back changes its time.
   const files = changedFiles(node, evidence).filter(({ path }) => ![ETCD_MANIFEST, MANIFEST].includes(path));
   return files.map(file => {
@@ -160,7 +181,7 @@ function leadsInFiles(node: ExaminedNode, evidence: ClusterEvidence): readonly L
       place: 'host',
       isRecent: true,
       isNamed: false,
-      suspicion: SUSPICION_AROUND[isRelated(file) ? 'related' : 'file'],
+      suspicion: suspicionOfFile(file),
     };
   });
 }

@@ -5,12 +5,15 @@ import type { Situation } from '../../situation.ts';
 
 const MOST_QUOTES = 4;
 
-export function otherPrograms({ closerLooks }: Situation): readonly string[] {
+export function otherPrograms({ closerLooks, nodes }: Situation): readonly string[] {
   const quotes = [...(closerLooks ?? [])].flatMap(([host, { failedUnits, mentions }]) => {
+    // The checks of the members explain the failures of etcd itself.
+    const isOwn = (unit: string): boolean => unit === 'etcd.service' && nodes.some(({ name }) => name === host);
+    const failures = [...failedUnits].filter(([unit]) => !isOwn(unit));
     const errors = [...failedUnits.values()];
     const others = [...mentions].filter(([, line]) => !errors.some(error => error.includes(line)));
     return [
-      ...[...failedUnits].map(([unit, error]) => ({ host, hasFailed: true, text: `${unit} has failed: ${error}` })),
+      ...failures.map(([unit, error]) => ({ host, hasFailed: true, text: `${unit} has failed: ${error}` })),
       ...others.map(([program, line]) => ({ host, hasFailed: false, text: `${program} has logged: ${line}` })),
     ];
   });

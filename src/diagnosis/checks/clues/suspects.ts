@@ -6,7 +6,17 @@ import { type Finding, KINDS } from '../../finding.ts';
 import { type ClusterEvidence, type ExaminedNode, examinedMembers, nodesWhere } from '../check.ts';
 import { pendingSettings } from '../member/next-start.ts';
 import { differencesOf } from './differences.ts';
-import { distinct, isWeak, type Lead, leadsAround, leadsInSettings, leadsOf, networkLeads, ranked } from './leads.ts';
+import {
+  distinct,
+  isTelling,
+  isWeak,
+  type Lead,
+  leadsAround,
+  leadsInSettings,
+  leadsOf,
+  networkLeads,
+  ranked,
+} from './leads.ts';
 import { errorsOf, mentionIn } from './mentions.ts';
 
 /** Undoing such a change on a guess could harm the node, so it is only named. */
@@ -37,6 +47,12 @@ const undoUnlessAdvised = (leads: readonly Lead[], { hint }: Finding): readonly 
 
 const joined = (...sentences: readonly (string | undefined)[]): string => sentences.filter(Boolean).join('. ');
 
+/** Puts the advice to undo a lead before the finding's own hint if something connects the two, and after it otherwise. */
+function hintWith(leads: readonly Lead[], finding: Finding): string {
+  const advice = undoUnlessAdvised(leads, finding);
+  return leads[0] && isTelling(leads[0]) ? joined(...advice, finding.hint) : joined(finding.hint, ...advice);
+}
+
 /**
  * Adds the member's differences to a finding that has no known cause. If one of them or a recent change could be the
  * cause, the hint begins with the advice to undo it.
@@ -49,7 +65,7 @@ export function withSuspects(finding: Finding, node: ExaminedNode, evidence: Clu
     return {
       ...finding,
       evidence: [...lines, ...settingsInErrors(node)],
-      hint: joined(finding.hint, ...undoUnlessAdvised(leads, finding)) || undefined,
+      hint: hintWith(leads, finding) || undefined,
     };
   }
   const where = first.place === 'etcd' ? manualSteps(evidence.site, evidence.overlay).correctOptions(node) : undefined;
@@ -60,7 +76,7 @@ export function withSuspects(finding: Finding, node: ExaminedNode, evidence: Clu
 export function withDifferences(finding: Finding, node: ExaminedNode, evidence: ClusterEvidence): Finding {
   const lines = [...(finding.evidence ?? []), ...differencesOf(node, evidence)];
   const leads = leadsOf(node, evidence).filter(({ place }) => place !== 'host');
-  return { ...finding, evidence: lines, hint: joined(finding.hint, ...undoUnlessAdvised(leads, finding)) };
+  return { ...finding, evidence: lines, hint: hintWith(leads, finding) };
 }
 
 /** Adds the most suspect of the recent changes on any member to a finding that is only a symptom. */
@@ -75,7 +91,7 @@ export function withRecentChange(finding: Finding, evidence: ClusterEvidence): F
     pending && evidence.cluster.linearizable
       ? `etcd on ${pending} does not run with its present settings yet. If they are the repair: ${runCommand(evidence.site, 'rolling-restart')}`
       : undefined;
-  return { ...finding, hint: joined(restart, finding.hint, ...undoUnlessAdvised(leads, finding)) || undefined };
+  return { ...finding, hint: joined(restart, hintWith(leads, finding)) || undefined };
 }
 
 /** Data have been written to the present place and with the present keys, so going back would lose them. */

@@ -35,6 +35,7 @@ export function whyStopped(
   const causes = isUnexplained && !masked ? [crashes(node, evidence)] : ended;
   const implied = obstacles.length + causes.length > 0 && { isImplied: true as const };
   if (role === null && !evidence.cluster.linearizable) return [...causes, { ...outside(name, evidence), ...implied }];
+  if (masked && obstacles.some(({ kind }) => kind === 'unit-missing')) return [];
   if (masked)
     return [
       {

@@ -20,6 +20,8 @@ export interface StartFacts {
   /** The paths that etcd's user cannot read and cannot write, respectively. */
   readonly unreadable: readonly string[];
   readonly unwritable: readonly string[];
+  /** The directories above those paths that etcd's user cannot enter. */
+  readonly closed: readonly string[];
   /** The paths that not even root can write to. */
   readonly frozen: readonly string[];
   /**
@@ -75,6 +77,7 @@ export function parseStartFacts(output: string): StartFacts | undefined {
     missingRuntime: all('missing-runtime')[0],
     unreadable: all('denied-r'),
     unwritable: all('denied-w'),
+    closed: [...new Set(all('closed'))],
     frozen: all('frozen'),
     deleted: all('deleted'),
     displaced: all('displaced'),

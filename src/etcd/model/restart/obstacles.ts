@@ -135,14 +135,10 @@ function settingsDefects(host: HostSettings, facts: StartFacts): readonly StartO
   ];
 }
 
-function unusableFiles(
-  facts: StartFacts,
-  { user }: StartConditions,
-  { dataDir, walDir, values }: EtcdSettings,
-): readonly StartObstacle[] {
+function unusableFiles(facts: StartFacts, { user }: StartConditions, settings: EtcdSettings): readonly StartObstacle[] {
   const found: StartObstacle[] = [];
   const label = (path: string): string => {
-    const [name] = [...values].find(([, { value }]) => value === path) ?? [];
+    const [name] = [...settings.values].find(([, { value }]) => value === path) ?? [];
     return name === undefined ? path : `${path} (--${name})`;
   };
   const fix = 'put that file back, or correct the setting that names it';
@@ -180,26 +176,7 @@ function unusableFiles(
       why: `its user, ${user}, does not exist`,
       fix: 'create that user, or correct User= in the unit',
     });
-  if (facts.unreadable.length > 0)
-    found.push({
-      kind: 'file',
-      why: `its user, ${user}, may not read ${facts.unreadable.join(', ')}`,
-      fix: `give ${user} access; \`${shellCommand(['namei', '-l', ...facts.unreadable])}\` shows the owners and modes`,
-    });
-  const [unwritable] = facts.unwritable;
-  if (unwritable !== undefined) {
-    const directory = `${unwritable.startsWith(dataDir) ? dataDir : walDir}/`;
-    const commands = [
-      ['chown', '-R', `${user}:`, directory],
-      ['chmod', '-R', 'u+rwX', directory],
-    ];
-    found.push({
-      kind: 'file',
-      why: `its user, ${user}, may not write to ${unwritable}`,
-      fix: `give the data back to ${user}. If that is not enough, \`${shellCommand(['namei', '-l', unwritable])}\` shows the modes`,
-      command: commands.map(words => shellCommand(words)).join(' && '),
-    });
-  }
+  found.push(...deniedAccess(facts, user, settings));
   const [frozen] = facts.frozen;
   if (frozen !== undefined)
     found.push({
@@ -209,6 +186,48 @@ function unusableFiles(
       fix: 'make it writable, with `chattr -i` or by mounting it again',
     });
   return found;
+}
+
+function deniedAccess(
+  facts: StartFacts,
+  user: StartConditions['user'],
+  { dataDir, walDir }: EtcdSettings,
+): readonly StartObstacle[] {
+  const isBelow = (path: string, directory: string): boolean => `${path}/`.startsWith(`${directory}/`);
+  const closed = facts.closed.filter(path => !isBelow(path, dataDir) && !isBelow(path, walDir));
+  // Whether the files themselves are in order shows only once the directory above them is open.
+  const isVisible = (path: string): boolean => !closed.some(directory => isBelow(path, directory));
+  const found = closed.map(
+    (directory): StartObstacle => ({
+      kind: 'file',
+      why: `its user, ${user}, may not enter ${directory}, and so cannot reach ${[...facts.unreadable, ...facts.unwritable].find(path => isBelow(path, directory))}`,
+      fix: `let ${user} enter it, as with \`${shellCommand(['setfacl', '-m', `u:${user}:x`, directory])}\`, or with \`${shellCommand(['chmod', 'a+x', directory])}\` if all users may`,
+    }),
+  );
+  const unreadable = facts.unreadable.filter(isVisible);
+  if (unreadable.length > 0)
+    found.push({
+      kind: 'file',
+      why: `its user, ${user}, may not read ${unreadable.join(', ')}`,
+      fix: `give ${user} access; \`${shellCommand(['namei', '-l', ...unreadable])}\` shows the owners and modes`,
+    });
+  const unwritable = facts.unwritable.find(isVisible);
+  if (unwritable === undefined) return found;
+  const directory = `${unwritable.startsWith(dataDir) ? dataDir : walDir}/`;
+  const commands = [
+    ['chown', '-R', `${user}:`, directory],
+    ['chmod', '-R', 'u+rwX', directory],
+  ];
+  const why = `its user, ${user}, may not write to ${unwritable}`;
+  return [
+    ...found,
+    {
+      kind: 'file',
+      why,
+      fix: `give the data back to ${user}`,
+      command: commands.map(words => shellCommand(words)).join(' && '),
+    },
+  ];
 }
 
 function displacedData(
