@@ -117,3 +117,9 @@ test('a failed etcd is quoted only from a host that has no member', () => {
     'on node004, etcd.service has failed: member count is unequal',
   ]);
 });
+
+test('a program that cannot be compared is the guess if the error names it', () => {
+  const written = report(() => ({ newestFiles: new Map([['/usr/local/bin/runc', NOW_MS]]) }));
+  const { causes } = statusWith(() => '', written, crashedWith('fork/exec /usr/local/bin/runc: permission denied'));
+  expect(causes[0].hint).toMatch(/^A guess .*runc on node003 was written/);
+});

@@ -113,12 +113,19 @@ test('a running unit that conflicts with etcd is found, whichever of the two dec
   }
 });
 
-test('a failed unit that etcd needs is quoted with the last two errors of its last process', async () => {
-  const lines = ['mount[5]: an old error', 'mount[6]: cannot open a', 'mount[6]: failed'];
+test.each([
+  ['last two errors', ['mount[6]: cannot open a', 'mount[6]: failed', 'mount[6]: bye'], ['cannot open a', 'failed']],
+  [
+    'last line, if it has no word for an error',
+    ['mount[6]: begin', 'mount[6]: mkdir a: file exists'],
+    ['mkdir a: file exists'],
+  ],
+])('a failed unit that etcd needs is quoted with its %s', async (_, logged, quoted) => {
+  const lines = ['mount[5]: an old error', ...logged, 'systemd[1]: a.mount: Mount process exited, status=1'];
   await writeFile(at('journal'), lines.map(line => `Dec 17 02:00:00 node003 ${line}\n`).join(''));
   const report = await examineUnit('LoadState=loaded\nActiveState=inactive\nRequires=a.mount');
   await writeFile(at('journal'), '');
-  expect(report?.unit.errorsOfNeeds).toEqual(['a.mount logs: cannot open a', 'a.mount logs: failed']);
+  expect(report?.unit.errorsOfNeeds).toEqual(quoted.map(line => `a.mount logs: ${line}`));
 });
 
 test('a long error keeps its end, where Go puts the cause', async () => {

@@ -139,6 +139,7 @@ export function obstaclesOn(node: ExaminedNode, steps: ManualSteps): readonly Fi
     found.push({
       kind: 'need-failed',
       text: `etcd on ${name} can't be started, because it needs ${need}, which does not run`,
+      evidence: unit.errorsOfNeeds?.filter(line => line.startsWith(`${need} `)),
       hint: `Find out why, and start that first: ${onNode(node, shellCommand(['journalctl', '-u', need, '-n', '50']))}. If it succeeds unchanged, it ran too early, and will again unless After= or RequiresMountsFor= makes it wait`,
     });
   if (unit.awaited?.length)

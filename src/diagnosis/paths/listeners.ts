@@ -1,7 +1,7 @@
 /** A TCP socket that listens. */
 export interface Listener {
   readonly port: number;
-  /** The socket's IPv4 address. Absent if it listens on all addresses or uses IPv6. */
+  /** The socket's address, in brackets if it uses IPv6. Absent if it listens on all addresses. */
   readonly address?: string;
 }
 
@@ -12,18 +12,31 @@ export function parseListeners(text: string): readonly Listener[] {
     .filter(Boolean)
     .map(line => {
       const port = Number.parseInt(line.slice(-4), 16);
-      const bytes = [...Buffer.from(line.slice(0, -5), 'hex')];
-      return bytes.length === 4 && bytes.some(Boolean) ? { port, address: bytes.toReversed().join('.') } : { port };
+      const address = addressOf(line.slice(0, -5));
+      return address === undefined ? { port } : { port, address };
     });
 }
 
-/**
- * True if a socket listens on the given port and address. Unless `address` is a specific IPv4 address, any listener on
- * the port matches.
- */
-export function listensAt(listeners: readonly Listener[], port: number, address = ''): boolean {
-  const isSpecific = /^[1-9][\d.]+$/.test(address);
-  return listeners.some(one => one.port === port && (!isSpecific || (one.address ?? address) === address));
+/** The kernel prints an address as words of four bytes, each with its lowest byte first. */
+function addressOf(hexadecimal: string): string | undefined {
+  const bytes = Buffer.from(hexadecimal, 'hex');
+  if (![4, 16].includes(bytes.length) || !bytes.some(Boolean)) return undefined;
+  const digits = bytes.swap32().toString('hex');
+  if (/^(0{20}ffff)?.{8}$/.test(digits)) return bytes.subarray(-4).join('.');
+  return specificAddress(digits.replace(/(.{4})(?!$)/g, '$1:'));
+}
+
+/** Returns an address as a URL has it, or undefined for a name or an address that stands for all. */
+function specificAddress(host: string): string | undefined {
+  if (!host.includes(':')) return /^[1-9][\d.]+$/.test(host) ? host : undefined;
+  const address = URL.parse(`http://[${host.replace(/^\[|\]$/g, '')}]`)?.hostname;
+  return address === '[::]' ? undefined : address;
+}
+
+/** True if a socket listens on the given port and address. Unless `host` is a specific address, any on the port matches. */
+export function listensAt(listeners: readonly Listener[], port: number, host = ''): boolean {
+  const address = specificAddress(host);
+  return listeners.some(one => one.port === port && (address === undefined || (one.address ?? address) === address));
 }
 
 export const isLoopbackHost = (host: string): boolean => /^(127\.[\d.]+|localhost|\[::1\])$/.test(host);

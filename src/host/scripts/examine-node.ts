@@ -32,11 +32,14 @@ $1"; }; }
 section() { printf '\n== %s\n' "$1"; }
 # A long line of plain text keeps its end, because a chain of Go errors ends with the cause.
 shorten() { awk '{ if (length($0) <= 700 || /[{]"level"/) print substr($0, 1, 700); else print substr($0, 1, 500) " " substr($0, length($0) - 199) }'; }
-# Prints the last two errors of a process of a unit that etcd needs, or why systemd does not run it. Errors before a clean stop do not count.
+# Prints the last two errors of a process of a unit that etcd needs, or else its last line, or why systemd does not run it.
+# Errors before a clean stop do not count.
 last_error() {
   timeout 1 journalctl --boot --unit="$1" --lines=60 --no-pager --output=short 2>/dev/null | awk -v unit="$1" '
+    / systemd\[1\]: .*process exited/ && process(error) != process(last) { error = last }
     / systemd\[1\]: / { if (/Deactivated successfully|Succeeded/) error = ""; if (/Refusing|Failed to (load|locate)/) error = $0; next }
-    tolower($0) ~ /error|fail|fatal|invalid|unknown|cannot|does not/ { before = error; error = $0 }
+    { last = $0 }
+    tolower($0) ~ /error|fail|fatal|panic|invalid|unknown|cannot|does not/ { before = error; error = $0 }
     function process(line, fields) { split(line, fields, " "); return fields[5] }
     function show(line) { if (sub(/^[^]]*]: /, "", line)) print "need-error=" unit " logs: " substr(line, 1, 500) }
     END { if (process(before) == process(error) && error !~ / systemd\[1\]: /) show(before); show(error) }'

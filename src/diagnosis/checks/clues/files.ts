@@ -8,6 +8,8 @@ export interface ChangedFile {
   readonly path: string;
   /** Says how it differs from the file of the others. It is absent if it does not, or if that is unknown. */
   readonly differences?: string | undefined;
+  /** True if it was compared, and no unknown difference was found. */
+  readonly isAlike?: true;
 }
 
 const MOST_LINES = 2;
@@ -45,7 +47,7 @@ export function compareFile(
     .filter(line => !isKnown(line) && !has(node, line, model) && models.every(other => has(other, line, model)))
     .map(line => (models.every(other => linesOn(other)?.includes(line)) ? line : withoutOwnNames(line, model)));
   const parts = own.length === 0 ? ['is empty'] : [...quoted('has', added), ...quoted('lacks', missing)];
-  if (added.length + missing.length === 0) return { path };
+  if (added.length + missing.length === 0) return { path, isAlike: true };
   const others = models.map(({ name }) => name).toSorted();
   return { path, differences: `unlike on ${others.join(', ')}, it ${parts.join(', and ')}` };
 }

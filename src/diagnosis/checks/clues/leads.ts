@@ -158,16 +158,12 @@ function isMentioned({ line }: Thing, errors: readonly string[]): boolean {
   return words.some((word, at) => word === address || isBelow(word) || isLookedUp(word, at));
 }
 
-/** Returns the files that were written on the node. */
+/** Returns the files that were written on the node. One that equals that of the others may be a repair. */
 function leadsInFiles(node: ExaminedNode, evidence: ClusterEvidence): readonly Lead[] {
   const errors = errorsOf(node.report);
-  // A file that does not differ from that of the others may be the repair.
-  const suspicionOfFile = ({ path, differences }: ChangedFile): number => {
-    if (differences === undefined) return SUSPICION_AROUND.file;
-    const isNamed = errors.some(error => error.includes(path));
-    const isRelated = isNamed || /etcd|kubelet|containerd|23(79|80)\b/i.test(`${path} ${differences}`);
-    return SUSPICION_AROUND[isRelated ? 'related' : 'file'];
-  };
+  const isRelated = ({ path, differences, isAlike }: ChangedFile): boolean =>
+    (!isAlike && errors.some(error => error.includes(path))) ||
+    (differences !== undefined && /etcd|kubelet|containerd|23(79|80)\b/i.test(`${path} ${differences}`));
   // The contents of manifests are compared as properties, and a run that moves one aside and back changes its time.
   const files = changedFiles(node, evidence).filter(({ path }) => ![ETCD_MANIFEST, MANIFEST].includes(path));
   return files.map(file => {
@@ -181,7 +177,7 @@ function leadsInFiles(node: ExaminedNode, evidence: ClusterEvidence): readonly L
       place: 'host',
       isRecent: true,
       isNamed: false,
-      suspicion: suspicionOfFile(file),
+      suspicion: SUSPICION_AROUND[isRelated(file) ? 'related' : 'file'],
     };
   });
 }
