@@ -79,6 +79,9 @@ export const systemctl: Program = async (words, { cluster, machine, wait }) => {
       machine.enabledUnits.delete(unit);
       if (flags.has('now')) machine.stop(unit);
       return '';
+    // The model has no limit on the number of starts.
+    case 'reset-failed':
+      return '';
     case 'stop':
       machine.stop(unit);
       return '';

@@ -38,7 +38,8 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
     '',
     'Before a unit that runs etcd is stopped or restarted, the guards check the quorum; before it is started or restarted, that it would not found a new',
     'cluster. This applies to the unit `etcd` and to units whose program',
-    'has that name. The task fails if the unit does not exist. BCM restarts the units that it manages: to remove etcd from a node permanently, use',
+    'has that name. If such a unit has failed, its count of failed starts is reset before a start.',
+    'The task fails if the unit does not exist. BCM restarts the units that it manages: to remove etcd from a node permanently, use',
     '`cmsh_overlay`. To wait until a unit runs steadily, use `systemd_check`.',
   ].join('\n'),
   params,
@@ -149,6 +150,8 @@ function commandsFor(unit: Unit, given: Params): readonly (readonly string[])[] 
   if (remasked && !masked) commands.push(withFlag('unmask', '--runtime', unit.file === 'masked-runtime'));
   if (given.daemon_reexec) commands.push(['daemon-reexec']);
   if (mustSwitch(unit, enabled)) commands.push(withFlag(enabled ? 'enable' : 'disable', '--force', force));
+  // systemd refuses to start a unit that has failed too often, also once the cause is gone.
+  if (unit.etcd && unit.active === 'failed' && verb !== undefined) commands.push(['reset-failed', '--', name]);
   if (verb !== undefined) commands.push(withFlag(verb, '--no-block', no_block));
   if (remasked && masked) commands.push(['mask', '--', name]);
   // systemd does not notice every change of its files.

@@ -205,5 +205,10 @@ function startSteps({ host: { probe, etcd, isEnabled } }: PlannedUnit): readonly
     change: { what: 'etcd', before: 'inactive', after: 'started' },
     command: ['systemctl', 'start', '--no-block', '--', 'etcd'],
   };
-  return [...(isEnabled ? [] : [enable]), ...(runs ? [] : [start])];
+  // systemd refuses to start a unit that has failed too often, also once the cause is gone.
+  const reset: SetupCommand = {
+    change: { what: 'etcd: failed starts', after: 'forgotten' },
+    command: ['systemctl', 'reset-failed', '--', 'etcd'],
+  };
+  return [...(isEnabled ? [] : [enable]), ...(etcd.unit.state === 'failed' ? [reset] : []), ...(runs ? [] : [start])];
 }

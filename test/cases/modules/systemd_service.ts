@@ -239,11 +239,16 @@ export const cases: readonly ModuleCase[] = [
   {
     name: 'an etcd that stands is restarted, which is a start',
     params: { name: 'etcd', state: 'restarted' },
-    hosts: on('etcd', { 'systemctl restart -- etcd': '' }, shown('failed'), shown('active', { invocation: 'b2' })),
+    hosts: on(
+      'etcd',
+      { 'systemctl reset-failed -- etcd': '', 'systemctl restart -- etcd': '' },
+      shown('failed'),
+      shown('active', { invocation: 'b2' }),
+    ),
     expect: {
       changes: [{ what: 'etcd', before: 'failed', after: 'restarted' }],
       risks: [{ kind: 'start', hosts: ['node001'] }],
-      runs: ['node001: systemctl restart -- etcd'],
+      runs: ['node001: systemctl reset-failed -- etcd', 'node001: systemctl restart -- etcd'],
     },
   },
   {

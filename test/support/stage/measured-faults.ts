@@ -93,6 +93,14 @@ for peer in 1 3; do ip route add 10.141.0.$peer dev eth0 src 10.141.0.153; done;
     advice: /its user, etcd, may not enter \/etc\/ssl\/etcd, /,
     repair: repairing('cannot-start', onOne('chmod a+x /etc/ssl/etcd')),
   },
+  'that has used up the starts that systemd allows': {
+    ...onSystemd,
+    strike: onOne(String.raw`mkdir -p ${DROP_INS}
+printf '[Unit]\nStartLimitIntervalSec=1h\nStartLimitBurst=3\n[Service]\nRestartSec=100ms\n' > ${DROP_INS}/limit.conf
+systemctl daemon-reload; systemctl stop etcd; chmod 0 ${DATA}; systemctl start --no-block etcd
+until journalctl -u etcd | grep -q 'repeated too quickly'; do sleep 0.1; done; journalctl --sync; chmod 700 ${DATA}`),
+    advice: /^quorate run start-member -e node=node002$/m,
+  },
   'whose client sends values that are too large': {
     ...onSystemd,
     strike: failingClient('yes | head -c 1700000 | etcdctl $tls --endpoints $ETCD_ADVERTISE_CLIENT_URLS put large'),
