@@ -4,7 +4,7 @@ import { healthyStateOf } from '../../src/diagnosis/checks/clues/changes.ts';
 import { parseCloserLook } from '../../src/diagnosis/evidence/closer-look.ts';
 import { withoutSecrets } from '../../src/diagnosis/log/secrets.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
-import { crashedWith, differing, report, silent } from './measured-cases.ts';
+import { crashedWith, differing, inspected, report, silent } from './measured-cases.ts';
 import { healthySite, NOW_MS, situationOf } from './world.ts';
 
 const healthy = differing({}, {})(situationOf(healthySite(3)));
@@ -122,4 +122,16 @@ test('a program that cannot be compared is the guess if the error names it', () 
   const written = report(() => ({ newestFiles: new Map([['/usr/local/bin/runc', NOW_MS]]) }));
   const { causes } = statusWith(() => '', written, crashedWith('fork/exec /usr/local/bin/runc: permission denied'));
   expect(causes[0].hint).toMatch(/^A guess .*runc on node003 was written/);
+});
+
+test('a new rule about the path that etcd may not use is to be undone too', () => {
+  const rule = ['Z /var/lib/etcd 0700 daemon'];
+  const { causes } = afterWriting('/etc/tmpfiles.d/a.conf', rule, undefined, inspected('denied-w=/var/lib/etcd'));
+  expect(causes[0].hint).toMatch(/will again unless you undo it: \/etc\/tmpfiles.d\/a.conf/);
+});
+
+test('a line that has gained a known flag is not said to be missing', () => {
+  const changed = differing({ '--max-wals': '9' }, {});
+  const { remarks } = afterWriting('/etc/unit', [' --a=1 --max-wals=9'], [' --a=1'], changed);
+  expect(remarks[0]).toMatch(/; \/etc\/unit$/);
 });

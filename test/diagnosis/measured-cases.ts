@@ -55,7 +55,7 @@ const sentTo = (hardwareAddress: string) =>
   parseAttempt(`0 28 curl: (28) timeout http=000 resolved=10.141.0.3 neighbour=${hardwareAddress} route=`, 'https://a');
 
 /** The process runs with `FLAGS`, the unit has `flags` and `properties`, and the inspection prints `lines`. */
-function inspected(lines: string, flags = FLAGS, properties: Record<string, string> = {}): Edit {
+export function inspected(lines: string, flags = FLAGS, properties: Record<string, string> = {}): Edit {
   const configFile = flags.includes(CONFIG_FLAG) ? '== config-file /etc/etcd.env\n|ETCD_NAME=etcd3\n' : '';
   const running = parseSettings(settingsPrinted({ flags: FLAGS }));
   const written = parseSettings(configFile + settingsPrinted({ flags }));

@@ -12,6 +12,7 @@ import {
   added,
   crashedWith,
   differing,
+  inspected,
   member,
   paths,
   report,
@@ -443,4 +444,20 @@ test('a member with a peer certificate of its own does not differ from those tha
   const separate = report(({ certificate }) => ({ peerCertificate: certificate }));
   const [cause] = statusOf(after(silent, crashedWith('it broke'), separate)).causes;
   expect(cause.evidence.join()).not.toContain('peer certificate');
+});
+
+test('a member that awaits its restart does not make another one look closed to clients', () => {
+  const rejected = paths(({ user, from }) => user === 'client' && from === 'node003', { end: 'client-rejected' });
+  const repaired = inspected('', ['--data-dir=/var/lib/etcd', '--listen-peer-urls=https://10.141.0.3:2380', '--a=b']);
+  expect(statusOf(after(silent, repaired, rejected)).causes).toMatchObject([{ kind: 'restart-pending' }]);
+});
+
+test('no start is advised while the supervisor keeps exiting, even if it ran for a moment', () => {
+  const exiting = report(({ unit }) => ({
+    unit: { ...unit, hasProcess: false, state: 'activating', isStarterCrashing: true },
+  }));
+  expect(statusOf(after(silent, exiting)).advice).toMatchObject({
+    command: null,
+    reason: expect.stringContaining('keeps exiting'),
+  });
 });

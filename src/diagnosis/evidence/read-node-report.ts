@@ -82,7 +82,8 @@ export function readNodeReport(output: string, host: HostSettings): NodeReport |
       atBoot: unit.get('UnitFileState'),
       needsReload: unit.get('NeedDaemonReload') === 'yes',
       starterSays: isDeclined ? log.declined.text : unit.get('starter-says'),
-      isStarterCrashing: unit.get('starter-state') === 'auto-restart',
+      // This state is read only if the supervisor had no process a moment before.
+      isStarterCrashing: /^(auto-restart|start|running)/.test(unit.get('starter-state') ?? ''),
       isStarterRefused: ['bad-setting', 'error'].includes(unit.get('starter-load') ?? ''),
       exists: unit.get('LoadState') === 'loaded' || Boolean(file),
       masked: unit.get('LoadState') === 'masked',

@@ -70,7 +70,8 @@ function isExplained(path: Path, evidence: ClusterEvidence): boolean {
   return involved.some(
     one =>
       (isAboutTls && certificateObstacles(one.node, evidence).length > 0) ||
-      (isAboutTls && (startFindings(one.node, evidence).length > 0 || lostSettings(one.member, one.node, evidence))),
+      (isAboutTls && (startFindings(one.node, evidence).length > 0 || lostSettings(one.member, one.node, evidence))) ||
+      (isAboutTls && pendingRestart(one.member, one.node, evidence)),
   );
 }
 

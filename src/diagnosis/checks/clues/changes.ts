@@ -71,8 +71,10 @@ export function changedTraits(node: Host, evidence: ClusterEvidence): readonly C
     });
 }
 
+const shown = (value: string | undefined): string => (value === undefined ? 'not set' : value || 'empty');
+
 function describeChange(trait: string, before: string | undefined, now: string | undefined): string {
-  if (!trait.startsWith('the drop-in ')) return `${trait} is ${now ?? 'not set'}, and was ${before ?? 'not set'}`;
+  if (!trait.startsWith('the drop-in ')) return `${trait} is ${shown(now)}, and was ${shown(before)}`;
   if (now === undefined) return `${trait} is gone`;
   return before === undefined ? `${trait} (${now}) is new` : `${trait} has ${now}, and had ${before}`;
 }

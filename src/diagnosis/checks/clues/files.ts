@@ -43,7 +43,9 @@ export function compareFile(
   const has = (one: ExaminedNode, line: string, source: ExaminedNode): boolean =>
     (linesOn(one) ?? []).some(other => other === line || withoutOwnNames(other, one) === withoutOwnNames(line, source));
   const added = own.filter(line => !isKnown(line) && !models.some(other => has(other, line, node)));
+  const isExtended = (line: string): boolean => own.some(other => isKnown(other) && other.includes(line.trim()));
   const missing = (linesOn(model) ?? [])
+    .filter(line => !isExtended(line))
     .filter(line => !isKnown(line) && !has(node, line, model) && models.every(other => has(other, line, model)))
     .map(line => (models.every(other => linesOn(other)?.includes(line)) ? line : withoutOwnNames(line, model)));
   const parts = own.length === 0 ? ['is empty'] : [...quoted('has', added), ...quoted('lacks', missing)];

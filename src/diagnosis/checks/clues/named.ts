@@ -1,21 +1,43 @@
-// Shows what is at the paths and ports that the errors of a finding name.
+// Shows what is at the paths and ports that the errors of a finding name, and what else refers to them.
 
 import type { Finding } from '../../finding.ts';
 import type { NodeReport } from '../../node-report.ts';
 import { holderOf } from '../../paths/listeners.ts';
-import type { ClusterEvidence } from '../check.ts';
+import { type ClusterEvidence, type ExaminedNode, isExamined } from '../check.ts';
+import { changedFiles } from './changes.ts';
+import { describeFile } from './files.ts';
 
-export function withNamedThings(finding: Finding, { nodes }: ClusterEvidence): Finding {
-  const { node, text, evidence = [] } = finding;
-  const report = nodes.find(({ name }) => name === node)?.report;
-  if (!report) return finding;
-  const errors = [text, ...evidence].join(' ');
-  const lines = [...describePaths(errors, report), ...describePort(errors, report)].map(line => `on ${node}, ${line}`);
-  return lines.length > 0 ? { ...finding, evidence: [...evidence, ...lines] } : finding;
+export function withNamedThings(finding: Finding, evidence: ClusterEvidence): Finding {
+  const { text, hint, evidence: details = [] } = finding;
+  const node = evidence.nodes.find(({ name }) => name === finding.node);
+  if (!isExamined(node)) return finding;
+  const errors = [text, ...details].join(' ');
+  const things = [...describePaths(errors, node.report), ...describePort(errors, node.report)];
+  const lines = things.map(line => `on ${node.name}, ${line}`);
+  const rule = finding.kind === 'cannot-start' ? ruleAbout(text, node, evidence) : undefined;
+  return {
+    ...finding,
+    ...(lines.length > 0 && { evidence: [...details, ...lines] }),
+    ...(rule && { hint: [hint ?? [], rule].flat().join('. ') }),
+  };
+}
+
+const wordsIn = (text: string): ReadonlySet<string> => new Set(text.split(/[^\w./@+-]+/));
+
+/** Finds a changed file that names the same path as an obstacle, such as a rule of tmpfiles or a cron job. */
+function ruleAbout(obstacle: string, node: ExaminedNode, evidence: ClusterEvidence): string | undefined {
+  const paths = [...wordsIn(obstacle)].filter(word => word.startsWith('/'));
+  const file = changedFiles(node, evidence).find(({ differences = '' }) =>
+    paths.some(path => wordsIn(differences).has(path)),
+  );
+  return (
+    file &&
+    `A guess is that a change of this file has caused that, and will again unless you undo it: ${describeFile(file)}`
+  );
 }
 
 function describePaths(errors: string, { namedPaths }: NodeReport): readonly string[] {
-  const words = new Set(errors.split(/[^\w./@+-]+/));
+  const words = wordsIn(errors);
   const named = [...(namedPaths ?? [])].filter(([path]) => words.has(path));
   return named.slice(0, 2).map(([path, state]) => `${path} ${state}`);
 }
