@@ -15,6 +15,8 @@ export interface Impact {
   readonly text: string;
 }
 
+export const NO_QUORUM: Impact = { service: 'down', text: 'clients can neither read nor write: there is no quorum' };
+
 export function impactOf(evidence: ClusterEvidence): Impact {
   const { cluster, undecided } = evidence;
   if (isHalfRestored(evidence))
@@ -35,8 +37,7 @@ export function impactOf(evidence: ClusterEvidence): Impact {
     return { service: 'down', text: 'clients can neither read nor write: there is a leader, but requests time out' };
   const voters = votersOf(cluster.members);
   const unseen = voters.filter(member => mayServe(member, evidence));
-  if (voters.length > 0 && unseen.length < quorumOf(voters.length))
-    return { service: 'down', text: 'clients can neither read nor write: there is no quorum' };
+  if (voters.length > 0 && unseen.length < quorumOf(voters.length)) return NO_QUORUM;
   const why = unseen.length > 0 ? `${unseen.map(labelOf).toSorted().join(', ')} can't be asked` : 'no member was found';
   return { service: 'unknown', text: `it is unknown whether clients can read and write: ${why}` };
 }

@@ -18,6 +18,7 @@ export function systemdUnit(unit: string): Service {
       log: shellCommand(['journalctl', '-u', unit, '-n', '50']),
       settings: shellCommand(['systemctl', 'cat', unit]),
       restart: shellCommand(['systemctl', 'restart', '--no-block', unit]),
+      forgetFailures: shellCommand(['systemctl', 'reset-failed', unit]),
     },
   };
 }

@@ -349,3 +349,9 @@ test('the error of a trial start is its last one', () => {
     '{"level":"info","error":"could not find default route"}\n{"level":"fatal","error":"unexpected cipher"}\n';
   expect(complaintIn(log)).toBe('unexpected cipher');
 });
+
+test('the panic of a trial start is quoted with its cause', () => {
+  const log =
+    '{"level":"panic","msg":"failed to open database","error":"mlock error"}\npanic: failed to open database\n';
+  expect(complaintIn(log)).toBe('failed to open database: mlock error');
+});

@@ -12,7 +12,6 @@ import {
   added,
   crashedWith,
   differing,
-  inspected,
   member,
   paths,
   report,
@@ -446,10 +445,23 @@ test('a member with a peer certificate of its own does not differ from those tha
   expect(cause.evidence.join()).not.toContain('peer certificate');
 });
 
-test('a member that awaits its restart does not make another one look closed to clients', () => {
-  const rejected = paths(({ user, from }) => user === 'client' && from === 'node003', { end: 'client-rejected' });
-  const repaired = inspected('', ['--data-dir=/var/lib/etcd', '--listen-peer-urls=https://10.141.0.3:2380', '--a=b']);
-  expect(statusOf(after(silent, repaired, rejected)).causes).toMatchObject([{ kind: 'restart-pending' }]);
+test('a failing member does not make another one look closed to clients', () => {
+  const fromIt = ({ user, from }) => user === 'client' && from === 'node003';
+  const rejected = paths(fromIt, { end: 'client-rejected', files: {} });
+  expect(statusOf(after(silent, crashedWith('it broke'), rejected)).causes).toMatchObject([{ kind: 'etcd-crashes' }]);
+});
+
+test('members that answer without a quorum have no fault tolerance', () => {
+  const apart = ({ cluster, ...rest }) => ({
+    ...rest,
+    cluster: {
+      ...cluster,
+      linearizable: false,
+      leaderId: undefined,
+      members: cluster.members.map(one => ({ ...one, status: { ...one.status, leaderId: undefined } })),
+    },
+  });
+  expect(renderStatus(statusOf(after(apart)))).toContain('3 voters, 0 learners; quorum 2; no quorum');
 });
 
 test('no start is advised while the supervisor keeps exiting, even if it ran for a moment', () => {

@@ -2,6 +2,7 @@
 
 import { type Caller, formatCommand, STATUS } from '../../core/commands/next-command.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
+import { NO_QUORUM } from '../../diagnosis/impact.ts';
 import { ifNeverBack, type Overview, type StatusReport, statusReport } from '../../diagnosis/report.ts';
 import { timeOf } from '../../diagnosis/words.ts';
 import { renderMembership } from '../output/membership.ts';
@@ -72,7 +73,9 @@ function memberLines(overview: Overview, paint: Paint, columns: number): readonl
     ...member,
     name: name && node !== name ? `${node} (${name})` : name,
   }));
-  const view = { clusterId, members: named, quorumStatus };
+  // Members that are cut off from each other may all answer, and yet have no quorum.
+  const spareVoters = impact.text === NO_QUORUM.text ? -1 : quorumStatus.spareVoters;
+  const view = { clusterId, members: named, quorumStatus: { ...quorumStatus, spareVoters } };
   return [renderMembership(view, paint, lags, columns, impact.service !== 'unknown').trimEnd()];
 }
 

@@ -30,6 +30,8 @@ export interface ServiceCommands {
   readonly settings: string;
   /** Restarts the service without waiting for it to come up. */
   readonly restart: string;
+  /** Lets a service start again that has failed too often. It is absent if the platform has no such limit. */
+  readonly forgetFailures?: string;
 }
 
 /** True if there is no process, and none is about to be started. */

@@ -63,6 +63,10 @@ function isExplained(path: Path, evidence: ClusterEvidence): boolean {
   // If the member's host runs another cluster or holds another member's data, that already explains the failed
   // connection.
   if (member.health !== 'healthy' && node.report.data.owner?.memberId !== member.id && isStarted(member)) return true;
+  // A test of a client URL takes its certificate from the etcd on the calling host, which may have none or have ended.
+  const caller = examinedMembers(evidence).find(one => one.node.name === path.from);
+  const lacksCertificate = path.user === 'client' && path.end === 'client-rejected' && path.files?.cert === undefined;
+  if (lacksCertificate && caller && caller.member.health !== 'healthy') return true;
   const isAboutTls = path.end === 'server-rejected' || path.end === 'client-rejected';
   const involved = examinedMembers(evidence).filter(
     one => one.node === node || (one.node.name === path.from && path.user !== 'api-server'),
@@ -70,8 +74,7 @@ function isExplained(path: Path, evidence: ClusterEvidence): boolean {
   return involved.some(
     one =>
       (isAboutTls && certificateObstacles(one.node, evidence).length > 0) ||
-      (isAboutTls && (startFindings(one.node, evidence).length > 0 || lostSettings(one.member, one.node, evidence))) ||
-      (isAboutTls && pendingRestart(one.member, one.node, evidence)),
+      (isAboutTls && (startFindings(one.node, evidence).length > 0 || lostSettings(one.member, one.node, evidence))),
   );
 }
 

@@ -103,11 +103,13 @@ export async function startComplaint(
   throw new Failure('task-failed', `the settings of etcd cannot be tried on ${probe.name}: ${lastLine(out.stderr)}`);
 }
 
+const ERROR_FIELD = /"error":"((?:[^"\\]|\\.)*)"/;
+
 /** Patterns for the fatal error messages that etcd 3.4 and later write to their log. */
 const COMPLAINTS = [
   /^panic: (.*)/m,
   /^((?:invalid (?:boolean )?value|flag provided but not defined).*)/m,
-  /"error":"((?:[^"\\]|\\.)*)"/,
+  ERROR_FIELD,
   / [CE] \| [\w/]+: (?:error verifying flags, )?(.*?)(?:\. See 'etcd --help'\.)?$/m,
 ];
 
@@ -115,5 +117,8 @@ export function complaintIn(log: string): string {
   // Before the fatal error, etcd may log others that it survives, such as the lack of a default route.
   const lastFirst = log.split('\n').toReversed().join('\n');
   const found = COMPLAINTS.map(pattern => pattern.exec(lastFirst)?.[1]).find(text => text !== undefined);
-  return found?.replaceAll('\\"', '"') ?? lastLine(log);
+  // A panic repeats only the message of the line before it, whose error is the cause.
+  const before = log.split('\n').find(line => line.includes(`"msg":"${found}"`));
+  const cause = ERROR_FIELD.exec(before ?? '')?.[1];
+  return (cause === undefined ? found : `${found}: ${cause}`)?.replaceAll('\\"', '"') ?? lastLine(log);
 }

@@ -50,11 +50,10 @@ export function isBeforeEtcd({ report: { unit, host, settings, listeners } }: Ex
 const isOutsideEtcd = (layer: PathFault['layer']): boolean => ['connection', 'name', 'source'].includes(layer);
 
 export function restartCommand(node: ExaminedNode, site: SiteInputs): string {
-  const { needsReload, state, file } = node.report.unit;
-  const reload = needsReload ? ['systemctl daemon-reload'] : [];
-  // systemd refuses to start a unit that has failed too often.
-  const reset = state === 'failed' && file?.endsWith('/etcd.service') ? ['systemctl reset-failed etcd'] : [];
-  return onNode(node, [...reload, ...reset, etcdCommands(site).restart].join('; '));
+  const { needsReload, state } = node.report.unit;
+  const { restart, forgetFailures } = etcdCommands(site);
+  const commands = [needsReload && 'systemctl daemon-reload', state === 'failed' && forgetFailures, restart];
+  return onNode(node, commands.filter(Boolean).join('; '));
 }
 
 /** Returns a finding if another program has the port of the member's client URL, and etcdctl gets no answer through it. */
