@@ -12,6 +12,7 @@ import {
   added,
   crashedWith,
   differing,
+  inspected,
   member,
   paths,
   report,
@@ -218,7 +219,7 @@ test.each([
 });
 
 test.each([
-  ['failed', 'ssh node003 systemctl restart --no-block etcd', 'voter-not-joined'],
+  ['failed', "ssh node003 'systemctl reset-failed etcd; systemctl restart --no-block etcd'", 'voter-not-joined'],
   ['activating', null, 'etcd-starting'],
 ])('a new voter whose settings were just corrected is not removed: its unit is %s', (state, command, kind) => {
   const members = [1, 2, 3].map(n => `node00${n}=https://10.141.0.${n}:2380`);
@@ -472,4 +473,26 @@ test('no start is advised while the supervisor keeps exiting, even if it ran for
     command: null,
     reason: expect.stringContaining('keeps exiting'),
   });
+});
+
+test('a serving member whose unit was repaired is restarted only after systemd has read it', () => {
+  const repaired = inspected('', ['--data-dir=/var/lib/etcd', '--listen-peer-urls=https://10.141.0.3:2380', '--a=b']);
+  const closed = paths(({ user, memberId }) => user === 'peer' && memberId === idOf('node003'), { end: 'scheme' });
+  const unread = report(({ unit }) => ({ unit: { ...unit, needsReload: true } }));
+  expect(statusOf(after(repaired, closed, unread)).advice.command).toBe('ssh node003 systemctl daemon-reload');
+});
+
+test.each([
+  ['open /var/lib/etcd/.touch: read-only file system', 'etcd-stopped'],
+  ['listen unix etcd:1: bind: read-only file system', 'etcd-crashes'],
+])('the data directory is writable, and the last error was: %s', (error, kind) => {
+  const signed = report(() => ({ signs: new Set(['read-only']), lastWords: error }));
+  expect(statusOf(after(silent, crashedWith(error), signed)).causes).toMatchObject([{ kind }]);
+});
+
+test('members that accept no write because of their size limit are not called well', () => {
+  const limit = { '--max-request-bytes': '0' };
+  expect(statusOf(after(differing(limit, limit))).causes).toMatchObject([
+    { kind: 'requests-fail', text: expect.stringContaining('node001, node002, node003 refuses every write') },
+  ]);
 });

@@ -16,12 +16,18 @@ import {
   type ExaminedNode,
   examinedMembers,
   nodeOfMember,
+  nodesWhere,
   unexamined,
 } from './check.ts';
 import { compareWithOthers, type Difference, shortened } from './clues/differences.ts';
 
 export const checkSettings: Check = evidence => {
-  const findings = [...mixedVersions(evidence), ...sharedNames(evidence), ...outdatedAnnotations(evidence)];
+  const findings = [
+    ...mixedVersions(evidence),
+    ...sharedNames(evidence),
+    ...outdatedAnnotations(evidence),
+    ...refusedWrites(evidence),
+  ];
   const remarks = [
     ...farFromDefaults(evidence),
     ...disabledFeatures(evidence),
@@ -60,6 +66,19 @@ function farFromDefaults(evidence: ClusterEvidence): readonly string[] {
       ? [`all members have ${flag}=${value}, which is far from etcd's default of ${usual}`]
       : [];
   });
+}
+
+/** etcd takes this 0 literally, unlike that of its other limits. The checks only read, so they do not run into it. */
+function refusedWrites(evidence: ClusterEvidence): readonly Finding[] {
+  const names = nodesWhere(({ report }) => report.traits.get('--max-request-bytes') === '0', evidence);
+  if (names === '') return [];
+  return [
+    {
+      kind: 'requests-fail',
+      text: `with --max-request-bytes=0, etcd on ${names} refuses every write as too large`,
+      hint: `Remove that setting. Then: ${runCommand(evidence.site, 'rolling-restart')}`,
+    },
+  ];
 }
 
 /** The features that etcd has by default, each with what happens without it. */

@@ -11,6 +11,7 @@ import type { Finding } from '../finding.ts';
 import type { FileSystem, NodeReport } from '../node-report.ts';
 import { holderOf, listensAt } from '../paths/listeners.ts';
 import type { ExaminedNode } from './check.ts';
+import { pendingReload } from './member/process.ts';
 
 /**
  * The minimum free disk space. With less, etcd may not be able to create its next WAL segment, which takes 64 MB at
@@ -35,7 +36,8 @@ export function isRepairedSince(report: NodeReport): boolean {
   if (signs.has('address-in-use') && takenUrl(report) === undefined && !hasPortTwice) return true;
   // The unit itself can make a directory read-only for etcd.
   const isSandboxed = traits.get('ProtectSystem') === 'strict' || traits.has('ReadOnlyPaths');
-  if (signs.has('read-only') && data.writable && !isSandboxed) return true;
+  const isAboutOtherPath = /\b(open|mkdir|listen unix) /.test(lastWords) && !lastWords.includes(data.directory);
+  if (signs.has('read-only') && data.writable && !isSandboxed && !isAboutOtherPath) return true;
   if ((signs.has('no-space') && !isFull(disk)) || hasAddressBack(report)) return true;
   return failedMs !== undefined && changedMs > failedMs;
 }
@@ -94,12 +96,7 @@ export function obstaclesOn(node: ExaminedNode, steps: ManualSteps): readonly Fi
   const { data, disk, forcesNewCluster, unit, lastWords = '' } = report;
   const signs = currentSigns(report);
   const found: Finding[] = [...portTaken(node)];
-  if (unit.needsReload && !unit.hasProcess && unit.state !== 'inactive')
-    found.push({
-      kind: 'reload-pending',
-      text: `systemd on ${name} has not read the changed unit of etcd yet`,
-      command: onNode(node, 'systemctl daemon-reload'),
-    });
+  if (unit.needsReload && !unit.hasProcess && unit.state !== 'inactive') found.push(pendingReload(node));
   if (report.isLoopbackDown)
     found.push({
       kind: 'loopback-down',

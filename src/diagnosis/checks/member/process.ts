@@ -29,6 +29,8 @@ export function pendingRestart(
   const isHealthy = member.health === 'healthy';
   const mayHelp = layers.length > 0 ? !layers.some(isOutsideEtcd) : cluster.linearizable && !isHealthy;
   if (!mayHelp) return undefined;
+  // The playbook for a serving member restarts the unit as systemd has loaded it.
+  if (isHealthy && node.report.unit.needsReload) return pendingReload(node);
   return {
     kind: 'restart-pending',
     text: `etcd on ${node.name} still runs with its former settings; a restart gives it ${pending.slice(0, 4).join(', ')}`,
@@ -38,6 +40,12 @@ export function pendingRestart(
         : restartCommand(node, site),
   };
 }
+
+export const pendingReload = (node: ExaminedNode): Finding => ({
+  kind: 'reload-pending',
+  text: `systemd on ${node.name} has not read the changed unit of etcd yet`,
+  command: onNode(node, 'systemctl daemon-reload'),
+});
 
 /** True if the unit's process is a script that has not launched etcd yet. */
 export function isBeforeEtcd({ report: { unit, host, settings, listeners } }: ExaminedNode): boolean {
