@@ -5,6 +5,7 @@ import { schemaText } from '../src/cli/reference/schema-text.ts';
 import { isSchemaName, publishedSchema, schemas, schemaWithId } from '../src/cli/reference/schemas.ts';
 import { codes } from '../src/core/codes.ts';
 import type { Module } from '../src/core/module.ts';
+import { risks } from '../src/core/risk-names.ts';
 import { ansiblePage, ansibleSettingsPage } from './ansible-page.ts';
 import { commandsPage } from './commands-page.ts';
 import { type Example, readExamples } from './examples.ts';
@@ -49,6 +50,7 @@ export function committedFiles(
     ['docs/reference/modules.md', modulesPage(modules)],
     ['docs/reference/facts.md', factsPage(modules)],
     ['docs/reference/errors.md', errorsPage()],
+    ['docs/reference/risks.md', risksPage()],
     ['docs/reference/lint.md', lintPage(lintCases, NOTICE)],
     ['src/lint/rules.ts', rulesModule(lintRules)],
     ['docs/reference/filters.md', vocabularyPage(NOTICE)],
@@ -91,4 +93,16 @@ function errorsPage(): string {
     'findings of `quorate lint`. `quorate doc CODE` shows one code.',
   ].join('\n');
   return `# Errors\n\n${NOTICE}\n\n${about}\n\n| code | meaning |\n| --- | --- |\n${rows.join('\n')}\n`;
+}
+
+function risksPage(): string {
+  const rows = Object.entries(risks).map(
+    ([name, { summary, explanation, page }]) => `| [\`${name}\`](../operate/${page}) | ${summary} | ${explanation} |`,
+  );
+  const about = [
+    'The reasons for which a change is refused, by their names for [`--allow`](../operate/safety.md#risks-and---allow).',
+    '`quorate doc RISK` shows one of them.',
+  ].join('\n');
+  const head = '| risk | refused because | what is at stake, and what helps |\n| --- | --- | --- |';
+  return `# Risks\n\n${NOTICE}\n\n${about}\n\n${head}\n${rows.join('\n')}\n`;
 }

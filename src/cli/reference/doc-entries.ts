@@ -2,6 +2,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { codes } from '../../core/codes.ts';
 import type { Module } from '../../core/module.ts';
+import { type RiskEntry, risks } from '../../core/risk-names.ts';
 import type { Playbook } from '../../language/analysis/analyze-playbook.ts';
 import { filters } from '../../language/runtime/filters/all.ts';
 import { functions } from '../../language/runtime/functions.ts';
@@ -30,6 +31,7 @@ export const kinds = {
   lookup: 'lookups',
   function: 'functions',
   method: 'methods',
+  risk: 'risks',
   code: 'codes',
 } as const;
 
@@ -81,6 +83,7 @@ export async function docEntries(io: Io): Promise<readonly DocEntry[]> {
     ),
     ...callables('function', [...functions, ...lookupFunctions]),
     ...callables('method', methods),
+    ...Object.entries(risks).map(([name, risk]) => riskEntry(name, risk)),
     ...Object.entries(codes).map(([name, meaning]) => codeEntry(io, name, meaning)),
   ];
   const order = Object.keys(kinds);
@@ -96,6 +99,12 @@ export function moduleEntry(module: Module): DocEntry {
     reference: async () => moduleReference(module),
     snippet: async () => `${module.examples[0]?.yaml ?? `- ${module.name}:`}\n`,
   };
+}
+
+function riskEntry(name: string, { summary, explanation, page }: RiskEntry): DocEntry {
+  const accepting = `\`--allow ${name}\` accepts this risk for one run. The manual has more in docs/operate/${page}.`;
+  const text = [`## ${name} (risk)`, summary, explanation, accepting].join('\n\n');
+  return { kind: 'risk', name, aliases: [], summary, reference: async () => `${text}\n` };
 }
 
 /** Builds the reference entry for an error code. For a lint code, it includes the rationale and examples. */

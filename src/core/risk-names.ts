@@ -1,0 +1,148 @@
+// The risks for which a change is refused, by their names for `--allow`. `quorate doc`, the completion and
+// docs/reference/risks.md follow from this table.
+
+export interface RiskEntry {
+  /** Why the change is refused, in one sentence. */
+  readonly summary: string;
+  /** What could happen if the risk were accepted, and what to do instead. */
+  readonly explanation: string;
+  /** The page of docs/operate that has the details. */
+  readonly page: string;
+}
+
+export const risks = {
+  unseen: {
+    summary: 'The cluster, or enough of it, cannot be read.',
+    explanation:
+      'The guard cannot tell what the change would cost. Make the members reachable first; `quorate status` shows what stands in the way.',
+    page: 'safety.md#the-verdicts',
+  },
+  'quorum-lost': {
+    summary: 'The quorum would be lost permanently.',
+    explanation:
+      'Too few healthy voters would remain, and nothing would bring them back. Repair the voters that are down first. Accept it only to stop or restore the whole cluster.',
+    page: 'safety.md#the-verdicts',
+  },
+  'last-voter': {
+    summary: 'The last voter would be removed.',
+    explanation: 'A cluster without voters cannot be started again. Add and promote another member first.',
+    page: 'safety.md#the-verdicts',
+  },
+  'only-copy': {
+    summary:
+      'A member that may have the only copy of some writes would be wiped, removed, or started into another history.',
+    explanation: 'These writes would be lost for good. `quorate status` shows how to recover them.',
+    page: 'identity.md#a-cluster-that-came-back-empty',
+  },
+  'shared-data': {
+    summary: 'The data directory of a new member holds the files of a member on another host, as on shared storage.',
+    explanation:
+      'Clearing or using that directory would destroy the other member. Give each member a directory on its own disk. Accept it only if the files are a mere copy.',
+    page: 'safety.md#the-verdicts',
+  },
+  'has-quorum': {
+    summary: 'A snapshot would replace a cluster that has a quorum.',
+    explanation:
+      'Every write since the snapshot would be lost, although the cluster works. Replace single members instead, unless you want to go back in time.',
+    page: 'lost-quorum.md#5-restore',
+  },
+  'newer-data': {
+    summary: 'A node holds data that the snapshot to restore does not have.',
+    explanation:
+      'The restore would discard these writes. The refusal names the command that restores from that node instead.',
+    page: 'lost-quorum.md#5-restore',
+  },
+  'restored-cluster': {
+    summary: 'The run has restored this cluster, and a change of it is refused for another risk too.',
+    explanation:
+      'An `--allow` that was given for the old cluster does not cover the new one. Name both risks if you accept the other one for the new cluster as well.',
+    page: 'lost-quorum.md#5-restore',
+  },
+  'no-snapshot': {
+    summary: 'The quorum would be lost for a moment, and there is no fresh snapshot.',
+    explanation:
+      'If the members did not come back, there would be nothing to restore. Run `etcd_snapshot` earlier in the playbook.',
+    page: 'safety.md#what-counts-as-proof',
+  },
+  'voters-down': {
+    summary: 'A voter is not healthy, and the change adds a voter or affects a healthy one.',
+    explanation:
+      'The quorum would be kept, or lost only during a restart, but one more failure could lose it for good. Repair or remove the voter that is down first.',
+    page: 'safety.md#the-verdicts',
+  },
+  'voter-down': {
+    summary: 'A voter is not healthy, and the change needs a cluster without problems.',
+    explanation: 'The change would be made in a cluster that is already weakened. Repair or remove that voter first.',
+    page: 'safety.md#the-verdicts',
+  },
+  'learner-down': {
+    summary: 'The learner to promote is dead.',
+    explanation:
+      'etcd would promote it all the same. That raises the quorum without adding a healthy voter, and cannot be undone without a quorum. Start the learner first.',
+    page: 'safety.md#what-counts-as-proof',
+  },
+  'not-in-sync': {
+    summary: 'The learner to promote is behind the leader.',
+    explanation:
+      'As a voter it would count for the quorum before it can acknowledge writes. Wait for it with `wait_for_learner`.',
+    page: 'safety.md#what-counts-as-proof',
+  },
+  leader: {
+    summary: 'The leader would stop while another voter could lead.',
+    explanation:
+      'An election pauses writes far longer than a handover. Use `etcd_move_leader` first, or `order: leader_last` in the play.',
+    page: 'safety.md#the-verdicts',
+  },
+  'cannot-start': {
+    summary: 'A healthy voter would be stopped or restarted, and would not come back.',
+    explanation:
+      'The refusal names the file or setting that would keep it from starting. Repair that first; an earlier task of the playbook may do so.',
+    page: 'safety.md#stopping-a-member',
+  },
+  'version-change': {
+    summary: 'The next start would make a change of version that `update-etcd` refuses.',
+    explanation:
+      'The installed etcd is not the one that is running, and etcd does not support that step. Install a version that fits, and use `update-etcd`.',
+    page: 'safety.md#stopping-a-member',
+  },
+  'new-cluster': {
+    summary: 'etcd would start with settings that bootstrap a new cluster.',
+    explanation:
+      'It would serve clients beside the real cluster, or overwrite its data. Remove `--force-new-cluster`, or let the member join with the state `existing`.',
+    page: 'safety.md#starting-a-member',
+  },
+  'unknown-effect': {
+    summary: 'A voter is down, none is spare, and an unknown command would run on the host of a healthy voter.',
+    explanation:
+      'quorate cannot tell what a command or a module of Ansible does, and if it stopped this voter, the quorum would be lost. Repair the cluster first, or accept it if you know that the command leaves etcd alone.',
+    page: 'safety.md#commands',
+  },
+  'cluster-changed': {
+    summary: 'Somebody else changed the cluster during the run, or before its resume.',
+    explanation:
+      'The run was planned and confirmed for another state. Find out who made the change; a new run plans for the present state.',
+    page: 'resume.md#if-the-cluster-has-changed',
+  },
+  'no-quorum': {
+    summary: 'The cluster has no quorum.',
+    explanation: 'etcd cannot commit a change in this state. `quorate status` shows how to get the quorum back.',
+    page: 'lost-quorum.md',
+  },
+  'no-leader': {
+    summary: 'The members do not agree on a leader.',
+    explanation:
+      'An election is under way, or the members cannot reach each other. Try again shortly, and run `quorate status` if it lasts.',
+    page: 'status.md',
+  },
+  'wrong-cluster': {
+    summary: 'Another cluster answers at the URL of a member.',
+    explanation: 'The change could reach the wrong cluster. `quorate status` shows which of them has your data.',
+    page: 'identity.md',
+  },
+  alarm: {
+    summary: 'etcd has an active alarm, such as NOSPACE or CORRUPT.',
+    explanation:
+      'The cluster accepts no writes until the cause is fixed and the alarm is disarmed. `quorate status` names the playbook that does so.',
+    page: 'status.md',
+  },
+} as const satisfies Record<string, RiskEntry>;
