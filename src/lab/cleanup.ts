@@ -12,9 +12,13 @@ import { LabProblem } from './problem.ts';
 // something and recording it. A lab's processes are recognized by their control group, by a marker in their environment
 // (commands of a killed `up`), and by their network namespace (commands that a user started).
 
+/** How long killed processes may stay without any of them ending. */
+const PATIENCE_MS = 20_000;
+
 /** Removes every trace of a lab: its processes, network namespaces, mounts, control groups and directories. */
 export async function sweep(machine: Machine, lab: string): Promise<void> {
-  const deadlineMs = machine.nowMs() + 20_000;
+  let deadlineMs = machine.nowMs() + PATIENCE_MS;
+  let fewest = Number.POSITIVE_INFINITY;
   // Killing a process may unblock another one, so keep searching until two passes in a row find nothing.
   for (let quiet = 0; quiet < 2; ) {
     const found = await labProcesses(machine, lab);
@@ -23,7 +27,9 @@ export async function sweep(machine: Machine, lab: string): Promise<void> {
     for (const one of found) if (await isAlive(one)) machine.kill(one.pid);
     quiet = found.length === 0 ? quiet + 1 : 0;
     if (found.length > 0) await machine.sleep(20);
-    if (machine.nowMs() > deadlineMs) {
+    if (found.length < fewest) deadlineMs = machine.nowMs() + PATIENCE_MS;
+    fewest = Math.min(fewest, found.length);
+    if (found.length > 0 && machine.nowMs() > deadlineMs) {
       const pids = found.map(({ pid }) => pid);
       throw new LabProblem(
         'failed',
@@ -35,7 +41,8 @@ export async function sweep(machine: Machine, lab: string): Promise<void> {
   for (const namespace of await labNamespaces(lab)) await removeNamespace(machine, namespace);
   const paths = labPaths(machine.stateDir, lab);
   for (const mount of (await mountsBelow(paths.root)).reverse()) await machine.run(['umount', '--lazy', mount]);
-  for (const root of cgroupRoots()) await removeCgroup(machine, join(root, cgroupName(lab)), deadlineMs);
+  for (const root of cgroupRoots())
+    await removeCgroup(machine, join(root, cgroupName(lab)), machine.nowMs() + PATIENCE_MS);
   await removeNspawnTraces(lab);
   await rm(paths.root, { recursive: true, force: true, maxRetries: 5 });
   await rmdir(labsDirectory(machine.stateDir)).catch(() => {});

@@ -164,10 +164,20 @@ export async function identityOf(pid: number): Promise<ProcessIdentity | undefin
   return startTime === undefined ? undefined : { pid, startTime };
 }
 
+/** True if the process is running, or is waiting for a processor or the disk. */
+export async function isWorking({ pid }: ProcessIdentity): Promise<boolean> {
+  const [state] = await statFields(pid);
+  return state === 'R' || state === 'D';
+}
+
 async function processStartTime(pid: number): Promise<string | undefined> {
-  const stat = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => undefined);
-  if (stat === undefined) return undefined;
-  // The second field may hold spaces and parentheses; what follows the last one is the third field, the state.
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  const fields = await statFields(pid);
   return fields[0] === 'Z' ? undefined : fields[19];
+}
+
+/** Returns the fields of /proc/PID/stat from the third one on, which is the state. Empty if the process is gone. */
+async function statFields(pid: number): Promise<readonly string[]> {
+  const stat = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => undefined);
+  // The second field may hold spaces and parentheses, so the third one begins after the last parenthesis.
+  return stat?.slice(stat.lastIndexOf(')') + 2).split(' ') ?? [];
 }

@@ -1,6 +1,7 @@
-import { chmod, mkdir, rm, symlink, writeFile } from 'node:fs/promises';
+import { chmod, lchown, mkdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { RELEASE_FILE } from '../platforms/bcm/version.ts';
+import { ADMIN } from './admin.ts';
 import { headNodes } from './head-nodes.ts';
 import { API_SERVER_PROGRAM } from './host-process.ts';
 import { type Identities, machineId } from './identity.ts';
@@ -51,8 +52,9 @@ export function hostFiles(plan: HostPlan): HostFile[] {
     { path: '/etc/ssh/ssh_host_ed25519_key.pub', text: `${key.publicKey}\n` },
     { path: '/root', directory: 0o700 },
     { path: '/root/.bashrc', text: `${bashrc}${moduleOverSsh}${loginSettings(plan.site)}` },
-    { path: '/root/.ssh', directory: 0o700 },
-    { path: '/root/.ssh/authorized_keys', text: `${identities.root.publicKey}\n`, mode: 0o600 },
+    ...sshFiles('/root', plan),
+    { path: ADMIN.home, directory: 0o755, owner: ADMIN.id },
+    ...sshFiles(ADMIN.home, plan).map(file => ({ ...file, owner: ADMIN.id })),
     ...(isHeadNode(host) ? operatorFiles(plan) : []),
     ...platformFiles(plan),
   ];
@@ -104,6 +106,7 @@ export async function provision(upper: string, files: readonly HostFile[]): Prom
       await writeFile(path, file.text, { mode });
       await chmod(path, mode);
     }
+    if (file.owner !== undefined) await lchown(path, file.owner, file.owner);
   }
 }
 
@@ -150,12 +153,24 @@ function moduleFiles(plan: HostPlan): HostFile[] {
   ];
 }
 
-/** Returns the files that let root run quorate and ssh to all hosts. */
-function operatorFiles({ hosts, identities, site }: HostPlan): HostFile[] {
+/** Returns the files that let the user with this home directory log in from a head node to all hosts. */
+function sshFiles(home: string, { host, hosts, identities }: HostPlan): HostFile[] {
+  const ofEveryHost: HostFile[] = [
+    { path: `${home}/.ssh`, directory: 0o700 },
+    { path: `${home}/.ssh/authorized_keys`, text: `${identities.root.publicKey}\n`, mode: 0o600 },
+  ];
+  if (!isHeadNode(host)) return ofEveryHost;
   return [
-    { path: '/root/.ssh/id_ed25519', text: identities.root.privateKey, mode: 0o600 },
-    { path: '/root/.ssh/id_ed25519.pub', text: `${identities.root.publicKey}\n` },
-    { path: '/root/.ssh/known_hosts', text: knownHosts(hosts, identities), mode: 0o600 },
+    ...ofEveryHost,
+    { path: `${home}/.ssh/id_ed25519`, text: identities.root.privateKey, mode: 0o600 },
+    { path: `${home}/.ssh/id_ed25519.pub`, text: `${identities.root.publicKey}\n` },
+    { path: `${home}/.ssh/known_hosts`, text: knownHosts(hosts, identities), mode: 0o600 },
+  ];
+}
+
+/** Returns the files for running quorate and pdsh on a head node. */
+function operatorFiles({ site }: HostPlan): HostFile[] {
+  return [
     { path: '/etc/pdsh/rcmd_default', text: 'ssh\n' },
     { path: '/usr/local/bin/quorate', text: wrapper('/opt/quorate/dist/quorate.js', proxySettings(site)), mode: 0o755 },
   ];

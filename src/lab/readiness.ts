@@ -1,36 +1,40 @@
+import { labProcesses } from './cleanup.ts';
 import { clientUrlOf, tlsOptions } from './client.ts';
 import { headOf } from './head-nodes.ts';
+import { isWorking } from './host-process.ts';
 import { type Lab, runIn } from './hosts.ts';
 import { etcdBinDirectory } from './image/files.ts';
+import { waitWhileProgressing } from './patience.ts';
 import { LabProblem } from './problem.ts';
 import { type HostRecord, hasBcm, nameOption } from './record.ts';
 import { STATE_FILE } from './standin/state.ts';
 
-const pollMs = 100;
+/** The time limit of a single check of a host, in seconds, unless a longer wait has raised it. */
+const QUICK_S = 2;
 
 /** Waits until the head node's root can run commands on all the hosts that are on and not cut off. */
-export async function waitForSsh(lab: Lab, timeoutMs: number): Promise<void> {
+export async function waitForSsh(lab: Lab, patienceMs: number): Promise<void> {
   const head = headOf(lab.record);
   const hosts = lab.record.hosts.filter(host => host.power === 'on' && !host.cut);
-  const ssh = ['ssh', '-o', 'BatchMode=yes', '-o', 'ConnectTimeout=2'];
+  const ssh = (limitS: number): string[] => ['ssh', '-o', 'BatchMode=yes', '-o', `ConnectTimeout=${limitS}`];
   await waitForAll(
     lab,
     hosts,
-    timeoutMs,
+    patienceMs,
     'answer ssh',
-    host => succeeds(lab, head, [...ssh, host.name, 'true']),
+    (host, limitS) => succeeds(lab, head, [...ssh(limitS), host.name, 'true'], limitS),
     host => [`quorate lab shell ${host.name}${nameOption(lab.record.name)}`],
   );
 }
 
 /** Waits until etcd on each of these hosts answers a linearizable read, so that it is part of a quorum. */
-export async function waitForEtcd(lab: Lab, hosts: readonly HostRecord[], timeoutMs: number): Promise<void> {
+export async function waitForEtcd(lab: Lab, hosts: readonly HostRecord[], patienceMs: number): Promise<void> {
   await waitForAll(
     lab,
     hosts,
-    timeoutMs,
+    patienceMs,
     'serve etcd',
-    host => servesEtcd(lab, host),
+    (host, limitS) => servesEtcd(lab, host, limitS),
     ({ name }) => [`quorate lab exec${nameOption(lab.record.name)} ${logCommand(lab, name)}`],
   );
 }
@@ -42,53 +46,56 @@ function logCommand({ record }: Lab, node: string): string {
 }
 
 /** Waits until the CMDaemon stand-in has finished bootstrapping a new lab. Its last step is the API server. */
-export async function waitForBcm(lab: Lab, timeoutMs: number): Promise<void> {
+export async function waitForBcm(lab: Lab, patienceMs: number): Promise<void> {
   const argv = ['grep', '--quiet', '"bootstrapped": *true', STATE_FILE];
   await waitForAll(
     lab,
     [headOf(lab.record)],
-    timeoutMs,
+    patienceMs,
     'keep etcd and the API server by BCM',
-    host => succeeds(lab, host, argv),
+    (host, limitS) => succeeds(lab, host, argv, limitS),
     () => [`quorate lab exec${nameOption(lab.record.name)} headnode -- journalctl --no-pager -u cmd`],
   );
 }
 
 /** Whether the etcd of this host answers a linearizable read. */
-export function servesEtcd(lab: Lab, host: HostRecord): Promise<boolean> {
+export function servesEtcd(lab: Lab, host: HostRecord, limitS = QUICK_S): Promise<boolean> {
   const { record } = lab;
-  // The nodes of kubeadm have no etcdctl.
-  return succeeds(lab, record.kubeadm ? headOf(record) : host, [
+  const argv = [
     `${etcdBinDirectory(record.etcdVersion)}/etcdctl`,
     `--endpoints=${clientUrlOf(record, host)}`,
     ...tlsOptions(record, host),
-    '--dial-timeout=1s',
-    '--command-timeout=2s',
+    `--dial-timeout=${limitS / 2}s`,
+    `--command-timeout=${limitS}s`,
     'get',
     'quorate-lab',
-  ]);
+  ];
+  // The nodes of kubeadm have no etcdctl.
+  return succeeds(lab, record.kubeadm ? headOf(record) : host, argv, limitS);
 }
 
 /** True if the host is a node of kubeadm whose API server is ready. */
-export async function servesKubernetes(lab: Lab, host: HostRecord): Promise<boolean> {
-  const curl = ['curl', '--fail', '--max-time', '3', '--cacert', '/etc/kubernetes/pki/ca.crt'];
-  return lab.record.kubeadm !== undefined && (await succeeds(lab, host, [...curl, `https://${host.ip}:6443/readyz`]));
+export async function servesKubernetes(lab: Lab, host: HostRecord, limitS = QUICK_S): Promise<boolean> {
+  if (lab.record.kubeadm === undefined) return false;
+  const curl = ['curl', '--fail', '--max-time', `${limitS + 1}`, '--cacert', '/etc/kubernetes/pki/ca.crt'];
+  return await succeeds(lab, host, [...curl, `https://${host.ip}:6443/readyz`], limitS);
 }
 
-export async function waitForKubernetes(lab: Lab, hosts: readonly HostRecord[], timeoutMs: number): Promise<void> {
+export async function waitForKubernetes(lab: Lab, hosts: readonly HostRecord[], patienceMs: number): Promise<void> {
   await waitForAll(
     lab,
     hosts,
-    timeoutMs,
+    patienceMs,
     'serve Kubernetes',
-    host => servesKubernetes(lab, host),
+    (host, limitS) => servesKubernetes(lab, host, limitS),
     ({ name }) => [`quorate lab exec${nameOption(lab.record.name)} ${logCommand(lab, name)}`],
   );
 }
 
-async function succeeds(lab: Lab, host: HostRecord, argv: readonly string[]): Promise<boolean> {
+/** Runs a command that limits its own time to `limitS`. It is killed if it takes much longer than that. */
+async function succeeds(lab: Lab, host: HostRecord, argv: readonly string[], limitS: number): Promise<boolean> {
   try {
-    return (await runIn(lab, host, argv, { timeoutMs: 5000 })).exitCode === 0;
+    return (await runIn(lab, host, argv, { timeoutMs: limitS * 2500 })).exitCode === 0;
   } catch (error) {
     if (error instanceof LabProblem) return false;
     throw error;
@@ -96,31 +103,26 @@ async function succeeds(lab: Lab, host: HostRecord, argv: readonly string[]): Pr
 }
 
 async function waitForAll(
-  lab: Lab,
+  { machine, record }: Lab,
   hosts: readonly HostRecord[],
-  timeoutMs: number,
+  patienceMs: number,
   what: string,
-  ready: (host: HostRecord) => Promise<boolean>,
+  isReady: (host: HostRecord, limitS: number) => Promise<boolean>,
   look: (host: HostRecord) => string[],
 ): Promise<void> {
-  const { machine } = lab;
-  const deadlineMs = machine.nowMs() + timeoutMs;
-  const late = await Promise.all(
-    hosts.map(async host => {
-      while (!(await ready(host))) {
-        machine.signal.throwIfAborted();
-        if (machine.nowMs() > deadlineMs) return [host];
-        await machine.sleep(pollMs);
-      }
-      return [];
-    }),
-  );
-  const [first, ...others] = late.flat();
+  const startedMs = machine.nowMs();
+  const late = await waitWhileProgressing(machine, hosts, {
+    patienceMs,
+    // On a busy machine a login alone can take many seconds, so each check may take longer as the wait goes on.
+    isReady: (host, waitedMs) => isReady(host, Math.min(QUICK_S + Math.floor(waitedMs / 3000), 30)),
+    async isWorking() {
+      const processes = await labProcesses(machine, record.name);
+      return (await Promise.all(processes.map(isWorking))).includes(true);
+    },
+  });
+  const [first] = late;
   if (first === undefined) return;
-  const names = [first, ...others].map(host => host.name).join(', ');
-  throw new LabProblem(
-    'failed',
-    `after ${Math.round(timeoutMs / 1000)} s these do not ${what}: ${names}`,
-    look(first)[0],
-  );
+  const names = late.map(host => host.name).join(', ');
+  const seconds = Math.round((machine.nowMs() - startedMs) / 1000);
+  throw new LabProblem('failed', `after ${seconds} s these do not ${what}: ${names}`, look(first)[0]);
 }

@@ -5,6 +5,7 @@ import { type Lab, powerOn, provisionHost } from './hosts.ts';
 import { makeIdentities } from './identity.ts';
 import { type EtcdChoice, withEtcd } from './image/etcd.ts';
 import { ensureImage } from './image/image.ts';
+import { ANSIBLE_PACKAGES } from './image/recipe.ts';
 import { installControlPlane } from './kubeadm/install.ts';
 import { ensureInstallation } from './kubeadm/programs.ts';
 import { withFileLock } from './lock.ts';
@@ -39,6 +40,8 @@ export interface UpOptions {
   readonly systemd?: SystemdInstallation | undefined;
   /** Set for a control plane of kubeadm instead of BCM. */
   readonly isKubeadm?: boolean;
+  /** Set if the hosts need ansible-core and a whole Python. */
+  readonly ansible?: true;
   /** Keep the hosts if the lab does not come up. */
   readonly keepFailed?: true;
   /** A real kube-apiserver, instead of the stand-in. */
@@ -127,7 +130,7 @@ async function clearTheDead(machine: Machine, name: string): Promise<void> {
 
 async function make(machine: Machine, options: UpOptions): Promise<void> {
   const phase = phases(machine);
-  const own = await ensureImage(machine, options.name);
+  const own = await ensureImage(machine, options.name, options.ansible ? ANSIBLE_PACKAGES : []);
   const image = options.etcd === undefined ? own : await withEtcd(machine, options.name, own, options.etcd);
   const kubeadm = options.isKubeadm ? await ensureInstallation(machine, options.name, image) : undefined;
   await phase('image');

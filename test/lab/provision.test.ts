@@ -80,3 +80,12 @@ test('machine ids stay, and differ', () => {
   const ids = [machineId('one', 'node001'), machineId('one', 'node002'), machineId('two', 'node001')];
   expect(new Set(ids).size).toBe(3);
 });
+
+test('admin logs in like root, and owns the files for that', () => {
+  expect(fileOn('headnode', '/home/admin/.ssh/id_ed25519')).toMatchObject({ mode: 0o600, owner: 1000 });
+  expect(fileOn('node001', '/home/admin/.ssh/id_ed25519')).toBe(undefined);
+  expect(fileOn('node001', '/home/admin/.ssh/authorized_keys')).toMatchObject({
+    text: 'ssh-ed25519 root\n',
+    owner: 1000,
+  });
+});

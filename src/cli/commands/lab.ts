@@ -126,6 +126,7 @@ export function labProgram(io: Io, stop: AbortSignal) {
       ).choices(settingsForms),
     )
     .option('--no-tls', 'with --platform systemd: etcd uses no certificates')
+    .option('--ansible', 'install ansible-core and Python on the hosts, for playbooks that use modules of Ansible')
     .option('--keep-failed', 'keep the hosts if the lab does not come up')
     .option('--install', 'install the Debian packages that are missing')
     .action(async ({ headNodes, kubeApiserver, ...options }, command) => {

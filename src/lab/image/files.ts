@@ -1,4 +1,5 @@
 // Changes to the image on top of Debian's packages: removing unneeded parts, and adding BCM's directory layout.
+import { ADMIN } from '../admin.ts';
 
 /** One change to the image's tree; paths are absolute in it. Applied in order. */
 export type ImageChange =
@@ -98,6 +99,7 @@ export function imageChanges(etcdVersion: string): ImageChange[] {
     { remove: '/usr/share/dbus-1/system-services/org.freedesktop.login1.service' },
     { remove: '/usr/lib/systemd/system/dbus-org.freedesktop.login1.service' },
     { write: '/etc/nsswitch.conf', text: 'passwd: files\ngroup: files\nshadow: files\nhosts: files\n' },
+    { write: `/etc/sudoers.d/${ADMIN.name}`, text: `${ADMIN.name} ALL=(ALL:ALL) NOPASSWD: ALL\n`, mode: 0o440 },
     { write: '/root/.bashrc', text: bashrc },
     { write: '/root/.profile', text: profile },
     { remove: '/etc/motd' },

@@ -15,14 +15,19 @@ export interface Image {
   readonly etcdPrograms?: string | undefined;
 }
 
+interface Contents {
+  readonly suite: string;
+  readonly morePackages: readonly string[];
+}
+
 /** Marks the name of an incomplete image, which is renamed when it is finished. */
 export const partialMark = '.partial';
 export const imageLock = '/run/lock/quorate-image';
 
-/** Builds the image unless it already exists. All labs share it, and it is kept when they are removed. */
-export async function ensureImage(machine: Machine, lab: string): Promise<Image> {
+/** Builds the image unless it already exists. All labs with the same packages share it, and it is kept when they are removed. */
+export async function ensureImage(machine: Machine, lab: string, morePackages: readonly string[] = []): Promise<Image> {
   const suite = await debianSuite();
-  const directory = join(machine.cacheDir, `image-${recipeHash(suite)}`);
+  const directory = join(machine.cacheDir, `image-${recipeHash(suite, morePackages)}`);
   const found = await readImage(directory);
   if (found !== undefined) return found;
   await mkdir(machine.cacheDir, { recursive: true });
@@ -31,7 +36,7 @@ export async function ensureImage(machine: Machine, lab: string): Promise<Image>
     if (meanwhile !== undefined) return meanwhile;
     await removePartialImages(machine.cacheDir);
     machine.say(`making the hosts’ image from Debian ${suite} (once, about 40 s)`);
-    await build(machine, lab, suite, directory);
+    await build(machine, lab, { suite, morePackages }, directory);
     const built = await readImage(directory);
     if (built === undefined) throw new LabProblem('failed', `the image ${directory} was made and is not there`);
     return built;
@@ -52,7 +57,8 @@ async function removePartialImages(cacheDir: string): Promise<void> {
   }
 }
 
-async function build(machine: Machine, lab: string, suite: string, directory: string): Promise<void> {
+async function build(machine: Machine, lab: string, contents: Contents, directory: string): Promise<void> {
+  const { suite } = contents;
   const partial = `${directory}${partialMark}`;
   const root = join(partial, 'root');
   await mkdir(partial);
@@ -62,7 +68,7 @@ async function build(machine: Machine, lab: string, suite: string, directory: st
     const aptOptions = reachOptions(
       await must(machine, ['apt-config', 'dump', '--format', '%F "%v";%n', 'Acquire'], { lab }),
     );
-    const argv = containedArgv(mmdebstrapArgv({ suite, target: root, sources, aptOptions }));
+    const argv = containedArgv(mmdebstrapArgv({ ...contents, target: root, sources, aptOptions }));
     await must(machine, argv, { lab, cancellable: true });
     const version = await must(machine, ['chroot', root, 'etcd', '--version'], { lab });
     const etcdVersion = /etcd Version: (\S+)/.exec(version)?.[1];

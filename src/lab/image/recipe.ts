@@ -1,4 +1,5 @@
 import { digest } from '../../core/digest.ts';
+import { ADMIN } from '../admin.ts';
 import { imageChanges } from './files.ts';
 
 const packages = [
@@ -19,7 +20,13 @@ const packages = [
   'pdsh',
   'python3-minimal',
   'openssl',
+  'sudo',
+  'acl',
+  'attr',
 ] as const;
+
+/** The packages of the second image. Ansible's modules need a whole Python on the hosts, which comes with them. */
+export const ANSIBLE_PACKAGES: readonly string[] = ['ansible-core', 'python3-apt'];
 
 /**
  * Returns the mmdebstrap command line. `sources` are this machine's apt source files, with whatever mirror they name,
@@ -30,6 +37,7 @@ export function mmdebstrapArgv(options: {
   target: string;
   sources: readonly string[];
   aptOptions: readonly string[];
+  morePackages?: readonly string[];
 }): string[] {
   return [
     'mmdebstrap',
@@ -37,7 +45,8 @@ export function mmdebstrapArgv(options: {
     '--mode=root',
     '--format=directory',
     '--variant=minbase',
-    `--include=${packages.join(',')}`,
+    `--include=${[...packages, ...(options.morePackages ?? [])].join(',')}`,
+    `--customize-hook=chroot "$1" useradd --create-home --shell=/bin/bash --uid=${ADMIN.id} ${ADMIN.name}`,
     '--aptopt=Acquire::Languages "none"',
     ...options.aptOptions.map(option => `--aptopt=${option}`),
     '--dpkgopt=path-exclude=/usr/share/man/*',
@@ -77,10 +86,10 @@ export function containedArgv(argv: readonly string[]): string[] {
 }
 
 /** Returns the hash that names the image. It covers all of the image's inputs except the package versions. */
-export function recipeHash(suite: string): string {
+export function recipeHash(suite: string, morePackages: readonly string[] = []): string {
   const recipe = {
     format: 1,
-    mmdebstrap: mmdebstrapArgv({ suite, target: '', sources: [], aptOptions: [] }),
+    mmdebstrap: mmdebstrapArgv({ suite, target: '', sources: [], aptOptions: [], morePackages }),
     changes: imageChanges('VERSION'),
   };
   return digest('sha256', JSON.stringify(recipe)).toString('hex').slice(0, 12);

@@ -1,6 +1,4 @@
 // Nobody is root: a user runs quorate, logs in under that name, and uses sudo with a password. The authority's key is on a member, as with kubespray.
-import { join } from 'node:path';
-import { execa } from 'execa';
 import { beforeAll, expect, test } from 'vitest';
 import { describeOnLab, succeeded, withLab } from '../../support/lab.ts';
 import { etcdctlAt, newestSnapshot, votersAt, whileWriting } from '../../support/systemd-lab.ts';
@@ -8,12 +6,8 @@ import { etcdctlAt, newestSnapshot, votersAt, whileWriting } from '../../support
 const NODES = ['node001', 'node002', 'node003'];
 const PASSWORD = 'battery-staple';
 const KEY = '/etc/ssl/etcd/ssl/ca-key.pem';
-const ADD_USER = `tar --extract --directory=/ --file=/cm/shared/sudo.tar
-echo 'admin ALL=(ALL) ALL' > /etc/sudoers
-useradd --create-home --shell=/bin/bash admin
-echo admin:${PASSWORD} | chpasswd
-cp -r /root/.ssh /home/admin
-chown -R admin: /home/admin`;
+const REQUIRE_PASSWORD = `echo 'admin ALL=(ALL) ALL' > /etc/sudoers.d/admin
+echo admin:${PASSWORD} | chpasswd`;
 
 describeOnLab('etcd under systemd, through sudo', () => {
   const lab = withLab('e2e-systemd-sudo', '--platform', 'systemd', '--nodes', '3');
@@ -22,10 +16,7 @@ describeOnLab('etcd under systemd, through sudo', () => {
     succeeded(await asUser(`quorate run ${words} -i hosts --become-password-file password --yes`));
 
   beforeAll(async () => {
-    // The hosts have the same release of Debian as this machine.
-    const sudo = ['usr/bin/sudo', 'usr/libexec/sudo', 'etc/pam.d/sudo'];
-    await execa('tar', ['--create', '--directory=/', `--file=${join(lab.paths.shared, 'sudo.tar')}`, ...sudo]);
-    for (const host of ['headnode', ...NODES]) await lab.must(host, ['sh', '-ec', ADD_USER]);
+    for (const host of ['headnode', ...NODES]) await lab.must(host, ['sh', '-ec', REQUIRE_PASSWORD]);
     for (const node of NODES) await lab.must(node, ['rm', '/root/.ssh/authorized_keys']);
     await lab.must('node001', ['sh', '-c', `umask 077; cat > ${KEY}`], await lab.must('headnode', ['cat', KEY]));
     await lab.must('headnode', ['rm', KEY]);

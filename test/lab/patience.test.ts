@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest';
+import { waitWhileProgressing } from '../../src/lab/patience.ts';
+
+const MINUTE_MS = 60_000;
+
+/** Waits for hosts that become ready after the given minutes. The lab works until `worksUntil`, and is idle after it. */
+async function wait(readyAfter: readonly number[], worksUntil: number) {
+  let nowMs = 0;
+  const machine = {
+    nowMs: () => nowMs,
+    async sleep(ms: number) {
+      nowMs += ms;
+    },
+    signal: new AbortController().signal,
+  };
+  const late = await waitWhileProgressing(machine, readyAfter, {
+    patienceMs: MINUTE_MS,
+    isReady: async minutes => nowMs >= minutes * MINUTE_MS,
+    isWorking: async () => nowMs < worksUntil * MINUTE_MS,
+  });
+  return { late, minutes: Math.round(nowMs / MINUTE_MS) };
+}
+
+test('hosts that work are waited for, long after the patience would have ended', async () => {
+  expect(await wait([4, 7], 7)).toEqual({ late: [], minutes: 7 });
+});
+
+test('each host that becomes ready renews the patience', async () => {
+  expect(await wait([0.8, 1.6, 2.4, 3.2], 0)).toEqual({ late: [], minutes: 3 });
+});
+
+test('the wait ends once the lab has been idle for as long as the patience lasts', async () => {
+  expect(await wait([0, 99], 3)).toEqual({ late: [99], minutes: 4 });
+});
+
+test('a host that works for ever is given up too', async () => {
+  expect(await wait([99], 99)).toEqual({ late: [99], minutes: 15 });
+});
