@@ -117,6 +117,12 @@ export const risks = {
       'quorate cannot tell what a command or a module of Ansible does, and if it stopped this voter, the quorum would be lost. Repair the cluster first, or accept it if you know that the command leaves etcd alone.',
     page: 'safety.md#commands',
   },
+  'restart-all': {
+    summary: 'BCM would restart all members at once to change their options.',
+    explanation:
+      'The overlay of the members has the highest priority, so no second overlay can change them one by one. Clients cannot write until they are back.',
+    page: 'maintenance.md',
+  },
   'cluster-changed': {
     summary: 'Somebody else changed the cluster during the run, or before its resume.',
     explanation:

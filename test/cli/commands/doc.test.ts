@@ -27,6 +27,7 @@ describe('quorate doc', () => {
       'Lookups',
       'Functions',
       'Methods',
+      'Risks',
       'Codes',
     ]);
     expect(stdout).toMatch(/^ {2}etcd_health +Waits until/m);
@@ -45,7 +46,7 @@ describe('quorate doc', () => {
   });
 
   test('tells a code as what it means; one of lint with why it matters, and examples', async () => {
-    expect((await doc('no-quorum')).stdout).toBe(`no-quorum (code)\n\n${codes['no-quorum']}`);
+    expect((await doc('code', 'no-quorum')).stdout).toBe(`no-quorum (code)\n\n${codes['no-quorum']}`);
     const { stdout } = await doc('voter-added');
     expect(stdout).toMatch(
       /^voter-added \(code\)\n\nerror: A member is added as a voter[\s\S]*^Bad:\n[\s\S]*^Good:\n/m,
