@@ -4,8 +4,8 @@ import { type Lab, powerOff, powerOn } from './hosts.ts';
 import { must } from './machine.ts';
 import { hostPaths, type LabPaths } from './paths.ts';
 import { LabProblem } from './problem.ts';
-import { servesEtcd, servesKubernetes, waitForEtcd, waitForKubernetes, waitForSsh } from './readiness.ts';
 import { mayRunEtcd, nameOption } from './record.ts';
+import { servesEtcd, servesKubernetes, waitForEtcd, waitForKubernetes, waitForSsh } from './waiting/readiness.ts';
 
 /** The description of a checkpoint, stored beside its copies. */
 interface CheckpointNote {

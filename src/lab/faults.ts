@@ -3,10 +3,10 @@ import { headOf } from './head-nodes.ts';
 import { type Lab, mustIn, powerOff, powerOn, replaceDisk, runIn } from './hosts.ts';
 import { setCable } from './network.ts';
 import { LabProblem } from './problem.ts';
-import { waitForSsh } from './readiness.ts';
 import { type HostRecord, hasBcm, hostOf, nameOption, nodeOf, writeRecord } from './record.ts';
 import { skewClock } from './skew.ts';
 import type { Profile } from './standin/state.ts';
+import { waitForSsh } from './waiting/readiness.ts';
 
 /** The faults that can be injected into a host, and the actions that undo them. */
 export const faults = [

@@ -1,7 +1,7 @@
 import { checkpointNames } from './checkpoint.ts';
 import { isOn, type Lab, runIn } from './hosts.ts';
-import { servesEtcd } from './readiness.ts';
 import { type HostRecord, mayRunEtcd } from './record.ts';
+import { servesEtcd } from './waiting/readiness.ts';
 
 interface HostStatus {
   readonly name: string;

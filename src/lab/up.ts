@@ -14,13 +14,13 @@ import { type HostName, headNode, secondHeadNode } from './names.ts';
 import { makeSwitch } from './network.ts';
 import { hostPaths, labPaths } from './paths.ts';
 import { LabProblem } from './problem.ts';
-import { waitForBcm, waitForEtcd, waitForSsh } from './readiness.ts';
 import { hasBcm, type LabRecord, nameOption, readRecord, writeRecord } from './record.ts';
 import { type ReleaseName, releases } from './releases.ts';
 import { firstMembers, type SiteTraits } from './site/traits.ts';
 import { initialState, type Profile, STATE_FILE } from './standin/state.ts';
 import { installMembers } from './systemd/install.ts';
 import type { SystemdInstallation } from './systemd/installation.ts';
+import { waitForBcm, waitForEtcd, waitForSsh } from './waiting/readiness.ts';
 import { readWatchers, watchersProblem } from './watchers.ts';
 
 export interface UpOptions {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { waitWhileProgressing } from '../../src/lab/patience.ts';
+import { waitWhileProgressing } from '../../src/lab/waiting/patience.ts';
 
 const MINUTE_MS = 60_000;
 

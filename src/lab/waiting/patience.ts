@@ -1,5 +1,5 @@
 // Waits for the hosts of a lab as long as they make progress. A fixed time limit would be too short on a busy machine.
-import type { Machine } from './machine.ts';
+import type { Machine } from '../machine.ts';
 
 const POLL_MS = 100;
 /** Listing the processes of a lab is costly, so it is done at most this often. */

@@ -1,13 +1,13 @@
-import { labProcesses } from './cleanup.ts';
-import { clientUrlOf, tlsOptions } from './client.ts';
-import { headOf } from './head-nodes.ts';
-import { isWorking } from './host-process.ts';
-import { type Lab, runIn } from './hosts.ts';
-import { etcdBinDirectory } from './image/files.ts';
+import { labProcesses } from '../cleanup.ts';
+import { clientUrlOf, tlsOptions } from '../client.ts';
+import { headOf } from '../head-nodes.ts';
+import { isWorking } from '../host-process.ts';
+import { type Lab, runIn } from '../hosts.ts';
+import { etcdBinDirectory } from '../image/files.ts';
+import { LabProblem } from '../problem.ts';
+import { type HostRecord, hasBcm, nameOption } from '../record.ts';
+import { STATE_FILE } from '../standin/state.ts';
 import { waitWhileProgressing } from './patience.ts';
-import { LabProblem } from './problem.ts';
-import { type HostRecord, hasBcm, nameOption } from './record.ts';
-import { STATE_FILE } from './standin/state.ts';
 
 /** The time limit of a single check of a host, in seconds, unless a longer wait has raised it. */
 const QUICK_S = 2;
