@@ -2,25 +2,33 @@ import { Failure } from '../../core/failure.ts';
 import type { Risk } from '../../core/guard.ts';
 import type { Module } from '../../core/module.ts';
 import type { Validate } from '../../core/validate.ts';
+import { type ModuleFunction, whyWrongValue } from './returned.ts';
 
 /**
  * Wraps a custom module for the runner. Its exceptions are reported as the module's errors, not as bugs in quorate. Its
  * effects are unknown to the guards, so the membership is compared before and after it runs.
  */
 export function ownModule(module: Module, file: string, checkParams: Validate): Module {
-  const sync = <A extends readonly unknown[], T>(call: (...args: A) => T) => {
+  const checked = <T>(name: ModuleFunction, value: T): T => {
+    const why = whyWrongValue(module.kind, name, value);
+    if (why === undefined) return value;
+    throw new Failure('invalid-module', `${file}: ${why}`, {
+      hint: 'docs/write/writing-a-module.md shows what each function returns',
+    });
+  };
+  const sync = <A extends readonly unknown[], T>(name: ModuleFunction, call: (...args: A) => T) => {
     return (...args: A): T => {
       try {
-        return call(...args);
+        return checked(name, call(...args));
       } catch (error) {
         throw blamed(error, file);
       }
     };
   };
-  const async = <A extends readonly unknown[], T>(call: (...args: A) => Promise<T>) => {
+  const async = <A extends readonly unknown[], T>(name: ModuleFunction, call: (...args: A) => Promise<T>) => {
     return async (...args: A): Promise<T> => {
       try {
-        return await call(...args);
+        return checked(name, await call(...args));
       } catch (error) {
         throw blamed(error, file);
       }
@@ -29,29 +37,31 @@ export function ownModule(module: Module, file: string, checkParams: Validate): 
   const own = { checkParams, file };
   switch (module.kind) {
     case 'observe':
-      return { ...module, ...own, observe: async((probe, params) => module.observe(probe, params)) };
+      return { ...module, ...own, observe: async('observe', (probe, params) => module.observe(probe, params)) };
     case 'converge':
       return {
         ...module,
         ...own,
-        observe: async((probe, params, applied) => module.observe(probe, params, applied)),
-        risks: sync((params, state) => opaque(module.name, module.risks(params, state))),
-        apply: async((host, params, state) => module.apply(host, params, state)),
-        settleMs: sync(params => module.settleMs(params)),
+        observe: async('observe', (probe, params, applied) => module.observe(probe, params, applied)),
+        risks: sync('risks', (params, state) => opaque(module.name, checked('risks', module.risks(params, state)))),
+        apply: async('apply', (host, params, state) => module.apply(host, params, state)),
+        settleMs: sync('settleMs', params => module.settleMs(params)),
       };
     case 'act': {
       const { done } = module;
       return {
         ...module,
         ...own,
-        ...(done ? { done: async((probe, params) => done.call(module, probe, params)) } : {}),
-        repeat: sync(params => module.repeat(params)),
-        risks: sync((params, host, files) => opaque(module.name, module.risks(params, host, files))),
-        apply: async((host, params) => module.apply(host, params)),
+        ...(done ? { done: async('done', (probe, params) => done.call(module, probe, params)) } : {}),
+        repeat: sync('repeat', params => module.repeat(params)),
+        risks: sync('risks', (params, host, files) =>
+          opaque(module.name, checked('risks', module.risks(params, host, files))),
+        ),
+        apply: async('apply', (host, params) => module.apply(host, params)),
       };
     }
     case 'control':
-      return { ...module, ...own, control: sync(params => module.control(params)) };
+      return { ...module, ...own, control: sync('control', params => module.control(params)) };
   }
 }
 
